@@ -114,9 +114,8 @@ internal sealed partial class ConnectionActivity(ConnectionInfo connection, long
                 return null;
             }
 
-            var report = new ConnectionReport
+            var report = new ConnectionReport(client)
             {
-                Client = client,
                 Broker = broker,
                 Listener = connection.ListenerName,
                 Port = connection.RemoteEndPoint.Port,
@@ -146,9 +145,8 @@ internal sealed partial class ConnectionActivity(ConnectionInfo connection, long
         {
             for (ApiUse? use = query.Matches(client) ? _apis : null; use is not null; use = use.Next)
             {
-                var report = new RequestReport
+                var report = new RequestReport(client)
                 {
-                    Client = client,
                     Broker = broker,
                     Api = use.Api.ToString(),
                     Version = use.Version,

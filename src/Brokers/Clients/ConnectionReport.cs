@@ -1,13 +1,19 @@
+using System.Text.Json.Serialization;
+
 namespace Compat.Brokers.Clients;
 
 /// <summary>
 /// A client's connection to one broker, open or recently closed. Times are milliseconds since 1970, and 0 means never.
 /// The client chose its id, software, group and transactional id, so they are untrusted text.
 /// </summary>
-public sealed class ConnectionReport
+public sealed class ConnectionReport(ClientIdentity client) : ClientReport(client)
 {
-    /// <summary>Who is at the other end.</summary>
-    public required ClientIdentity Client { get; init; }
+    /// <summary>Creates the report that another broker has sent.</summary>
+    [JsonConstructor]
+    public ConnectionReport(string clientId, string software, string host, string user)
+        : this(new ClientIdentity(clientId, software, host, user))
+    {
+    }
 
     /// <summary>The broker's id.</summary>
     public int Broker { get; init; }
@@ -22,30 +28,38 @@ public sealed class ConnectionReport
     public long OpenedAt { get; init; }
 
     /// <summary>When it was closed.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public long ClosedAt { get; init; }
 
     /// <summary>When its last request was answered.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public long LastRequestAt { get; init; }
 
     /// <summary>When its last Fetch or ShareFetch was answered, or the present time while one waits.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public long LastFetchAt { get; set; }
 
     /// <summary>When its last heartbeat or join was answered.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public long LastHeartbeatAt { get; init; }
 
     /// <summary>How many requests were answered.</summary>
+    [JsonPropertyName("requestCount")]
     public long Requests { get; init; }
 
     /// <summary>How many of them failed. A connection that the broker refused counts as one.</summary>
     public long Failures { get; init; }
 
     /// <summary>The group that it named last.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Group { get; set; }
 
     /// <summary>Its member id in that group. A consumer usually fetches over another connection than it sends heartbeats.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? MemberId { get; set; }
 
     /// <summary>The transactional id that it named last.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? TransactionalId { get; set; }
 
     /// <summary>Whether its last Fetch had isolation.level=read_committed.</summary>
@@ -55,12 +69,14 @@ public sealed class ConnectionReport
     public Progress Progress { get; init; }
 
     /// <summary>The address that the broker advertises to it, unless that is evidently the address that it dialled.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Advertised { get; set; }
 
     /// <summary>The topics that it has written or read.</summary>
-    public List<TopicReport> Topics { get; } = [];
+    public List<TopicReport> Topics { get; init; } = [];
 
     /// <summary>Its current wait; null if it has none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public WaitReport? Wait { get; set; }
 }
 
@@ -93,16 +109,19 @@ public sealed class TopicReport
     public long Read { get; set; }
 
     /// <summary>When it last appended records.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public long LastWriteAt { get; set; }
 
     /// <summary>When it was last sent records.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public long LastReadAt { get; set; }
 
     /// <summary>When it last fetched the topic, with or without records.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public long LastFetchAt { get; set; }
 
     /// <summary>Its positions in the partitions; empty unless <see cref="ClientQuery.WithPositions"/> asks for them.</summary>
-    public List<PositionReport> Positions { get; } = [];
+    public List<PositionReport> Positions { get; init; } = [];
 }
 
 /// <summary>How far a consumer has fetched a partition.</summary>
@@ -134,27 +153,34 @@ public sealed class WaitReport
     public required string Message { get; set; }
 
     /// <summary>The setting that decides.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Setting { get; set; }
 
     /// <summary>The API of the waiting request.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Api { get; set; }
 
     /// <summary>The topic that it waits for.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Topic { get; set; }
 
     /// <summary>The group that it waits for.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Group { get; set; }
 
     /// <summary>How long it has waited.</summary>
     public long WaitedMs { get; set; }
 
-    /// <summary>The time until the wait ends at the latest; -1 if the broker does not end it.</summary>
-    public long LeftMs { get; init; } = -1;
+    /// <summary>The time until the wait ends at the latest; null if the broker does not end it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? LeftMs { get; init; }
 
     /// <summary>The id of the fault that holds it; 0 if none does.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int Fault { get; init; }
 
     /// <summary>Whether healthy clients wait like this.</summary>
+    [JsonPropertyName("routine")]
     public bool IsRoutine => Fault == 0 && (Reason is Reasons.Records or Reasons.MinBytes or Reasons.InitialDelay
         || (WaitedMs < RequestRecorder.LongWaitMs && Reason is Reasons.Replicas or Reasons.Broker or Reasons.Join));
 }

@@ -53,9 +53,8 @@ internal sealed class RequestOutcome(ClientSources sources, RequestContext reque
         return reports;
     }
 
-    private RequestReport Create(ResponseError? error) => new()
+    private RequestReport Create(ResponseError? error) => new(client)
     {
-        Client = client,
         Broker = sources.NodeId,
         Api = request.ApiKey.ToString(),
         Version = request.ApiVersion,

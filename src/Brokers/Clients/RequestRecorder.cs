@@ -66,7 +66,14 @@ internal sealed class RequestRecorder(ClientSources sources) : IRequestObserver
         activity.ClosedAt = now.Timestamp;
         if (connection.CloseReason is { } reason && !connection.IsClosedByRequest)
         {
-            var report = new RequestReport { Client = activity.Identify(), Broker = sources.NodeId, Api = RequestReport.Connect, Version = -1, FirstAt = now.Time, LastAt = now.Time };
+            var report = new RequestReport(activity.Identify())
+            {
+                Broker = sources.NodeId,
+                Api = RequestReport.Connect,
+                Version = -1,
+                FirstAt = now.Time,
+                LastAt = now.Time,
+            };
             ErrorExplanations.ExplainClose(report, reason);
             activity.CountRefusal();
             Failures.Add(report);

@@ -1,13 +1,19 @@
+using System.Text.Json.Serialization;
+
 namespace Compat.Brokers.Clients;
 
 /// <summary>A client's request, or several of the same kind with the same outcome. Times are milliseconds since 1970.</summary>
-public sealed class RequestReport
+public sealed class RequestReport(ClientIdentity client) : ClientReport(client)
 {
     /// <summary>The <see cref="Api"/> of a connection that the broker closed outside of a request.</summary>
     public const string Connect = "Connection";
 
-    /// <summary>Who sent it.</summary>
-    public required ClientIdentity Client { get; init; }
+    /// <summary>Creates the report that another broker has sent.</summary>
+    [JsonConstructor]
+    public RequestReport(string clientId, string software, string host, string user)
+        : this(new ClientIdentity(clientId, software, host, user))
+    {
+    }
 
     /// <summary>The broker's id.</summary>
     public int Broker { get; set; }
@@ -19,12 +25,14 @@ public sealed class RequestReport
     public int Version { get; init; }
 
     /// <summary>The topic that it is about. A request that failed for several topics has a report for each.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Topic { get; set; }
 
     /// <summary>The first partitions that failed.</summary>
-    public List<int> Partitions { get; } = [];
+    public List<int> Partitions { get; init; } = [];
 
     /// <summary>The group that it names.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Group { get; set; }
 
     /// <summary>How many requests this report stands for.</summary>
@@ -37,30 +45,47 @@ public sealed class RequestReport
     public long LastAt { get; set; }
 
     /// <summary>How long the last of them took.</summary>
+    [JsonIgnore]
     public double DurationMs { get; set; }
 
+    /// <summary><see cref="DurationMs"/> to a tenth of a millisecond.</summary>
+    [JsonPropertyName("durationMs")]
+    public double RoundedDurationMs
+    {
+        get => Math.Round(DurationMs, 1);
+        set => DurationMs = value;
+    }
+
     /// <summary>Whether it failed. An error that is a step of the protocol, such as MEMBER_ID_REQUIRED, is no failure.</summary>
+    [JsonPropertyName("failed")]
     public bool IsFailed { get; set; }
 
     /// <summary>Kafka's name of the error.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Error { get; set; }
 
     /// <summary>One of <see cref="Reasons"/>; null for a plain success.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Reason { get; set; }
 
     /// <summary>What happened, in one or two sentences; null for a plain success.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Message { get; set; }
 
     /// <summary>The broker's own message in the response, if it says more than <see cref="Message"/>. It may quote any part of the request.</summary>
+    [JsonIgnore]
     public string? Detail { get; set; }
 
     /// <summary>The setting that decides.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Setting { get; set; }
 
     /// <summary>The id of the fault that hit it; 0 if none did.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int Fault { get; set; }
 
     /// <summary>Whether the broker found the name of <see cref="Topic"/> by its id, so that the client may not know it.</summary>
+    [JsonIgnore]
     public bool IsTopicById { get; set; }
 
     internal RequestReport Copy() => (RequestReport)MemberwiseClone();

@@ -75,7 +75,7 @@ internal sealed class WaitExplanations(ClientSources sources, RequestContext req
         Reason = reason,
         Message = message,
         Setting = setting,
-        LeftMs = leftMs is { } left ? Math.Max(0, left) : -1,
+        LeftMs = leftMs is { } left ? Math.Max(0, left) : null,
         Topic = partition?.TopicPartition.Topic,
     };
 
@@ -86,7 +86,7 @@ internal sealed class WaitExplanations(ClientSources sources, RequestContext req
         Reason = Reasons.Fault,
         Fault = fault.Id,
         Topic = fault.Topic,
-        LeftMs = fault.Effect == FaultEffect.Delay ? Math.Max(0, (long)fault.Delay.TotalMilliseconds - _waitedMs) : -1,
+        LeftMs = fault.Effect == FaultEffect.Delay ? Math.Max(0, (long)fault.Delay.TotalMilliseconds - _waitedMs) : null,
         Setting = fault.Effect == FaultEffect.Drop ? "request.timeout.ms" : null,
         Message = $"Injected fault {fault.Id} " + fault.Effect switch
         {

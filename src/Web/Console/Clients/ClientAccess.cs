@@ -25,7 +25,8 @@ internal sealed class ClientAccess(Caller caller)
         connection.Topics.RemoveAll(topic => !SeesTopic(topic.Name));
         if (!SeesGroup(connection.Group))
         {
-            (connection.Group, connection.MemberId) = (null, null);
+            connection.Group = null;
+            connection.MemberId = null;
         }
 
         if (connection.TransactionalId is { } id && !caller.May(AclOperation.Describe, AclResourceType.TransactionalId, id))
@@ -35,7 +36,10 @@ internal sealed class ClientAccess(Caller caller)
 
         if (connection.Wait is { } wait && !(SeesTopic(wait.Topic) && SeesGroup(wait.Group)))
         {
-            (wait.Topic, wait.Group, wait.Setting, wait.Message) = (null, null, null, "Waits for a topic or group that you may not describe.");
+            wait.Topic = null;
+            wait.Group = null;
+            wait.Setting = null;
+            wait.Message = "Waits for a topic or group that you may not describe.";
         }
 
         return true;
@@ -44,14 +48,24 @@ internal sealed class ClientAccess(Caller caller)
     /// <inheritdoc cref="Filter(ConnectionReport, ClientQuery)"/>
     public bool Filter(RequestReport request)
     {
+        if (!Sees(request.Client))
+        {
+            return false;
+        }
+
         bool isOwn = request.Client.User == _user;
 
         // The broker's own text may quote anything that the request had, such as the value of a setting.
-        request.Message = isOwn || _isAdministrator ? request.Detail ?? request.Message : request.Message;
+        if (request.Detail is not null && (isOwn || _isAdministrator))
+        {
+            request.Message = request.Detail;
+        }
 
         // A user's client has sent these names itself, and has got the same denial.
         bool isOwnDenial = isOwn && request.Reason == Reasons.Denied;
-        return Sees(request.Client) && (SeesTopic(request.Topic) || (isOwnDenial && !request.IsTopicById)) && (SeesGroup(request.Group) || isOwnDenial);
+        bool knowsTopic = SeesTopic(request.Topic) || (isOwnDenial && !request.IsTopicById);
+        bool knowsGroup = SeesGroup(request.Group) || isOwnDenial;
+        return knowsTopic && knowsGroup;
     }
 
     private bool Sees(ClientIdentity client) => _seesAll || client.User == _user;

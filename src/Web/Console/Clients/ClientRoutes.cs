@@ -1,6 +1,5 @@
-using System.Runtime.InteropServices;
-using System.Text.Json;
 using Compat.Brokers.Clients;
+using Compat.Brokers.Hosting;
 using Compat.Web.Console.Api;
 
 namespace Compat.Web.Console.Clients;
@@ -22,18 +21,30 @@ internal static class ClientRoutes
         routes.Get(ClusterClients.PartRoute, ClusterClients.AnswerPartAsync).IsForBrokers = true;
     }
 
+    /// <summary>The clients that connected last. A visitor's own client is the first, however many others there are.</summary>
+    public static async Task ListNewestAsync(ConsoleCall call)
+    {
+        int limit = call.Limit(8, 100);
+        ClusterClients all = await ClusterClients.ReadAsync(call, new ClientQuery());
+        List<ClientSummary> clients = all.Clients.FindAll(client => client.Identity.ClientId != ConsoleHost.ClientId);
+        List<ListedClient> newest = ToListed(clients.OrderByDescending(ConnectedAt).Take(limit));
+        await call.ReplyAsync(new NewestClientsReply(newest, clients.Count), ClientJson.Default.NewestClientsReply);
+
+        static long ConnectedAt(ClientSummary client) => client.Connections.MaxBy(connection => connection.OpenedAt)?.OpenedAt ?? 0;
+    }
+
     private static async Task ListAsync(ConsoleCall call)
     {
-        (string? text, string? group, int limit) = (call.Query("q"), call.Query("group"), call.Limit(100));
+        string? text = call.Query("q");
+        string? group = call.Query("group");
+        int limit = call.Limit(100);
         ClusterClients all = await ClusterClients.ReadAsync(call, new ClientQuery { Topic = call.Query("topic") });
-        List<ClientSummary> clients = all.Clients.FindAll(client => (group is null || client.Groups.Contains(group))
-            && (text is null || Has(client.Identity, text) || client.Groups.Any(name => Has(name, text)) || client.Topics.Exists(topic => Has(topic.Name, text))));
-        await call.ReplyAsync(json =>
-        {
-            json.WriteObjects("clients", clients.Take(limit), client => Write(json, client, MaxListedTopics));
-            json.WriteNumber("total", clients.Count);
-            all.WriteUnanswered(json);
-        });
+        List<ClientSummary> clients = all.Clients
+            .Where(client => group is null || client.Groups.Contains(group))
+            .Where(client => text is null || Has(client, text))
+            .ToList();
+        var reply = new ClientListReply(ToListed(clients.Take(limit)), clients.Count, all.Unanswered);
+        await call.ReplyAsync(reply, ClientJson.Default.ClientListReply);
     }
 
     private static async Task DescribeAsync(ConsoleCall call)
@@ -42,70 +53,87 @@ internal static class ClientRoutes
         ClusterClients all = await ClusterClients.ReadAsync(call, new ClientQuery { Client = name }, withPlain: true);
         if (all.Clients is not [var client, ..])
         {
-            throw all.Unanswered is [var missing, ..]
-                ? ConsoleException.Unavailable($"The brokers that answered know no client {ConsoleException.Quote(name)}. {missing.ToException().Message}")
-                : ConsoleException.NotFound($"There is no client {ConsoleException.Quote(name)}. A closed connection is kept for up to {ConnectedClients.ClosedMs / 60_000} minutes.");
+            string quoted = ConsoleException.Quote(name);
+            if (all.Unanswered is [var missing, ..])
+            {
+                throw ConsoleException.Unavailable($"The brokers that answered know no client {quoted}. {missing.Reason}");
+            }
+
+            throw ConsoleException.NotFound(
+                $"There is no client {quoted}. A closed connection is kept for up to {ConnectedClients.ClosedMs / 60_000} minutes.");
         }
 
-        CollectionsMarshal.AsSpan(client.Connections).Sort(static (one, other) => Rank(other).CompareTo(Rank(one)));
-        List<RequestReport> requests = Merge(client.Requests);
-        ClusterClients.Sort(requests, failuresFirst: true);
-        await call.ReplyAsync(json =>
+        // Ports are the only order of open connections that stays the same from one read to the next.
+        IEnumerable<ConnectionReport> connections = client.Connections
+            .OrderByDescending(connection => connection.ClosedAt == 0 ? long.MaxValue : connection.ClosedAt)
+            .ThenByDescending(connection => connection.Wait is { IsRoutine: false })
+            .ThenBy(connection => connection.Port);
+        var reply = new ClientReply(client, MaxDetails)
         {
-            Write(json, client, MaxDetails);
-            json.WriteObjects("connections", client.Connections.Take(MaxDetails), connection => ClientJson.Write(json, connection));
-            json.WriteObjects("requests", requests.Take(MaxDetails), request => ClientJson.Write(json, request));
-            all.WriteUnanswered(json);
-        });
-
-        // Ports, because they are the only order that stays the same from one read to the next.
-        static long Rank(ConnectionReport connection) =>
-            connection.ClosedAt != 0 ? connection.ClosedAt : long.MaxValue - connection.Port - (connection.Wait is { IsRoutine: false } ? 0 : ushort.MaxValue);
+            Connections = [.. connections.Take(MaxDetails)],
+            Requests = [.. ClusterClients.FailuresFirst(Merge(client.Requests)).Take(MaxDetails)],
+            Unanswered = all.Unanswered,
+        };
+        await call.ReplyAsync(reply, ClientJson.Default.ClientReply);
     }
 
     private static async Task ListRequestsAsync(ConsoleCall call)
     {
-        (string? text, string? group, bool onlyFailed, int limit) = (call.Query("q"), call.Query("group"), call.Flag("failed"), call.Limit(100));
+        string? text = call.Query("q");
+        string? group = call.Query("group");
+        bool onlyFailed = call.Flag("failed");
         bool onlyFaulted = call.Flag("faulted");
+        int limit = call.Limit(100);
         var query = new ClientQuery { Client = call.Query("client"), Topic = call.Query("topic") };
         ClusterClients all = await ClusterClients.ReadAsync(call, query, withPlain: !onlyFailed && !onlyFaulted);
-        List<RequestReport> requests = Merge(all.Requests.FindAll(request => (request.IsFailed || !onlyFailed) && (request.Fault > 0 || !onlyFaulted) && (group ?? request.Group) == request.Group
-            && (text is null || Has(request.Client, text) || Has(request.Api, text) || Has(request.Topic, text) || Has(request.Group, text) || Has(request.Error, text))));
-        ClusterClients.Sort(requests, failuresFirst: false);
-        await call.ReplyAsync(json =>
-        {
-            json.WriteObjects("requests", requests.Take(limit), request => ClientJson.Write(json, request));
-            json.WriteNumber("total", requests.Count);
-            all.WriteUnanswered(json);
-        });
+        List<RequestReport> requests = Merge(all.Requests
+            .Where(request => !onlyFailed || request.IsFailed)
+            .Where(request => !onlyFaulted || request.Fault > 0)
+            .Where(request => group is null || request.Group == group)
+            .Where(request => text is null || Has(request, text)));
+        List<RequestReport> newest = [.. requests.OrderByDescending(request => request.LastAt).Take(limit)];
+        await call.ReplyAsync(new RequestListReply(newest, requests.Count, all.Unanswered), ClientJson.Default.RequestListReply);
     }
 
-    public static void Write(Utf8JsonWriter json, ClientSummary client, int topics)
-    {
-        ClientJson.Write(json, client);
-        json.WriteObjects("topics", client.Topics.Take(topics), topic => ClientJson.Write(json, topic));
-    }
+    private static List<ListedClient> ToListed(IEnumerable<ClientSummary> clients) =>
+        [.. clients.Select(client => new ListedClient(client, MaxListedTopics))];
 
     /// <summary>Adds up the plain successes of a client's connections to one broker, which are counted apart.</summary>
-    private static List<RequestReport> Merge(List<RequestReport> requests)
+    private static List<RequestReport> Merge(IEnumerable<RequestReport> requests)
     {
+        List<RequestReport> merged = [];
         Dictionary<string, RequestReport> plain = [];
-        return requests.FindAll(request =>
+        foreach (RequestReport request in requests)
         {
             string key = $"{request.Client.Id} {request.Broker} {request.Api} {request.Topic} {request.Group}";
             if (request.Reason is not null || plain.TryAdd(key, request))
             {
-                return true;
+                merged.Add(request);
+                continue;
             }
 
             RequestReport sum = plain[key];
-            sum.DurationMs = request.LastAt > sum.LastAt ? request.DurationMs : sum.DurationMs;
-            (sum.Count, sum.FirstAt, sum.LastAt) = (sum.Count + request.Count, Math.Min(sum.FirstAt, request.FirstAt), Math.Max(sum.LastAt, request.LastAt));
-            return false;
-        });
+            sum.Count += request.Count;
+            sum.FirstAt = Math.Min(sum.FirstAt, request.FirstAt);
+            if (request.LastAt > sum.LastAt)
+            {
+                sum.LastAt = request.LastAt;
+                sum.DurationMs = request.DurationMs;
+            }
+        }
+
+        return merged;
     }
 
-    private static bool Has(ClientIdentity client, string text) => Has(client.ClientId, text) || Has(client.Software, text) || Has(client.Host, text) || Has(client.User, text);
+    private static bool Has(ClientSummary client, string text) =>
+        Has(client.Identity, text) || client.Groups.Any(name => Has(name, text)) || client.Topics.Exists(topic => Has(topic.Name, text));
+
+    private static bool Has(RequestReport request, string text) =>
+        Has(request.Client, text) || Has(request.Api, text) || Has(request.Topic, text) || Has(request.Group, text)
+        || Has(request.Error, text);
+
+    private static bool Has(ClientIdentity client, string text) =>
+        Has(client.ClientId, text) || Has(client.Software, text) || Has(client.Host, text) || Has(client.User, text);
 
     private static bool Has(string? value, string text) => value?.Contains(text, StringComparison.OrdinalIgnoreCase) == true;
 }

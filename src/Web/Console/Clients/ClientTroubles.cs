@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Compat.Brokers.Clients;
 using Compat.Replication.Metadata;
 
@@ -9,7 +10,12 @@ namespace Compat.Web.Console.Clients;
 /// <param name="Message">Why, in one or two sentences.</param>
 /// <param name="Setting">The setting that decides.</param>
 /// <param name="IsWait">Whether it is the client's present wait, and not a failure.</param>
-internal sealed record Trouble(string Reason, string Summary, string Message, string? Setting, bool IsWait = false);
+internal sealed record Trouble(
+    string Reason,
+    string Summary,
+    string Message,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Setting,
+    [property: JsonPropertyName("waiting")] bool IsWait = false);
 
 /// <summary>Finds a client's trouble: a long wait, a recent failure without a later success, or an advertised address that it cannot reach.</summary>
 internal sealed class ClientTroubles(MetadataImage image, List<ConnectionReport> connections, long now)
@@ -38,24 +44,46 @@ internal sealed class ClientTroubles(MetadataImage image, List<ConnectionReport>
         if (client.Wait is { IsRoutine: false, Reason: not (Reasons.Transaction or Reasons.Delay or Reasons.Quota) } wait)
         {
             string time = wait.Api is "Fetch" or "ShareFetch" && wait.Fault == 0 ? "" : $" {Wording.Duration(wait.WaitedMs)}";
-            return new Trouble(wait.Reason, wait.Api is null ? $"is stuck for{time}" : $"waits{time} on {Describe(wait.Api, wait.Topic, wait.Group)}", wait.Message, wait.Setting, IsWait: true);
+            string summary = wait.Api is null ? $"is stuck for{time}" : $"waits{time} on {Describe(wait.Api, wait.Topic, wait.Group)}";
+            return new Trouble(wait.Reason, summary, wait.Message, wait.Setting, IsWait: true);
         }
 
-        RequestReport? last = null;
-        foreach (RequestReport request in client.Requests)
+        RequestReport? last = client.Requests
+            .Where(request => request.LastAt > now - RecentMs && Lasts(request, client))
+            .MaxBy(request => request.LastAt);
+        if (last is { IsFailed: true })
         {
-            last = request.LastAt > (last?.LastAt ?? now - RecentMs) && Lasts(request, client) ? request : last;
+            return new Trouble(last.Reason ?? Reasons.Error, Summarize(last), last.Message ?? "", last.Setting);
         }
 
-        return last is { IsFailed: true } ? new Trouble(last.Reason ?? Reasons.Error, Summarize(last), last.Message ?? "", last.Setting)
-            : client.Wait is { Reason: Reasons.Quota } quota ? new Trouble(Reasons.Quota, "is throttled", quota.Message, quota.Setting, IsWait: true)
-            : last is not null ? new Trouble(Reasons.Quota, "is throttled", last.Message ?? "", last.Setting)
-            : FindLateMember(client) ?? FindUnreachable(client);
+        if (client.Wait is { Reason: Reasons.Quota } quota)
+        {
+            return new Trouble(Reasons.Quota, "is throttled", quota.Message, quota.Setting, IsWait: true);
+        }
+
+        if (last is not null)
+        {
+            return new Trouble(Reasons.Quota, "is throttled", last.Message ?? "", last.Setting);
+        }
+
+        return FindLateMember(client) ?? FindUnreachable(client);
     }
 
-    private static string Summarize(RequestReport request) => request.Api == RequestReport.Connect
-        ? request.Reason == Reasons.Login ? "cannot log in" : request.Reason == Reasons.Tls ? "cannot connect because of TLS" : "was disconnected"
-        : $"got {request.Error ?? "no response"} on {Describe(request.Api, request.Topic, request.Group)}{(request.Count > 1 ? $" {Wording.Count(request.Count, "time")}" : "")}";
+    private static string Summarize(RequestReport request)
+    {
+        if (request.Api == RequestReport.Connect)
+        {
+            return request.Reason switch
+            {
+                Reasons.Login => "cannot log in",
+                Reasons.Tls => "cannot connect because of TLS",
+                _ => "was disconnected",
+            };
+        }
+
+        string times = request.Count > 1 ? $" {Wording.Count(request.Count, "time")}" : "";
+        return $"got {request.Error ?? "no response"} on {Describe(request.Api, request.Topic, request.Group)}{times}";
+    }
 
     /// <summary>Whether a request's failure or throttling still affects the client.</summary>
     private bool Lasts(RequestReport request, ClientSummary client)

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Compat.Brokers.Clients;
 using Compat.Web.Console.Api;
 
@@ -15,7 +14,11 @@ internal sealed class ClusterClients
 
     private List<ClientSummary>? _clients;
 
-    private ClusterClients(ConsoleCall call) => (Call, Now) = (call, call.NowMs);
+    private ClusterClients(ConsoleCall call)
+    {
+        Call = call;
+        Now = call.NowMs;
+    }
 
     /// <summary>The time of the read, in milliseconds since 1970.</summary>
     public long Now { get; }
@@ -27,7 +30,7 @@ internal sealed class ClusterClients
     public List<RequestReport> Requests { get; } = [];
 
     /// <summary>The brokers whose part is missing.</summary>
-    public List<BrokerReply> Unanswered { get; } = [];
+    public List<MissingBroker> Unanswered { get; } = [];
 
     /// <summary>The connections grouped by client. Clients with a problem come first, then open ones, by name.</summary>
     public List<ClientSummary> Clients => _clients ??= Group();
@@ -65,52 +68,32 @@ internal sealed class ClusterClients
         var query = new ClientQuery { Client = call.Query("client"), Topic = call.Query("topic"), WithPositions = call.Flag("positions") };
         var part = new ClusterClients(call);
         part.AddLocal(await call.Host.Clients.ReadConnectionsAsync(query), query, call.Flag("plain"));
-        await call.ReplyAsync(json =>
-        {
-            json.WriteObjects("connections", part.Connections, connection => ClientJson.Write(json, connection));
-            json.WriteObjects("requests", part.Requests, request => ClientJson.Write(json, request));
-        });
+        await call.ReplyAsync(new ClientsPart(part.Connections, part.Requests), ClientJson.Default.ClientsPart);
     }
 
-    /// <summary>Orders requests by their last time, the newest first, and optionally the failures before all others.</summary>
-    public static void Sort(List<RequestReport> requests, bool failuresFirst) => System.Runtime.InteropServices.CollectionsMarshal.AsSpan(requests).Sort((one, other) =>
-        failuresFirst && one.IsFailed != other.IsFailed ? other.IsFailed.CompareTo(one.IsFailed) : other.LastAt.CompareTo(one.LastAt));
-
-    public void WriteUnanswered(Utf8JsonWriter json) => json.WriteObjects("unanswered", Unanswered, reply =>
-    {
-        json.WriteNumber("broker", reply.BrokerId);
-        json.WriteString("reason", reply.ToException().Message);
-    });
+    /// <summary>Orders failures before other requests, and then the newest first.</summary>
+    public static IEnumerable<RequestReport> FailuresFirst(IEnumerable<RequestReport> requests) =>
+        requests.OrderByDescending(request => request.IsFailed).ThenByDescending(request => request.LastAt);
 
     private void AddLocal(List<ConnectionReport> connections, ClientQuery query, bool withPlain)
     {
         var access = new ClientAccess(Call.Caller);
         Connections.AddRange(connections.FindAll(connection => access.Filter(connection, query)));
-        Requests.AddRange(Call.Host.Clients.ReadRequests(query, withPlain).FindAll(access.Filter));
-        if (Requests.Count > MaxRequests)
-        {
-            Sort(Requests, failuresFirst: true);
-            Requests.RemoveRange(MaxRequests, Requests.Count - MaxRequests);
-        }
+        List<RequestReport> requests = Call.Host.Clients.ReadRequests(query, withPlain).FindAll(access.Filter);
+        Requests.AddRange(requests.Count > MaxRequests ? FailuresFirst(requests).Take(MaxRequests) : requests);
     }
 
     private void Add(BrokerReply reply)
     {
         if (!reply.IsSuccess)
         {
-            Unanswered.Add(reply);
+            Unanswered.Add(new MissingBroker(reply.BrokerId, reply.ToException().Message));
             return;
         }
 
-        foreach (JsonElement connection in reply.Json.Items("connections"))
-        {
-            Connections.Add(ClientJson.ReadConnection(connection));
-        }
-
-        foreach (JsonElement request in reply.Json.Items("requests"))
-        {
-            Requests.Add(ClientJson.ReadRequest(request));
-        }
+        ClientsPart part = reply.Read(ClientJson.Default.ClientsPart);
+        Connections.AddRange(part.Connections);
+        Requests.AddRange(part.Requests);
     }
 
     private List<ClientSummary> Group()
@@ -123,14 +106,13 @@ internal sealed class ClusterClients
         ClientSummary[] clients = [.. byId.Values];
         var troubles = new ClientTroubles(Call.Image, Connections, Now);
         Array.ForEach(clients, client => client.Trouble = troubles.Find(client));
-        clients.AsSpan().Sort(static (one, other) => Rank(one) != Rank(other) ? Rank(one) - Rank(other)
-            : !one.IsOpen && one.LastSeen != other.LastSeen ? other.LastSeen.CompareTo(one.LastSeen)
-            : string.CompareOrdinal(one.Identity.ClientId, other.Identity.ClientId) is not 0 and int order ? order
-            : string.CompareOrdinal(one.Identity.Id, other.Identity.Id));
-        return [.. clients];
+        return clients
+            .OrderBy(client => client.Trouble is null)
+            .ThenByDescending(client => client.IsOpen ? long.MaxValue : client.LastSeen)
+            .ThenBy(client => client.Identity.ClientId, StringComparer.Ordinal)
+            .ThenBy(client => client.Identity.Id, StringComparer.Ordinal)
+            .ToList();
 
         ClientSummary Find(ClientIdentity client) => byId.GetValueOrDefault(client.Id) ?? (byId[client.Id] = new ClientSummary(client));
-
-        static int Rank(ClientSummary client) => (client.Trouble is null ? 2 : 0) + (client.IsOpen ? 0 : 1);
     }
 }

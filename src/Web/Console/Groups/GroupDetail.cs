@@ -81,6 +81,9 @@ internal sealed class GroupDetail
 
     public bool IsShare => Report.Type == GroupView.Share;
 
+    /// <summary>Whether the filter has left out none of the group's topics.</summary>
+    public bool IncludesAllTopics => _topics.Keys.All(_includes);
+
     public HashSet<string> Subscribed { get; }
 
     public List<Member> Members { get; }

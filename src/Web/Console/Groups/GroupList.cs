@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Compat.Web.Console.Api;
 using Compat.Wire;
 using static Compat.Wire.Messages.ReportGroupsResponse;
@@ -10,7 +9,8 @@ internal sealed class GroupRow
 {
     public GroupRow(GroupEntry entry, List<TopicReader> topics)
     {
-        (Entry, Topics) = (entry, topics);
+        Entry = entry;
+        Topics = topics;
         foreach (TopicReader reader in topics)
         {
             Lag = GroupEntry.Sum(Lag, reader.Lag);
@@ -29,7 +29,7 @@ internal sealed class GroupRow
 }
 
 /// <summary><c>GET groups</c>.</summary>
-internal static class GroupList
+internal sealed class GroupList(GroupIndexReader groupIndex)
 {
     private const int MaxTopicsPerRow = 10;
     private const int MaxBytes = 1_000_000;
@@ -37,13 +37,29 @@ internal static class GroupList
     /// <summary>The groups that the caller may describe, by id. With a topic, only its readers and their lag in it.</summary>
     public static List<GroupRow> RowsOf(ConsoleCall call, GroupIndex index, string? topic = null, string? part = null)
     {
+        if (topic is not null)
+        {
+            List<TopicReader> readers = index.ReadersOf(call, topic).FindAll(reader => Matches(reader.Group));
+            return readers.ConvertAll(reader => new GroupRow(reader.Entry, [reader]));
+        }
+
         Dictionary<string, bool> visible = [];
-        bool MaySee(TopicReader reader) => visible.TryGetValue(reader.Topic, out bool may) ? may : visible[reader.Topic] = call.Caller.MayTopic(AclOperation.Describe, reader.Topic);
-        bool Matches(GroupEntry group) => part is null || group.Report.Id.Contains(part, StringComparison.OrdinalIgnoreCase);
-        return topic is not null
-            ? index.ReadersOf(call, topic).FindAll(reader => Matches(reader.Entry)).ConvertAll(reader => new GroupRow(reader.Entry, [reader]))
-            : index.Groups.FindAll(group => Matches(group) && call.Caller.MayGroup(AclOperation.Describe, group.Report.Id))
-                .ConvertAll(group => new GroupRow(group, group.Topics.TrueForAll(MaySee) ? group.Topics : group.Topics.FindAll(MaySee)));
+        return index.Groups
+            .FindAll(group => Matches(group.Report.Id) && call.Caller.MayGroup(AclOperation.Describe, group.Report.Id))
+            .ConvertAll(group => new GroupRow(group, group.Topics.FindAll(MaySee)));
+
+        bool Matches(string id) => part is null || id.Contains(part, StringComparison.OrdinalIgnoreCase);
+
+        bool MaySee(TopicReader reader)
+        {
+            if (!visible.TryGetValue(reader.Topic, out bool maySee))
+            {
+                maySee = call.Caller.MayTopic(AclOperation.Describe, reader.Topic);
+                visible[reader.Topic] = maySee;
+            }
+
+            return maySee;
+        }
     }
 
     /// <summary>Sorts by id, type, state, members, lag or changed. A leading minus reverses the order.</summary>
@@ -63,7 +79,7 @@ internal static class GroupList
         return sort == "id" ? rows : [.. rows.Order(Comparer<GroupRow>.Create((left, right) => sign * compare(left, right)))];
     }
 
-    public static async Task ReplyAsync(ConsoleCall call)
+    public async Task ReplyAsync(ConsoleCall call)
     {
         string? topic = call.Query("topic");
         if (topic is not null)
@@ -71,51 +87,57 @@ internal static class GroupList
             call.Caller.DemandTopic(AclOperation.Describe, topic);
         }
 
-        (int limit, int first, bool withOffsets) = (call.Limit(100), (int)(call.Number("after", 0, int.MaxValue) ?? call.Number("offset", 0, int.MaxValue) ?? 0), call.Flag("offsets"));
-        GroupIndex index = await GroupIndex.ReadAsync(call);
+        int limit = call.Limit(100);
+        int first = (int)(call.Number("after", 0, int.MaxValue) ?? call.Number("offset", 0, int.MaxValue) ?? 0);
+        bool withOffsets = call.Flag("offsets");
+        GroupIndex index = await groupIndex.ReadAsync(call);
         List<GroupRow> rows = Sort(RowsOf(call, index, topic, call.Query("q")), call.Query("sort") ?? "id");
-        await call.ReplyAsync(json =>
+        List<ListedGroup> page = LimitSize(rows.Skip(first).Take(limit).Select(row => ToListed(row, withOffsets)));
+        int next = first + page.Count;
+        var reply = new GroupListReply
         {
-            int next = first;
-            json.WriteStartArray("groups");
-            for (; next < rows.Count && next - first < limit && json.BytesCommitted + json.BytesPending < MaxBytes; next++)
-            {
-                Write(json, rows[next], withOffsets);
-            }
-
-            json.WriteEndArray();
-            json.WriteNumber("offset", first);
-            json.WriteNumber("total", rows.Count);
-            json.WriteString("after", next < rows.Count ? $"{next}" : null);
-            json.WriteTexts("unanswered", index.Unanswered.Select(broker => $"The groups of broker {broker.Id} are missing: {broker.Reason}."));
-        });
+            Groups = page,
+            Offset = first,
+            Total = rows.Count,
+            After = next < rows.Count ? $"{next}" : null,
+            Unanswered = index.Unanswered.ConvertAll(broker => $"The groups of broker {broker.Id} are missing: {broker.Reason}."),
+        };
+        await call.ReplyAsync(reply, GroupJson.Default.GroupListReply);
     }
 
-    /// <summary>Writes a row as an object.</summary>
-    public static void Write(Utf8JsonWriter json, GroupRow row, bool withOffsets = false)
+    /// <summary>Ends a page early if long ids or many offsets make it large.</summary>
+    private static List<ListedGroup> LimitSize(IEnumerable<ListedGroup> groups)
     {
-        json.WriteStartObject();
-        json.WriteString("id", row.Report.Id);
-        json.WriteString("type", row.Report.Type);
-        json.WriteString("state", row.Report.State);
-        json.WriteNumber("members", row.Report.Members.Count);
-        json.WriteKnown("lag", row.Lag);
-        json.WriteBoolean("growing", row.IsGrowing);
-        json.WriteKnown("changed", row.Entry.ChangedMs > 0 ? row.Entry.ChangedMs : null);
-        json.WriteNumber("topicCount", row.Topics.Count);
-        json.WriteObjects("topics", row.Topics.Take(MaxTopicsPerRow), reader =>
+        List<ListedGroup> page = [];
+        long bytes = 0;
+        foreach (ListedGroup group in groups)
         {
-            json.WriteString("name", Words.Clip(reader.Topic));
-            json.WriteKnown("lag", reader.Lag);
-            if (withOffsets)
+            page.Add(group);
+            bytes += JsonReply.ToBytes(group, GroupJson.Default.ListedGroup).Length;
+            if (bytes >= MaxBytes)
             {
-                json.WriteObjects("offsets", reader.Offsets, offset =>
-                {
-                    json.WriteNumber("partition", offset.Partition);
-                    json.WriteNumber("offset", offset.Offset);
-                });
+                break;
             }
-        });
-        json.WriteEndObject();
+        }
+
+        return page;
     }
+
+    private static ListedGroup ToListed(GroupRow row, bool withOffsets) => new()
+    {
+        Id = row.Report.Id,
+        Type = row.Report.Type,
+        State = row.Report.State,
+        Members = row.Report.Members.Count,
+        Lag = JsonNumbers.Known(row.Lag),
+        Growing = row.IsGrowing,
+        Changed = row.Entry.ChangedMs > 0 ? row.Entry.ChangedMs : null,
+        TopicCount = row.Topics.Count,
+        Topics = [.. row.Topics.Take(MaxTopicsPerRow).Select(reader => ToListed(reader, withOffsets))],
+    };
+
+    private static ConsumedTopic ToListed(TopicReader reader, bool withOffsets) => new(
+        Words.Clip(reader.Topic),
+        JsonNumbers.Known(reader.Lag),
+        withOffsets ? reader.Offsets.ConvertAll(offset => new StoredOffset(offset.Partition, offset.Offset)) : null);
 }

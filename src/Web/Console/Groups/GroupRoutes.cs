@@ -3,12 +3,12 @@ using Compat.Web.Console.Api;
 namespace Compat.Web.Console.Groups;
 
 /// <summary>Groups of every type: the list, holders and lag, moving offsets, and deletion.</summary>
-internal static class GroupRoutes
+internal sealed class GroupRoutes(GroupIndexReader groupIndex)
 {
-    public static void Add(RouteTable routes)
+    public void Add(RouteTable routes)
     {
-        routes.Get("groups", GroupList.ReplyAsync);
-        routes.Get("groups/{group}", GroupPage.ReplyAsync);
+        routes.Get("groups", new GroupList(groupIndex).ReplyAsync);
+        routes.Get("groups/{group}", new GroupPage(groupIndex.History).ReplyAsync);
         routes.Post("groups/{group}/offsets", GroupChanges.MoveAsync);
         routes.Delete("groups/{group}", GroupChanges.DeleteAsync);
     }

@@ -1,5 +1,3 @@
-using System.Text.Json;
-
 namespace Compat.Web.Console.Groups;
 
 /// <summary>The lag of groups over the last minutes. The polls of open pages take the samples, so there are none from before.</summary>
@@ -59,33 +57,14 @@ internal sealed class LagHistory
         }
     }
 
-    /// <summary>Writes a group's samples as pairs of time and lag into the current array.</summary>
-    public void Write(Utf8JsonWriter json, string group)
+    /// <summary>A group's samples as pairs of time and lag.</summary>
+    public List<long[]> SamplesOf(string group)
     {
         lock (_samples)
         {
-            List<long> samples = _samples.GetValueOrDefault(group) ?? [];
-            for (int index = 0; index < samples.Count; index += 2)
-            {
-                json.WriteStartArray();
-                json.WriteNumberValue(samples[index]);
-                json.WriteNumberValue(samples[index + 1]);
-                json.WriteEndArray();
-            }
+            return _samples.TryGetValue(group, out List<long>? samples) ? [.. samples.Chunk(2)] : [];
         }
     }
 
-    private string FindOldest()
-    {
-        (string oldest, long oldestMs) = ("", long.MaxValue);
-        foreach ((string group, List<long> samples) in _samples)
-        {
-            if (samples[^2] < oldestMs)
-            {
-                (oldest, oldestMs) = (group, samples[^2]);
-            }
-        }
-
-        return oldest;
-    }
+    private string FindOldest() => _samples.Keys.MinBy(group => _samples[group][^2])!;
 }

@@ -12,7 +12,8 @@ internal sealed class Member
 
     public Member(MemberReport report, MemberActivity? activity, long nowMs)
     {
-        (Report, Activity) = (report, activity);
+        Report = report;
+        Activity = activity;
 
         // Clients send at least three heartbeats in a session.
         bool isSilent = report.HeardMs >= 0 && nowMs - report.HeardMs > ((report.SessionEndsMs - report.HeardMs) / 3) + 1000;
@@ -20,19 +21,24 @@ internal sealed class Member
         string removal = $"The group removes it in {Words.Duration(removedMs - nowMs)}.";
         (Status, Note) = report.Step switch
         {
-            MemberSteps.Away => ("away", $"It left and keeps its partitions as a static member. {removal}"),
-            _ when activity is { ClosedMs: >= 0 } && removedMs >= 0 =>
-                ("disconnected", $"Its connection closed {Words.Duration(nowMs - activity.ClosedMs)} ago, and it did not leave the group. {removal}"),
-            _ when isSilent => ("silent", $"It has sent no heartbeat for {Words.Duration(nowMs - report.HeardMs)}. {removal}"),
-            MemberSteps.Waits => ("rebalancing", "It waits for other members."),
-            not MemberSteps.Settled => ("rebalancing", $"The group waits for it to {Duty}."),
-            _ when report.Holds.Count == 0 => ("idle", "It holds no partition."),
-            _ when activity is { FetchedMs: >= 0 } && nowMs - activity.FetchedMs > NoFetchMs =>
-                ("not-fetching", $"It sends heartbeats, but no fetch for {Words.Duration(nowMs - activity.FetchedMs)}. It is busy, paused or stopped in a debugger."),
-            _ when activity is { WaitsForRecords: true } => ("reading", "It waits for records."),
-            _ => ("reading", activity is { FetchedMs: >= 0 } ? "It fetches records." : "It sends heartbeats."),
+            MemberSteps.Away => (MemberStatus.Away, $"It left and keeps its partitions as a static member. {removal}"),
+            _ when activity is { ClosedMs: >= 0 } && removedMs >= 0 => (
+                MemberStatus.Disconnected,
+                $"Its connection closed {Words.Duration(nowMs - activity.ClosedMs)} ago, and it did not leave the group. {removal}"),
+            _ when isSilent => (
+                MemberStatus.Silent,
+                $"It has sent no heartbeat for {Words.Duration(nowMs - report.HeardMs)}. {removal}"),
+            MemberSteps.Waits => (MemberStatus.Rebalancing, "It waits for other members."),
+            not MemberSteps.Settled => (MemberStatus.Rebalancing, $"The group waits for it to {Duty}."),
+            _ when report.Holds.Count == 0 => (MemberStatus.Idle, "It holds no partition."),
+            _ when activity is { FetchedMs: >= 0 } && nowMs - activity.FetchedMs > NoFetchMs => (
+                MemberStatus.NotFetching,
+                $"It sends heartbeats, but no fetch for {Words.Duration(nowMs - activity.FetchedMs)}. It is busy, "
+                + "paused or stopped in a debugger."),
+            _ when activity is { WaitsForRecords: true } => (MemberStatus.Reading, "It waits for records."),
+            _ => (MemberStatus.Reading, activity is { FetchedMs: >= 0 } ? "It fetches records." : "It sends heartbeats."),
         };
-        BlockedUntilMs = Status is "away" or "disconnected" or "silent" ? removedMs : -1;
+        BlockedUntilMs = Status is MemberStatus.Away or MemberStatus.Disconnected or MemberStatus.Silent ? removedMs : -1;
     }
 
     public MemberReport Report { get; }
@@ -40,8 +46,7 @@ internal sealed class Member
     /// <summary>Null if its connections are unknown, or the caller may not see them.</summary>
     public MemberActivity? Activity { get; }
 
-    /// <summary>One of reading, idle, not-fetching, rebalancing, silent, disconnected and away.</summary>
-    public string Status { get; }
+    public MemberStatus Status { get; }
 
     /// <summary>The status in sentences whose subject is the member.</summary>
     public string Note { get; }

@@ -7,6 +7,7 @@ using Compat.Web.Console.DeadLetters;
 using Compat.Web.Console.Faults;
 using Compat.Web.Console.Groups;
 using Compat.Web.Console.Overview;
+using Compat.Web.Console.Problems;
 using Compat.Web.Console.Records;
 using Compat.Web.Console.Schemas;
 using Compat.Web.Console.Topics;
@@ -21,15 +22,27 @@ internal static class RouteList
     public static RouteTable Create(ConsoleHost host)
     {
         var routes = new RouteTable(host);
+        GroupIndexReader groups = routes.State(static () => new GroupIndexReader());
+        var transactions = new TransactionRoutes(new TransactionParties(groups));
+
+        // Causes come before their effects.
+        ProblemFinder[] problems =
+        [
+            TopicProblems.FindAsync,
+            ClientProblems.FindAsync,
+            transactions.FindProblemsAsync,
+            new GroupProblems(groups).FindAsync,
+            DeadLetterRoutes.FindProblemsAsync,
+        ];
         IndexRoute.Add(routes);
-        OverviewRoutes.Add(routes);
+        new OverviewRoutes(groups, problems).Add(routes);
         ConnectRoutes.Add(routes);
         TopicRoutes.Add(routes);
         RecordRoutes.Add(routes);
-        WhyRoutes.Add(routes);
-        GroupRoutes.Add(routes);
+        new WhyRoutes(groups).Add(routes);
+        new GroupRoutes(groups).Add(routes);
         ClientRoutes.Add(routes);
-        TransactionRoutes.Add(routes);
+        transactions.Add(routes);
         DeadLetterRoutes.Add(routes);
         FaultRoutes.Add(routes);
         SchemaRoutes.Add(routes);

@@ -1,19 +1,15 @@
-using Compat.Brokers.Clients;
-using Compat.Brokers.Hosting;
 using Compat.Replication.Metadata;
 using Compat.Web.Console.Api;
 using Compat.Web.Console.Clients;
-using Compat.Web.Console.DeadLetters;
 using Compat.Web.Console.Groups;
 using Compat.Web.Console.Problems;
 using Compat.Web.Console.Topics;
-using Compat.Web.Console.Transactions;
 using Compat.Wire;
 
 namespace Compat.Web.Console.Overview;
 
 /// <summary>The problems of all areas, and the totals of the cluster. Both have only what the caller may see.</summary>
-internal static class OverviewRoutes
+internal sealed class OverviewRoutes(GroupIndexReader groupIndex, IReadOnlyList<ProblemFinder> finders)
 {
     /// <summary>Each area has few places in the list, so that one with many problems does not hide the others.</summary>
     private const int MaxProblemsPerArea = 5;
@@ -21,46 +17,29 @@ internal static class OverviewRoutes
     /// <summary>The chart is the sum of this many topics, the busiest first.</summary>
     private const int MaxCharted = 100;
 
-    public static void Add(RouteTable routes)
+    public void Add(RouteTable routes)
     {
         routes.Get("overview", SummarizeAsync);
         routes.Get("overview/throughput", ChartAsync);
-        routes.Get("overview/clients", ListNewestClientsAsync);
+        routes.Get("overview/clients", ClientRoutes.ListNewestAsync);
     }
 
-    private static async Task SummarizeAsync(ConsoleCall call)
+    private async Task SummarizeAsync(ConsoleCall call)
     {
         int limit = call.Limit(MaxProblemsPerArea, Problem.Limit);
-
-        // Causes come before their effects.
-        Task<List<Problem>>[] areas =
-        [
-            Task.FromResult(FindBrokersDown(call)),
-            TopicProblems.FindAsync(call),
-            ClientProblems.FindAsync(call),
-            TransactionRoutes.FindProblemsAsync(call),
-            GroupProblems.FindAsync(call),
-            DeadLetterRoutes.FindProblemsAsync(call),
-        ];
-        List<Problem>[] problems = await Task.WhenAll(areas);
-        List<GroupRow> groups = GroupList.RowsOf(call, await GroupIndex.ReadAsync(call));
-        await call.ReplyAsync(json =>
+        List<Problem>[] problems = [FindBrokersDown(call), .. await Task.WhenAll(finders.Select(find => find(call)))];
+        List<GroupRow> groups = GroupList.RowsOf(call, await groupIndex.ReadAsync(call));
+        var reply = new OverviewReply
         {
-            long lag = 0;
-            groups.ForEach(group => lag += group.Lag ?? 0);
-            json.WriteString("bootstrap", call.Bootstrap);
-            json.WriteNumber("brokers", call.Image.Cluster.Brokers.Values.Count(broker => !broker.Fenced));
-            json.WriteNumber("topics", FindTopics(call).Count);
-            json.WriteNumber("groups", groups.Count);
-            json.WriteNumber("lag", lag);
-            json.WriteNumber("problemCount", problems.Sum(area => area.Count));
-            json.WriteObjects("problems", problems.SelectMany(area => area.Take(limit)), problem =>
-            {
-                json.WriteString("message", problem.Message);
-                json.WriteString("remedy", problem.Remedy);
-                json.WriteString("link", problem.Link);
-            });
-        });
+            Bootstrap = call.Bootstrap,
+            Brokers = call.Image.Cluster.Brokers.Values.Count(broker => !broker.Fenced),
+            Topics = FindTopics(call).Count,
+            Groups = groups.Count,
+            Lag = groups.Sum(group => group.Lag ?? 0),
+            ProblemCount = problems.Sum(area => area.Count),
+            Problems = [.. problems.SelectMany(area => area.Take(limit))],
+        };
+        await call.ReplyAsync(reply, OverviewJson.Default.OverviewReply);
     }
 
     private static List<Problem> FindBrokersDown(ConsoleCall call) => !call.Caller.MayCluster(AclOperation.Describe) ? [] :
@@ -73,25 +52,6 @@ internal static class OverviewRoutes
 
     private static List<TopicImage> FindTopics(ConsoleCall call) =>
         [.. call.Image.Topics.ByName.Values.Where(topic => !TopicList.IsInternal(topic) && call.Caller.MayTopic(AclOperation.Describe, topic.Name))];
-
-    /// <summary>The clients that connected last. A visitor's own client is the first, however many others there are.</summary>
-    private static async Task ListNewestClientsAsync(ConsoleCall call)
-    {
-        int limit = call.Limit(8, 100);
-        List<ClientSummary> clients = (await ClusterClients.ReadAsync(call, new ClientQuery())).Clients.FindAll(client => client.Identity.ClientId != ConsoleHost.ClientId);
-        await call.ReplyAsync(json =>
-        {
-            json.WriteObjects("clients", clients.OrderBy(client => -ConnectedAt(client)).Take(limit), client => ClientRoutes.Write(json, client, ClientRoutes.MaxListedTopics));
-            json.WriteNumber("total", clients.Count);
-        });
-
-        static long ConnectedAt(ClientSummary client)
-        {
-            long last = 0;
-            client.Connections.ForEach(connection => last = Math.Max(last, connection.OpenedAt));
-            return last;
-        }
-    }
 
     private static async Task ChartAsync(ConsoleCall call)
     {
@@ -107,21 +67,21 @@ internal static class OverviewRoutes
         }
 
         ClusterFigures figures = await ClusterFigures.ReadAsync(call, topics, FigureKind.Chart);
-        await call.ReplyAsync(json =>
+        long[] sums = new long[PartitionMeter.ChartSteps];
+        foreach (TopicImage topic in topics)
         {
-            json.WriteNumber("from", from);
-            json.WriteNumber("stepMs", PartitionMeter.StepMs);
-            json.WriteStartArray("records");
-            for (int step = 0; step < PartitionMeter.ChartSteps; step++)
+            if (figures[topic.Name].Numbers is not { Length: > 0 } records)
             {
-                long sum = 0;
-                topics.ForEach(topic => sum += figures[topic.Name].Numbers is { Length: > 0 } records ? records[step] : 0);
-                json.WriteNumberValue(sum);
+                continue;
             }
 
-            json.WriteEndArray();
-            json.WriteBoolean("complete", isComplete);
-            json.WriteTexts("missing", figures.Missing);
-        });
+            for (int step = 0; step < sums.Length; step++)
+            {
+                sums[step] += records[step];
+            }
+        }
+
+        var reply = new ThroughputReply(from, PartitionMeter.StepMs, sums, isComplete, [.. figures.Missing]);
+        await call.ReplyAsync(reply, OverviewJson.Default.ThroughputReply);
     }
 }

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Compat.Brokers.Clients;
 using Compat.Replication.Metadata;
 using Compat.Web.Console.Api;
@@ -61,6 +60,10 @@ internal sealed class OpenTransaction
 
     public long ProducerId => _state.ProducerId;
 
+    public int ProducerEpoch => _state.ProducerEpoch;
+
+    public string State => _state.TransactionState;
+
     public long StartedMs => _state.TransactionStartTimeMs;
 
     public int TimeoutMs => _state.TransactionTimeoutMs;
@@ -103,30 +106,5 @@ internal sealed class OpenTransaction
             return $"hides {(PartitionCount > MaxPartitions ? "at least " : "")}{Wording.Count(hidden, "record")} of {Words.List(held.ConvertAll(each => each.Name))} "
                 + $"from {(groups.Count == 0 ? "committed readers" : Words.List([.. groups.Distinct().Select(Words.Clip)]))}";
         }
-    }
-
-    public void Write(Utf8JsonWriter json)
-    {
-        json.WriteString("id", Id);
-        json.WriteString("state", _state.TransactionState);
-        json.WriteString("producerId", $"{ProducerId}");
-        json.WriteNumber("producerEpoch", _state.ProducerEpoch);
-        json.WriteNumber("started", StartedMs);
-        json.WriteNumber("ageMs", AgeMs);
-        json.WriteNumber("timeoutMs", TimeoutMs);
-        json.WriteNumber("leftMs", LeftMs);
-        json.WriteString("effect", Effect);
-        json.WriteString("client", Client?.Id);
-        json.WriteString("clientName", Client?.Name);
-        json.WriteBoolean("commitsOffsets", CommitsOffsets);
-        json.WriteNumber("partitionCount", PartitionCount);
-        json.WriteObjects("partitions", Partitions, partition =>
-        {
-            json.WriteString("topic", partition.Partition.Topic);
-            json.WriteNumber("partition", partition.Partition.Partition);
-            json.WriteString("firstOffset", partition.FirstOffset < 0 ? null : $"{partition.FirstOffset}");
-            json.WriteNumberOrNull("hidden", partition.Hidden < 0 ? null : partition.Hidden);
-            json.WriteTexts("groups", partition.Groups);
-        });
     }
 }

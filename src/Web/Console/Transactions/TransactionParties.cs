@@ -9,14 +9,14 @@ using static Compat.Wire.Messages.ReportGroupsResponse;
 namespace Compat.Web.Console.Transactions;
 
 /// <summary>Finds the client of each transaction, and the groups that wait for it.</summary>
-internal static class TransactionParties
+internal sealed class TransactionParties(GroupIndexReader groupIndex)
 {
     /// <summary>The most groups that a partition names.</summary>
     private const int MaxGroups = 10;
 
-    public static async Task AddAsync(ConsoleCall call, List<OpenTransaction> transactions)
+    public async Task AddAsync(ConsoleCall call, List<OpenTransaction> transactions)
     {
-        Task<GroupIndex> reading = GroupIndex.ReadAsync(call);
+        Task<GroupIndex> reading = groupIndex.ReadAsync(call);
         List<ConnectionReport> connections = (await ClusterClients.ReadAsync(call, new ClientQuery { WithPositions = true })).Connections;
         GroupIndex index = await reading;
         var activities = new MemberActivities(connections);

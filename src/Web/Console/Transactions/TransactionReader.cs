@@ -10,7 +10,7 @@ using static Compat.Wire.Messages.DescribeTransactionsResponse;
 namespace Compat.Web.Console.Transactions;
 
 /// <summary>Reads open transactions with Kafka's requests, so the brokers leave out what the caller may not see. What a broker does not answer in time is missing.</summary>
-internal sealed class TransactionReader(ConsoleCall call)
+internal sealed class TransactionReader(ConsoleCall call, TransactionParties parties)
 {
     /// <summary>The most transactions of one coordinator that are described.</summary>
     private const int MaxDescribed = 10_000;
@@ -107,7 +107,7 @@ internal sealed class TransactionReader(ConsoleCall call)
             return;
         }
 
-        await TransactionParties.AddAsync(call, transactions);
+        await parties.AddAsync(call, transactions);
         List<TopicPartition> readable = [];
         foreach (HeldPartition held in transactions.SelectMany(transaction => transaction.Partitions))
         {

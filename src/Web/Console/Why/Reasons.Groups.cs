@@ -152,7 +152,7 @@ internal static partial class Reasons
             };
         }
 
-        if (holder is null or { Status: "rebalancing" } && group.Rebalance is { } rebalance)
+        if (holder is null or { Status: MemberStatus.Rebalancing } && group.Rebalance is { } rebalance)
         {
             return new("rebalancing", rebalance) { UntilMs = group.RebalanceEndsMs };
         }

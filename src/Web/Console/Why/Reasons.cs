@@ -77,7 +77,8 @@ internal static partial class Reasons
         string code = LogVisibility.NameOf(states) ?? "";
         if (states.HasFlag(RecordStates.Marker))
         {
-            return new(code, "It is the marker that ends a transaction. It has an offset, but clients never pass it to their application.");
+            return new(
+                code, "It is the marker that ends a transaction. It has an offset, but clients never pass it to their application.");
         }
 
         if (states.HasFlag(RecordStates.Aborted))

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Compat.Brokers.Clients;
 using Compat.Brokers.Views;
 using Compat.Replication.Metadata;
@@ -12,7 +11,7 @@ using static Compat.Wire.Messages.ReportGroupsResponse;
 namespace Compat.Web.Console.Why;
 
 /// <summary>Collects the facts for <see cref="Reasons"/>. The partition's leader answers, because only it knows the replicas and the locks of share groups.</summary>
-internal static class WhyRoutes
+internal sealed class WhyRoutes(GroupIndexReader groupIndex)
 {
     private const int MaxGroups = 10;
     private const int MaxGroupIdLength = 10_000;
@@ -20,19 +19,27 @@ internal static class WhyRoutes
     /// <summary>The leader may wait for a group coordinator, a transaction coordinator and the clients of a broker that hangs.</summary>
     private const int LeaderTimeoutMs = 10_000;
 
-    public static void Add(RouteTable routes) => routes.Get("topics/{topic}/records/{partition}/{offset}/why", ReplyAsync);
+    public void Add(RouteTable routes) => routes.Get("topics/{topic}/records/{partition}/{offset}/why", ReplyAsync);
 
-    private static async Task ReplyAsync(ConsoleCall call)
+    private async Task ReplyAsync(ConsoleCall call)
     {
         TopicImage topic = call.Topic(AclOperation.Read);
-        (int index, long offset, string? asked) = ((int)call.PathNumber("partition", 0, int.MaxValue), call.PathNumber("offset"), call.Query("group"));
-        if (asked is not null)
+        int index = (int)call.PathNumber("partition", 0, int.MaxValue);
+        long offset = call.PathNumber("offset");
+        string? asked = call.Query("group");
+        if (asked?.Length > MaxGroupIdLength)
         {
-            call.Caller.DemandGroup(AclOperation.Describe, asked.Length <= MaxGroupIdLength ? asked : throw ConsoleException.BadRequest($"group may have at most {MaxGroupIdLength} characters."));
+            throw ConsoleException.BadRequest($"group may have at most {MaxGroupIdLength} characters.");
         }
 
-        int leader = topic.Partition(index)?.Leader
-            ?? throw ConsoleException.Of(ErrorCode.UnknownTopicOrPartition, $"The topic {ConsoleException.Quote(topic.Name)} has the partitions 0 to {topic.Partitions.Length - 1}.");
+        if (asked is not null)
+        {
+            call.Caller.DemandGroup(AclOperation.Describe, asked);
+        }
+
+        int leader = topic.Partition(index)?.Leader ?? throw ConsoleException.Of(
+            ErrorCode.UnknownTopicOrPartition,
+            $"The topic {ConsoleException.Quote(topic.Name)} has the partitions 0 to {topic.Partitions.Length - 1}.");
         if (leader >= 0 && leader != call.Host.NodeId)
         {
             await call.ForwardAsync(leader, LeaderTimeoutMs);
@@ -41,47 +48,61 @@ internal static class WhyRoutes
 
         if (!call.Host.Partitions.TryGet(topic.Id, index, out Partition? partition) || !partition.IsLeader)
         {
-            throw ConsoleException.Of(ErrorCode.LeaderNotAvailable, $"Partition {index} has no leader, so no consumer can read it. Start the broker that has it.");
+            throw ConsoleException.Of(
+                ErrorCode.LeaderNotAvailable,
+                $"Partition {index} has no leader, so no consumer can read it. Start the broker that has it.");
         }
 
         RecordFacts record = RecordLookup.Read(partition, offset);
         await DescribeAsync(call, record.Transaction);
-        List<string> ids = asked is not null ? [asked] : (await GroupIndex.ReadAsync(call)).ReadersOf(call, topic.Name) is var readers
-            ? [.. readers.Where(reader => reader.Members > 0).Concat(readers.Where(reader => reader.Members == 0)).Select(reader => reader.Group)] : [];
+        List<string> ids = asked is null ? await FindReadersAsync(call, topic.Name) : [asked];
         List<GroupFacts> groups = ids.Count == 0 ? [] : await ReadGroupsAsync(call, [.. ids.Take(MaxGroups)], partition, offset);
+        GroupFacts? askedGroup = asked is null ? null : groups[0];
         long nowMs = call.NowMs;
-        await call.ReplyAsync(json =>
+        var reply = new WhyReply(Reasons.Find(record, askedGroup, nowMs), askedGroup)
         {
-            json.WriteString("topic", topic.Name);
-            json.WriteNumber("partition", index);
-            json.WriteNumber("offset", offset);
-            json.WriteNumber("now", nowMs);
-            Write(json, record, asked is null ? null : groups[0], nowMs);
-            if (record.Transaction is { } transaction)
-            {
-                Write(json, transaction);
-            }
+            Topic = topic.Name,
+            Partition = index,
+            Offset = offset,
+            Now = nowMs,
+            Transaction = record.Transaction is null ? null : ToReply(record.Transaction),
+            GroupCount = asked is null ? ids.Count : null,
+            Groups = asked is null ? groups.ConvertAll(group => new GroupReason(Reasons.Find(record, group, nowMs), group)) : null,
+        };
+        await call.ReplyAsync(reply, WhyJson.Default.WhyReply);
+    }
 
-            if (asked is null)
-            {
-                json.WriteNumber("groupCount", ids.Count);
-                json.WriteObjects("groups", groups, group => Write(json, record, group, nowMs));
-            }
-        });
+    /// <summary>The groups that read a topic. Those with members come first.</summary>
+    private async Task<List<string>> FindReadersAsync(ConsoleCall call, string topic)
+    {
+        GroupIndex index = await groupIndex.ReadAsync(call);
+        return [.. index.ReadersOf(call, topic).OrderBy(reader => reader.Members == 0).Select(reader => reader.Group)];
     }
 
     private static async Task DescribeAsync(ConsoleCall call, TransactionFacts? transaction)
     {
-        if (transaction is not null && await call.Host.View.FindTransactionAsync(transaction.ProducerId) is { } found
-            && call.Caller.May(AclOperation.Describe, AclResourceType.TransactionalId, found.TransactionalId))
+        if (transaction is null || await call.Host.View.FindTransactionAsync(transaction.ProducerId) is not { } found)
         {
-            (transaction.Id, transaction.State) = (found.TransactionalId, found.TransactionState);
-            (transaction.StartedMs, transaction.EndsMs) = (found.TransactionStartTimeMs, found.TransactionStartTimeMs + found.TransactionTimeoutMs);
-            List<ConnectionReport> connections = (await ClusterClients.ReadAsync(call, new ClientQuery())).Connections.FindAll(each => each.TransactionalId == found.TransactionalId);
-            ClientIdentity? client = (connections.Find(each => each.ClosedAt == 0) ?? connections.LastOrDefault())?.Client;
-            (transaction.Client, transaction.ClientLink) = (client?.Name, client?.Id);
-            transaction.IsClientGone = client is not null && connections.TrueForAll(each => each.ClosedAt > 0);
+            return;
         }
+
+        if (!call.Caller.May(AclOperation.Describe, AclResourceType.TransactionalId, found.TransactionalId))
+        {
+            return;
+        }
+
+        transaction.Id = found.TransactionalId;
+        transaction.State = found.TransactionState;
+        transaction.StartedMs = found.TransactionStartTimeMs;
+        transaction.EndsMs = found.TransactionStartTimeMs + found.TransactionTimeoutMs;
+
+        ClusterClients clients = await ClusterClients.ReadAsync(call, new ClientQuery());
+        List<ConnectionReport> connections = clients.Connections.FindAll(each => each.TransactionalId == found.TransactionalId);
+        ConnectionReport? open = connections.Find(each => each.ClosedAt == 0);
+        ClientIdentity? client = (open ?? connections.LastOrDefault())?.Client;
+        transaction.Client = client?.Name;
+        transaction.ClientLink = client?.Id;
+        transaction.IsClientGone = client is not null && open is null;
     }
 
     private static async Task<List<GroupFacts>> ReadGroupsAsync(ConsoleCall call, List<string> ids, Partition partition, long offset)
@@ -103,44 +124,23 @@ internal static class WhyRoutes
             groups.Add(facts);
             if (facts.Detail is { IsShare: true })
             {
-                (facts.Share, facts.Delivery) = (view.ConfigOfGroup(id).Share, await view.FindDeliveryAsync(id, partition, offset));
+                facts.Share = view.ConfigOfGroup(id).Share;
+                facts.Delivery = await view.FindDeliveryAsync(id, partition, offset);
             }
         }
 
         return groups;
     }
 
-    private static void Write(Utf8JsonWriter json, RecordFacts record, GroupFacts? group, long nowMs)
+    private static BlockingTransaction ToReply(TransactionFacts transaction) => new()
     {
-        Reason reason = Reasons.Find(record, group, nowMs);
-        json.WriteString("group", group?.Id);
-        json.WriteString("reason", reason.Code);
-        json.WriteString("message", reason.Message);
-        json.WriteString("remedy", reason.Remedy);
-        json.WriteKnown("until", reason.UntilMs);
-        json.WriteString("setting", reason.Setting);
-        json.WriteString("link", reason.Link);
-        json.WriteKnown("behind", reason.BehindOffset);
-        json.WriteString("member", reason.Member?.Report.Id);
-        json.WriteString("client", reason.Member?.Activity?.Link);
-        if (group is { Share: { } share, Delivery.Count: > 0 })
-        {
-            json.WriteNumber("deliveries", group.Delivery.Count);
-            json.WriteNumber("deliveryLimit", share.Delivery.DeliveryCount);
-        }
-    }
-
-    private static void Write(Utf8JsonWriter json, TransactionFacts transaction)
-    {
-        json.WriteStartObject("transaction");
-        json.WriteString("id", transaction.Id);
-        json.WriteString("producerId", $"{transaction.ProducerId}");
-        json.WriteNumber("firstOffset", transaction.FirstOffset);
-        json.WriteString("state", transaction.State);
-        json.WriteKnown("started", transaction.StartedMs);
-        json.WriteKnown("ends", transaction.EndsMs);
-        json.WriteString("clientId", transaction.Client);
-        json.WriteString("client", transaction.ClientLink);
-        json.WriteEndObject();
-    }
+        Id = transaction.Id,
+        ProducerId = $"{transaction.ProducerId}",
+        FirstOffset = transaction.FirstOffset,
+        State = transaction.State,
+        Started = JsonNumbers.Known(transaction.StartedMs),
+        Ends = JsonNumbers.Known(transaction.EndsMs),
+        ClientId = transaction.Client,
+        Client = transaction.ClientLink,
+    };
 }

@@ -2,7 +2,6 @@ using System.Text.Json;
 using Compat.Brokers.Clients;
 using Compat.Brokers.Views;
 using Compat.Coordination.Groups.Common;
-using Compat.Web.Console.Api;
 using Compat.Web.Console.Groups;
 using Compat.Wire;
 using static Compat.Wire.Messages.ReportGroupsResponse;
@@ -26,7 +25,8 @@ public sealed class GroupRulesTests
 
         var member = new Member(report, activities.Of(new GroupReport { Id = "g" }, report), Start);
 
-        Assert.Equal((expected, expected == "silent" ? report.SessionEndsMs : -1), (member.Status, member.BlockedUntilMs));
+        Assert.Equal(expected, JsonSerializer.SerializeToElement(member.Status, GroupJson.Default.MemberStatus).GetString());
+        Assert.Equal(expected == "silent" ? report.SessionEndsMs : -1, member.BlockedUntilMs);
     }
 
     [Theory]
@@ -72,12 +72,8 @@ public sealed class GroupRulesTests
             history.Add("watched", Start + ms, 1, isWatched: true);
         }
 
-        Assert.Equal([0, 1, 0, 300], ((string[])["0", "1", $"{LagHistory.MaxGroups}", "watched"]).Select(group => JsonDocument.Parse(JsonReply.ToBytes(json =>
-        {
-            json.WriteStartArray("samples");
-            history.Write(json, group);
-            json.WriteEndArray();
-        })).RootElement.GetProperty("samples").GetArrayLength()));
+        string[] groups = ["0", "1", $"{LagHistory.MaxGroups}", "watched"];
+        Assert.Equal([0, 1, 0, 300], groups.Select(group => history.SamplesOf(group).Count));
     }
 
     [Theory]
@@ -91,12 +87,7 @@ public sealed class GroupRulesTests
             history.Add("g", Start + ms, 1, isWatched: true);
         }
 
-        Assert.Equal(samples, JsonDocument.Parse(JsonReply.ToBytes(json =>
-        {
-            json.WriteStartArray("samples");
-            history.Write(json, "g");
-            json.WriteEndArray();
-        })).RootElement.GetProperty("samples").GetArrayLength());
+        Assert.Equal(samples, history.SamplesOf("g").Count);
     }
 
     private static MemberReport Holder(long heardMs) =>
@@ -104,9 +95,8 @@ public sealed class GroupRulesTests
 
     private static ConnectionReport Connection(long opened, string? member = null, long fetched = 0, long position = -1)
     {
-        var connection = new ConnectionReport
+        var connection = new ConnectionReport(new ClientIdentity("rdkafka", "", "localhost", ""))
         {
-            Client = new ClientIdentity("rdkafka", "", "localhost", ""),
             Listener = "",
             OpenedAt = opened,
             LastFetchAt = fetched,

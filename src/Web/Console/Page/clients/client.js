@@ -1,14 +1,14 @@
 import { formatCount, formatWhen, Header, html, mayWrite, Name, Notice, path, Pending, plural, Section, session, Status, Table, usePoll, withQuery } from '../ui/index.js';
 import { byFirstTime, Missing, nameOf, RequestList, Setting, userOf, WaitNotice } from './parts.js';
 
-/** @import { ClientDetails, ConnectionInfo, RequestInfo, TopicUse } from './api.js' */
+/** @import { ClientReply, ConnectionReport, RequestReport, TopicReport } from './json.js' */
 
 const MOST_WAITS = 5;
 
 /** @param {number} [time] */
 const when = time => time && formatWhen(time);
 
-/** @type {import('../ui/table.js').Column<TopicUse>[]} */
+/** @type {import('../ui/table.js').Column<TopicReport>[]} */
 const topicColumns = [
     { title: 'Topic', cell: topic => html`<${Name} text=${topic.name} />` },
     { title: 'Written', width: '90px', number: true, cell: topic => formatCount(topic.written) },
@@ -16,7 +16,7 @@ const topicColumns = [
     { title: 'Last record', width: '100px', number: true, cell: topic => when(Math.max(topic.lastWriteAt ?? 0, topic.lastReadAt ?? 0)) || '' },
 ];
 
-/** @type {import('../ui/table.js').Column<ConnectionInfo>[]} */
+/** @type {import('../ui/table.js').Column<ConnectionReport>[]} */
 const connectionColumns = [
     { title: 'Port', width: '60px', cell: connection => connection.port },
     { title: 'Broker', width: '60px', cell: connection => connection.broker },
@@ -30,7 +30,7 @@ const connectionColumns = [
 /** @param {{client: string}} props The client's id in the console, or its `client.id`. */
 export function Client({ client: id }) {
     const poll = usePoll(path`clients/${id}`);
-    /** @type {ClientDetails | undefined} */
+    /** @type {ClientReply | undefined} */
     const client = poll.data;
     const parent = { label: 'Clients', href: '#/clients' };
     if (!client) return html`<${Header} title="Client" parent=${parent} /><${Pending} poll=${poll} what="the client" />`;
@@ -55,12 +55,12 @@ export function Client({ client: id }) {
             ${client.topics.length > 0 && html`
                 <${Section} title="Topics">
                     <${Table} label="Topics" columns=${topicColumns} rows=${client.topics} maxRows=${8}
-                        rowKey=${(/** @type {TopicUse} */ topic) => topic.name} href=${(/** @type {TopicUse} */ topic) => path`#/topics/${topic.name}`} />
+                        rowKey=${(/** @type {TopicReport} */ topic) => topic.name} href=${(/** @type {TopicReport} */ topic) => path`#/topics/${topic.name}`} />
                 <//>`}
             ${client.connections.length > 0 && html`
                 <${Section} title="Connections">
                     <${Table} label="Connections" columns=${connectionColumns} rows=${client.connections} maxRows=${8}
-                        rowKey=${(/** @type {ConnectionInfo} */ connection) => `${connection.broker} ${connection.port}`} />
+                        rowKey=${(/** @type {ConnectionReport} */ connection) => `${connection.broker} ${connection.port}`} />
                     <small>Processes with the same client.id, library, user and host are shown as one client.</small>
                 <//>`}
         </div>`;
@@ -68,14 +68,14 @@ export function Client({ client: id }) {
 
 /**
  * Failures, then long waits, then the rest. Lines that repeat all the time keep their places.
- * @param {RequestInfo[]} requests
+ * @param {RequestReport[]} requests
  */
 function steady(requests) {
-    const rank = (/** @type {RequestInfo} */ request) => request.failed ? 0 : request.reason && !request.error ? 1 : 2;
+    const rank = (/** @type {RequestReport} */ request) => request.failed ? 0 : request.reason && !request.error ? 1 : 2;
     return requests.toSorted((one, other) => rank(one) - rank(other) || byFirstTime(one, other));
 }
 
-/** @param {{client: ClientDetails}} props */
+/** @param {{client: ClientReply}} props */
 function Now({ client }) {
     const { trouble } = client;
     const all = client.connections.flatMap(connection => connection.wait ?? []);

@@ -1,14 +1,14 @@
 import { Button, Empty, Filter, formatCount, Header, html, Name, path, Pending, plural, route, setQuery, Table, usePoll, useState } from '../ui/index.js';
 import { byFirstTime, Missing, nameOf, RequestList, State, userOf, Views } from './parts.js';
 
-/** @import { ClientInfo, RequestInfo, Unanswered } from './api.js' */
+/** @import { ClientListReply, ListedClient, RequestListReply, RequestReport } from './json.js' */
 
 const MOST_CLIENTS = 500, MOST_REQUESTS = 100, RECENT_MS = 10_000;
 
 /** @param {number} count */
 const countOrNothing = count => count > 0 && formatCount(count);
 
-/** @type {import('../ui/table.js').Column<ClientInfo>[]} */
+/** @type {import('../ui/table.js').Column<ListedClient>[]} */
 const columns = [
     { title: 'Client', width: '1.2fr', cell: client => html`<${Name} text=${nameOf(client)} />` },
     { title: 'State', width: '2.6fr', cell: client => html`<${State} client=${client} />` },
@@ -33,7 +33,7 @@ function useFilter(names) {
 export function Clients() {
     const filter = useFilter(['topic', 'group']);
     const poll = usePoll('clients', { ...filter.query, limit: MOST_CLIENTS });
-    /** @type {{clients: ClientInfo[], total: number, unanswered: Unanswered[]} | undefined} */
+    /** @type {ClientListReply | undefined} */
     const data = poll.data;
     const empty = filter.isSet ? html`<${Empty} title="No client matches" />`
         : html`<${Empty} title="No clients" action=${html`<a class="button" href="#/connect">Connect your code</a>`}>A client appears here with its first request.<//>`;
@@ -45,12 +45,12 @@ export function Clients() {
         <${Missing} brokers=${data?.unanswered} />
         ${data && html`
             <${Table} main anchor label="Clients" columns=${columns} rows=${data.clients} reset=${filter.query.q} empty=${empty}
-                rowKey=${(/** @type {ClientInfo} */ client) => client.id} href=${(/** @type {ClientInfo} */ client) => path`#/clients/${client.id}`} />`}`;
+                rowKey=${(/** @type {ListedClient} */ client) => client.id} href=${(/** @type {ListedClient} */ client) => path`#/clients/${client.id}`} />`}`;
 }
 
 /**
  * Lines that still repeat would change places with each poll, so the recent ones are ordered by their first time.
- * @param {RequestInfo[]} requests The newest first.
+ * @param {RequestReport[]} requests The newest first.
  */
 function steady(requests) {
     const recent = requests.filter(request => request.lastAt > requests[0].lastAt - RECENT_MS);
@@ -62,7 +62,7 @@ export function Requests() {
     const failed = route.query.has('failed') && route.query.get('failed') !== 'false';
     const [isPaused, setPaused] = useState(false);
     const poll = usePoll('requests', { ...filter.query, failed, limit: MOST_REQUESTS }, { every: isPaused ? 0 : undefined });
-    /** @type {{requests: RequestInfo[], total: number, unanswered: Unanswered[]} | undefined} */
+    /** @type {RequestListReply | undefined} */
     const data = poll.data;
     return html`
         <${Header} title=${failed ? 'Failed requests' : 'Requests'}

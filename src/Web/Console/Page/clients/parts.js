@@ -1,24 +1,24 @@
 // What the pages of clients and requests share.
 import { formatClock, formatCount, formatDuration, formatWhen, go, html, Name, Notice, path, Status, Tabs } from '../ui/index.js';
 
-/** @import { ClientInfo, Identity, RequestInfo, Unanswered, Wait } from './api.js' */
+/** @import { ListedClient, RequestReport, MissingBroker, WaitReport } from './json.js' */
 
-/** @param {Identity} client */
+/** @param {ListedClient | RequestReport} client */
 export const nameOf = client => client.clientId || `no id (${client.host})`;
 
-/** @param {Identity} client */
+/** @param {ListedClient | RequestReport} client */
 export const userOf = client => client.user === 'User:ANONYMOUS' ? '' : client.user.replace(/^User:/, '');
 
-/** `Produce to orders` @param {{api?: string, topic?: string, group?: string}} request */
+/** `Produce to orders` @param {RequestReport | WaitReport} request */
 export function describe({ api = 'Next request', topic, group }) {
     const word = api === 'Produce' ? 'to' : api.endsWith('Fetch') && api !== 'OffsetFetch' ? 'from' : 'for';
     return topic ? `${api} ${word} ${topic}` : group ? `${api} in ${group}` : api;
 }
 
-/** The newest first. @param {RequestInfo} one @param {RequestInfo} other */
+/** The newest first. @param {RequestReport} one @param {RequestReport} other */
 export const byFirstTime = (one, other) => other.firstAt - one.firstAt || describe(one).localeCompare(describe(other));
 
-/** `describe` with links. @param {{request: {api?: string, topic?: string, group?: string}}} props */
+/** `describe` with links. @param {{request: RequestReport | WaitReport}} props */
 export function Subject({ request }) {
     const name = request.topic ?? request.group, text = describe(request);
     return !name ? text : html`${text.slice(0, -name.length)}<a href=${request.topic ? path`#/topics/${name}` : path`#/groups/${name}`}>${name}</a>`;
@@ -27,7 +27,7 @@ export function Subject({ request }) {
 /** @param {{name?: string}} props */
 export const Setting = ({ name }) => name ? html` <code class="tag clients-setting" title="The setting that decides">${name}</code>` : null;
 
-/** A client's state in one line. @param {{client: ClientInfo}} props */
+/** A client's state in one line. @param {{client: ListedClient}} props */
 export function State({ client: { trouble, wait, open, lastSeen } }) {
     if (trouble) return html`<span title=${trouble.message}><${Status} tone=${trouble.waiting ? 'wait' : 'bad'}>${trouble.summary}<//></span>`;
     if (wait && !wait.routine) return html`<span title=${wait.message}><${Status} tone="wait">${wait.message}<//></span>`;
@@ -35,7 +35,7 @@ export function State({ client: { trouble, wait, open, lastSeen } }) {
         : html`<${Status} tone="good">${wait?.reason === 'records' ? 'waits for records' : 'connected'}<//>`;
 }
 
-/** @param {{wait: Wait}} props */
+/** @param {{wait: WaitReport}} props */
 export function WaitNotice({ wait }) {
     // A healthy consumer fetches again twice a second, and those times would only flicker.
     const isBrief = wait.leftMs !== undefined && wait.waitedMs + wait.leftMs < 1500 && !wait.fault;
@@ -53,7 +53,7 @@ export function WaitNotice({ wait }) {
         <//>`;
 }
 
-/** @param {{brokers?: Unanswered[]}} props */
+/** @param {{brokers?: MissingBroker[]}} props */
 export const Missing = ({ brokers = [] }) => brokers.map(({ broker, reason }) => html`
     <${Notice} tone="wait">The clients of broker ${broker} are missing. ${reason}<//>`);
 
@@ -62,7 +62,7 @@ export const Views = ({ value }) => html`
     <${Tabs} label="Views" value=${value} onChange=${(/** @type {string} */ id) => go(`#/${id}`)}
         tabs=${[{ id: 'clients', label: 'Clients' }, { id: 'requests', label: 'Requests' }, { id: 'requests?failed', label: 'Failures' }]} />`;
 
-/** Requests as a list whose sentences wrap. @param {{requests: RequestInfo[], withClient?: boolean, label: string}} props */
+/** Requests as a list whose sentences wrap. @param {{requests: RequestReport[], withClient?: boolean, label: string}} props */
 export function RequestList({ requests, withClient, label }) {
     const hasBrokers = requests.some(request => request.broker !== requests[0].broker);
     return html`
@@ -91,6 +91,6 @@ export function RequestList({ requests, withClient, label }) {
         </ul>`;
 }
 
-/** @param {RequestInfo} request */
+/** @param {RequestReport} request */
 const outcomeOf = ({ error, failed, reason, version }) =>
     error ?? (version < 0 ? 'Closed' : failed ? 'No response' : reason === 'quota' ? 'Throttled' : reason ? 'Slow' : 'OK');

@@ -1,10 +1,10 @@
 import { formatWhen, html, InlineError, Name, path, plural, Status, usePoll } from '../ui/index.js';
 
-/** @import { ClientInfo } from '../clients/api.js' */
+/** @import { ListedClient, NewestClientsReply } from '../clients/json.js' */
 
 /** The clients that came last, with what they have done. One that has left stays for as long as the broker remembers it. */
 export function Arrivals() {
-    /** @type {ReturnType<typeof usePoll<{clients: ClientInfo[], total: number}>>} */
+    /** @type {ReturnType<typeof usePoll<NewestClientsReply>>} */
     const { data, error } = usePoll('overview/clients');
     const clients = data?.clients ?? [];
     return html`
@@ -16,7 +16,7 @@ export function Arrivals() {
         ${data && data.total > clients.length && html`<a href="#/clients">All ${plural(data.total, 'client')}</a>`}`;
 }
 
-/** @param {{client: ClientInfo}} props */
+/** @param {{client: ListedClient}} props */
 function Arrival({ client: { id, clientId, software, host, port, open, lastSeen, topics, trouble } }) {
     const used = topics.filter(topic => topic.written > 0 || topic.read > 0);
     return html`

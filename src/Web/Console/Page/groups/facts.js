@@ -1,6 +1,6 @@
 import { formatClock, formatCount, html, Name, path, Status } from '../ui/index.js';
 
-/** @import { Member } from './api.js' */
+/** @import { ListedMember } from './json.js' */
 
 export const UNKNOWN = html`<span class="quiet">–</span>`;
 
@@ -22,17 +22,17 @@ function roughly(milliseconds) {
 /** @param {number | null} time @param {number} now */
 export const ago = (time, now) => time === null ? UNKNOWN : now - time < 1000 ? 'now' : `${roughly(now - time)} ago`;
 
-/** @param {Member} member */
+/** @param {ListedMember} member */
 export const nameOf = member => member.instanceId ?? (member.clientId || member.id);
 
-/** A member with what tells it from others of the same name. @param {Member} member */
+/** A member with what tells it from others of the same name. @param {ListedMember} member */
 export const clientOf = member => html`
     <span class="groups-client">
         <${Name} text=${nameOf(member)} href=${member.client ? path`#/clients/${member.client}` : undefined} />
         <span class="quiet">${member.port === null ? member.host : `:${member.port}`}</span>
     </span>`;
 
-/** @param {Member} member @param {number} now */
+/** @param {ListedMember} member @param {number} now */
 export function statusOf(member, now) {
     const until = member.blockedUntil === null ? '' : `, blocked until ${formatClock(member.blockedUntil)}`;
     const [tone, text] = {

@@ -4,15 +4,15 @@ import {
 import { ago, clientOf, countOf, nameOf, stateOf, statusOf, UNKNOWN } from './facts.js';
 import { MoveDialog } from './move.js';
 
-/** @import { GroupDetail, Member, Partition } from './api.js' */
+/** @import { GroupReply, ListedMember, ConsumedPartition } from './json.js' */
 /** @template Row @typedef {import('../ui/table.js').Column<Row>} Column */
 
 const SHOWN_NOTICES = 3;
 
-/** @param {GroupDetail} data @returns {Column<Partition>[]} */
+/** @param {GroupReply} data @returns {Column<ConsumedPartition>[]} */
 function partitionColumns({ members, now, type }) {
     const byId = new Map(members.map(member => [member.id, member]));
-    const holder = (/** @type {Partition} */ partition) => byId.get(partition.holders[0]);
+    const holder = (/** @type {ConsumedPartition} */ partition) => byId.get(partition.holders[0]);
     return [
         { title: 'Partition', width: '2fr', cell: row => html`<span class="groups-client"><${Name} text=${row.topic} /> <span>${row.partition}</span></span>` },
         {
@@ -37,7 +37,7 @@ function partitionColumns({ members, now, type }) {
     ];
 }
 
-/** @param {GroupDetail} data @returns {Column<Member>[]} */
+/** @param {GroupReply} data @returns {Column<ListedMember>[]} */
 const memberColumns = ({ now }) => [
     { title: 'Member', width: '2fr', cell: clientOf },
     { title: 'Software', width: '3fr', optional: true, cell: member => member.software ?? UNKNOWN },
@@ -48,7 +48,7 @@ const memberColumns = ({ now }) => [
     { title: 'Now', width: '3fr', cell: member => statusOf(member, now) },
 ];
 
-/** @param {{data: GroupDetail}} props */
+/** @param {{data: GroupReply}} props */
 function Notices({ data: { members, rebalance, missingTopics } }) {
     const troubled = members.filter(member => member.blockedUntil !== null || member.status === 'not-fetching');
     return html`
@@ -66,11 +66,11 @@ function Notices({ data: { members, rebalance, missingTopics } }) {
 export function Group({ group }) {
     const { query, onRange } = useWindow('Partitions');
     const poll = usePoll(path`groups/${group}`, query);
-    const data = /** @type {GroupDetail | undefined} */ (poll.data);
+    const data = /** @type {GroupReply | undefined} */ (poll.data);
     const close = () => setQuery({ move: null, delete: null });
 
     // A row leads to the next record that the group reads, where the page says what keeps the group from it.
-    const href = (/** @type {Partition} */ { topic, partition, offset, lag }) =>
+    const href = (/** @type {ConsumedPartition} */ { topic, partition, offset, lag }) =>
         lag && offset !== null ? path`#/topics/${topic}/${partition}/${offset}?group=${group}` : path`#/topics/${topic}?partition=${partition}`;
     return html`
         <${Header} title=${group} parent=${{ label: 'Groups', href: '#/groups' }} facts=${data ? [
@@ -87,12 +87,12 @@ export function Group({ group }) {
         ${data && html`
             <${Notices} data=${data} />
             <${Table} main label="Partitions" columns=${partitionColumns(data)} rows=${data.partitions} offset=${data.offset} count=${data.partitionCount} onRange=${onRange}
-                rowKey=${(/** @type {Partition} */ row) => `${row.topic} ${row.partition}`} href=${href}
+                rowKey=${(/** @type {ConsumedPartition} */ row) => `${row.topic} ${row.partition}`} href=${href}
                 empty=${html`<${Empty} title="No partitions">They appear when a member subscribes to a topic that exists, or commits an offset.<//>`} />
             ${data.members.length > 0 && html`
                 <${Section} title="Members">
-                    <${Table} label="Members" maxRows=${6} columns=${memberColumns(data)} rows=${data.members} rowKey=${(/** @type {Member} */ member) => member.id}
-                        onOpen=${(/** @type {Member} */ member) => member.client && go(path`#/clients/${member.client}`)} />
+                    <${Table} label="Members" maxRows=${6} columns=${memberColumns(data)} rows=${data.members} rowKey=${(/** @type {ListedMember} */ member) => member.id}
+                        onOpen=${(/** @type {ListedMember} */ member) => member.client && go(path`#/clients/${member.client}`)} />
                 <//>`}
             ${data.history.length > 0 && html`<${Chart} label="Records behind" series=${[{ label: 'behind', points: data.history }]} />`}
             ${route.query.has('move') && html`<${MoveDialog} group=${data} onClose=${close} />`}

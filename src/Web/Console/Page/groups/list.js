@@ -3,7 +3,7 @@ import {
 } from '../ui/index.js';
 import { countOf, stateOf } from './facts.js';
 
-/** @import { GroupList, ListedGroup } from './api.js' */
+/** @import { GroupListReply, ListedGroup } from './json.js' */
 
 const SHOWN_TOPICS = 3;
 
@@ -29,7 +29,7 @@ export function Groups() {
     const view = `${sort} ${topic} ${q}`;
     const { query, onRange } = useWindow('Groups', view);
     const poll = usePoll('groups', { q, topic, sort: sort !== 'id' && sort, ...query });
-    const data = /** @type {GroupList | undefined} */ (poll.data);
+    const data = /** @type {GroupListReply | undefined} */ (poll.data);
 
     // Until the broker answers, only the old rows that still match stay, so that Enter never opens a group that the filter excludes.
     const rows = data?.groups.filter(group => !poll.loading || group.id.toLowerCase().includes(q.toLowerCase())) ?? [];

@@ -1,7 +1,7 @@
 import { ActionDialog, Field, formatCount, formatDateTime, formatIso, formatOffset, html, Name, parseTime, path, useState, zone } from '../ui/index.js';
 import { countOf } from './facts.js';
 
-/** @import { GroupDetail, MovePlan } from './api.js' */
+/** @import { GroupReply, MovePlan } from './json.js' */
 
 const SHOWN_ROWS = 50, HOUR = 3_600_000;
 
@@ -31,7 +31,7 @@ const oldAndNew = ({ partitions, partitionCount }) => html`
         ${partitionCount > SHOWN_ROWS && html`<small>and ${formatCount(partitionCount - SHOWN_ROWS)} more</small>`}
     </div>`;
 
-/** @param {{group: GroupDetail, onClose: () => void}} props */
+/** @param {{group: GroupReply, onClose: () => void}} props */
 export function MoveDialog({ group, onClose }) {
     const [to, setTo] = useState('earliest');
     const [topic, setTopic] = useState('');

@@ -5,7 +5,8 @@ import {
 
 /** @import { Column } from '../ui/table.js' */
 /** @import { Topic, TopicList } from '../topics/api.js' */
-/** @import { GroupList, ListedGroup as Group } from '../groups/api.js' */
+/** @import { GroupListReply, ListedGroup as Group } from '../groups/json.js' */
+/** @import { ThroughputReply } from './json.js' */
 
 const ROWS = 10, CHART_MS = 300_000, SAMPLE_MS = 1000, SLOW_POLL_MS = 2500;
 
@@ -35,7 +36,7 @@ let lagSamples = [];
 export function Activity({ lag }) {
     /** @type {ReturnType<typeof usePoll<TopicList>>} */
     const topics = usePoll('topics', { sort: '-changed', limit: ROWS });
-    /** @type {ReturnType<typeof usePoll<GroupList>>} */
+    /** @type {ReturnType<typeof usePoll<GroupListReply>>} */
     const groups = usePoll('groups', { sort: '-changed', limit: ROWS });
     const topicRows = useSteadyOrder(topics.data?.topics, topic => topic.name), groupRows = useSteadyOrder(groups.data?.groups, group => group.id);
     return html`
@@ -72,7 +73,7 @@ function useSteadyOrder(rows, keyOf) {
 }
 
 function Throughput() {
-    /** @type {{data?: {from: number, stepMs: number, records: number[], complete: boolean}}} */
+    /** @type {{data?: ThroughputReply}} */
     const { data } = usePoll('overview/throughput', {}, { every: SLOW_POLL_MS });
     const points = data?.records.map((records, step) => [data.from + (step + 1) * data.stepMs, 1000 * records / data.stepMs]) ?? [];
     const label = data?.complete === false ? 'Records written to the busiest topics' : 'Records written';

@@ -2,11 +2,10 @@ import { Header, html, Notice, Pending, plural, route, setQuery, Status, useLayo
 import { Activity } from './activity.js';
 import { FirstSteps } from './start.js';
 
-/** @typedef {{message: string, remedy: string, link: string}} Problem */
-/** @typedef {{bootstrap: string, brokers: number, topics: number, groups: number, lag: number, problems: Problem[], problemCount: number}} Summary */
+/** @import { OverviewReply } from './json.js' */
 
 export function Overview() {
-    /** @type {ReturnType<typeof usePoll<Summary>>} */
+    /** @type {ReturnType<typeof usePoll<OverviewReply>>} */
     const poll = usePoll('overview');
     const summary = poll.data;
     const isEmpty = summary?.topics === 0;
@@ -31,7 +30,7 @@ export function Overview() {
         ${isStart ? html`<${FirstSteps} hasTopics=${!isEmpty} />` : html`<${Activity} lag=${summary.lag} />`}`;
 }
 
-/** @param {{summary: Summary}} props */
+/** @param {{summary: OverviewReply}} props */
 const Problems = ({ summary: { problems, problemCount } }) => html`
     <ul class="overview-problems" aria-label="Problems">
         ${problems.map(({ message, remedy, link }) => html`

@@ -2,30 +2,17 @@ import {
     ActionDialog, Button, Empty, formatCount, formatDuration, formatWhen, Header, html, Name, Notice, path, Pending, plural, Status, usePoll, useState,
 } from '../ui/index.js';
 
-/** @typedef {{topic: string, partition: number, firstOffset: string | null, hidden: number | null, groups: string[]}} Held */
-/**
- * @typedef {object} Transaction
- * @property {string} id
- * @property {string} state
- * @property {number} started
- * @property {number} ageMs
- * @property {number} timeoutMs
- * @property {number} leftMs
- * @property {string} effect
- * @property {string | null} client
- * @property {string | null} clientName
- * @property {boolean} commitsOffsets
- * @property {number} partitionCount
- * @property {Held[]} partitions
- * @property {boolean} mayAbort
- */
+/** @import { AbortRequest, ListedTransaction, TransactionListReply, TransactionPartition } from './json.js' */
 
 const SHOWN_PARTITIONS = 8;
 
+/** @param {ListedTransaction} transaction @returns {AbortRequest} */
+const abortRequest = ({ started }) => ({ started });
+
 export function Transactions() {
-    /** @type {ReturnType<typeof usePoll<{transactions: Transaction[], total: number, missing: string[]}>>} */
+    /** @type {ReturnType<typeof usePoll<TransactionListReply>>} */
     const poll = usePoll('transactions');
-    const [aborting, setAborting] = useState(/** @type {Transaction | null} */ (null));
+    const [aborting, setAborting] = useState(/** @type {ListedTransaction | null} */ (null));
     const [aborted, setAborted] = useState('');
     const { transactions = [], total = 0, missing = [] } = poll.data ?? {};
     return html`
@@ -38,10 +25,10 @@ export function Transactions() {
         ${transactions.map(each => html`<${Card} key=${each.id} transaction=${each} onAbort=${() => setAborting(each)} />`)}
         ${aborting && html`
             <${ActionDialog} danger title="Abort the transaction" verb="Abort" onClose=${() => setAborting(null)} onDone=${() => setAborted(aborting.id)}
-                request=${{ method: 'POST', path: path`transactions/${aborting.id}/abort`, body: { started: aborting.started } }} />`}`;
+                request=${{ method: 'POST', path: path`transactions/${aborting.id}/abort`, body: abortRequest(aborting) }} />`}`;
 }
 
-/** @param {{transaction: Transaction, onAbort: () => void}} props */
+/** @param {{transaction: ListedTransaction, onAbort: () => void}} props */
 function Card({ transaction, onAbort }) {
     const { id, state, client, partitions, partitionCount } = transaction;
     const shown = partitions.slice(0, SHOWN_PARTITIONS);
@@ -69,7 +56,7 @@ function Card({ transaction, onAbort }) {
         </section>`;
 }
 
-/** @param {{held: Held}} props */
+/** @param {{held: TransactionPartition}} props */
 const Row = ({ held: { topic, partition, firstOffset, hidden, groups } }) => html`
     <tr>
         <td><${Name} text=${`${topic} ${partition}`} href=${path`#/topics/${topic}?partition=${partition}`} /></td>

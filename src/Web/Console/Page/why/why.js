@@ -1,18 +1,6 @@
 import { Field, formatWhen, html, Name, path, Pending, plural, Status, useEffect, usePoll, useState } from '../ui/index.js';
 
-/**
- * @typedef {object} Reason
- * @property {string | null} group
- * @property {string} reason
- * @property {string} message
- * @property {string | null} remedy
- * @property {number | null} until
- * @property {string | null} setting
- * @property {string | null} link
- * @property {number | null} behind
- * @property {string | null} client
- */
-/** @typedef {Reason & {groups: Reason[], groupCount: number, transaction?: {client: string | null}}} Answer */
+/** @import { GroupReason, WhyReply } from './json.js' */
 /** @typedef {{topic: string, partition: number | string, offset: number | string}} Place */
 
 const TYPING_MS = 250;
@@ -32,7 +20,7 @@ const titles = {
 
 /**
  * One reason. A group's reason that repeats the record's own shows only its title.
- * @param {{place: Place, reason: Reason & {transaction?: {client: string | null}}, repeats?: boolean}} props
+ * @param {{place: Place, reason: GroupReason & Pick<WhyReply, 'transaction'>, repeats?: boolean}} props
  */
 function Explanation({ place, reason: { group, reason, message, remedy, until, setting, link, behind, client, transaction }, repeats }) {
     const [tone, title] = titles[reason] ?? ['quiet', reason];
@@ -71,18 +59,19 @@ export function Why({ group, ...place }) {
         return () => clearTimeout(timer);
     }, [typed]);
     const poll = usePoll(address), named = usePoll(asked ? address : null, { group: asked });
-    const all = /** @type {Answer | undefined} */ (poll.data), one = /** @type {Reason | undefined} */ (asked ? named.data : undefined);
+    const all = /** @type {WhyReply | undefined} */ (poll.data), one = /** @type {GroupReason | undefined} */ (asked ? named.data : undefined);
+    const { groups = [], groupCount = 0 } = all ?? {};
     return html`
         <div class="why" role="region" aria-label="Who sees this record">
             <${Pending} poll=${poll} what="the partition's leader" />
             ${all && html`
                 <ul>
                     <${Explanation} place=${place} reason=${all} />
-                    ${all.groups.filter(reason => reason.group !== one?.group).map(reason => html`
+                    ${groups.filter(reason => reason.group !== one?.group).map(reason => html`
                         <${Explanation} key=${reason.group} place=${place} reason=${reason} repeats=${reason.reason === all.reason} />`)}
                 </ul>
-                ${all.groupCount === 0 && html`<p class="quiet">No group reads this topic.</p>`}
-                ${all.groupCount > all.groups.length && html`<a href=${path`#/groups?topic=${place.topic}`}>${plural(all.groupCount - all.groups.length, 'more group')}</a>`}
+                ${groupCount === 0 && html`<p class="quiet">No group reads this topic.</p>`}
+                ${groupCount > groups.length && html`<a href=${path`#/groups?topic=${place.topic}`}>${plural(groupCount - groups.length, 'more group')}</a>`}
                 <${Field} inline label="Why not in" placeholder="Group id" value=${typed} onChange=${setTyped} />
                 ${asked && html`<${Pending} poll=${named} what="the group" />`}
                 ${one && html`<ul><${Explanation} place=${place} reason=${one} /></ul>`}`}

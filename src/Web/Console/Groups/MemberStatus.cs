@@ -1,0 +1,20 @@
+using System.Text.Json.Serialization;
+using Compat.Web.Console.Api;
+
+namespace Compat.Web.Console.Groups;
+
+/// <summary>What a member is doing. A partition has the status of its holder.</summary>
+[JsonConverter(typeof(KebabCaseConverter<MemberStatus>))]
+internal enum MemberStatus
+{
+    Reading,
+    Idle,
+    NotFetching,
+    Rebalancing,
+    Silent,
+    Disconnected,
+    Away,
+
+    /// <summary>The status of a partition that no member holds.</summary>
+    NoHolder,
+}

@@ -1,0 +1,92 @@
+// Generated from the C# records. To update it, run PageTypesTests with UPDATE_PAGE_TYPES=1.
+
+export interface ConsumedPartition {
+    topic: string;
+    partition: number;
+    offset: number | null;
+    committed: number | null;
+    end: number | null;
+    lag: number | null;
+    holderCount: number;
+    holders: string[];
+    next: string | null;
+    status: MemberStatus;
+    blockedUntil: number | null;
+    missing: string | null;
+}
+
+export interface ConsumedTopic {
+    name: string;
+    lag: number | null;
+    offsets?: StoredOffset[];
+}
+
+export interface GroupListReply {
+    groups: ListedGroup[];
+    offset: number;
+    total: number;
+    after: string | null;
+    unanswered: string[];
+}
+
+export interface GroupReply {
+    id: string;
+    type: string;
+    state: string;
+    protocol: string;
+    assignor: string | null;
+    epoch: number;
+    coordinator: number | null;
+    now: number;
+    lag: number | null;
+    rebalance: string | null;
+    rebalanceEnds: number | null;
+    topics: string[];
+    missingTopics: string[];
+    mayMove: boolean;
+    mayDelete: boolean;
+    memberCount: number;
+    members: ListedMember[];
+    offset: number;
+    partitionCount: number;
+    partitions: ConsumedPartition[];
+    after: string | null;
+    history: [time: number, lag: number][];
+}
+
+export interface ListedGroup {
+    id: string;
+    type: string;
+    state: string;
+    members: number;
+    lag: number | null;
+    growing: boolean;
+    changed: number | null;
+    topicCount: number;
+    topics: ConsumedTopic[];
+}
+
+export interface ListedMember {
+    id: string;
+    instanceId: string | null;
+    clientId: string;
+    host: string;
+    port: number | null;
+    software: string | null;
+    client: string | null;
+    lastHeartbeat: number | null;
+    lastFetch: number | null;
+    sessionEnds: number | null;
+    status: MemberStatus;
+    waitsForRecords: boolean;
+    partitions: number;
+    note: string;
+    blockedUntil: number | null;
+}
+
+export type MemberStatus = 'reading' | 'idle' | 'not-fetching' | 'rebalancing' | 'silent' | 'disconnected' | 'away' | 'no-holder';
+
+export interface StoredOffset {
+    partition: number;
+    offset: number;
+}
