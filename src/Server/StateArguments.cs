@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Compat.Log.States;
+using Compat.Operations.States;
 using Compat.Seeding.Saving;
 using Compat.Wire.Records;
 

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 using Compat.Brokers.Logging;
-using Compat.Log.States;
+using Compat.Platform.Files;
 using Compat.Platform.Processes;
 using Compat.Seeding.Saving;
 using Compat.Seeding.Sources;

@@ -1,5 +1,5 @@
 using Compat.Brokers.Hosting;
-using Compat.Log.States;
+using Compat.Operations.States;
 using Compat.Seeding.Saving;
 using Microsoft.Extensions.Logging;
 

@@ -1,5 +1,5 @@
 using System.Text;
-using Compat.Log.States;
+using Compat.Operations.States;
 using Compat.Wire.Records;
 using Record = Compat.Wire.Records.Record;
 

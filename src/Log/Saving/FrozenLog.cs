@@ -1,5 +1,4 @@
 using Compat.Log.Segments;
-using Compat.Log.States;
 using Compat.Platform.Files;
 using Compat.Wire;
 using Compat.Wire.Records;
@@ -79,7 +78,8 @@ public sealed class FrozenLog : IDisposable
                 next = batch.NextOffset;
                 if (next > StartOffset)
                 {
-                    (_segment, _position) = (segment, reader.Position);
+                    _segment = segment;
+                    _position = reader.Position;
                     yield return batch;
                 }
             }
@@ -91,28 +91,23 @@ public sealed class FrozenLog : IDisposable
         IsDamaged |= Math.Max(next, StartOffset) < KnownEndOffset;
     }
 
-    /// <summary>Checks all batches, and describes them for a state file. Each run of intact batches is one segment.</summary>
+    /// <summary>Checks all batches, and returns the runs of intact ones by ascending offset.</summary>
     /// <inheritdoc cref="Batches" path="/exception"/>
-    public SavedPartition Describe(CancellationToken cancellation)
+    public List<BatchRun> FindRuns(CancellationToken cancellation)
     {
-        var saved = new SavedPartition { Start = StartOffset, End = StartOffset };
-        FrozenSegment? run = null;
-        int runEnd = 0;
+        List<BatchRun> runs = [];
         foreach (RecordBatch batch in Batches())
         {
             cancellation.ThrowIfCancellationRequested();
-            if (_segment != run || _position != runEnd)
+            if (runs.Count == 0 || !runs[^1].EndsAt(_segment!, _position))
             {
-                run = _segment!;
-                saved.Segments.Add(new SavedSegment(batch.BaseOffset, 0, run.ContentFrom(_position)));
+                runs.Add(new BatchRun(_segment!, _position, batch.BaseOffset));
             }
 
-            saved.Segments[^1].Length += batch.SizeInBytes;
-            saved.End = batch.NextOffset;
-            runEnd = _position + batch.SizeInBytes;
+            runs[^1].Add(batch);
         }
 
-        return saved;
+        return runs;
     }
 
     /// <inheritdoc/>

@@ -1,5 +1,4 @@
 using Compat.Log.Segments;
-using Compat.Log.States;
 using Compat.Platform.Files;
 
 namespace Compat.Log.Saving;
@@ -25,12 +24,6 @@ internal sealed class FrozenSegment : IDisposable
     public int Size { get; }
 
     public IStorageFile Open() => _slice is null ? _storage!.Open(_path!, StorageOpenMode.Existing) : new SliceFile(_slice);
-
-    public SegmentContent ContentFrom(int start) => (destination, position) =>
-    {
-        using IStorageFile file = Open();
-        return file.Read(destination, start + position);
-    };
 
     public void Dispose() => _slice?.Dispose();
 

@@ -1,5 +1,5 @@
-using Compat.Log.States;
 using Compat.Operations.Records;
+using Compat.Operations.States;
 using Compat.Replication.Metadata;
 using Compat.Seeding.Declarations;
 using Compat.Seeding.Sources;

@@ -1,6 +1,6 @@
 using Compat.Brokers.Clients;
 using Compat.Brokers.Hosting;
-using Compat.Log.States;
+using Compat.Operations.States;
 using Compat.Seeding.Sources;
 
 namespace Compat.Seeding.Saving;

@@ -1,6 +1,6 @@
 using Compat.Coordination.Shares;
 using Compat.Log.Saving;
-using Compat.Log.States;
+using Compat.Operations.States;
 using Compat.Replication.Metadata;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -163,7 +163,8 @@ internal sealed class CoordinatorState(SavedState state, MetadataImage image)
         // An offset of a deleted topic does not count for a new one with the same name.
         if (ValueOf<OffsetCommitValue>(record) is { } value && (value.TopicId == Uuid.Zero || image.Topics.ById.ContainsKey(value.TopicId)))
         {
-            (position.Offset, position.Metadata) = (value.Offset, value.Metadata);
+            position.Offset = value.Offset;
+            position.Metadata = value.Metadata ?? "";
         }
 
         return position;

@@ -1,6 +1,6 @@
 using Compat.Brokers.Clients;
 using Compat.Brokers.Configuration;
-using Compat.Log.States;
+using Compat.Operations.States;
 using Compat.Platform.Files;
 using Compat.Seeding.Sources;
 using Compat.Seeding.Start;

@@ -1,5 +1,5 @@
 using Compat.Brokers.Hosting;
-using Compat.Log.States;
+using Compat.Operations.States;
 using Compat.Platform.Network;
 using Compat.Replication.Metadata;
 using Compat.Seeding.Declarations;

@@ -1,7 +1,7 @@
 using Compat.Brokers.Hosting;
 using Compat.Log;
 using Compat.Log.Saving;
-using Compat.Log.States;
+using Compat.Operations.States;
 using Compat.Replication.Metadata;
 using Compat.Wire.Messages;
 
@@ -134,6 +134,18 @@ public sealed class FrozenCluster : IDisposable
         return node;
     }
 
+    private static SavedPartition Describe(FrozenLog log, CancellationToken cancellation)
+    {
+        var saved = new SavedPartition { Start = log.StartOffset, End = log.StartOffset };
+        foreach (BatchRun run in log.FindRuns(cancellation))
+        {
+            saved.Segments.Add(new SavedSegment(run.BaseOffset, run.Length, run.Read));
+            saved.End = run.NextOffset;
+        }
+
+        return saved;
+    }
+
     private SavedTopic Describe(TopicImage topic, CancellationToken cancellation)
     {
         PartitionRegistration first = topic.Partitions[0];
@@ -141,7 +153,8 @@ public sealed class FrozenCluster : IDisposable
         CopySettings(ConfigResource.Topic(topic.Name), saved.Settings);
         for (int index = 0; index < topic.Partitions.Length; index++)
         {
-            saved.Partitions.Add(_replicas.Select(topic, index)?.Describe(cancellation) ?? new SavedPartition());
+            FrozenLog? log = _replicas.Select(topic, index);
+            saved.Partitions.Add(log is null ? new SavedPartition() : Describe(log, cancellation));
         }
 
         return saved;

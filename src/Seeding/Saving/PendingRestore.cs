@@ -1,6 +1,6 @@
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Hosting;
-using Compat.Log.States;
+using Compat.Operations.States;
 using Compat.Platform.Files;
 using Compat.Seeding.Sources;
 using Microsoft.Extensions.Logging;

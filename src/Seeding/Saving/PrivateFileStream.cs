@@ -1,4 +1,3 @@
-using Compat.Log.States;
 using Compat.Platform.Files;
 using Compat.Wire;
 

@@ -1,6 +1,6 @@
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Hosting;
-using Compat.Log.States;
+using Compat.Operations.States;
 using Compat.Schemas.Registry.Merging;
 using Compat.Seeding.Sources;
 using Compat.Seeding.Start;

@@ -1,4 +1,4 @@
-using Compat.Log.States;
+using Compat.Operations.States;
 using Compat.Platform.Files;
 
 namespace Compat.Seeding.Saving;

@@ -1,7 +1,7 @@
 using Compat.Brokers.Clients;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Hosting;
-using Compat.Log.States;
+using Compat.Operations.States;
 using Compat.Platform.Files;
 
 namespace Compat.Seeding.Saving;

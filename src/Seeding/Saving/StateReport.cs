@@ -1,5 +1,5 @@
 using Compat.Brokers.Clients;
-using Compat.Log.States;
+using Compat.Operations.States;
 
 namespace Compat.Seeding.Saving;
 

@@ -2,7 +2,7 @@ using Compat.Brokers.Configuration;
 using Compat.Brokers.Hosting;
 using Compat.Log;
 using Compat.Log.Saving;
-using Compat.Log.States;
+using Compat.Operations.States;
 using Compat.Platform.Files;
 using Compat.Replication.Metadata;
 using Compat.Replication.Quorum;

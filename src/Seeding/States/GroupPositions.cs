@@ -1,6 +1,6 @@
 using Compat.Client.Admin;
 using Compat.Client.Cluster;
-using Compat.Log.States;
+using Compat.Operations.States;
 using Compat.Seeding.Sources;
 using Compat.Wire;
 using Compat.Wire.Messages;

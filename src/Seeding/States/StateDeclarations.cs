@@ -1,4 +1,4 @@
-using Compat.Log.States;
+using Compat.Operations.States;
 using Compat.Replication.Metadata;
 using Compat.Seeding.Declarations;
 using Compat.Seeding.Sources;

@@ -1,5 +1,5 @@
 using Compat.Brokers.Configuration;
-using Compat.Log.States;
+using Compat.Operations.States;
 using Compat.Schemas.Registry.Merging;
 using Compat.Seeding.Declarations;
 using Compat.Seeding.Sources;

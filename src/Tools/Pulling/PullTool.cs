@@ -1,10 +1,10 @@
 using Compat.Client.Cluster;
-using Compat.Log.States;
+using Compat.Operations.Pulling;
+using Compat.Operations.States;
 using Compat.Schemas.Formats;
 using Compat.Schemas.Registry;
 using Compat.Schemas.Remote;
 using Compat.Tools.Framework;
-using Compat.Tools.Reading;
 using Compat.Tools.Registry;
 using Compat.Wire;
 
@@ -48,61 +48,35 @@ internal static class PullTool
     private static async Task<int> RunAsync(ToolRun run)
     {
         ParsedArguments arguments = run.Arguments;
-        List<string> topics = arguments.Words.Count > 0 ? [.. arguments.Words.Distinct()] : throw new UsageException("Name at least one topic, as in: compat pull orders --to orders.tar.zst");
-        string? path = arguments.Has("dry-run") ? null : arguments.Text("to") ?? throw new UsageException("Name the file to write, as in: --to orders.tar.zst");
-        if (path is not null && StateWriter.CompressionOf(path) is null)
-        {
-            throw new UsageException($"--to needs a name that ends with {StateWriter.Endings}, not {path}");
-        }
-
-        var selection = new Selection(run);
-        var limits = new PullLimits(arguments, run.Time);
+        UsageException.ThrowIf(arguments.Words.Count == 0, "Name at least one topic, as in: compat pull orders --to orders.tar.zst");
+        string? path = PullArguments.PathOf(arguments);
         Dictionary<string, string> properties = run.OwnCommandProperties();
 
         // A settings file may belong to an application, whose quota this command must not use up.
         properties["client.id"] = arguments.Properties("command-property").GetValueOrDefault("client.id", "compat-pull");
-        var schemas = new PulledSchemas(run, properties);
-        var masks = new MaskFile(run, schemas);
+        PullOptions options = PullArguments.OptionsOf(run, properties);
+        var report = new PullReport(run);
         try
         {
-            using SegmentSpool? spool = path is null ? null : new SegmentSpool(run.Files.FullPath(path));
+            var pull = new Pull(options, new PullContext(run.Time, report.Warn, IsStrict: run.LenientExitCode != 0, run.Interrupted));
             KafkaClient client = await run.ConnectAsync(properties, failure: null, isReadOnly: true);
-            await client.ConnectAsync(run.Interrupted);
-            var watch = new LogWatch(client, run.Interrupted);
-            var source = new SourceCluster(run, client, watch);
-            await source.DescribeAsync(topics, withSchemas: arguments.Has("schemas") && !schemas.IsExported);
-            List<string> notes = await SourceSettings.ReadAsync(run, client, source.State.Topics);
-
-            // Positions come first, so that none lies behind its partition's end.
-            var groups = new SourceGroups(run, client, source.State);
-            await groups.ReadAsync(arguments.All("group"));
-            List<Slice> slices = await source.SelectAsync(selection);
-            if (spool is null)
+            if (path is null)
             {
-                PullReport.PrintPlan(run, slices, selection, limits);
+                report.PrintPlan(await pull.PlanAsync(client), options);
                 return 0;
             }
 
-            using var report = new PullReport(run, limits);
-            List<PartitionCopy> copies = [];
-            foreach (IGrouping<string, Slice> topic in slices.GroupBy(slice => slice.Partition.Topic))
+            PullResult result;
+            await using (report.ShowProgress(pull))
             {
-                RecordRules? rules = topic.Key == source.SchemasTopic ? null : new RecordRules(topic.Key, selection, masks.For(topic.Key), schemas);
-                copies.AddRange(topic.Select(slice => new PartitionCopy(slice, rules, limits, spool)));
+                result = await pull.CopyAsync(client, run.Files.FullPath(path));
             }
 
-            await new SliceReader(run, client, limits, watch, properties.GetValueOrDefault("client.rack", "")).ReadAsync(copies, report);
-            schemas.Export(source.State, spool);
-            groups.MovePositions();
-            schemas.Report();
-            masks.Report(source.State);
-            notes.AddRange(masks.Summarize(source.State));
-            report.Stage = $"writing {path}";
-            long bytes = StateWriter.WriteFile(source.State, run.Files.FullPath(path!), run.Time.GetUtcNow().ToUnixTimeMilliseconds(), run.Interrupted);
-            report.PrintSummary(copies, source.State, notes, path!, bytes);
+            report.PrintSummary(result, path);
             return 0;
         }
-        catch (Exception e) when (e is KafkaException or RegistryClientException or RegistryException or SchemaException or WireFormatException)
+        catch (Exception e) when (
+            e is PullException or KafkaException or RegistryClientException or RegistryException or SchemaException or WireFormatException)
         {
             throw new ToolException(e.Message);
         }

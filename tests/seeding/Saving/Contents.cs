@@ -1,5 +1,5 @@
 using System.Text;
-using Compat.Log.States;
+using Compat.Operations.States;
 using Compat.Wire.Records;
 
 namespace Compat.Seeding.Tests.Saving;

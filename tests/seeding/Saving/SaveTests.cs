@@ -1,5 +1,5 @@
 using Compat.Brokers.Clients;
-using Compat.Log.States;
+using Compat.Operations.States;
 using Compat.Platform.Files;
 using Compat.Platform.Processes;
 using Compat.Seeding.Saving;

@@ -1,4 +1,4 @@
-using Compat.Log.States;
+using Compat.Operations.States;
 using Compat.Seeding.Declarations;
 using Compat.Seeding.States;
 using Compat.Seeding.Tests.Declarations;

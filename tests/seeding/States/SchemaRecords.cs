@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Compat.Log.States;
+using Compat.Operations.States;
 using Compat.Schemas.Registry;
 using Compat.Schemas.Registry.Merging;
 using Compat.Wire.Records;

@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Compat.Log.States;
+using Compat.Operations.States;
 using Compat.Server.Hosting;
 using Compat.Testing;
 

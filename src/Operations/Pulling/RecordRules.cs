@@ -1,0 +1,30 @@
+using Compat.Operations.Filtering;
+using Compat.Operations.Masking;
+using Compat.Wire.Records;
+
+namespace Compat.Operations.Pulling;
+
+/// <summary>What happens to each record of one topic: it is selected, then masked, and its schemas are noted.</summary>
+internal sealed class RecordRules(string topic, Selection selection, RecordMask? mask, PulledSchemas schemas)
+{
+    private readonly RecordText _text = new(schemas, topic);
+
+    public bool Masks => mask is not null;
+
+    public bool IsInTime(in Record record) => record.Timestamp < selection.Before;
+
+    public bool Selects(in Record record) => selection.Matches(record, _text);
+
+    public void Append(in Record record, RecordBatchBuilder batch)
+    {
+        schemas.Note(topic, record);
+        if (mask is null)
+        {
+            batch.Append(record);
+        }
+        else
+        {
+            mask.Append(record, batch);
+        }
+    }
+}

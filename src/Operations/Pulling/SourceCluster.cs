@@ -1,0 +1,127 @@
+using Compat.Client.Admin;
+using Compat.Client.Cluster;
+using Compat.Client.Reading;
+using Compat.Operations.States;
+using Compat.Wire;
+
+namespace Compat.Operations.Pulling;
+
+/// <summary>Reads the source's topics, and the offsets to copy.</summary>
+internal sealed class SourceCluster(PullContext context, KafkaClient client, LogWatch watch)
+{
+    public SavedState State { get; } = new();
+
+    /// <summary>The registry's topic if it is copied whole; otherwise null.</summary>
+    public string? SchemasTopic { get; private set; }
+
+    public async Task DescribeAsync(List<string> names, bool withSchemas)
+    {
+        SchemasTopic = withSchemas ? PulledSchemas.Topic : null;
+        if (withSchemas && !names.Contains(PulledSchemas.Topic))
+        {
+            names = [.. names, PulledSchemas.Topic];
+        }
+
+        if (names.Find(name => name is SourceGroups.OffsetsTopic or "__transaction_state" or "__share_group_state") is { } own)
+        {
+            throw new PullException($"{own} is an internal topic and cannot be pulled; --group keeps the positions of a group");
+        }
+
+        await client.DescribeTopicsAsync(names, context.Cancellation);
+        foreach (string name in names)
+        {
+            string advice = name == SchemasTopic ? "; --schemas URL asks a registry instead" : "";
+            TopicMetadata topic = await client.FindTopicAsync(name, context.Cancellation)
+                ?? throw new PullException($"topic {name} does not exist{advice}");
+            var saved = new SavedTopic(name, Math.Max(1, topic.Partitions is [var first, ..] ? first.ReplicaNodes.Count : 1));
+            saved.Partitions.AddRange(topic.Partitions.Select(_ => new SavedPartition()));
+            State.Topics.Add(saved);
+            watch.NoteTopic(topic);
+        }
+    }
+
+    /// <summary>Notes the end of every partition, and returns the slices of the selected ones.</summary>
+    public async Task<List<Slice>> SelectAsync(Selection selection)
+    {
+        List<Slice> all = [];
+        foreach (SavedTopic topic in State.Topics)
+        {
+            for (int index = 0; index < topic.Partitions.Count; index++)
+            {
+                all.Add(new Slice(new TopicPartition(topic.Name, index), topic.Partitions[index]));
+            }
+        }
+
+        List<Slice> slices = all.FindAll(slice => slice.Partition.Topic != SchemasTopic && selection.Includes(slice.Partition.Partition));
+        foreach (int wanted in selection.Partitions)
+        {
+            if (!all.Exists(slice => slice.Partition.Partition == wanted))
+            {
+                throw new PullException($"no named topic has a partition {wanted}");
+            }
+        }
+
+        List<Slice> copied = [.. slices, .. all.FindAll(slice => slice.Partition.Topic == SchemasTopic)];
+        await KeepEndsAsync([.. all.Except(copied)]);
+
+        // The stable end is asked before the end, so it is never the greater one.
+        await AskAsync(copied, OffsetRequests.Earliest, false, (slice, offset) => slice.Start = offset);
+        await AskAsync(copied, OffsetRequests.Latest, true, (slice, offset) => slice.End = offset);
+        Dictionary<TopicPartition, long> ends = await watch.ReadEndsAsync(copied.Select(slice => slice.Partition), readCommitted: false);
+        foreach (Slice slice in copied)
+        {
+            slice.Limit = slice.End;
+            slice.Saved.End = Math.Max(ends[slice.Partition], slice.End);
+        }
+
+        if (selection.Since is { } since)
+        {
+            await AskAsync(slices, since, true, (slice, offset) => slice.Start = offset < 0 ? slice.End : offset);
+        }
+
+        if (selection.Before is { } before)
+        {
+            await AskAsync(slices, before, true, EndNear);
+        }
+
+        foreach (Slice slice in slices)
+        {
+            slice.Limit = Math.Min(slice.Limit - 1, selection.LastOffset) + 1;
+            slice.End = Math.Min(slice.End, slice.Limit);
+            slice.Start = Math.Min(Math.Max(slice.Start, selection.FirstOffset), slice.End);
+            slice.Last = selection.Last;
+        }
+
+        return copied;
+    }
+
+    private static void EndNear(Slice slice, long offset)
+    {
+        if (offset >= 0)
+        {
+            slice.End = offset + Slice.LateOffsets;
+        }
+    }
+
+    /// <summary>A partition that is not copied keeps only its end, so the pull does not depend on its leader.</summary>
+    private async Task KeepEndsAsync(List<Slice> others)
+    {
+        IEnumerable<TopicPartition> partitions = others.Select(slice => slice.Partition);
+        AvailableOffsets ends = await AvailableOffsets.ReadAsync(client, partitions, OffsetRequests.Latest, context.Cancellation);
+        foreach (Slice slice in others)
+        {
+            slice.Saved.End = ends.Offsets.GetValueOrDefault(slice.Partition);
+            slice.Saved.Start = slice.Saved.End;
+            if (ends.Failures.TryGetValue(slice.Partition, out KafkaException? failure))
+            {
+                context.Warn($"the unselected partition {slice.Partition} ends at offset 0 in the file: {failure.Message}");
+            }
+        }
+    }
+
+    private async Task AskAsync(List<Slice> slices, long timestamp, bool readCommitted, Action<Slice, long> keep)
+    {
+        var results = await client.ListOffsetsAsync(slices.Select(slice => slice.Partition), timestamp, readCommitted, context.Cancellation);
+        slices.ForEach(slice => keep(slice, results[slice.Partition].OrThrow().Offset));
+    }
+}

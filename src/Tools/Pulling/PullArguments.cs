@@ -1,0 +1,129 @@
+using System.Globalization;
+using System.Text;
+using Compat.Operations.Filtering;
+using Compat.Operations.Pulling;
+using Compat.Operations.States;
+using Compat.Tools.Framework;
+using Compat.Tools.Reading;
+using Compat.Tools.Registry;
+
+namespace Compat.Tools.Pulling;
+
+/// <summary>Reads the command line of <c>compat pull</c>.</summary>
+internal static class PullArguments
+{
+    private const int DefaultLast = 1000;
+
+    /// <summary>The file to write; null for a dry run.</summary>
+    public static string? PathOf(ParsedArguments arguments)
+    {
+        if (arguments.Has("dry-run"))
+        {
+            return null;
+        }
+
+        string path = arguments.Text("to") ?? throw new UsageException("Name the file to write, as in: --to orders.tar.zst");
+        if (StateWriter.CompressionOf(path) is null)
+        {
+            throw new UsageException($"--to needs a name that ends with {StateWriter.Endings}, not {path}");
+        }
+
+        return path;
+    }
+
+    public static PullOptions OptionsOf(ToolRun run, Dictionary<string, string> properties) => new()
+    {
+        Topics = run.Arguments.Words,
+        Selection = SelectionOf(run),
+        MaxBytes = SizeOf(run.Arguments, "max-bytes"),
+        Rate = SizeOf(run.Arguments, "rate"),
+        Groups = run.Arguments.All("group"),
+        WithSchemas = run.Arguments.Has("schemas"),
+        ExportedRegistry = run.Arguments.Text("schemas") is null ? null : run.RegistryOfCommand(properties, "schemas"),
+        Registry = run.Arguments.Has("registry") ? run.RegistryOfCommand(properties) : null,
+        MaskFiles = [.. run.Arguments.All("mask").Select(path => (path, ReadMask(run.Files, path)))],
+        Rack = properties.GetValueOrDefault("client.rack", ""),
+    };
+
+    private static Selection SelectionOf(ToolRun run)
+    {
+        ParsedArguments arguments = run.Arguments;
+        long? since = ReadTool.TimeOf(run, "since");
+        long? before = ReadTool.TimeOf(run, "before");
+        UsageException.ThrowIf(since >= before, "--since needs an earlier time than --before");
+
+        bool hasSelector = arguments.Count("since", "before", "offsets", "key", "header", "where") > 0;
+        (long firstOffset, long lastOffset) = OffsetsOf(arguments.Text("offsets") ?? "0-");
+        return new Selection
+        {
+            Since = since,
+            Before = before,
+            Last = ReadTool.CountOf(arguments, "last") ?? (hasSelector ? null : DefaultLast),
+            FirstOffset = firstOffset,
+            LastOffset = lastOffset,
+            Partitions = [.. arguments.All("partition").SelectMany(list => list.Split(',')).Select(PartitionOf)],
+            Keys = [.. arguments.All("key").Select(Encoding.UTF8.GetBytes)],
+            Headers = [.. arguments.All("header").Select(HeaderOf)],
+            Filters = [.. arguments.All("where").Select(FilterOf)],
+        };
+    }
+
+    private static (long First, long Last) OffsetsOf(string text)
+    {
+        string[] ends = text.Split('-');
+        long first = JavaText.TryParse(ends[0], min: 0) ?? -1;
+        long last = ends is [_, ""] ? long.MaxValue : JavaText.TryParse(ends[^1], min: 0) ?? -1;
+        UsageException.ThrowIf(ends.Length > 2 || first < 0 || last < first, $"--offsets needs FIRST-LAST, such as 100-199, not {text}");
+        return (first, last);
+    }
+
+    private static int PartitionOf(string text) => (int?)JavaText.TryParse(text, 0, int.MaxValue)
+        ?? throw new UsageException($"--partition needs a whole number from 0 on, not {text}");
+
+    private static (byte[] Name, byte[]? Value) HeaderOf(string text)
+    {
+        string[] parts = text.Split('=', 2);
+        return (Encoding.UTF8.GetBytes(parts[0]), parts is [_, var value] ? Encoding.UTF8.GetBytes(value) : null);
+    }
+
+    /// <summary>The shell has removed the quotes of <c>name="Ann Lee"</c>, so words after a single comparison belong to its value.</summary>
+    private static RecordFilter FilterOf(string text)
+    {
+        bool lacksQuotes = text.Split('=') is [var name, var value]
+            && !name.Contains(' ') && value.Trim().Contains(' ') && !value.AsSpan().ContainsAny("\"\\<>:");
+        return new RecordFilter(lacksQuotes ? text.Replace("=", "=\"", StringComparison.Ordinal) + '"' : text);
+    }
+
+    private static byte[] ReadMask(ToolFiles files, string path)
+    {
+        if (!files.Exists(path))
+        {
+            throw new ToolException($"the mask file {path} does not exist");
+        }
+
+        return files.ReadBytes(path);
+    }
+
+    private static long SizeOf(ParsedArguments arguments, string option)
+    {
+        const NumberStyles Styles = NumberStyles.AllowDecimalPoint | NumberStyles.AllowTrailingWhite;
+        string text = arguments.Text(option)!;
+        string size = text.ToUpperInvariant().Replace("/S", "", StringComparison.Ordinal).TrimEnd('B');
+        int kilo = 1000;
+        if (size is [.., 'K' or 'M' or 'G' or 'T', 'I'])
+        {
+            kilo = 1024;
+            size = size[..^1];
+        }
+
+        int power = size is [.., var unit] ? "KMGT".IndexOf(unit, StringComparison.Ordinal) + 1 : 0;
+        bool isNumber = double.TryParse(power > 0 ? size[..^1] : size, Styles, CultureInfo.InvariantCulture, out double number);
+        double bytes = number * Math.Pow(kilo, power);
+        if (!isNumber || bytes is not (>= 1 and < 1e18))
+        {
+            throw new UsageException($"--{option} needs a size such as 500kB, 20MB or 1GB, not {text}");
+        }
+
+        return (long)bytes;
+    }
+}
