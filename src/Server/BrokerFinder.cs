@@ -8,8 +8,8 @@ using Compat.Seeding.Saving;
 namespace Compat.Server;
 
 /// <summary>
-/// Finds the broker that a save or a restore means. A named directory decides. Otherwise the user means the broker that runs on the port,
-/// and the default directory only if nothing listens there.
+/// Finds the broker that a save or a restore means. A named directory decides. A named port means the broker that runs there, and its
+/// default directory only if nothing listens. With neither, only the default directory or an ephemeral broker is used.
 /// </summary>
 internal sealed class BrokerFinder
 {
@@ -46,6 +46,8 @@ internal sealed class BrokerFinder
     }
 
     private int? GivenPort => _line.Port is > 0 ? _line.Port : null;
+
+    private bool IsPortNamed => _server is not null || GivenPort is not null;
 
     /// <summary>Finds the broker. It waits for one that is starting or stopping.</summary>
     /// <param name="creates">Whether to create a missing directory.</param>
@@ -154,15 +156,25 @@ internal sealed class BrokerFinder
 
             if (HostMachine.Time.GetElapsedTime(start) > ControlDelay)
             {
-                string who =
-                    reported.Count > 0 ? $"The broker at {address} has its data in {reported[0]}" : $"A process listens at {address}";
-                throw new IOException($"{who}, and this command cannot reach it with these options. Give the broker's own --config or "
-                    + "--override log.dirs=DIRECTORY, and run the command as its user and in its container. "
-                    + $"For a stopped broker, name its directory in the same way, such as {_root}.");
+                throw new IOException(DescribeStranger(address, reported));
             }
 
             Task.Delay(RetryDelay, HostMachine.Time).Wait();
         }
+    }
+
+    private string DescribeStranger(LocalAddress address, List<string> reported)
+    {
+        string who = reported.Count > 0 ? $"The broker at {address} has its data in {reported[0]}" : $"A process listens at {address}";
+        if (reported.Count > 0 && !IsPortNamed)
+        {
+            return $"{who}, but this command's default directory is {_root}. "
+                + $"Give -b {address.Port} for the running broker, or --override log.dirs=DIRECTORY for a stopped one.";
+        }
+
+        return $"{who}, and this command cannot reach it with these options. Give the broker's own --config or "
+            + "--override log.dirs=DIRECTORY, and run the command as its user and in its container. "
+            + $"For a stopped broker, name its directory in the same way, such as {_root}.";
     }
 
     private FoundBroker? ConnectToListener(int port, List<string> reported)
@@ -170,6 +182,12 @@ internal sealed class BrokerFinder
         if (_isDirectoryNamed)
         {
             return ConnectToOwn(port);
+        }
+
+        if (!IsPortNamed)
+        {
+            // A broker with another data directory may be that of another project, which only has the same default port.
+            return ConnectToOwn(port) ?? FindEphemeral(port);
         }
 
         if (reported.Count == 0)

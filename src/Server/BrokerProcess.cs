@@ -44,7 +44,6 @@ internal static class BrokerProcess
             {
                 [] => RunBrokerAsync(new CommandLine(), output, onMachine),
                 ["redrive", ..] => RedriveArguments.RunAsync([.. arguments.Skip(1)], output),
-                [var name and ("save" or "restore"), ..] => StateCommand.Run(name, arguments.Skip(1), output, error),
                 _ => CommandLine.Parse(arguments, output) switch
                 {
                     null => Task.FromResult(true),

@@ -26,8 +26,6 @@ internal static class ProgramHelp
     private static (string Name, string Description)[] ServerCommands =>
     [
         ("redrive", RedriveArguments.Description),
-        ("restore", StateArguments.RestoreDescription),
-        ("save", StateArguments.SaveDescription),
         ("status", "Says whether the broker is ready; the same as --health."),
     ];
 

@@ -1,52 +1,55 @@
 using System.Runtime.InteropServices;
-using Compat.Brokers.Logging;
 using Compat.Platform.Files;
 using Compat.Platform.Processes;
 using Compat.Seeding.Saving;
 using Compat.Seeding.Sources;
 using Compat.Tools.Framework;
+using Compat.Wire;
 
 namespace Compat.Server;
 
 /// <summary><c>compat save</c> and <c>compat restore</c>. A running broker does the work itself; for a stopped one this process does it.</summary>
 internal static class StateCommand
 {
-    /// <summary>Runs the subcommand.</summary>
-    /// <exception cref="FormatException">An argument is wrong.</exception>
-    /// <exception cref="IOException">It failed; the message is one line for the user.</exception>
-    public static Task<bool> Run(string name, IEnumerable<string> arguments, TextWriter output, TextWriter error)
+    /// <summary>Runs the command.</summary>
+    /// <exception cref="ToolException">It failed; the message is one line for the user.</exception>
+    public static (string Summary, IReadOnlyList<string> Warnings) Run(StateArguments arguments)
     {
         try
         {
-            if (StateArguments.Parse(name, arguments, output) is { } parsed)
-            {
-                StateReport report = parsed.Request.Mode is { } mode ? Restore(parsed, mode) : Save(parsed);
-                foreach (string warning in report.Warnings)
-                {
-                    error.WriteLine($"compat: warning: {LogText.Escape(warning)}");
-                }
-
-                bool isOutputTaken = parsed is { Request.Mode: null, File: null };
-                (isOutputTaken ? error : output).WriteLine(LogText.Escape(report.Summary));
-            }
-
-            return Task.FromResult(true);
+            var options = new SaveOptions(arguments.Compression, arguments.WithPasswords, arguments.AllowsIncomplete);
+            var request = new StateRequest(ModeOf(arguments.Action), options, arguments.File ?? "standard input");
+            StateReport report = request.Mode is { } mode ? Restore(arguments, request, mode) : Save(arguments, request);
+            return (report.Summary, report.Warnings);
         }
-        catch (Exception e) when (e is SeedException or Compat.Wire.WireFormatException or ObjectDisposedException)
+        catch (ObjectDisposedException)
         {
-            throw new IOException(e is ObjectDisposedException ? "Interrupted" : e.Message, e);
+            throw new ToolException("Interrupted");
+        }
+        catch (Exception e) when (e is FormatException or BrokerStartException or SeedException or WireFormatException
+            or IOException or UnauthorizedAccessException)
+        {
+            throw new ToolException(e.Message);
         }
     }
 
-    private static StateReport Save(StateArguments arguments)
+    private static RestoreMode? ModeOf(StateAction action) => action switch
     {
-        StateRequest request = arguments.Request;
-        if (arguments.File is null && !Console.IsOutputRedirected)
-        {
-            throw new FormatException("save - writes a binary file to standard output, which is a terminal. Redirect it, and leave out -t with docker exec");
-        }
+        StateAction.Replace => RestoreMode.Replace,
+        StateAction.Add => RestoreMode.Add,
+        StateAction.Undo => RestoreMode.Undo,
+        _ => null,
+    };
 
-        using FoundBroker broker = new BrokerFinder(arguments.Broker, arguments.Server).Find(creates: false);
+    private static BrokerFinder FinderOf(StateArguments arguments)
+    {
+        LocalAddress? server = arguments.Server is null ? null : LocalAddress.Parse(arguments.Server);
+        return new BrokerFinder(CommandLine.Parse(arguments.BrokerOptions, TextWriter.Null)!, server);
+    }
+
+    private static StateReport Save(StateArguments arguments, StateRequest request)
+    {
+        using FoundBroker broker = FinderOf(arguments).Find(creates: false);
         DataDirectory? directory = broker.Stopped is null ? null : Open(broker);
         if (broker.Stopped is { IsUnused: true } && !directory!.HasPendingRestore)
         {
@@ -66,11 +69,10 @@ internal static class StateCommand
         return report with { Summary = $"Saved {report.Summary} of {broker.Directory}{target}." };
     }
 
-    private static StateReport Restore(StateArguments arguments, RestoreMode mode)
+    private static StateReport Restore(StateArguments arguments, StateRequest request, RestoreMode mode)
     {
-        StateRequest request = arguments.Request;
         using Stream input = mode == RestoreMode.Undo ? Stream.Null : OpenInput(arguments.File);
-        using FoundBroker broker = new BrokerFinder(arguments.Broker, arguments.Server).Find(creates: mode != RestoreMode.Undo);
+        using FoundBroker broker = FinderOf(arguments).Find(creates: mode != RestoreMode.Undo);
         string undo = $"The former state is in {Path.Combine(broker.Directory, RestoreFiles.UndoName)}, and restore --undo goes back to it";
         string verb = mode == RestoreMode.Add ? "Added what was missing of" : "Restored";
         if (broker.Running is { } channel)

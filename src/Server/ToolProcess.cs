@@ -76,6 +76,7 @@ internal static class ToolProcess
             Version = Broker.Version,
             Program = ProgramName.Command,
             StartBroker = StartBroker,
+            SaveOrRestore = StateCommand.Run,
             Interrupted = interruption.Token,
         });
         if (exitCode == 0 && brokerArguments is not null)

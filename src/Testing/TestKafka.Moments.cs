@@ -29,6 +29,7 @@ public sealed partial class TestKafka
     /// Kills all brokers and restarts them from a snapshot. Full or broken disks are repaired, and isolation ends. Addresses, the
     /// clock and faults are unchanged. Clients lose their connections. Recreate those that have read or written since the
     /// snapshot, because their state is ahead of the brokers'. Their producer ids and schema ids are not given out again.
+    /// After an error or a cancellation, the brokers run with their former data.
     /// </summary>
     /// <exception cref="ArgumentException">The snapshot belongs to another <see cref="TestKafka"/>.</exception>
     public async Task RestoreAsync(KafkaMoment moment, CancellationToken cancellationToken = default)
@@ -38,7 +39,14 @@ public sealed partial class TestKafka
             throw new ArgumentException("The snapshot belongs to another TestKafka.", nameof(moment));
         }
 
-        await Task.WhenAll(Brokers.Select(broker => broker.KillAsync()));
+        cancellationToken.ThrowIfCancellationRequested();
+        await KillForRestoreAsync();
+        IStorage[] former = [.. Brokers.Select(broker => broker.Machine.Device)];
+        await RestoreOrRollBackAsync(() => StartFromAsync(moment, cancellationToken), () => StartOnAsync(former));
+    }
+
+    private async Task StartFromAsync(KafkaMoment moment, CancellationToken cancellationToken)
+    {
         var issued = new IssuedIds();
         for (int index = 0; index < Brokers.Count; index++)
         {
@@ -49,8 +57,6 @@ public sealed partial class TestKafka
         {
             // The disk is copied, so that the snapshot can be restored again.
             broker.Machine.Device = disk.Copy();
-            broker.RepairDisk();
-            broker.Rejoin();
         }
 
         if (issued.IsEmpty)

@@ -12,6 +12,9 @@ public sealed partial class TestKafka
 {
     private readonly CancellationTokenSource _disposing = new();
 
+    // It outlives the start, because a load may continue in the background until the brokers stop.
+    private CancellationTokenSource? _filling;
+
     /// <summary>The gate of the brokers that are loading seed data; null for all later starts.</summary>
     internal StartGate? SeedGate { get; private set; }
 
@@ -48,9 +51,11 @@ public sealed partial class TestKafka
         SeedGate = new StartGate(HostMachine.CreateRandom(), connectsReplicas: false);
         Hide(true);
         await StartBrokersAsync(cancellationToken);
-        using (cancellationToken.Register(_disposing.Cancel))
+        _filling?.Dispose();
+        _filling = CancellationTokenSource.CreateLinkedTokenSource(_disposing.Token);
+        using (cancellationToken.Register(_filling.Cancel))
         {
-            await fill([.. Brokers.Select(broker => broker.Broker)], _disposing.Token);
+            await fill([.. Brokers.Select(broker => broker.Broker)], _filling.Token);
         }
 
         SeedGate = null;

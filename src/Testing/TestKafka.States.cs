@@ -1,5 +1,6 @@
 using Compat.Brokers.Hosting;
 using Compat.Operations.States;
+using Compat.Platform.Files;
 using Compat.Seeding.Saving;
 using Microsoft.Extensions.Logging;
 
@@ -34,18 +35,79 @@ public sealed partial class TestKafka
     /// <summary>
     /// Replaces topics, records, groups, ACLs and quotas with those of a state file. All brokers restart on their addresses, and running clients
     /// continue: consumers join their groups again at the file's positions, and an open transaction has to be aborted.
+    /// After an error or a cancellation, the brokers run with their former data.
     /// </summary>
     /// <exception cref="BrokerStartException">The file is damaged, and nothing has changed; or it cannot be applied.</exception>
     public async Task RestoreAsync(string path, CancellationToken cancellationToken = default)
     {
-        var plan = new RestorePlan(_configs, path, RestoreMode.Replace, Clock, Loggers.CreateLogger<RestorePlan>(), cancellationToken);
+        ILogger logger = Loggers.CreateLogger<RestorePlan>();
+        var plan = new RestorePlan(_configs, path, RestoreMode.Replace, Clock, logger, cancellationToken);
+        cancellationToken.ThrowIfCancellationRequested();
+        await KillForRestoreAsync();
+        if (_options.DataDirectory is null)
+        {
+            IStorage[] former = [.. Brokers.Select(broker => ((MemoryStorage)broker.Machine.Device).Copy())];
+            await RestoreOrRollBackAsync(() => StartHiddenAsync(plan.ApplyAsync, cancellationToken), () => StartOnAsync(former));
+            return;
+        }
+
+        var restore = new StoppedRestore(Brokers[0].Machine.Device, _configs, Clock, logger);
+        await RestoreOrRollBackAsync(
+            () => StartWithAsync(restore.Begin(path, cancellationToken), logger, cancellationToken),
+            () => StartWithAsync(restore.RollBack(), logger, _disposing.Token));
+    }
+
+    private async Task RestoreOrRollBackAsync(Func<Task> restore, Func<Task> rollBack)
+    {
+        try
+        {
+            await restore();
+        }
+        catch (Exception failure) when (!_disposing.IsCancellationRequested)
+        {
+            try
+            {
+                await KillForRestoreAsync();
+                await rollBack();
+            }
+            catch (Exception again) when (again is BrokerStartException or IOException)
+            {
+                string message = $"{failure.Message.TrimEnd('.')}. The former state cannot be loaded either: {again.Message}";
+                throw new BrokerStartException(message, failure);
+            }
+
+            throw;
+        }
+    }
+
+    private async Task KillForRestoreAsync()
+    {
         await Task.WhenAll(Brokers.Select(broker => broker.KillAsync()));
+        SeedGate = null;
         foreach (KafkaBroker broker in Brokers)
         {
             broker.RepairDisk();
             broker.Rejoin();
         }
+    }
 
-        await StartHiddenAsync(plan.ApplyAsync, cancellationToken);
+    private Task StartOnAsync(IStorage[] disks)
+    {
+        foreach ((KafkaBroker broker, IStorage disk) in Brokers.Zip(disks))
+        {
+            broker.Machine.Device = disk;
+        }
+
+        return StartBrokersAsync(_disposing.Token);
+    }
+
+    private Task StartWithAsync(PendingRestore? restore, ILogger logger, CancellationToken cancellationToken)
+    {
+        if (restore is null)
+        {
+            return StartBrokersAsync(cancellationToken);
+        }
+
+        return StartHiddenAsync((brokers, stopping) => restore.ApplyAsync(brokers, logger, stopping), cancellationToken);
     }
 }

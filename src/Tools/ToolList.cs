@@ -13,6 +13,7 @@ using Compat.Tools.Producing;
 using Compat.Tools.Pulling;
 using Compat.Tools.Reading;
 using Compat.Tools.Shell;
+using Compat.Tools.States;
 using Compat.Tools.Storage;
 using Compat.Tools.Topics;
 using Compat.Tools.Transactions;
@@ -107,6 +108,8 @@ public static class ToolList
 
         // Data directories
         new("storage", StorageTool.Declare),
+        new("save", StateTools.DeclareSave, IsKafkaTool: false),
+        new("restore", StateTools.DeclareRestore, IsKafkaTool: false),
         new("dump-log", DumpLogTool.Declare),
     ];
 

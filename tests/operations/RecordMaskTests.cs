@@ -56,6 +56,39 @@ public sealed class RecordMaskTests : ISchemaLookup
     public void Text_is_masked(MaskType type, string field, string value, string expected) =>
         Assert.Equal(expected, Encoding.UTF8.GetString(Mask(type, field, Encoding.UTF8.GetBytes(value))));
 
+    [Theory]
+    [InlineData("\"double\"", "1.5", "2.5")]
+    [InlineData("\"boolean\"", "true", "false")]
+    [InlineData("""["null","float"]""", """{"float":1.5}""", """{"float":2.5}""")]
+    [InlineData("""{"type":"fixed","name":"F","size":1}""", "\"A\"", "\"B\"")]
+    [InlineData("""{"type":"enum","name":"E","symbols":["A","B"]}""", "\"A\"", "\"B\"")]
+    [InlineData("""{"type":"int","logicalType":"date"}""", "1", "2")]
+    public void Avro_keys_of_a_type_without_a_hash_are_masked_and_stay_distinct(string schema, string one, string other)
+    {
+        var mask = new RecordMask("topic", this, _pseudonyms);
+        mask.Keys.Add(new MaskRule(MaskType.Hash) { Fields = ["email"] }, masksWhole: true);
+        using RecordBatchBuilder plain = new(), masked = new();
+        foreach (string key in (string[])[one, other, one])
+        {
+            plain.Append(0, Encode(SchemaType.Avro, schema, key), null);
+        }
+
+        foreach (Record record in new RecordBatch(plain.Build()).Records())
+        {
+            mask.Append(record, masked);
+        }
+
+        List<byte[]> keys = [];
+        foreach (Record record in new RecordBatch(masked.Build()).Records())
+        {
+            keys.Add(record.Key.ToArray());
+        }
+
+        Assert.NotEqual(Encode(SchemaType.Avro, schema, one), keys[0]);
+        Assert.NotEqual(keys[0], keys[1]);
+        Assert.Equal(keys[0], keys[2]);
+    }
+
     [Fact]
     public void Json_that_is_too_deep_is_masked_whole() =>
         Assert.Equal("null"u8.ToArray(), Mask(MaskType.Remove, "a", Encoding.UTF8.GetBytes(new string('[', 100_000) + new string(']', 100_000))));

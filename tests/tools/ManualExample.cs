@@ -15,6 +15,8 @@ internal sealed partial record ManualExample(string Text, string? Output)
 
     public Tool? Tool => Words switch
     {
+        // These two need a broker process, and tests/compat runs them.
+        ["compat", "save" or "restore", ..] => null,
         ["compat", var name, ..] => ToolList.Find(name),
         [var program, ..] when ToolList.NameOfLink(program) is { } name => ToolList.Find(name) ?? throw new InvalidOperationException($"{program} is not a tool"),
         _ => null,

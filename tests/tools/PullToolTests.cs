@@ -55,6 +55,16 @@ public sealed class PullToolTests(SharedKafka shared)
     }
 
     [Fact]
+    public async Task The_suggested_command_quotes_a_file_name_with_shell_characters()
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows has other quotes.");
+
+        ToolResult result = await ToolCall.RunAsync("pull", await shared.CreateTopicAsync(), "-b", shared.Address, "--to", "a $b;.tar");
+
+        Assert.EndsWith("compat --from 'a $b;.tar'\n", result.Out, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Only_committed_records_are_kept_and_without_their_producer()
     {
         string topic = await shared.CreateTopicAsync();

@@ -6,7 +6,10 @@ using Compat.Text.Yaml;
 
 namespace Compat.Operations.Pulling;
 
-/// <summary>The rules of <c>--mask</c>, in the form of kafbat's UI. A key that it does not know is an error, because a typo would leave data unmasked.</summary>
+/// <summary>
+/// The rules of <c>--mask</c>, in the form of kafbat's UI. A key that it does not know is an error, because a typo would leave data
+/// unmasked.
+/// </summary>
 internal sealed class MaskFile
 {
     private const string Keys = "topicKeysPattern", Values = "topicValuesPattern", Headers = "topicHeadersPattern";

@@ -7,7 +7,10 @@ using Compat.Wire.Records;
 
 namespace Compat.Operations.Pulling;
 
-/// <summary>The source's registry, if the command names one: it decodes records for filters and masks, and supplies the schemas for <c>--schemas URL</c>.</summary>
+/// <summary>
+/// The source's registry, if the command names one: it decodes records for filters and masks, and supplies the schemas for <c>--schemas
+/// URL</c>.
+/// </summary>
 internal sealed class PulledSchemas : ISchemaLookup
 {
     public const string Topic = "_schemas";
@@ -118,7 +121,8 @@ internal sealed class PulledSchemas : ISchemaLookup
     private void Note(string topic, ReadOnlySpan<byte> data, RecordHeaders headers, bool isKey)
     {
         // Registries count from 1, while small binary numbers begin with zeros.
-        if (WireFormat.Read(data[..Math.Min(data.Length, 32)], headers, isKey, out _) is { } id and not { Guid: null, Number: <= 0 })
+        if (WireFormat.Read(data[..Math.Min(data.Length, 32)], headers, isKey, out _)
+            is { } id and not { Guid: null, Number: <= 0 })
         {
             string subject = WireFormat.SubjectOf(topic, isKey);
             Ids ids = IdsOf(_noted, subject);

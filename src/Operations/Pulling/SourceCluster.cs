@@ -121,7 +121,8 @@ internal sealed class SourceCluster(PullContext context, KafkaClient client, Log
 
     private async Task AskAsync(List<Slice> slices, long timestamp, bool readCommitted, Action<Slice, long> keep)
     {
-        var results = await client.ListOffsetsAsync(slices.Select(slice => slice.Partition), timestamp, readCommitted, context.Cancellation);
+        var results = await client.ListOffsetsAsync(
+            slices.Select(slice => slice.Partition), timestamp, readCommitted, context.Cancellation);
         slices.ForEach(slice => keep(slice, results[slice.Partition].OrThrow().Offset));
     }
 }

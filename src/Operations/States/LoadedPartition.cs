@@ -80,7 +80,9 @@ internal sealed class LoadedPartition(SavedTopic topic, int index)
         }
     }
 
-    /// <summary>Passes on the batches that follow the last segment: an empty one that keeps the end offset, and the missing markers.</summary>
+    /// <summary>
+    /// Passes on the batches that follow the last segment: an empty one that keeps the end offset, and the missing markers.
+    /// </summary>
     public void Finish(BatchSink sink, HashSet<long> committedProducers, long nowMs)
     {
         long offset = _saved.End;
@@ -145,7 +147,8 @@ internal sealed class LoadedPartition(SavedTopic topic, int index)
         return header.BaseOffset >= _saved.End - header.LastOffsetDelta ? $"passes the partition's end, {_saved.End}" : null;
     }
 
-    // An id from an earlier load can collide with a later producer's low bits. That is safe, because the earlier transactions have all ended.
+    // An id from an earlier load can collide with a later producer's low bits.
+    // That is safe, because the earlier transactions have all ended.
     private void ReplaceProducer(in RecordBatch batch, Span<byte> bytes)
     {
         RecordBatchHeader header = batch.Header with

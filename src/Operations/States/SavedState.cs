@@ -37,7 +37,10 @@ public sealed record SavedState
     [JsonRequired]
     public List<SavedCredential> Credentials { get; set; } = [];
 
-    /// <summary>The producers whose last transaction is committed although a partition may lack its marker. Every other open transaction is aborted.</summary>
+    /// <summary>
+    /// The producers whose last transaction is committed although a partition may lack its marker. Every other open transaction is
+    /// aborted.
+    /// </summary>
     [JsonRequired]
     public HashSet<long> CommittedProducers { get; set; } = [];
 
@@ -79,7 +82,9 @@ public sealed record SavedPartition
     public List<SavedSegment> Segments { get; set; } = [];
 }
 
-/// <summary>Reads a segment at a position, and returns the number of bytes read. <see cref="Platform.Files.IStorageFile.Read"/> is one.</summary>
+/// <summary>
+/// Reads a segment at a position, and returns the number of bytes read. <see cref="Platform.Files.IStorageFile.Read"/> is one.
+/// </summary>
 public delegate int SegmentContent(Span<byte> destination, long position);
 
 /// <summary>A segment file of a state: whole batches of magic 2.</summary>

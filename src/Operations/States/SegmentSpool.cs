@@ -23,7 +23,10 @@ public sealed class SegmentSpool : IDisposable
         _file.Unlink();
     }
 
-    /// <summary>Adds whole batches to a partition's segments. Each change of the partition begins a segment. The caller sets the partition's start and end.</summary>
+    /// <summary>
+    /// Adds whole batches to a partition's segments. Each change of the partition begins a segment. The caller sets the partition's start
+    /// and end.
+    /// </summary>
     public void Append(SavedPartition partition, ReadOnlySpan<byte> batches)
     {
         if (batches.IsEmpty)

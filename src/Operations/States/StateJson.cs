@@ -51,7 +51,7 @@ internal static class StateJson
             var reader = new Utf8JsonReader(text);
             while (reader.Read())
             {
-                if (reader.TokenType == JsonTokenType.String)
+                if (reader.TokenType is JsonTokenType.String or JsonTokenType.PropertyName)
                 {
                     _ = reader.GetString();
                 }

@@ -8,7 +8,9 @@ namespace Compat.Operations.States;
 /// <summary>Receives complete batches of one partition in offset order. It may modify them, but must not keep the memory.</summary>
 public delegate void BatchSink(SavedTopic topic, int partition, Memory<byte> batches);
 
-/// <summary>A state file that has been checked completely. Its memory depends on state.json and the largest batch, not on the segments.</summary>
+/// <summary>
+/// A state file that has been checked completely. Its memory depends on state.json and the largest batch, not on the segments.
+/// </summary>
 public sealed class StateReader
 {
     /// <summary>The limit of state.json.</summary>
@@ -67,8 +69,8 @@ public sealed class StateReader
     }
 
     /// <summary>
-    /// Reads the file again and passes on the batches as a new log needs them (<see cref="LoadedPartition"/>). The sink sets the leader epoch and the partition's
-    /// start. A partition whose start is its end may get no batch.
+    /// Reads the file again and passes on the batches as a new log needs them (<see cref="LoadedPartition"/>). The sink sets the leader
+    /// epoch and the partition's start. A partition whose start is its end may get no batch.
     /// </summary>
     /// <param name="sink">Receives the batches.</param>
     /// <param name="nowMs">The time of the markers that end open transactions.</param>

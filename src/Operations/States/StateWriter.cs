@@ -56,7 +56,8 @@ public static class StateWriter
     /// <param name="nowMs">The time of the archive's entries.</param>
     /// <param name="cancellation">Stops the writing.</param>
     /// <exception cref="StateFileException">No reader would accept the state's description. Nothing is written then.</exception>
-    public static void Write(SavedState state, Stream output, CompressionType compression, long nowMs, CancellationToken cancellation = default)
+    public static void Write(
+        SavedState state, Stream output, CompressionType compression, long nowMs, CancellationToken cancellation = default)
     {
         using var json = new NativeBuffer();
         StateJson.Write(state, json);

@@ -9,8 +9,8 @@ namespace Compat.Operations.States;
 public static class Unpacked
 {
     /// <summary>
-    /// The content of a file with zstd, gzip or no compression; its first bytes decide. Reading throws <see cref="StateFileException"/> if the compressed data is
-    /// damaged or cut off. zstd windows above 128 MiB count as damage. Disposing the result closes the file.
+    /// The content of a file with zstd, gzip or no compression; its first bytes decide. Reading throws <see cref="StateFileException"/>
+    /// if the compressed data is damaged or cut off. zstd windows above 128 MiB count as damage. Disposing the result closes the file.
     /// </summary>
     public static Stream Open(Stream file)
     {
@@ -53,7 +53,8 @@ public static class Unpacked
                 return count;
             }
 
-            // GZipStream accepts truncated input. After a complete member it stops at a byte that starts no new one, so a further read means missing data.
+            // GZipStream accepts truncated input. After a complete member it stops at a byte that starts no new one,
+            // so a further read means missing data.
             if (_isPadded)
             {
                 throw CutOff();
@@ -116,7 +117,8 @@ public static class Unpacked
                     }
                 }
 
-                OperationStatus status = _zstd.UnwrapStream(_input.AsSpan(_start, _end - _start), buffer, out int consumed, out int written);
+                OperationStatus status =
+                    _zstd.UnwrapStream(_input.AsSpan(_start, _end - _start), buffer, out int consumed, out int written);
                 _start += consumed;
                 if (status == OperationStatus.InvalidData)
                 {

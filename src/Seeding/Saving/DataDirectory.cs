@@ -259,14 +259,31 @@ public sealed class DataDirectory(
             PrivateFileStream.WriteFile(storage, Files.NextUndoPath, output => Save(frozen, output, options, time, cancellation));
             Warnings.AddRange(frozen.FindGaps());
             _formerPartitions = frozen.CountPartitions();
-
-            // A copy that these brokers would refuse is no way back.
-            Check(Files.NextUndoPath, RestoreFiles.UndoName, RestoreMode.Undo);
+            CheckUndo(allowsIncomplete);
         }
         catch (IOException e)
         {
             storage.DeleteFile(Files.NextUndoPath);
             throw new IOException($"The present state cannot be saved for an undo: {e.Message}", e);
+        }
+    }
+
+    // A copy that these brokers would refuse is no way back. Clients can create more partitions or ACLs than a load accepts.
+    private void CheckUndo(bool allowsIncomplete)
+    {
+        try
+        {
+            Check(Files.NextUndoPath, RestoreFiles.UndoName, RestoreMode.Undo);
+        }
+        catch (IOException e)
+        {
+            string reason = e.Message.TrimEnd('.');
+            if (!allowsIncomplete)
+            {
+                throw new IOException($"{reason}. Remove the cause, or give restore --allow-incomplete to do without an undo.", e);
+            }
+
+            Warnings.Add($"The former state is saved, but restore --undo cannot load it: {reason}.");
         }
     }
 

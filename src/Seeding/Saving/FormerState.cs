@@ -19,7 +19,8 @@ internal sealed class FormerState(SavedState next, bool replacesUsers)
     {
         // Brokers that log in to each other would be locked out by the users of another cluster.
         bool needsOwnUsers = target.Brokers.Count > 1 && target.Brokers[0].Listeners.Any(listener =>
-            listener.Name == target.Context.Config.Listeners.InterBrokerListenerName && listener.Protocol is SecurityProtocol.SaslPlaintext or SecurityProtocol.SaslSsl);
+            listener.Name == target.Context.Config.Listeners.InterBrokerListenerName
+            && listener.Protocol is SecurityProtocol.SaslPlaintext or SecurityProtocol.SaslSsl);
         var former = new FormerState(next, hasUsers && !needsOwnUsers);
         await RepeatAsync(target, "the controller", host => host.OwnController.ClearAsync(former.RemovalsOf, cancellation).AsTask(), cancellation);
         await target.WaitUntilAsync(image => former.RemovalsOf(image).Count == 0, cancellation);
@@ -32,6 +33,9 @@ internal sealed class FormerState(SavedState next, bool replacesUsers)
     private static Task RepeatAsync(SeedTarget target, string who, Func<SeedHost, Task<bool>> step, CancellationToken cancellation) =>
         target.RepeatAsync($"The former state cannot be removed: {who} has not responded", step, cancellation);
 
+    private static bool IsPartOfState(ConfigResource resource) =>
+        resource.Type == ConfigResourceType.Group || resource == ConfigResource.BrokerDefault;
+
     private List<MetadataRecord> RemovalsOf(MetadataImage image)
     {
         List<MetadataRecord> records = [];
@@ -40,22 +44,35 @@ internal sealed class FormerState(SavedState next, bool replacesUsers)
             records.Add(new MetadataRecord(new RemoveTopicRecord { TopicId = topic.Id }, 0));
         }
 
-        foreach (ConfigResource resource in image.Configs.ByResource.Keys.Where(resource => resource.Type == ConfigResourceType.Group || resource == ConfigResource.BrokerDefault))
+        foreach (ConfigResource resource in image.Configs.ByResource.Keys.Where(IsPartOfState))
         {
             foreach (string name in image.Configs.Of(resource).Keys.Where(name => name != FrozenCluster.MinInsyncReplicas))
             {
-                records.Add(new MetadataRecord(new ConfigRecord { ResourceType = (sbyte)resource.Type, ResourceName = resource.Name, Name = name, Value = null }, 0));
+                var removal = new ConfigRecord
+                {
+                    ResourceType = (sbyte)resource.Type,
+                    ResourceName = resource.Name,
+                    Name = name,
+                    Value = null,
+                };
+                records.Add(new MetadataRecord(removal, 0));
             }
         }
 
         RemoveAccess(image, records);
+        if (replacesUsers)
+        {
+            ReplacePasswords(image, records);
+        }
+
         return records;
     }
 
     // What the next state has too stays, because the brokers may need it to replicate.
     private void RemoveAccess(MetadataImage image, List<MetadataRecord> records)
     {
-        HashSet<string> acls = [.. next.Acls.Select(acl => DeclaredAcl.KeyOf(acl.ResourceType, acl.PatternType, acl.Operation, acl.PermissionType, acl.ResourceName, acl.Principal, acl.Host))];
+        HashSet<string> acls = [.. next.Acls.Select(acl => DeclaredAcl.KeyOf(
+            acl.ResourceType, acl.PatternType, acl.Operation, acl.PermissionType, acl.ResourceName, acl.Principal, acl.Host))];
         HashSet<string> users = [.. next.Credentials.Select(user => $"{user.Mechanism} {user.User}")];
         foreach (MetadataRecord record in image.Retained.ByKey.Values)
         {
@@ -72,11 +89,15 @@ internal sealed class FormerState(SavedState next, bool replacesUsers)
                     break;
             }
         }
+    }
 
-        // The state's source adds only users that are missing, so the passwords of the others are replaced here.
-        foreach (SavedCredential user in replacesUsers ? next.Credentials : [])
+    // The state's source adds only users that are missing, so the passwords of the others are replaced here.
+    private void ReplacePasswords(MetadataImage image, List<MetadataRecord> records)
+    {
+        foreach (SavedCredential user in next.Credentials)
         {
-            if (image.Retained.FindCredential(user.Mechanism, user.User)?.StoredKey.Span.SequenceEqual(user.StoredKey) != true)
+            var present = image.Retained.FindCredential(user.Mechanism, user.User);
+            if (present is null || !present.StoredKey.Span.SequenceEqual(user.StoredKey))
             {
                 records.Add(new MetadataRecord(StateDeclarations.RecordOf(user), 0));
             }

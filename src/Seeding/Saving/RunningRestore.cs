@@ -72,7 +72,7 @@ public sealed class RunningRestore
         try
         {
             await _process.EndAsync();
-            using (StoppedCluster cluster = Lock())
+            using (StoppedCluster cluster = StoppedCluster.Lock(_storage, _configs))
             {
                 _directory.Commit(cluster, request, next);
             }
@@ -111,21 +111,10 @@ public sealed class RunningRestore
 
     private bool RollBack()
     {
-        using StoppedCluster cluster = Lock();
-        cluster.PurgeDeleted();
-        _directory.Files.Recover();
-        if (!_directory.HasPendingRestore)
-        {
-            return false;
-        }
-
-        _directory.Files.RollBack(allowsRedo: false);
-        return true;
+        using StoppedCluster cluster = StoppedCluster.Lock(_storage, _configs);
+        return cluster.RollBack(_directory.Files);
     }
 
     private Task StartAsync() =>
         _process.StartAgainAsync(_options, _directory.HasPendingRestore ? new PendingRestore(_directory.Files, _time) : null);
-
-    private StoppedCluster Lock() =>
-        StoppedCluster.TryLock(_storage, _configs) ?? throw new IOException("Another process has taken the data directory.");
 }

@@ -67,6 +67,10 @@ public sealed class StoppedCluster : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _locks.ForEach(held => held.Dispose());
 
+    /// <summary>Locks the directories of brokers that this process has just stopped.</summary>
+    internal static StoppedCluster Lock(IStorage storage, IReadOnlyList<BrokerConfig> configs) =>
+        TryLock(storage, configs) ?? throw new IOException("Another process has taken the data directory.");
+
     /// <summary>Locks the directories that the settings name.</summary>
     internal static StoppedCluster? TryLock(IStorage storage, IReadOnlyList<BrokerConfig> configs) =>
         TryLockDirectories(storage, DirectoriesOf(configs));
@@ -120,6 +124,20 @@ public sealed class StoppedCluster : IDisposable
             // A caller that needs a copy writes a new one, and reports the error then.
             return false;
         }
+    }
+
+    /// <summary>Takes back a restore that has failed. Returns whether one was pending.</summary>
+    internal bool RollBack(RestoreFiles files)
+    {
+        PurgeDeleted();
+        files.Recover();
+        if (files.Pending is null)
+        {
+            return false;
+        }
+
+        files.RollBack(allowsRedo: false);
+        return true;
     }
 
     /// <summary>Frees the space of deleted logs, which a start would do only after it has written to the disk.</summary>

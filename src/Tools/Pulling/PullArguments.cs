@@ -86,7 +86,9 @@ internal static class PullArguments
         return (Encoding.UTF8.GetBytes(parts[0]), parts is [_, var value] ? Encoding.UTF8.GetBytes(value) : null);
     }
 
-    /// <summary>The shell has removed the quotes of <c>name="Ann Lee"</c>, so words after a single comparison belong to its value.</summary>
+    /// <summary>
+    /// The shell has removed the quotes of <c>name="Ann Lee"</c>, so words after a single comparison belong to its value.
+    /// </summary>
     private static RecordFilter FilterOf(string text)
     {
         bool lacksQuotes = text.Split('=') is [var name, var value]

@@ -45,7 +45,8 @@ internal sealed class PullReport(ToolRun run)
             run.Out.WriteLine(OutputWriter.Escape(note));
         }
 
-        result.State.Groups.ForEach(group => run.Out.WriteLine($"Group {run.OneLine(group.Id)} keeps {group.Positions.Count} position(s)."));
+        result.State.Groups.ForEach(group =>
+            run.Out.WriteLine($"Group {run.OneLine(group.Id)} keeps {group.Positions.Count} position(s)."));
         if (run.Arguments.Text("schemas") is not null)
         {
             run.Out.WriteLine($"The file has {result.SchemaRecords} record(s) of schemas.");

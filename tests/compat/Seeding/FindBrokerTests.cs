@@ -35,6 +35,37 @@ public class FindBrokerTests
     }
 
     [Fact]
+    public async Task A_restore_without_port_or_directory_leaves_the_broker_of_another_data_home()
+    {
+        using var broker = new SavingBroker();
+        using var otherHome = new SavingBroker();
+        await broker.StartAsync();
+        await broker.RunAsync("save", broker.PathOf("empty.tar"));
+        await Reference.ProduceAsync(broker.Bootstrap, "orders", ["a"]);
+
+        (int code, _, string error) =
+            await otherHome.TryRunAsync("restore", broker.PathOf("empty.tar"), "--override", $"listeners=PLAINTEXT://{broker.Bootstrap}");
+
+        Assert.Equal(1, code);
+        Assert.Contains($"default directory is {otherHome.DataDirectory}. Give -b ", error, StringComparison.Ordinal);
+        Assert.Equal(["a"], await broker.ReadAsync("orders"));
+    }
+
+    [Theory]
+    [InlineData("save a.tar --bootstrap-server=here", "--bootstrap-server is in the form HOST:PORT or PORT and not here")]
+    [InlineData("restore --undo -b 70000", "--bootstrap-server is in the form HOST:PORT or PORT and not 70000")]
+    [InlineData("restore missing.tar", "missing.tar: there is no such file")]
+    public async Task A_wrong_address_or_a_missing_file_is_named(string line, string message)
+    {
+        using var broker = new SavingBroker();
+
+        (int code, _, string error) = await broker.TryRunAsync(line.Split(' '));
+
+        Assert.Equal(1, code);
+        Assert.StartsWith($"compat: {message}", error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_restore_for_three_brokers_leaves_the_running_single_broker_beside_them()
     {
         using var broker = new SavingBroker();

@@ -88,12 +88,45 @@ public sealed class StateFileTests
     [InlineData("\"end\": 21", "\"end\": 9", "end must be a whole number from 10")]
     [InlineData("\"length\": ", "\"length\": 1", "but state.json says")]
     [InlineData("\"groups\"", "groups", "not valid JSON on line")]
+    [InlineData("\"start\"", "\"other\"", "\"$.topics[0].partitions[0]\" lacks 'start'")]
+    [InlineData("\"baseOffset\"", "\"other\"", "lacks 'baseOffset'")]
+    [InlineData("\"end\": 21", "\"end\": \"21\"", "partitions[0].end\" has the wrong type")]
+    [InlineData("\"orders\"", "null", "name is null")]
+    [InlineData("\"acls\": []", "\"acls\": null", "acls is null")]
+    [InlineData("\"acls\": []", "\"acls\": [null]", "an item of acls is null")]
+    [InlineData("\"settings\": {}", "\"settings\": {\"a\": null}", "the value of \"a\" is null")]
+    [InlineData("\"acls\"", "\"\\ud800\"", "not valid Unicode")]
+    [InlineData("\"groups\": []", "\"groups\": [{\"type\": \"other\"}]", "must be consumer or share")]
     public void A_wrong_description_is_refused(string text, string replacement, string message)
     {
         List<(string Name, byte[] Content)> entries = Unpack(Write(Orders()));
         entries[0] = ("state.json", Encoding.UTF8.GetBytes(Encoding.UTF8.GetString(entries[0].Content).Replace(text, replacement, StringComparison.Ordinal)));
 
         AssertRefused(Pack(entries), message);
+    }
+
+    [Fact]
+    public void An_uncompressed_archive_that_is_cut_before_its_end_marker_is_refused()
+    {
+        byte[] file = Write(Orders());
+
+        Assert.All(Enumerable.Range(0, file.Length - 512), length => AssertRefused(file[..length], "ends too early"));
+    }
+
+    [Theory]
+    [InlineData('x', "not a tar archive")]
+    [InlineData('g', "not a tar archive")]
+    [InlineData('L', "not a tar archive")]
+    [InlineData('0', "and the limit is")]
+    public void A_header_that_claims_a_huge_size_is_refused_before_its_content_is_read(char type, string message)
+    {
+        byte[] header = Write(Orders())[..512];
+        "01000000001"u8.CopyTo(header.AsSpan(124));
+        header[156] = (byte)type;
+        header.AsSpan(148, 8).Fill((byte)' ');
+        Encoding.ASCII.GetBytes(Convert.ToString(header.Sum(each => each), 8).PadLeft(6, '0') + '\0').CopyTo(header, 148);
+
+        AssertRefused(header, message);
     }
 
     [Fact]

@@ -1,9 +1,12 @@
 using Compat.Brokers.Hosting;
 using Compat.Log;
+using Compat.Operations.States;
 using Compat.Platform.Processes;
 using Compat.Replication.Metadata;
+using Compat.Seeding.Declarations;
 using Compat.Seeding.Saving;
 using Compat.Server.Hosting;
+using Compat.Testing;
 
 namespace Compat.Seeding.Tests.Saving;
 
@@ -66,6 +69,31 @@ public sealed class RestoreSafetyTests : IDisposable
         Assert.All(lines, line => Assert.Contains(Path.GetFileName(log), line, StringComparison.Ordinal));
         await machine.EndAsync();
         await AssertStartsWithAsync(machine, "a/saved");
+    }
+
+    [Fact]
+    public async Task A_present_state_beyond_the_load_limits_is_replaced_only_if_the_user_allows_it()
+    {
+        CancellationToken cancellation = TestContext.Current.CancellationToken;
+        await using var machine = new SavingMachine(Root);
+        await FillAsync(machine);
+        foreach (int count in (int[])[1, DeclarationSet.MaxEntries])
+        {
+            var state = new SavedState();
+            state.Quotas.AddRange(Enumerable.Range(count, count)
+                .Select(user => new SavedQuota("producer_byte_rate", 1000) { Entity = { ["user"] = $"u{user}" } }));
+            StateWriter.WriteFile(state, PathOf("quotas.tar"), 0, cancellation);
+            await using TestKafka kafka =
+                await TestKafka.StartAsync(new() { DataDirectory = Root, From = [PathOf("quotas.tar")] }, cancellation);
+        }
+
+        IOException refusal = await Assert.ThrowsAsync<IOException>(() => machine.RestoreAsync(RestoreMode.Replace, State));
+        StateReport report = await machine.RestoreAsync(RestoreMode.Replace, State, allowsIncomplete: true);
+        await machine.StartAsync();
+
+        Assert.Matches("more than 50000 .*--allow-incomplete", refusal.Message);
+        Assert.Contains("--undo cannot load it", Assert.Single(report.Warnings), StringComparison.Ordinal);
+        Assert.Equal(["a"], new SeedHost(machine.Brokers[0]).Metadata.Image.Topics.ByName.Keys);
     }
 
     [Fact]

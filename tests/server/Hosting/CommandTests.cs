@@ -114,16 +114,6 @@ public sealed class CommandTests : IDisposable
     [InlineData("--bootstrap-server is in the form HOST:PORT and not here", "a", "--bootstrap-server=here")]
     public Task An_argument_of_redrive_that_is_wrong_is_named(string expected, params string[] arguments) => AssertRefusedAsync(expected, ["redrive", .. arguments]);
 
-    [Theory]
-    [InlineData("save needs a file", "save")]
-    [InlineData("state.zip: the name of a state must end with .tar.zst", "save", "state.zip")]
-    [InlineData("--bootstrap-server is in the form HOST:PORT or PORT and not here", "save", "a.tar", "--bootstrap-server=here")]
-    [InlineData("--bootstrap-server is in the form HOST:PORT or PORT and not 70000", "restore", "--undo", "-b", "70000")]
-    [InlineData("--undo is not an argument of save", "save", "a.tar", "--undo")]
-    [InlineData("restore --undo takes neither a file nor --add", "restore", "a.tar", "--undo")]
-    [InlineData("missing.tar: there is no such file", "restore", "missing.tar")]
-    public Task A_wrong_argument_of_save_or_restore_is_named(string expected, params string[] arguments) => AssertRefusedAsync(expected, arguments);
-
     [Fact]
     public async Task Redrive_speaks_to_the_broker_that_it_is_given()
     {

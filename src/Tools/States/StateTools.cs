@@ -1,0 +1,142 @@
+using Compat.Operations.States;
+using Compat.Tools.Framework;
+using Compat.Wire.Records;
+
+namespace Compat.Tools.States;
+
+/// <summary>compat save and compat restore.</summary>
+internal static class StateTools
+{
+    public static Command DeclareSave() => Declare(
+        "Writes the topics, records, groups and ACLs of a running or stopped broker to one file.\n"
+            + $"FILE ends with {StateWriter.Endings}; - is standard output.",
+        ParseSave,
+        [
+            Option.Flag("with-passwords", "also save the SCRAM credentials"),
+            Option.Flag("allow-incomplete", "go on although the file will lack damaged records or those of a missing disk"),
+        ]);
+
+    public static Command DeclareRestore() => Declare(
+        "Replaces the state of a running or stopped broker with a saved one.\n"
+            + "FILE comes from compat save or compat pull; - is standard input.",
+        ParseRestore,
+        [
+            Option.Flag("undo", "go back to the state before the last restore; takes no FILE"),
+            Option.Flag("add", "keep everything, and add the topics that are missing"),
+            Option.Flag("allow-incomplete", "go on although the undo file will lack unreadable records, or cannot be loaded"),
+        ]);
+
+    private static Command Declare(string description, Func<ToolRun, StateArguments> parse, Option[] options) => new(
+        Dialect.Jopt,
+        $"{description}\nIt finds the broker on this machine by its address, or by the broker's own options and environment.",
+        run => Run(run, parse(run)))
+    {
+        Words = "FILE",
+        HelpExitCode = 0,
+        Version = null,
+        RunsWithoutArguments = true,
+        OnFailure = (run, error) => run.Fail($"compat: {OutputWriter.Escape(error.Message)}"),
+        Options =
+        [
+            Option.Value("bootstrap-server", "HOST:PORT", "a running broker on this machine; a port is enough").Short('b').Repeated(),
+            .. options,
+            .. BrokerValues(),
+            Option.Flag("ephemeral", "the broker runs with --ephemeral; --port chooses among several"),
+        ],
+    };
+
+    // The broker's parser reads these, and decides what a repeated one means.
+    private static Option[] BrokerValues() =>
+    [
+        Option.Value("port", "PORT", "the broker's --port").Repeated(),
+        Option.Value("config", "FILE", "the broker's --config").Repeated(),
+        Option.Value("override", "NAME=VALUE", "the broker's --override, such as log.dirs=DIRECTORY").Repeated(),
+        Option.Value("brokers", "N", "the broker's --brokers; needed only if the directory also has a single broker's data").Repeated(),
+    ];
+
+    private static Task<int> Run(ToolRun run, StateArguments arguments)
+    {
+        var perform = run.Context.SaveOrRestore ?? throw new ToolException("save and restore need the program compat");
+        (string summary, IReadOnlyList<string> warnings) = perform(arguments);
+        foreach (string warning in warnings)
+        {
+            run.Error.WriteLine($"compat: warning: {OutputWriter.Escape(warning)}");
+        }
+
+        bool isOutputTaken = arguments is { Action: StateAction.Save, File: null };
+        OutputWriter output = isOutputTaken ? run.Error : run.Out;
+        output.WriteLine(OutputWriter.Escape(summary));
+        return Task.FromResult(0);
+    }
+
+    private static StateArguments ParseSave(ToolRun run)
+    {
+        string? file = FileOf(run.Arguments, "save");
+        if (file is null && run.Context.OutputIsTerminal)
+        {
+            throw new ToolException(
+                "save - writes a binary file to standard output, which is a terminal. Redirect it, and leave out -t with docker exec");
+        }
+
+        CompressionType? compression = file is null ? CompressionType.Zstd : StateWriter.CompressionOf(file);
+        return Parse(run.Arguments, StateAction.Save, file) with
+        {
+            Compression = compression ?? throw new ToolException($"{file}: the name of a state must end with {StateWriter.Endings}"),
+            WithPasswords = HasFlag(run.Arguments, "with-passwords"),
+        };
+    }
+
+    private static StateArguments ParseRestore(ToolRun run)
+    {
+        ParsedArguments arguments = run.Arguments;
+        bool adds = HasFlag(arguments, "add");
+        if (!HasFlag(arguments, "undo"))
+        {
+            return Parse(arguments, adds ? StateAction.Add : StateAction.Replace, FileOf(arguments, "restore"));
+        }
+
+        if (adds || arguments.Words.Count > 0)
+        {
+            throw new ToolException("restore --undo takes neither a file nor --add");
+        }
+
+        return Parse(arguments, StateAction.Undo, file: null);
+    }
+
+    private static StateArguments Parse(ParsedArguments arguments, StateAction action, string? file)
+    {
+        List<string> ofBroker = [];
+        foreach (Option option in BrokerValues())
+        {
+            ofBroker.AddRange(arguments.All(option.Name).Select(value => $"--{option.Name}={value}"));
+        }
+
+        if (HasFlag(arguments, "ephemeral"))
+        {
+            ofBroker.Add("--ephemeral");
+        }
+
+        string? server = arguments.All("bootstrap-server") is [.., var last] ? last : null;
+        return new StateArguments(action, file, server, ofBroker, HasFlag(arguments, "allow-incomplete"));
+    }
+
+    /// <summary>Null for a standard stream.</summary>
+    private static string? FileOf(ParsedArguments arguments, string command) => arguments.Words switch
+    {
+        [] or [""] => throw new ToolException($"{command} needs a file, such as state.tar.zst"),
+        ["-"] => null,
+        [var file] => file,
+        [_, var other, ..] => throw new ToolException($"{other} is not an argument of {command}, which takes one file"),
+    };
+
+    // The parser ignores a flag's value, as Kafka's does, so --undo=false would undo.
+    private static bool HasFlag(ParsedArguments arguments, string name)
+    {
+        if (arguments.Has(name) && arguments.Raw.Any(word => word.TrimStart('-').StartsWith($"{name}=", StringComparison.Ordinal)))
+        {
+            throw new ToolException($"--{name} takes no value");
+        }
+
+        return arguments.Has(name);
+    }
+}

@@ -1,0 +1,50 @@
+using Compat.Tools.Framework;
+
+namespace Compat.Tools.Tests;
+
+public sealed class StateToolsTests
+{
+    private StateArguments? _performed;
+
+    [Theory]
+    [InlineData("save", "save needs a file")]
+    [InlineData("save state.zip", "state.zip: the name of a state must end with .tar.zst")]
+    [InlineData("save a.tar --undo", "undo is not a recognized option")]
+    [InlineData("restore a.tar --undo", "restore --undo takes neither a file nor --add")]
+    [InlineData("restore a.tar 9192", "9192 is not an argument of restore")]
+    [InlineData("restore --undo=false", "--undo takes no value")]
+    public async Task A_wrong_argument_of_save_or_restore_is_named_and_nothing_runs(string line, string message)
+    {
+        ToolResult result = await RunAsync(line);
+
+        Assert.Equal(1, result.ExitCode);
+        Assert.Contains(message, result.Error, StringComparison.Ordinal);
+        Assert.Null(_performed);
+    }
+
+    [Fact]
+    public async Task Save_to_standard_output_prints_its_summary_on_standard_error() =>
+        Assert.Equal(new ToolResult(0, "", "done\n"), await RunAsync("save -"));
+
+    [Fact]
+    public async Task Restore_passes_on_the_address_and_the_options_of_the_broker()
+    {
+        (await RunAsync("restore --add a.tar -b 7 --override a=1 --override=b=2 --ephemeral")).Succeeded();
+
+        Assert.Equal((StateAction.Add, "a.tar", "7"), (_performed!.Action, _performed.File, _performed.Server));
+        Assert.Equal(["--override=a=1", "--override=b=2", "--ephemeral"], _performed.BrokerOptions);
+    }
+
+    private async Task<ToolResult> RunAsync(string line)
+    {
+        string[] words = line.Split(' ');
+        using var call = new ToolCall();
+        return await call.StartAsync(context => ToolList.Find(words[0])!.RunAsync(words[1..], context with { SaveOrRestore = Perform }));
+    }
+
+    private (string Summary, IReadOnlyList<string> Warnings) Perform(StateArguments arguments)
+    {
+        _performed = arguments;
+        return ("done", []);
+    }
+}
