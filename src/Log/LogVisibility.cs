@@ -72,12 +72,38 @@ public sealed class LogVisibility
 
         bool isOpen = batch.IsTransactional && _openSince.TryGetValue(batch.ProducerId, out long since) && since <= batch.BaseOffset;
         bool isDelayed = DelayMs >= 0 && batch.LastOffset >= DueOffset;
-        return (batch.IsTransactional && !isOpen && IsAborted(batch) ? RecordStates.Aborted : 0)
-            | (batch.LastOffset >= HighWatermark ? RecordStates.NotReplicated : 0)
-            | (isOpen ? RecordStates.InOpenTransaction : 0)
-            | (!isOpen && StableOffset < HighWatermark && batch.LastOffset >= StableOffset ? RecordStates.BehindOpenTransaction : 0)
-            | (isDelayed && batch.MaxTimestamp > _nowMs - DelayMs ? RecordStates.NotDue : 0)
-            | (isDelayed && NextDueMs >= 0 && batch.BaseOffset > DueOffset ? RecordStates.BehindNotDue : 0);
+        RecordStates states = RecordStates.None;
+        if (batch.IsTransactional && !isOpen && IsAborted(batch))
+        {
+            states |= RecordStates.Aborted;
+        }
+
+        if (batch.LastOffset >= HighWatermark)
+        {
+            states |= RecordStates.NotReplicated;
+        }
+
+        if (isOpen)
+        {
+            states |= RecordStates.InOpenTransaction;
+        }
+
+        if (!isOpen && StableOffset < HighWatermark && batch.LastOffset >= StableOffset)
+        {
+            states |= RecordStates.BehindOpenTransaction;
+        }
+
+        if (isDelayed && batch.MaxTimestamp > _nowMs - DelayMs)
+        {
+            states |= RecordStates.NotDue;
+        }
+
+        if (isDelayed && NextDueMs >= 0 && batch.BaseOffset > DueOffset)
+        {
+            states |= RecordStates.BehindNotDue;
+        }
+
+        return states;
     }
 
     /// <summary>When a batch is due by its own timestamp, milliseconds since 1970.</summary>
@@ -110,7 +136,8 @@ public sealed class LogVisibility
         _nowMs = _log.NowMs;
         DelayMs = _log.Config.DeliveryDelayMs;
         EndOffset = _log.ReadBounds(_openSince, out long highWatermark, out long stable);
-        (HighWatermark, StableOffset) = (highWatermark, stable);
+        HighWatermark = highWatermark;
+        StableOffset = stable;
         HiddenRecords? hidden = DelayMs >= 0 ? _log.Hidden : null;
         DueOffset = hidden?.Offset ?? highWatermark;
         NextDueMs = hidden?.Timestamp is { } timestamp ? DueMsOf(timestamp) : -1;

@@ -48,9 +48,13 @@ public sealed record MetaProperties(string? ClusterId, int? NodeId, Uuid Directo
             properties.GetValueOrDefault(ClusterIdKey),
             ReadNodeId(path, properties, version == CurrentVersion ? NodeIdKey : BrokerIdKey),
             ReadDirectoryId(path, properties));
-        return version == CurrentVersion && (read.ClusterId is null || read.NodeId is null)
-            ? throw new LogDirectoryException($"{path} lacks {(read.ClusterId is null ? ClusterIdKey : NodeIdKey)}.")
-            : read;
+        if (version == CurrentVersion && (read.ClusterId is null || read.NodeId is null))
+        {
+            string missing = read.ClusterId is null ? ClusterIdKey : NodeIdKey;
+            throw new LogDirectoryException($"{path} lacks {missing}.");
+        }
+
+        return read;
     }
 
     /// <summary>Writes the file of a log directory, version 1, and makes it durable.</summary>
@@ -107,9 +111,12 @@ public sealed record MetaProperties(string? ClusterId, int? NodeId, Uuid Directo
             return null;
         }
 
-        return int.TryParse(text, CultureInfo.InvariantCulture, out int nodeId)
-            ? nodeId
-            : throw new LogDirectoryException($"{path} has the {key} '{text}', which is not a number.");
+        if (!int.TryParse(text, CultureInfo.InvariantCulture, out int nodeId))
+        {
+            throw new LogDirectoryException($"{path} has the {key} '{text}', which is not a number.");
+        }
+
+        return nodeId;
     }
 
     private static Uuid ReadDirectoryId(string path, Dictionary<string, string> properties)
@@ -119,8 +126,11 @@ public sealed record MetaProperties(string? ClusterId, int? NodeId, Uuid Directo
             return Uuid.Zero;
         }
 
-        return Uuid.TryParse(text, out Uuid id)
-            ? id
-            : throw new LogDirectoryException($"{path} has the {DirectoryIdKey} '{text}', which is not an id.");
+        if (!Uuid.TryParse(text, out Uuid id))
+        {
+            throw new LogDirectoryException($"{path} has the {DirectoryIdKey} '{text}', which is not an id.");
+        }
+
+        return id;
     }
 }

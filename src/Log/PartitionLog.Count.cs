@@ -37,7 +37,11 @@ public sealed partial class PartitionLog
             for (int index = segments.Count - 1; index >= 0; index--)
             {
                 long found = segments[index].FirstBatchAtOrAfter(timestamp);
-                first = found < 0 ? first : found;
+                if (found >= 0)
+                {
+                    first = found;
+                }
+
                 if (segments[index].Size > 0 && found != segments[index].BaseOffset)
                 {
                     break;
@@ -58,7 +62,13 @@ public sealed partial class PartitionLog
         SegmentList segments = Segments;
         try
         {
-            return (segments.Active.Size == 0 && segments.Count > 1 ? segments[segments.Count - 2] : segments.Active) is { Size: > 0 } last ? last.Maximum.Timestamp : -1;
+            Segment last = segments.Active;
+            if (last.Size == 0 && segments.Count > 1)
+            {
+                last = segments[segments.Count - 2];
+            }
+
+            return last.Size > 0 ? last.Maximum.Timestamp : -1;
         }
         catch (Exception exception) when (IsUnreadable(exception))
         {

@@ -84,7 +84,8 @@ public sealed partial class PartitionLog
     // The maintenance lock is held.
     private void Truncate(long offset, Action truncate)
     {
-        (long recoveryPoint, long? cleanedOffset) = (RecoveryPoint, CleanedOffset);
+        long recoveryPoint = RecoveryPoint;
+        long? cleanedOffset = CleanedOffset;
         try
         {
             lock (_lock)

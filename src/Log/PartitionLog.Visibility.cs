@@ -20,7 +20,8 @@ public sealed partial class PartitionLog
         {
             openSince.Clear();
             _producers.CopyOpenTransactions(openSince);
-            (highWatermark, stableOffset) = (HighWatermark, LastStableOffset);
+            highWatermark = HighWatermark;
+            stableOffset = LastStableOffset;
             return LogEndOffset;
         }
     }

@@ -20,9 +20,16 @@ internal sealed partial class AccessChecks
     private void AddCluster(bool isController)
     {
         // For these two APIs, Kafka repeats the error in each partition.
-        Add<ElectLeadersRequest, ElectLeadersResponse>((request, rights, handler) => CheckCluster(rights) == ErrorCode.None
-            ? handler.HandleAsync(request, rights.Context)
-            : new(request.AddErrors(new() { ErrorCode = rights.Context.ApiVersion == 0 ? ErrorCode.None : OfCluster }, OfCluster, OfCluster.Message())));
+        Add<ElectLeadersRequest, ElectLeadersResponse>((request, rights, handler) =>
+        {
+            if (CheckCluster(rights) == ErrorCode.None)
+            {
+                return handler.HandleAsync(request, rights.Context);
+            }
+
+            ErrorCode topLevelError = rights.Context.ApiVersion == 0 ? ErrorCode.None : OfCluster;
+            return new(request.AddErrors(new() { ErrorCode = topLevelError }, OfCluster, OfCluster.Message()));
+        });
         Add<AlterPartitionReassignmentsRequest, AlterPartitionReassignmentsResponse>((request, rights, handler) => CheckCluster(rights) == ErrorCode.None
             ? handler.HandleAsync(request, rights.Context)
             : new(request.AddErrors(new() { ErrorCode = OfCluster, ErrorMessage = OfCluster.Message() }, OfCluster, OfCluster.Message())));

@@ -86,7 +86,13 @@ internal sealed partial class AccessChecks
         }
     }
 
-    private static bool MaySee(Rights rights, string? name, Uuid id) =>
-        (id == Uuid.Zero ? name : rights.Image.Topics.TryGet(id, out TopicImage? topic) ? topic.Name : null) is not { } known
-        || rights.Sees(AclOperation.Describe, AclResourceType.Topic, known);
+    private static bool MaySee(Rights rights, string? name, Uuid id)
+    {
+        if (id != Uuid.Zero)
+        {
+            name = rights.Image.Topics.TryGet(id, out TopicImage? topic) ? topic.Name : null;
+        }
+
+        return name is null || rights.Sees(AclOperation.Describe, AclResourceType.Topic, name);
+    }
 }

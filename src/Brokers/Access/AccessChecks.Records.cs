@@ -86,7 +86,11 @@ internal sealed partial class AccessChecks
         async ValueTask<FetchResponse?> RefuseAsync()
         {
             // A denial must not wait for other partitions. An unknown topic may wait, because the client would retry at once.
-            request.MaxWaitMs = refused.Errors.Contains(OfTopic) ? 0 : request.MaxWaitMs;
+            if (refused.Errors.Contains(OfTopic))
+            {
+                request.MaxWaitMs = 0;
+            }
+
             FetchResponse response = request.Topics.Count == 0 ? new() : (await handler.HandleAsync(request, rights.Context))!;
             refused.ForEach((entry, denial) => response.AddError(entry, denial));
             return response;

@@ -42,7 +42,10 @@ internal sealed partial class AccessChecks
         {
             if (created.ErrorCode == ErrorCode.None && !rights.Sees(AclOperation.DescribeConfigs, AclResourceType.Topic, created.Name))
             {
-                (created.TopicConfigErrorCode, created.Configs, created.NumPartitions, created.ReplicationFactor) = (OfTopic, [], -1, -1);
+                created.TopicConfigErrorCode = OfTopic;
+                created.Configs = [];
+                created.NumPartitions = -1;
+                created.ReplicationFactor = -1;
             }
         }
     }
@@ -72,12 +75,31 @@ internal sealed partial class AccessChecks
         denied.ForEach((entry, denial) => response.Topics.Add(new() { Name = NameOf(entry), TopicId = entry.TopicId, ErrorCode = OfTopic }));
         return response;
 
-        bool MayAskFor(MetadataRequest.MetadataRequestTopic topic) => rights.MayToTopic(AclOperation.Describe, topic.Name, topic.TopicId)
-            && (!creates || topic.Name is null || rights.Image.Topics.TryGet(topic.Name, out _) || MayCreate(rights, topic.Name));
+        bool MayAskFor(MetadataRequest.MetadataRequestTopic topic)
+        {
+            if (!rights.MayToTopic(AclOperation.Describe, topic.Name, topic.TopicId))
+            {
+                return false;
+            }
+
+            if (!creates || topic.Name is null)
+            {
+                return true;
+            }
+
+            return rights.Image.Topics.TryGet(topic.Name, out _) || MayCreate(rights, topic.Name);
+        }
 
         // A denial does not reveal the name of a topic id.
-        string? NameOf(MetadataRequest.MetadataRequestTopic topic) =>
-            topic.TopicId == Uuid.Zero ? topic.Name ?? "" : rights.Context.ApiVersion < FirstWithoutName ? "" : null;
+        string? NameOf(MetadataRequest.MetadataRequestTopic topic)
+        {
+            if (topic.TopicId == Uuid.Zero)
+            {
+                return topic.Name ?? "";
+            }
+
+            return rights.Context.ApiVersion < FirstWithoutName ? "" : null;
+        }
     }
 
     private static bool MayCreate(Rights rights, string topic) =>

@@ -16,17 +16,49 @@ internal sealed partial class AccessChecks
         AddByNames(ApiKey.AddOffsetsToTxn, ApiKey.EndTxn);
 
         // Permission to write to any topic includes idempotent writes (KIP-679).
-        AddWhole(ApiKey.InitProducerId, (request, rights) => request is InitProducerIdRequest { TransactionalId: { } id }
-            ? rights.Check(AclOperation.Write, AclResourceType.TransactionalId, id)
-            : rights.MayToAny(AclOperation.Write, AclResourceType.Topic) || rights.MayToCluster(AclOperation.IdempotentWrite) ? ErrorCode.None : OfCluster);
+        AddWhole(ApiKey.InitProducerId, (request, rights) =>
+        {
+            if (request is InitProducerIdRequest { TransactionalId: { } id })
+            {
+                return rights.Check(AclOperation.Write, AclResourceType.TransactionalId, id);
+            }
+
+            bool mayWrite = rights.MayToAny(AclOperation.Write, AclResourceType.Topic) || rights.MayToCluster(AclOperation.IdempotentWrite);
+            return mayWrite ? ErrorCode.None : OfCluster;
+        });
         Add<AddPartitionsToTxnRequest, AddPartitionsToTxnResponse>((request, rights, handler) =>
-            rights.Context.ApiVersion < FirstAddPartitionsForBrokers ? AddPartitions(request, rights, handler)
-            : rights.MayToCluster(AclOperation.ClusterAction) ? handler.HandleAsync(request, rights.Context)
-            : Deny(request, rights, OfCluster));
+        {
+            if (rights.Context.ApiVersion < FirstAddPartitionsForBrokers)
+            {
+                return AddPartitions(request, rights, handler);
+            }
+
+            if (rights.MayToCluster(AclOperation.ClusterAction))
+            {
+                return handler.HandleAsync(request, rights.Context);
+            }
+
+            return Deny(request, rights, OfCluster);
+        });
         Add<TxnOffsetCommitRequest, TxnOffsetCommitResponse>((request, rights, handler) =>
-            !MayTransact(rights, request.TransactionalId) ? Deny(request, rights, OfTransaction)
-            : !rights.May(AclOperation.Read, AclResourceType.Group, request.GroupId) ? Deny(request, rights, OfGroup)
-            : SplitAsync(request, rights, handler, request.Topics, topic => rights.CheckTopicByNameOrId(AclOperation.Read, topic.Name, topic.TopicId)));
+        {
+            if (!MayTransact(rights, request.TransactionalId))
+            {
+                return Deny(request, rights, OfTransaction);
+            }
+
+            if (!rights.May(AclOperation.Read, AclResourceType.Group, request.GroupId))
+            {
+                return Deny(request, rights, OfGroup);
+            }
+
+            return SplitAsync(
+                request,
+                rights,
+                handler,
+                request.Topics,
+                topic => rights.CheckTopicByNameOrId(AclOperation.Read, topic.Name, topic.TopicId));
+        });
         Add<DescribeTransactionsRequest, DescribeTransactionsResponse>((request, rights, handler) =>
             SplitAsync(request, rights, handler, request.TransactionalIds, id => rights.Check(AclOperation.Describe, AclResourceType.TransactionalId, id), response =>
                 response.TransactionStates.ForEach(state => state.Topics.RemoveAll(topic => !rights.Sees(AclOperation.Describe, AclResourceType.Topic, topic.Topic)))));
@@ -63,9 +95,18 @@ internal sealed partial class AccessChecks
         const sbyte ofTransactions = 1;
         const sbyte ofShares = 2;
         const short batchedVersion = 4;
-        return rights.Context.ApiVersion >= batchedVersion ? SplitAsync(request, rights, handler, request.CoordinatorKeys, Check)
-            : Check(request.Key) is not ErrorCode.None and var error ? Deny(request, rights, error)
-            : handler.HandleAsync(request, rights.Context);
+        if (rights.Context.ApiVersion >= batchedVersion)
+        {
+            return SplitAsync(request, rights, handler, request.CoordinatorKeys, Check);
+        }
+
+        ErrorCode error = Check(request.Key);
+        if (error != ErrorCode.None)
+        {
+            return Deny(request, rights, error);
+        }
+
+        return handler.HandleAsync(request, rights.Context);
 
         ErrorCode Check(string key) => request.KeyType switch
         {

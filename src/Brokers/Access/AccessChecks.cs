@@ -37,10 +37,22 @@ internal sealed partial class AccessChecks
     public ApiHandler Guard(ApiHandler handler)
     {
         ImmutableArray<Permission> needed = ApiCatalog.Get(handler.Key).Permissions;
-        return _byKey.TryGetValue(handler.Key, out Func<ApiHandler, ApiHandler>? guard) ? guard(handler)
-            : needed.IsEmpty ? handler
-            : needed.All(permission => permission.Resource == AclResourceType.Cluster) ? GuardByCluster(handler)
-            : throw new InvalidOperationException($"{handler.Key} needs permissions, and {nameof(AccessChecks)} has no check for it.");
+        if (_byKey.TryGetValue(handler.Key, out Func<ApiHandler, ApiHandler>? guard))
+        {
+            return guard(handler);
+        }
+
+        if (needed.IsEmpty)
+        {
+            return handler;
+        }
+
+        if (needed.All(permission => permission.Resource == AclResourceType.Cluster))
+        {
+            return GuardByCluster(handler);
+        }
+
+        throw new InvalidOperationException($"{handler.Key} needs permissions, and {nameof(AccessChecks)} has no check for it.");
     }
 
     /// <summary>Removes the denied entries from a list and returns them. It takes one pass, because a small request can name a million topics.</summary>

@@ -30,8 +30,16 @@ internal sealed partial class AccessControl(Authorizer authorizer, Func<Metadata
     {
         IPAddress address = context.Connection.RemoteEndPoint.Address;
         Principal principal = context.Connection.Principal;
-        name = name.Length > Authorizer.LongestName ? $"{name[..Authorizer.LongestName]}..." : name;
-        context.DeniedOperation = context.Denials == 0 ? operation : context.DeniedOperation;
+        if (name.Length > Authorizer.LongestName)
+        {
+            name = $"{name[..Authorizer.LongestName]}...";
+        }
+
+        if (context.Denials == 0)
+        {
+            context.DeniedOperation = operation;
+        }
+
         LogLevel level = context.Denials++ < WarningsPerRequest ? _warnings.LevelOf(address, $"{operation} {type} {name}", principal) : LogLevel.Debug;
         WriteDenial(level, principal, address, operation, type, name, context.ApiKey);
     }

@@ -65,9 +65,16 @@ internal readonly struct Rights(AccessControl control, RequestContext context)
     /// The error for an operation on a topic given by name or id, or None if it is allowed. An unknown id is rejected too,
     /// because the topic could appear between this check and the handler.
     /// </summary>
-    public ErrorCode CheckTopicByNameOrId(AclOperation operation, string? name, Uuid id) =>
-        (id != Uuid.Zero || NamesTopicsById) && !control.Image.Topics.TryGet(id, out _) ? ErrorCode.UnknownTopicId
-        : MayToTopic(operation, name, id) ? ErrorCode.None : ErrorCode.TopicAuthorizationFailed;
+    public ErrorCode CheckTopicByNameOrId(AclOperation operation, string? name, Uuid id)
+    {
+        bool isById = id != Uuid.Zero || NamesTopicsById;
+        if (isById && !control.Image.Topics.TryGet(id, out _))
+        {
+            return ErrorCode.UnknownTopicId;
+        }
+
+        return MayToTopic(operation, name, id) ? ErrorCode.None : ErrorCode.TopicAuthorizationFailed;
+    }
 
     /// <summary>Whether an operation on a topic given by name or id is allowed. An unknown id reveals nothing, so it is allowed.</summary>
     public bool MayToTopic(AclOperation operation, string? name, Uuid id = default)
@@ -87,7 +94,9 @@ internal readonly struct Rights(AccessControl control, RequestContext context)
     /// <summary>Like <see cref="Sees"/>, for checks after the request has completed. The function does not retain the request.</summary>
     public Func<string, bool> SeesLater(AclOperation operation, AclResourceType type)
     {
-        (AccessControl rules, Principal client, IPAddress address) = (control, Client.Principal, Client.RemoteEndPoint.Address);
+        AccessControl rules = control;
+        Principal client = Client.Principal;
+        IPAddress address = Client.RemoteEndPoint.Address;
         return name => rules.Authorizer.Allows(client, address, operation, type, name);
     }
 

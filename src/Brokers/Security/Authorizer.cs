@@ -106,11 +106,40 @@ internal sealed class Authorizer(Func<MetadataImage> image, AuthorizerConfig con
         return isAllowed || (!hasRule && config.AllowsWithoutAcl);
     }
 
-    private static bool Concerns(AccessControlEntryRecord rule, Principal principal, IPAddress host, AclOperation operation) =>
-        (rule.Principal == AnyUser || rule.Principal == principal.ToString())
-        && (rule.Host == AnyHost
-            || (IPAddress.TryParse(rule.Host, out IPAddress? address) ? address.Equals(host) : IPNetwork.TryParse(rule.Host, out IPNetwork range) && range.Contains(host)))
-        && (rule.Operation == All || rule.Operation == (sbyte)operation || (rule.PermissionType == Allow && Implies((AclOperation)rule.Operation, operation)));
+    private static bool Concerns(AccessControlEntryRecord rule, Principal principal, IPAddress host, AclOperation operation)
+    {
+        if (rule.Principal != AnyUser && rule.Principal != principal.ToString())
+        {
+            return false;
+        }
+
+        if (!MatchesHost(rule.Host, host))
+        {
+            return false;
+        }
+
+        if (rule.Operation == All || rule.Operation == (sbyte)operation)
+        {
+            return true;
+        }
+
+        return rule.PermissionType == Allow && Implies((AclOperation)rule.Operation, operation);
+    }
+
+    private static bool MatchesHost(string pattern, IPAddress host)
+    {
+        if (pattern == AnyHost)
+        {
+            return true;
+        }
+
+        if (IPAddress.TryParse(pattern, out IPAddress? address))
+        {
+            return address.Equals(host);
+        }
+
+        return IPNetwork.TryParse(pattern, out IPNetwork range) && range.Contains(host);
+    }
 
     /// <summary>Allowing Read, Write, Delete or Alter also allows Describe. Denying them does not deny Describe.</summary>
     private static bool Implies(AclOperation allowed, AclOperation operation) => operation switch

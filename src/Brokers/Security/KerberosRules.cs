@@ -55,7 +55,12 @@ internal sealed class KerberosRules
         public Rule(string text)
         {
             _text = _rest = text;
-            _components = Skip("RULE:[") && int.TryParse(Until(':'), NumberStyles.None, CultureInfo.InvariantCulture, out int count) ? count : throw Malformed();
+            if (!Skip("RULE:[") || !int.TryParse(Until(':'), NumberStyles.None, CultureInfo.InvariantCulture, out int count))
+            {
+                throw Malformed();
+            }
+
+            _components = count;
             _format = Until(']');
             _filter = Skip("(") ? PatternOf(Until(')')) : null;
             if (Skip("s/"))
@@ -66,7 +71,12 @@ internal sealed class KerberosRules
             }
 
             Skip("/");
-            _case = _rest is "" or "L" or "U" ? _rest : throw Malformed();
+            if (_rest is not ("" or "L" or "U"))
+            {
+                throw Malformed();
+            }
+
+            _case = _rest;
         }
 
         /// <summary>Null if the rule does not match. Empty if it fails, so that no later rule gives the client another user.</summary>
@@ -78,9 +88,34 @@ internal sealed class KerberosRules
             }
 
             string? name = Format([realm, .. components]);
-            bool? isMatch = name is null ? null : _filter is null ? true : _filter.Matches(name);
-            string user = (isMatch != true ? null : _from is null ? name : _from.ReplaceAll(name!, _to, _replacesAll ? -1 : 1)) ?? "";
-            return isMatch == false ? null : _case == "L" ? user.ToLowerInvariant() : _case == "U" ? user.ToUpperInvariant() : user;
+            if (name is null)
+            {
+                return "";
+            }
+
+            bool? isMatch = _filter is null ? true : _filter.Matches(name);
+            if (isMatch == false)
+            {
+                return null;
+            }
+
+            if (isMatch is null)
+            {
+                return "";
+            }
+
+            string user = name;
+            if (_from is not null)
+            {
+                user = _from.ReplaceAll(name, _to, _replacesAll ? -1 : 1) ?? "";
+            }
+
+            return _case switch
+            {
+                "L" => user.ToLowerInvariant(),
+                "U" => user.ToUpperInvariant(),
+                _ => user,
+            };
         }
 
         /// <summary>$0 is the realm, and $1 and $2 are the components. Null if the format has another parameter.</summary>
@@ -104,18 +139,35 @@ internal sealed class KerberosRules
         private bool Skip(string start)
         {
             bool isThere = _rest.StartsWith(start, StringComparison.Ordinal);
-            _rest = isThere ? _rest[start.Length..] : _rest;
+            if (isThere)
+            {
+                _rest = _rest[start.Length..];
+            }
+
             return isThere;
         }
 
         private string Until(char end)
         {
             string[] parts = _rest.Split(end, 2);
-            _rest = parts.Length == 2 ? parts[1] : throw Malformed();
+            if (parts.Length != 2)
+            {
+                throw Malformed();
+            }
+
+            _rest = parts[1];
             return parts[0];
         }
 
-        private UserPattern PatternOf(string text) => UserPattern.TryParse(text, PatternDialect.Java, out UserPattern? pattern, out string? error) ? pattern : throw Malformed(error);
+        private UserPattern PatternOf(string text)
+        {
+            if (!UserPattern.TryParse(text, PatternDialect.Java, out UserPattern? pattern, out string? error))
+            {
+                throw Malformed(error);
+            }
+
+            return pattern;
+        }
 
         private FormatException Malformed(string reason = "write DEFAULT or RULE:[components:format](pattern)s/from/to/") =>
             new($"sasl.kerberos.principal.to.local.rules: {_text} is not valid: {reason}");

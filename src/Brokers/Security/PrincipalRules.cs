@@ -76,9 +76,12 @@ internal sealed partial class PrincipalRules
         }
 
         string text = match.Groups["pattern"].Value;
-        return UserPattern.TryParse(text, PatternDialect.Java, out UserPattern? pattern, out string? error)
-            ? new Rule(pattern, match.Groups["replacement"].Value, match.Groups["case"].Value)
-            : throw new StoreException($"ssl.principal.mapping.rules: {text} is not a valid Java regular expression: {error}");
+        if (!UserPattern.TryParse(text, PatternDialect.Java, out UserPattern? pattern, out string? error))
+        {
+            throw new StoreException($"ssl.principal.mapping.rules: {text} is not a valid Java regular expression: {error}");
+        }
+
+        return new Rule(pattern, match.Groups["replacement"].Value, match.Groups["case"].Value);
     }
 
     // Kafka ignores empty entries between commas.

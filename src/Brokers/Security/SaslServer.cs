@@ -37,6 +37,16 @@ internal sealed class SaslServer(SaslConfig config, IReadOnlyList<ISaslMechanism
     {
         TimeSpan? most = user == userOfNodes ? null : config.MaxSession;
         TimeSpan? left = until - time.GetUtcNow();
-        return left < TimeSpan.Zero ? TimeSpan.Zero : left is null || most < left ? most : left;
+        if (left < TimeSpan.Zero)
+        {
+            return TimeSpan.Zero;
+        }
+
+        if (left is null || most < left)
+        {
+            return most;
+        }
+
+        return left;
     }
 }

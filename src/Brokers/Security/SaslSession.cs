@@ -17,10 +17,20 @@ internal sealed class SaslSession(Func<SaslServer> server, Principal principal, 
     private SaslConversation? _renewal;
 
     /// <inheritdoc/>
-    public string? Refuse(ApiKey key) =>
-        _renewal is not null && key != ApiKey.SaslAuthenticate ? $"it sent {key} during reauthentication"
-        : key is ApiKey.SaslHandshake or ApiKey.SaslAuthenticate || !IsOver ? null
-        : "its session or token has expired (connections.max.reauth.ms), and it did not reauthenticate";
+    public string? Refuse(ApiKey key)
+    {
+        if (_renewal is not null && key != ApiKey.SaslAuthenticate)
+        {
+            return $"it sent {key} during reauthentication";
+        }
+
+        if (key is ApiKey.SaslHandshake or ApiKey.SaslAuthenticate || !IsOver)
+        {
+            return null;
+        }
+
+        return "its session or token has expired (connections.max.reauth.ms), and it did not reauthenticate";
+    }
 
     private bool IsOver => (_lifetime is { } most && server().Time.GetElapsedTime(_since) > most) || (_tokenId is not null && !server().IsToken(_tokenId));
 

@@ -28,7 +28,7 @@ internal sealed class BatchFilter(CleanerFilter filter, int maxRecordBytes, long
         }
 
         (int kept, bool hasTombstones) = decision.DropsRecords ? (0, false) : MarkKept(batch);
-        bool needsHorizon = !batch.HasDeleteHorizon && (hasTombstones || decision.IsObsoleteMarker);
+        bool needsHorizon = (hasTombstones || decision.IsObsoleteMarker) && filter.MayGetHorizon(batch);
         if (kept == 0)
         {
             if (decision.KeepsEmpty)

@@ -38,18 +38,40 @@ internal sealed class CleanerFilter(OffsetMap map, CleanedTransactions transacti
             return true;
         }
 
-        return !record.IsKeyNull && record.Offset >= map.OffsetOf(record.Key)
-            && (!record.IsValueNull || !IsPastHorizon(batch));
+        if (record.IsKeyNull || record.Offset < map.OffsetOf(record.Key))
+        {
+            return false;
+        }
+
+        bool isExpiredTombstone = record.IsValueNull && IsPastHorizon(batch);
+        return !isExpiredTombstone;
     }
 
     /// <summary>Whether the map covers a record. Only then are older records of its key removed, so that a tombstone can get a delete horizon.</summary>
     public bool IsSeen(scoped in Record record) => record.Offset <= map.LatestOffset;
 
+    /// <summary>
+    /// Whether a batch may get a delete horizon now. A horizon is permanent, so a batch from before a clock jump waits until the jump is
+    /// accepted. A wrong clock could keep its tombstones for years, and the time before a real jump would delete them early.
+    /// </summary>
+    public bool MayGetHorizon(in RecordBatch batch) => !batch.HasDeleteHorizon && now.NowFor(batch.MaxTimestamp) == now.WallMs;
+
     private bool IsPastHorizon(in RecordBatch batch) =>
         batch.DeleteHorizonMs is { } horizonMs && horizonMs <= now.NowFor(horizonMs - DeleteRetentionMs);
 
     // The batch header holds the producer's last sequence number. If the producer has no data batch, its last marker holds the epoch.
-    private bool IsLastOfProducer(in RecordBatch batch) => batch.HasProducerId
-        && LastRecords.TryGetValue(batch.ProducerId, out LastRecord last)
-        && (last.Offset >= 0 ? batch.LastOffset == last.Offset : batch.IsControl && batch.ProducerEpoch == last.Epoch);
+    private bool IsLastOfProducer(in RecordBatch batch)
+    {
+        if (!batch.HasProducerId || !LastRecords.TryGetValue(batch.ProducerId, out LastRecord last))
+        {
+            return false;
+        }
+
+        if (last.Offset >= 0)
+        {
+            return batch.LastOffset == last.Offset;
+        }
+
+        return batch.IsControl && batch.ProducerEpoch == last.Epoch;
+    }
 }

@@ -25,7 +25,10 @@ internal sealed class LogToClean
             bool isDirty = segments[index + 1].BaseOffset > FirstDirtyOffset;
             CleanBytes += isDirty ? 0 : segments[index].Size;
             CleanableBytes += isDirty ? segments[index].Size : 0;
-            dirtySinceMs = isDirty ? Math.Min(dirtySinceMs, FirstTimestampOf(segments[index], config)) : dirtySinceMs;
+            if (isDirty)
+            {
+                dirtySinceMs = Math.Min(dirtySinceMs, FirstTimestampOf(segments[index], config));
+            }
         }
 
         MaxDelayMs = dirtySinceMs == long.MaxValue ? 0 : Math.Max(0, now.NowFor(dirtySinceMs) - config.MaxCompactionLagMs - dirtySinceMs);

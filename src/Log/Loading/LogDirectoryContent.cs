@@ -64,7 +64,10 @@ internal sealed class LogDirectoryContent(IStorage storage, LogFolder folder)
         long firstCleaned = long.MaxValue;
         foreach (string name in NamesWith(LogFileNames.CleanedSuffix))
         {
-            firstCleaned = LogFileNames.TryParseOffset(name, out long offset) ? Math.Min(firstCleaned, offset) : firstCleaned;
+            if (LogFileNames.TryParseOffset(name, out long offset))
+            {
+                firstCleaned = Math.Min(firstCleaned, offset);
+            }
         }
 
         // A .swap segment at or above a .cleaned one belongs to an incomplete split.

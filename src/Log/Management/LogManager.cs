@@ -232,9 +232,12 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
             log.AssignTopicId(topicId);
         }
 
-        return topicId == Uuid.Zero || log.TopicId == topicId
-            ? log
-            : throw new LogDirectoryException($"The log {log} belongs to the topic with the id {log.TopicId}, not {topicId}.");
+        if (topicId != Uuid.Zero && log.TopicId != topicId)
+        {
+            throw new LogDirectoryException($"The log {log} belongs to the topic with the id {log.TopicId}, not {topicId}.");
+        }
+
+        return log;
     }
 
     private PartitionLog OpenOrCreate(TopicPartition partition, Uuid topicId, LogConfig config, Uuid directoryId, bool isCopied)

@@ -391,7 +391,8 @@ public sealed class LogMover
     // The copy of a failed log is kept, because it may be the best remaining data.
     private void Retract(LogMove move)
     {
-        (move.IsAnnounced, move.IsConfirmed) = (false, false);
+        move.IsAnnounced = false;
+        move.IsConfirmed = false;
         if (!move.Log.IsClosed || move.Log.IsFailed)
         {
             // Another move of the log may have replaced this one and may already be announced.

@@ -37,7 +37,10 @@ internal sealed partial class Segment
     {
         foreach (DamagedRange damage in Volatile.Read(ref _damages))
         {
-            position = damage.ToOffset <= offset ? Math.Max(position, damage.End) : position;
+            if (damage.ToOffset <= offset)
+            {
+                position = Math.Max(position, damage.End);
+            }
         }
 
         return position;

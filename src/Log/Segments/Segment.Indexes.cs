@@ -209,7 +209,10 @@ internal sealed partial class Segment
                 Index(header, at, RebuildIntervalBytes);
                 next = header.NextOffset;
             });
-            position = position < Size ? ResumeAfterDamage(position, next) : position;
+            if (position < Size)
+            {
+                position = ResumeAfterDamage(position, next);
+            }
         }
 
         try

@@ -56,9 +56,12 @@ internal sealed partial class Segment
             validBytes = reader.NextPosition;
         }
 
-        return reader.IsOldMagic
-            ? throw new IOException($"{this} has record batches of a format before magic 2, which are not supported.")
-            : reader.Problem;
+        if (reader.IsOldMagic)
+        {
+            throw new IOException($"{this} has record batches of a format before magic 2, which are not supported.");
+        }
+
+        return reader.Problem;
     }
 }
 

@@ -39,7 +39,10 @@ public sealed class AccessRulesImage
 
         for (int length = 1; length <= Math.Min(name.Length, _longestPrefix); length++)
         {
-            found = At(type, AclPatternType.Prefixed, name[..length]) is { Length: > 0 } prefixed ? found.Concat(prefixed) : found;
+            if (At(type, AclPatternType.Prefixed, name[..length]) is { Length: > 0 } prefixed)
+            {
+                found = found.Concat(prefixed);
+            }
         }
 
         return found;

@@ -57,8 +57,16 @@ public sealed partial class Partition
                 return ErrorCode.NotLeaderOrFollower;
             }
             EpochEndOffset own = Log.EndOffsetForEpoch(diverging.Epoch);
-            long end = own.Epoch == diverging.Epoch ? Math.Min(own.EndOffset, diverging.EndOffset)
-                : own.Epoch < 0 ? diverging.EndOffset : own.EndOffset;
+            long end = own.EndOffset;
+            if (own.Epoch == diverging.Epoch)
+            {
+                end = Math.Min(own.EndOffset, diverging.EndOffset);
+            }
+            else if (own.Epoch < 0)
+            {
+                end = diverging.EndOffset;
+            }
+
             Log.TruncateTo(Math.Min(end, Log.LogEndOffset));
             return ErrorCode.None;
         }

@@ -175,12 +175,31 @@ public sealed partial class PartitionRegistry(
         }
     }
 
-    private bool IsOurs(FoundLog found, MetadataImage image) =>
-        image.Topics.TryGet(found.TopicPartition.Topic, out TopicImage? topic)
-        && (found.TopicId == Uuid.Zero || found.TopicId == topic.Id)
-        && topic.Partition(found.TopicPartition.Partition) is { } partition
-        && partition.Replicas.Contains(options.BrokerId)
-        && (found.DirectoryId == Uuid.Zero || partition.DirectoryOf(options.BrokerId) is var assigned && (DirectoryIds.IsReserved(assigned) || assigned == found.DirectoryId));
+    private bool IsOurs(FoundLog found, MetadataImage image)
+    {
+        if (!image.Topics.TryGet(found.TopicPartition.Topic, out TopicImage? topic))
+        {
+            return false;
+        }
+
+        if (found.TopicId != Uuid.Zero && found.TopicId != topic.Id)
+        {
+            return false;
+        }
+
+        if (topic.Partition(found.TopicPartition.Partition) is not { } partition || !partition.Replicas.Contains(options.BrokerId))
+        {
+            return false;
+        }
+
+        if (found.DirectoryId == Uuid.Zero)
+        {
+            return true;
+        }
+
+        Uuid assigned = partition.DirectoryOf(options.BrokerId);
+        return DirectoryIds.IsReserved(assigned) || assigned == found.DirectoryId;
+    }
 
     private void ApplyTopic(TopicDelta delta, MetadataImage image)
     {

@@ -102,15 +102,31 @@ public sealed class OAuthConfig(SettingReader read)
     {
         if (_keysUrl is null)
         {
-            return _handler is null && _validator != SignatureValidator ? null
-                : throw new ConfigException(KeysSetting, null, "it is required to validate signed tokens");
+            if (_handler is null && _validator != SignatureValidator)
+            {
+                return null;
+            }
+
+            throw new ConfigException(KeysSetting, null, "it is required to validate signed tokens");
         }
 
         var keys = new KeysConfig(allowed.Url(KeysSetting, _keysUrl), ConfigTime.Milliseconds(_refreshMs), _backoff);
-        return _refreshMs <= 0 ? throw new ConfigException("sasl.oauthbearer.jwks.endpoint.refresh.ms", $"{_refreshMs}", "it must be at least 1")
-            : Audiences.Count == 0 && !_allowsAnyAudience ? throw Missing("audience")
-            : Issuer is null && !_allowsAnyIssuer ? throw Missing("issuer")
-            : keys;
+        if (_refreshMs <= 0)
+        {
+            throw new ConfigException("sasl.oauthbearer.jwks.endpoint.refresh.ms", $"{_refreshMs}", "it must be at least 1");
+        }
+
+        if (Audiences.Count == 0 && !_allowsAnyAudience)
+        {
+            throw Missing("audience");
+        }
+
+        if (Issuer is null && !_allowsAnyIssuer)
+        {
+            throw Missing("issuer");
+        }
+
+        return keys;
 
         static ConfigException Missing(string claim) =>
             new($"sasl.oauthbearer.expected.{claim}", null, $"{KeysSetting} needs it, or else sasl.oauthbearer.allow.unverified.{claim}=true");

@@ -25,7 +25,11 @@ internal sealed class KerberosContext(KerberosIdentity own) : SafeHandle(0, owns
     /// <summary>Answers a client's token. Each login reads the keytab, so new keys need no restart.</summary>
     public unsafe byte[] Accept(ReadOnlySpan<byte> token)
     {
-        _credentials = _credentials != 0 ? _credentials : Gss.Acquire(own.Principal, own.Keytab, isClient: false);
+        if (_credentials == 0)
+        {
+            _credentials = Gss.Acquire(own.Principal, own.Keytab, isClient: false);
+        }
+
         fixed (byte* data = token)
         {
             int major = Gss.AcceptContext(out int minor, ref handle, _credentials, new Gss.Buffer(data, token.Length), 0, out nint client, 0, out Gss.Buffer output, 0, 0, 0);
@@ -64,7 +68,11 @@ internal sealed class KerberosContext(KerberosIdentity own) : SafeHandle(0, owns
     {
         const int MutualAuthentication = 2;
         const int Integrity = 32;
-        _credentials = _credentials != 0 ? _credentials : Gss.Acquire(own.Principal, own.Keytab, isClient: true);
+        if (_credentials == 0)
+        {
+            _credentials = Gss.Acquire(own.Principal, own.Keytab, isClient: true);
+        }
+
         nint target = Gss.NameOf(own.PrincipalAt(host));
         fixed (byte* data = token)
         {
@@ -89,7 +97,12 @@ internal sealed class KerberosContext(KerberosIdentity own) : SafeHandle(0, owns
         fixed (byte* data = message)
         {
             byte[] content = Finish(Gss.Unwrap(out int minor, handle, new Gss.Buffer(data, message.Length), out Gss.Buffer output, 0, 0), minor, ref output);
-            return content.Length >= sizeof(int) ? content[0] : throw new KerberosException("the choice of a security layer is too short");
+            if (content.Length < sizeof(int))
+            {
+                throw new KerberosException("the choice of a security layer is too short");
+            }
+
+            return content[0];
         }
     }
 

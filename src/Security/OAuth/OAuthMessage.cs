@@ -35,7 +35,17 @@ internal sealed record OAuthMessage(string Token, string? AuthorizationId)
             }
         }
 
-        return token is null ? null : new OAuthMessage(token, id.Length > 0 ? SaslName.Decode(id[2..]) ?? "" : null);
+        if (token is null)
+        {
+            return null;
+        }
+
+        if (id.Length == 0)
+        {
+            return new OAuthMessage(token, null);
+        }
+
+        return new OAuthMessage(token, SaslName.Decode(id[2..]) ?? "");
     }
 
     /// <summary>Writes a message with extensions.</summary>

@@ -23,8 +23,20 @@ internal sealed class SigningKey(JsonElement key, string? curve, RSAParameters r
             : throw new FormatException("it is not a JSON web key set");
 
     /// <summary>Whether a token may be signed with it.</summary>
-    public bool Fits(WebToken token, SigningAlgorithm algorithm) =>
-        (token.KeyId is null || token.KeyId == _id) && (_algorithm is null || _algorithm == algorithm.Name) && curve == algorithm.Curve;
+    public bool Fits(WebToken token, SigningAlgorithm algorithm)
+    {
+        if (token.KeyId is not null && token.KeyId != _id)
+        {
+            return false;
+        }
+
+        if (_algorithm is not null && _algorithm != algorithm.Name)
+        {
+            return false;
+        }
+
+        return curve == algorithm.Curve;
+    }
 
     /// <summary>Whether a token is signed with it.</summary>
     public bool HasSigned(WebToken token, SigningAlgorithm algorithm)
@@ -79,7 +91,12 @@ internal sealed class SigningKey(JsonElement key, string? curve, RSAParameters r
 
         var parameters = new ECParameters
         {
-            Curve = name == "P-256" ? ECCurve.NamedCurves.nistP256 : name == "P-384" ? ECCurve.NamedCurves.nistP384 : ECCurve.NamedCurves.nistP521,
+            Curve = name switch
+            {
+                "P-256" => ECCurve.NamedCurves.nistP256,
+                "P-384" => ECCurve.NamedCurves.nistP384,
+                _ => ECCurve.NamedCurves.nistP521,
+            },
             Q = new ECPoint { X = Bytes(key, "x"), Y = Bytes(key, "y") },
         };
         ECDsa.Create(parameters).Dispose();

@@ -27,15 +27,8 @@ internal sealed class UnsecuredTokens(IReadOnlyDictionary<string, string> option
             return TokenVerdict.Refuse("its token is signed or malformed: without sasl.oauthbearer.jwks.endpoint.url, only tokens with the algorithm none are accepted");
         }
 
-        DateTimeOffset now = time.GetUtcNow();
         string? user = token.Text(_userClaim);
-        DateTimeOffset? begin = token.Time("iat");
-        string? problem = token.Time("exp") is not { } end ? "it has no expiry time (exp)"
-            : now - _clockSkew >= end ? "it has expired"
-            : token.Has("iat") && !(begin <= now + _clockSkew) ? "it is not valid yet"
-            : end <= begin ? "it expires before its issue time"
-            : string.IsNullOrWhiteSpace(user) ? $"its claim {_userClaim} names no user"
-            : null;
+        string? problem = FindProblem(token, user);
         if (problem is not null)
         {
             return TokenVerdict.Refuse($"its token is rejected: {problem}");
@@ -45,6 +38,38 @@ internal sealed class UnsecuredTokens(IReadOnlyDictionary<string, string> option
         return _scope.Except(scope).Any()
             ? new TokenVerdict(null, default, "its token is rejected: it lacks a scope of unsecuredValidatorRequiredScope", $"[{string.Join(", ", _scope)}]")
             : new TokenVerdict(user, token.Time("exp")!.Value);
+    }
+
+    private string? FindProblem(WebToken token, string? user)
+    {
+        DateTimeOffset now = time.GetUtcNow();
+        DateTimeOffset? begin = token.Time("iat");
+        if (token.Time("exp") is not { } end)
+        {
+            return "it has no expiry time (exp)";
+        }
+
+        if (now - _clockSkew >= end)
+        {
+            return "it has expired";
+        }
+
+        if (token.Has("iat") && !(begin <= now + _clockSkew))
+        {
+            return "it is not valid yet";
+        }
+
+        if (end <= begin)
+        {
+            return "it expires before its issue time";
+        }
+
+        if (string.IsNullOrWhiteSpace(user))
+        {
+            return $"its claim {_userClaim} names no user";
+        }
+
+        return null;
     }
 
     private static string? Option(IReadOnlyDictionary<string, string> options, string name) =>

@@ -34,10 +34,22 @@ internal sealed class WebToken(JsonElement header, JsonElement claims, byte[] si
     public static WebToken? TryRead(string text)
     {
         string[] parts = text.Split('.');
-        return parts.Length == Parts && TryDecode(parts[0]) is { } header && TryDecode(parts[1]) is { } claims && TryDecode(parts[2]) is { } signature
-            && JsonText.TryReadObject(header) is { } headerObject && JsonText.TryReadObject(claims) is { } claimsObject
-            ? new WebToken(headerObject, claimsObject, Encoding.ASCII.GetBytes($"{parts[0]}.{parts[1]}"), signature)
-            : null;
+        if (parts.Length != Parts)
+        {
+            return null;
+        }
+
+        if (TryDecode(parts[0]) is not { } header || TryDecode(parts[1]) is not { } claims || TryDecode(parts[2]) is not { } signature)
+        {
+            return null;
+        }
+
+        if (JsonText.TryReadObject(header) is not { } headerObject || JsonText.TryReadObject(claims) is not { } claimsObject)
+        {
+            return null;
+        }
+
+        return new WebToken(headerObject, claimsObject, Encoding.ASCII.GetBytes($"{parts[0]}.{parts[1]}"), signature);
     }
 
     /// <summary>Writes a token without its signature.</summary>
@@ -47,12 +59,25 @@ internal sealed class WebToken(JsonElement header, JsonElement claims, byte[] si
     public string? Text(string claim) => claims.Text(claim);
 
     /// <summary>A claim that is a string or a list of strings; null if it is missing or has another type.</summary>
-    public IReadOnlyList<string>? Texts(string claim) =>
-        !claims.TryGetProperty(claim, out JsonElement value) ? null
-        : value.ValueKind == JsonValueKind.String ? [value.GetString()!]
-        : value.ValueKind == JsonValueKind.Array && value.EnumerateArray().All(element => element.ValueKind == JsonValueKind.String)
-            ? [.. value.EnumerateArray().Select(element => element.GetString()!)]
-            : null;
+    public IReadOnlyList<string>? Texts(string claim)
+    {
+        if (!claims.TryGetProperty(claim, out JsonElement value))
+        {
+            return null;
+        }
+
+        if (value.ValueKind == JsonValueKind.String)
+        {
+            return [value.GetString()!];
+        }
+
+        if (value.ValueKind != JsonValueKind.Array || value.EnumerateArray().Any(element => element.ValueKind != JsonValueKind.String))
+        {
+            return null;
+        }
+
+        return [.. value.EnumerateArray().Select(element => element.GetString()!)];
+    }
 
     /// <summary>Whether a claim is present.</summary>
     public bool Has(string claim) => claims.TryGetProperty(claim, out JsonElement value) && value.ValueKind != JsonValueKind.Null;

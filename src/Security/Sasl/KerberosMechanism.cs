@@ -24,7 +24,8 @@ public sealed class KerberosMechanism(KerberosIdentity own, Func<string, string?
             SaslReply reply;
             try
             {
-                reply = context.IsClosed ? Refuse("its login has ended") : KerberosIdentity.MissingLibrary is { } missing ? Refuse(missing) : Answer(message.Span);
+                string? obstacle = context.IsClosed ? "its login has ended" : KerberosIdentity.MissingLibrary;
+                reply = obstacle is null ? Answer(message.Span) : Refuse(obstacle);
             }
             catch (KerberosException e)
             {
@@ -60,9 +61,17 @@ public sealed class KerberosMechanism(KerberosIdentity own, Func<string, string?
             }
 
             // As in Kafka, the user follows from the ticket, whichever authorization id the client asks for.
-            return context.ReadLayers(message) != KerberosContext.NoSecurityLayer ? Refuse("it requests a security layer; use SASL_SSL for encryption")
-                : userOf(context.Client!) is { } user ? new SaslReply(default, user)
-                : Refuse($"no rule of sasl.kerberos.principal.to.local.rules gives {context.Client} a user name");
+            if (context.ReadLayers(message) != KerberosContext.NoSecurityLayer)
+            {
+                return Refuse("it requests a security layer; use SASL_SSL for encryption");
+            }
+
+            if (userOf(context.Client!) is { } user)
+            {
+                return new SaslReply(default, user);
+            }
+
+            return Refuse($"no rule of sasl.kerberos.principal.to.local.rules gives {context.Client} a user name");
         }
     }
 }

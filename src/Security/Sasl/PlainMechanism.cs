@@ -25,13 +25,30 @@ public sealed class PlainMechanism(IReadOnlyDictionary<string, string> passwords
             return SaslReply.Refuse($"Invalid SASL/PLAIN response: expected {Parts} tokens, got {parts.Length}");
         }
 
-        (string authorizationId, string user, string password) = (parts[0], parts[1], parts[2]);
-        return user.Length == 0 ? SaslReply.Refuse("Authentication failed: username not specified")
-            : password.Length == 0 ? SaslReply.Refuse("Authentication failed: password not specified")
-            : !IsRight(user, password) ? SaslReply.Refuse("Authentication failed: Invalid username or password")
-            : authorizationId.Length > 0 && authorizationId != user
-                ? SaslReply.Refuse("Authentication failed: Client requested an authorization id that is different from username")
-            : new SaslReply(default, user);
+        string authorizationId = parts[0];
+        string user = parts[1];
+        string password = parts[2];
+        if (user.Length == 0)
+        {
+            return SaslReply.Refuse("Authentication failed: username not specified");
+        }
+
+        if (password.Length == 0)
+        {
+            return SaslReply.Refuse("Authentication failed: password not specified");
+        }
+
+        if (!IsRight(user, password))
+        {
+            return SaslReply.Refuse("Authentication failed: Invalid username or password");
+        }
+
+        if (authorizationId.Length > 0 && authorizationId != user)
+        {
+            return SaslReply.Refuse("Authentication failed: Client requested an authorization id that is different from username");
+        }
+
+        return new SaslReply(default, user);
     }
 
     /// <summary>Compares hashes of equal length, so that a right password, a wrong one and an unknown user all take the same time.</summary>

@@ -38,7 +38,15 @@ public sealed class ScramHash
     public int Bytes { get; }
 
     /// <summary>The hash of a mechanism by its number; null if there is none.</summary>
-    public static ScramHash? Find(sbyte mechanism) => mechanism == Sha256.Mechanism ? Sha256 : mechanism == Sha512.Mechanism ? Sha512 : null;
+    public static ScramHash? Find(sbyte mechanism)
+    {
+        if (mechanism == Sha256.Mechanism)
+        {
+            return Sha256;
+        }
+
+        return mechanism == Sha512.Mechanism ? Sha512 : null;
+    }
 
     /// <summary>The hash of a mechanism by its name.</summary>
     public static ScramHash Of(string mechanism) => mechanism == Sha256.Name ? Sha256 : Sha512;

@@ -136,9 +136,12 @@ public sealed partial class TlsSettings
             return "its certificate is for another host (ssl.endpoint.identification.algorithm)";
         }
 
-        X509ChainStatusFlags faults = !errors.HasFlag(SslPolicyErrors.RemoteCertificateChainErrors) ? X509ChainStatusFlags.NoError
-            : chain is null ? X509ChainStatusFlags.PartialChain
-            : loaded.Anchors.FaultsOf(chain);
+        X509ChainStatusFlags faults = X509ChainStatusFlags.NoError;
+        if (errors.HasFlag(SslPolicyErrors.RemoteCertificateChainErrors))
+        {
+            faults = chain is null ? X509ChainStatusFlags.PartialChain : loaded.Anchors.FaultsOf(chain);
+        }
+
         return faults == X509ChainStatusFlags.NoError ? null : TrustAnchors.Describe(faults);
     }
 

@@ -29,7 +29,20 @@ internal sealed class AuthorizerConfig(SettingReader read = default)
 
     /// <summary>Reads the settings; null if authorizer.class.name is not set, so that all requests are allowed.</summary>
     /// <exception cref="ConfigException">A super user has no type.</exception>
-    public static AuthorizerConfig? From(SettingReader read) => new AuthorizerConfig(read) is not { _class.Length: > 0 } config ? null
-        : config.Names.FirstOrDefault(name => !name.Contains(':', StringComparison.Ordinal)) is not { } unknown ? config
-        : throw new ConfigException("super.users", config._superUsers, $"{unknown} has no type; a user is written as User:{unknown}, with semicolons between several");
+    public static AuthorizerConfig? From(SettingReader read)
+    {
+        var config = new AuthorizerConfig(read);
+        if (string.IsNullOrEmpty(config._class))
+        {
+            return null;
+        }
+
+        if (config.Names.FirstOrDefault(name => !name.Contains(':', StringComparison.Ordinal)) is { } unknown)
+        {
+            string problem = $"{unknown} has no type; a user is written as User:{unknown}, with semicolons between several";
+            throw new ConfigException("super.users", config._superUsers, problem);
+        }
+
+        return config;
+    }
 }
