@@ -77,7 +77,7 @@ public sealed partial class PartitionLog
         // Scan the headers, and read a whole batch only if it can contain the record.
         Span<byte> buffer = stackalloc byte[BatchHeaderScanner.BufferSize];
         BatchHeaderScanner scanner = new(file.File, segment.StartOfSearch(fromOffset, size), size, buffer);
-        while (scanner.MoveNext() || TryPassDamage(segment, file.File, size, buffer, ref scanner))
+        while (scanner.MoveNext() || segment.TryPassDamage(file.File, size, buffer, ref scanner))
         {
             if (scanner.Current.MaxTimestamp < timestamp || scanner.Current.LastOffset < start)
             {
@@ -94,20 +94,19 @@ public sealed partial class PartitionLog
         return null;
     }
 
-    private static bool TryPassDamage(Segment segment, IStorageFile file, int size, Span<byte> buffer, scoped ref BatchHeaderScanner scanner)
-    {
-        long next = scanner.NextPosition == 0 ? segment.BaseOffset : scanner.Current.NextOffset;
-        if (scanner.NextPosition >= size || segment.DamageAt(file, scanner.NextPosition, next, size) is not { } damage)
-        {
-            return false;
-        }
-
-        scanner = new BatchHeaderScanner(file, damage.End, size, buffer);
-        return scanner.MoveNext();
-    }
-
     private static OffsetByTimestamp? FirstInBatch(in RecordBatch batch, long timestamp, long start) =>
         RecordTimes.FirstAtOrAfter(batch, timestamp, start) is { } found
             ? new OffsetByTimestamp(found.Timestamp, found.Offset, batch.PartitionLeaderEpoch)
             : null;
+
+    /// <inheritdoc cref="RecordCounter.CountRecords"/>
+    public void CountRecords(RecordCount count) => NewCounter().CountRecords(count);
+
+    /// <inheritdoc cref="RecordCounter.OffsetsSince"/>
+    public long OffsetsSince(long timestamp) => NewCounter().OffsetsSince(timestamp);
+
+    /// <inheritdoc cref="RecordCounter.NewestTimestamp"/>
+    public long NewestTimestamp() => NewCounter().NewestTimestamp();
+
+    private RecordCounter NewCounter() => new(LogStartOffset, LogEndOffset, Segments);
 }

@@ -1,15 +1,29 @@
-using Compat.Log.Configuration;
 using Compat.Log.Producers;
 using Compat.Log.Segments;
 using Compat.Platform.Files;
 
 namespace Compat.Log;
 
-/// <summary>Deletes segments by age, by size and below the log start offset.</summary>
+/// <summary>Deletes the segments that <see cref="LogRetention"/> selects.</summary>
 public sealed partial class PartitionLog
 {
-    // Segments with records that consumers cannot read yet are retained. The maintenance lock guards this field.
-    private long _deletableBelow;
+    /// <summary>Records the current time as the time of loading seed data, from which its retention counts.</summary>
+    /// <exception cref="IOException">The device fails.</exception>
+    public void MarkLoaded()
+    {
+        lock (_lock)
+        {
+            _retention.MarkLoaded();
+        }
+    }
+
+    /// <summary>Returns when the records and their loading time are durable.</summary>
+    /// <exception cref="IOException">The device fails.</exception>
+    public void FlushLoaded()
+    {
+        Flush();
+        _retention.FlushLoaded();
+    }
 
     /// <summary>
     /// Deletes the segments that exceed retention or are below the log start offset. Only whole segments below the high watermark are
@@ -42,79 +56,13 @@ public sealed partial class PartitionLog
     private (int Count, long End, bool IsAll) CountOldSegments()
     {
         // Before taking the lock, because this may read files.
-        _deletableBelow = EndFor(FetchIsolation.HighWatermark);
+        long visibleEnd = EndFor(FetchIsolation.HighWatermark);
         lock (_lock)
         {
             ThrowIfClosed();
-            LogConfig config = Config;
-            int count = CountFrom(0, (_, next) => next is not null && next.BaseOffset <= _logStartOffset);
-            count = config.CleanupDelete ? CountByTime(CountBySize(count, config), config) : count;
+            int count = _retention.CountDeletable(_segments, Config, _logStartOffset, visibleEnd, _end.Offset);
             return (count, _end.Offset, count == _segments.Count);
         }
-    }
-
-    private int CountBySize(int from, LogConfig config)
-    {
-        long excess = -config.RetentionBytes;
-        foreach (Segment segment in _segments.AsSpan()[from..])
-        {
-            excess += segment.Size;
-        }
-
-        return config.RetentionBytes < 0 || excess < 0 ? from : CountFrom(from, (segment, _) =>
-        {
-            excess -= segment.Size;
-            return excess >= 0;
-        });
-    }
-
-    private int CountByTime(int from, LogConfig config)
-    {
-        if (config.RetentionMs < 0)
-        {
-            return from;
-        }
-
-        // A closed segment that compaction has emptied has no timestamp and nothing to retain.
-        RetentionTime now = _context.RetentionClock.Read();
-        return CountFrom(from, (segment, next) => (segment.Size == 0 && next is not null) || HasExpired(segment, config, now));
-    }
-
-    private bool HasExpired(Segment segment, LogConfig config, RetentionTime now)
-    {
-        if (!IsOld(segment.RetentionTimestamp))
-        {
-            return false;
-        }
-
-        if (config.TakesDeadLetters && !IsOld(segment.LastModifiedMs))
-        {
-            return false;
-        }
-
-        return IsOld(LoadedMs()) && IsOld(segment.ConfirmedRetentionTimestamp());
-
-        // The retention time starts when consumers can see the records.
-        bool IsOld(long timestampMs) => now.AgeOf(timestampMs) - Math.Max(0, config.DeliveryDelayMs) > config.RetentionMs;
-    }
-
-    // Continues from segment "count" up to the first one that is retained. Returns the total number of segments to delete.
-    private int CountFrom(int count, Func<Segment, Segment?, bool> isDeletable)
-    {
-        SegmentList segments = _segments;
-        while (count < segments.Count)
-        {
-            Segment? next = count + 1 < segments.Count ? segments[count + 1] : null;
-            bool isEmptyActive = next is null && segments[count].Size == 0;
-            if (isEmptyActive || _deletableBelow < (next?.BaseOffset ?? _end.Offset) || !isDeletable(segments[count], next))
-            {
-                break;
-            }
-
-            count++;
-        }
-
-        return count;
     }
 
     // Does nothing if records were appended after the segment was found to be expired.

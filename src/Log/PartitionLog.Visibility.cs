@@ -2,12 +2,34 @@ using Compat.Log.Segments;
 
 namespace Compat.Log;
 
-/// <summary>The state that <see cref="LogVisibility"/> reads.</summary>
+/// <summary>Gives the log's state to <see cref="DeliveryDelay"/> and <see cref="LogVisibility"/>.</summary>
 public sealed partial class PartitionLog
 {
+    private readonly DeliveryDelay _delay = new();
+
     internal long NowMs => _context.NowMs;
 
     internal HiddenRecords Hidden => FindHidden();
+
+    /// <summary>How long consumers have to wait for the next hidden record; null if none is hidden.</summary>
+    public TimeSpan? UntilNextIsDue => Config.DeliveryDelayMs >= 0 && FindHidden() is { Timestamp: { } timestamp }
+        ? TimeSpan.FromMilliseconds(Math.Max(0, timestamp - DueMs))
+        : null;
+
+    // Records up to this timestamp are due.
+    private long DueMs => _context.NowMs - Config.DeliveryDelayMs;
+
+    /// <summary>The offset up to which a reader may see the log now.</summary>
+    public long EndFor(FetchIsolation isolation)
+    {
+        long end = isolation switch
+        {
+            FetchIsolation.LogEnd => LogEndOffset,
+            FetchIsolation.HighWatermark => HighWatermark,
+            _ => LastStableOffset,
+        };
+        return isolation == FetchIsolation.LogEnd || Config.DeliveryDelayMs < 0 ? end : Math.Min(end, FindHidden().Offset);
+    }
 
     /// <summary>The aborted transactions that overlap the offsets from <paramref name="from"/> to below <paramref name="to"/>, in the order of their markers.</summary>
     /// <exception cref="IOException">The device fails.</exception>
@@ -24,5 +46,12 @@ public sealed partial class PartitionLog
             stableOffset = LastStableOffset;
             return LogEndOffset;
         }
+    }
+
+    private HiddenRecords FindHidden()
+    {
+        // Read the truncation count first, so that records appended after a truncation are scanned again.
+        int cuts = Volatile.Read(ref _cuts);
+        return _delay.FindHidden(cuts, HighWatermark, LogStartOffset, DueMs, Volatile.Read(ref _segments));
     }
 }

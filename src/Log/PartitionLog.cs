@@ -30,6 +30,7 @@ public sealed partial class PartitionLog
     private readonly ProducerStates _producers;
     private readonly ProducerSnapshots _snapshots;
     private readonly LogFlusher _flusher;
+    private readonly LogRetention _retention;
 
     // Published atomically and read without the lock.
     private SegmentList _segments;
@@ -49,6 +50,7 @@ public sealed partial class PartitionLog
         loaded.Load();
         _context = context;
         _folder = folder;
+        _retention = new LogRetention(context, folder);
         TopicPartition = options.TopicPartition;
         TopicId = loaded.TopicId;
         _config = options.Config;

@@ -79,4 +79,21 @@ internal sealed partial class Segment
     }
 
     private void ForgetDamage() => Volatile.Write(ref _damages, []);
+
+    /// <summary>Moves a scanner that has stopped at damaged bytes to the next valid batch, if there is one.</summary>
+    internal bool TryPassDamage(IStorageFile file, int size, Span<byte> buffer, scoped ref BatchHeaderScanner scanner)
+    {
+        long next = scanner.NextPosition == 0 ? BaseOffset : scanner.Current.NextOffset;
+        if (scanner.NextPosition >= size || DamageAt(file, scanner.NextPosition, next, size) is not { } damage)
+        {
+            return false;
+        }
+
+        scanner = new BatchHeaderScanner(file, damage.End, size, buffer);
+        return scanner.MoveNext();
+    }
+
+    /// <summary>Whether an exception means that a segment's files have failed, or were closed or replaced during a read.</summary>
+    internal static bool IsUnreadable(Exception exception) =>
+        exception is IOException or ObjectDisposedException or UnauthorizedAccessException;
 }

@@ -7,37 +7,18 @@ namespace Compat.Log;
 /// Hides records from consumers until <c>delivery.delay.ms</c> has passed. A record that is not due also hides all later ones. The result
 /// depends only on the log and the clock, so each replica computes it itself.
 /// </summary>
-public sealed partial class PartitionLog
+internal sealed class DeliveryDelay
 {
     private HiddenRecords? _hidden;
 
-    /// <summary>How long consumers have to wait for the next hidden record; null if none is hidden.</summary>
-    public TimeSpan? UntilNextIsDue => Config.DeliveryDelayMs >= 0 && FindHidden() is { Timestamp: { } timestamp }
-        ? TimeSpan.FromMilliseconds(Math.Max(0, timestamp - DueMs))
-        : null;
-
-    // Records up to this timestamp are due.
-    private long DueMs => _context.NowMs - Config.DeliveryDelayMs;
-
-    /// <summary>The offset up to which a reader may see the log now.</summary>
-    public long EndFor(FetchIsolation isolation)
+    /// <summary>Finds the first batch that is not due. It continues from the previous result and takes no lock.</summary>
+    /// <param name="cuts">The log's truncation count.</param>
+    /// <param name="highWatermark">The high watermark.</param>
+    /// <param name="start">The log start offset.</param>
+    /// <param name="dueMs">Records up to this timestamp are due.</param>
+    /// <param name="segments">The segments, read after the offsets.</param>
+    public HiddenRecords FindHidden(int cuts, long highWatermark, long start, long dueMs, SegmentList segments)
     {
-        long end = isolation switch
-        {
-            FetchIsolation.LogEnd => LogEndOffset,
-            FetchIsolation.HighWatermark => HighWatermark,
-            _ => LastStableOffset,
-        };
-        return isolation == FetchIsolation.LogEnd || Config.DeliveryDelayMs < 0 ? end : Math.Min(end, FindHidden().Offset);
-    }
-
-    private HiddenRecords FindHidden()
-    {
-        // Read the truncation count first, so that records appended after a truncation are scanned again.
-        int cuts = Volatile.Read(ref _cuts);
-        long highWatermark = HighWatermark;
-        long start = LogStartOffset;
-        long dueMs = DueMs;
         HiddenRecords? known = Volatile.Read(ref _hidden);
         if (known is null || known.Cuts != cuts || known.Offset < start)
         {
@@ -51,20 +32,19 @@ public sealed partial class PartitionLog
 
         try
         {
-            HiddenRecords found = FindHidden(known, dueMs, highWatermark);
+            HiddenRecords found = Scan(segments, known, dueMs, highWatermark);
             Volatile.Write(ref _hidden, found);
             return found;
         }
-        catch (Exception exception) when (IsUnreadable(exception))
+        catch (Exception exception) when (Segment.IsUnreadable(exception))
         {
             // The segments may have been replaced. The next reader retries, so no timer is needed.
             return known with { Timestamp = null };
         }
     }
 
-    private HiddenRecords FindHidden(HiddenRecords known, long dueMs, long highWatermark)
+    private static HiddenRecords Scan(SegmentList segments, HiddenRecords known, long dueMs, long highWatermark)
     {
-        SegmentList segments = Volatile.Read(ref _segments);
         Span<byte> buffer = stackalloc byte[BatchHeaderScanner.BufferSize];
         for (int index = Math.Max(0, segments.FloorIndex(known.Offset)); index < segments.Count; index++)
         {
@@ -78,8 +58,9 @@ public sealed partial class PartitionLog
 
             using SharedFile file = segment.Records.Acquire();
             int size = segment.Size;
-            BatchHeaderScanner scanner = new(file.File, segment.StartOfSearch(Math.Max(known.Offset, segment.BaseOffset), size), size, buffer);
-            while (scanner.MoveNext() || TryPassDamage(segment, file.File, size, buffer, ref scanner))
+            int position = segment.StartOfSearch(Math.Max(known.Offset, segment.BaseOffset), size);
+            BatchHeaderScanner scanner = new(file.File, position, size, buffer);
+            while (scanner.MoveNext() || segment.TryPassDamage(file.File, size, buffer, ref scanner))
             {
                 RecordBatchHeader batch = scanner.Current;
                 if (batch.BaseOffset >= highWatermark)

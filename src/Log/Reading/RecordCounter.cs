@@ -3,14 +3,14 @@ using Compat.Log.Segments;
 namespace Compat.Log;
 
 /// <summary>Record counts for display, in total and for a recent period. They are estimates if a file cannot be read.</summary>
-public sealed partial class PartitionLog
+/// <param name="start">The log start offset.</param>
+/// <param name="end">The log end offset.</param>
+/// <param name="segments">The segments, read after the offsets.</param>
+internal readonly struct RecordCounter(long start, long end, SegmentList segments)
 {
     /// <summary>Adds the records between the log start offset and the log end offset.</summary>
     public void CountRecords(RecordCount count)
     {
-        long start = LogStartOffset;
-        long end = LogEndOffset;
-        SegmentList segments = Segments;
         for (int index = Math.Max(0, segments.FloorIndex(start)); index < segments.Count && start < end; index++)
         {
             long next = index + 1 < segments.Count ? segments[index + 1].BaseOffset : end;
@@ -18,7 +18,7 @@ public sealed partial class PartitionLog
             {
                 segments[index].CountRecords(count, start, next);
             }
-            catch (Exception exception) when (IsUnreadable(exception))
+            catch (Exception exception) when (Segment.IsUnreadable(exception))
             {
                 count.Records += Math.Max(0, next - Math.Max(start, segments[index].BaseOffset));
                 count.IsEstimate = true;
@@ -29,9 +29,7 @@ public sealed partial class PartitionLog
     /// <summary>How many offsets at the end of the log have a time at or after <paramref name="timestamp"/>, in whole batches.</summary>
     public long OffsetsSince(long timestamp)
     {
-        long end = LogEndOffset;
         long first = end;
-        SegmentList segments = Segments;
         try
         {
             for (int index = segments.Count - 1; index >= 0; index--)
@@ -48,7 +46,7 @@ public sealed partial class PartitionLog
                 }
             }
         }
-        catch (Exception exception) when (IsUnreadable(exception))
+        catch (Exception exception) when (Segment.IsUnreadable(exception))
         {
             // The later segments still count.
         }
@@ -59,7 +57,6 @@ public sealed partial class PartitionLog
     /// <summary>The greatest timestamp of the last segment that has records; -1 if there is none.</summary>
     public long NewestTimestamp()
     {
-        SegmentList segments = Segments;
         try
         {
             Segment last = segments.Active;
@@ -70,11 +67,9 @@ public sealed partial class PartitionLog
 
             return last.Size > 0 ? last.Maximum.Timestamp : -1;
         }
-        catch (Exception exception) when (IsUnreadable(exception))
+        catch (Exception exception) when (Segment.IsUnreadable(exception))
         {
             return -1;
         }
     }
-
-    private static bool IsUnreadable(Exception exception) => exception is IOException or ObjectDisposedException or UnauthorizedAccessException;
 }

@@ -1,0 +1,120 @@
+using System.Globalization;
+using Compat.Log.Configuration;
+using Compat.Log.Segments;
+using Compat.Platform.Files;
+
+namespace Compat.Log;
+
+/// <summary>Selects the segments of one log to delete: below the log start offset, by size and by age. The log's lock guards it.</summary>
+/// <remarks>Seed data keeps its timestamps, so its age counts from the time of loading.</remarks>
+internal sealed class LogRetention(LogContext context, LogFolder folder)
+{
+    private const string LoadedFile = "loaded-at";
+    private const long NotRead = -1;
+
+    private long _loadedMs = NotRead;
+
+    /// <summary>Records the current time as the time of loading seed data.</summary>
+    public void MarkLoaded()
+    {
+        _loadedMs = context.NowMs;
+        context.Storage.ReplaceAllText(folder.File(LoadedFile), _loadedMs.ToString(CultureInfo.InvariantCulture), flush: false);
+    }
+
+    /// <summary>Makes the time of loading durable. It needs no lock.</summary>
+    public void FlushLoaded()
+    {
+        context.Storage.FlushFile(folder.File(LoadedFile));
+        context.Storage.FlushDirectory(folder.Path);
+    }
+
+    /// <summary>The number of segments to delete from the start of the log. It may include the active segment.</summary>
+    /// <param name="segments">The segments.</param>
+    /// <param name="config">The topic's settings.</param>
+    /// <param name="start">The log start offset.</param>
+    /// <param name="visibleEnd">The first offset that consumers cannot read yet. Records from there on are retained.</param>
+    /// <param name="end">The log end offset.</param>
+    public int CountDeletable(SegmentList segments, LogConfig config, long start, long visibleEnd, long end)
+    {
+        int limit = CountClosedBelow(segments, visibleEnd);
+        if (limit == segments.Count - 1 && segments.Active.Size > 0 && end <= visibleEnd)
+        {
+            limit++;
+        }
+
+        int count = Math.Min(limit, CountClosedBelow(segments, start));
+        if (config.CleanupDelete && config.RetentionBytes >= 0)
+        {
+            count = ExtendBySize(segments, count, limit, config.RetentionBytes);
+        }
+
+        if (config.CleanupDelete && config.RetentionMs >= 0)
+        {
+            count = ExtendByAge(segments, count, limit, config);
+        }
+
+        return count;
+    }
+
+    private static int CountClosedBelow(SegmentList segments, long offset) => Math.Max(0, segments.FloorIndex(offset));
+
+    private static int ExtendBySize(SegmentList segments, int count, int limit, long retentionBytes)
+    {
+        long excess = -retentionBytes;
+        foreach (Segment segment in segments.AsSpan()[count..])
+        {
+            excess += segment.Size;
+        }
+
+        while (count < limit && segments[count].Size <= excess)
+        {
+            excess -= segments[count].Size;
+            count++;
+        }
+
+        return count;
+    }
+
+    private int ExtendByAge(SegmentList segments, int count, int limit, LogConfig config)
+    {
+        RetentionTime now = context.RetentionClock.Read();
+
+        // A segment that compaction has emptied has no timestamp and nothing to retain. The limit excludes an empty active segment.
+        while (count < limit && (segments[count].Size == 0 || HasExpired(segments[count], config, now)))
+        {
+            count++;
+        }
+
+        return count;
+    }
+
+    private bool HasExpired(Segment segment, LogConfig config, RetentionTime now)
+    {
+        if (!IsOld(segment.RetentionTimestamp))
+        {
+            return false;
+        }
+
+        if (config.TakesDeadLetters && !IsOld(segment.LastModifiedMs))
+        {
+            return false;
+        }
+
+        return IsOld(LoadedMs()) && IsOld(segment.ConfirmedRetentionTimestamp());
+
+        // The retention time starts when consumers can see the records.
+        bool IsOld(long timestampMs) => now.AgeOf(timestampMs) - Math.Max(0, config.DeliveryDelayMs) > config.RetentionMs;
+    }
+
+    // 0 for a log without seed data. The file is read only when a segment is old enough for deletion, not at startup.
+    private long LoadedMs()
+    {
+        if (_loadedMs == NotRead)
+        {
+            string? text = context.Storage.ReadAllText(folder.File(LoadedFile));
+            _loadedMs = long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long ms) ? ms : 0;
+        }
+
+        return _loadedMs;
+    }
+}
