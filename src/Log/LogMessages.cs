@@ -1,4 +1,5 @@
 using Compat.Log.Segments;
+using Compat.Platform.Files;
 using Compat.Wire;
 using Microsoft.Extensions.Logging;
 
@@ -99,5 +100,20 @@ internal static partial class LogMessages
     public static partial void ClockJumped(ILogger logger, long seconds, double delay);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "Maintenance of the logs in {Directory} failed")]
-    public static partial void TaskFailed(ILogger logger, string directory, Exception exception);
+    private static partial void TaskThrew(ILogger logger, string directory, Exception exception);
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "Maintenance of the logs in {Directory} failed: {Reason}")]
+    private static partial void TaskRefused(ILogger logger, string directory, string reason);
+
+    /// <summary>Logs a failed task. A full disk is no bug, so it gets no stack trace.</summary>
+    public static void TaskFailed(ILogger logger, string directory, Exception exception)
+    {
+        if (exception is StorageFullException)
+        {
+            TaskRefused(logger, directory, exception.Message);
+            return;
+        }
+
+        TaskThrew(logger, directory, exception);
+    }
 }

@@ -13,6 +13,24 @@ public class ProducerTests
 {
     private static readonly ProducerOptions SmallBatches = new() { BatchBytes = 200 };
 
+    [Fact]
+    public async Task A_record_with_acks_0_fails_in_doubt_and_is_not_retried_if_its_connection_closes()
+    {
+        await using TestKafka kafka = await StartAsync();
+        await using KafkaClient client = kafka.Connect();
+        await using var producer = new Producer(client, ProducerOptions.From(Settings("acks=0")));
+        KafkaFault fault = kafka.Faults.On(Api.Produce).Once().Close();
+        Delivery lost = default;
+
+        await producer.SendAsync(TextRecord("lost"), delivery => lost = delivery);
+
+        await Assert.ThrowsAsync<KafkaException>(() => producer.FlushAsync());
+        Assert.Equal(1, fault.Hits);
+        Assert.True(lost.IsInDoubt);
+        await client.WriteAsync(["next"]);
+        Assert.Equal(["next"], await kafka.ValuesAsync());
+    }
+
     /// <summary>The expected values are what Java's client computes.</summary>
     [Theory]
     [InlineData("21", -973932308)]

@@ -2,7 +2,6 @@ using Compat.Log.Configuration;
 using Compat.Log.Tests.Faults;
 using Compat.Platform.Files;
 using Compat.Wire;
-using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Compat.Log.Tests;
@@ -18,6 +17,7 @@ public class LogsOnFullDiskTests
 
     private readonly FakeTimeProvider _time = new(DateTimeOffset.FromUnixTimeMilliseconds(1_700_000_000_000));
     private readonly MemoryStorage _disk;
+    private readonly ListLogger _logger = new();
     private bool _isFull = true;
     private string _refused = "damaged";
 
@@ -42,6 +42,22 @@ public class LogsOnFullDiskTests
         byte[] bytes = _disk.ReadAllBytes(Segment)!;
         bytes[(bytes.Length / 2) + 65] ^= 1;
         _disk.WriteAllBytes(Segment, bytes, flush: false);
+    }
+
+    [Theory]
+    [InlineData("checkpoint")]
+    [InlineData("cleanshutdown")]
+    public void Close_on_a_full_disk_logs_the_reason_in_one_line(string refused)
+    {
+        _isFull = false;
+        LogManager manager = Start();
+        _refused = refused;
+        _isFull = true;
+
+        manager.Close();
+
+        Assert.Contains(_logger.Lines, line => line.EndsWith("failed: full", StringComparison.Ordinal));
+        Assert.DoesNotContain(_logger.Lines, line => line.EndsWith("failed", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -105,7 +121,7 @@ public class LogsOnFullDiskTests
     }
 
     private LogManager Open() => LogManager.Open(
-        new LogContext(new FaultyStorage(_disk) { Fault = IsFull }, _time, new Random(3), NullLogger.Instance),
+        new LogContext(new FaultyStorage(_disk) { Fault = IsFull }, _time, new Random(3), _logger),
         new LogManagerOptions { LogDirs = ["/data"], ClusterId = "cluster", NodeId = 1 });
 
     private StorageFullException? IsFull(StorageOperation operation, string path) =>

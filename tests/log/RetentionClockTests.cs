@@ -1,3 +1,7 @@
+using System.Buffers;
+using Compat.Log.Cleaning;
+using Compat.Log.Tests.Cleaning;
+using Compat.Wire.Records;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Compat.Log.Tests;
@@ -11,6 +15,31 @@ public sealed class RetentionClockTests
     private readonly RetentionClock _clock;
 
     public RetentionClockTests() => _clock = new RetentionClock(_time, NullLogger.Instance);
+
+    [Fact]
+    public void A_tombstone_from_before_a_jump_gets_its_delete_horizon_only_after_the_jump_is_accepted()
+    {
+        long evening = _time.WallMs;
+        _time.WallMs += NightMs;
+
+        Assert.False(GetsHorizon(evening));
+        Assert.True(GetsHorizon(_time.WallMs));
+
+        _time.Advance(HourMs);
+        Assert.True(GetsHorizon(evening));
+
+        bool GetsHorizon(long timestamp)
+        {
+            CleaningFixture fixture = new();
+            fixture.Log.Config = fixture.Log.Config with { MessageTimestampAfterMaxMs = long.MaxValue };
+            fixture.Append(Keyed.Batch(timestamp, [("a", null)]));
+            RecordBatch batch = fixture.Log.ReadBatches(0).Single();
+            CleanerFilter filter = new(new OffsetMap(100, 1, 1, 1) { LatestOffset = 0 }, new CleanedTransactions(), _clock.Read());
+            ArrayBufferWriter<byte> output = new();
+            Assert.Equal(1, new BatchFilter(filter, 100, _time.WallMs).Copy(batch, filter.Decide(batch), output));
+            return !output.WrittenSpan.SequenceEqual(batch.Memory.Span);
+        }
+    }
 
     [Fact]
     public void Data_from_after_a_jump_ages_normally_and_older_data_gains_the_jump_after_an_hour()

@@ -6,6 +6,20 @@ namespace Compat.Tools.Tests;
 public sealed class AccessToolsTests(SharedKafka shared, AccessToolsTests.SecuredKafka secured) : IClassFixture<AccessToolsTests.SecuredKafka>
 {
     [Fact]
+    public async Task Add_creates_the_missing_rules_of_more_topics_than_one_request_takes()
+    {
+        const string Add = "--add --allow-principal User:many --operation Read";
+        string topics = string.Join(' ', Enumerable.Range(0, 2_500).Select(index => $"--topic many-{index}"));
+        (await Acls($"{Add} --topic many-7")).Succeeded();
+
+        string[] lines = (await Acls($"{Add} {topics}")).Succeeded().Split('\n');
+
+        Assert.Contains("name=many-7,", Assert.Single(lines, line => line.EndsWith("already exists.", StringComparison.Ordinal)));
+        using var json = JsonDocument.Parse((await Acls("--list --principal User:many --output json")).Succeeded());
+        Assert.Equal(2_500, json.RootElement.GetArrayLength());
+    }
+
+    [Fact]
     public async Task Rules_are_added_once_listed_and_removed()
     {
         const string Resource = "ResourcePattern(resourceType=TOPIC, name=ord, patternType=PREFIXED)", Options = "--topic ord --resource-pattern-type prefixed";

@@ -1,3 +1,5 @@
+using Compat.Client.Cluster;
+using Compat.Security.Configuration;
 using Compat.Testing;
 using Compat.Tools.Framework;
 
@@ -6,6 +8,42 @@ namespace Compat.Tools.Tests;
 /// <summary>The settings and addresses that a tool's client gets from its machine.</summary>
 public sealed class ClientEnvironmentTests(SharedKafka shared)
 {
+    [Theory]
+    [InlineData(@"C:\secrets\db")]
+    [InlineData("c:/secrets/db")]
+    public void A_provider_reads_a_path_with_a_Windows_drive(string path)
+    {
+        using var directory = new TemporaryDirectory();
+        var files = new ToolFiles(directory.Path);
+        files.WriteText("db", "password=1");
+        var providers = new ConfigProviders(given => files.FullPath(given == path ? "db" : "missing"), _ => null);
+        Dictionary<string, string> settings = new()
+        {
+            ["config.providers"] = "p",
+            ["config.providers.p.class"] = "FileConfigProvider",
+            ["x"] = "${p:" + path + ":password}",
+        };
+
+        Assert.Equal("1", providers.Resolve(settings)["x"]);
+    }
+
+    [Fact]
+    public void Apply_keeps_a_resolved_allow_list_that_KAFKA_OPTS_also_sets()
+    {
+        using var directory = new TemporaryDirectory();
+        Dictionary<string, string> variables = new() { ["URLS"] = "resolved", ["KAFKA_OPTS"] = $"-D{OAuthConfig.AllowedUrls}=other" };
+        Dictionary<string, string> settings = new()
+        {
+            ["config.providers"] = "p",
+            ["config.providers.p.class"] = "EnvVarConfigProvider",
+            [OAuthConfig.AllowedUrls] = "${p:URLS}",
+        };
+
+        Dictionary<string, string> applied = ClientEnvironment.Apply(settings, new ToolFiles(directory.Path), name => variables[name]);
+
+        Assert.Equal("resolved", applied[OAuthConfig.AllowedUrls]);
+    }
+
     [Theory]
     [InlineData("File", "", "a${p:secrets/db:password}${p:secrets/db:password}", "a$1$1")]
     [InlineData("File", "", "${p:secrets/db:missing}", null)]

@@ -166,23 +166,4 @@ public sealed class ConfigsToolTests(SharedKafka shared)
     }
 
     private Task<ToolResult> Run(string arguments) => shared.RunAsync("configs", arguments.Split(' '));
-
-    /// <summary>Hides IncrementalAlterConfigs, which brokers before Kafka 2.3 lack.</summary>
-    private sealed class OldPeers(IPeers peers) : IPeers
-    {
-        public IPeerConnection Open(BrokerEndpoint endpoint, IPeerObserver? observer = null) => new OldConnection(peers.Open(endpoint, observer));
-    }
-
-    private sealed class OldConnection(IPeerConnection inner) : IPeerConnection
-    {
-        public BrokerEndpoint Endpoint => inner.Endpoint;
-
-        public bool IsConnected => inner.IsConnected;
-
-        public ValueTask<PeerResult<TResponse>> SendAsync<TResponse>(PeerRequest<TResponse> request, CancellationToken cancellation = default)
-            where TResponse : class, IWireMessage<TResponse> =>
-            inner.SendAsync(request.Key == ApiKey.IncrementalAlterConfigs ? request with { MaxVersion = -1 } : request, cancellation);
-
-        public ValueTask DisposeAsync() => inner.DisposeAsync();
-    }
 }

@@ -1,11 +1,39 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using Compat.Client.Cluster;
+using Compat.Client.Peers;
 using Compat.Testing;
+using Compat.Tools.Framework;
+using Compat.Tools.Topics;
+using Compat.Wire.Messages;
 
 namespace Compat.Tools.Tests;
 
 public sealed class TopicsToolTests(SharedKafka shared)
 {
+    [Fact]
+    public async Task Create_without_counts_names_the_options_that_a_broker_before_Kafka_2_4_needs()
+    {
+        using var call = new ToolCall();
+        var topic = new CreateTopicsRequest.CreatableTopic { Name = Names.Unique("old"), NumPartitions = 1, ReplicationFactor = -1 };
+        var settings = new ClientSettings(new Dictionary<string, string> { ["bootstrap.servers"] = shared.Address });
+        var options = new PeerOptions { ClientId = "old", Software = "test", SoftwareVersion = "1" };
+
+        await call.StartAsync(async context =>
+        {
+            var peers = new OldPeers(new PeerNetwork(context.Dialer, options, context.Time));
+            await using var client = new KafkaClient(peers, ClientOptions.From(settings), context.Time, context.CreateRandom());
+            ToolException refusal = await Assert.ThrowsAsync<ToolException>(() => TopicsTool.SendCreationAsync(client, topic));
+            Assert.Contains("Add --partitions and --replication-factor", refusal.Message);
+
+            topic.ReplicationFactor = 1;
+            await TopicsTool.SendCreationAsync(client, topic);
+            return 0;
+        });
+
+        Assert.Contains(topic.Name, (await shared.RunAsync("topics", "--list")).Succeeded());
+    }
+
     [Fact]
     public async Task A_topic_is_created_described_extended_and_deleted()
     {

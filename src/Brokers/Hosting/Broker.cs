@@ -1,4 +1,3 @@
-using System.Net;
 using System.Net.Sockets;
 using Compat.Brokers.Clients;
 using Compat.Brokers.Configuration;
@@ -310,7 +309,8 @@ public sealed partial class Broker : IAsyncDisposable
         _http = new HttpPort(() => create(this), _options.Time, _options.Loggers.CreateLogger<HttpPort>());
         try
         {
-            _http.Listen(new ListenerEndpoint("METRICS", SecurityProtocol.Plaintext, host, port).BindAddresses ?? Dns.GetHostAddresses(host!), port);
+            var endpoint = new ListenerEndpoint("METRICS", SecurityProtocol.Plaintext, host, port);
+            _http.Listen(endpoint.BindAddresses ?? LimitedLookup.AddressesOf(host!), port);
         }
         catch (SocketException e)
         {

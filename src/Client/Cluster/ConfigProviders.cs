@@ -80,7 +80,8 @@ public sealed partial class ConfigProviders(Func<string, string> fullPath, Func<
         return settings.Text($"{Setting}.{provider}.class")?.Split('.')[^1] ?? "";
     }
 
-    [GeneratedRegex(@"\$\{(?<provider>[^}:]*):(?:(?<path>[^}:]*):)?(?<key>[^}]*)\}")]
+    // The colon of a Windows drive belongs to the path.
+    [GeneratedRegex(@"\$\{(?<provider>[^}:]*):(?:(?<path>(?:[A-Za-z]:[\\/])?[^}:]*):)?(?<key>[^}]*)\}")]
     private static partial Regex Variable();
 
     private string? Find(ClientSettings settings, Match variable)

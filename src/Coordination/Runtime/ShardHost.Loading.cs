@@ -1,9 +1,11 @@
+using Compat.Platform;
 using Compat.Wire;
 
 namespace Compat.Coordination.Runtime;
 
 internal sealed partial class ShardHost
 {
+    private readonly RepeatedFailure _loadFailures;
     private int _failures;
     private volatile PostCommitQueue? _postCommit;
 
@@ -162,7 +164,7 @@ internal sealed partial class ShardHost
     private void Load(ICoordinatorLog log, ICoordinatorShard shard)
     {
         long start = _environment.UptimeMs;
-        var loader = new ShardLoader(log, shard, _environment.Options, _partition, Logger);
+        var loader = new ShardLoader(log, shard, _environment.Options, _partition, Logger) { Failures = _loadFailures };
         bool isLoaded = loader.TryLoad(() => _loading == shard);
         if (isLoaded)
         {

@@ -1,3 +1,4 @@
+using Compat.Platform;
 using Compat.Wire;
 using Microsoft.Extensions.Logging;
 
@@ -39,6 +40,7 @@ internal sealed partial class ShardHost : IThreadPoolWorkItem, IDisposable
     public ShardHost(ShardHostEnvironment environment, int partition)
     {
         _environment = environment;
+        _loadFailures = new RepeatedFailure(environment.TimeProvider);
         _partition = partition;
         _appender = new BatchAppender(environment.Options.Compression);
         _timer = environment.TimeProvider.CreateTimer(

@@ -1,3 +1,4 @@
+using Compat.Platform;
 using Compat.Wire;
 using Compat.Wire.Records;
 using Microsoft.Extensions.Logging;
@@ -11,6 +12,9 @@ internal sealed class ShardLoader(ICoordinatorLog log, ICoordinatorShard shard, 
 {
     // Far above any batch that a coordinator writes, so a larger batch is corrupt.
     private const int MaxDecompressedBytes = 256 << 20;
+
+    /// <summary>Limits the log lines of a load that is retried; null logs every failure.</summary>
+    public RepeatedFailure? Failures { get; init; }
 
     /// <summary>The records applied.</summary>
     public long Records { get; private set; }
@@ -33,11 +37,16 @@ internal sealed class ShardLoader(ICoordinatorLog log, ICoordinatorShard shard, 
                 TryApply(batch);
             }
 
+            Failures?.End();
             return true;
         }
         catch (Exception failure)
         {
-            RuntimeLog.LoadFailed(logger, failure, options.Name, partition);
+            if (Failures is null || Failures.ShouldLog(failure.Message))
+            {
+                RuntimeLog.LoadFailed(logger, failure, options.Name, partition);
+            }
+
             return false;
         }
     }

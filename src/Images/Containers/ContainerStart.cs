@@ -45,10 +45,9 @@ public sealed class ContainerStart : IDisposable
         string directory = DataVolume.SettingIn(inputs)!.Value;
         string? target = volume.FindMoveTarget(inputs);
 
-        // A tool may be given other settings than the broker, whose next start would not find the moved data.
-        if (target is not null && !mayMove && !ContainerSystem.HasData(target))
+        if (!mayMove && volume.KeepInPlace(inputs) is { } unmoved)
         {
-            return inputs with { Overrides = [.. inputs.Overrides, new("log.dirs", DataVolume.Own, "the image")] };
+            return unmoved;
         }
 
         try

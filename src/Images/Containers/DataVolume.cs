@@ -67,6 +67,20 @@ internal sealed class DataVolume(IReadOnlyList<Mount> mounts, string hostName, F
         return Mount.Holding(directory, mounts) is { IsInMemory: false, IsAnonymous: false, Target: not Own } ? directory : null;
     }
 
+    /// <summary>
+    /// The inputs of a tool while a move is pending, which name <see cref="Own"/>; otherwise null. A tool may have other settings than
+    /// the broker, whose next start would not find the moved data.
+    /// </summary>
+    public ConfigInputs? KeepInPlace(ConfigInputs inputs)
+    {
+        if (FindMoveTarget(inputs) is not { } target || hasData(target))
+        {
+            return null;
+        }
+
+        return inputs with { Overrides = [.. inputs.Overrides, new(Setting, Own, Origin)] };
+    }
+
     /// <summary>The first directory on a volume that has data already, or else the first on a volume, or else <see cref="Own"/>.</summary>
     private string Select()
     {

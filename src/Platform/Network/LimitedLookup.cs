@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Sockets;
 
 namespace Compat.Platform.Network;
@@ -24,5 +25,20 @@ public static class LimitedLookup
         {
             return null;
         }
+    }
+
+    /// <summary>The addresses of a host, within <see cref="Long"/>.</summary>
+    /// <exception cref="SocketException">The name is unknown, or the limit has passed.</exception>
+    public static IPAddress[] AddressesOf(string host) => AddressesOf(host, Dns.GetHostAddresses, Long);
+
+    internal static IPAddress[] AddressesOf(string host, Func<string, IPAddress[]> resolve, TimeSpan limit)
+    {
+        Task<IPAddress[]> running = BlockingCall.Start(() => resolve(host));
+        if (Task.WaitAny([running], limit) < 0)
+        {
+            throw new SocketException((int)SocketError.TryAgain, $"no name server has answered for {host}; check DNS or use an IP address");
+        }
+
+        return running.GetAwaiter().GetResult();
     }
 }

@@ -9,6 +9,9 @@ namespace Compat.Tools.Access;
 /// <summary>kafka-acls.</summary>
 internal static class AclsTool
 {
+    // Well below the 10,000 records that a controller writes for one request.
+    private const int MaxRulesPerRequest = 1_000;
+
     public static Command Declare() => new(Dialect.Jopt, "Lists, adds and removes access rules.", RunAsync)
     {
         Options =
@@ -68,9 +71,15 @@ internal static class AclsTool
         }
 
         KafkaClient client = await run.ConnectAsync();
+        if (arguments.Has("add"))
+        {
+            await AddAsync(run, client, rules);
+            return 0;
+        }
+
         foreach ((AclResource resource, List<Acl> entries) in rules)
         {
-            await (arguments.Has("add") ? AddAsync(run, client, resource, entries) : RemoveAsync(run, client, resource, entries));
+            await RemoveAsync(run, client, resource, entries);
         }
 
         return 0;
@@ -123,33 +132,65 @@ internal static class AclsTool
         void Heading(string text) => run.Out.Print(run.IsJson ? "" : text);
     }
 
-    private static async Task AddAsync(ToolRun run, KafkaClient client, AclResource resource, List<Acl> rules)
+    // A broker scans all its rules for each request, so a request per resource would take quadratic time.
+    private static async Task AddAsync(ToolRun run, KafkaClient client, Dictionary<AclResource, List<Acl>> wanted)
     {
-        foreach (Acl existing in (await FindAsync(run, client, resource)).Where(rules.Remove))
+        List<Acl> found = [];
+        foreach (IGrouping<AclResource, AclResource> kind in wanted.Keys.GroupBy(resource => resource with { Name = null }))
         {
-            run.Out.WriteLine($"Acl (pattern={resource}, entry={existing}) already exists.");
+            AclResource filter = kind.Count() == 1 ? kind.First() : kind.Key;
+            found.AddRange(await FindAsync(run, client, filter));
         }
 
-        if (rules.Count == 0)
+        ILookup<AclResource, Acl> stored = found.ToLookup(rule => rule.Resource);
+        List<Acl> missing = [];
+        foreach ((AclResource resource, List<Acl> rules) in wanted)
         {
-            return;
+            foreach (Acl existing in stored[resource])
+            {
+                if (rules.Remove(existing))
+                {
+                    run.Out.WriteLine($"Acl (pattern={resource}, entry={existing}) already exists.");
+                }
+            }
+
+            if (rules.Count > 0)
+            {
+                run.Out.WriteLine($"Adding ACLs for resource `{resource}`: \n {Lines(rules)}\n");
+                missing.AddRange(rules);
+            }
         }
 
-        run.Out.WriteLine($"Adding ACLs for resource `{resource}`: \n {Lines(rules)}\n");
+        foreach (Acl[] batch in missing.Chunk(MaxRulesPerRequest))
+        {
+            await CreateAsync(run, client, [.. batch]);
+        }
+    }
+
+    private static async Task CreateAsync(ToolRun run, KafkaClient client, List<Acl> rules)
+    {
         var request = new CreateAclsRequest();
         rules.ForEach(rule => request.Creations.Add(new()
         {
-            ResourceType = (sbyte)resource.Type,
-            ResourceName = resource.Name!,
-            ResourcePatternType = resource.PatternType,
+            ResourceType = (sbyte)rule.Resource.Type,
+            ResourceName = rule.Resource.Name!,
+            ResourcePatternType = rule.Resource.PatternType,
             Principal = rule.Principal,
             Host = rule.Host,
             Operation = rule.Operation,
             PermissionType = rule.Permission,
         }));
         run.Call = "createAcls";
-        (await client.SendAsync(Destination.Controller, request)).Results.ForEach(result => ToolException.ThrowIfError(result.ErrorCode, result.ErrorMessage));
-        rules.ForEach(rule => run.Print(text: null, rule.ToJson()));
+        CreateAclsResponse response = await client.SendAsync(Destination.Controller, request);
+        foreach ((Acl rule, ErrorCode error) in rules.Zip(response.Results.Select(result => result.ErrorCode)))
+        {
+            if (error == ErrorCode.None)
+            {
+                run.Print(text: null, rule.ToJson());
+            }
+        }
+
+        response.Results.ForEach(result => ToolException.ThrowIfError(result.ErrorCode, result.ErrorMessage));
     }
 
     private static async Task RemoveAsync(ToolRun run, KafkaClient client, AclResource resource, List<Acl> rules)

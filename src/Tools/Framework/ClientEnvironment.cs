@@ -27,7 +27,10 @@ public static class ClientEnvironment
             }
             else if (name is OAuthConfig.AllowedUrls or OAuthConfig.AllowedFiles || IgnoredSecuritySettings.IsJavaTlsProperty(name))
             {
-                result[name] = properties.GetValueOrDefault(name, value);
+                if (!properties.ContainsKey(name))
+                {
+                    result[name] = value;
+                }
             }
         }
 

@@ -158,12 +158,32 @@ internal static class TopicsTool
             Assignments = [.. assignment.Select((brokers, index) => new CreateTopicsRequest.CreatableReplicaAssignment { PartitionIndex = index, BrokerIds = brokers })],
             Configs = [.. settings.Select(setting => new CreateTopicsRequest.CreatableTopicConfig { Name = setting.Key, Value = setting.Value })],
         };
-        CreateTopicsResponse response = await client.SendAsync(Destination.Controller, new CreateTopicsRequest { Topics = [topic], TimeoutMs = client.RequestTimeoutMs });
+        CreateTopicsResponse response = await SendCreationAsync(client, topic);
         foreach (CreateTopicsResponse.CreatableTopicResult result in response.Topics.Where(each => each.ErrorCode != ErrorCode.TopicAlreadyExists || !arguments.Has("if-not-exists")))
         {
             ToolException.ThrowIfError(result.ErrorCode, result.ErrorMessage);
             await WaitUntilVisibleAsync(client, [name], created => created.Error != ErrorCode.UnknownTopicOrPartition);
             run.Print($"Created topic {name}.", new() { ["topic"] = name });
+        }
+    }
+
+    internal static async Task<CreateTopicsResponse> SendCreationAsync(KafkaClient client, CreateTopicsRequest.CreatableTopic topic)
+    {
+        const short FirstWithDefaults = 4;
+        var request = new CreateTopicsRequest { Topics = [topic], TimeoutMs = client.RequestTimeoutMs };
+        bool needsDefaults = topic.Assignments.Count == 0 && (topic.NumPartitions < 0 || topic.ReplicationFactor < 0);
+        if (!needsDefaults)
+        {
+            return await client.SendAsync(Destination.Controller, request);
+        }
+
+        try
+        {
+            return await client.SendAsync(Destination.Controller, client.Request(request, minVersion: FirstWithDefaults));
+        }
+        catch (KafkaException e) when (e.Error == ErrorCode.UnsupportedVersion)
+        {
+            throw new ToolException("Brokers before Kafka 2.4 apply no default counts. Add --partitions and --replication-factor.");
         }
     }
 

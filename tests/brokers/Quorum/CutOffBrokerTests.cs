@@ -47,6 +47,32 @@ public sealed class CutOffBrokerTests : IAsyncDisposable
         await Eventually.True(IsServingAsync);
     }
 
+    [Fact]
+    public async Task A_suspended_leader_refuses_ListOffsets_and_ShareFetch()
+    {
+        await StartWithLeaderAsync();
+        await Eventually.True(IsServingAsync);
+        using SocketClient client = await _cluster.ConnectAsync(2);
+        MetadataResponse metadata = await client.AskAsync<MetadataRequest, MetadataResponse>(new() { Topics = null }, 12);
+        var list = new ListOffsetsRequest { ReplicaId = -1, Topics = [new() { Name = Topic, Partitions = [new() { Timestamp = -2 }] }] };
+        var fetch = new ShareFetchRequest
+        {
+            GroupId = "shared",
+            MemberId = "m",
+            MaxBytes = 1000,
+            MaxRecords = 1,
+            Topics = [new() { TopicId = metadata.Topics[0].TopicId, Partitions = [new()] }],
+        };
+
+        await _cluster.StopAsync(1);
+        await Eventually.True(async () => await HeartbeatAsync() == ErrorCode.NotCoordinator);
+
+        ListOffsetsResponse listed = await client.AskAsync<ListOffsetsRequest, ListOffsetsResponse>(list, 7);
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, listed.Topics[0].Partitions[0].ErrorCode);
+        ShareFetchResponse fetched = await client.AskAsync<ShareFetchRequest, ShareFetchResponse>(fetch, 1);
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, fetched.Responses[0].Partitions[0].ErrorCode);
+    }
+
     private async Task StartWithLeaderAsync()
     {
         _cluster.Add(

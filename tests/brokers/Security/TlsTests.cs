@@ -184,6 +184,8 @@ public class TlsTests
     [InlineData("is not a rule", "store=PEM", "ssl.principal.mapping.rules=RULE:x")]
     public async Task A_broker_that_cannot_protect_its_listener_does_not_start(string expected, params string[] settings)
     {
+        bool choosesSuites = settings.Any(setting => setting.StartsWith("ssl.cipher.suites=", StringComparison.Ordinal));
+        Assert.SkipWhen(choosesSuites && !OperatingSystem.IsLinux(), "ssl.cipher.suites works on Linux only");
         string[] all = [.. settings.SelectMany(setting => setting.StartsWith("store=", StringComparison.Ordinal) ? TestStores.KeyStore(setting[6..]) : [TestStores.Locate(setting)])];
         BrokerStartException refusal = await Assert.ThrowsAsync<BrokerStartException>(() => BrokerFixture.StartAsync([.. Listener, .. all]));
         Assert.StartsWith("listener SSL uses SSL, which cannot be set up: ", refusal.Message, StringComparison.Ordinal);

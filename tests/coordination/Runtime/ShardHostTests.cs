@@ -8,6 +8,19 @@ namespace Compat.Coordination.Tests.Runtime;
 public class ShardHostTests
 {
     [Fact]
+    public async Task A_load_that_keeps_failing_for_one_reason_is_logged_once()
+    {
+        using var fixture = new RuntimeFixture();
+        fixture.Log.Add(Batch(4));
+        fixture.Log.ReadFailure = new IOException("too many open files");
+
+        fixture.Runtime.StartServing(0, fixture.Log);
+        await Eventually.True(() => fixture.Shards.Count > 3, fixture.Time, TimeSpan.FromMilliseconds(20));
+
+        Assert.Single(fixture.Logger.Messages);
+    }
+
+    [Fact]
     public async Task On_a_log_that_commits_at_once_the_answer_is_there_when_the_call_returns()
     {
         using var fixture = RuntimeFixture.Elected();

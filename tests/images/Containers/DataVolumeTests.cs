@@ -52,6 +52,32 @@ public class DataVolumeTests
     public void An_argument_does_not_move_the_data_where_the_next_start_would_miss_it() => Assert.Null(
         WithOwnData(Anonymous, "/backup", "ext4").FindMoveTarget(Empty with { Overrides = OverrideSource.Parse(["log.dirs=/backup"]) }));
 
+    [Fact]
+    public void Data_does_not_move_to_another_anonymous_volume()
+    {
+        string mounts = $"""
+            1 0 98:0 /docker/volumes/{Anonymous}/_data {DataVolume.Own} rw - ext4 /dev/vda rw
+            2 0 98:0 /docker/volumes/{new string('b', 64)}/_data {Kafka} rw - ext4 /dev/vda rw
+            """;
+        var volume = new DataVolume(Mount.Parse(mounts), "host", path => path == DataVolume.Own);
+
+        ConfigInputs inputs = volume.AddTo(Empty);
+
+        Assert.Null(volume.FindMoveTarget(inputs));
+        Assert.Equal(DataVolume.Own, DataVolume.SettingIn(inputs)?.Value);
+    }
+
+    [Fact]
+    public void A_tool_uses_the_anonymous_volume_until_a_broker_has_moved_its_data()
+    {
+        DataVolume volume = WithOwnData(Anonymous, Kafka, "ext4");
+
+        ConfigInputs? inputs = volume.KeepInPlace(volume.AddTo(Empty));
+
+        Assert.NotNull(inputs);
+        Assert.Equal(DataVolume.Own, DataVolume.SettingIn(inputs)?.Value);
+    }
+
     private static DataVolume WithOwnData(string name, string added, string type)
     {
         string mounts = $"""

@@ -48,7 +48,7 @@ internal sealed record BoundListener(ListenerEndpoint Endpoint, IReadOnlyList<IC
     {
         try
         {
-            return Dns.GetHostAddresses(endpoint.Host!);
+            return LimitedLookup.AddressesOf(endpoint.Host!);
         }
         catch (SocketException e)
         {

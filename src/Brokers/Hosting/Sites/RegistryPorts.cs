@@ -46,7 +46,7 @@ internal sealed partial class RegistryPorts(BrokerOptions options, ILogger logge
             try
             {
                 IReadOnlyList<IPAddress>? addresses = endpoint.BindAddressesAmong(options.Config.Registry.Listeners);
-                port.Bind(addresses ?? Dns.GetHostAddresses(endpoint.Host!), endpoint.Port);
+                port.Bind(addresses ?? LimitedLookup.AddressesOf(endpoint.Host!), endpoint.Port);
                 Urls.Add((endpoint with { Host = endpoint.IsEveryAddress ? "localhost" : endpoint.Host, Port = port.Port }).ToString());
             }
             catch (SocketException e)

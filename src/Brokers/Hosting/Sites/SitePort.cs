@@ -1,4 +1,3 @@
-using System.Net;
 using System.Net.Sockets;
 using Compat.Brokers.Configuration.Listeners;
 using Compat.Brokers.Http;
@@ -27,7 +26,7 @@ public static class SitePort
         {
             port.Security = endpoint.Protocol != SecurityProtocol.Ssl ? null
                 : new ListenerSecurity(new TlsSettings(endpoint.ToString(), tls, isServed: true, options.Files, options.Time, logger), sasl: null, versions: null!);
-            port.Listen(endpoint.BindAddresses ?? Dns.GetHostAddresses(endpoint.Host!), endpoint.Port);
+            port.Listen(endpoint.BindAddresses ?? LimitedLookup.AddressesOf(endpoint.Host!), endpoint.Port);
             return port;
         }
         catch (Exception e) when (e is SocketException or StoreException or FormatException or ArgumentException)
