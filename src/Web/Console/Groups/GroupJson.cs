@@ -128,6 +128,7 @@ internal sealed record ListedMember
 
     public required long? SessionEnds { get; init; }
 
+    [TypeScript("Exclude<MemberStatus, 'no-holder'>")]
     public required MemberStatus Status { get; init; }
 
     public required bool WaitsForRecords { get; init; }

@@ -77,7 +77,7 @@ export interface ListedMember {
     lastHeartbeat: number | null;
     lastFetch: number | null;
     sessionEnds: number | null;
-    status: MemberStatus;
+    status: Exclude<MemberStatus, 'no-holder'>;
     waitsForRecords: boolean;
     partitions: number;
     note: string;
