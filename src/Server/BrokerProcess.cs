@@ -9,7 +9,6 @@ using Compat.Images;
 using Compat.Images.Containers;
 using Compat.Images.ZooKeeper;
 using Compat.Log;
-using Compat.Operations.Redrive;
 using Compat.Platform.Files;
 using Compat.Platform.Network;
 using Compat.Platform.Processes;
@@ -43,7 +42,6 @@ internal static class BrokerProcess
             Task<bool> running = arguments switch
             {
                 [] => RunBrokerAsync(new CommandLine(), output, onMachine),
-                ["redrive", ..] => RedriveArguments.RunAsync([.. arguments.Skip(1)], output),
                 _ => CommandLine.Parse(arguments, output) switch
                 {
                     null => Task.FromResult(true),
@@ -53,14 +51,15 @@ internal static class BrokerProcess
             };
             return await running ? Success : Failure;
         }
-        catch (Exception e) when (e is FormatException or BrokerStartException or RedriveException or IOException or UnauthorizedAccessException)
+        catch (Exception e) when (e is FormatException or BrokerStartException or IOException or UnauthorizedAccessException)
         {
             Complain(error, e.Message);
             return Failure;
         }
     }
 
-    private static void Complain(TextWriter error, string message)
+    /// <summary>Reports a failure as one line.</summary>
+    public static void Complain(TextWriter error, string message)
     {
         try
         {
@@ -99,6 +98,7 @@ internal static class BrokerProcess
             {
                 Seed = seed,
                 LayoutWarning = layoutWarning,
+                IsOnTerminal = output == Console.Out && !Console.IsOutputRedirected,
             });
         BrokerService service = host.Services.GetRequiredService<BrokerService>();
         try

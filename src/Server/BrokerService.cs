@@ -53,6 +53,9 @@ internal sealed partial class BrokerService : IHostedService
     /// <summary>A line about data in the data directory that this start does not use.</summary>
     public string? LayoutWarning { get; init; }
 
+    /// <summary>Whether a person reads the log.</summary>
+    public bool IsOnTerminal { get; init; }
+
     /// <summary>A broker's fatal error; null after a requested stop.</summary>
     public Exception? Failure { get; private set; }
 
@@ -105,6 +108,11 @@ internal sealed partial class BrokerService : IHostedService
         foreach (string client in _secure?.Describe(_brokers[0].BootstrapServers) ?? [])
         {
             _log.WriteBlock(client);
+        }
+
+        if (IsOnTerminal)
+        {
+            _log.WritePlain(StartAddresses.Describe(_brokers));
         }
     }
 

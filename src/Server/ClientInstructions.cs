@@ -31,7 +31,7 @@ internal sealed class ClientInstructions(string bootstrapServers, string authori
     ]);
 
     private string Librdkafka =>
-        $"librdkafka: kcat -L -b {bootstrapServers}"
+        $"librdkafka: kcat -L -b {ForShell(bootstrapServers, isWindows)}"
         + string.Concat(Access.Librdkafka.Select(setting => $" -X {ForShell($"{setting.Name}={(setting.IsVariable ? Password : setting.Value)}", isWindows)}"));
 
     private string Python =>

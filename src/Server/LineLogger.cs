@@ -36,6 +36,9 @@ internal sealed class LineLoggerProvider : ILoggerProvider, ILoggerFactory
     /// <summary>Logs a text of the program's own that has several lines, such as a file for the user to paste.</summary>
     public void WriteBlock(string text) => Write(LogLevel.Information, string.Join(Environment.NewLine, text.Split('\n').Select(LogText.Escape)));
 
+    /// <summary>Writes lines without time and level, in order with the log.</summary>
+    public void WritePlain(IEnumerable<string> lines) => _output.Write(string.Join(Environment.NewLine, lines.Select(LogText.Escape)));
+
     private void Write(LogLevel level, string text) =>
         _output.Write($"{_time.GetLocalNow().ToString("yyyy-MM-dd HH:mm:ss.fff", CultureInfo.InvariantCulture)} {NameOf(level)} {text}");
 

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Sockets;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Hosting;
 using Compat.Client.Cluster;
@@ -31,15 +30,8 @@ internal sealed record LocalAddress(string Host, int Port)
     /// <summary>Whether the host is this machine. It sends nothing to the host.</summary>
     public bool IsOnThisMachine()
     {
-        try
-        {
-            IPAddress[] addresses = IPAddress.TryParse(Host, out IPAddress? literal) ? [literal] : Dns.GetHostAddresses(Host);
-            return Array.Exists(addresses, CanBind);
-        }
-        catch (Exception e) when (e is SocketException or ArgumentException)
-        {
-            return false;
-        }
+        var names = new MachineHostNames();
+        return IPAddress.TryParse(Host, out IPAddress? literal) ? names.IsLocal(literal) : names.Resolve(Host).Any(names.IsLocal);
     }
 
     /// <summary>The log directories that the listener reports: none if it needs TLS or a login, and null if nothing listens.</summary>
@@ -71,18 +63,4 @@ internal sealed record LocalAddress(string Host, int Port)
     public override string ToString() => $"{HostAndPort.WithBrackets(Host)}:{Port}";
 
     private static bool IsAbsolutePath(string path) => Path.IsPathFullyQualified(path) && !path.Contains('\0', StringComparison.Ordinal);
-
-    private static bool CanBind(IPAddress address)
-    {
-        try
-        {
-            using var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
-            socket.Bind(new IPEndPoint(address, 0));
-            return true;
-        }
-        catch (SocketException)
-        {
-            return false;
-        }
-    }
 }

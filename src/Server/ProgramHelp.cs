@@ -25,7 +25,6 @@ internal static class ProgramHelp
     /// <summary>The commands that <see cref="ToolList"/> lacks, because they need the broker's code.</summary>
     private static (string Name, string Description)[] ServerCommands =>
     [
-        ("redrive", RedriveArguments.Description),
         ("status", "Says whether the broker is ready; the same as --health."),
     ];
 

@@ -9,13 +9,6 @@ internal static class Suggestions
     private const int MostEdits = 2;
     private const int LettersPerEdit = 2;
 
-    /// <summary>The error for an argument of a command such as <c>redrive</c>.</summary>
-    public static string DescribeUnknown(string argument, Command command)
-    {
-        string advice = SuggestOption(argument, command) ?? $"{command.Name} --help lists them";
-        return $"{argument} is not an argument of {command.Name}; {advice}";
-    }
-
     /// <summary>The error for an argument of the broker, which may be a mistyped command.</summary>
     public static string DescribeUnknownForBroker(string argument, Command broker)
     {

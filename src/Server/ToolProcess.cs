@@ -1,6 +1,4 @@
 using System.Diagnostics;
-using System.Net;
-using System.Net.Sockets;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Compat.Brokers.Hosting;
@@ -38,11 +36,24 @@ internal static class ToolProcess
         // Most of Kafka's tools answer --help on stderr with exit code 1.
         if (isHelp)
         {
-            Console.Out.Write(tool.DescribeUsage(arguments[0]));
-            return Task.FromResult(0);
+            return Task.FromResult(PrintHelp(tool.DescribeUsage(arguments[0])));
         }
 
         return RunAsync(context => RunAsync(tool, arguments, context));
+    }
+
+    private static int PrintHelp(string help)
+    {
+        try
+        {
+            Console.Out.Write(help);
+            return 0;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            BrokerProcess.Complain(Console.Error, e.Message);
+            return 1;
+        }
     }
 
     private static Task<int> RunAsync(Tool tool, string[] arguments, ToolContext context) => LegacyTool.Applies(arguments, context.Variable)
@@ -111,15 +122,6 @@ internal static class ToolProcess
         }
     }
 
-    private static async Task<bool> ResolvesAsync(string host)
-    {
-        try
-        {
-            return (await Dns.GetHostAddressesAsync(host)).Length > 0;
-        }
-        catch (Exception e) when (e is SocketException or ArgumentException)
-        {
-            return false;
-        }
-    }
+    /// <summary>A name counts as unknown after <see cref="LimitedLookup.Long"/>.</summary>
+    private static Task<bool> ResolvesAsync(string host) => Task.Run(() => new MachineHostNames().Resolve(host).Count > 0);
 }

@@ -12,6 +12,7 @@ using Compat.Tools.Partitions;
 using Compat.Tools.Producing;
 using Compat.Tools.Pulling;
 using Compat.Tools.Reading;
+using Compat.Tools.Redrive;
 using Compat.Tools.Shell;
 using Compat.Tools.States;
 using Compat.Tools.Storage;
@@ -89,6 +90,7 @@ public static class ToolList
         new("look", LookTool.Declare, IsKafkaTool: false),
         new("groups", GroupsTool.Declare),
         new("share-groups", ShareGroupsTool.Declare),
+        new("redrive", RedriveTool.Declare, IsKafkaTool: false),
         new("streams-groups", StreamsGroupsTool.Declare),
         new("streams-application-reset", StreamsResetTool.Declare),
         new("transactions", TransactionsTool.Declare),

@@ -82,6 +82,31 @@ public sealed class ToolProcessTests(SharedKafka shared) : IDisposable
         Assert.Equal("4.4.0\n4.4.0", await BashAsync("./compat", "bin/kafka-topics.sh --version; ln \"$0\" kafka-topics; ./kafka-topics --version"));
     }
 
+    [Fact]
+    public async Task The_help_of_a_tool_on_a_full_disk_fails_with_one_line()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "it needs /dev/full");
+
+        Assert.Equal("compat: No space left on device\n1", await BashAsync(Built, "\"$0\" help topics 2>&1 >/dev/full || echo $?"));
+    }
+
+    [Fact]
+    public async Task A_start_on_a_terminal_prints_each_address_on_its_own_line()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux() && File.Exists("/usr/bin/script"), "it needs script of util-linux");
+
+        string output = await BashAsync(Built, """
+            export COMPAT="$0" SHELL=/bin/sh
+            start='echo $$ >pid; exec "$COMPAT" --ephemeral --port 0 --override schema.registry.listeners=http://127.0.0.1:0'
+            script -qc "$start" /dev/null </dev/null >log &
+            trap 'kill "$(cat pid)"; wait' EXIT
+            until grep -qs '^  Schema registry:' log || ((SECONDS > 50)); do sleep 0.1; done
+            tr -d '\r' <log
+            """);
+
+        Assert.Matches(@"\n  Broker: +\S+:\d+\n  Web console: +http://\S+\n  Schema registry: http://\S+", output);
+    }
+
     public void Dispose() => _directory.Dispose();
 
     private async Task<string> BashAsync(string program, string script)

@@ -23,6 +23,7 @@ internal sealed class UserRelay(BrokerChannels channels, int brokerId, TimeSpan 
         Relayed(DeleteRecordsRequest.UpToV2),
         Relayed(DescribeProducersRequest.UpToV0),
         Relayed(OffsetCommitRequest.UpToV10),
+        Relayed(StreamsGroupDescribeRequest.UpToV1),
         Relayed(DeleteGroupsRequest.UpToV3),
         Relayed(AlterShareGroupOffsetsRequest.UpToV0),
         Relayed(InitProducerIdRequest.UpToV5),

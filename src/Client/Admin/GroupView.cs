@@ -67,4 +67,7 @@ public sealed record OffsetView(TopicPartition Partition, long Offset, long? Lag
 {
     /// <summary>The leader epoch that was stored with the offset.</summary>
     public int? LeaderEpoch { get; init; }
+
+    /// <summary>The text that a commit stores with the offset.</summary>
+    public string? Metadata { get; init; } = "";
 }

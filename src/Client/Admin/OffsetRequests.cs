@@ -105,24 +105,48 @@ public static class OffsetRequests
     public static async Task CommitOffsetsAsync(
         this KafkaClient client, string group, IReadOnlyDictionary<TopicPartition, long> offsets, string memberId = "", int generation = -1, CancellationToken cancellation = default)
     {
-        var request = new OffsetCommitRequest { GroupId = group, MemberId = memberId, GenerationIdOrMemberEpoch = generation };
-        foreach (IGrouping<string, TopicPartition> topic in offsets.Keys.GroupBy(partition => partition.Topic))
+        IEnumerable<OffsetView> views = offsets.Select(each => new OffsetView(each.Key, each.Value, Lag: null));
+        PeerRequest<OffsetCommitResponse> request = client.CommitRequest(group, views, memberId, generation);
+        OffsetCommitResponse response = await client.SendAsync(Destination.Group(group), request, errorOf: null, cancellation);
+        if (FailureOf(group, response) is { } failure)
         {
-            request.Topics.Add(new()
-            {
-                Name = topic.Key,
-                Partitions =
-                [
-                    .. topic.Select(each => new OffsetCommitRequest.OffsetCommitRequestPartition { PartitionIndex = each.Partition, CommittedOffset = offsets[each], CommittedMetadata = "" }),
-                ],
-            });
+            throw failure;
         }
-
-        OffsetCommitResponse response = await client.SendAsync(Destination.Group(group), client.Request(request, maxVersion: LastWithTopicNames), errorOf: null, cancellation);
-        response.Topics.ForEach(topic => topic.Partitions.ForEach(each => KafkaException.ThrowIfError(each.ErrorCode, $"group {group}, {topic.Name}-{each.PartitionIndex}")));
     }
 
-    /// <summary>The request that sets the start offsets of a share group. Its callers differ in how they retry and report errors.</summary>
+    /// <summary>The request that commits offsets.</summary>
+    public static PeerRequest<OffsetCommitResponse> CommitRequest(
+        this KafkaClient client, string group, IEnumerable<OffsetView> offsets, string memberId = "", int generation = -1)
+    {
+        var request = new OffsetCommitRequest { GroupId = group, MemberId = memberId, GenerationIdOrMemberEpoch = generation };
+        foreach (IGrouping<string, OffsetView> topic in offsets.GroupBy(offset => offset.Partition.Topic))
+        {
+            request.Topics.Add(new() { Name = topic.Key });
+            foreach (OffsetView each in topic)
+            {
+                request.Topics[^1].Partitions.Add(
+                    new() { PartitionIndex = each.Partition.Partition, CommittedOffset = each.Offset, CommittedMetadata = each.Metadata });
+            }
+        }
+
+        return client.Request(request, maxVersion: LastWithTopicNames);
+    }
+
+    /// <summary>The first error of a commit; null if it has none.</summary>
+    public static KafkaException? FailureOf(string group, OffsetCommitResponse response)
+    {
+        foreach (var topic in response.Topics)
+        {
+            if (topic.Partitions.Find(each => each.ErrorCode != ErrorCode.None) is { ErrorCode: var error } failed)
+            {
+                return new KafkaException(error, $"group {group}, {topic.Name}-{failed.PartitionIndex}: {error.Message()}");
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>The request that sets the start offsets of a share group.</summary>
     public static AlterShareGroupOffsetsRequest AlterShareOffsets(string group, IEnumerable<OffsetView> offsets)
     {
         var request = new AlterShareGroupOffsetsRequest { GroupId = group };

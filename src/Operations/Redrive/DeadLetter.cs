@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using Compat.Text.Times;
 using Compat.Wire;
+using Compat.Wire.Records;
 
 namespace Compat.Operations.Redrive;
 
@@ -23,7 +24,8 @@ public sealed record DeadLetter(
     public bool HasRecord => Record.Key is not null || Record.Value is not null || Record.Headers.Count > 0;
 
     // A producer may have sent nanoseconds, which are no date.
-    private string Time => new TimeText(0).Format(Math.Max(0, Record.Timestamp)) ?? string.Create(CultureInfo.InvariantCulture, $"timestamp {Record.Timestamp}");
+    private string Time => new TimeText(0).Format(Math.Max(0, Record.Timestamp))
+        ?? string.Create(CultureInfo.InvariantCulture, $"timestamp {Record.Timestamp}");
 
     /// <summary>Parses a dead letter; null if the record is not one.</summary>
     public static DeadLetter? TryRead(int partition, StoredRecord record)
@@ -31,25 +33,32 @@ public sealed record DeadLetter(
         // The error headers follow the record's own, each once. If the record was itself a dead letter, its error headers come earlier.
         var errors = new Dictionary<string, string>();
         int own = record.Headers.Count;
-        while (own > 0 && record.Headers[own - 1] is { Value: { } value } header && header.Key.StartsWith(Prefix, StringComparison.Ordinal)
-            && errors.TryAdd(header.Key[Prefix.Length..], Encoding.UTF8.GetString(value.Span)))
+        for (; own > 0; own--)
         {
-            own--;
+            RecordHeader header = record.Headers[own - 1];
+            if (header.Value is not { } value || !header.Key.StartsWith(Prefix, StringComparison.Ordinal))
+            {
+                break;
+            }
+
+            if (!errors.TryAdd(header.Key[Prefix.Length..], Encoding.UTF8.GetString(value.Span)))
+            {
+                break;
+            }
         }
 
-        return errors.TryGetValue("topic", out string? topic)
-            && errors.TryGetValue("partition", out string? index) && int.TryParse(index, NumberStyles.None, CultureInfo.InvariantCulture, out int source)
-            && errors.TryGetValue("offset", out string? place) && long.TryParse(place, NumberStyles.None, CultureInfo.InvariantCulture, out long offset)
-            ? new DeadLetter(
-                partition,
-                record.Offset,
-                new TopicPartition(topic, source),
-                offset,
-                errors.GetValueOrDefault("group", ""),
-                int.TryParse(errors.GetValueOrDefault("delivery.count"), CultureInfo.InvariantCulture, out int deliveries) ? deliveries : 0,
-                errors.GetValueOrDefault("message", ""),
-                record with { Headers = [.. record.Headers.Take(own)] })
-            : null;
+        if (!errors.TryGetValue("topic", out string? topic)
+            || !int.TryParse(errors.GetValueOrDefault("partition"), NumberStyles.None, CultureInfo.InvariantCulture, out int source)
+            || !long.TryParse(errors.GetValueOrDefault("offset"), NumberStyles.None, CultureInfo.InvariantCulture, out long offset))
+        {
+            return null;
+        }
+
+        int deliveries = int.TryParse(errors.GetValueOrDefault("delivery.count"), CultureInfo.InvariantCulture, out int count) ? count : 0;
+        string group = errors.GetValueOrDefault("group", "");
+        string reason = errors.GetValueOrDefault("message", "");
+        StoredRecord original = record with { Headers = [.. record.Headers.Take(own)] };
+        return new DeadLetter(partition, record.Offset, new TopicPartition(topic, source), offset, group, deliveries, reason, original);
     }
 
     /// <summary>Whether it matches the user's filters.</summary>

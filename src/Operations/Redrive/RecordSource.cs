@@ -23,9 +23,13 @@ public sealed class RecordSource(KafkaClient client, CancellationToken cancellat
         while (from < to)
         {
             (ErrorCode error, List<StoredRecord> records, long next) = await FetchAsync(Committed, partition, from);
-            if (error == ErrorCode.OffsetOutOfRange && await client.ListOffsetAsync(partition, OffsetRequests.Earliest, cancellation: cancellation) is { } earliest && earliest > from)
+            if (error == ErrorCode.OffsetOutOfRange)
             {
-                (error, next) = (ErrorCode.None, earliest);
+                next = await client.ListOffsetAsync(partition, OffsetRequests.Earliest, cancellation: cancellation);
+                if (next > from)
+                {
+                    error = ErrorCode.None;
+                }
             }
 
             KafkaException.ThrowIfError(error, partition.ToString());
@@ -36,7 +40,8 @@ public sealed class RecordSource(KafkaClient client, CancellationToken cancellat
 
             if (next > from)
             {
-                (from, progress) = (next, client.Time.GetTimestamp());
+                from = next;
+                progress = client.Time.GetTimestamp();
             }
             else if (client.Time.GetElapsedTime(progress) >= client.Options.Timeout)
             {
@@ -67,9 +72,11 @@ public sealed class RecordSource(KafkaClient client, CancellationToken cancellat
         return records.FirstOrDefault();
     }
 
-    private async Task<(ErrorCode Error, List<StoredRecord> Records, long Next)> FetchAsync(ReaderOptions options, TopicPartition partition, long offset)
+    private async Task<(ErrorCode Error, List<StoredRecord> Records, long Next)> FetchAsync(
+        ReaderOptions options, TopicPartition partition, long offset)
     {
-        FetchResponse response = await client.SendAsync(new Destination.Leader(partition), options.RequestFor(client, partition, offset), ErrorOf, cancellation);
+        FetchResponse response = await client.SendAsync(
+            new Destination.Leader(partition), options.RequestFor(client, partition, offset), ErrorOf, cancellation);
         if (ErrorOf(response) is not ErrorCode.None and var error)
         {
             return (error, [], offset);
@@ -91,5 +98,6 @@ public sealed class RecordSource(KafkaClient client, CancellationToken cancellat
         return (ErrorCode.None, records, fetched.NextOffset);
     }
 
-    private static ErrorCode ErrorOf(FetchResponse response) => response.ErrorCode != ErrorCode.None ? response.ErrorCode : response.Responses[0].Partitions[0].ErrorCode;
+    private static ErrorCode ErrorOf(FetchResponse response) =>
+        response.ErrorCode != ErrorCode.None ? response.ErrorCode : response.Responses[0].Partitions[0].ErrorCode;
 }

@@ -6,12 +6,6 @@ public sealed record RedriveOptions
     /// <summary>The dead-letter topic.</summary>
     public required string Topic { get; init; }
 
-    /// <summary>The bootstrap servers.</summary>
-    public IReadOnlyList<(string Host, int Port)> BootstrapServers { get; init; } = [("localhost", 9092)];
-
-    /// <summary>Kafka's client settings for TLS and SASL, if the cluster requires them.</summary>
-    public IReadOnlyDictionary<string, string> ClientSettings { get; init; } = new Dictionary<string, string>();
-
     /// <summary>The topic of the original records.</summary>
     public string? SourceTopic { get; init; }
 

@@ -61,14 +61,15 @@ public sealed class RedriveRun
         }
         catch (KafkaException e) when (IsFenced(e.Error))
         {
-            throw new RedriveException("another process is sending the same dead letters back, or a transaction timed out; committed records stay, and the rest is left for the next run");
+            throw new RedriveException("another process is sending the same dead letters back, or a transaction timed out; "
+                + "committed records stay, and the rest is left for the next run");
         }
     }
 
     /// <summary>Whether an error means that the transaction no longer belongs to this process.</summary>
     private static bool IsFenced(ErrorCode error) =>
-        error is ErrorCode.ProducerFenced or ErrorCode.InvalidProducerEpoch or ErrorCode.InvalidProducerIdMapping or ErrorCode.InvalidTxnState or ErrorCode.UnknownProducerId
-            or ErrorCode.OutOfOrderSequenceNumber;
+        error is ErrorCode.ProducerFenced or ErrorCode.InvalidProducerEpoch or ErrorCode.InvalidProducerIdMapping
+            or ErrorCode.InvalidTxnState or ErrorCode.UnknownProducerId or ErrorCode.OutOfOrderSequenceNumber;
 
     private async Task<RedriveResult> RunAsync()
     {
@@ -118,7 +119,12 @@ public sealed class RedriveRun
                 return;
             }
 
-            if (!_progress.Contains(partition, record.Offset) && DeadLetter.TryRead(partition, record) is { } letter && letter.IsChosenBy(_options))
+            if (_progress.Contains(partition, record.Offset))
+            {
+                continue;
+            }
+
+            if (DeadLetter.TryRead(partition, record) is { } letter && letter.IsChosenBy(_options))
             {
                 await TakeAsync(letter);
             }
@@ -128,7 +134,7 @@ public sealed class RedriveRun
     private async Task TakeAsync(DeadLetter letter)
     {
         (StoredRecord? original, string? problem) = await RestoreAsync(letter);
-        if (original is not null && IsRepeated(new Identity(letter.Group, letter.Source, letter.SourceOffset, original.Timestamp, original.HashContent())))
+        if (original is not null && IsRepeated(letter, original))
         {
             // It counts as sent with the first one.
             await AddAsync(letter, null);
@@ -150,8 +156,9 @@ public sealed class RedriveRun
         await AddAsync(letter, original);
     }
 
-    private bool IsRepeated(Identity record)
+    private bool IsRepeated(DeadLetter letter, StoredRecord original)
     {
+        var record = new Identity(letter.Group, letter.Source, letter.SourceOffset, original.Timestamp, original.HashContent());
         if (!_remembered.Add(record))
         {
             return true;
@@ -202,10 +209,17 @@ public sealed class RedriveRun
         }
 
         // Kafka's copy setting keeps neither headers nor timestamp, so only a dead letter with headers is certainly complete.
-        StoredRecord? original = letter.Record.Headers.Count > 0 ? null : await FindOriginalAsync(letter);
-        return original is not null ? (original, null)
-            : letter.HasRecord ? (letter.Record, null)
-            : (null, "the dead letter has no copy of the record, and its topic no longer has it");
+        if (letter.Record.Headers.Count == 0 && await FindOriginalAsync(letter) is { } original)
+        {
+            return (original, null);
+        }
+
+        if (letter.HasRecord)
+        {
+            return (letter.Record, null);
+        }
+
+        return (null, "the dead letter has no copy of the record, and its topic no longer has it");
     }
 
     /// <summary>The record of a dead letter in its topic; null if it is gone, or if the topic was recreated and has another record at that offset.</summary>
@@ -223,10 +237,15 @@ public sealed class RedriveRun
             return found;
         }
 
-        // Either its producer's clock is ahead or the topic is newer than the dead letter. An older record in the partition rules out the second.
-        return found.Timestamp <= deadLetteredMs + DeadLetterTimes.ClockSkewMs
-            && await _reader.FindAsync(letter.Source, await _client.ListOffsetAsync(letter.Source, OffsetRequests.Earliest), isOptional: false) is { } first
-            && first.Timestamp <= deadLetteredMs ? found : null;
+        if (found.Timestamp > deadLetteredMs + DeadLetterTimes.ClockSkewMs)
+        {
+            return null;
+        }
+
+        // Either its producer's clock is ahead or the topic is newer than the dead letter. An older record rules out the second.
+        long start = await _client.ListOffsetAsync(letter.Source, OffsetRequests.Earliest);
+        StoredRecord? first = await _reader.FindAsync(letter.Source, start, isOptional: false);
+        return first?.Timestamp <= deadLetteredMs ? found : null;
     }
 
     private async Task SendWaitingAsync()
@@ -286,7 +305,12 @@ public sealed class RedriveRun
         }
         catch (KafkaException e) when (e.Partition is { } partition && !e.Error.IsRetriable() && !IsFenced(e.Error))
         {
-            return partition == RedriveProgress.Partition ? throw new RedriveException($"the progress cannot be written to {partition}: {e.Error.Message()}") : $"{partition}: {e.Error.Message()}";
+            if (partition == RedriveProgress.Partition)
+            {
+                throw new RedriveException($"the progress cannot be written to {partition}: {e.Error.Message()}");
+            }
+
+            return $"{partition}: {e.Error.Message()}";
         }
 
         progress.ForEach(_progress.Apply);

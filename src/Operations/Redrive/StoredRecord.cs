@@ -60,10 +60,8 @@ public sealed record StoredRecord(long Offset, long Timestamp, byte[]? Key, byte
             headers.Add(header.ToHeader());
         }
 
-        return new StoredRecord(
-            record.Offset, record.Timestamp, record.IsKeyNull ? null : record.Key.ToArray(), record.IsValueNull ? null : record.Value.ToArray(), headers)
-        {
-            Compression = compression,
-        };
+        byte[]? key = record.IsKeyNull ? null : record.Key.ToArray();
+        byte[]? value = record.IsValueNull ? null : record.Value.ToArray();
+        return new StoredRecord(record.Offset, record.Timestamp, key, value, headers) { Compression = compression };
     }
 }

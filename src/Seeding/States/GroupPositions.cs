@@ -1,9 +1,9 @@
 using Compat.Client.Admin;
 using Compat.Client.Cluster;
+using Compat.Operations.Offsets;
 using Compat.Operations.States;
 using Compat.Seeding.Sources;
 using Compat.Wire;
-using Compat.Wire.Messages;
 
 namespace Compat.Seeding.States;
 
@@ -11,7 +11,6 @@ namespace Compat.Seeding.States;
 internal static class GroupPositions
 {
     private const int ParallelGroups = 64;
-    private const short LastWithTopicNames = 9;
 
     public static async Task ApplyAsync(List<SavedGroup> groups, string file, SeedTarget target, CancellationToken cancellation)
     {
@@ -33,14 +32,13 @@ internal static class GroupPositions
 
     private static async Task ApplyAsync(SavedGroup group, List<SavedPosition> positions, string file, SeedTarget target, CancellationToken cancellation)
     {
-        KafkaClient client = target.Client;
-        Destination coordinator = Destination.Group(group.Id);
+        GroupView view = GroupView.Named(group.Id, group.IsShareGroup ? GroupView.Share : GroupView.Classic) with
+        {
+            Offsets = positions.ConvertAll(ToOffset),
+        };
         try
         {
-            ErrorCode error = group.IsShareGroup
-                ? ErrorOf(await client.SendAsync(coordinator, client.Request(ShareRequest(group.Id, positions)), ErrorOf, cancellation))
-                : ErrorOf(await client.SendAsync(coordinator, client.Request(CommitRequest(group.Id, positions), maxVersion: LastWithTopicNames), ErrorOf, cancellation));
-            KafkaException.ThrowIfError(error, "the coordinator refuses them");
+            await GroupOffsets.StoreAsync(target.Client, view, UnknownPartitions.Retry, cancellation);
         }
         catch (KafkaException e) when (!e.Error.IsRetriable())
         {
@@ -53,27 +51,6 @@ internal static class GroupPositions
         }
     }
 
-    private static OffsetCommitRequest CommitRequest(string group, List<SavedPosition> positions)
-    {
-        var request = new OffsetCommitRequest { GroupId = group };
-        foreach (IGrouping<string, SavedPosition> topic in positions.GroupBy(position => position.Topic))
-        {
-            request.Topics.Add(new() { Name = topic.Key });
-            foreach (SavedPosition position in topic)
-            {
-                request.Topics[^1].Partitions.Add(new() { PartitionIndex = position.Partition, CommittedOffset = position.Offset, CommittedMetadata = position.Metadata });
-            }
-        }
-
-        return request;
-    }
-
-    private static AlterShareGroupOffsetsRequest ShareRequest(string group, List<SavedPosition> positions) => OffsetRequests.AlterShareOffsets(
-        group, positions.Where(position => position.Offset >= 0).Select(position => new OffsetView(new(position.Topic, position.Partition), position.Offset, Lag: null)));
-
-    private static ErrorCode ErrorOf(OffsetCommitResponse response) =>
-        response.Topics.SelectMany(topic => topic.Partitions).FirstOrDefault(partition => partition.ErrorCode != ErrorCode.None)?.ErrorCode ?? ErrorCode.None;
-
-    private static ErrorCode ErrorOf(AlterShareGroupOffsetsResponse response) =>
-        response.Responses.SelectMany(topic => topic.Partitions).FirstOrDefault(partition => partition.ErrorCode != ErrorCode.None)?.ErrorCode ?? response.ErrorCode;
+    private static OffsetView ToOffset(SavedPosition position) =>
+        new(new TopicPartition(position.Topic, position.Partition), position.Offset, Lag: null) { Metadata = position.Metadata };
 }

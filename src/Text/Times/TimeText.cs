@@ -1,17 +1,24 @@
 using System.Globalization;
+using System.Text.RegularExpressions;
 
 namespace Compat.Text.Times;
 
-/// <summary>Reads and writes the timestamps of records as text.</summary>
+/// <summary>Reads and writes times. Only Kafka's own tools have another parser, for Java's forms.</summary>
 /// <param name="nowMs">The time from which relative times count.</param>
 /// <param name="zone">The zone of written times, and of read times without an offset; null for UTC.</param>
-public sealed class TimeText(long nowMs, TimeZoneInfo? zone = null)
+public sealed partial class TimeText(long nowMs, TimeZoneInfo? zone = null)
 {
     /// <summary>The forms that <see cref="Parse"/> reads, for error messages.</summary>
     public const string Forms = "ISO 8601 such as 2026-05-01T12:00:00Z, milliseconds since 1970, or a relative time such as -2h";
 
     // The last day of the year 9999 is left out, so that every zone can show the time.
     private const long LatestMs = 253_402_214_400_000;
+
+    // As milliseconds, these numbers are days of early 1970. As seconds, they are the years 2001 to 2286.
+    private const long FirstLikelySeconds = 1_000_000_000;
+    private const long LastLikelySeconds = 9_999_999_999;
+
+    private const int MaxLength = 100;
 
     /// <summary>The zone with a name such as <c>Europe/Berlin</c> or an offset such as <c>+02:00</c>; null if this machine does not know it.</summary>
     public static TimeZoneInfo? FindZone(string name)
@@ -32,36 +39,49 @@ public sealed class TimeText(long nowMs, TimeZoneInfo? zone = null)
             }
         }
 
-        return name is "Z" or "UTC" or "utc" ? TimeZoneInfo.Utc : name.Length is > 0 and < 100 && TimeZoneInfo.TryFindSystemTimeZoneById(name, out TimeZoneInfo? found) ? found : null;
+        if (name is "Z" or "UTC" or "utc")
+        {
+            return TimeZoneInfo.Utc;
+        }
+
+        return name.Length is > 0 and < MaxLength && TimeZoneInfo.TryFindSystemTimeZoneById(name, out TimeZoneInfo? found) ? found : null;
     }
 
     /// <summary>Milliseconds since 1970; null if the text has none of the <see cref="Forms"/>.</summary>
+    /// <remarks><c>2h</c> and <c>-2h</c> are in the past, and <c>+2h</c> is in the future. Any form may follow an <c>@</c>.</remarks>
     public long? Parse(string text)
     {
-        if (long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long ms))
-        {
-            return ms;
-        }
-
-        if (text is ['-' or '+', .., var unit] && int.TryParse(text.AsSpan(..^1), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out int count))
-        {
-            return unit switch { 's' => 1000L, 'm' => 60_000L, 'h' => 3_600_000L, 'd' => 86_400_000L, _ => 0 } is > 0 and var unitMs ? nowMs + (count * unitMs) : null;
-        }
-
-        if (text is not [_, _, _, _, '-', _, _, '-', _, _, ..] || text.Length > 40)
+        if (text.Length > MaxLength)
         {
             return null;
         }
 
-        // Here too, a space may be a plus sign.
-        text = text is [.., ' ', _, _, ':', _, _] && text.Length > 16 ? $"{text[..^6].TrimEnd()}{(text[..^6].Trim().Length > 10 ? '+' : ' ')}{text[^5..]}" : text;
-        if (!DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset time))
+        string bare = text.TrimStart('@');
+        return ParseNumber(bare) ?? ParseRelative(bare) ?? ParseDate(bare);
+    }
+
+    /// <summary>The time at which a read starts or ends. It is at least 0, because negative times are special in ListOffsets.</summary>
+    public long? ParseBound(string text)
+    {
+        if (ParseNumber(text) < 0 || Parse(text) is not { } ms)
         {
             return null;
         }
 
-        bool hasOffset = text.AsSpan(10).ContainsAny("+-Zz");
-        return time.ToUnixTimeMilliseconds() - (hasOffset || zone is null ? 0 : (long)zone.GetUtcOffset(time.DateTime).TotalMilliseconds);
+        return Math.Max(0, ms);
+    }
+
+    /// <summary><see cref="ParseBound"/> for a change. It refuses likely seconds or microseconds, and an offset without a sign.</summary>
+    public long? ParseStrictBound(string text)
+    {
+        long? ms = ParseBound(text);
+        if (ms is null || ms > DateTimeOffset.MaxValue.ToUnixTimeMilliseconds())
+        {
+            return null;
+        }
+
+        bool isAmbiguous = ParseNumber(text) is >= FirstLikelySeconds and <= LastLikelySeconds || UnsignedOffset().IsMatch(text);
+        return isAmbiguous ? null : ms;
     }
 
     /// <summary>ISO 8601 with milliseconds and the zone's offset; null for a timestamp that is no date.</summary>
@@ -77,5 +97,53 @@ public sealed class TimeText(long nowMs, TimeZoneInfo? zone = null)
         time.ToOffset(zone?.GetUtcOffset(time) ?? default).TryFormat(text, out int length, "O", CultureInfo.InvariantCulture);
         ReadOnlySpan<char> offset = text[(length - 6)..length];
         return string.Concat(text[..23], offset is "+00:00" ? "Z" : offset);
+    }
+
+    private static long? ParseNumber(string text) =>
+        long.TryParse(text.TrimStart('@'), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long ms) ? ms : null;
+
+    // The framework also reads "1.5" as the fifth of January, and "01/05/2026" with the month first.
+    [GeneratedRegex(@"\A\s*[0-9]{4}[-/.][0-9]|[A-Za-z]{3}[A-Za-z0-9, -]{1,14}[0-9]{4}")]
+    private static partial Regex UnambiguousDate();
+
+    // A plus sign that was not escaped in a URL arrives as a space.
+    [GeneratedRegex(@"(:[0-9.,]+) +([0-9]{2}:[0-9]{2})\z")]
+    private static partial Regex UnsignedOffset();
+
+    private long? ParseRelative(string text)
+    {
+        long unitMs = text switch
+        {
+            [.., 's'] => 1_000,
+            [.., 'm'] => 60_000,
+            [.., 'h'] => 3_600_000,
+            [.., 'd'] => 86_400_000,
+            _ => 0,
+        };
+        if (unitMs == 0 || !int.TryParse(text.AsSpan(..^1), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out int count))
+        {
+            return null;
+        }
+
+        long distanceMs = Math.Abs(count * unitMs);
+        return text[0] == '+' ? nowMs + distanceMs : nowMs - distanceMs;
+    }
+
+    private long? ParseDate(string text)
+    {
+        if (!UnambiguousDate().IsMatch(text))
+        {
+            return null;
+        }
+
+        string signed = UnsignedOffset().Replace(text, "$1+$2");
+        if (!DateTime.TryParse(signed, CultureInfo.InvariantCulture, DateTimeStyles.AdjustToUniversal, out DateTime time))
+        {
+            return null;
+        }
+
+        long ms = new DateTimeOffset(time.Ticks, TimeSpan.Zero).ToUnixTimeMilliseconds();
+        bool hasOffset = time.Kind == DateTimeKind.Utc;
+        return hasOffset || zone is null ? ms : ms - (long)zone.GetUtcOffset(time).TotalMilliseconds;
     }
 }

@@ -1,11 +1,11 @@
 using System.Globalization;
 using Compat.Client.Admin;
 using Compat.Client.Cluster;
+using Compat.Client.Consuming;
 using Compat.Client.Reading;
 using Compat.Schemas.Formats;
 using Compat.Tools.Formatting;
 using Compat.Tools.Framework;
-using Compat.Tools.Membership;
 using Compat.Tools.Registry;
 using Compat.Wire.Records;
 

@@ -1,8 +1,8 @@
 using Compat.Client.Cluster;
+using Compat.Client.Consuming;
 using Compat.Schemas.Remote;
 using Compat.Tools.Formatting;
 using Compat.Tools.Framework;
-using Compat.Tools.Membership;
 using Compat.Tools.Registry;
 using Compat.Wire.Records;
 

@@ -1,6 +1,6 @@
 using Compat.Client.Cluster;
+using Compat.Client.Consuming;
 using Compat.Tools.Framework;
-using Compat.Tools.Membership;
 using Compat.Wire;
 
 namespace Compat.Tools.Consuming;

@@ -1,7 +1,7 @@
 using Compat.Client.Cluster;
+using Compat.Client.Consuming;
 using Compat.Client.Reading;
 using Compat.Tools.Framework;
-using Compat.Tools.Membership;
 using Compat.Wire;
 using Compat.Wire.Records;
 

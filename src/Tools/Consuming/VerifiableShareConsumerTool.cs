@@ -1,7 +1,7 @@
 using Compat.Client.Cluster;
+using Compat.Client.Consuming;
 using Compat.Replication.Metadata;
 using Compat.Tools.Framework;
-using Compat.Tools.Membership;
 using Compat.Wire.Messages;
 using Compat.Wire.Records;
 

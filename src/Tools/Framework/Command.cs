@@ -1,6 +1,6 @@
 namespace Compat.Tools.Framework;
 
-/// <summary>The Java library whose syntax and error messages a tool follows.</summary>
+/// <summary>The parser whose syntax and error messages a tool follows.</summary>
 public enum Dialect
 {
     /// <summary>jopt-simple: one or two dashes, any order, no abbreviations. Help goes to stderr with exit code 1.</summary>
@@ -8,6 +8,9 @@ public enum Dialect
 
     /// <summary>argparse4j: subcommands and unique prefixes. Help goes to stdout.</summary>
     Argparse,
+
+    /// <summary>The syntax of the broker's own options: the last value counts, and an error is one line.</summary>
+    Broker,
 }
 
 /// <summary>The declaration of a tool or of one of its subcommands.</summary>

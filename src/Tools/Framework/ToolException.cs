@@ -1,4 +1,5 @@
 using Compat.Client.Cluster;
+using Compat.Client.Consuming;
 using Compat.Wire;
 
 namespace Compat.Tools.Framework;
@@ -61,6 +62,7 @@ public class ToolException(string message, string javaClass = ToolException.Ille
     {
         ToolException known => known,
         KafkaException failure => FromClient(failure, call),
+        NoOffsetException => new(exception.Message, "org.apache.kafka.clients.consumer.NoOffsetForPartitionException"),
         FormatException => new(exception.Message, Config),
         IOException or UnauthorizedAccessException => new(exception.Message, "java.io.IOException"),
         _ => null,

@@ -58,6 +58,10 @@ public static class ToolRunner
         {
             JoptParser.Parse(tool, arguments);
         }
+        else if (tool.Dialect == Dialect.Broker)
+        {
+            BrokerDialectParser.Parse(tool, arguments);
+        }
         else
         {
             ArgparseParser.Parse(tool, arguments);
@@ -164,6 +168,11 @@ public static class ToolRunner
 
     private static int ReportUsage(string program, Command tool, ToolRun run, ToolException error, string? firstLine)
     {
+        if (tool.Dialect == Dialect.Broker)
+        {
+            return run.Fail($"compat: {OutputWriter.Escape(error.Message)}");
+        }
+
         Command? subcommand = run.Arguments.Subcommand;
         string name = tool.Name ?? program;
         run.Error.WriteLine(firstLine ?? (tool.Dialect == Dialect.Jopt ? error.Message : $"{HelpText.Usage(name, tool, subcommand)}\n{name}: error: {error.Message}"));

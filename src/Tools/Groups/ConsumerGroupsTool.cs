@@ -1,4 +1,5 @@
 using Compat.Client.Admin;
+using Compat.Client.Cluster;
 using Compat.Text.Patterns;
 using Compat.Tools.Framework;
 using Compat.Wire;
@@ -44,7 +45,7 @@ internal static class ConsumerGroupsTool
         {
             await (arguments.Has("list") ? ListAsync(session)
                 : arguments.Has("describe") ? DescribeAsync(session)
-                : arguments.Has("reset-offsets") ? OffsetReset.RunAsync(session)
+                : arguments.Has("reset-offsets") ? GroupReset.RunAsync(session)
                 : OffsetDeletion.DeleteCommitsAsync(session, arguments.Text("group")!, await TopicSelection.ReadAsync(session.Client, arguments.All("topic"))));
         }
 

@@ -1,3 +1,4 @@
+using Compat.Client.Cluster;
 using Compat.Tools.Framework;
 using Compat.Wire;
 

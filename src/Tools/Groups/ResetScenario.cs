@@ -1,56 +1,40 @@
-using Compat.Client.Admin;
 using Compat.Client.Cluster;
+using Compat.Operations.Offsets;
 using Compat.Tools.Framework;
 using Compat.Wire;
 
 namespace Compat.Tools.Groups;
 
-/// <summary>The result of a reset for one partition.</summary>
-/// <param name="Partition">The partition.</param>
-/// <param name="Offset">The new offset.</param>
-/// <param name="Requested">The number that the user asked for, which may lie outside the log.</param>
-/// <param name="HasNoLaterRecord">Whether a reset to a time fell back to the end.</param>
-internal sealed record NewOffset(TopicPartition Partition, long Offset, long? Requested = null, bool HasNoLaterRecord = false)
-{
-    /// <summary>Whether <see cref="Requested"/> is at or beyond the end of the log.</summary>
-    public bool ReachesEnd { get; init; }
-
-    /// <summary>Whether <see cref="Requested"/> is at or before the start of the log.</summary>
-    public bool ReachesStart { get; init; }
-}
-
-/// <summary>Where a reset moves offsets. The default is the start of the log.</summary>
+/// <summary>Reads the target of a reset from Kafka's options. The default is the start of the log.</summary>
 internal sealed class ResetScenario
 {
-    private readonly string _name;
-    private readonly long _number;
+    // Null for a file, which has a target for each group.
+    private readonly ResetTarget? _target;
     private readonly Dictionary<string, List<PlannedOffset>> _plan = [];
 
     /// <summary>Reads the scenario's option and its file.</summary>
     public ResetScenario(ToolRun run, bool hasSeveralGroups)
     {
         ParsedArguments arguments = run.Arguments;
-        _name = Array.Find(Names, name => arguments.Declares(name) && arguments.Has(name)) ?? "to-earliest";
-
-        // ListOffsets gives negative timestamps special meanings.
-        _number = _name switch
+        string? chosen = Array.Find(Names, name => arguments.Declares(name) && arguments.Has(name));
+        if (chosen != "from-file")
         {
-            "to-offset" or "shift-by" => arguments.Long(_name)!.Value,
-            "to-datetime" => Math.Max(0, IsoTime.ParseTime(arguments.Text(_name)!)),
-            "by-duration" => Math.Max(0, run.Time.GetUtcNow().ToUnixTimeMilliseconds() - IsoTime.ParseDuration(arguments.Text(_name)!)),
-            _ => 0,
-        };
-        foreach (PlannedOffset row in IsFromFile ? OffsetFile.Read(run.Files, arguments.Text(_name)!, hasSeveralGroups) : [])
+            _target = ReadTarget(arguments, chosen, run.Time.GetUtcNow().ToUnixTimeMilliseconds());
+            return;
+        }
+
+        foreach (PlannedOffset row in OffsetFile.Read(run.Files, arguments.Text(chosen)!, hasSeveralGroups))
         {
             // Only the file of a single group may leave the group out.
             string group = row.Group ?? arguments.All("group")[0];
-            (_plan.GetValueOrDefault(group) ?? (_plan[group] = [])).Add(row);
+            _plan.TryAdd(group, []);
+            _plan[group].Add(row);
         }
     }
 
     public static string[] Names => ["to-offset", "to-datetime", "by-duration", "to-earliest", "to-latest", "to-current", "shift-by", "from-file"];
 
-    public bool IsFromFile => _name == "from-file";
+    public bool IsFromFile => _target is null;
 
     /// <summary>The scenarios that every tool has.</summary>
     public static Option[] Options() =>
@@ -84,29 +68,32 @@ internal sealed class ResetScenario
     }
 
     /// <summary>Computes the new offsets of a group, ordered by partition. <paramref name="current"/> has its present ones.</summary>
-    public async Task<List<NewOffset>> ResolveAsync(KafkaClient client, string group, List<TopicPartition> partitions, Dictionary<TopicPartition, long> current)
+    public async Task<List<PartitionReset>> ResolveAsync(
+        KafkaClient client, string group, List<TopicPartition> partitions, Dictionary<TopicPartition, long> current)
     {
-        Dictionary<TopicPartition, long> plan = PlanOf(group);
-        Dictionary<TopicPartition, long> starts = await client.RequireOffsetsAsync(partitions, OffsetRequests.Earliest);
-        Dictionary<TopicPartition, long> ends = await client.RequireOffsetsAsync(partitions, OffsetRequests.Latest);
-        Dictionary<TopicPartition, long> times = _name is "to-datetime" or "by-duration" ? await client.RequireOffsetsAsync(partitions, _number) : [];
-        return partitions.Sorted().ConvertAll(partition => _name switch
+        ResetTarget target = _target ?? new ResetTarget.Listed(PlanOf(group));
+        List<PartitionReset> plan = await OffsetReset.PlanAsync(client, target, partitions.Sorted(), current);
+        if (plan.Find(each => each.Offset is null) is not { } unresolved)
         {
-            "to-earliest" => new NewOffset(partition, starts[partition]),
-            "to-latest" => new NewOffset(partition, ends[partition]),
-            "to-current" => new NewOffset(partition, current.Find(partition) ?? ends[partition]),
-            "to-offset" => Limited(partition, _number),
-            "from-file" => Limited(partition, plan.Find(partition) ?? throw new ToolException($"The reset plan has no offset for {partition}")),
-            "shift-by" => Limited(partition, current.Find(partition) is { } offset
-                ? offset + Math.Min(_number, long.MaxValue - offset)
-                : throw new UsageException($"Cannot shift offset for partition {partition} since there is no current committed offset")),
-            _ => times[partition] >= 0 ? new NewOffset(partition, times[partition]) : new NewOffset(partition, ends[partition], HasNoLaterRecord: true),
-        });
+            return plan;
+        }
 
-        NewOffset Limited(TopicPartition partition, long offset) => new(partition, Math.Min(Math.Max(offset, starts[partition]), ends[partition]), offset)
+        if (IsFromFile)
         {
-            ReachesEnd = offset >= ends[partition],
-            ReachesStart = offset <= starts[partition],
-        };
+            throw new ToolException($"The reset plan has no offset for {unresolved.Partition}");
+        }
+
+        throw new UsageException($"Cannot shift offset for partition {unresolved.Partition} since there is no current committed offset");
     }
+
+    private static ResetTarget ReadTarget(ParsedArguments arguments, string? option, long nowMs) => option switch
+    {
+        "to-latest" => new ResetTarget.Latest(),
+        "to-current" => new ResetTarget.Current(),
+        "to-offset" => new ResetTarget.Offset(arguments.Long(option)!.Value),
+        "shift-by" => new ResetTarget.Shift(arguments.Long(option)!.Value),
+        "to-datetime" => new ResetTarget.Time(IsoTime.ParseTime(arguments.Text(option)!)),
+        "by-duration" => new ResetTarget.Time(nowMs - IsoTime.ParseDuration(arguments.Text(option)!)),
+        _ => new ResetTarget.Earliest(),
+    };
 }

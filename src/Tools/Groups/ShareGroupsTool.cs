@@ -27,7 +27,7 @@ internal static class ShareGroupsTool
         {
             await (arguments.Has("list") ? session.PrintListAsync()
                 : arguments.Has("describe") ? DescribeAsync(session)
-                : arguments.Has("reset-offsets") ? OffsetReset.RunAsync(session)
+                : arguments.Has("reset-offsets") ? GroupReset.RunAsync(session)
                 : OffsetDeletion.DeleteShareStateAsync(session));
         }
 

@@ -1,4 +1,6 @@
 using Compat.Client.Admin;
+using Compat.Client.Cluster;
+using Compat.Operations.Offsets;
 using Compat.Tools.Framework;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -64,7 +66,7 @@ internal static class StreamsGroupsTool
     private static async Task ResetAsync(GroupSession session)
     {
         IReadOnlyList<string> named = session.Arguments.All(OneInternal);
-        foreach (GroupView group in await OffsetReset.RunAsync(session))
+        foreach (GroupView group in await GroupReset.RunAsync(session))
         {
             List<string> internals = StreamsTopics.InternalOf(group);
             if (named.Except(internals).FirstOrDefault() is { } other)

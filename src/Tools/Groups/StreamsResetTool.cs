@@ -1,5 +1,6 @@
 using Compat.Client.Admin;
 using Compat.Client.Cluster;
+using Compat.Operations.Offsets;
 using Compat.Tools.Framework;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -117,11 +118,16 @@ internal sealed class StreamsResetTool(ToolRun run, KafkaClient client, string a
         // A partition without a committed offset is shifted from its end.
         Dictionary<TopicPartition, long> current = await client.RequireOffsetsAsync(inputs, OffsetRequests.Latest);
         (await client.CommittedOffsetsAsync(application)).ToList().ForEach(committed => current[committed.Key] = committed.Value);
-        List<NewOffset> offsets = await scenario.ResolveAsync(client, application, inputs, current);
+        List<PartitionReset> offsets = await scenario.ResolveAsync(client, application, inputs, current);
         PrintIf(inputs.Count > 0, $"Following input topics offsets will be reset to (for consumer group {application})");
-        foreach (NewOffset each in offsets)
+        foreach (PartitionReset each in offsets)
         {
-            PrintIf(each.ReachesEnd || each.ReachesStart, $"New offset ({each.Requested}) is {(each.ReachesEnd ? "higher than latest" : "lower than earliest")} offset. Value will be set to {each.Offset}");
+            if (each.Requested >= each.End || each.Requested <= each.Start)
+            {
+                string problem = each.Requested >= each.End ? "higher than latest" : "lower than earliest";
+                run.Out.WriteLine($"New offset ({each.Requested}) is {problem} offset. Value will be set to {each.Offset}");
+            }
+
             if (each.HasNoLaterRecord)
             {
                 run.Error.WriteLine($"Partition {each.Partition.Partition} from topic {each.Partition.Topic} is empty, without a committed record. Falling back to latest known offset.");
@@ -133,9 +139,8 @@ internal sealed class StreamsResetTool(ToolRun run, KafkaClient client, string a
         intermediates.ForEach(each => run.Out.WriteLine($"Topic: {each.Topic}"));
         if (!_isDryRun)
         {
-            Dictionary<TopicPartition, long> commits = await client.RequireOffsetsAsync(intermediates, OffsetRequests.Latest);
-            offsets.ForEach(each => commits[each.Partition] = each.Offset);
-            await client.CommitOffsetsAsync(application, commits);
+            offsets.AddRange(await OffsetReset.PlanAsync(client, new ResetTarget.Latest(), intermediates, current));
+            await OffsetReset.ApplyAsync(client, GroupView.Named(application, GroupView.Consumer), offsets);
         }
 
         run.Out.WriteLine("Done.");

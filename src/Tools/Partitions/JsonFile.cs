@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Compat.Client.Cluster;
 using Compat.Tools.Framework;
 using Compat.Wire;
 

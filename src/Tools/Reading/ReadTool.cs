@@ -1,10 +1,11 @@
 using System.Globalization;
 using Compat.Client.Admin;
 using Compat.Client.Cluster;
+using Compat.Client.Consuming;
 using Compat.Client.Reading;
+using Compat.Text.Times;
 using Compat.Tools.Formatting;
 using Compat.Tools.Framework;
-using Compat.Tools.Membership;
 using Compat.Tools.Registry;
 using Compat.Wire;
 using Compat.Wire.Records;
@@ -185,13 +186,7 @@ internal static class ReadTool
             return null;
         }
 
-        long unit = text is [.., var suffix] ? suffix switch { 's' => 1_000, 'm' => 60_000, 'h' => 3_600_000, 'd' => 86_400_000, _ => 0 } : 0;
-        long time = JavaText.TryParse(text, min: 0) ?? (
-            unit > 0 && JavaText.TryParse(text[..^1], 0, int.MaxValue) is { } age ? run.Time.GetUtcNow().ToUnixTimeMilliseconds() - (age * unit)
-            : text is [_, _, _, _, '-', ..] && DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset date) ? date.ToUnixTimeMilliseconds()
-            : throw new UsageException($"--{option} needs an age such as 15m, a time such as 2026-01-31T12:00, or milliseconds since 1970, not {text}"));
-
-        // Negative timestamps have special meanings in ListOffsets.
-        return Math.Max(time, 0);
+        return new TimeText(run.Time.GetUtcNow().ToUnixTimeMilliseconds()).ParseBound(text) ?? throw new UsageException(
+            $"--{option} needs an age such as 15m, a time such as 2026-01-31T12:00, or milliseconds since 1970, not {text}");
     }
 }

@@ -20,7 +20,7 @@ internal static class Candidates
         }
 
         string? linked = ToolList.NameOfLink(program.Split('/', '\\')[^1]);
-        IEnumerable<string> found = linked is null && before.Length == 0 ? ToolList.All().Select(tool => tool.Name).Append("redrive")
+        IEnumerable<string> found = linked is null && before.Length == 0 ? ToolList.All().Select(tool => tool.Name)
             : ToolList.Find(linked ?? before[0]) is { } chosen ? await OfToolAsync(run, chosen.Declare(), linked is null ? before[1..] : before, current)
             : [];
         return found.Where(word => word.StartsWith(current, StringComparison.Ordinal)).Order(StringComparer.Ordinal);

@@ -93,35 +93,6 @@ public sealed class CommandTests : IDisposable
         Assert.Equal(["-"], line.UserFiles);
     }
 
-    [Fact]
-    public async Task Redrive_has_its_own_help()
-    {
-        (int code, string output, string error) = await RunAsync("redrive", "--help");
-        Assert.Equal((0, ""), (code, error));
-        Assert.Contains("--bootstrap-server <HOST:PORT>", output, StringComparison.Ordinal);
-    }
-
-    [Theory]
-    [InlineData("redrive needs the name of a dead-letter topic")]
-    [InlineData("b is not an argument of redrive", "a", "b")]
-    [InlineData("--config is not an argument of redrive", "--config", "a")]
-    [InlineData("--limit needs a value", "a", "--limit")]
-    [InlineData("--partition takes a number and not 2147483648", "a", "--partition=2147483648")]
-    [InlineData("--offsets is in the form FIRST-LAST and not 1-2-3", "a", "--offsets=1-2-3")]
-    [InlineData("--offsets is in the form FIRST-LAST and not 9-3", "a", "--offsets=9-3")]
-    [InlineData("--before takes a time such as 2026-05-01T12:00Z and not 01/05/2026", "a", "--before=01/05/2026")]
-    [InlineData("--since takes a time such as 2026-05-01T12:00Z and not soon", "a", "--since=soon")]
-    [InlineData("--bootstrap-server is in the form HOST:PORT and not here", "a", "--bootstrap-server=here")]
-    public Task An_argument_of_redrive_that_is_wrong_is_named(string expected, params string[] arguments) => AssertRefusedAsync(expected, ["redrive", .. arguments]);
-
-    [Fact]
-    public async Task Redrive_speaks_to_the_broker_that_it_is_given()
-    {
-        await using BrokerFixture fixture = await BrokerFixture.StartAsync();
-        string server = fixture.Broker.Listeners[0].ToString()!.Split("//")[1];
-        await AssertRefusedAsync("there is no topic nowhere", "redrive", "nowhere", "-b", server);
-    }
-
     [Theory]
     [InlineData("num.partitions=many", "num.partitions")]
     [InlineData("num.partitions=0", "num.partitions")]

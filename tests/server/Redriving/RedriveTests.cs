@@ -4,6 +4,7 @@ using Compat.Brokers.Tests.Hosting;
 using Compat.Brokers.Tests.Sharing;
 using Compat.Brokers.Tests.Transactions;
 using Compat.Brokers.Tests.Transport;
+using Compat.Client.Cluster;
 using Compat.Operations.Redrive;
 using Compat.Tools.Redrive;
 using Compat.Wire;
@@ -285,8 +286,13 @@ public class RedriveTests
         return (await RunAsync(options, new MortalDialer(broker), output), output.ToString());
     }
 
-    private static Task<bool> RunAsync(RedriveOptions options, MortalDialer process, StringWriter output) =>
-        RedriveCommand.RunAsync(options, "1.0", output, process, TimeProvider.System);
+    private static async Task<bool> RunAsync(RedriveOptions options, MortalDialer process, StringWriter output)
+    {
+        var settings = new ClientSettings(new Dictionary<string, string>());
+        var limits = new ClientOptions { Timeout = options.Timeout };
+        await using var client = KafkaClient.Create(settings, limits, process, "1.0", TimeProvider.System, new Random(0));
+        return await RedriveTool.SendAsync(client, options, output.WriteLine);
+    }
 
     private static StoredRecord Letter(
         string? value, string topic = MemoryBroker.Topic, int partition = 0, long? offset = null, string group = "g", string reason = "Rejected.", long timestamp = Written, params RecordHeader[] headers) => new(

@@ -37,6 +37,11 @@ public class ClientInstructionsTests
     }
 
     [Fact]
+    public void The_kcat_command_quotes_an_IPv6_address() => Assert.Contains(
+        new ClientInstructions("[::1]:9092", "ca.pem", "alice", isWindows: false).All,
+        text => text.Contains("kcat -L -b '[::1]:9092' -X", StringComparison.Ordinal));
+
+    [Fact]
     public void Windows_has_backslashes_in_its_paths()
     {
         string[] all = [.. new ClientInstructions("localhost:9092", @"C:\Users\Ann Lee\ca.pem", "alice", isWindows: true).All];

@@ -6,6 +6,7 @@ using System.Text;
 using Compat.Platform.Files;
 using Compat.Security.Tls;
 using Compat.Server.Tests.Hosting;
+using Compat.Tools.Tests;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Compat.Server.Tests.Security;
@@ -186,9 +187,9 @@ public sealed class SecureStartTests : IDisposable
             sasl.mechanism=PLAIN
             sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required username="{user}" password="{password}";
             """);
-        var said = new StringWriter();
-        Assert.Equal(1, await BrokerProcess.RunAsync(["redrive", "nowhere", "--bootstrap-server", $"localhost:{port}", "--command-config", file], said, said));
-        Assert.Contains(expected, said.ToString(), StringComparison.Ordinal);
+        ToolResult result = await ToolCall.RunAsync("redrive", "nowhere", "-b", $"localhost:{port}", "--command-config", file);
+        Assert.Equal(1, result.ExitCode);
+        Assert.Contains(expected, result.Error, StringComparison.Ordinal);
     }
 
     private static async Task<SslStream> ConnectAsync(int port, string authority, string name = "localhost")

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Compat.Operations.Redrive;
 using Compat.Wire;
 
@@ -21,7 +20,7 @@ internal sealed class DeadLetterCount(string topic, string version, RedriveProgr
     private const int RecordCost = 500;
 
     private readonly Lock _gate = new();
-    private readonly List<Cause> _causes = [];
+    private readonly List<DeadLetterCause> _causes = [];
 
     public string Topic => topic;
 
@@ -64,23 +63,11 @@ internal sealed class DeadLetterCount(string topic, string version, RedriveProgr
         return budget;
     }
 
-    public void Write(Utf8JsonWriter json)
+    public DeadLetterTopic ToReply()
     {
         lock (_gate)
         {
-            json.WriteString("topic", topic);
-            json.WriteNumber("waiting", Waiting);
-            json.WriteNumber("sentBack", SentBack);
-            json.WriteBoolean("complete", IsComplete);
-            json.WriteObjects("causes", _causes, cause =>
-            {
-                json.WriteString("group", cause.Group);
-                json.WriteString("source", cause.Source);
-                json.WriteString("reason", cause.Reason);
-                json.WriteNumber("deliveries", cause.Deliveries);
-                json.WriteNumber("count", cause.Count);
-                json.WriteNumber("newest", cause.NewestMs);
-            });
+            return new DeadLetterTopic(topic, Waiting, SentBack, IsComplete, [.. _causes]);
         }
     }
 
@@ -89,34 +76,26 @@ internal sealed class DeadLetterCount(string topic, string version, RedriveProgr
         lock (_gate)
         {
             Waiting++;
-            Cause? cause = _causes.Find(each => each.Reason == letter.Reason && each.Group == letter.Group && each.Source == letter.Source.Topic);
-            if (cause is null && _causes.Count < MaxCauses && letter.Reason.Length + letter.Group.Length + letter.Source.Topic.Length <= MaxTextLength)
+            string source = letter.Source.Topic;
+            int index = _causes.FindIndex(each => each.Reason == letter.Reason && each.Group == letter.Group && each.Source == source);
+            if (index < 0)
             {
-                _causes.Add(cause = new Cause(letter.Group, letter.Source.Topic, letter.Reason));
+                if (_causes.Count == MaxCauses || letter.Reason.Length + letter.Group.Length + source.Length > MaxTextLength)
+                {
+                    return;
+                }
+
+                index = _causes.Count;
+                _causes.Add(new DeadLetterCause(letter.Group, source, letter.Reason, Deliveries: 0, Count: 0, Newest: 0));
             }
 
-            if (cause is not null)
+            DeadLetterCause cause = _causes[index];
+            _causes[index] = cause with
             {
-                cause.Count++;
-                cause.Deliveries = Math.Max(cause.Deliveries, letter.Deliveries);
-                cause.NewestMs = Math.Max(cause.NewestMs, letter.Record.Timestamp);
-            }
+                Count = cause.Count + 1,
+                Deliveries = Math.Max(cause.Deliveries, letter.Deliveries),
+                Newest = Math.Max(cause.Newest, letter.Record.Timestamp),
+            };
         }
-    }
-
-    private sealed class Cause(string group, string source, string reason)
-    {
-        public string Group => group;
-
-        public string Source => source;
-
-        public string Reason => reason;
-
-        public long Count { get; set; }
-
-        /// <summary>The most deliveries of one of its records.</summary>
-        public int Deliveries { get; set; }
-
-        public long NewestMs { get; set; }
     }
 }

@@ -25,8 +25,6 @@ internal sealed class DeadLetterCounts : IDisposable
     private ConfigurationsImage? _configs;
     private List<string> _enabled = [];
 
-    public static DeadLetterCounts Of(ConsoleCall call) => call.State(static () => new DeadLetterCounts());
-
     /// <summary>Whether the caller may know what was sent back. If not, all dead letters count as waiting.</summary>
     public static bool KnowsProgress(ConsoleCall call) =>
         !call.Image.Topics.TryGet(RedriveProgress.TopicName, out _) || call.Caller.MayTopic(AclOperation.Read, RedriveProgress.TopicName);

@@ -8,28 +8,26 @@ using Compat.Wire;
 namespace Compat.Web.Console.DeadLetters;
 
 /// <summary>Counts dead letters by topic and cause, and sends them back.</summary>
-internal static class DeadLetterRoutes
+internal sealed class DeadLetterRoutes(DeadLetterCounts all)
 {
-    public static void Add(RouteTable routes)
+    public void Add(RouteTable routes)
     {
         routes.Get("dead-letters", call => ListAsync(call, only: null));
         routes.Get("dead-letters/{topic}", call => ListAsync(call, call.Topic(AclOperation.Read)));
         routes.Post("dead-letters/{topic}/redrive", call => new RedriveCall(call).RunAsync());
     }
 
-    public static async Task<List<Problem>> FindProblemsAsync(ConsoleCall call)
+    public async Task<List<Problem>> FindProblemsAsync(ConsoleCall call)
     {
-        DeadLetterCounts counts = DeadLetterCounts.Of(call);
-        List<TopicImage> topics = DeadLetterCounts.KnowsProgress(call) ? counts.FindTopics(call) : [];
-        return (await counts.ReadAsync(call, topics, [])).FindAll(count => count.Waiting > 0).ConvertAll(count => new Problem(
+        List<TopicImage> topics = DeadLetterCounts.KnowsProgress(call) ? all.FindTopics(call) : [];
+        return (await all.ReadAsync(call, topics, [])).FindAll(count => count.Waiting > 0).ConvertAll(count => new Problem(
             $"{count.Topic} has {(count.IsComplete ? "" : "at least ")}{Wording.Count(count.Waiting, "dead letter")}.",
             "Correct the cause in the consumer, then send them back.",
             "dead-letters"));
     }
 
-    private static async Task ListAsync(ConsoleCall call, TopicImage? only)
+    private async Task ListAsync(ConsoleCall call, TopicImage? only)
     {
-        DeadLetterCounts all = DeadLetterCounts.Of(call);
         List<string> missing = [];
         List<DeadLetterCount> counts = await all.ReadAsync(call, only is null ? all.FindTopics(call) : [only], missing);
         if (only is not null && counts.Count == 0)
@@ -42,18 +40,13 @@ internal static class DeadLetterRoutes
             missing.Add($"The counts include what was sent back, because you may not read {RedriveProgress.TopicName}.");
         }
 
-        await call.ReplyAsync(json =>
+        List<DeadLetterTopic> topics = counts.ConvertAll(count => count.ToReply());
+        if (only is null)
         {
-            if (only is null)
-            {
-                json.WriteObjects("topics", counts, count => count.Write(json));
-            }
-            else
-            {
-                counts[0].Write(json);
-            }
+            await call.ReplyAsync(new DeadLetterList(topics, missing), DeadLetterJson.Default.DeadLetterList);
+            return;
+        }
 
-            json.WriteTexts("missing", missing);
-        });
+        await call.ReplyAsync(topics[0] with { Missing = missing }, DeadLetterJson.Default.DeadLetterTopic);
     }
 }

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Compat.Brokers.Clients;
+using Compat.Client.Cluster;
 using Compat.Operations.Redrive;
 using Compat.Text.Times;
 using Compat.Web.Console.Api;
@@ -15,7 +16,7 @@ internal sealed class RedriveCall(ConsoleCall call)
 
     private readonly List<string> _command = [];
     private readonly List<ListedLetter> _letters = [];
-    private readonly Dictionary<TopicPartition, Target> _targets = [];
+    private readonly Dictionary<TopicPartition, long> _targets = [];
 
     public async Task RunAsync()
     {
@@ -32,53 +33,56 @@ internal sealed class RedriveCall(ConsoleCall call)
             throw ConsoleException.Conflict($"The dead letters cannot be sent back: {e.Message}.");
         }
 
-        List<Target> targets = [.. _targets.Values.OrderBy(target => target.Partition.Topic, StringComparer.Ordinal).ThenBy(target => target.Partition.Partition)];
-        string plan = result.Count == 0 ? $"No dead letter of {options.Topic} can be sent back."
-            : $"Send {Wording.Count(result.Count, "record")} from {options.Topic} back to {Words.List(targets.ConvertAll(target => target.Name))}. "
-                + $"Every group that reads there gets {(result.Count == 1 ? "it" : "them")} again.";
-        foreach (string reason in result.Left.Keys.Take(3))
+        List<RedriveTarget> targets = _targets.Keys.Sorted()
+            .ConvertAll(each => new RedriveTarget(each.Topic, each.Partition, _targets[each]));
+        List<LeftLetters> left = [.. result.Left.Take(MaxListed).Select(each => new LeftLetters(Words.Clip(each.Key), each.Value))];
+        string plan = Describe(options.Topic, result.Count, targets);
+        foreach ((string reason, int count) in left.Take(3))
         {
-            int count = result.Left[reason];
-            plan += $" {count} {(count == 1 ? "stays" : "stay")}: {Words.Clip(reason).TrimEnd('.')}.";
+            plan += $" {count} {(count == 1 ? "stays" : "stay")}: {reason.TrimEnd('.')}.";
         }
 
-        await call.ReplyPlanAsync(plan, _command, json =>
+        var details = new RedrivePlan(result.Count, [.. targets.Take(MaxListed)], left, _letters);
+        await call.ReplyPlanAsync(plan, _command, details, DeadLetterJson.Default.RedrivePlan);
+    }
+
+    private static string Describe(string topic, long count, List<RedriveTarget> targets)
+    {
+        if (count == 0)
         {
-            json.WriteNumber("count", result.Count);
-            json.WriteObjects("partitions", targets.Take(MaxListed), target =>
-            {
-                json.WriteString("topic", target.Partition.Topic);
-                json.WriteNumber("partition", target.Partition.Partition);
-                json.WriteNumber("count", target.Count);
-            });
-            json.WriteObjects("left", result.Left.Keys.Take(MaxListed), reason =>
-            {
-                json.WriteString("reason", Words.Clip(reason));
-                json.WriteNumber("count", result.Left[reason]);
-            });
-            json.WriteObjects("letters", _letters, letter => letter.Write(json));
-        });
+            return $"No dead letter of {topic} can be sent back.";
+        }
+
+        string places = Words.List(targets.ConvertAll(target => $"{target.Topic} {target.Partition}"));
+        return $"Send {Wording.Count(count, "record")} from {topic} back to {places}. "
+            + $"Every group that reads there gets {(count == 1 ? "it" : "them")} again.";
     }
 
     private RedriveOptions ReadOptions(string topic)
     {
-        call.Json.AllowOnly("source", "partition", "offsets", "group", "reason", "since", "before", "limit");
+        RedriveRequest body = call.Read(DeadLetterJson.Default.RedriveRequest);
         _command.AddRange(["compat", "redrive", topic, "--bootstrap-server", call.Bootstrap]);
-        string[] offsets = Option("offsets")?.Split('-', 2) ?? ["0", $"{long.MaxValue}"];
+        string offsets = Option("offsets", body.Offsets) ?? $"0-{long.MaxValue}";
+        long[] range = Array.ConvertAll(offsets.Split('-', 2), end => ConsoleCall.ParseNumber("offsets", end, 0, long.MaxValue));
+        if (range[0] > range[^1])
+        {
+            throw ConsoleException.BadRequest($"offsets must be FIRST-LAST, not {ConsoleException.Quote(offsets)}.");
+        }
+
         return new RedriveOptions
         {
             Topic = topic,
             IsDryRun = call.DryRun,
             Timeout = call.Client.Options.Timeout,
-            SourceTopic = Option("source"),
-            SourcePartition = Option("partition") is { } partition ? (int)ConsoleCall.ParseNumber("partition", partition, 0, int.MaxValue) : null,
-            FirstOffset = ConsoleCall.ParseNumber("offsets", offsets[0], 0, long.MaxValue),
-            LastOffset = ConsoleCall.ParseNumber("offsets", offsets[^1], 0, long.MaxValue),
-            Group = Option("group"),
-            Reason = Option("reason"),
-            SinceMs = Time("since") ?? long.MinValue,
-            BeforeMs = Time("before") ?? long.MaxValue,
-            Limit = Option("limit") is { } limit ? ConsoleCall.ParseNumber("limit", limit, 0, long.MaxValue) : long.MaxValue,
+            SourceTopic = Option("source", body.Source),
+            SourcePartition = (int?)Number("partition", body.Partition, int.MaxValue),
+            FirstOffset = range[0],
+            LastOffset = range[^1],
+            Group = Option("group", body.Group),
+            Reason = Option("reason", body.Reason),
+            SinceMs = Time("since", body.Since) ?? long.MinValue,
+            BeforeMs = Time("before", body.Before) ?? long.MaxValue,
+            Limit = Number("limit", body.Limit, long.MaxValue) ?? long.MaxValue,
             MayWrite = source => call.Caller.MayTopic(AclOperation.Write, source),
             OnListed = List,
             OnSent = letter => List(letter, null),
@@ -86,9 +90,14 @@ internal sealed class RedriveCall(ConsoleCall call)
     }
 
     /// <summary>Reads a parameter and adds it to the command.</summary>
-    private string? Option(string name)
+    private string? Option(string name, JsonElement member)
     {
-        string? value = call.Query(name) ?? (call.Json.Member(name) is { ValueKind: JsonValueKind.Number } number ? number.GetRawText() : call.Json.Text(name));
+        string? value = call.Query(name) ?? member.ValueKind switch
+        {
+            JsonValueKind.Undefined or JsonValueKind.Null => null,
+            JsonValueKind.String or JsonValueKind.Number => member.ToString(),
+            _ => throw ConsoleException.BadRequest($"{name} must be a string."),
+        };
         if (value is not null)
         {
             _command.AddRange([$"--{name}", value]);
@@ -97,14 +106,17 @@ internal sealed class RedriveCall(ConsoleCall call)
         return value;
     }
 
-    private long? Time(string name)
+    private long? Number(string name, JsonElement member, long max) =>
+        Option(name, member) is { } text ? ConsoleCall.ParseNumber(name, text, 0, max) : null;
+
+    private long? Time(string name, JsonElement member)
     {
-        if (Option(name) is not { } text)
+        if (Option(name, member) is not { } text)
         {
             return null;
         }
 
-        return TimeBound.Parse(text)
+        return new TimeText(call.NowMs).ParseStrictBound(text)
             ?? throw ConsoleException.BadRequest($"{name} must be a time such as 2026-05-01T12:00Z, not {ConsoleException.Quote(text)}.");
     }
 
@@ -125,39 +137,22 @@ internal sealed class RedriveCall(ConsoleCall call)
     {
         if (problem is null)
         {
-            (_targets.GetValueOrDefault(letter.Source) ?? (_targets[letter.Source] = new Target(letter.Source))).Count++;
+            _targets[letter.Source] = _targets.GetValueOrDefault(letter.Source) + 1;
         }
 
         if (_letters.Count < MaxListed)
         {
-            // Without the record, which may be large.
-            _letters.Add(new ListedLetter(letter with { Record = new StoredRecord(0, letter.Record.Timestamp, null, null, []) }, problem));
-        }
-    }
-
-    private sealed class Target(TopicPartition partition)
-    {
-        public TopicPartition Partition => partition;
-
-        public string Name => $"{partition.Topic} {partition.Partition}";
-
-        public long Count { get; set; }
-    }
-
-    private sealed class ListedLetter(DeadLetter letter, string? problem)
-    {
-        public void Write(Utf8JsonWriter json)
-        {
-            json.WriteNumber("partition", letter.Partition);
-            json.WriteString("offset", $"{letter.Offset}");
-            json.WriteString("source", Words.Clip(letter.Source.Topic));
-            json.WriteNumber("sourcePartition", letter.Source.Partition);
-            json.WriteString("sourceOffset", $"{letter.SourceOffset}");
-            json.WriteString("group", Words.Clip(letter.Group));
-            json.WriteString("reason", Words.Clip(letter.Reason));
-            json.WriteNumber("deliveries", letter.Deliveries);
-            json.WriteNumber("timestamp", letter.Record.Timestamp);
-            json.WriteString("problem", problem is null ? null : Words.Clip(problem));
+            _letters.Add(new ListedLetter(
+                letter.Partition,
+                $"{letter.Offset}",
+                Words.Clip(letter.Source.Topic),
+                letter.Source.Partition,
+                $"{letter.SourceOffset}",
+                Words.Clip(letter.Group),
+                Words.Clip(letter.Reason),
+                letter.Deliveries,
+                letter.Record.Timestamp,
+                problem is null ? null : Words.Clip(problem)));
         }
     }
 }

@@ -1,7 +1,7 @@
-using System.Text.Json;
 using Compat.Brokers.Clients;
 using Compat.Client.Admin;
 using Compat.Client.Cluster;
+using Compat.Operations.Offsets;
 using Compat.Web.Console.Api;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -10,68 +10,50 @@ using static Compat.Wire.Messages.ReportGroupsResponse;
 namespace Compat.Web.Console.Groups;
 
 /// <summary><c>POST groups/G/offsets</c> and <c>DELETE groups/G</c>. Both need a group without members, as in Kafka.</summary>
-internal static class GroupChanges
+internal sealed class GroupChanges(GroupIndexReader groupIndex)
 {
     private const int MaxShownPartitions = 1000;
     private const int LeaderTimeoutMs = 10_000;
 
-    public static async Task MoveAsync(ConsoleCall call)
+    public async Task MoveAsync(ConsoleCall call)
     {
         string id = call.Path("group");
         call.Caller.DemandGroup(AclOperation.Read, id);
-        var move = new OffsetMove(call.Json);
+        MoveRequest request = call.Read(MoveJson.Default.MoveRequest);
+        ResetTarget target = OffsetMove.ReadTarget(request, call.NowMs);
 
         // A new group gets its first offsets this way, if the body names its topics.
-        GroupReport report = call.Json.Items("topics").MoveNext()
+        GroupReport report = request.Topics?.Count > 0
             ? await GroupDetail.FindAsync(call, id) ?? new GroupReport { Id = id, Type = GroupView.Classic }
             : await GroupDetail.RequireAsync(call, AclOperation.Read);
-        List<string> scope = [];
-        List<Moved> rows = Select(call, report, scope);
+        MoveScope scope = await MoveScope.SelectAsync(call, request, report);
         DemandNoMembers(call, report, "its offsets can be moved");
 
-        List<TopicPartition> partitions = rows.ConvertAll(row => row.Id);
-        Dictionary<TopicPartition, long> starts = await ListAsync(call, partitions, OffsetRequests.Earliest);
-        Dictionary<TopicPartition, long> ends = await ListAsync(call, partitions, OffsetRequests.Latest);
-        Dictionary<TopicPartition, long> times = move.TimeMs is { } timeMs ? await ListAsync(call, partitions, timeMs) : [];
-        Dictionary<TopicPartition, long> offsets = [];
-        (long again, long skipped) = (0, 0);
-        foreach (Moved row in rows)
-        {
-            row.End = ends[row.Id];
-            row.New = move.Resolve(row.Old, starts[row.Id], row.End, times.GetValueOrDefault(row.Id, -1), out string? note);
-            row.Note = note;
-            if (row.New >= 0)
-            {
-                offsets[row.Id] = row.New;
-                long change = row.Old < 0 ? 0 : row.New - Math.Min(Math.Max(row.Old, starts[row.Id]), row.End);
-                (again, skipped) = (again + Math.Max(0, -change), skipped + Math.Max(0, change));
-            }
-        }
-
-        if (offsets.Count == 0)
+        List<PartitionReset> plan = await PlanAsync(call, report, target, scope.Partitions);
+        if (plan.TrueForAll(each => each.Offset is null))
         {
             throw ConsoleException.Conflict("The group has no offset to count from in these partitions. Choose another target.");
         }
 
         if (!call.DryRun)
         {
-            await StoreAsync(call, report, rows.FindAll(row => row.New >= 0), offsets);
-            GroupIndex.Invalidate(call);
+            await ApplyAsync(call, report, plan);
+            groupIndex.Invalidate();
         }
 
-        string effect = (again > 0 ? $" It reads {Wording.Count(again, "record")} again." : "") + (skipped > 0 ? $" It skips {Wording.Count(skipped, "record")}." : "");
+        string[]? command = null;
+        if (OffsetMove.OptionsFor(target, report.Type) is { } options)
+        {
+            command = [.. CommandOf(call, report), "--reset-offsets", .. scope.Options, .. options, "--execute"];
+        }
+
+        string verb = report.State is "" ? "Create the group and move" : "Move";
+        var details = new MovePlan(plan.Count, [.. plan.Take(MaxShownPartitions).Select(OffsetMove.ToRow)]);
         await call.ReplyPlanAsync(
-            $"{(report.State is "" ? "Create the group and move" : "Move")} {Words.Clip(id)} {move.Phrase} in {Wording.Count(offsets.Count, "partition")} of "
-            + $"{Words.List([.. rows.Select(row => row.Id.Topic).Distinct()])}.{effect}",
-            move.OptionsFor(report.Type) is { } target ? [.. CommandOf(call, report), "--reset-offsets", .. scope, .. target, "--execute"] : null,
-            json =>
-            {
-                json.WriteNumber("partitionCount", rows.Count);
-                json.WriteObjects("partitions", rows.Take(MaxShownPartitions), row => row.Write(json));
-            });
+            $"{verb} {Words.Clip(id)} {OffsetMove.Describe(target, plan)}", command, details, MoveJson.Default.MovePlan);
     }
 
-    public static async Task DeleteAsync(ConsoleCall call)
+    public async Task DeleteAsync(ConsoleCall call)
     {
         GroupReport report = await GroupDetail.RequireAsync(call, AclOperation.Delete);
         DemandNoMembers(call, report, "it can be deleted");
@@ -79,8 +61,8 @@ internal static class GroupChanges
         {
             DeleteGroupsResponse response = await call.Client.SendAsync(Destination.Group(report.Id), new DeleteGroupsRequest { GroupsNames = [report.Id] }, call.Aborted);
             response.Results.ForEach(result => KafkaException.ThrowIfError(result.ErrorCode, "The group cannot be deleted", result.ErrorMessage));
-            GroupIndex.Invalidate(call);
-            GroupIndex.HistoryOf(call).Forget(report.Id);
+            groupIndex.Invalidate();
+            groupIndex.History.Forget(report.Id);
         }
 
         List<OffsetReport> offsets = report.Offsets.FindAll(offset => call.Caller.MayTopic(AclOperation.Describe, offset.Topic));
@@ -109,64 +91,8 @@ internal static class GroupChanges
             + $"Its consumers must stop before {purpose}.{(lastMs > nowMs ? $" One that was killed leaves within {Words.Duration(lastMs - nowMs)}." : "")}");
     }
 
-    /// <summary>The partitions of the body's topics, or those with an offset. Adds the tool's options for them to <paramref name="scope"/>.</summary>
-    private static List<Moved> Select(ConsoleCall call, GroupReport report, List<string> scope)
-    {
-        Dictionary<TopicPartition, long> current = [];
-        foreach (OffsetReport offset in report.Offsets.Where(offset => call.Image.Topics.ByName.ContainsKey(offset.Topic)))
-        {
-            current[new TopicPartition(offset.Topic, offset.Partition)] = offset.Offset;
-        }
-
-        HashSet<string> named = [];
-        HashSet<int> indexes = [];
-        foreach (JsonElement item in call.Json.Items("topics"))
-        {
-            named.Add(item.ValueKind == JsonValueKind.String ? item.GetString()! : throw ConsoleException.BadRequest("topics must be an array of names."));
-        }
-
-        foreach (JsonElement item in call.Json.Items("partitions"))
-        {
-            indexes.Add(named.Count == 1 ? (int)ConsoleCall.ParseNumber("A partition", item.ToString(), 0, int.MaxValue) : throw ConsoleException.BadRequest("partitions needs exactly one name in topics."));
-        }
-
-        List<Moved> rows = [];
-        IEnumerable<string> topics = named.Count > 0 ? named
-            : report.Offsets.Select(offset => offset.Topic).Distinct().Where(topic => call.Image.Topics.ByName.ContainsKey(topic) && call.Caller.MayTopic(AclOperation.Describe, topic));
-        bool isStreams = report.Type == GroupView.Streams;
-        foreach (string name in topics.Order(StringComparer.Ordinal))
-        {
-            // As the tool does, because repartition topics are purged, and what they held comes again from the inputs.
-            if (isStreams && named.Count == 0 && name.StartsWith($"{report.Id}-", StringComparison.Ordinal)
-                && (name.EndsWith("-repartition", StringComparison.Ordinal) || (name.EndsWith("-topic", StringComparison.Ordinal) && name.Contains("-subscription-", StringComparison.OrdinalIgnoreCase))))
-            {
-                continue;
-            }
-
-            int count = call.Topic(AclOperation.Read, name).Partitions.Length;
-            int before = rows.Count;
-            for (int index = 0; index < count; index++)
-            {
-                var partition = new TopicPartition(name, index);
-                if (named.Count == 0 ? current.ContainsKey(partition) : indexes.Count == 0 || indexes.Contains(index))
-                {
-                    rows.Add(new Moved(partition, current.GetValueOrDefault(partition, -1)));
-                }
-            }
-
-            if (rows.Count - before < indexes.Count)
-            {
-                throw ConsoleException.Of(ErrorCode.UnknownTopicOrPartition, $"The topic {ConsoleException.Quote(name)} has the partitions 0 to {count - 1}.");
-            }
-
-            scope.AddRange(named.Count == 0 ? [] : [isStreams ? "--input-topic" : "--topic", indexes.Count == 0 ? name : $"{name}:{string.Join(',', rows.ConvertAll(row => $"{row.Id.Partition}"))}"]);
-        }
-
-        scope.AddRange(named.Count > 0 ? [] : [isStreams ? "--all-input-topics" : "--all-topics"]);
-        return rows.Count > 0 ? rows : throw ConsoleException.Conflict("""The group has no offsets yet. Name the topics to set them for, as in {"topics":["orders"]}.""");
-    }
-
-    private static async Task<Dictionary<TopicPartition, long>> ListAsync(ConsoleCall call, List<TopicPartition> partitions, long timestamp)
+    private static async Task<List<PartitionReset>> PlanAsync(
+        ConsoleCall call, GroupReport report, ResetTarget target, List<TopicPartition> partitions)
     {
         foreach (TopicPartition partition in partitions)
         {
@@ -176,10 +102,11 @@ internal static class GroupChanges
             }
         }
 
+        var current = report.Offsets.ToDictionary(each => new TopicPartition(each.Topic, each.Partition), each => each.Offset);
         using var deadline = new CancellationTokenSource(TimeSpan.FromMilliseconds(LeaderTimeoutMs), call.Host.Time);
         try
         {
-            return await call.Client.RequireOffsetsAsync(partitions, timestamp, cancellation: deadline.Token);
+            return await OffsetReset.PlanAsync(call.Client, target, partitions, current, deadline.Token);
         }
         catch (OperationCanceledException)
         {
@@ -187,47 +114,15 @@ internal static class GroupChanges
         }
     }
 
-    private static async Task StoreAsync(ConsoleCall call, GroupReport report, List<Moved> rows, Dictionary<TopicPartition, long> offsets)
+    private static async Task ApplyAsync(ConsoleCall call, GroupReport report, List<PartitionReset> plan)
     {
         try
         {
-            if (report.Type != GroupView.Share)
-            {
-                await call.Client.CommitOffsetsAsync(report.Id, offsets, cancellation: call.Aborted);
-                return;
-            }
-
-            AlterShareGroupOffsetsRequest request = OffsetRequests.AlterShareOffsets(report.Id, rows.ConvertAll(row => new OffsetView(row.Id, row.New, Lag: null)));
-            AlterShareGroupOffsetsResponse response = await call.Client.SendAsync(Destination.Group(report.Id), request, call.Aborted);
-            KafkaException.ThrowIfError(response.ErrorCode, "The offsets cannot be moved", response.ErrorMessage);
-            response.Responses.ForEach(topic => topic.Partitions.ForEach(each => KafkaException.ThrowIfError(each.ErrorCode, $"{topic.TopicName}-{each.PartitionIndex}", each.ErrorMessage)));
+            await OffsetReset.ApplyAsync(call.Client, GroupView.Named(report.Id, report.Type), plan, call.Aborted);
         }
         catch (KafkaException e) when (e.Error is ErrorCode.UnknownMemberId or ErrorCode.NonEmptyGroup)
         {
             throw ConsoleException.Of(ErrorCode.NonEmptyGroup, "A consumer has just joined the group. Its consumers must stop before its offsets can be moved.");
-        }
-    }
-
-    private sealed class Moved(TopicPartition id, long old)
-    {
-        public TopicPartition Id => id;
-
-        public long Old => old;
-
-        public long New { get; set; }
-
-        public long End { get; set; }
-
-        public string? Note { get; set; }
-
-        public void Write(Utf8JsonWriter json)
-        {
-            json.WriteString("topic", id.Topic);
-            json.WriteNumber("partition", id.Partition);
-            json.WriteKnown("old", old);
-            json.WriteKnown("new", New);
-            json.WriteKnown("lag", New < 0 ? null : End - New);
-            json.WriteString("note", Note);
         }
     }
 }

@@ -7,9 +7,10 @@ internal sealed class GroupRoutes(GroupIndexReader groupIndex)
 {
     public void Add(RouteTable routes)
     {
+        var changes = new GroupChanges(groupIndex);
         routes.Get("groups", new GroupList(groupIndex).ReplyAsync);
         routes.Get("groups/{group}", new GroupPage(groupIndex.History).ReplyAsync);
-        routes.Post("groups/{group}/offsets", GroupChanges.MoveAsync);
-        routes.Delete("groups/{group}", GroupChanges.DeleteAsync);
+        routes.Post("groups/{group}/offsets", changes.MoveAsync);
+        routes.Delete("groups/{group}", changes.DeleteAsync);
     }
 }

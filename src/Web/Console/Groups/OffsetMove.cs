@@ -1,81 +1,91 @@
 using System.Globalization;
 using System.Text.Json;
+using Compat.Brokers.Clients;
 using Compat.Client.Admin;
+using Compat.Operations.Offsets;
 using Compat.Text.Times;
 using Compat.Web.Console.Api;
 
 namespace Compat.Web.Console.Groups;
 
-/// <summary>Where the body of <c>POST groups/G/offsets</c> moves offsets.</summary>
-internal sealed class OffsetMove
+/// <summary>Reads the target of <c>POST groups/G/offsets</c>, and puts target and plan into words.</summary>
+internal static class OffsetMove
 {
-    private readonly string _to;
-    private readonly long _number;
-
-    public OffsetMove(JsonElement body)
+    public static ResetTarget ReadTarget(MoveRequest request, long nowMs)
     {
-        body.AllowOnly("to", "time", "count", "offset", "topics", "partitions");
-        string[] given = Array.FindAll(["time", "count", "offset"], name => body.Member(name).ValueKind != JsonValueKind.Undefined);
-        _to = body.Text("to") ?? (given is [var only] ? only : "");
-        if (_to is "earliest" or "latest" ? given.Length > 0 : given is not [var value] || value != _to)
+        long? time = request.Time.ValueKind == JsonValueKind.Undefined ? null : ParseTime(request.Time.ToString(), nowMs);
+        return (request.To, time, request.Count.InRange("count", long.MinValue), request.Offset.InRange("offset")) switch
         {
-            throw ConsoleException.BadRequest("""The body must name one target: {"to":"earliest"}, {"to":"latest"}, {"time":"2026-01-31T12:00:00Z"}, {"count":-10} or {"offset":42}.""");
+            ("earliest", null, null, null) => new ResetTarget.Earliest(),
+            ("latest", null, null, null) => new ResetTarget.Latest(),
+            (null or "time", { } ms, null, null) => new ResetTarget.Time(ms),
+            (null or "count", null, { } count, null) => new ResetTarget.Shift(count),
+            (null or "offset", null, null, { } offset) => new ResetTarget.Offset(offset),
+            _ => throw ConsoleException.BadRequest("The body must name one target: "
+                + """{"to":"earliest"}, {"to":"latest"}, {"time":"2026-01-31T12:00:00Z"}, {"count":-10} or {"offset":42}."""),
+        };
+    }
+
+    /// <summary>The tool's options for a target; null if the tool for that type of group has none.</summary>
+    public static string[]? OptionsFor(ResetTarget target, string type) => target switch
+    {
+        ResetTarget.Earliest => ["--to-earliest"],
+        ResetTarget.Latest => ["--to-latest"],
+        ResetTarget.Time time => ["--to-datetime", Format(time)],
+        ResetTarget.Offset offset => ["--to-offset", $"{offset.Value}"],
+        ResetTarget.Shift shift when type != GroupView.Share => ["--shift-by", Format(shift)],
+        _ => null,
+    };
+
+    /// <summary>What follows "Move GROUP" in the preview.</summary>
+    public static string Describe(ResetTarget target, List<PartitionReset> plan)
+    {
+        string partitions = Wording.Count(plan.Count(each => each.Offset is not null), "partition");
+        string topics = Words.List([.. plan.Select(each => each.Partition.Topic).Distinct()]);
+        string text = $"{PhraseOf(target)} in {partitions} of {topics}.";
+        long again = plan.Sum(each => Math.Max(0, -each.Distance));
+        if (again > 0)
+        {
+            text += $" It reads {Wording.Count(again, "record")} again.";
         }
 
-        _number = _to switch
+        long skipped = plan.Sum(each => Math.Max(0, each.Distance));
+        if (skipped > 0)
         {
-            "time" => ParseTime(body.Member("time").ToString()),
-            "count" => body.Number("count", long.MinValue)!.Value,
-            "offset" => body.Number("offset")!.Value,
-            _ => 0,
-        };
+            text += $" It skips {Wording.Count(skipped, "record")}.";
+        }
+
+        return text;
     }
 
-    /// <summary>The time whose offsets <see cref="Resolve"/> needs; null for other targets.</summary>
-    public long? TimeMs => _to == "time" ? _number : null;
+    public static MovedPartition ToRow(PartitionReset reset) =>
+        new(reset.Partition.Topic, reset.Partition.Partition, reset.Current, reset.Offset, reset.End - reset.Offset, NoteOf(reset));
 
-    /// <summary>The target as the end of a sentence.</summary>
-    public string Phrase => _to switch
+    private static string? NoteOf(PartitionReset reset) => reset switch
     {
-        "earliest" => "to the start",
-        "latest" => "to the end",
-        "time" => $"to {IsoTime}",
-        "count" => $"{(_number < 0 ? "back" : "forward")} by {_number.ToString(CultureInfo.InvariantCulture).TrimStart('-')}",
-        _ => $"to offset {_number}",
+        { Offset: null } => "no offset to count from",
+        { HasNoLaterRecord: true } => "no record since then",
+        _ when reset.Requested < reset.Start => "the log starts here",
+        _ when reset.Requested > reset.End => "the log ends here",
+        _ => null,
     };
 
-    private string IsoTime => DateTimeOffset.FromUnixTimeMilliseconds(_number).ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
-
-    /// <summary>The tool's options for this target; null if the tool for that type of group has none.</summary>
-    public string[]? OptionsFor(string type) => _to switch
+    private static string PhraseOf(ResetTarget target) => target switch
     {
-        "time" => ["--to-datetime", IsoTime],
-        "count" => type == GroupView.Share ? null : ["--shift-by", _number.ToString(CultureInfo.InvariantCulture)],
-        "offset" => ["--to-offset", $"{_number}"],
-        _ => [$"--to-{_to}"],
+        ResetTarget.Earliest => "to the start",
+        ResetTarget.Latest => "to the end",
+        ResetTarget.Time time => $"to {Format(time)}",
+        ResetTarget.Offset offset => $"to offset {offset.Value}",
+        ResetTarget.Shift { Count: < 0 } shift => $"back by {Format(shift).TrimStart('-')}",
+        ResetTarget.Shift shift => $"forward by {Format(shift)}",
+        _ => throw new ArgumentOutOfRangeException(nameof(target)),
     };
 
-    /// <summary>The new offset in one partition, within the log; -1 if a count has no offset to start from.</summary>
-    /// <param name="current">The group's offset, or a negative number.</param>
-    /// <param name="start">The log's start.</param>
-    /// <param name="end">The log's end for consumers.</param>
-    /// <param name="atTime">The first offset at or after <see cref="TimeMs"/>, or -1.</param>
-    /// <param name="note">Why the result is not what was asked for.</param>
-    public long Resolve(long current, long start, long end, long atTime, out string? note)
-    {
-        long wanted = _to switch
-        {
-            "earliest" => start,
-            "time" when atTime >= 0 => atTime,
-            "latest" or "time" => end,
-            "count" => current < 0 ? -1 : current + Math.Min(_number, long.MaxValue - current),
-            _ => _number,
-        };
-        bool isSkipped = _to == "count" && current < 0;
-        note = isSkipped ? "no offset to count from" : _to == "time" && atTime < 0 ? "no record since then" : wanted < start ? "the log starts here" : wanted > end ? "the log ends here" : null;
-        return isSkipped ? -1 : Math.Min(Math.Max(wanted, start), end);
-    }
+    private static string Format(ResetTarget.Shift shift) => shift.Count.ToString(CultureInfo.InvariantCulture);
 
-    private static long ParseTime(string text) => TimeBound.Parse(text) ?? throw ConsoleException.BadRequest(
-        $"time must be like 2026-01-31T12:00:00Z, or milliseconds since 1970, not {ConsoleException.Quote(text)}.");
+    private static string Format(ResetTarget.Time time) =>
+        DateTimeOffset.FromUnixTimeMilliseconds(time.Ms).ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
+
+    private static long ParseTime(string text, long nowMs) => new TimeText(nowMs).ParseStrictBound(text)
+        ?? throw ConsoleException.BadRequest($"time must be {TimeText.Forms}, not {ConsoleException.Quote(text)}.");
 }

@@ -23,6 +23,7 @@ internal static class RouteList
     {
         var routes = new RouteTable(host);
         GroupIndexReader groups = routes.State(static () => new GroupIndexReader());
+        var deadLetters = new DeadLetterRoutes(routes.Own(new DeadLetterCounts()));
         var transactions = new TransactionRoutes(new TransactionParties(groups));
 
         // Causes come before their effects.
@@ -32,7 +33,7 @@ internal static class RouteList
             ClientProblems.FindAsync,
             transactions.FindProblemsAsync,
             new GroupProblems(groups).FindAsync,
-            DeadLetterRoutes.FindProblemsAsync,
+            deadLetters.FindProblemsAsync,
         ];
         IndexRoute.Add(routes);
         new OverviewRoutes(groups, problems).Add(routes);
@@ -43,7 +44,7 @@ internal static class RouteList
         new GroupRoutes(groups).Add(routes);
         ClientRoutes.Add(routes);
         transactions.Add(routes);
-        DeadLetterRoutes.Add(routes);
+        deadLetters.Add(routes);
         FaultRoutes.Add(routes);
         SchemaRoutes.Add(routes);
         BrokerRoutes.Add(routes);

@@ -133,8 +133,10 @@ internal sealed class ListRequest
         }
         else if (from is not ("newest" or "oldest"))
         {
-            startMs = times.Parse(from.TrimStart('@')) is { } ms && (ms >= 0 || from.Length > 9) ? Math.Min(ms, long.MaxValue - 1)
-                : throw ConsoleException.BadRequest($"from must be newest, oldest, an offset, PARTITION:OFFSET or a time, not {ConsoleException.Quote(from)}. A time is {TimeText.Forms}.");
+            long ms = times.ParseBound(from) ?? throw ConsoleException.BadRequest(
+                $"from must be newest, oldest, an offset, PARTITION:OFFSET or a time, not {ConsoleException.Quote(from)}. "
+                + $"A time is {TimeText.Forms}.");
+            startMs = Math.Min(ms, long.MaxValue - 1);
         }
 
         return new Cursor { IsBackward = isBackward, StartMs = startMs, Positions = positions };

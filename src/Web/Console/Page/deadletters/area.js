@@ -7,6 +7,10 @@ export default {
     menu: {
         label: 'Dead letters',
         path: 'dead-letters',
-        shown: async signal => (await get('dead-letters', {}, signal)).topics.some((/** @type {{waiting: number}} */ topic) => topic.waiting > 0),
+        shown: async signal => {
+            /** @type {import('./json.js').DeadLetterList} */
+            const { topics } = await get('dead-letters', {}, signal);
+            return topics.some(topic => topic.waiting > 0);
+        },
     },
 };

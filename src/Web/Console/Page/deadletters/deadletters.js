@@ -2,11 +2,8 @@ import {
     ActionDialog, Button, Empty, Field, formatCount, formatWhen, Header, html, mayWrite, Name, Notice, path, Pending, plural, Status, usePoll, useState,
 } from '../ui/index.js';
 
-/** @typedef {{group: string, source: string, reason: string, deliveries: number, count: number, newest: number}} Cause */
-/** @typedef {{topic: string, waiting: number, sentBack: number, complete: boolean, causes: Cause[]}} Topic */
-/** @typedef {{partition: number, offset: string, source: string, sourcePartition: number, sourceOffset: string, reason: string, deliveries: number, problem: string | null}} Letter */
-/** @typedef {{topic: string, count: number, cause?: Cause}} Choice */
-/** @typedef {{count: number, left: {reason: string, count: number}[], letters: Letter[]}} Outcome */
+/** @import { DeadLetterCause, DeadLetterList, DeadLetterTopic, RedrivePlan } from './json.js' */
+/** @typedef {{topic: string, count: number, cause?: DeadLetterCause}} Choice */
 
 const SHOWN_LETTERS = 8;
 
@@ -15,10 +12,10 @@ const describe = ({ reason, deliveries }) => reason === 'Offset rejected by clie
     : reason === 'Offset delivery count exceeded the threshold.' ? `delivered ${plural(deliveries, 'time')}` : reason || 'no reason given';
 
 export function DeadLetters() {
-    /** @type {ReturnType<typeof usePoll<{topics: Topic[], missing: string[]}>>} */
+    /** @type {ReturnType<typeof usePoll<DeadLetterList>>} */
     const poll = usePoll('dead-letters');
     const [choice, setChoice] = useState(/** @type {Choice | null} */ (null));
-    const [outcome, setOutcome] = useState(/** @type {Outcome | null} */ (null));
+    const [outcome, setOutcome] = useState(/** @type {RedrivePlan | null} */ (null));
     const { topics = [], missing = [] } = poll.data ?? {};
     const waiting = topics.reduce((sum, topic) => sum + topic.waiting, 0);
     return html`
@@ -38,7 +35,7 @@ export function DeadLetters() {
         ${choice && html`<${SendBack} choice=${choice} onClose=${() => setChoice(null)} onDone=${setOutcome} />`}`;
 }
 
-/** @param {{topic: Topic, onChoose: (choice: Choice) => void}} props */
+/** @param {{topic: DeadLetterTopic, onChoose: (choice: Choice) => void}} props */
 const Card = ({ topic: { topic, waiting, sentBack, complete, causes }, onChoose }) => html`
     <section class="card" aria-label=${topic}>
         <div class="toolbar">
@@ -67,12 +64,12 @@ const Card = ({ topic: { topic, waiting, sentBack, complete, causes }, onChoose 
             </table>`}
     </section>`;
 
-/** @param {{choice: Choice, onClose: () => void, onDone: (outcome: Outcome) => void}} props */
+/** @param {{choice: Choice, onClose: () => void, onDone: (outcome: RedrivePlan) => void}} props */
 function SendBack({ choice: { topic, count, cause }, onClose, onDone }) {
     // The limit keeps dead letters that arrive after the preview from making the run larger.
     const [limit, setLimit] = useState(String(count));
     const body = { ...cause && { source: cause.source, group: cause.group, reason: cause.reason }, limit: limit || undefined };
-    const details = (/** @type {Outcome} */ { letters, count: sent, left }) => {
+    const details = (/** @type {RedrivePlan} */ { letters, count: sent, left }) => {
         const others = left.reduce((sum, each) => sum + each.count, sent) - Math.min(letters.length, SHOWN_LETTERS);
         return letters.length > 0 && html`
             <table aria-label="Dead letters">

@@ -1,13 +1,12 @@
 using Compat.Client.Admin;
 using Compat.Client.Cluster;
 using Compat.Client.Reading;
-using Compat.Tools.Framework;
 using Compat.Wire;
 
-namespace Compat.Tools.Membership;
+namespace Compat.Client.Consuming;
 
 /// <summary>Reads the partitions that a <see cref="Member"/> owns. It commits only the offsets that its caller has passed to <see cref="Advance"/>.</summary>
-internal sealed class Consumer(KafkaClient client, ConsumerOptions options, Member member)
+public sealed class Consumer(KafkaClient client, ConsumerOptions options, Member member)
 {
     private readonly PartitionReader _reader = new(client, options.Reader);
     private readonly Dictionary<TopicPartition, long> _uncommitted = [];
@@ -20,12 +19,21 @@ internal sealed class Consumer(KafkaClient client, ConsumerOptions options, Memb
     /// <summary>Receives the partitions that each rebalance has added.</summary>
     public Action<List<TopicPartition>>? OnAssigned { get; set; }
 
+    /// <summary>Receives the partitions that each rebalance has removed.</summary>
     public Action<List<TopicPartition>>? OnRevoked { get; set; }
 
-    public static Member MemberFor(KafkaClient client, ConsumerOptions options, Subscription subscription, Random random) =>
-        options.GroupId is null ? new SoleMember(client, options, subscription)
-        : options.UsesConsumerProtocol ? new HeartbeatMember(client, options, subscription, Uuid.Create(random), isShare: false)
-        : new ClassicMember(client, options, subscription);
+    /// <summary>The member for the group protocol that the options select.</summary>
+    public static Member MemberFor(KafkaClient client, ConsumerOptions options, Subscription subscription, Random random)
+    {
+        if (options.GroupId is null)
+        {
+            return new SoleMember(client, options, subscription);
+        }
+
+        return options.UsesConsumerProtocol
+            ? new HeartbeatMember(client, options, subscription, Uuid.Create(random), HeartbeatProtocol.Consumer)
+            : new ClassicMember(client, options, subscription);
+    }
 
     /// <summary>Waits for the next records, which are valid until the next call.</summary>
     /// <exception cref="KafkaException">A fatal error. Temporary errors are retried without a limit.</exception>
@@ -70,6 +78,7 @@ internal sealed class Consumer(KafkaClient client, ConsumerOptions options, Memb
     /// <summary>Notes that everything before an offset has been processed.</summary>
     public void Advance(TopicPartition partition, long nextOffset) => _uncommitted[partition] = nextOffset;
 
+    /// <summary>Commits offsets as this member.</summary>
     public async Task CommitAsync(IReadOnlyDictionary<TopicPartition, long> offsets, CancellationToken cancellation)
     {
         for (int attempt = 1; ; attempt++)
@@ -104,7 +113,8 @@ internal sealed class Consumer(KafkaClient client, ConsumerOptions options, Memb
         }
         catch (Exception e) when (e is KafkaException or OperationCanceledException)
         {
-            options.Warn($"Leaving group {options.GroupId} failed, so the last offsets may not be committed: {(e is KafkaException ? e.Message : "timed out")}");
+            string cause = e is KafkaException ? e.Message : "timed out";
+            options.Warn($"Leaving group {options.GroupId} failed, so the last offsets may not be committed: {cause}");
         }
 
         await _reader.DisposeAsync();
@@ -159,8 +169,7 @@ internal sealed class Consumer(KafkaClient client, ConsumerOptions options, Memb
         OnAssigned?.Invoke(added);
         if (added.FindAll(partition => !starts.ContainsKey(partition)) is { Count: > 0 } undefined)
         {
-            throw new ToolException(
-                $"Undefined offset with no reset policy for partitions: [{string.Join(", ", undefined)}]", "org.apache.kafka.clients.consumer.NoOffsetForPartitionException");
+            throw new NoOffsetException(undefined);
         }
 
         added.ForEach(partition => _reader.Assign(partition, starts[partition]));
@@ -173,7 +182,12 @@ internal sealed class Consumer(KafkaClient client, ConsumerOptions options, Memb
             return partitions.ToDictionary(partition => partition, StartOf);
         }
 
-        Dictionary<TopicPartition, long> starts = options.GroupId is null || partitions.Count == 0 ? [] : await client.CommittedOffsetsAsync(options.GroupId, cancellation);
+        Dictionary<TopicPartition, long> starts = [];
+        if (options.GroupId is not null && partitions.Count > 0)
+        {
+            starts = await client.CommittedOffsetsAsync(options.GroupId, cancellation);
+        }
+
         List<TopicPartition> open = partitions.FindAll(partition => !starts.ContainsKey(partition));
         if (open.Count == 0 || options.Reader.ResetTo is not { } start)
         {
@@ -184,9 +198,11 @@ internal sealed class Consumer(KafkaClient client, ConsumerOptions options, Memb
         if (options.GroupId is not null)
         {
             // The start is committed even if no record follows. Otherwise the group's next member would skip what arrives in between.
-            foreach (var result in (await client.ListOffsetsAsync(open, start, options.Reader.ReadCommitted, cancellation)).Values.Where(result => result.Error == ErrorCode.None))
+            var results = await client.ListOffsetsAsync(open, start, options.Reader.ReadCommitted, cancellation);
+            foreach (var result in results.Values.Where(result => result.Error == ErrorCode.None))
             {
-                Advance(result.Partition, starts[result.Partition] = result.Value!.Offset);
+                starts[result.Partition] = result.Value!.Offset;
+                Advance(result.Partition, result.Value.Offset);
             }
         }
 

@@ -1,15 +1,16 @@
 using Compat.Client.Cluster;
 using Compat.Wire;
 
-namespace Compat.Tools.Membership;
+namespace Compat.Client.Consuming;
 
 /// <summary>Owns every partition of a subscription, or one of them, without a group. So it does not wait for a coordinator's rebalance delay.</summary>
-internal sealed class SoleMember(KafkaClient client, ConsumerOptions options, Subscription subscription, int? partition = null) : Member(client, options)
+public sealed class SoleMember(KafkaClient client, ConsumerOptions options, Subscription subscription, int? partition = null)
+    : Member(client, options)
 {
     private HashSet<TopicPartition> _owned = [];
     private int _rounds;
 
-    protected override async Task<TimeSpan> StepAsync(CancellationToken cancellation)
+    private protected override async Task<TimeSpan> StepAsync(CancellationToken cancellation)
     {
         await subscription.RefreshAsync(Client, Options, force: false, cancellation);
         HashSet<TopicPartition> partitions = partition is { } only
@@ -22,7 +23,8 @@ internal sealed class SoleMember(KafkaClient client, ConsumerOptions options, Su
                 Options.Warn($"Waiting for partition {wanted}: topic {topic.Name} has {topic.Partitions.Count} partition(s)");
             }
 
-            await AssignAsync(new Assignment(_owned = partitions), cancellation);
+            _owned = partitions;
+            await AssignAsync(new Assignment(partitions), cancellation);
         }
 
         return Client.Options.Backoff.After(++_rounds);

@@ -1,7 +1,7 @@
-using Compat.Tools.Membership;
+using Compat.Client.Consuming;
 using Compat.Wire;
 
-namespace Compat.Tools.Tests;
+namespace Compat.Client.Tests;
 
 public sealed class AssignorTests
 {

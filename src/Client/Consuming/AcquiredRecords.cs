@@ -2,31 +2,38 @@ using Compat.Client.Reading;
 using Compat.Wire;
 using Compat.Wire.Messages;
 
-namespace Compat.Tools.Membership;
+namespace Compat.Client.Consuming;
 
 /// <summary>What a share consumer does with a record. The numbers are those of the protocol.</summary>
-internal enum Acknowledgement : sbyte
+public enum Acknowledgement : sbyte
 {
     /// <summary>The offset holds no record for applications.</summary>
     Gap,
+
+    /// <summary>The record is processed.</summary>
     Accept,
+
+    /// <summary>The record is to be delivered again.</summary>
     Release,
+
+    /// <summary>The record cannot be processed.</summary>
     Reject,
 }
 
 /// <summary>One partition's part of a ShareFetch response, and the acknowledgements for it.</summary>
-internal sealed class AcquiredRecords(int leader, TopicPartition partition, Uuid topicId, ShareFetchResponse.PartitionData data)
+public sealed class AcquiredRecords(int leader, TopicPartition partition, Uuid topicId, ShareFetchResponse.PartitionData data)
 {
     private long _next;
 
-    public int Leader => leader;
+    internal int Leader => leader;
 
-    public Uuid TopicId => topicId;
+    internal Uuid TopicId => topicId;
 
     /// <summary>Whole batches, so they include records that were not acquired.</summary>
-    public FetchedRecords Records { get; } = new(partition, data.AcquiredRecords[0].FirstOffset, new FetchResponse.PartitionData { Records = data.Records });
+    public FetchedRecords Records { get; } =
+        new(partition, data.AcquiredRecords[0].FirstOffset, new FetchResponse.PartitionData { Records = data.Records });
 
-    public List<ShareAcknowledgeRequest.AcknowledgementBatch> Acknowledgements { get; } = [];
+    internal List<ShareAcknowledgeRequest.AcknowledgementBatch> Acknowledgements { get; } = [];
 
     /// <summary>How often a record has been delivered; 0 if this consumer has not acquired it.</summary>
     public int DeliveryCountOf(long offset)
@@ -57,7 +64,8 @@ internal sealed class AcquiredRecords(int leader, TopicPartition partition, Uuid
     {
         foreach (ShareFetchResponse.AcquiredRecords range in data.AcquiredRecords)
         {
-            (long first, long last) = (Math.Max(_next, range.FirstOffset), Math.Min(offset - 1, range.LastOffset));
+            long first = Math.Max(_next, range.FirstOffset);
+            long last = Math.Min(offset - 1, range.LastOffset);
             if (first <= last)
             {
                 Add(first, last, Acknowledgement.Gap);

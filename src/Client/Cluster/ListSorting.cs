@@ -1,9 +1,9 @@
-using System.Runtime.InteropServices;
 using Compat.Wire;
 
-namespace Compat.Tools.Framework;
+namespace Compat.Client.Cluster;
 
-internal static class ListSorting
+/// <summary>The order in which names and partitions are reported.</summary>
+public static class ListSorting
 {
     /// <summary>Sorts texts by their characters.</summary>
     public static List<string> Sorted(this IEnumerable<string> texts) => [.. texts.Order(StringComparer.Ordinal)];
@@ -16,6 +16,7 @@ internal static class ListSorting
         return sorted;
     }
 
+    /// <summary>Compares by topic and then by index.</summary>
     public static int Compare(TopicPartition one, TopicPartition other) =>
         one.Topic == other.Topic ? one.Partition.CompareTo(other.Partition) : string.CompareOrdinal(one.Topic, other.Topic);
 }

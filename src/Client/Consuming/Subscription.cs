@@ -1,11 +1,10 @@
 using Compat.Client.Cluster;
-using Compat.Tools.Framework;
 using Compat.Wire;
 
-namespace Compat.Tools.Membership;
+namespace Compat.Client.Consuming;
 
 /// <summary>The topics that a consumer reads: one by name, or all that match a pattern.</summary>
-internal sealed class Subscription
+public sealed class Subscription
 {
     private const int RefreshSeconds = 10;
     private const int MissesBeforeWarning = 6;
@@ -16,8 +15,10 @@ internal sealed class Subscription
     private long? _refreshedAt;
     private int _misses;
 
+    /// <summary>Subscribes to one topic.</summary>
     public Subscription(string topic) => _name = topic;
 
+    /// <summary>Subscribes to every topic whose name matches.</summary>
     public Subscription(Func<string, bool> matches) => _matches = matches;
 
     /// <summary>The subscribed topics that exist, sorted by name.</summary>
@@ -41,8 +42,9 @@ internal sealed class Subscription
             return false;
         }
 
-        List<TopicMetadata> topics = await client.RetryAsync(
-            () => client.RefreshOnceAsync(_name is null ? null : [_name], _name is not null && options.CreatesTopics, cancellation), cancellation);
+        string[]? names = _name is null ? null : [_name];
+        bool create = _name is not null && options.CreatesTopics;
+        List<TopicMetadata> topics = await client.RetryAsync(() => client.RefreshOnceAsync(names, create, cancellation), cancellation);
         if (_name is not null && topics is [{ Error: not ErrorCode.None and var error }])
         {
             if (!error.IsRetriable())
@@ -57,7 +59,12 @@ internal sealed class Subscription
             }
         }
 
-        topics.RemoveAll(topic => topic.Error != ErrorCode.None || (_matches is not null && ((topic.IsInternal && options.ExcludesInternalTopics) || !_matches(topic.Name))));
+        topics.RemoveAll(topic => topic.Error != ErrorCode.None);
+        if (_matches is not null)
+        {
+            topics.RemoveAll(topic => (topic.IsInternal && options.ExcludesInternalTopics) || !_matches(topic.Name));
+        }
+
         topics.Sort((a, b) => string.CompareOrdinal(a.Name, b.Name));
         Topics = topics;
 

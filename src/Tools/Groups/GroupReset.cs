@@ -1,13 +1,13 @@
 using Compat.Client.Admin;
 using Compat.Client.Cluster;
+using Compat.Operations.Offsets;
 using Compat.Tools.Framework;
 using Compat.Wire;
-using Compat.Wire.Messages;
 
 namespace Compat.Tools.Groups;
 
 /// <summary><c>--reset-offsets</c> for consumer, share and streams groups.</summary>
-internal static class OffsetReset
+internal static class GroupReset
 {
     /// <summary>Resets the selected groups and prints their new offsets. Returns the groups that were not refused.</summary>
     public static async Task<List<GroupView>> RunAsync(GroupSession session)
@@ -19,20 +19,27 @@ internal static class OffsetReset
 
         // All offsets are computed first, so that a mistake concerning one group changes no other.
         List<GroupView> planned = [];
+        Dictionary<string, List<PartitionReset>> plans = [];
         foreach (GroupView group in await session.WithOffsetsAsync(groups))
         {
             if (await SelectAsync(session, scenario, group) is { } selection)
             {
                 await selection.CheckAsync(session.Client);
-                List<NewOffset> offsets = await scenario.ResolveAsync(session.Client, group.Id, selection.Partitions, OffsetsOf(group));
+                List<PartitionReset> offsets =
+                    await scenario.ResolveAsync(session.Client, group.Id, selection.Partitions, OffsetsOf(group));
                 offsets.ForEach(offset => Explain(session.Run, offset));
-                planned.Add(group with { Offsets = offsets.ConvertAll(offset => new OffsetView(offset.Partition, offset.Offset, Lag: null)) });
+                plans[group.Id] = offsets;
+                List<OffsetView> moved = offsets.ConvertAll(offset => new OffsetView(offset.Partition, offset.Offset!.Value, Lag: null));
+                planned.Add(group with { Offsets = moved });
             }
         }
 
-        foreach (GroupView group in planned.Where(group => arguments.Has("execute") && group.Offsets.Count > 0))
+        if (arguments.Has("execute"))
         {
-            await ApplyAsync(session.Client, group);
+            foreach (GroupView group in planned)
+            {
+                await ApplyAsync(session.Client, group, plans[group.Id]);
+            }
         }
 
         Print(session, planned, hasSeveralGroups);
@@ -85,7 +92,7 @@ internal static class OffsetReset
         }
     }
 
-    private static void Explain(ToolRun run, NewOffset offset)
+    private static void Explain(ToolRun run, PartitionReset offset)
     {
         if (offset.HasNoLaterRecord)
         {
@@ -100,32 +107,29 @@ internal static class OffsetReset
         }
     }
 
-    private static async Task ApplyAsync(KafkaClient client, GroupView group)
+    private static async Task ApplyAsync(KafkaClient client, GroupView group, List<PartitionReset> plan)
     {
-        string failure = $"Failed altering group offsets for the following partitions: [{string.Join(", ", group.Offsets.Select(offset => offset.Partition.ToString()))}]";
-        if (group.Type != GroupView.Share)
+        try
         {
-            try
-            {
-                await client.CommitOffsetsAsync(group.Id, OffsetsOf(group));
-                return;
-            }
-            catch (KafkaException e) when (e.Error != ErrorCode.RequestTimedOut)
+            await OffsetReset.ApplyAsync(client, group, plan);
+        }
+        catch (KafkaException e) when (e.Error != ErrorCode.RequestTimedOut)
+        {
+            string partitions = string.Join(", ", plan.Select(each => each.Partition));
+            string failure = $"Failed altering group offsets for the following partitions: [{partitions}]";
+            if (group.Type != GroupView.Share)
             {
                 throw new ToolException(failure, JavaText.ExceptionOf(e.Error)) { Advice = $"Cause: {e.Message}" };
             }
-        }
 
-        AlterShareGroupOffsetsResponse response = await client.SendAsync(Destination.Group(group.Id), OffsetRequests.AlterShareOffsets(group.Id, group.Offsets));
-        Check(response.ErrorCode, response.ErrorMessage);
-        response.Responses.ForEach(topic => topic.Partitions.ForEach(partition => Check(partition.ErrorCode, partition.ErrorMessage)));
-
-        void Check(ErrorCode error, string? message)
-        {
-            if (error != ErrorCode.None)
+            // Kafka's line begins with the broker's message alone.
+            string cause = ToolException.From(e)!.Message;
+            if (e.Partition is { } partition)
             {
-                throw new ToolException($"{message ?? JavaText.MessageOf(error)} {failure}", JavaText.ExceptionOf(error));
+                cause = cause.Replace($"{partition}: ", "", StringComparison.Ordinal);
             }
+
+            throw new ToolException($"{cause} {failure}", JavaText.ExceptionOf(e.Error));
         }
     }
 

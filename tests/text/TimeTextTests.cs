@@ -2,8 +2,10 @@ using Compat.Text.Times;
 
 namespace Compat.Text.Tests;
 
-public class TimeBoundTests
+public class TimeTextTests
 {
+    private static readonly TimeText Times = new(10_000_000);
+
     [Theory]
     [InlineData("2026-01-01", 1_767_225_600_000)]
     [InlineData("2026-01-01T00:00:10.654321Z", 1_767_225_610_654)]
@@ -11,8 +13,12 @@ public class TimeBoundTests
     [InlineData("Thu, 01 Jan 2026 00:00:00 GMT", 1_767_225_600_000)]
     [InlineData("1767225600000", 1_767_225_600_000)]
     [InlineData("@0", 0)]
+    [InlineData("2h", 2_800_000)]
+    [InlineData("-2h", 2_800_000)]
+    [InlineData("+2h", 17_200_000)]
+    [InlineData("-2147483648d", 0)]
     [InlineData("1969-12-31T23:59:59.999Z", 0)]
-    public void An_unambiguous_time_is_parsed(string text, long expected) => Assert.Equal(expected, TimeBound.Parse(text));
+    public void An_unambiguous_time_is_parsed(string text, long expected) => Assert.Equal(expected, Times.ParseStrictBound(text));
 
     [Theory]
     [InlineData("1767225600")]
@@ -21,6 +27,8 @@ public class TimeBoundTests
     [InlineData("1.5")]
     [InlineData("2026-02-31")]
     [InlineData("-1")]
+    [InlineData("+2147483647d")]
+    [InlineData("2026-01-01T00:00 02:00")]
     [InlineData("")]
-    public void Another_unit_or_an_ambiguous_date_is_refused(string text) => Assert.Null(TimeBound.Parse(text));
+    public void Another_unit_or_an_ambiguous_date_is_refused(string text) => Assert.Null(Times.ParseStrictBound(text));
 }

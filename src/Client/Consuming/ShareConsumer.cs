@@ -3,13 +3,13 @@ using Compat.Client.Peers;
 using Compat.Wire;
 using Compat.Wire.Messages;
 
-namespace Compat.Tools.Membership;
+namespace Compat.Client.Consuming;
 
 /// <summary>
 /// A member of a share group, with one share session per leader. It asks a leader for more only after the caller has finished that leader's previous
 /// records, so no record waits here while its lock runs out.
 /// </summary>
-internal sealed class ShareConsumer
+public sealed class ShareConsumer
 {
     private const int CloseEpoch = -1;
 
@@ -23,10 +23,13 @@ internal sealed class ShareConsumer
     private PeerResult<ShareFetchResponse>? _current;
     private int _failures;
 
+    /// <summary>Creates a consumer that joins its group at the first read.</summary>
     public ShareConsumer(KafkaClient client, ConsumerOptions options, string topic, Random random)
     {
-        (_client, _options, _channel) = (client, options, new LongPollChannel(client));
-        _member = new HeartbeatMember(client, options, new Subscription(topic), Uuid.Create(random), isShare: true);
+        _client = client;
+        _options = options;
+        _channel = new LongPollChannel(client);
+        _member = new HeartbeatMember(client, options, new Subscription(topic), Uuid.Create(random), HeartbeatProtocol.Share);
     }
 
     /// <summary>Waits for the next records, which are valid until the next call.</summary>
@@ -36,7 +39,7 @@ internal sealed class ShareConsumer
         while (true)
         {
             cancellation.ThrowIfCancellationRequested();
-            await _member.ApplyChangeAsync(assignment => Task.FromResult(_assigned = assignment.Partitions));
+            await _member.ApplyChangeAsync(ApplyAsync);
             if (_ready.TryDequeue(out AcquiredRecords? records))
             {
                 return records;
@@ -68,13 +71,23 @@ internal sealed class ShareConsumer
         }
 
         Session session = _sessions[records.Leader];
-        var partition = new ShareAcknowledgeRequest.AcknowledgePartition { PartitionIndex = records.Records.Partition.Partition, AcknowledgementBatches = records.Acknowledgements };
+        var partition = new ShareAcknowledgeRequest.AcknowledgePartition
+        {
+            PartitionIndex = records.Records.Partition.Partition,
+            AcknowledgementBatches = records.Acknowledgements,
+        };
         try
         {
-            ShareAcknowledgeResponse response = await SendAsync(session, session.Epoch, [new() { TopicId = records.TopicId, Partitions = [partition] }], CancellationToken.None);
+            ShareAcknowledgeResponse response = await SendAsync(
+                session, session.Epoch, [new() { TopicId = records.TopicId, Partitions = [partition] }], CancellationToken.None);
             KafkaException.ThrowIfError(response.ErrorCode, $"broker {session.Leader}", response.ErrorMessage);
             session.Advance();
-            return response.Responses is [{ Partitions: [{ ErrorCode: not ErrorCode.None } failed] }] ? failed.ErrorMessage ?? failed.ErrorCode.Message() : null;
+            if (response.Responses is [{ Partitions: [{ ErrorCode: not ErrorCode.None } failed] }])
+            {
+                return failed.ErrorMessage ?? failed.ErrorCode.Message();
+            }
+
+            return null;
         }
         catch (KafkaException e)
         {
@@ -89,15 +102,29 @@ internal sealed class ShareConsumer
     {
         // After a failure the broker does the same when the locks and the session expire.
         using var deadline = new CancellationTokenSource(limit, _client.Time);
-        IEnumerable<Task> closing = _sessions.Values.Where(session => session.Epoch > 0 || session.Fetch is not null).Select(session => SendAsync(session, CloseEpoch, [], deadline.Token));
+        IEnumerable<Task> closing = _sessions.Values.Where(session => session.Epoch > 0 || session.Fetch is not null)
+            .Select(session => SendAsync(session, CloseEpoch, [], deadline.Token));
         await Task.WhenAll(closing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await _member.CloseAsync(deadline.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await _channel.DisposeAsync();
     }
 
-    private async Task<ShareAcknowledgeResponse> SendAsync(Session session, int epoch, List<ShareAcknowledgeRequest.AcknowledgeTopic> topics, CancellationToken cancellation)
+    private Task ApplyAsync(Assignment assignment)
     {
-        var request = new ShareAcknowledgeRequest { GroupId = _options.GroupId, MemberId = _member.Id, ShareSessionEpoch = epoch, Topics = topics };
+        _assigned = assignment.Partitions;
+        return Task.CompletedTask;
+    }
+
+    private async Task<ShareAcknowledgeResponse> SendAsync(
+        Session session, int epoch, List<ShareAcknowledgeRequest.AcknowledgeTopic> topics, CancellationToken cancellation)
+    {
+        var request = new ShareAcknowledgeRequest
+        {
+            GroupId = _options.GroupId,
+            MemberId = _member.Id,
+            ShareSessionEpoch = epoch,
+            Topics = topics,
+        };
         return (await _channel.SendAsync(new Destination.Broker(session.Leader), _client.Request(request), cancellation)).Response;
     }
 
@@ -106,7 +133,8 @@ internal sealed class ShareConsumer
         _current?.Dispose();
         await StartFetchesAsync(cancellation);
         using var wake = CancellationTokenSource.CreateLinkedTokenSource(cancellation, _member.Changed);
-        Task[] events = [Task.Delay(Timeout.InfiniteTimeSpan, _client.Time, wake.Token), .. _sessions.Values.Select(session => session.Fetch).OfType<Task>()];
+        Task woken = Task.Delay(Timeout.InfiniteTimeSpan, _client.Time, wake.Token);
+        Task[] events = [woken, .. _sessions.Values.Select(session => session.Fetch).OfType<Task>()];
         if (events.Length == 1 && _assigned.Count > 0)
         {
             throw new KafkaException(ErrorCode.LeaderNotAvailable, "no assigned partition has a leader");
@@ -174,8 +202,10 @@ internal sealed class ShareConsumer
             request.ForgottenTopicsData.Add(new() { TopicId = source.TopicId, Partitions = [source.Partition.Partition] });
         }
 
-        PeerRequest<ShareFetchResponse> fetch = _client.Request(request) with { Timeout = _client.Options.RequestTimeout + TimeSpan.FromMilliseconds(request.MaxWaitMs) };
-        (session.Sources, session.SentAt) = (wanted, _client.Time.GetTimestamp());
+        PeerRequest<ShareFetchResponse> fetch =
+            _client.Request(request) with { Timeout = _client.Options.RequestTimeout + TimeSpan.FromMilliseconds(request.MaxWaitMs) };
+        session.Sources = wanted;
+        session.SentAt = _client.Time.GetTimestamp();
         session.Fetch = _channel.SendAsync(new Destination.Broker(session.Leader), fetch, CancellationToken.None);
     }
 
@@ -198,7 +228,8 @@ internal sealed class ShareConsumer
         {
             foreach (ShareFetchResponse.PartitionData data in topic.Partitions)
             {
-                Source? source = session.Sources.Find(each => each.TopicId == topic.TopicId && each.Partition.Partition == data.PartitionIndex);
+                Source? source =
+                    session.Sources.Find(each => each.TopicId == topic.TopicId && each.Partition.Partition == data.PartitionIndex);
                 if (source is not null && data.ErrorCode != ErrorCode.None)
                 {
                     failure = KafkaException.Of(source.Partition, data.ErrorCode, data.ErrorMessage);
@@ -210,7 +241,12 @@ internal sealed class ShareConsumer
             }
         }
 
-        _failures = failure is null ? 0 : throw failure;
+        if (failure is not null)
+        {
+            throw failure;
+        }
+
+        _failures = 0;
     }
 
     private sealed record Source(TopicPartition Partition, Uuid TopicId, int Leader);
@@ -227,8 +263,17 @@ internal sealed class ShareConsumer
 
         public long SentAt { get; set; }
 
-        public void Advance() => (Epoch, Fetch) = (Epoch == int.MaxValue ? 1 : Epoch + 1, null);
+        public void Advance()
+        {
+            Epoch = Epoch == int.MaxValue ? 1 : Epoch + 1;
+            Fetch = null;
+        }
 
-        public void Reset() => (Epoch, Fetch, Sources) = (0, null, []);
+        public void Reset()
+        {
+            Epoch = 0;
+            Fetch = null;
+            Sources = [];
+        }
     }
 }

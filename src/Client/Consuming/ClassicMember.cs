@@ -4,7 +4,7 @@ using Compat.Client.Peers;
 using Compat.Wire;
 using Compat.Wire.Messages;
 
-namespace Compat.Tools.Membership;
+namespace Compat.Client.Consuming;
 
 /// <summary>A member of a classic group. It gives up all partitions before each rebalance, which is valid with cooperative assignors too.</summary>
 internal sealed class ClassicMember(KafkaClient client, ConsumerOptions options, Subscription subscription) : Member(client, options)
@@ -22,28 +22,48 @@ internal sealed class ClassicMember(KafkaClient client, ConsumerOptions options,
     // The leader starts a rebalance when the partitions of the group's topics change.
     private (string[] Topics, HashSet<TopicPartition> Partitions)? _led;
 
-    protected override async Task<TimeSpan> StepAsync(CancellationToken cancellation)
+    private bool LeadsWithoutPartitions => _led is { Partitions.Count: 0 };
+
+    private protected override async Task<TimeSpan> StepAsync(CancellationToken cancellation)
     {
         bool isRefreshed = await subscription.RefreshAsync(Client, Options, force: false, cancellation);
         if (!_isJoined)
         {
             _isJoined = await JoinAsync(cancellation);
-            return !_isJoined ? Client.Options.Backoff.First : _led is { Partitions.Count: 0 } ? Client.Options.Backoff.Longest : Options.HeartbeatInterval;
+            if (!_isJoined)
+            {
+                return Client.Options.Backoff.First;
+            }
+
+            return LeadsWithoutPartitions ? Client.Options.Backoff.Longest : Options.HeartbeatInterval;
         }
 
-        var request = new HeartbeatRequest { GroupId = Options.GroupId!, GenerationId = Epoch, MemberId = Id, GroupInstanceId = Options.InstanceId };
+        var request = new HeartbeatRequest
+        {
+            GroupId = Options.GroupId!,
+            GenerationId = Epoch,
+            MemberId = Id,
+            GroupInstanceId = Options.InstanceId,
+        };
         ErrorCode error = (await Client.SendAsync(Coordinator, request, cancellation)).ErrorCode;
-        if (Succeeded(error) && !((isRefreshed || _led is { Partitions.Count: 0 }) && await HaveTopicsChangedAsync(cancellation)))
+        bool mustRejoin = !Succeeded(error);
+        if (!mustRejoin && (isRefreshed || LeadsWithoutPartitions))
+        {
+            mustRejoin = await HaveTopicsChangedAsync(cancellation);
+        }
+
+        if (!mustRejoin)
         {
             return Options.HeartbeatInterval;
         }
 
-        await AssignAsync(new Assignment([], IsLost: error is not (ErrorCode.None or ErrorCode.RebalanceInProgress), IsInterim: true), cancellation);
+        bool isLost = error is not (ErrorCode.None or ErrorCode.RebalanceInProgress);
+        await AssignAsync(new Assignment([], isLost, IsInterim: true), cancellation);
         _isJoined = false;
         return TimeSpan.Zero;
     }
 
-    protected override async Task LeaveAsync(CancellationToken cancellation)
+    private protected override async Task LeaveAsync(CancellationToken cancellation)
     {
         await _channel.DisposeAsync();
 
@@ -66,6 +86,17 @@ internal sealed class ClassicMember(KafkaClient client, ConsumerOptions options,
         message.Write(ref writer, Version);
         writer.Flush();
         return bytes.WrittenSpan.ToArray();
+    }
+
+    private static byte[] EncodeAssignment(List<TopicPartition> partitions)
+    {
+        var assignment = new ConsumerProtocolAssignment();
+        foreach (IGrouping<string, TopicPartition> topic in partitions.GroupBy(partition => partition.Topic))
+        {
+            assignment.AssignedPartitions.Add(new() { Topic = topic.Key, Partitions = [.. topic.Select(each => each.Partition)] });
+        }
+
+        return Encode(assignment);
     }
 
     private static T Decode<T>(ReadOnlyMemory<byte> bytes)
@@ -102,6 +133,8 @@ internal sealed class ClassicMember(KafkaClient client, ConsumerOptions options,
     {
         _joinedTopics = subscription.Names;
         byte[] metadata = Encode(new ConsumerProtocolSubscription { Topics = _joinedTopics, RackId = Options.Rack });
+        var protocols = Options.Assignors
+            .Select(name => new JoinGroupRequest.JoinGroupRequestProtocol { Name = name, Metadata = metadata });
         JoinGroupResponse joined = await SendHeldAsync(
             new JoinGroupRequest
             {
@@ -111,16 +144,21 @@ internal sealed class ClassicMember(KafkaClient client, ConsumerOptions options,
                 MemberId = Id,
                 GroupInstanceId = Options.InstanceId,
                 ProtocolType = ProtocolType,
-                Protocols = [.. Options.Assignors.Select(name => new JoinGroupRequest.JoinGroupRequestProtocol { Name = name, Metadata = metadata })],
+                Protocols = [.. protocols],
             },
             cancellation);
-        Id = joined.ErrorCode is ErrorCode.None or ErrorCode.MemberIdRequired ? joined.MemberId : Id;
+        if (joined.ErrorCode is ErrorCode.None or ErrorCode.MemberIdRequired)
+        {
+            Id = joined.MemberId;
+        }
+
         if (!Succeeded(joined.ErrorCode))
         {
             return false;
         }
 
-        (Epoch, _led) = (joined.GenerationId, null);
+        Epoch = joined.GenerationId;
+        _led = null;
         SyncGroupResponse synced = await SendHeldAsync(
             new SyncGroupRequest
             {
@@ -144,13 +182,15 @@ internal sealed class ClassicMember(KafkaClient client, ConsumerOptions options,
         return true;
     }
 
-    private async Task<List<SyncGroupRequest.SyncGroupRequestAssignment>> LeadAsync(JoinGroupResponse joined, CancellationToken cancellation)
+    private async Task<List<SyncGroupRequest.SyncGroupRequestAssignment>> LeadAsync(
+        JoinGroupResponse joined, CancellationToken cancellation)
     {
         List<Assignee> members = [];
         foreach (JoinGroupResponse.JoinGroupResponseMember member in joined.Members)
         {
             ConsumerProtocolSubscription wanted = Decode<ConsumerProtocolSubscription>(member.Metadata);
-            IEnumerable<TopicPartition> owned = wanted.OwnedPartitions.SelectMany(topic => topic.Partitions.Select(partition => new TopicPartition(topic.Topic, partition)));
+            IEnumerable<TopicPartition> owned = wanted.OwnedPartitions
+                .SelectMany(topic => topic.Partitions.Select(partition => new TopicPartition(topic.Topic, partition)));
             members.Add(new Assignee(member.MemberId, member.GroupInstanceId, [.. wanted.Topics], [.. owned]));
         }
 
@@ -161,22 +201,25 @@ internal sealed class ClassicMember(KafkaClient client, ConsumerOptions options,
         return joined.SkipAssignment ? [] : members.ConvertAll(member => new SyncGroupRequest.SyncGroupRequestAssignment
         {
             MemberId = member.Id,
-            Assignment = Encode(new ConsumerProtocolAssignment
-            {
-                AssignedPartitions =
-                [
-                    .. member.Assigned.GroupBy(partition => partition.Topic)
-                        .Select(topic => new ConsumerProtocolAssignment.TopicPartition { Topic = topic.Key, Partitions = [.. topic.Select(each => each.Partition)] }),
-                ],
-            }),
+            Assignment = EncodeAssignment(member.Assigned),
         });
     }
 
-    private async Task<bool> HaveTopicsChangedAsync(CancellationToken cancellation) =>
-        !subscription.Names.SequenceEqual(_joinedTopics) || (_led is { } led && !led.Partitions.SetEquals(await PartitionsAsync(led.Topics, cancellation)));
+    private async Task<bool> HaveTopicsChangedAsync(CancellationToken cancellation)
+    {
+        if (!subscription.Names.SequenceEqual(_joinedTopics))
+        {
+            return true;
+        }
 
-    private async Task<List<TopicPartition>> PartitionsAsync(string[] topics, CancellationToken cancellation) =>
-        [.. (await Client.DescribeTopicsAsync(topics, cancellation)).OrderBy(topic => topic.Name, StringComparer.Ordinal).SelectMany(topic => topic.TopicPartitions())];
+        return _led is { } led && !led.Partitions.SetEquals(await PartitionsAsync(led.Topics, cancellation));
+    }
+
+    private async Task<List<TopicPartition>> PartitionsAsync(string[] names, CancellationToken cancellation)
+    {
+        List<TopicMetadata> topics = await Client.DescribeTopicsAsync(names, cancellation);
+        return topics.SelectMany(topic => topic.TopicPartitions()).Sorted();
+    }
 
     private async Task<TResponse> SendHeldAsync<TResponse>(IRequest<TResponse> request, CancellationToken cancellation)
         where TResponse : class, IWireMessage<TResponse>, IResponse

@@ -1,19 +1,19 @@
 using Compat.Client.Cluster;
 using Compat.Wire;
 
-namespace Compat.Tools.Membership;
+namespace Compat.Client.Consuming;
 
 /// <summary>The partitions that a consumer owns from now on.</summary>
 /// <param name="Partitions">The partitions.</param>
 /// <param name="IsLost">Whether the previous ones may already have a new owner, so that their offsets must not be committed.</param>
 /// <param name="IsInterim">Whether the consumer only gives up its partitions before a rebalance.</param>
-internal sealed record Assignment(HashSet<TopicPartition> Partitions, bool IsLost = false, bool IsInterim = false);
+public sealed record Assignment(HashSet<TopicPartition> Partitions, bool IsLost = false, bool IsInterim = false);
 
 /// <summary>
 /// Decides which partitions a consumer owns. A protocol runs in the background, so heartbeats continue while the consumer is blocked on its output. It
 /// hands each new assignment to the consumer, and waits until the consumer has applied it.
 /// </summary>
-internal abstract class Member(KafkaClient client, ConsumerOptions options)
+public abstract class Member(KafkaClient client, ConsumerOptions options)
 {
     private readonly CancellationTokenSource _stop = new();
     private volatile CancellationTokenSource _changed = new();
@@ -30,11 +30,11 @@ internal abstract class Member(KafkaClient client, ConsumerOptions options)
     /// <summary>Cancelled when <see cref="ApplyChangeAsync"/> has work.</summary>
     public CancellationToken Changed => _changed.Token;
 
-    protected KafkaClient Client => client;
+    private protected KafkaClient Client => client;
 
-    protected ConsumerOptions Options => options;
+    private protected ConsumerOptions Options => options;
 
-    protected Destination Coordinator => Destination.Group(options.GroupId!);
+    private protected Destination Coordinator => Destination.Group(options.GroupId!);
 
     /// <summary>Applies a new assignment, if there is one. The first call starts the protocol.</summary>
     /// <exception cref="KafkaException">The protocol has failed.</exception>
@@ -53,7 +53,8 @@ internal abstract class Member(KafkaClient client, ConsumerOptions options)
         }
 
         await apply(_pending);
-        (_pending, _changed) = (null, new CancellationTokenSource());
+        _pending = null;
+        _changed = new CancellationTokenSource();
         _applied.SetResult();
     }
 
@@ -66,19 +67,20 @@ internal abstract class Member(KafkaClient client, ConsumerOptions options)
     }
 
     /// <summary>Runs one round of the protocol, and returns the time until the next one.</summary>
-    protected abstract Task<TimeSpan> StepAsync(CancellationToken cancellation);
+    private protected abstract Task<TimeSpan> StepAsync(CancellationToken cancellation);
 
-    protected virtual Task LeaveAsync(CancellationToken cancellation) => Task.CompletedTask;
+    private protected virtual Task LeaveAsync(CancellationToken cancellation) => Task.CompletedTask;
 
-    protected Task AssignAsync(Assignment assignment, CancellationToken cancellation)
+    private protected Task AssignAsync(Assignment assignment, CancellationToken cancellation)
     {
         var applied = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        (_applied, _pending) = (applied, assignment);
+        _applied = applied;
+        _pending = assignment;
         _ = _changed.CancelAsync();
         return applied.Task.WaitAsync(cancellation);
     }
 
-    protected void ThrowIfError(ErrorCode error, string? message = null)
+    private protected void ThrowIfError(ErrorCode error, string? message = null)
     {
         if (error != ErrorCode.None)
         {
@@ -95,7 +97,8 @@ internal abstract class Member(KafkaClient client, ConsumerOptions options)
                 TimeSpan pause;
                 try
                 {
-                    (pause, failures) = (await StepAsync(_stop.Token), 0);
+                    pause = await StepAsync(_stop.Token);
+                    failures = 0;
                 }
                 catch (KafkaException e) when (e.Error.IsRetriable())
                 {

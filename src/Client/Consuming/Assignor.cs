@@ -1,6 +1,6 @@
 using Compat.Wire;
 
-namespace Compat.Tools.Membership;
+namespace Compat.Client.Consuming;
 
 /// <summary>A member of a classic group, as its leader sees it.</summary>
 internal sealed record Assignee(string Id, string? InstanceId, HashSet<string> Topics, HashSet<TopicPartition> Owned)
@@ -17,24 +17,21 @@ internal static class Assignor
     private const string CooperativeSticky = "cooperative-sticky";
 
     /// <summary>The names for <c>partition.assignment.strategy</c>, which lists Java classes.</summary>
-    public static string[] NamesOf(string? classes) => string.IsNullOrEmpty(classes) ? [Range, CooperativeSticky] :
-    [
-        .. classes.Split(',', StringSplitOptions.TrimEntries).Select(name => name.Replace("org.apache.kafka.clients.consumer.", "", StringComparison.Ordinal) switch
+    public static string[] NamesOf(string? classes)
+    {
+        if (string.IsNullOrEmpty(classes))
         {
-            "RangeAssignor" or Range => Range,
-            "RoundRobinAssignor" or RoundRobin => RoundRobin,
-            "StickyAssignor" or Sticky => Sticky,
-            "CooperativeStickyAssignor" or CooperativeSticky => CooperativeSticky,
-            _ => throw new FormatException(
-                $"Invalid value {name} for configuration partition.assignment.strategy: use RangeAssignor, RoundRobinAssignor, StickyAssignor or CooperativeStickyAssignor"),
-        }).Distinct(),
-    ];
+            return [Range, CooperativeSticky];
+        }
+
+        return [.. classes.Split(',', StringSplitOptions.TrimEntries).Select(NameOf).Distinct()];
+    }
 
     /// <summary>Fills <see cref="Assignee.Assigned"/>. The partitions are sorted, and each has a subscriber.</summary>
     public static void Assign(string name, List<Assignee> members, List<TopicPartition> partitions)
     {
         // Static members come first, so that a restart with a new member id moves nothing.
-        members = [.. members.OrderBy(member => member.InstanceId is null ? $"1{member.Id}" : $"0{member.InstanceId}", StringComparer.Ordinal)];
+        members = [.. members.OrderBy(each => each.InstanceId is null).ThenBy(each => each.InstanceId ?? each.Id, StringComparer.Ordinal)];
         switch (name)
         {
             case Range:
@@ -48,6 +45,16 @@ internal static class Assignor
                 break;
         }
     }
+
+    private static string NameOf(string name) => name.Replace("org.apache.kafka.clients.consumer.", "", StringComparison.Ordinal) switch
+    {
+        "RangeAssignor" or Range => Range,
+        "RoundRobinAssignor" or RoundRobin => RoundRobin,
+        "StickyAssignor" or Sticky => Sticky,
+        "CooperativeStickyAssignor" or CooperativeSticky => CooperativeSticky,
+        _ => throw new FormatException($"Invalid value {name} for configuration partition.assignment.strategy: "
+            + "use RangeAssignor, RoundRobinAssignor, StickyAssignor or CooperativeStickyAssignor"),
+    };
 
     private static void AssignRanges(List<Assignee> members, List<TopicPartition> partitions)
     {
@@ -72,7 +79,8 @@ internal static class Assignor
                 turn++;
             }
 
-            members[turn++ % members.Count].Assigned.Add(partition);
+            members[turn % members.Count].Assigned.Add(partition);
+            turn++;
         }
     }
 
@@ -81,7 +89,9 @@ internal static class Assignor
         List<TopicPartition> free = [];
         foreach (TopicPartition partition in partitions)
         {
-            (members.Find(member => member.Owned.Contains(partition) && member.Topics.Contains(partition.Topic))?.Assigned ?? free).Add(partition);
+            Assignee? owner = members.Find(member => member.Owned.Contains(partition) && member.Topics.Contains(partition.Topic));
+            List<TopicPartition> target = owner?.Assigned ?? free;
+            target.Add(partition);
         }
 
         free.ForEach(partition => LeastLoaded(partition).Assigned.Add(partition));
@@ -89,7 +99,8 @@ internal static class Assignor
         {
             for (int i = member.Assigned.Count - 1; i >= 0; i--)
             {
-                if (LeastLoaded(member.Assigned[i]) is var other && other.Assigned.Count + 1 < member.Assigned.Count)
+                Assignee other = LeastLoaded(member.Assigned[i]);
+                if (other.Assigned.Count + 1 < member.Assigned.Count)
                 {
                     other.Assigned.Add(member.Assigned[i]);
                     member.Assigned.RemoveAt(i);
@@ -97,12 +108,19 @@ internal static class Assignor
             }
         }
 
-        // A partition that moves has no owner for one generation. Its previous owner gives it up and starts the next rebalance.
-        foreach (Assignee member in isCooperative ? members : [])
+        if (!isCooperative)
         {
-            member.Assigned.RemoveAll(partition => !member.Owned.Contains(partition) && members.Exists(other => other.Owned.Contains(partition)));
+            return;
         }
 
-        Assignee LeastLoaded(TopicPartition partition) => members.Where(member => member.Topics.Contains(partition.Topic)).MinBy(member => member.Assigned.Count)!;
+        // A partition that moves has no owner for one generation. Its previous owner gives it up and starts the next rebalance.
+        foreach (Assignee member in members)
+        {
+            member.Assigned.RemoveAll(partition =>
+                !member.Owned.Contains(partition) && members.Exists(other => other.Owned.Contains(partition)));
+        }
+
+        Assignee LeastLoaded(TopicPartition partition) =>
+            members.Where(member => member.Topics.Contains(partition.Topic)).MinBy(member => member.Assigned.Count)!;
     }
 }

@@ -1,0 +1,53 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Compat.Web.Console.Api;
+
+namespace Compat.Web.Console.DeadLetters;
+
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, GenerationMode = JsonSourceGenerationMode.Metadata)]
+[JsonSerializable(typeof(DeadLetterList))]
+[JsonSerializable(typeof(RedriveRequest))]
+[JsonSerializable(typeof(RedrivePlan))]
+internal sealed partial class DeadLetterJson : JsonSerializerContext;
+
+internal sealed record DeadLetterList(IReadOnlyList<DeadLetterTopic> Topics, IReadOnlyList<string> Missing);
+
+internal sealed record DeadLetterTopic(string Topic, long Waiting, long SentBack, bool Complete, IReadOnlyList<DeadLetterCause> Causes)
+{
+    /// <summary>What could not be counted. Only the reply for a single topic has it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Missing { get; init; }
+}
+
+/// <summary>The dead letters with one group, source and reason. Deliveries and the newest timestamp are their maximums.</summary>
+internal sealed record DeadLetterCause(string Group, string Source, string Reason, int Deliveries, long Count, long Newest);
+
+/// <summary>The options of <c>compat redrive</c>. Each is a text or a number.</summary>
+internal sealed record RedriveRequest(
+    JsonElement Source,
+    JsonElement Partition,
+    JsonElement Offsets,
+    JsonElement Group,
+    JsonElement Reason,
+    JsonElement Since,
+    JsonElement Before,
+    JsonElement Limit);
+
+internal sealed record RedrivePlan(
+    long Count, IReadOnlyList<RedriveTarget> Partitions, IReadOnlyList<LeftLetters> Left, IReadOnlyList<ListedLetter> Letters) : PlanReply;
+
+internal sealed record RedriveTarget(string Topic, int Partition, long Count);
+
+internal sealed record LeftLetters(string Reason, int Count);
+
+internal sealed record ListedLetter(
+    int Partition,
+    string Offset,
+    string Source,
+    int SourcePartition,
+    string SourceOffset,
+    string Group,
+    string Reason,
+    int Deliveries,
+    long Timestamp,
+    string? Problem);
