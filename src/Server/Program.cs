@@ -1,4 +1,5 @@
 using Compat.Server;
+using Compat.Server.Commands;
 
 string name = ProgramName.Read();
 return await (ToolProcess.StartByName(name, args) ?? RunCommandAsync(ProgramName.WithCommand(name, args)));

@@ -5,6 +5,10 @@ using Compat.Brokers.Hosting;
 using Compat.Images.LegacyTools;
 using Compat.Platform.Network;
 using Compat.Platform.Processes;
+using Compat.Server.Commands;
+using Compat.Server.Machine;
+using Compat.Server.Settings;
+using Compat.Server.States;
 using Compat.Tools;
 using Compat.Tools.Framework;
 

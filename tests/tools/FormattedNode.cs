@@ -2,7 +2,7 @@ using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Sources;
 using Compat.Brokers.Hosting;
 using Compat.Platform.Processes;
-using Compat.Server;
+using Compat.Server.Settings;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Compat.Tools.Tests;

@@ -2,7 +2,7 @@ using System.Text;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Sources;
 using Compat.Platform.Processes;
-using Compat.Server;
+using Compat.Server.Settings;
 using Compat.Text;
 
 namespace Compat.Brokers.Tests.Configuration;

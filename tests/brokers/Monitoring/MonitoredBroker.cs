@@ -6,7 +6,7 @@ using Compat.Brokers.Hosting;
 using Compat.Brokers.Tests.Configuration;
 using Compat.Brokers.Tests.Coverage;
 using Compat.Platform.Files;
-using Compat.Server;
+using Compat.Server.Startup;
 using Compat.Web;
 using Compat.Wire;
 using Compat.Wire.Messages;

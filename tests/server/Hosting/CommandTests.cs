@@ -1,6 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
 using Compat.Brokers.Tests.Hosting;
+using Compat.Server.Commands;
+using Compat.Server.Settings;
 
 namespace Compat.Server.Tests.Hosting;
 

@@ -1,5 +1,6 @@
 using Compat.Platform.Files;
 using Compat.Platform.Processes;
+using Compat.Server.States;
 
 namespace Compat.Server.Tests.Hosting;
 

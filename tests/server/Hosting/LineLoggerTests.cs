@@ -1,4 +1,5 @@
 using Compat.Brokers.Logging;
+using Compat.Server.Logging;
 using Microsoft.Extensions.Logging;
 
 namespace Compat.Server.Tests.Hosting;

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text;
+using Compat.Server.Logging;
 
 namespace Compat.Server.Tests.Hosting;
 

@@ -9,6 +9,7 @@ using Compat.Client.Reading;
 using Compat.Log.Configuration;
 using Compat.Platform.Files;
 using Compat.Platform.Network;
+using Compat.Server.Startup;
 using Compat.Wire;
 
 namespace Compat.Server.Tests.Released;

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Compat.Server.Secure;
 using Compat.Text;
 
 namespace Compat.Server.Tests.Security;

@@ -5,6 +5,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Compat.Platform.Files;
 using Compat.Security.Tls;
+using Compat.Server.Commands;
 using Compat.Server.Tests.Hosting;
 using Compat.Tools.Tests;
 using Microsoft.Extensions.Time.Testing;

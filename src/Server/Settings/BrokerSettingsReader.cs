@@ -1,0 +1,30 @@
+using Compat.Brokers.Configuration.Sources;
+using Compat.Images;
+using Compat.Platform.Processes;
+using Compat.Server.Commands;
+using Compat.Server.Machine;
+using Compat.Text;
+
+namespace Compat.Server.Settings;
+
+/// <summary>Collects a broker's settings from the command line, the environment and the files of this machine.</summary>
+internal static class BrokerSettingsReader
+{
+    /// <exception cref="FormatException">A source is malformed.</exception>
+    public static ImageSettings Read(CommandLine line)
+    {
+        IReadOnlyList<ConfigAssignment> overrides = OverrideSource.Parse(line.Overrides);
+        if (line.Users.Count > 0 || overrides.Any(assignment => assignment.IsSecret) || line.ImageCommand.Contains("--override"))
+        {
+            ProcessArguments.HideSecrets();
+        }
+
+        IReadOnlyDictionary<string, string> environment = HostMachine.ReadEnvironment();
+        IReadOnlyList<ConfigAssignment> inFile = line.ConfigFile is { } file ? PropertiesText.Parse(SavedText.Decode(HostMachine.ReadConfigFile(file)), file) : [];
+        return new ImageSettings(new ImageInputs(NodeSettingsReader.InputsOf(inFile, environment) with { Overrides = overrides }, environment)
+        {
+            Command = line.ImageCommand,
+            HasOwnFile = line.ConfigFile is not null,
+        });
+    }
+}

@@ -1,0 +1,86 @@
+using Compat.Brokers.Hosting;
+using Compat.Platform.Processes;
+using Compat.Seeding.Saving;
+
+namespace Compat.Server.States;
+
+/// <summary>Performs a save or a restore for the running brokers, on the thread of the command's connection.</summary>
+/// <param name="service">The brokers.</param>
+/// <param name="channel">The command's connection.</param>
+/// <param name="stopping">Cancelled when the process stops.</param>
+internal sealed class StateService(BrokerService service, ControlChannel channel, CancellationToken stopping)
+{
+    public void Serve()
+    {
+        using CancellationTokenRegistration registration = stopping.Register(channel.Dispose);
+        string response;
+        try
+        {
+            var request = StateRequest.Decode(channel.Receive());
+            StateReport report = request.Mode is { } mode ? Restore(mode, request) : Save(request);
+
+            // A warning may quote a client id, which must not become a line of its own.
+            IEnumerable<string> warnings = report.Warnings.Select(warning => warning.Replace('\n', ' '));
+            response = StateRequest.Done + string.Join('\n', warnings.Prepend(report.Summary));
+        }
+        catch (Exception e)
+        {
+            // No failure of a command may stop the broker.
+            response = StateRequest.Failed + e.Message;
+        }
+
+        channel.Send(response);
+    }
+
+    private StateReport Save(StateRequest request)
+    {
+        FrozenCluster cluster;
+        service.Turn.Wait(stopping);
+        try
+        {
+            cluster = FrozenCluster.Of(service.Brokers);
+        }
+        finally
+        {
+            service.Turn.Release();
+        }
+
+        using (cluster)
+        {
+            return DataDirectory.Save(cluster, channel, request.Options, HostMachine.Time, stopping);
+        }
+    }
+
+    private StateReport Restore(RestoreMode mode, StateRequest request)
+    {
+        service.Turn.Wait(stopping);
+        try
+        {
+            var restore = new RunningRestore(new RunningBrokers(service), HostMachine.CreateStorage(), HostMachine.Time, stopping);
+            var wanted = new RestoreRequest(mode, request.Name, ReceiveFile, request.Options.AllowsIncomplete);
+            return restore.RunAsync(wanted).GetAwaiter().GetResult();
+        }
+        finally
+        {
+            service.Turn.Release();
+        }
+    }
+
+    private void ReceiveFile(Stream file)
+    {
+        channel.Send("");
+        channel.Receive(file);
+    }
+
+    // BrokerService does not implement the interface itself, because every start would then load src/Seeding.
+    private sealed class RunningBrokers(BrokerService service) : IRunningBrokers
+    {
+        public IReadOnlyList<Broker> Brokers => service.Brokers;
+
+        public Task EndAsync() => service.EndAsync();
+
+        public Task StartAgainAsync(BrokerOptions[] options, PendingRestore? restore) => service.StartAgainAsync(options, restore);
+
+        public void Fail(Exception failure) => service.Fail(failure);
+    }
+}
