@@ -86,6 +86,32 @@ export interface ListedMember {
 
 export type MemberStatus = 'reading' | 'idle' | 'not-fetching' | 'rebalancing' | 'silent' | 'disconnected' | 'away' | 'no-holder';
 
+export interface MovePlan {
+    dryRun: boolean;
+    plan: string;
+    command: string | null;
+    partitionCount: number;
+    partitions: MovedPartition[];
+}
+
+export interface MoveRequest {
+    to?: string | null;
+    time?: unknown;
+    count?: number | string | null;
+    offset?: number | string | null;
+    topics?: (string | null)[] | null;
+    partitions?: (number | string | null)[] | null;
+}
+
+export interface MovedPartition {
+    topic: string;
+    partition: number;
+    old: number | null;
+    new: number | null;
+    lag: number | null;
+    note: string | null;
+}
+
 export interface StoredOffset {
     partition: number;
     offset: number;

@@ -1,0 +1,69 @@
+// Generated from the C# records. To update it, run PageTypesTests with UPDATE_PAGE_TYPES=1.
+
+export interface DeadLetterCause {
+    group: string;
+    source: string;
+    reason: string;
+    deliveries: number;
+    count: number;
+    newest: number;
+}
+
+export interface DeadLetterList {
+    topics: DeadLetterTopic[];
+    missing: string[];
+}
+
+export interface DeadLetterTopic {
+    topic: string;
+    waiting: number;
+    sentBack: number;
+    complete: boolean;
+    causes: DeadLetterCause[];
+    missing?: string[];
+}
+
+export interface LeftLetters {
+    reason: string;
+    count: number;
+}
+
+export interface ListedLetter {
+    partition: number;
+    offset: string;
+    source: string;
+    sourcePartition: number;
+    sourceOffset: string;
+    group: string;
+    reason: string;
+    deliveries: number;
+    timestamp: number;
+    problem: string | null;
+}
+
+export interface RedrivePlan {
+    dryRun: boolean;
+    plan: string;
+    command: string | null;
+    count: number;
+    partitions: RedriveTarget[];
+    left: LeftLetters[];
+    letters: ListedLetter[];
+}
+
+export interface RedriveRequest {
+    source?: unknown;
+    partition?: unknown;
+    offsets?: unknown;
+    group?: unknown;
+    reason?: unknown;
+    since?: unknown;
+    before?: unknown;
+    limit?: unknown;
+}
+
+export interface RedriveTarget {
+    topic: string;
+    partition: number;
+    count: number;
+}
