@@ -4,6 +4,7 @@ namespace Compat.Operations.Pulling;
 internal sealed class PullLimits(PullOptions options, TimeProvider time)
 {
     private const int SmallestFetch = 16 << 10, LargestFetch = 1 << 20;
+    private const double MaxPauseSeconds = 24 * 60 * 60;
 
     // A pause, for example during a failover, earns no larger burst than this.
     private const double SecondsOfCredit = 0.05;
@@ -42,6 +43,6 @@ internal sealed class PullLimits(PullOptions options, TimeProvider time)
     public TimeSpan PauseAfter(long bytes, double sentAt)
     {
         _dueSeconds = Math.Max(_dueSeconds, sentAt - SecondsOfCredit) + ((double)bytes / Rate);
-        return TimeSpan.FromSeconds(Math.Clamp(_dueSeconds - Seconds, 0, TimeSpan.SecondsPerDay));
+        return TimeSpan.FromSeconds(Math.Clamp(_dueSeconds - Seconds, 0, MaxPauseSeconds));
     }
 }
