@@ -154,6 +154,13 @@ internal static class AclsTool
                 }
             }
 
+            // A resource's rules share one request, so that a failed request cannot separate its Allow and Deny rules.
+            if (missing.Count > 0 && missing.Count + rules.Count > MaxRulesPerRequest)
+            {
+                await CreateAsync(run, client, missing);
+                missing.Clear();
+            }
+
             if (rules.Count > 0)
             {
                 run.Out.WriteLine($"Adding ACLs for resource `{resource}`: \n {Lines(rules)}\n");
@@ -161,9 +168,9 @@ internal static class AclsTool
             }
         }
 
-        foreach (Acl[] batch in missing.Chunk(MaxRulesPerRequest))
+        if (missing.Count > 0)
         {
-            await CreateAsync(run, client, [.. batch]);
+            await CreateAsync(run, client, missing);
         }
     }
 
