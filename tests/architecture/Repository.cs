@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics;
 
 namespace Compat.Architecture.Tests;
@@ -30,26 +31,38 @@ internal static class Repository
     /// </summary>
     private static List<string> ListFiles()
     {
-        IEnumerable<string> paths = Directory.Exists(PathOf(".git")) || File.Exists(PathOf(".git"))
-            ? GitFiles()
-            : Directory.EnumerateFiles(Root, "*", SearchOption.AllDirectories)
+        IEnumerable<string> paths = GitFiles()
+            ?? Directory.EnumerateFiles(Root, "*", SearchOption.AllDirectories)
                 .Select(path => Path.GetRelativePath(Root, path).Replace('\\', '/'));
         return [.. paths.Where(IsOurs).Where(path => File.Exists(PathOf(path))).Distinct().Order(StringComparer.Ordinal)];
     }
 
     private static bool IsOurs(string path) => !path.Split('/').Any(GeneratedFolders.Contains);
 
-    private static string[] GitFiles()
+    /// <summary>Null if this is no clone, git is not installed, or git refuses a clone that belongs to another user.</summary>
+    private static string[]? GitFiles()
     {
+        if (!Path.Exists(PathOf(".git")))
+        {
+            return null;
+        }
+
         ProcessStartInfo start = new("git")
         {
             WorkingDirectory = Root,
             RedirectStandardOutput = true,
             ArgumentList = { "ls-files", "--cached", "--others", "--exclude-standard", "-z" },
         };
-        using Process git = Process.Start(start) ?? throw new InvalidOperationException("git did not start");
-        string output = git.StandardOutput.ReadToEnd();
-        git.WaitForExit();
-        return output.Split('\0', StringSplitOptions.RemoveEmptyEntries);
+        try
+        {
+            using Process git = Process.Start(start)!;
+            string output = git.StandardOutput.ReadToEnd();
+            git.WaitForExit();
+            return git.ExitCode == 0 ? output.Split('\0', StringSplitOptions.RemoveEmptyEntries) : null;
+        }
+        catch (Win32Exception)
+        {
+            return null;
+        }
     }
 }

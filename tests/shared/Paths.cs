@@ -16,19 +16,4 @@ internal static class Paths
 
     /// <summary>The folder of the calling source file.</summary>
     public static string SourceFolder([CallerFilePath] string file = "") => Path.GetDirectoryName(file)!;
-
-    /// <summary>Looks for a file or folder in every folder above the tests, also outside the repository; null if there is none.</summary>
-    public static string? FindAbove(string name)
-    {
-        for (DirectoryInfo? folder = new(Output); folder is not null; folder = folder.Parent)
-        {
-            string path = Path.Combine(folder.FullName, name);
-            if (Path.Exists(path))
-            {
-                return path;
-            }
-        }
-
-        return null;
-    }
 }

@@ -3,17 +3,24 @@ using System.Text.Json;
 namespace Compat.Tests;
 
 /// <summary>
-/// Recorded conversations with Apache Kafka 4.4. They are read from <c>shared/transcripts</c> beside a folder above the project; without them a test is skipped.
+/// Apache Kafka 4.4's schemas and recorded responses, from the folder that COMPAT_RECORDINGS names. They are not part of the repository,
+/// so a test that reads them has the trait Needs=Recordings.
 /// </summary>
 internal static class Recordings
 {
-    private const string Folder = "shared/transcripts";
+    private const string Variable = "COMPAT_RECORDINGS";
 
-    /// <summary>The lines of a recording, without the first, which says how it was made.</summary>
-    public static List<JsonElement> Read(string name)
+    /// <summary>The path of a file or folder. The test is skipped without the variable, and fails if the path does not exist.</summary>
+    public static string PathOf(string name)
     {
-        string? path = Paths.FindAbove($"{Folder}/{name}");
-        Assert.SkipWhen(path is null, $"{Folder}/{name} is beside no folder above the tests.");
-        return [.. File.ReadLines(path).Skip(1).Select(line => JsonElement.Parse(line))];
+        string folder = Environment.GetEnvironmentVariable(Variable) ?? "";
+        Assert.SkipWhen(folder.Length == 0, $"Set {Variable} to a folder with recordings of Apache Kafka.");
+        string path = Path.GetFullPath(Path.Combine(folder, name), Paths.Repository);
+        Assert.True(Path.Exists(path), $"{path} does not exist. Check {Variable}.");
+        return path;
     }
+
+    /// <summary>The lines of a transcript, without the first, which says how it was made.</summary>
+    public static List<JsonElement> Read(string name) =>
+        [.. File.ReadLines(PathOf($"transcripts/{name}")).Skip(1).Select(line => JsonElement.Parse(line))];
 }

@@ -4,10 +4,7 @@ using Compat.Wire;
 
 namespace Compat.Brokers.Tests.Access;
 
-/// <summary>
-/// Tables of what Apache Kafka 4.4 answers to clients that lack a right, read from <c>shared/transcripts</c> beside a folder above the project; without them the
-/// tests are skipped.
-/// </summary>
+/// <summary>Recorded tables of Apache Kafka's responses to clients that lack a permission.</summary>
 internal static class AccessTable
 {
     /// <summary>What stands where an answer made no difference.</summary>
@@ -16,23 +13,9 @@ internal static class AccessTable
     /// <summary>What stands for a list that is empty because of a lacking right.</summary>
     public const string LeftOut = "left out";
 
-    private const string Tables = "shared/transcripts/security";
-
     /// <summary>The lines of a table, by their columns.</summary>
-    public static IEnumerable<string[]> Read(string table)
-    {
-        for (DirectoryInfo? folder = new(AppContext.BaseDirectory); folder is not null; folder = folder.Parent)
-        {
-            string file = Path.Combine(folder.FullName, Tables, table);
-            if (File.Exists(file))
-            {
-                return File.ReadLines(file).Skip(1).Select(line => line.Split('\t'));
-            }
-        }
-
-        Assert.Skip($"{Tables} is beside no folder above the tests.");
-        return [];
-    }
+    public static IEnumerable<string[]> Read(string table) =>
+        File.ReadLines(Recordings.PathOf($"transcripts/security/{table}")).Skip(1).Select(line => line.Split('\t'));
 
     /// <summary>A name as in TOPIC_AUTHORIZATION_FAILED.</summary>
     public static T Parse<T>(string name)

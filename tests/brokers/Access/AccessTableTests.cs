@@ -1,4 +1,6 @@
+using System.Collections;
 using System.Reflection;
+using Compat.Brokers.Requests;
 using Compat.Brokers.Tests.Transport;
 using Compat.Wire;
 
@@ -14,9 +16,17 @@ public class AccessTableTests
         ApiKey.DescribeUserScramCredentials,
     ];
 
+    // Without permission, these APIs omit entries from the response or serve only the caller's own tokens.
+    private static readonly ApiKey[] NeverRefused =
+    [
+        ApiKey.ListGroups, ApiKey.ListTransactions, ApiKey.DescribeLogDirs, ApiKey.DescribeCluster,
+        ApiKey.CreateDelegationToken, ApiKey.DescribeDelegationToken,
+    ];
+
     private static readonly MethodInfo Ask = typeof(TestClient).GetMethod(nameof(TestClient.AskAsync))!;
 
     [Fact]
+    [Trait("Needs", "Recordings")]
     public async Task Without_any_right_every_version_is_refused_as_by_Kafka()
     {
         await using EchoBroker broker = await EchoBroker.StartAsync();
@@ -39,6 +49,7 @@ public class AccessTableTests
     }
 
     [Fact]
+    [Trait("Needs", "Recordings")]
     public async Task Each_right_opens_what_it_opens_in_Kafka()
     {
         await using EchoBroker broker = await EchoBroker.StartAsync();
@@ -79,8 +90,58 @@ public class AccessTableTests
     {
         await using EchoBroker broker = await EchoBroker.StartAsync(isController);
         Assert.All(broker.Handlers.All, handler => Assert.True(
-            handler is Brokers.Requests.IFrontHandler || ApiCatalog.Get(handler.Key).Permissions.IsEmpty || OwnWays.Contains(handler.Key), $"{handler.Key} is open to everybody"));
+            handler is IFrontHandler || ApiCatalog.Get(handler.Key).Permissions.IsEmpty || OwnWays.Contains(handler.Key), $"{handler.Key} is open to everybody"));
     }
+
+    [Fact]
+    public async Task Every_version_is_refused_without_ACLs_and_served_with_the_permissions_of_its_schema_page()
+    {
+        await using EchoBroker broker = await EchoBroker.StartAsync();
+        List<string> wrong = [];
+        foreach (ApiHandler handler in broker.Handlers.All)
+        {
+            Permission[] permissions = [.. ApiCatalog.Get(handler.Key).Permissions];
+            if (permissions.Length == 0 || OwnWays.Contains(handler.Key) || NeverRefused.Contains(handler.Key))
+            {
+                continue;
+            }
+
+            await broker.SetRulesAsync();
+            await CheckAsync(handler, isRefused: true);
+            await broker.SetRulesAsync([.. permissions.Select(permission => (permission.Resource, permission.Operation, true))]);
+            await CheckAsync(handler, isRefused: false);
+        }
+
+        Assert.True(wrong.Count == 0, string.Join('\n', wrong));
+
+        async Task CheckAsync(ApiHandler handler, bool isRefused)
+        {
+            string variant = handler.Key switch
+            {
+                ApiKey.DescribeConfigs or ApiKey.AlterConfigs or ApiKey.IncrementalAlterConfigs => "configs, topic",
+                ApiKey.DeleteTopics => "delete topic",
+                _ => "",
+            };
+            for (short version = handler.MinVersion; version <= handler.MaxVersion; version++)
+            {
+                object response = await AskAsync(broker, handler.Key, version, variant);
+                if (response is string || HasAuthorizationError(response) != isRefused)
+                {
+                    wrong.Add($"{handler.Key} v{version} is not {(isRefused ? "refused" : "served")} {response as string}");
+                }
+            }
+        }
+    }
+
+    private static bool HasAuthorizationError(object? value) => value switch
+    {
+        ErrorCode code => code.ToString().EndsWith("AuthorizationFailed", StringComparison.Ordinal),
+        null or ValueType => false,
+        IList list => list.Cast<object>().Any(HasAuthorizationError),
+        _ => value.GetType().Namespace == "Compat.Wire.Messages" && value.GetType()
+            .GetProperties(BindingFlags.Public | BindingFlags.Instance)
+            .Any(property => HasAuthorizationError(property.GetValue(value))),
+    };
 
     private static IEnumerable<string[]> Read(EchoBroker broker, string table) => AccessTable.Read(table)
         .Where(row => AccessTable.Parse<ApiKey>(row[0]) is var key && !OwnWays.Contains(key) && broker.Handlers.Find((short)key) is not null);

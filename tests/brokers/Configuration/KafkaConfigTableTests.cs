@@ -5,14 +5,10 @@ using Compat.Wire.Messages;
 
 namespace Compat.Brokers.Tests.Configuration;
 
-/// <summary>
-/// Holds what DescribeConfigs says against tables of what Apache Kafka 4.4 says. They are read from <c>shared/transcripts</c> beside a
-/// folder above the project; without them the tests are skipped.
-/// </summary>
+/// <summary>Compares DescribeConfigs with recorded tables of Apache Kafka's responses.</summary>
+[Trait("Needs", "Recordings")]
 public class KafkaConfigTableTests
 {
-    private const string Tables = "shared/transcripts/security/configs";
-
     /// <summary>What differs because this broker does, with the columns that do.</summary>
     private static readonly Dictionary<string, string[]> OwnWays = new()
     {
@@ -91,19 +87,7 @@ public class KafkaConfigTableTests
         where columns[0] != Pending
         select new Row(columns[0], columns[1], columns[2] == "None" ? null : columns[2], columns[4], columns[5], columns[6], columns[7]);
 
-    private static string Folder()
-    {
-        for (DirectoryInfo? folder = new(AppContext.BaseDirectory); folder is not null; folder = folder.Parent)
-        {
-            if (Directory.Exists(Path.Combine(folder.FullName, Tables)))
-            {
-                return Path.Combine(folder.FullName, Tables);
-            }
-        }
-
-        Assert.Skip($"{Tables} is beside no folder above the tests.");
-        return "";
-    }
+    private static string Folder() => Recordings.PathOf("transcripts/security/configs");
 
     private static Row Of(DescribeConfigsResponse.DescribeConfigsResourceResult entry) => new(
         entry.Name,

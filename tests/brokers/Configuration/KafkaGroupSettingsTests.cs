@@ -6,6 +6,7 @@ using Compat.Brokers.Configuration.Resources;
 namespace Compat.Brokers.Tests.Configuration;
 
 /// <summary>Holds what values of a group's settings are answered with against what Apache Kafka 4.4 answers.</summary>
+[Trait("Needs", "Recordings")]
 public class KafkaGroupSettingsTests
 {
     [Fact]

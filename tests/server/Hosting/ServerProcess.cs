@@ -58,9 +58,9 @@ internal sealed partial class ServerProcess : IDisposable
         }
     }
 
-    /// <summary>Sends a signal, such as TERM.</summary>
+    /// <summary>Sends a signal, such as TERM. It uses the shell's kill, because minimal systems lack the program.</summary>
     public async Task SignalAsync(string name) =>
-        Assert.Equal(0, (await ChildProcess.RunAsync("kill", [$"-{name}", Id.ToString(CultureInfo.InvariantCulture)]))?.ExitCode);
+        Assert.Equal(0, (await ChildProcess.RunAsync("sh", ["-c", $"kill -{name} {Id}"]))?.ExitCode);
 
     /// <summary>Waits for the end of the process and returns its exit code.</summary>
     public async Task<int> ExitAsync(TimeSpan? limit = null)

@@ -4,6 +4,7 @@ using Compat.Wire.Generator.Model;
 namespace Compat.Wire.Tests.Schemas;
 
 /// <summary>Holds the pages against Kafka's own description of its messages, when that is at hand.</summary>
+[Trait("Needs", "Recordings")]
 public class KafkaSchemaTests
 {
     private static readonly JsonDocumentOptions WithComments = new() { CommentHandling = JsonCommentHandling.Skip };
@@ -47,16 +48,7 @@ public class KafkaSchemaTests
         Assert.All(facts, fact => Assert.Equal(fact.Value, fact.Key.IsRetriable()));
     }
 
-    private static string FactsFolder()
-    {
-        string? folder = Environment.GetEnvironmentVariable("KAFKA_SCHEMAS") is { Length: > 0 } named ? named : Paths.FindAbove("shared/protocol");
-        if (folder is null)
-        {
-            Assert.Skip("KAFKA_SCHEMAS names no folder with Kafka's schemas.");
-        }
-
-        return folder;
-    }
+    private static string FactsFolder() => Recordings.PathOf("protocol");
 
     private static Dictionary<string, JsonElement> LoadFacts()
     {

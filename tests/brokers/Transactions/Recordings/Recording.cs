@@ -33,14 +33,6 @@ internal sealed class Recording
     /// <summary>What clients asked, in their order.</summary>
     public List<RecordedRequest> Requests { get; }
 
-    /// <summary>The folder of the recordings; skips the test when there is none.</summary>
-    public static string Folder()
-    {
-        string? folder = Environment.GetEnvironmentVariable("KAFKA_CONVERSATIONS");
-        Assert.SkipWhen(string.IsNullOrEmpty(folder), "KAFKA_CONVERSATIONS names no folder with recorded conversations.");
-        return folder!;
-    }
-
     public static Recording Read(string folder, string name)
     {
         var requests = new List<RecordedRequest>();

@@ -1,6 +1,7 @@
 namespace Compat.Brokers.Tests.Transactions.Recordings;
 
 /// <summary>Holds the broker against what Apache Kafka was recorded to answer, when the recordings are at hand.</summary>
+[Trait("Needs", "Recordings")]
 public class RecordingTests
 {
     /// <summary>Where Kafka errs: the end of a recording's name, the case, and what is right.</summary>
@@ -24,7 +25,7 @@ public class RecordingTests
     [Fact]
     public async Task Every_request_of_a_transaction_is_answered_as_by_Kafka()
     {
-        string folder = Recording.Folder();
+        string folder = Compat.Tests.Recordings.PathOf("transcripts/transactions");
         var differences = new List<string>();
         int answers = 0;
         foreach (string path in Directory.EnumerateFiles(folder, "*.jsonl", SearchOption.AllDirectories).Order())

@@ -9,6 +9,7 @@ using Compat.Wire.Messages;
 namespace Compat.Coordination.Tests.Groups.Streams;
 
 /// <summary>What Apache Kafka 4.4 answered and logged, held against what is answered and logged here.</summary>
+[Trait("Needs", "Recordings")]
 public sealed class StreamsRecordingTests
 {
     private static readonly JsonSerializerOptions Options = new(JsonSerializerDefaults.Web);
