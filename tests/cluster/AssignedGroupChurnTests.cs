@@ -11,6 +11,7 @@ namespace Compat.Cluster.Tests;
 /// Members of a group with group.protocol=consumer join, leave and crash while three brokers are killed in turn. With COMPAT_FAULT_SCALE=10 they are fifty, for
 /// two minutes.
 /// </summary>
+[Trait("Needs", "Time")]
 public class AssignedGroupChurnTests
 {
     private const string Topic = "assigned";

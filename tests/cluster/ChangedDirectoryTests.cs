@@ -12,6 +12,7 @@ namespace Compat.Cluster.Tests;
 /// One of three brokers comes back with log directories that are not what it left, while everything goes on. Each time it has to copy what it lacks,
 /// and be in sync with all of its replicas again.
 /// </summary>
+[Trait("Needs", "Time")]
 public class ChangedDirectoryTests
 {
     private const int Count = 3;

@@ -4,6 +4,7 @@ using Compat.Cluster.Tests.Workloads;
 namespace Compat.Cluster.Tests;
 
 /// <summary>The compose files of Apache Kafka's image: with our image in the place of Apache's, the same environments are the same clusters.</summary>
+[Trait("Needs", "Time")]
 public class ComposeTests
 {
     [Fact]

@@ -9,6 +9,7 @@ namespace Compat.Cluster.Tests;
 /// One of two devices of one of three brokers fails under load. What was in it leaves the in-sync sets and stays away, so that nobody waits for
 /// it, and everything goes on; after a restart with the device it is there again.
 /// </summary>
+[Trait("Needs", "Time")]
 public class DeadDiskTests
 {
     private const int Count = 3;

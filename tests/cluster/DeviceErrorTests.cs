@@ -5,6 +5,7 @@ using Compat.Log.Tests.Faults;
 namespace Compat.Cluster.Tests;
 
 /// <summary>One of two devices fails its flushes: its partition acknowledges nothing any more, the other one serves on.</summary>
+[Trait("Needs", "Time")]
 public class DeviceErrorTests
 {
     private static readonly string[] Settings = ["log.dirs=/a,/b", "log.flush.interval.messages=1"];

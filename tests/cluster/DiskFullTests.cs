@@ -6,6 +6,7 @@ using Confluent.Kafka;
 namespace Compat.Cluster.Tests;
 
 /// <summary>A device without room, again and again: writes are refused, reads go on, and writing goes on with the room.</summary>
+[Trait("Needs", "Time")]
 public class DiskFullTests
 {
     private static readonly TimeSpan WritableAgain = TimeSpan.FromSeconds(5);

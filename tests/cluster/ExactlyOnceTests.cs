@@ -14,6 +14,7 @@ namespace Compat.Cluster.Tests;
 /// Four copies of an application read, transform and write in transactions of up to 750 records, while brokers, the coordinator and copies are killed:
 /// every record has exactly one committed result.
 /// </summary>
+[Trait("Needs", "Time")]
 public class ExactlyOnceTests(ITestOutputHelper output)
 {
     private const int Copies = 4;

@@ -11,6 +11,7 @@ namespace Compat.Cluster.Tests;
 /// Three processes under clients that go on whatever happens to one of them: its end in every manner, and its coming back. How long
 /// clients wait is measured by <c>compat-load failover</c>; here it is what they see.
 /// </summary>
+[Trait("Needs", "Time")]
 public class FailoverTests
 {
     private const string Topic = "failover";

@@ -8,6 +8,7 @@ using Confluent.Kafka.Admin;
 namespace Compat.Cluster.Tests;
 
 /// <summary>Members of groups of every kind join, leave and end without a word, while three brokers coordinate them and records come in.</summary>
+[Trait("Needs", "Time")]
 public class GroupChurnTests
 {
     private const int SessionTimeoutMs = 2_000;

@@ -5,6 +5,7 @@ using Compat.Cluster.Tests.Workloads;
 namespace Compat.Cluster.Tests;
 
 /// <summary>kill -9 of the real process while clients write and read: the page cache outlives it, so nothing is lost.</summary>
+[Trait("Needs", "Time")]
 public class KillTests
 {
     [Fact]

@@ -12,6 +12,7 @@ namespace Compat.Cluster.Tests;
 /// Replicas leave until one is left, and that one comes back without its disk. With eligible leader replicas (KIP-966), which new clusters have,
 /// another that has everything acknowledged leads. Without them the partition has no leader until an operator accepts a loss, which the check has to see.
 /// </summary>
+[Trait("Needs", "Time")]
 public class LastReplicaTests
 {
     private const string Topic = "last";

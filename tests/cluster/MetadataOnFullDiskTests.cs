@@ -8,6 +8,7 @@ namespace Compat.Cluster.Tests;
 /// A device without room under the metadata log: a change is refused or made whole, the broker lives and is read from, and whatever
 /// was wanted is there within seconds of room.
 /// </summary>
+[Trait("Needs", "Time")]
 public class MetadataOnFullDiskTests
 {
     private const string Kept = "kept";

@@ -9,6 +9,7 @@ using Confluent.Kafka;
 namespace Compat.Cluster.Tests;
 
 /// <summary>The power goes: with flush.messages=1 nothing acknowledged is lost, without it at most the end of each partition.</summary>
+[Trait("Needs", "Time")]
 public class PowerLossTests
 {
     private const string FlushEachRecord = "log.flush.interval.messages=1";

@@ -15,6 +15,7 @@ namespace Compat.Cluster.Tests;
 /// Twenty workers of a share group, one in ten of which fails or crashes, while brokers are killed: every record is done or a dead letter, and none is delivered
 /// more often than its limit and the kills since its first delivery.
 /// </summary>
+[Trait("Needs", "Time")]
 public class QueueTests
 {
     private const string Topic = "queue";

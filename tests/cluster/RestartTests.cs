@@ -6,6 +6,7 @@ using Compat.Cluster.Tests.Workloads;
 namespace Compat.Cluster.Tests;
 
 /// <summary>Restarts in quick succession under load: no start hangs, and with retries no producer sees an error.</summary>
+[Trait("Needs", "Time")]
 public class RestartTests
 {
     [Fact]

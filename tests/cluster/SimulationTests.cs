@@ -4,6 +4,7 @@ namespace Compat.Cluster.Tests;
 /// Whole clusters in virtual time (tests/simulation): the first seeds pass, and each deliberate mistake is found.
 /// A seed that fails says how to run it again.
 /// </summary>
+[Trait("Needs", "Time")]
 public class SimulationTests
 {
     private const int SeedsOfEach = 4;

@@ -8,6 +8,7 @@ namespace Compat.Cluster.Tests;
 /// One of three disks takes its time for each write. What has no replica there does not feel it; what has one does until that replica has left
 /// the in-sync set, which is how the check is seen to measure something.
 /// </summary>
+[Trait("Needs", "Time")]
 public class SlowDiskTests
 {
     private const string Elsewhere = "elsewhere";

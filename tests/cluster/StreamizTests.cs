@@ -13,6 +13,7 @@ namespace Compat.Cluster.Tests;
 /// An application of Streamiz.Kafka.Net counts words with EXACTLY_ONCE while it is killed, and then the coordinator of its transactions: each word is
 /// counted once.
 /// </summary>
+[Trait("Needs", "Time")]
 public sealed class StreamizTests : IDisposable
 {
     private const string Words = "words";

@@ -9,6 +9,7 @@ namespace Compat.Cluster.Tests;
 /// A topic made, filled, read and deleted again and again, while clients go on writing to its name and reading from it: no record of
 /// a former one is seen, and nothing stays behind.
 /// </summary>
+[Trait("Needs", "Time")]
 public class TopicLifeTests
 {
     private const string Topic = "again";

@@ -4,6 +4,7 @@ using Compat.Load.CommandLine;
 namespace Compat.Load.Tests;
 
 /// <summary>What measures three brokers, on three brokers, with hardly anything to do.</summary>
+[Trait("Needs", "Time")]
 public class ClusterRunTests
 {
     private static readonly string Command = $"dotnet {Path.Combine(AppContext.BaseDirectory, "compat.dll")}";

@@ -10,6 +10,7 @@ namespace Compat.Brokers.Tests.Hostile;
 /// Requests with bytes changed, cut off, repeated and added, as many as the budget allows. COMPAT_FUZZ_FRAMES is the budget,
 /// COMPAT_FUZZ_SEED begins elsewhere; a failure says how to run it again.
 /// </summary>
+[Trait("Needs", "Time")]
 public class FuzzTests
 {
     private const int DefaultFrames = 20_000;

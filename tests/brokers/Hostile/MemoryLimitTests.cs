@@ -15,6 +15,7 @@ namespace Compat.Brokers.Tests.Hostile;
 /// output says how much memory it took.
 /// </summary>
 [Collection(MemoryCollection.Name)]
+[Trait("Needs", "Time")]
 public sealed class MemoryLimitTests : IDisposable
 {
     private const int Clients = 100;

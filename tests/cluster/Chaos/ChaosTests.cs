@@ -16,6 +16,7 @@ public class ChaosTests(ITestOutputHelper output)
     };
 
     [Fact]
+    [Trait("Needs", "Time")]
     public async Task Nothing_is_lost_doubled_or_reordered_by_faults_of_a_few_seconds()
     {
         ChaosOptions options = new()
@@ -33,6 +34,7 @@ public class ChaosTests(ITestOutputHelper output)
     // Lost at the end of a partition or within it, by whether anybody has written to it afterwards.
     [InlineData(nameof(ChaosMutant.LeaderAcks), "isolate", nameof(AnomalyKind.LostWrite), nameof(AnomalyKind.Unseen))]
     [InlineData(nameof(ChaosMutant.NoDeduplication), "drop", nameof(AnomalyKind.Duplicate))]
+    [Trait("Needs", "Time")]
     public async Task A_mistake_is_found(string mutant, string kind, params string[] anomalies)
     {
         ChaosOptions options = new()

@@ -15,6 +15,7 @@ public sealed class QuorumSimulationTests(ITestOutputHelper output)
     private const int SeedsForSlowDisks = 40;
 
     [Fact]
+    [Trait("Needs", "Time")]
     public void No_seed_breaks_an_invariant()
     {
         int? several = Setting("SIMULATION_SEEDS");
@@ -56,6 +57,7 @@ public sealed class QuorumSimulationTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait("Needs", "Time")]
     public void A_broken_rule_is_noticed_within_some_seeds()
     {
         QuorumRules[] mutants =
