@@ -206,12 +206,13 @@ public class FaultTests
     {
         await using TestKafka kafka = await TestKafka.StartAsync();
         await kafka.CreateTopicAsync("orders");
-        kafka.Faults.On(Api.Produce).Delay(TimeSpan.FromMilliseconds(50)).WithProbability(0.5, seed: 7);
+        KafkaFault delay = kafka.Faults.On(Api.Produce).Delay(TimeSpan.FromMilliseconds(50)).WithProbability(0.5, seed: 7);
         using IProducer<string, string> producer = kafka.CreateProducer(config => (config.EnableIdempotence, config.BatchNumMessages) = (true, 1));
 
         await Task.WhenAll(Enumerable.Range(0, 20).Select(i => producer.ProduceAsync("orders", new() { Key = "1", Value = $"{i}" })));
 
         Assert.Equal(Enumerable.Range(0, 20).Select(i => $"{i}"), kafka.ConsumeAll("orders", 20));
+        Assert.NotEqual(0, delay.Hits);
     }
 
     [Fact]

@@ -54,6 +54,9 @@ internal sealed partial class ConnectionServer : IAsyncDisposable
         _sweeper = time.CreateTimer(static state => ((ConnectionServer)state!).Sweep(), this, sweep, sweep);
     }
 
+    /// <summary>Whether a request waits for memory under queued.max.request.bytes.</summary>
+    public bool IsShortOfMemory => _memory is { IsShort: true };
+
     /// <summary>The open connections.</summary>
     public ConnectionTable Connections { get; }
 

@@ -73,6 +73,8 @@ internal sealed class DataFixture : IAsyncDisposable
 
     public FetchReader Reader { get; }
 
+    public ConnectionServer Server => _server.Server;
+
     public FetchSessionCache Sessions { get; }
 
     public ListLogger Log => _server.Log;

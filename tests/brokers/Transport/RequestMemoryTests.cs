@@ -29,7 +29,9 @@ public class RequestMemoryTests
         using TestClient first = await BeginAsync(Part), second = await BeginAsync(Part), third = await _fixture.ConnectAsync();
         Task asking = FinishAsync(third, 0);
 
-        // Of the third no more is taken than its first piece.
+        await Eventually.True(() => _fixture.Server.IsShortOfMemory);
+        Assert.False(asking.IsCompleted);
+
         await FinishAsync(first, Part);
         await asking;
         await FinishAsync(second, Part);
@@ -85,11 +87,16 @@ public class RequestMemoryTests
     public async Task Small_requests_and_those_that_records_wait_for_get_through()
     {
         using TestClient silent = await BeginAsync(Part), alsoSilent = await BeginAsync(Part), small = await _fixture.ConnectAsync();
+        using TestClient large = await _fixture.ConnectAsync();
+        Task waiting = FinishAsync(large, 0);
+        await Eventually.True(() => _fixture.Server.IsShortOfMemory);
         FetchRequest.FetchPartition[] partitions = [.. Enumerable.Range(0, 1_000).Select(i => new FetchRequest.FetchPartition { Partition = i })];
 
         Assert.Equal(ErrorCode.None, (await small.AskAsync<ProduceRequest, ProduceResponse>(Produce(10), 9)).Responses[0].PartitionResponses[0].ErrorCode);
         var fetch = new FetchRequest { Topics = [new() { Topic = DataFixture.Topic, Partitions = [.. partitions] }] };
         Assert.Equal(1_000, (await small.AskAsync<FetchRequest, FetchResponse>(fetch, 12)).Responses[0].Partitions.Count);
+        await FinishAsync(silent, Part);
+        await waiting;
         await _fixture.DisposeAsync();
     }
 

@@ -38,6 +38,7 @@ public class RecipeTests
 
         await producer.ProduceAsync("orders", Order);
         // end
+        Assert.Single(kafka.Brokers, broker => !broker.IsRunning);
         await kafka.Topic("orders").ShouldHaveAsync(1);
     }
 
@@ -67,6 +68,7 @@ public class RecipeTests
 
         await kafka.Topic("orders").ShouldHaveAsync(records: 1); // 2 without EnableIdempotence
         // end
+        Assert.Contains(kafka.Traffic, request => request is { Api: Api.Produce, Fault: not null, IsAnswered: false });
     }
 
     [Fact]
@@ -159,6 +161,8 @@ public class RecipeTests
             await producer.ProduceAsync("orders", Order);
         }
         // end
+        Assert.Contains(kafka.Traffic, request => request is { Api: Api.Produce, Fault: not null, IsAnswered: false });
+        await kafka.Topic("orders").ShouldHaveAsync(records: 20);
     }
 
     [Fact]
@@ -176,6 +180,7 @@ public class RecipeTests
         Assert.Equal("after", consumer.Consume().Message.Value);
         await kafka.Group("app").ShouldCommitAsync("orders", offset: 2);
         // end
+        Assert.Single(kafka.Brokers, broker => !broker.IsRunning);
     }
 
     [Fact]
@@ -220,14 +225,19 @@ public class RecipeTests
     {
         await using TestKafka kafka = await TestKafka.StartAsync();
         await kafka.ProduceAsync("orders", "42", "hello");
-        using IConsumer<string, string> consumer = kafka.CreateConsumer("app");
+        using IConsumer<string, string> consumer = kafka.CreateConsumer("app", config =>
+        {
+            config.EnableAutoCommit = false;
+            config.HeartbeatIntervalMs = 100;
+            // The rebalance waits until the session of the former member id has ended.
+            config.SessionTimeoutMs = 6000;
+        });
         consumer.Subscribe("orders");
-        consumer.Consume();
         // recipe
-        kafka.Faults.On(Api.Heartbeat).Once().Answer(ErrorCode.UnknownMemberId);
+        consumer.Consume(); // with EnableAutoCommit = false
+        await kafka.Faults.On(Api.Heartbeat).Once().Answer(ErrorCode.UnknownMemberId).HitAsync();
 
-        await kafka.Topic("orders").ProduceAsync("43", "after");
-        Assert.Equal("after", consumer.Consume().Message.Value); // it has joined again
+        Assert.Equal("hello", consumer.Consume().Message.Value); // it rejoins and gets the uncommitted record again
         // end
     }
 
@@ -378,6 +388,9 @@ public class RecipeTests
         // recipe
         await using TestKafka kafka = await TestKafka.StartAsync(new TestKafkaOptions { Release = KafkaRelease.V2_8 });
         // end
+        using IProducer<string, string> producer = kafka.CreateProducer();
+        await producer.ProduceAsync("orders", Order);
+        await kafka.WaitUntilAsync(() => kafka.Traffic.Any(request => request is { Api: Api.Produce, Version: 9 }));
         await kafka.ProduceAsync("orders", "42", "hello");
     }
 
