@@ -7,14 +7,14 @@ namespace Compat.Aspire;
 public static class CompatKafkaExtensions
 {
     /// <summary>
-    /// Runs a Kafka broker as a process of the app host. Whoever waits for it waits until it can serve. Environment variables are its settings:
-    /// <c>WithEnvironment("KAFKA_NUM_PARTITIONS", "3")</c>.
+    /// Runs a Kafka broker as a process of the app host. <c>WaitFor</c> waits until the broker is ready for clients.
+    /// Configure it with environment variables, for example <c>WithEnvironment("KAFKA_NUM_PARTITIONS", "3")</c>.
     /// </summary>
     /// <param name="builder">The app host.</param>
-    /// <param name="name">The name of the resource, and of the connection string of those that refer to it.</param>
-    /// <param name="port">The port for clients; a free one unless it is said.</param>
-    /// <param name="dataDirectory">Keeps the data there; without it, the data ends with the broker.</param>
-    /// <param name="command">The program: a path, or a name that is found by PATH.</param>
+    /// <param name="name">The resource name. Referencing resources get a connection string with this name.</param>
+    /// <param name="port">The port for Kafka clients. The default is a free port.</param>
+    /// <param name="dataDirectory">The data directory, relative to the app host. By default, the data is deleted at exit.</param>
+    /// <param name="command">The broker's executable: a path, or a name to look up in PATH.</param>
     public static IResourceBuilder<CompatKafkaResource> AddCompatKafka(
         this IDistributedApplicationBuilder builder, [ResourceName] string name = "kafka", int? port = null, string? dataDirectory = null, string command = "compat")
     {
@@ -29,7 +29,7 @@ public static class CompatKafkaExtensions
             });
         }
 
-        // Clients come by Aspire's port the first time, and from then on by the broker's own: it tells each the address that a connection arrives at.
+        // Clients bootstrap through Aspire's proxy. They then connect directly, because the broker advertises its own port.
         return builder.AddResource(kafka)
             .WithEndpoint(port: port, scheme: "tcp", name: CompatKafkaResource.KafkaEndpointName)
             .WithUrlForEndpoint(CompatKafkaResource.KafkaEndpointName, endpoint => new ResourceUrlAnnotation { Url = $"http://{endpoint.Host}:{endpoint.Port}", DisplayText = "Console" })

@@ -39,7 +39,7 @@ public class DecoderTests
     [InlineData("x.Y user_a=\"secret\";", "required, requisite")]
     [InlineData("x.Y required user_a \"secret\";", "expected =")]
     [InlineData("x.Y required\n user_a=\"secret;", "line 2 of the login modules: expected a quotation mark")]
-    public void What_is_wrong_is_said_without_the_secret(string text, string expected)
+    public void A_JAAS_syntax_error_does_not_reveal_the_password(string text, string expected)
     {
         FormatException refusal = Assert.Throws<FormatException>(() => JaasText.ReadEntries(text));
         Assert.Contains(expected, refusal.Message, StringComparison.Ordinal);
@@ -72,7 +72,7 @@ public class DecoderTests
     [InlineData("RULE:a")]
     [InlineData("RULE:(/b/")]
     [InlineData("DEFAULT DEFAULT")]
-    public void What_is_no_rule_is_refused(string rules) => Assert.Throws<StoreException>(() => PrincipalRules.Parse(rules));
+    public void A_malformed_principal_mapping_rule_is_refused(string rules) => Assert.Throws<StoreException>(() => PrincipalRules.Parse(rules));
 
     /// <summary>Whatever arrives is refused in the way that callers expect, and quickly.</summary>
     [Fact]

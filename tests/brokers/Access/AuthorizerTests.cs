@@ -59,7 +59,7 @@ public class AuthorizerTests
     [InlineData(false, "alice", true, "one topic behind the prefix is denied, and others are not")]
     [InlineData(false, "carol", false, "all behind the prefix is denied")]
     [InlineData(false, "root", true, "super users may do everything")]
-    public async Task Whoever_may_write_to_any_topic_is_found(bool allowsWithoutRule, string user, bool isAllowed, string why)
+    public async Task The_authorizer_finds_Write_permission_on_any_topic(bool allowsWithoutRule, string user, bool isAllowed, string why)
     {
         Authorizer authorizer = await With(
             allowsWithoutRule,

@@ -20,7 +20,7 @@ public class LateTopicTests
     private const string Late = "late";
 
     [Fact]
-    public async Task It_is_not_written()
+    public async Task Produce_is_refused_for_a_topic_created_after_the_ACL_check()
     {
         await using MemoryBroker broker = await MemoryBroker.StartAsync();
         await using TestServer server = await StartAsync(broker, ApiKey.Produce);
@@ -37,7 +37,7 @@ public class LateTopicTests
     }
 
     [Fact]
-    public async Task It_is_not_read()
+    public async Task Fetch_is_refused_for_a_topic_created_after_the_ACL_check()
     {
         await using MemoryBroker broker = await MemoryBroker.StartAsync();
         await using TestServer server = await StartAsync(broker, ApiKey.Fetch);
@@ -50,7 +50,7 @@ public class LateTopicTests
     }
 
     [Fact]
-    public async Task It_is_not_shared()
+    public async Task ShareFetch_is_refused_for_a_topic_created_after_the_ACL_check()
     {
         await using MemoryBroker broker = await MemoryBroker.StartAsync();
         await using TestServer server = await StartAsync(broker, ApiKey.ShareFetch);

@@ -125,7 +125,7 @@ public class ConfigChangeTests
     }
 
     [Fact]
-    public void What_belongs_to_one_broker_is_not_set_for_all_of_them()
+    public void A_per_broker_setting_is_refused_as_a_cluster_default()
     {
         Dictionary<string, string> values = Values("sasl.enabled.mechanisms", "PLAIN");
         Assert.Null(BrokerConfigChange.Check(isDefault: false, values, Broker));

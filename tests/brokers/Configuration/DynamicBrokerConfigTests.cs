@@ -28,7 +28,7 @@ public class DynamicBrokerConfigTests
     }
 
     [Fact]
-    public void What_a_broker_was_started_with_and_the_cluster_sets_otherwise_is_said_once()
+    public void A_static_setting_that_a_dynamic_one_overrides_is_logged_once()
     {
         ListLogger<DynamicBrokerConfig> log = new();
         DynamicBrokerConfig dynamic = new(TestConfig.Load("min.insync.replicas=2", "max.connections=10"), log);

@@ -39,7 +39,7 @@ public class ListenerConfigTests
     [InlineData("PLAINTEXT://127.0.0.1:9092,INTERNAL://10.0.0.1:9092")]
     [InlineData("PLAINTEXT://127.0.0.1:9092,INTERNAL://[::1]:9092,EXTERNAL://:9092")]
     [InlineData("CONTROLLER://:9093")]
-    public void What_Kafka_refuses_is_refused(string listeners)
+    public void Invalid_listeners_are_refused_as_in_Kafka(string listeners)
     {
         ConfigException refusal = Assert.Throws<ConfigException>(() => TestConfig.Load("listeners=" + listeners, Map));
         Assert.Contains("listeners", refusal.Message, StringComparison.Ordinal);
@@ -65,7 +65,7 @@ public class ListenerConfigTests
     [InlineData("INTERNAL://host:9092")]
     [InlineData("PLAINTEXT://a:1,PLAINTEXT://b:1")]
     [InlineData("")]
-    public void What_cannot_be_advertised_is_refused(string advertised) =>
+    public void Invalid_advertised_listeners_are_refused(string advertised) =>
         Assert.Throws<ConfigException>(() => TestConfig.Load("advertised.listeners=" + advertised, Map));
 
     [Theory]

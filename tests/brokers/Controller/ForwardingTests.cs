@@ -94,7 +94,7 @@ public class ForwardingTests
     }
 
     [Fact]
-    public async Task What_is_wrong_with_an_envelope_is_said_by_itself()
+    public async Task An_invalid_Envelope_fails_with_its_own_error_code()
     {
         await using ControllerFixture fixture = await ControllerFixture.StartAsync();
         EnvelopeRequest good = Envelope(ApiKey.UnregisterBroker, 0, new UnregisterBrokerRequest { BrokerId = 8 });

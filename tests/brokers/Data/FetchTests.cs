@@ -332,7 +332,7 @@ public class FetchTests
 
     [Theory]
     [EveryVersion(ApiKey.Fetch)]
-    public async Task Who_asks_a_former_leader_is_told_the_new_one_and_where_it_is(short version)
+    public async Task Fetch_from_a_former_leader_returns_the_new_leader_and_its_endpoint(short version)
     {
         await using var fixture = new DataFixture();
         using TestClient client = await fixture.ConnectAsync();

@@ -170,7 +170,7 @@ public sealed class FollowerFetchTests
     }
 
     [Fact]
-    public async Task Who_reads_past_the_end_of_a_leader_that_nobody_follows_yet_is_told_so_if_it_is_a_follower_and_sent_away_if_it_is_a_client()
+    public async Task Fetch_past_the_log_end_of_a_new_leader_fails_differently_for_followers_and_consumers()
     {
         await using var fixture = new DataFixture();
         using TestClient client = await fixture.ConnectAsync();

@@ -202,7 +202,7 @@ public class ProduceTests
     }
 
     [Fact]
-    public async Task What_is_sent_behind_a_transactional_write_is_appended_behind_it()
+    public async Task A_Produce_pipelined_after_a_transactional_one_is_appended_after_it()
     {
         await using var fixture = new DataFixture();
         using TestClient client = await fixture.ConnectAsync();
@@ -280,7 +280,7 @@ public class ProduceTests
 
     [Theory]
     [EveryVersion(ApiKey.Produce)]
-    public async Task Who_produces_to_a_former_leader_is_told_the_new_one_and_where_it_is(short version)
+    public async Task Produce_to_a_former_leader_returns_the_new_leader_and_its_endpoint(short version)
     {
         await using var fixture = new DataFixture();
         using TestClient client = await fixture.ConnectAsync();
@@ -304,7 +304,7 @@ public class ProduceTests
 
     [Theory]
     [EveryVersion(ApiKey.Produce)]
-    public async Task Who_waits_for_followers_when_the_leader_changes_is_told_the_new_one(short version)
+    public async Task A_Produce_that_waits_for_followers_returns_the_new_leader_after_an_election(short version)
     {
         await using var fixture = new DataFixture();
         using TestClient client = await fixture.ConnectAsync();

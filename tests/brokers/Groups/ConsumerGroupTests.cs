@@ -34,7 +34,7 @@ public class ConsumerGroupTests
 
     [Theory]
     [EveryVersion(ApiKey.ConsumerGroupDescribe)]
-    public async Task It_is_described_with_its_members(short version)
+    public async Task ConsumerGroupDescribe_returns_the_group_with_its_members(short version)
     {
         await using MemoryBroker broker = await MemoryBroker.StartAsync();
         using TestClient client = await broker.ConnectAsync();

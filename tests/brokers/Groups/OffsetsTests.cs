@@ -12,7 +12,7 @@ public class OffsetsTests
 
     [Theory]
     [EveryVersion(ApiKey.OffsetCommit)]
-    public async Task What_is_committed_in_one_version_is_fetched_in_every(short commit)
+    public async Task An_offset_committed_in_one_version_is_fetched_in_every_version(short commit)
     {
         await using MemoryBroker broker = await MemoryBroker.StartAsync();
         using TestClient client = await broker.ConnectAsync();
@@ -113,7 +113,7 @@ public class OffsetsTests
     [InlineData(null, "")]
     [InlineData("ü€😀", "ü€😀")]
     [InlineData("nul\0 and\nline", "nul\0 and\nline")]
-    public async Task What_a_client_says_about_its_offset_comes_back_byte_for_byte(string? metadata, string expected)
+    public async Task OffsetFetch_returns_the_committed_metadata_byte_for_byte(string? metadata, string expected)
     {
         await using MemoryBroker broker = await MemoryBroker.StartAsync();
         using TestClient client = await broker.ConnectAsync();

@@ -56,7 +56,7 @@ public class StreamsGroupTests
 
     [Theory]
     [EveryVersion(ApiKey.StreamsGroupDescribe)]
-    public async Task It_is_described_listed_and_deleted(short version)
+    public async Task A_streams_group_is_described_listed_and_deleted(short version)
     {
         await using MemoryBroker broker = await MemoryBroker.StartAsync();
         using TestClient client = await broker.ConnectAsync();

@@ -118,7 +118,7 @@ public class ApiVersionsTests
     }
 
     [Fact]
-    public async Task What_the_active_controller_carries_out_is_told_in_the_versions_that_it_knows()
+    public async Task ApiVersions_limits_forwarded_APIs_to_the_versions_of_the_active_controller()
     {
         var forwarder = new Forwarder(null!, null!, null!, TimeSpan.Zero, TimeProvider.System)
         {

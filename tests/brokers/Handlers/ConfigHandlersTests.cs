@@ -52,7 +52,7 @@ public class ConfigHandlersTests
     [InlineData(ClientMetrics, "", ErrorCode.InvalidRequest, null)]
     [InlineData(Group, "", ErrorCode.InvalidRequest, null)]
     [InlineData((sbyte)3, "x", ErrorCode.InvalidRequest, null)]
-    public async Task What_cannot_be_described_has_an_error_and_no_settings(sbyte type, string name, ErrorCode code, string? message)
+    public async Task DescribeConfigs_of_an_invalid_resource_returns_an_error_and_no_settings(sbyte type, string name, ErrorCode code, string? message)
     {
         DescribeConfigsResponse.DescribeConfigsResult result = await DescribeAsync(type, name);
         Assert.Equal((code, type, name), (result.ErrorCode, result.ResourceType, result.ResourceName));

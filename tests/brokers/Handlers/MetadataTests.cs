@@ -145,7 +145,7 @@ public class MetadataTests
 
     [Theory]
     [EveryVersion(ApiKey.Metadata, From = 8)]
-    public async Task What_the_client_may_do_is_told_if_it_asks(short version)
+    public async Task Metadata_returns_authorized_operations_on_request(short version)
     {
         await using MemoryBroker broker = await MemoryBroker.StartAsync();
         using TestClient client = await broker.ConnectAsync();

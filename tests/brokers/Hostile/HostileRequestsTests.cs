@@ -18,7 +18,7 @@ public class HostileRequestsTests
 
     [Theory]
     [MemberData(nameof(Keys))]
-    public async Task Whatever_is_sent_the_broker_lives_on_and_nothing_fails_within(ApiKey key)
+    public async Task Hostile_requests_cause_no_crash_and_no_internal_error(ApiKey key)
     {
         await using BrokerFixture fixture = await BrokerFixture.StartAsync("auto.create.topics.enable=true");
         var random = new Random((int)key + 1);

@@ -27,7 +27,7 @@ public sealed class InflatingBatchTests : IDisposable
     [InlineData(CompressionType.Lz4)]
     [InlineData(CompressionType.Zstd)]
     [InlineData(CompressionType.Snappy)]
-    public async Task They_are_refused_in_flat_memory(CompressionType type)
+    public async Task Decompression_bombs_are_refused_in_bounded_memory(CompressionType type)
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "the memory of another process is read from /proc");
         using ServerProcess broker = await ServerProcess.StartReadyAsync(

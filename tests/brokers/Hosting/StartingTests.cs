@@ -53,7 +53,7 @@ public sealed class StartingTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task It_is_alive_and_not_ready_and_says_which_controllers_are_missing()
+    public async Task A_broker_without_a_quorum_is_live_but_not_ready_and_names_the_missing_controllers()
     {
         using var http = new HttpClient { BaseAddress = new Uri($"http://localhost:{_broker.MetricsPort}") };
         using HttpResponseMessage ready = await http.GetAsync(new Uri("/health/ready", UriKind.Relative), TestContext.Current.CancellationToken);

@@ -75,7 +75,7 @@ public class FaultResourceTests
     [InlineData("""{"drop":true,"times":0}""", "times is a whole number from 1 on")]
     [InlineData("""{"drop":true,"probability":2}""", "probability is a number above 0 and up to 1")]
     [InlineData("""{"drop":true,"topic":5}""", "topic is a text")]
-    public async Task What_is_no_fault_is_refused_with_the_reason(string body, string reason)
+    public async Task An_invalid_fault_is_refused_with_the_reason(string body, string reason)
     {
         await using MonitoredBroker broker = await MonitoredBroker.StartAsync("faults.enable=true");
 

@@ -116,7 +116,7 @@ public class MetricsTests
     }
 
     [Fact]
-    public async Task What_is_produced_and_fetched_is_counted_by_topic_and_in_all()
+    public async Task Produce_and_Fetch_are_counted_per_topic_and_in_total()
     {
         await using MonitoredBroker broker = await MonitoredBroker.StartAsync();
         await broker.CreateTopicAsync("t", partitions: 2);

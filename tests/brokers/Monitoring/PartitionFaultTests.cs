@@ -92,7 +92,7 @@ public class PartitionFaultTests
     [InlineData("""{"api":"Produce","partitions":[0],"drop":true}""")]
     [InlineData("""{"api":"Produce","partitions":[],"answer":"NOT_ENOUGH_REPLICAS"}""")]
     [InlineData("""{"api":"Produce","partitions":[-1],"answer":"NOT_ENOUGH_REPLICAS"}""")]
-    public async Task What_no_single_partition_can_have_is_refused(string fault)
+    public async Task A_fault_that_cannot_apply_to_one_partition_is_refused(string fault)
     {
         await using MonitoredBroker broker = await MonitoredBroker.StartAsync("faults.enable=true");
 

@@ -82,7 +82,7 @@ public sealed class PeerConnectionTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task What_the_node_does_not_serve_is_not_sent()
+    public async Task A_request_that_the_peer_does_not_support_is_not_sent()
     {
         Serve(new Groups());
         PeerResult<DescribeClusterResponse> answer = await _connection.SendAsync(PeerRequest.Of(new DescribeClusterRequest(), Timeout));

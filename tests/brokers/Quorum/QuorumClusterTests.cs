@@ -32,7 +32,7 @@ public sealed class QuorumClusterTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task What_the_cluster_knows_outlives_its_leader()
+    public async Task Metadata_survives_the_loss_of_the_active_controller()
     {
         await _cluster.StartAllAsync();
         for (int round = 1; round <= 3; round++)

@@ -32,7 +32,7 @@ public class ClientRateTests
     }
 
     [Fact]
-    public void What_was_used_under_another_quota_has_no_client_wait_for_longer_than_that()
+    public void A_lowered_quota_does_not_extend_the_throttle_time_for_earlier_traffic()
     {
         Assert.Equal(TimeSpan.FromSeconds(2), Count(TimeSpan.Zero, 12 * PerSecond));
         Assert.Equal(TimeSpan.FromSeconds(2), _rate.Count(TimeSpan.Zero, 0, PerSecond / 100, ClientRate.LongestWait));

@@ -14,7 +14,7 @@ public sealed class ReplicationTests
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     [Fact]
-    public async Task What_all_replicas_have_is_committed()
+    public async Task Records_on_all_replicas_are_committed()
     {
         await using var cluster = new ReplicaCluster(3);
         cluster.CreateTopic(1, 2, 3);

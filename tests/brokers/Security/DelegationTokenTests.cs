@@ -36,7 +36,7 @@ public class DelegationTokenTests
     [Theory]
     [InlineData("SCRAM-SHA-256")]
     [InlineData("SCRAM-SHA-512")]
-    public async Task Who_has_the_token_is_its_owner_but_gets_no_more_of_them(string mechanism)
+    public async Task A_token_login_acts_as_the_owner_but_cannot_create_tokens(string mechanism)
     {
         await using BrokerFixture broker = await SaslBroker.StartAsync(Secret, "sasl.enabled.mechanisms=PLAIN,SCRAM-SHA-256,SCRAM-SHA-512");
         using SocketClient alice = await LogInAsync(broker, "alice");

@@ -31,7 +31,7 @@ public class ScramTests
     [InlineData("SCRAM-SHA-512", "pencil", false, true)]
     [InlineData("SCRAM-SHA-256", "pencil", true, true)]
     [InlineData("SCRAM-SHA-256", "pen", false, false)]
-    public async Task Who_knows_the_password_gets_in(string mechanism, string password, bool repeatsNonce, bool isIn)
+    public async Task A_SCRAM_login_with_the_right_password_succeeds(string mechanism, string password, bool repeatsNonce, bool isIn)
     {
         var hash = ScramHash.Of(mechanism);
         ISaslExchange exchange = Server(hash).Begin();
@@ -64,7 +64,7 @@ public class ScramTests
     [InlineData("n,,n=a=2Db,r=abc")]
     [InlineData("n,,n=frank")]
     [InlineData("n,a=bob,n=frank,r=abcdef")]
-    public async Task What_is_no_first_message_is_refused(string message) =>
+    public async Task A_malformed_SCRAM_client_first_message_is_refused(string message) =>
         Assert.StartsWith("Authentication failed", (await Server(ScramHash.Sha256).Begin().AnswerAsync(Encoding.UTF8.GetBytes(message))).Refusal, StringComparison.Ordinal);
 
     [Theory]

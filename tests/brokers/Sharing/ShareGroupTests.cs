@@ -267,7 +267,7 @@ public class ShareGroupTests
     [Theory]
     [EveryVersion(ApiKey.WriteShareGroupState)]
     [EveryVersion(ApiKey.ReadShareGroupStateSummary)]
-    public async Task What_one_broker_writes_others_read(short version)
+    public async Task Written_share_group_state_is_read_back(short version)
     {
         await using MemoryBroker broker = await MemoryBroker.StartAsync();
         using TestClient client = await broker.ConnectAsync();

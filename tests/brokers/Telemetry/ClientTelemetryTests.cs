@@ -91,7 +91,7 @@ public class ClientTelemetryTests
     [InlineData(CompressionType.Snappy)]
     [InlineData(CompressionType.Lz4)]
     [InlineData(CompressionType.Zstd)]
-    public async Task What_is_pushed_is_kept_until_the_client_is_silent(CompressionType compression)
+    public async Task Pushed_metrics_are_kept_until_the_client_stops_pushing(CompressionType compression)
     {
         await using MemoryBroker broker = await StartAsync();
         using TestClient client = await broker.ConnectAsync();

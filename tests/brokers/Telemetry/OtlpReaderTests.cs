@@ -30,7 +30,7 @@ public class OtlpReaderTests
     [InlineData("0affffffffffffffffff01")]
     [InlineData("00")]
     [InlineData("0b")]
-    public void What_is_no_message_is_refused(string bytes) => Assert.Throws<WireFormatException>(() => OtlpReader.Read(Convert.FromHexString(bytes)));
+    public void A_malformed_OTLP_message_is_refused(string bytes) => Assert.Throws<WireFormatException>(() => OtlpReader.Read(Convert.FromHexString(bytes)));
 
     [Fact]
     public void Mutated_messages_are_read_or_refused()

@@ -9,7 +9,7 @@ namespace Compat.Brokers.Tests.Transport;
 public class PendingLoginTests
 {
     [Fact]
-    public async Task One_that_takes_too_long_is_let_go()
+    public async Task A_connection_is_closed_when_its_login_times_out()
     {
         var time = new FakeTimeProvider();
         await using var server = new TestServer(time, limits: null);

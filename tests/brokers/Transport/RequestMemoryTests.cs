@@ -84,7 +84,7 @@ public class RequestMemoryTests
     }
 
     [Fact]
-    public async Task Small_requests_and_those_that_records_wait_for_get_through()
+    public async Task A_small_Produce_and_a_Fetch_are_served_while_request_memory_is_exhausted()
     {
         using TestClient silent = await BeginAsync(Part), alsoSilent = await BeginAsync(Part), small = await _fixture.ConnectAsync();
         using TestClient large = await _fixture.ConnectAsync();

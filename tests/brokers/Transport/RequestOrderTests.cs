@@ -66,7 +66,7 @@ public class RequestOrderTests
     }
 
     [Fact]
-    public async Task Who_leaves_while_a_request_waits_leaves_nothing_behind()
+    public async Task A_disconnect_during_a_waiting_request_leaks_nothing()
     {
         var handler = new HeldHandler();
         await using var server = new TestServer(handler);

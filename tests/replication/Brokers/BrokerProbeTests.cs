@@ -37,7 +37,7 @@ public sealed class BrokerProbeTests : IDisposable
     public void Dispose() => _controller.Dispose();
 
     [Fact]
-    public async Task Whoever_is_not_there_is_fenced_and_others_lead()
+    public async Task An_unreachable_broker_is_fenced_and_loses_its_leaderships()
     {
         var peers = new SomePeers { Failures = { ["host2"] = PeerFailure.Unreachable } };
         await new BrokerProbe(_controller, peers, "PLAINTEXT").RunAsync(_loader.Image);
@@ -51,7 +51,7 @@ public sealed class BrokerProbeTests : IDisposable
     [InlineData(PeerFailure.TimedOut)]
     [InlineData(PeerFailure.Disconnected)]
     [InlineData(PeerFailure.UnsupportedVersion)]
-    public async Task Whoever_may_be_there_keeps_its_session(PeerFailure failure)
+    public async Task A_broker_is_not_fenced_after_an_inconclusive_probe(PeerFailure failure)
     {
         var peers = new SomePeers { Failures = { ["host2"] = failure } };
         await new BrokerProbe(_controller, peers, "PLAINTEXT").RunAsync(_loader.Image);
@@ -59,7 +59,7 @@ public sealed class BrokerProbeTests : IDisposable
     }
 
     [Fact]
-    public async Task Whoever_was_heard_of_meanwhile_is_not_fenced()
+    public async Task A_broker_that_sends_a_heartbeat_during_the_probe_is_not_fenced()
     {
         var peers = new SomePeers { Failures = { ["host2"] = PeerFailure.Unreachable } };
         MetadataImage image = _loader.Image;
@@ -69,7 +69,7 @@ public sealed class BrokerProbeTests : IDisposable
     }
 
     [Fact]
-    public async Task Whoever_has_no_such_listener_is_not_looked_for()
+    public async Task A_broker_without_the_listener_is_not_probed()
     {
         var peers = new SomePeers();
         await new BrokerProbe(_controller, peers, "INTERNAL").RunAsync(_loader.Image);

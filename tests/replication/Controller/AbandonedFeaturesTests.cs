@@ -13,7 +13,7 @@ public class AbandonedFeaturesTests
     private readonly Given _given = new(Feature("soon.version", 1), Feature("tomorrow.version", 1));
 
     [Fact]
-    public void What_nobody_has_any_more_goes_off_with_the_registration_that_lacks_it()
+    public void A_registration_disables_a_feature_that_no_node_supports()
     {
         Decision<BrokerRegistrationResponse> decision = RegisterBroker.Decide(_given.Turn, Request(1), 4);
         Assert.Contains("soon.version, tomorrow.version", decision.Notice);
@@ -24,7 +24,7 @@ public class AbandonedFeaturesTests
     }
 
     [Fact]
-    public void It_goes_off_when_only_brokers_have_it_that_are_gone()
+    public void A_registration_disables_a_feature_that_only_fenced_brokers_support()
     {
         Join(2, "soon.version", "tomorrow.version");
         _given.Then(FenceBrokers.DecideConnectionLost(_given.Turn, 2, _given.Image.Cluster.Brokers[2].Epoch, connectionId: 5));
@@ -33,7 +33,7 @@ public class AbandonedFeaturesTests
     }
 
     [Fact]
-    public void It_stays_on_as_long_as_a_broker_that_has_it_is_alive()
+    public void A_feature_stays_enabled_while_an_active_broker_supports_it()
     {
         Join(2, "soon.version", "tomorrow.version");
         Assert.Equal(ErrorCode.UnsupportedVersion, _given.Register(Request(1)).ErrorCode);
@@ -53,7 +53,7 @@ public class AbandonedFeaturesTests
     }
 
     [Fact]
-    public void What_this_controller_has_is_not_turned_off_for_a_broker_that_lacks_it()
+    public void A_feature_of_the_controller_stays_enabled_when_a_broker_lacks_it()
     {
         var given = new Given(Feature(FeatureCatalog.EligibleLeaderReplicas, 1));
         BrokerRegistrationRequest request = Request(1);

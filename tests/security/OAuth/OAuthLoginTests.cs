@@ -88,7 +88,7 @@ public class OAuthLoginTests
     }
 
     [Fact]
-    public async Task What_is_no_message_of_the_mechanism_is_refused_at_once()
+    public async Task A_malformed_OAUTHBEARER_message_is_refused_at_once()
     {
         await using IdentityProvider provider = new();
         await using BrokerFixture broker = await StartAsync(provider);

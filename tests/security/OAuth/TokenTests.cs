@@ -37,7 +37,7 @@ public class TokenTests
     }
 
     [Fact]
-    public async Task What_anybody_could_make_is_not_taken()
+    public async Task Unsigned_forged_and_malformed_tokens_are_refused()
     {
         string set = Key.PublicSet();
         byte[] publicText = Encoding.UTF8.GetBytes(set);

@@ -27,7 +27,7 @@ public class TlsChannelTests
     }
 
     [Fact]
-    public async Task It_may_come_while_others_encrypt_and_decrypt()
+    public async Task A_TLS_channel_can_be_closed_during_reads_and_writes()
     {
         for (int round = 0; round < 50; round++)
         {
@@ -42,7 +42,7 @@ public class TlsChannelTests
     }
 
     [Fact]
-    public void It_is_made_when_nobody_is_at_work_and_nobody_begins_after_it()
+    public void Closing_waits_for_running_TLS_operations_and_refuses_new_ones()
     {
         var use = new TlsUse();
         use.Enter();

@@ -42,7 +42,7 @@ public sealed class LocalClusterTests : IDisposable
     }
 
     [Fact]
-    public void What_is_configured_holds_for_all_and_is_moved_where_two_cannot_have_it()
+    public void Settings_apply_to_all_brokers_with_consecutive_ids_and_ports()
     {
         IReadOnlyList<BrokerConfig> brokers = Configure(
             3,
@@ -75,7 +75,7 @@ public sealed class LocalClusterTests : IDisposable
     }
 
     [Fact]
-    public async Task It_runs_says_a_line_for_each_and_is_the_same_cluster_after_a_restart()
+    public async Task A_local_cluster_logs_each_ready_broker_and_survives_a_restart()
     {
         string[] arguments = ["--brokers", "3", "--override", "listeners=PLAINTEXT://127.0.0.1:0", "--override", $"log.dirs={_directory.Path}/data"];
         string cluster;

@@ -61,7 +61,7 @@ public sealed partial class ProcessTests : IDisposable
     }
 
     [Fact]
-    public async Task It_says_one_line_when_it_is_ready_and_is_quiet_afterwards()
+    public async Task The_broker_logs_one_ready_line_and_is_quiet_afterwards()
     {
         using ServerProcess broker = await ServerProcess.StartReadyAsync([.. OnDirectory, "--override", "metrics.port=0"]);
         using SocketClient client = await ConnectAsync(broker);

@@ -145,7 +145,7 @@ public sealed class SecureStartTests : IDisposable
     [InlineData("it has to be SASL_SSL://:1,CONTROLLER://:2", "--secure", "--user", "alice:secret", "--override", "listeners=CONTROLLER://:2,OUTSIDE://:1,")]
     [InlineData("--secure", "--user", "alice:secret")]
     [InlineData("PLAINTEXT", "--secure", "--user", "alice:secret", "--ephemeral", "--override", "listeners=PLAINTEXT://localhost:0", "--override", "inter.broker.listener.name=PLAINTEXT")]
-    public async Task What_would_leave_it_open_or_shut_to_all_ends_the_start(string expected, params string[] arguments)
+    public async Task A_secure_start_refuses_settings_that_admit_everybody_or_nobody(string expected, params string[] arguments)
     {
         using ServerProcess process = ServerProcess.Start(arguments, new Dictionary<string, string> { ["XDG_DATA_HOME"] = _directory.FullName });
         Assert.NotEqual(0, await process.ExitAsync());
