@@ -5,6 +5,7 @@ using Compat.Brokers.Faults;
 using Compat.Brokers.Health;
 using Compat.Brokers.Hosting;
 using Compat.Brokers.Logging;
+using Compat.Brokers.Transport;
 using Compat.Images;
 using Compat.Images.Containers;
 using Compat.Images.ZooKeeper;
@@ -88,7 +89,9 @@ internal static class BrokerProcess
         SecureStart? secure = SecureOf(line);
         ImageSettings image = BrokerSettingsReader.Read(line);
         using var container = ContainerStart.Detect(HostMachine.ReadEnvironment());
-        IReadOnlyList<BrokerConfig> configs = LoadConfigs(line, container?.ReserveMetricsPort(container.AddDataDirectory(image.Inputs)) ?? image.Inputs, temporary?.Path, secure);
+        using var reserved = new ReservedPorts();
+        ConfigInputs inputs = container?.ReserveMetricsPort(container.AddDataDirectory(image.Inputs)) ?? image.Inputs;
+        IReadOnlyList<BrokerConfig> configs = LoadConfigs(line, inputs, temporary?.Path, secure, reserved);
         bool isDefaultDirectory = (image.Inputs.Find("log.dirs") ?? image.Inputs.Find("log.dir")) is null;
         string? layoutWarning = temporary is null ? DataLayout.Check(configs, HostMachine.CreateStorage(), isDefaultDirectory) : null;
         var seed = SeedStart.Find(configs, line.From, image, container);
@@ -98,7 +101,8 @@ internal static class BrokerProcess
         // Only disposal waits for the last lines.
         var levels = new LoggerLevels(LogLevel.Information);
         using var log = new LineLoggerProvider(output, HostMachine.Time, levels);
-        IReadOnlyList<Broker> brokers = CreateBrokers(configs, image, container, seed?.Gate, temporary is not null, log, levels, onMachine ?? (options => options));
+        IReadOnlyList<Broker> brokers = CreateBrokers(
+            configs, image, container, seed?.Gate, temporary is not null, reserved, log, levels, onMachine ?? (options => options));
         using IHost host = CreateHost((lifetime, signals) =>
             new BrokerService(brokers, lifetime, signals, log.CreateLogger<BrokerService>(), log, image, secure, container)
             {
@@ -147,7 +151,8 @@ internal static class BrokerProcess
     };
 
     /// <summary>The configuration of each broker in this process.</summary>
-    public static IReadOnlyList<BrokerConfig> LoadConfigs(CommandLine line, ConfigInputs inputs, string? temporary, SecureStart? secure)
+    public static IReadOnlyList<BrokerConfig> LoadConfigs(
+        CommandLine line, ConfigInputs inputs, string? temporary, SecureStart? secure, ReservedPorts? reserved = null)
     {
         IEnumerable<string> directories = temporary is null ? [] : ["log.dirs", "metadata.log.dir"];
         inputs = secure?.Protect(inputs) ?? inputs;
@@ -155,7 +160,7 @@ internal static class BrokerProcess
         inputs = line.Port is { } port ? PortOption.Apply(inputs, port) : inputs;
         IReadOnlyList<BrokerConfig> configs = line.Brokers == 1
             ? [BrokerConfig.Load(inputs)]
-            : LocalCluster.Configure(inputs, line.Brokers, HostMachine.CreateStorage(), HostMachine.CreateRandom());
+            : LocalCluster.Configure(inputs, line.Brokers, HostMachine.CreateStorage(), HostMachine.CreateRandom(), reserved: reserved);
         return secure is not null && configs[0].Listeners.Listeners.FirstOrDefault(listener => listener.Protocol == SecurityProtocol.Plaintext) is { } open
             ? throw new ConfigException("listeners", open.ToString(), $"with --secure no listener may be PLAINTEXT; write {open.Name}:SASL_SSL in listener.security.protocol.map")
             : configs;
@@ -166,7 +171,7 @@ internal static class BrokerProcess
 
     private static IReadOnlyList<Broker> CreateBrokers(
         IReadOnlyList<BrokerConfig> configs, ImageSettings image, ContainerStart? container, StartGate? gate, bool isEphemeral,
-        ILoggerFactory loggers, LoggerLevels levels, Func<BrokerOptions, BrokerOptions> onMachine)
+        ReservedPorts reserved, ILoggerFactory loggers, LoggerLevels levels, Func<BrokerOptions, BrokerOptions> onMachine)
     {
         // One list, so that a fault for all brokers has one count of hits.
         FaultList? faults = configs.Count > 1 && configs[0].Metrics.AllowsFaults ? new FaultList { IsOfCluster = true } : null;
@@ -190,6 +195,7 @@ internal static class BrokerProcess
             IsLocalClient = container?.FindLocalClients(config),
             MaxOpenFiles = OpenFiles.Limit / configs.Count,
             Faults = faults,
+            ReservedPorts = reserved,
         })))];
     }
 }

@@ -114,7 +114,7 @@ public sealed partial class Broker : IAsyncDisposable
     {
         try
         {
-            _network = _options.OpenNetwork(Config.Network);
+            _network = _options.OpenNetwork(_options);
             if (Config.ZooKeeper is not null && _options.CreateDiscovery is { } createDiscovery)
             {
                 _discovery = createDiscovery(_options, _network.Dialer);

@@ -71,6 +71,9 @@ public sealed record BrokerOptions
     /// <summary>The injected faults; null for none, unless <c>faults.enable</c> accepts them over HTTP.</summary>
     public FaultList? Faults { get; init; }
 
+    /// <summary>The sockets that <see cref="LocalCluster"/> has bound for this broker's listeners; null for none.</summary>
+    public ReservedPorts? ReservedPorts { get; init; }
+
     /// <summary>Wraps the interceptor that applies faults.</summary>
     internal Func<IRequestInterceptor, IRequestInterceptor> Intercept { get; init; } = static faults => faults;
 
@@ -84,8 +87,12 @@ public sealed record BrokerOptions
     internal Func<string?> FindMachineName { get; init; } = HostMachine.FindName;
 
     /// <summary>Opens the network for listeners and outgoing connections.</summary>
-    internal Func<NetworkConfig, INetwork> OpenNetwork { get; init; } = static config =>
-        new SocketNetwork(new SocketOptions(config.ReceiveBufferBytes, config.SendBufferBytes, config.ListenBacklog));
+    internal Func<BrokerOptions, INetwork> OpenNetwork { get; init; } = static options =>
+    {
+        NetworkConfig config = options.Config.Network;
+        var sockets = new SocketOptions(config.ReceiveBufferBytes, config.SendBufferBytes, config.ListenBacklog);
+        return new SocketNetwork(sockets, options.ReservedPorts);
+    };
 
     /// <summary>Starts the scheduler of background flushes.</summary>
     internal Func<IFlushScheduler> StartFlushes { get; init; } = static () => new FlushThreads();

@@ -2,6 +2,7 @@ using System.Globalization;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Listeners;
 using Compat.Brokers.Configuration.Sources;
+using Compat.Brokers.Transport;
 using Compat.Log;
 using Compat.Platform.Files;
 using Compat.Platform.Network;
@@ -31,7 +32,7 @@ public sealed class LocalCluster
     private readonly int[] _controllerPorts;
     private readonly IReadOnlyList<string> _racks;
 
-    private LocalCluster(ConfigInputs inputs, int brokers, Random random, IReadOnlyList<string> racks)
+    private LocalCluster(ConfigInputs inputs, int brokers, Random random, IReadOnlyList<string> racks, ReservedPorts reserved)
     {
         _racks = racks;
         _inputs = inputs;
@@ -42,7 +43,7 @@ public sealed class LocalCluster
             throw new BrokerStartException("--brokers creates its own quorum, so controller.quorum.voters and controller.quorum.bootstrap.servers must not be set");
         }
 
-        _controllerPorts = ControllerPorts(random);
+        _controllerPorts = ControllerPorts(random, reserved);
     }
 
     private int Voters => _brokers < MaxVoters ? 1 : MaxVoters;
@@ -60,10 +61,17 @@ public sealed class LocalCluster
     /// <param name="storage">The file system, which may have the id of an earlier cluster.</param>
     /// <param name="random">For ids and ports.</param>
     /// <param name="racks">The racks, assigned round-robin; null keeps the configured rack.</param>
+    /// <param name="reserved">
+    /// Keeps the controllers' ports bound if the settings ask for free ones. Pass it on as <see cref="BrokerOptions.ReservedPorts"/>.
+    /// Null releases them, for a caller that only reads the configuration.
+    /// </param>
     /// <exception cref="BrokerStartException">The settings already name a quorum.</exception>
-    public static IReadOnlyList<BrokerConfig> Configure(ConfigInputs inputs, int brokers, IStorage storage, Random random, IReadOnlyList<string>? racks = null)
+    public static IReadOnlyList<BrokerConfig> Configure(
+        ConfigInputs inputs, int brokers, IStorage storage, Random random,
+        IReadOnlyList<string>? racks = null, ReservedPorts? reserved = null)
     {
-        var cluster = new LocalCluster(inputs, brokers, random, racks ?? []);
+        using var temporary = new ReservedPorts();
+        var cluster = new LocalCluster(inputs, brokers, random, racks ?? [], reserved ?? temporary);
         string clusterId = cluster._first.Node.ClusterId ?? cluster.FindStoredClusterId(storage) ?? Uuid.Create(random).ToString();
         return [.. Enumerable.Range(0, brokers).Select(index => cluster.Of(index, clusterId))];
     }
@@ -82,7 +90,7 @@ public sealed class LocalCluster
         yield return ("controller.listener.names", ControllerName);
         yield return ("controller.quorum.voters", string.Join(',', Enumerable.Range(0, Voters).Select(voter => $"{Text(IdOf(voter))}@{HostAndPort.WithBrackets(ControllerHost)}:{Text(_controllerPorts[voter])}")));
         IEnumerable<ListenerEndpoint> listeners = _first.Listeners.Listeners.Select(listener => Shift(listener, index));
-        yield return ("listeners", string.Join(',', isVoter ? listeners.Append(Controller(index)) : listeners));
+        yield return ("listeners", string.Join(',', isVoter ? listeners.Append(Controller(_controllerPorts[index])) : listeners));
         yield return ("advertised.listeners", string.Join(',', Advertised.Select(listener => Shift(listener, index))));
 
         yield return ("log.dirs", string.Join(',', _first.Storage.LogDirs.Select(directory => DirectoryOf(directory, index))));
@@ -131,19 +139,33 @@ public sealed class LocalCluster
     /// </summary>
     private static ListenerEndpoint LocalhostIfWildcard(ListenerEndpoint listener) => listener.IsEveryAddress ? listener with { Host = "localhost" } : listener;
 
-    private ListenerEndpoint Controller(int index)
+    private ListenerEndpoint Controller(int port)
     {
         string? host = _first.Listeners.ControllerListeners.Concat(_first.Listeners.Listeners).First().Host;
-        return new ListenerEndpoint(ControllerName, SecurityProtocol.Plaintext, host, _controllerPorts[index]);
+        return new ListenerEndpoint(ControllerName, SecurityProtocol.Plaintext, host, port);
     }
 
     /// <summary>Every node needs the voters' ports before any of them listens.</summary>
-    private int[] ControllerPorts(Random random)
+    private int[] ControllerPorts(Random random, ReservedPorts reserved)
     {
-        int first = _first.Listeners.ControllerListeners is [var configured, ..] ? configured.Port
-            : _first.Listeners.Listeners.Any(listener => listener.Port == 0) ? 0
-            : _first.Listeners.Listeners.Max(listener => listener.Port) + _brokers;
-        return first == 0 ? FreePorts.Take(Voters, random) : [.. Enumerable.Range(first, Voters)];
+        int first = FirstControllerPort();
+        if (first != 0)
+        {
+            return [.. Enumerable.Range(first, Voters)];
+        }
+
+        return [.. Enumerable.Range(0, Voters).Select(_ => BoundListener.Reserve(Controller(port: 0), reserved, random))];
+    }
+
+    private int FirstControllerPort()
+    {
+        if (_first.Listeners.ControllerListeners is [var configured, ..])
+        {
+            return configured.Port;
+        }
+
+        IReadOnlyList<ListenerEndpoint> listeners = _first.Listeners.Listeners;
+        return listeners.Any(listener => listener.Port == 0) ? 0 : listeners.Max(listener => listener.Port) + _brokers;
     }
 
     /// <summary>The cluster id stored in any broker's directories.</summary>

@@ -49,7 +49,30 @@ internal sealed class SocketChannelListener : IChannelListener
     /// Binds. <see cref="IPAddress.IPv6Any"/> means both stacks; where IPv6 is switched off it means IPv4.
     /// Throws <see cref="SocketException"/> when the address is taken or not ours.
     /// </summary>
-    public static SocketChannelListener Bind(IPEndPoint endPoint, SocketOptions options)
+    public static SocketChannelListener Bind(IPEndPoint endPoint, SocketOptions options) => Adopt(BindSocket(endPoint), options);
+
+    /// <summary>Takes ownership of a socket from <see cref="BindSocket"/>.</summary>
+    public static SocketChannelListener Adopt(Socket socket, SocketOptions options)
+    {
+        try
+        {
+            if (options.ReceiveBufferBytes > 0)
+            {
+                // Set before connections exist, because the window is negotiated with them.
+                socket.ReceiveBufferSize = options.ReceiveBufferBytes;
+            }
+
+            return new SocketChannelListener(socket, options);
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>The first step of <see cref="Bind"/>: a socket that holds the address exclusively.</summary>
+    public static Socket BindSocket(IPEndPoint endPoint)
     {
         if (endPoint.Address.Equals(IPAddress.IPv6Any) && !Socket.OSSupportsIPv6)
         {
@@ -69,15 +92,9 @@ internal sealed class SocketChannelListener : IChannelListener
                 socket.DualMode = endPoint.Address.Equals(IPAddress.IPv6Any);
             }
 
-            if (options.ReceiveBufferBytes > 0)
-            {
-                // Set before connections exist, because the window is negotiated with them.
-                socket.ReceiveBufferSize = options.ReceiveBufferBytes;
-            }
-
             socket.Bind(endPoint);
             ShareAddress(socket, isShared: false);
-            return new SocketChannelListener(socket, options);
+            return socket;
         }
         catch
         {

@@ -9,9 +9,11 @@ internal sealed class SocketNetwork : INetwork
     private readonly SocketPoller? _poller = SocketPoller.TryStart(SocketPoller.DefaultThreads);
     private readonly SocketOptions _options;
     private readonly SocketChannelDialer _dialer;
+    private readonly ReservedPorts? _reserved;
 
-    public SocketNetwork(SocketOptions options)
+    public SocketNetwork(SocketOptions options, ReservedPorts? reserved = null)
     {
+        _reserved = reserved;
         _options = options with { Poller = _poller };
         // The poller does not receive the responses of peers, because a slow disk could occupy all its threads.
         _dialer = new SocketChannelDialer(options);
@@ -19,7 +21,8 @@ internal sealed class SocketNetwork : INetwork
 
     public IChannelDialer Dialer => _dialer;
 
-    public IChannelListener Bind(IPEndPoint endPoint) => SocketChannelListener.Bind(endPoint, _options);
+    public IChannelListener Bind(IPEndPoint endPoint) =>
+        SocketChannelListener.Adopt(_reserved?.Take(endPoint) ?? SocketChannelListener.BindSocket(endPoint), _options);
 
     public void Dispose()
     {

@@ -14,27 +14,42 @@ public static class FreePorts
 
     private const int Attempts = 1000;
 
-    /// <summary>Finds distinct free ports.</summary>
+    /// <summary>Finds distinct ports that are free now. Another process may take them at any time.</summary>
     /// <exception cref="SocketException">No port can be bound on this machine.</exception>
     public static int[] Take(int count, Random random)
     {
         var ports = new HashSet<int>();
-        for (int attempt = 1; ports.Count < count; attempt++)
+        while (ports.Count < count)
+        {
+            ports.Add(Find(random, Probe));
+        }
+
+        return [.. ports];
+    }
+
+    /// <summary>Tries random ports until <paramref name="bind"/> succeeds, and returns that port.</summary>
+    /// <exception cref="SocketException">No port can be bound on this machine.</exception>
+    public static int Find(Random random, Action<int> bind)
+    {
+        for (int attempt = 1; ; attempt++)
         {
             int port = random.Next(Lowest, Highest);
             try
             {
-                Listen(IPAddress.Loopback, port);
-                Listen(IPAddress.Any, port);
-                ports.Add(port);
+                bind(port);
+                return port;
             }
             catch (SocketException) when (attempt < Attempts)
             {
                 // The port is in use or reserved by the system.
             }
         }
+    }
 
-        return [.. ports];
+    private static void Probe(int port)
+    {
+        Listen(IPAddress.Loopback, port);
+        Listen(IPAddress.Any, port);
     }
 
     private static void Listen(IPAddress address, int port)

@@ -2,6 +2,7 @@ using System.Text;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Sources;
 using Compat.Brokers.Hosting;
+using Compat.Brokers.Transport;
 using Compat.Log;
 using Compat.Platform.Files;
 using Compat.Platform.Processes;
@@ -20,20 +21,26 @@ internal sealed class GatedCluster(Broker[] brokers) : IAsyncDisposable
 
     public IEnumerable<string> Topics => new SeedHost(brokers[0]).Metadata.Image.Topics.ByName.Keys;
 
-    public static IReadOnlyList<BrokerConfig> Configure(int count, IStorage storage, params string[] settings)
+    public static IReadOnlyList<BrokerConfig> Configure(int count, IStorage storage, params string[] settings) =>
+        Configure(count, storage, settings, reserved: null);
+
+    private static IReadOnlyList<BrokerConfig> Configure(int count, IStorage storage, string[] settings, ReservedPorts? reserved)
     {
         var inputs = new ConfigInputs
         {
             Host = new HostProfile(IsContainer: false, "/data"),
             Overrides = OverrideSource.Parse(["listeners=PLAINTEXT://127.0.0.1:0", "log.dirs=/data", "controller.quorum.election.backoff.max.ms=50", .. settings]),
         };
-        return count == 1 ? [BrokerConfig.Load(inputs)] : LocalCluster.Configure(inputs, count, storage, HostMachine.CreateRandom());
+        return count == 1
+            ? [BrokerConfig.Load(inputs)]
+            : LocalCluster.Configure(inputs, count, storage, HostMachine.CreateRandom(), reserved: reserved);
     }
 
     public static async Task<GatedCluster> StartAsync(int count, IStorage storage, params string[] settings)
     {
         var gate = new StartGate(HostMachine.CreateRandom(), connectsReplicas: count > 1);
-        Broker[] brokers = [.. Configure(count, storage, settings).Select(config => new Broker(new BrokerOptions
+        using var reserved = new ReservedPorts();
+        Broker[] brokers = [.. Configure(count, storage, settings, reserved).Select(config => new Broker(new BrokerOptions
         {
             Config = config,
             Storage = storage,
@@ -41,6 +48,7 @@ internal sealed class GatedCluster(Broker[] brokers) : IAsyncDisposable
             CreateRandom = HostMachine.CreateRandom,
             Loggers = NullLoggerFactory.Instance,
             Gate = gate,
+            ReservedPorts = reserved,
         }))];
         await Task.WhenAll(brokers.Select(broker => broker.StartAsync(TestContext.Current.CancellationToken)));
         return new GatedCluster(brokers);

@@ -1,6 +1,7 @@
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Sources;
 using Compat.Brokers.Hosting;
+using Compat.Brokers.Transport;
 using Compat.Client.Admin;
 using Compat.Client.Cluster;
 using Compat.Client.Producing;
@@ -60,11 +61,16 @@ internal sealed class ConsoleFixture : IAsyncDisposable
         };
         var fixture = new ConsoleFixture();
         var storage = new MemoryStorage(TimeProvider.System);
-        foreach (BrokerConfig config in brokers == 1 ? [BrokerConfig.Load(inputs)] : LocalCluster.Configure(inputs, brokers, storage, new Random()))
+        using var reserved = new ReservedPorts();
+        IReadOnlyList<BrokerConfig> configs = brokers == 1
+            ? [BrokerConfig.Load(inputs)]
+            : LocalCluster.Configure(inputs, brokers, storage, new Random(), reserved: reserved);
+        foreach (BrokerConfig config in configs)
         {
             fixture.Brokers.Add(new KafkaBroker(change(new BrokerOptions
             {
                 Config = config,
+                ReservedPorts = reserved,
                 Storage = storage,
                 Time = TimeProvider.System,
                 CreateRandom = () => new Random(),

@@ -27,6 +27,20 @@ internal sealed record BoundListener(ListenerEndpoint Endpoint, IReadOnlyList<IC
         }
     }
 
+    /// <summary>Reserves a free port on every address of a listener, for a later <see cref="Bind"/>.</summary>
+    /// <exception cref="BrokerStartException">No port is free, or the host is not this machine.</exception>
+    public static int Reserve(ListenerEndpoint endpoint, ReservedPorts ports, Random random)
+    {
+        try
+        {
+            return ports.Reserve(endpoint.BindAddresses ?? Resolve(endpoint), random);
+        }
+        catch (SocketException e)
+        {
+            throw CannotListen(e, endpoint);
+        }
+    }
+
     /// <summary>Starts listening. Until then, connections are refused.</summary>
     /// <exception cref="BrokerStartException">Another process has started to listen on the port since it was bound.</exception>
     public void Listen()
