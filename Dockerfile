@@ -25,7 +25,7 @@ COPY src/ src/
 RUN dotnet publish src/Server --configuration Release --output /app --runtime "linux-$(echo "$TARGETARCH" | sed s/amd64/x64/)" \
     && install --directory --mode=777 /data/compat /data/kafka/data
 # Kafka's names for the tools. The binary may be for another architecture, so a build for this machine creates the links.
-RUN dotnet run --project src/Server --configuration Release --property:Precompile=false -- links /links --target /app/compat \
+RUN dotnet run --project src/Server --configuration Release -- links /links --target /app/compat \
     && ln -s /app/compat /links/compat
 
 FROM $BASE AS released
