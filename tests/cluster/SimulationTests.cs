@@ -1,7 +1,7 @@
 namespace Compat.Cluster.Tests;
 
 /// <summary>
-/// Whole clusters in virtual time (tests/simulation): the first seeds pass, and each deliberate mistake is found.
+/// Whole clusters in virtual time (tests/simulation): the first seeds pass.
 /// A seed that fails says how to run it again.
 /// </summary>
 [Trait("Needs", "Time")]
@@ -28,27 +28,7 @@ public class SimulationTests
         Assert.True(exitCode == 0, text);
     }
 
-    [Theory]
-    [InlineData("no-idempotence")]
-    [InlineData("lying-flush", "--flush")]
-    [InlineData("old-epoch")]
-    [InlineData("unstable-reads")]
-    [InlineData("early-offsets")]
-    [InlineData("forgotten-markers")]
-    [InlineData("early-release")]
-    [InlineData("late-commits")]
-    [InlineData("shared-locks")]
-    [InlineData("silent-acknowledgements")]
-    [InlineData("uncounted-deliveries")]
-    [InlineData("swallowed-records")]
-    public async Task A_mistake_is_found(string mutant, params string[] arguments)
-    {
-        (int exitCode, string text) = await RunAsync([.. arguments, "--mutant", mutant, "--seeds", "200", "--until-failure"]);
-
-        Assert.True(exitCode == 1, text);
-    }
-
-    private static async Task<(int ExitCode, string Text)> RunAsync(string[] arguments)
+    internal static async Task<(int ExitCode, string Text)> RunAsync(string[] arguments)
     {
         (int exitCode, string text, string error) = await ChildProcess.RunAsync("dotnet", [Path.Combine(Paths.Output, "Compat.Simulation.dll"), .. arguments])
             ?? throw new InvalidOperationException("dotnet does not start");

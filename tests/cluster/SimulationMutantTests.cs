@@ -1,0 +1,27 @@
+namespace Compat.Cluster.Tests;
+
+/// <summary>The simulation finds each deliberate mistake. As a separate class, this runs beside <see cref="SimulationTests"/>.</summary>
+[Trait("Needs", "Time")]
+public class SimulationMutantTests
+{
+    [Theory]
+    [InlineData("no-idempotence")]
+    [InlineData("lying-flush", "--flush")]
+    [InlineData("old-epoch")]
+    [InlineData("unstable-reads")]
+    [InlineData("early-offsets")]
+    [InlineData("forgotten-markers")]
+    [InlineData("early-release")]
+    [InlineData("late-commits")]
+    [InlineData("shared-locks")]
+    [InlineData("silent-acknowledgements")]
+    [InlineData("uncounted-deliveries")]
+    [InlineData("swallowed-records")]
+    public async Task A_mistake_is_found(string mutant, params string[] arguments)
+    {
+        (int exitCode, string text) =
+            await SimulationTests.RunAsync([.. arguments, "--mutant", mutant, "--seeds", "200", "--until-failure"]);
+
+        Assert.True(exitCode == 1, text);
+    }
+}
