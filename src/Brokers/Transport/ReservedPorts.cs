@@ -40,7 +40,7 @@ public sealed class ReservedPorts : IDisposable
     {
         public IPEndPoint EndPoint { get; } = endPoint;
 
-        public Socket Socket { get; } = SocketChannelListener.BindSocket(endPoint);
+        public Socket Socket { get; } = SocketChannelListener.BindExclusively(endPoint);
 
         public void Dispose() => Socket.Dispose();
     }

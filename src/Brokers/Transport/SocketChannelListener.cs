@@ -49,9 +49,10 @@ internal sealed class SocketChannelListener : IChannelListener
     /// Binds. <see cref="IPAddress.IPv6Any"/> means both stacks; where IPv6 is switched off it means IPv4.
     /// Throws <see cref="SocketException"/> when the address is taken or not ours.
     /// </summary>
-    public static SocketChannelListener Bind(IPEndPoint endPoint, SocketOptions options) => Adopt(BindSocket(endPoint), options);
+    public static SocketChannelListener Bind(IPEndPoint endPoint, SocketOptions options) =>
+        Adopt(BindSocket(endPoint, ProtocolType.Tcp), options);
 
-    /// <summary>Takes ownership of a socket from <see cref="BindSocket"/>.</summary>
+    /// <summary>Takes ownership of a bound socket.</summary>
     public static SocketChannelListener Adopt(Socket socket, SocketOptions options)
     {
         try
@@ -71,8 +72,14 @@ internal sealed class SocketChannelListener : IChannelListener
         }
     }
 
-    /// <summary>The first step of <see cref="Bind"/>: a socket that holds the address exclusively.</summary>
-    public static Socket BindSocket(IPEndPoint endPoint)
+    /// <summary>
+    /// Binds a socket beside which no other can be bound. Linux remembers that a port was bound with SO_REUSEADDR, even after the option
+    /// is turned off. The runtime sets that option only if the protocol is named, and a stream socket uses TCP by default.
+    /// </summary>
+    public static Socket BindExclusively(IPEndPoint endPoint) =>
+        BindSocket(endPoint, OperatingSystem.IsLinux() ? ProtocolType.Unspecified : ProtocolType.Tcp);
+
+    private static Socket BindSocket(IPEndPoint endPoint, ProtocolType protocol)
     {
         if (endPoint.Address.Equals(IPAddress.IPv6Any) && !Socket.OSSupportsIPv6)
         {
@@ -84,7 +91,7 @@ internal sealed class SocketChannelListener : IChannelListener
             ThrowIfTakenOnAllAddresses(endPoint);
         }
 
-        var socket = new Socket(endPoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+        var socket = new Socket(endPoint.AddressFamily, SocketType.Stream, protocol);
         try
         {
             if (endPoint.AddressFamily == AddressFamily.InterNetworkV6)

@@ -21,8 +21,9 @@ internal sealed class SocketNetwork : INetwork
 
     public IChannelDialer Dialer => _dialer;
 
-    public IChannelListener Bind(IPEndPoint endPoint) =>
-        SocketChannelListener.Adopt(_reserved?.Take(endPoint) ?? SocketChannelListener.BindSocket(endPoint), _options);
+    public IChannelListener Bind(IPEndPoint endPoint) => _reserved?.Take(endPoint) is { } socket
+        ? SocketChannelListener.Adopt(socket, _options)
+        : SocketChannelListener.Bind(endPoint, _options);
 
     public void Dispose()
     {

@@ -14,6 +14,7 @@ public sealed class ReservedPortsTests : IDisposable
 {
     private readonly MemoryStorage _storage = new(TimeProvider.System);
     private readonly ReservedPorts _reserved = new();
+    private readonly int _seed = Random.Shared.Next();
 
     [Fact]
     public async Task A_free_controller_port_stays_bound_until_its_broker_listens_on_it()
@@ -66,6 +67,6 @@ public sealed class ReservedPortsTests : IDisposable
     {
         string[] settings = ["listeners=PLAINTEXT://localhost:0", "log.dirs=/data"];
         var inputs = new ConfigInputs { Host = TestConfig.Machine, Overrides = OverrideSource.Parse(settings) };
-        return LocalCluster.Configure(inputs, brokers, _storage, new Random(1), reserved: reserved);
+        return LocalCluster.Configure(inputs, brokers, _storage, new Random(_seed), reserved: reserved);
     }
 }
