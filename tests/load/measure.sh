@@ -38,7 +38,7 @@ for label in "${labels[@]}"; do [ -x "${programs[$label]}" ] || fail "${programs
 for name; do [[ " ${all[*]} " == *" $name "* ]] || fail "unknown scenario $name; the scenarios are ${all[*]}"; done
 
 load=${COMPAT_LOAD:-$(dirname "$0")/bin/Release/net10.0/compat-load}
-[ -n "${COMPAT_LOAD:-}" ] || dotnet build -c Release -p:RunAnalyzers=false "$(dirname "$0")/Load.csproj" >&2
+[ -n "${COMPAT_LOAD:-}" ] || dotnet build -c Release "$(dirname "$0")/Load.csproj" >&2
 
 work=$(mktemp --directory)
 port=$((20000 + RANDOM % 10000))
