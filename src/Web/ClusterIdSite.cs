@@ -1,7 +1,7 @@
 using Compat.Brokers.Hosting;
 using Compat.Brokers.Http;
+using Compat.Web.Routing;
 using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.Logging;
 
 namespace Compat.Web;
 
@@ -11,19 +11,12 @@ public static class ClusterIdSite
     /// <summary>Creates the server.</summary>
     public static IHttpServer Create(string clusterId, BrokerOptions options)
     {
-        Route route = new("/v1/metadata/id", context => context.Response.SendJsonAsync(StatusCodes.Status200OK, json =>
-        {
-            json.WriteStartObject();
-            json.WriteString("id", clusterId);
-            json.WriteStartObject("scope");
-            json.WriteStartArray("path");
-            json.WriteEndArray();
-            json.WriteStartObject("clusters");
-            json.WriteString("kafka-cluster", clusterId);
-            json.WriteEndObject();
-            json.WriteEndObject();
-            json.WriteEndObject();
-        }));
-        return new WebServer(new Router([route], CrossSiteGuard.For(options.Config), options.Time, options.Loggers.CreateLogger<Router>()));
+        var reply = new ClusterIdReply(clusterId, new ClusterScope([], new() { ["kafka-cluster"] = clusterId }));
+        var routes = new RouteTable<Route<RequestDelegate>>();
+        routes.Add(new("GET", "/v1/metadata/id", AnswerAsync));
+        return HttpSites.Create(routes, options);
+
+        Task AnswerAsync(HttpContext context) =>
+            context.Response.SendJsonAsync(StatusCodes.Status200OK, reply, SiteJson.Default.ClusterIdReply);
     }
 }

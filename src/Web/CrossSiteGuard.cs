@@ -36,9 +36,14 @@ internal sealed class CrossSiteGuard(IReadOnlyCollection<string?> configuredHost
     private static readonly string[] PrivateDomains = [".localhost", ".localdomain", ".internal", ".svc", ".cluster.local"];
 
     /// <summary>The guard for a broker's host names.</summary>
-    public static CrossSiteGuard For(BrokerConfig config, IEnumerable<string>? registeredHosts = null) => new(
-        [config.Metrics.Host, .. registeredHosts ?? [], .. config.Listeners.Listeners.Concat(config.Listeners.Advertised.Values).Concat(config.Registry.Listeners).Select(listener => listener.Host)],
-        config.Console.Hosts);
+    public static CrossSiteGuard For(BrokerConfig config, IEnumerable<string>? registeredHosts = null)
+    {
+        IEnumerable<string?> listenerHosts = config.Listeners.Listeners
+            .Concat(config.Listeners.Advertised.Values)
+            .Concat(config.Registry.Listeners)
+            .Select(listener => listener.Host);
+        return new CrossSiteGuard([config.Metrics.Host, .. registeredHosts ?? [], .. listenerHosts], config.Console.Hosts);
+    }
 
     /// <summary>Adds the protective response headers and checks the request's head. Returns null if the request is allowed.</summary>
     public SiteRefusal? Check(HttpContext context, ExtraChecks extra = ExtraChecks.None)
@@ -114,7 +119,8 @@ internal sealed class CrossSiteGuard(IReadOnlyCollection<string?> configuredHost
     }
 
     /// <summary>Whether console.hosts names the host of <c>host:port</c>.</summary>
-    private bool IsListed(string authority) => listedHosts?.Any(listed => HostOf(listed).Equals(HostOf(authority), StringComparison.OrdinalIgnoreCase)) == true;
+    private bool IsListed(string authority) =>
+        listedHosts?.Any(listed => HostOf(listed).Equals(HostOf(authority), StringComparison.OrdinalIgnoreCase)) == true;
 
     /// <summary>Whether no foreign site can have the host of <c>host:port</c>.</summary>
     private bool IsOwn(string authority)
@@ -130,5 +136,11 @@ internal sealed class CrossSiteGuard(IReadOnlyCollection<string?> configuredHost
             || IsListed(authority);
     }
 
-    private static string HostOf(string authority) => (authority.LastIndexOf(':') is var port && port > authority.LastIndexOf(']') ? authority[..port] : authority).TrimEnd('.');
+    private static string HostOf(string authority)
+    {
+        int colon = authority.LastIndexOf(':');
+        bool hasPort = colon > authority.LastIndexOf(']');
+        string host = hasPort ? authority[..colon] : authority;
+        return host.TrimEnd('.');
+    }
 }

@@ -1,4 +1,5 @@
 using Compat.Brokers.Faults;
+using Compat.Web.Routing;
 using Microsoft.AspNetCore.Http;
 
 namespace Compat.Web;
@@ -8,28 +9,39 @@ namespace Compat.Web;
 /// <param name="broker">The broker's id if other brokers share the list; null otherwise. Its port concerns only the faults that it suffers.</param>
 internal sealed class FaultResource(FaultList faults, int? broker)
 {
-    public const string Root = "/faults";
+    private const string Root = "/faults";
 
-    public Task AnswerAsync(HttpContext context)
+    public void Add(RouteTable<Route<RequestDelegate>> routes)
     {
-        (string path, HttpResponse response) = (context.Request.Path.Value!, context.Response);
-        switch (context.Request.Method, path)
+        routes.Add(new("GET", Root, context => SendAllAsync(context.Response)));
+        routes.Add(new("POST", Root, context => AddAsync(context.Request.Body, context.Response)));
+        routes.Add(new("DELETE", Root, RemoveAllAsync));
+        routes.Add(new("DELETE", Root + "/{id}", RemoveAsync));
+        routes.Add(new(Route.AnyMethod, Root, RefuseMethodAsync));
+        routes.Add(new(Route.AnyMethod, Root + "/**", RefusePathAsync));
+    }
+
+    private static Task RefuseMethodAsync(HttpContext context) =>
+        context.Response.SendErrorAsync(StatusCodes.Status405MethodNotAllowed, "GET, POST and DELETE are possible");
+
+    private static Task RefusePathAsync(HttpContext context) => context.Response.SendErrorAsync(
+        StatusCodes.Status404NotFound, $"there is no {context.Request.Path.Value}; GET {Root} lists the faults");
+
+    private Task RemoveAllAsync(HttpContext context)
+    {
+        List().ForEach(faults.Remove);
+        return SendAllAsync(context.Response);
+    }
+
+    private Task RemoveAsync(HttpContext context)
+    {
+        if (!int.TryParse((string?)context.Request.RouteValues["id"], out int id) || List().Find(each => each.Id == id) is not { } fault)
         {
-            case ("GET" or "HEAD", Root):
-                return SendAllAsync(response);
-            case ("POST", Root):
-                return AddAsync(context.Request.Body, response);
-            case ("DELETE", Root):
-                List().ForEach(faults.Remove);
-                return SendAllAsync(response);
-            case (_, Root):
-                return response.SendErrorAsync(StatusCodes.Status405MethodNotAllowed, "GET, POST and DELETE are possible");
-            case ("DELETE", _) when int.TryParse(path.AsSpan(Root.Length + 1), out int id) && List().Find(each => each.Id == id) is { } fault:
-                faults.Remove(fault);
-                return SendAllAsync(response);
-            default:
-                return response.SendErrorAsync(StatusCodes.Status404NotFound, $"there is no {path}; GET {Root} lists the faults");
+            return RefusePathAsync(context);
         }
+
+        faults.Remove(fault);
+        return SendAllAsync(context.Response);
     }
 
     private List<Fault> List() => [.. faults.All.Where(fault => broker is null || (fault.Broker ?? broker) == broker)];
@@ -39,7 +51,7 @@ internal sealed class FaultResource(FaultList faults, int? broker)
         Fault fault;
         try
         {
-            fault = FaultDocument.Read(body, broker);
+            fault = FaultParser.Read(body, broker);
             faults.Add(fault);
         }
         catch (Exception e) when (e is FormatException or ArgumentException or InvalidOperationException)
@@ -47,13 +59,9 @@ internal sealed class FaultResource(FaultList faults, int? broker)
             return response.SendErrorAsync(StatusCodes.Status400BadRequest, e.Message);
         }
 
-        return response.SendJsonAsync(StatusCodes.Status201Created, writer => FaultDocument.Write(writer, fault));
+        return response.SendJsonAsync(StatusCodes.Status201Created, FaultDocument.Of(fault), SiteJson.Default.FaultDocument);
     }
 
-    private Task SendAllAsync(HttpResponse response) => response.SendJsonAsync(StatusCodes.Status200OK, writer =>
-    {
-        writer.WriteStartArray();
-        List().ForEach(fault => FaultDocument.Write(writer, fault));
-        writer.WriteEndArray();
-    });
+    private Task SendAllAsync(HttpResponse response) =>
+        response.SendJsonAsync(StatusCodes.Status200OK, [.. List().Select(FaultDocument.Of)], SiteJson.Default.FaultDocumentArray);
 }

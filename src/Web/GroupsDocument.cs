@@ -1,4 +1,4 @@
-using System.Text.Json;
+using System.Text.Json.Serialization;
 using Compat.Brokers.Views;
 
 namespace Compat.Web;
@@ -6,31 +6,24 @@ namespace Compat.Web;
 /// <summary>
 /// The JSON of /groups. The port has no authentication, so like /metrics it shows no member ids, client ids, client addresses or transactional ids.
 /// </summary>
-internal static class GroupsDocument
+internal sealed record GroupsDocument(IReadOnlyList<GroupsDocument.Group> Groups, IReadOnlyList<GroupsDocument.SilentBroker> Unanswered)
 {
-    public static void Write(Utf8JsonWriter writer, ClusterOverview cluster)
+    public static GroupsDocument Of(ClusterOverview cluster)
     {
-        writer.WriteStartObject();
-        writer.WriteObjects("groups", cluster.Groups, group =>
-        {
-            writer.WriteString("id", group.Id);
-            writer.WriteString("type", group.Type);
-            writer.WriteString("state", group.State);
-            writer.WriteNumber("coordinator", group.Coordinator);
-            writer.WriteNumber("members", group.Members.Count);
-            writer.WriteObjects("offsets", group.Offsets, offset =>
-            {
-                writer.WriteString("topic", offset.Partition.Topic);
-                writer.WriteNumber("partition", offset.Partition.Partition);
-                writer.WriteNumber("offset", offset.Offset);
-                writer.WriteOptional("lag", offset.Lag);
-            });
-        });
-        writer.WriteObjects("unanswered", cluster.Unanswered, broker =>
-        {
-            writer.WriteNumber("broker", broker.Id);
-            writer.WriteString("reason", broker.Reason);
-        });
-        writer.WriteEndObject();
+        IEnumerable<Group> groups = cluster.Groups.Select(group => new Group(
+            group.Id,
+            group.Type,
+            group.State,
+            group.Coordinator,
+            group.Members.Count,
+            [.. group.Offsets.Select(each => new Position(each.Partition.Topic, each.Partition.Partition, each.Offset, each.Lag))]));
+        return new GroupsDocument([.. groups], [.. cluster.Unanswered.Select(broker => new SilentBroker(broker.Id, broker.Reason))]);
     }
+
+    internal sealed record Group(string Id, string Type, string State, int Coordinator, int Members, IReadOnlyList<Position> Offsets);
+
+    internal sealed record Position(
+        string Topic, int Partition, long Offset, [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] long? Lag);
+
+    internal sealed record SilentBroker(int Broker, string Reason);
 }

@@ -4,8 +4,8 @@ using Compat.Brokers.Hosting;
 using Compat.Brokers.Http;
 using Compat.Brokers.Metrics;
 using Compat.Brokers.Views;
+using Compat.Web.Routing;
 using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.Logging;
 
 namespace Compat.Web;
 
@@ -17,23 +17,24 @@ public static class MetricsSite
     {
         Monitoring monitoring = broker.Monitoring!;
         BrokerConfig config = broker.Config;
-        List<Route> routes =
+        RouteTable<Route<RequestDelegate>> routes = new(
         [
-            new("/metrics", context => WriteMetricsAsync(context, monitoring)),
-            new("/health/live", context => context.Response.SendTextAsync(StatusCodes.Status200OK, "alive\n")),
-            new("/health/ready", context => WriteHealthAsync(context, monitoring)),
+            new("GET", "/metrics", context => WriteMetricsAsync(context, monitoring)),
+            new("GET", "/health/live", context => context.Response.SendTextAsync(StatusCodes.Status200OK, "alive\n")),
+            new("GET", "/health/ready", context => WriteHealthAsync(context, monitoring)),
             // Redpanda's routes, which the health checks of its compose files request.
-            new("/v1/status/ready", context => WriteHealthAsync(context, monitoring)),
-            new("/v1/cluster/health_overview", context => WriteHealthAsync(context, monitoring, isOverview: true)),
-            new("/public_metrics", context => WriteMetricsAsync(context, monitoring)),
-            new("/groups", context => WriteGroupsAsync(context, monitoring.View)),
-        ];
+            new("GET", "/v1/status/ready", context => WriteHealthAsync(context, monitoring)),
+            new("GET", "/v1/cluster/health_overview", context => WriteOverviewAsync(context, monitoring)),
+            new("GET", "/public_metrics", context => WriteMetricsAsync(context, monitoring)),
+            new("GET", "/groups", context => WriteGroupsAsync(context, monitoring.View)),
+        ]);
         if (config.Metrics.AllowsFaults)
         {
-            routes.Add(new(FaultResource.Root, new FaultResource(broker.Faults!, broker.Faults!.IsOfCluster && config.Quorum.HasOthers ? config.Node.NodeId : null).AnswerAsync) { IsResource = true });
+            bool isShared = broker.Faults!.IsOfCluster && config.Quorum.HasOthers;
+            new FaultResource(broker.Faults, isShared ? config.Node.NodeId : null).Add(routes);
         }
 
-        return new WebServer(new Router(routes, CrossSiteGuard.For(config), broker.Options.Time, broker.Options.Loggers.CreateLogger<Router>()));
+        return HttpSites.Create(routes, broker.Options);
     }
 
     private static Task WriteMetricsAsync(HttpContext context, Monitoring monitoring)
@@ -42,16 +43,34 @@ public static class MetricsSite
         return monitoring.WriteMetricsAsync(context.Response.Body, context.RequestAborted);
     }
 
-    private static async Task WriteGroupsAsync(HttpContext context, BrokerView? view) => await (view is not null && await view.ReadClusterAsync() is var cluster
-        ? context.Response.SendJsonAsync(StatusCodes.Status200OK, writer => GroupsDocument.Write(writer, cluster))
-        : context.Response.SendErrorAsync(StatusCodes.Status503ServiceUnavailable, "the broker is starting; /health/ready says what it waits for"));
+    private static async Task WriteGroupsAsync(HttpContext context, BrokerView? view)
+    {
+        if (view is null)
+        {
+            await context.Response.SendErrorAsync(
+                StatusCodes.Status503ServiceUnavailable, "the broker is starting; /health/ready says what it waits for");
+            return;
+        }
 
-    private static async Task WriteHealthAsync(HttpContext context, Monitoring monitoring, bool isOverview = false)
+        var groups = GroupsDocument.Of(await view.ReadClusterAsync());
+        await context.Response.SendJsonAsync(StatusCodes.Status200OK, groups, SiteJson.Default.GroupsDocument);
+    }
+
+    private static async Task WriteHealthAsync(HttpContext context, Monitoring monitoring)
     {
         HealthReport report = await monitoring.CheckAsync(context.RequestAborted);
-        int status = report.IsHealthy ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable;
-        await (isOverview
-            ? context.Response.SendAsync(status, "application/json", (report.IsHealthy ? """{"is_healthy": true}"""u8 : """{"is_healthy": false}"""u8).ToArray())
-            : context.Response.SendTextAsync(status, report.Text));
+        await context.Response.SendTextAsync(StatusOf(report), report.Text);
     }
+
+    private static async Task WriteOverviewAsync(HttpContext context, Monitoring monitoring)
+    {
+        HealthReport report = await monitoring.CheckAsync(context.RequestAborted);
+
+        // Health checks search for Redpanda's exact bytes, including the space.
+        byte[] body = (report.IsHealthy ? """{"is_healthy": true}"""u8 : """{"is_healthy": false}"""u8).ToArray();
+        await context.Response.SendAsync(StatusOf(report), "application/json", body);
+    }
+
+    private static int StatusOf(HealthReport report) =>
+        report.IsHealthy ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable;
 }

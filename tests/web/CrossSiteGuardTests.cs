@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Http.Json;
 using Compat.Web.Tests.Console;
 using Microsoft.AspNetCore.Http;
 
@@ -63,6 +64,26 @@ public class CrossSiteGuardTests
             using var content = new ByteArrayContent([]);
             content.Headers.TryAddWithoutValidation("Content-Type", type);
             Assert.Equal(HttpStatusCode.UnsupportedMediaType, (await kafka.Http.PostAsync($"{metrics}/faults", content)).StatusCode);
+        }
+    }
+
+    [Fact]
+    public async Task Registry_accepts_a_change_from_a_listed_host_only_with_the_same_port()
+    {
+        await using ConsoleFixture kafka = await ConsoleFixture.StartAsync(
+            "schema.registry.listeners=http://localhost:0", "console.hosts=proxy.example.com");
+
+        Assert.Equal(HttpStatusCode.Forbidden, await RegisterAsync("http://proxy.example.com:3000"));
+        Assert.Equal(HttpStatusCode.OK, await RegisterAsync("http://proxy.example.com:8081"));
+
+        async Task<HttpStatusCode> RegisterAsync(string origin)
+        {
+            ConsoleHttp browser = kafka.HttpOf();
+            browser.DefaultRequestHeaders.Host = "proxy.example.com:8081";
+            browser.DefaultRequestHeaders.Add("Origin", origin);
+            using HttpResponseMessage response = await browser.PostAsJsonAsync(
+                $"{kafka.Brokers[0].RegistryUrls[0]}/subjects/a/versions", new { schema = "\"int\"" }, TestContext.Current.CancellationToken);
+            return response.StatusCode;
         }
     }
 

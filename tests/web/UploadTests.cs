@@ -18,7 +18,7 @@ public class UploadTests
     {
         await using ConsoleFixture kafka = await ConsoleFixture.StartAsync(WithRegistry);
         List<ConsoleRoute> uploads = RouteList.Create(kafka.Brokers[0].Parts.Console).All
-            .FindAll(route => route is { MaxBodyBytes: > 1 << 20, IsForBrokers: false });
+            .Where(route => route is { MaxBodyBytes: > 1 << 20, IsForBrokers: false }).ToList();
 
         Assert.NotEmpty(uploads);
         foreach (ConsoleRoute route in uploads)

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using Compat.Brokers.Http;
+using Compat.Web.Routing;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
@@ -89,13 +90,13 @@ public sealed class WebServerTests : IAsyncDisposable
     [Fact]
     public async Task A_request_that_takes_too_long_is_aborted_and_frees_its_slot()
     {
-        for (int i = 0; i < Router.MaxConcurrentRequests; i++)
+        for (int i = 0; i < PlainSite.MaxConcurrentRequests; i++)
         {
             await SendAsync("GET /stream HTTP/1.1\r\nHost: x\r\n\r\n");
         }
 
-        await Eventually.True(() => _streams == Router.MaxConcurrentRequests, "the requests did not begin");
-        _time.Advance(Router.RequestTimeout);
+        await Eventually.True(() => _streams == PlainSite.MaxConcurrentRequests, "the requests did not begin");
+        _time.Advance(PlainSite.RequestTimeout);
 
         Assert.DoesNotContain("last", await ReadAllAsync(_clients[0]), StringComparison.Ordinal);
         Assert.Equal("alive\n", await _http.GetStringAsync("/"));
@@ -140,13 +141,13 @@ public sealed class WebServerTests : IAsyncDisposable
     private WebServer CreateServer()
     {
         Interlocked.Increment(ref _servers);
-        Route[] routes =
+        Route<RequestDelegate>[] routes =
         [
-            new("/", context => context.Response.SendTextAsync(200, "alive\n")),
-            new("/fail", _ => throw new InvalidOperationException()),
-            new("/stream", StreamAsync),
+            new("GET", "/", context => context.Response.SendTextAsync(200, "alive\n")),
+            new("GET", "/fail", _ => throw new InvalidOperationException()),
+            new("GET", "/stream", StreamAsync),
         ];
-        return new WebServer(new Router(routes, new CrossSiteGuard([]), _time, NullLogger.Instance));
+        return new WebServer(new PlainSite(new(routes), new CrossSiteGuard([]), _time, NullLogger.Instance));
     }
 
     private async Task StreamAsync(HttpContext context)

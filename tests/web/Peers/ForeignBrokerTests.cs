@@ -42,6 +42,35 @@ public sealed class ForeignBrokerTests
     }
 
     [Fact]
+    public async Task Registry_skips_a_compacted_tail_only_below_the_high_watermark_of_a_foreign_leader()
+    {
+        await using ConsoleFixture cluster = await StartAsync();
+        await cluster.PlaceAsync("_schemas", [2]);
+        await cluster.ProduceAsync("_schemas", 0, "removed");
+
+        _kafka.EmptyFetchWatermark = 0;
+        Assert.Equal(500, (await cluster.AskRegistryAsync(1, "/subjects")).Status);
+
+        _kafka.EmptyFetchWatermark = 1;
+        Assert.Equal(1, await cluster.RegisterAsync(1, "A"));
+        Assert.Equal(200, (await cluster.AskRegistryAsync(1, "/schemas/ids/1")).Status);
+    }
+
+    [Fact]
+    public async Task Partition_list_probes_a_leader_of_unknown_kind_once_and_names_it_as_missing()
+    {
+        _kafka.HidesKind = true;
+        await using ConsoleFixture cluster = await StartAsync();
+        await cluster.PlaceAsync("t", [2]);
+        int before = _kafka.FailedProbes;
+
+        JsonElement list = await cluster.Http.JsonAsync("topics/t/partitions");
+
+        Assert.Contains("Broker 2 did not answer", list.Show("missing"), StringComparison.Ordinal);
+        Assert.Equal(before + 1, _kafka.FailedProbes);
+    }
+
+    [Fact]
     public async Task Registry_reports_a_foreign_leader_that_denies_the_broker()
     {
         await using ConsoleFixture cluster = await StartAsync();

@@ -17,6 +17,15 @@ internal sealed class OtherSoftware(PeerKind kind) : IRequestInterceptor
     /// <summary>An API that fails with an authorization error.</summary>
     public ApiKey? Denied { get; set; }
 
+    /// <summary>If set, a fetch at offset 0 gets this high watermark and no records.</summary>
+    public long? EmptyFetchWatermark { get; set; }
+
+    /// <summary>Whether the probe with DescribeCluster fails, so that peers cannot tell what software this is.</summary>
+    public bool HidesKind { get; set; }
+
+    /// <summary>How often peers have asked in vain.</summary>
+    public int FailedProbes { get; private set; }
+
     public BrokerOptions ApplyTo(BrokerOptions options) => options with { Faults = new FaultList(), Intercept = _ => this };
 
     public InterceptedRequest? Intercept(ConnectionInfo connection, in RequestHeader header, ApiHandler handler, ReadOnlyMemory<byte> body)
@@ -26,6 +35,18 @@ internal sealed class OtherSoftware(PeerKind kind) : IRequestInterceptor
         if (header.Key == Denied || ApiCatalog.IsPrivate(header.Key))
         {
             return new Changed(handler, request.ErrorResponse(header.Version, ErrorCode.TopicAuthorizationFailed, null));
+        }
+
+        if (HidesKind && request is DescribeClusterRequest { RegistryRequests: [_] })
+        {
+            FailedProbes++;
+            return new Changed(handler, new DescribeClusterResponse { ErrorCode = ErrorCode.RequestTimedOut });
+        }
+
+        if (EmptyFetchWatermark is { } watermark && request is FetchRequest { Topics: [{ Partitions: [{ FetchOffset: 0 }] } topic] })
+        {
+            FetchResponse.PartitionData empty = new() { HighWatermark = watermark };
+            return new Changed(handler, new FetchResponse { Responses = [new() { Topic = topic.Topic, Partitions = [empty] }] });
         }
 
         return request switch

@@ -48,19 +48,27 @@ public sealed partial class ConsoleHost
     }
 
     /// <summary>The partitions that a broker leads; null unless it is known to be foreign.</summary>
-    public async Task<ForeignLeader?> FindForeignLeaderAsync(int brokerId)
+    public async Task<ForeignLeader?> FindForeignLeaderAsync(int brokerId) => (await ProbeLeaderAsync(brokerId)).Foreign;
+
+    /// <summary>The same, or the problem of a running broker that is silent. <see cref="AskAsync"/> would wait for that one again.</summary>
+    public async Task<(ForeignLeader? Foreign, string? Problem)> ProbeLeaderAsync(int brokerId)
     {
         PeerSupport peer = await _parts.Peers.FindSupportAsync(brokerId, PollTimeout);
+        if (peer.Kind == PeerKind.Unknown && IsUp(brokerId))
+        {
+            return (null, $"Broker {brokerId} did not answer: {peer.Reason}.");
+        }
+
         if (peer.Kind != PeerKind.Foreign)
         {
-            return null;
+            return (null, null);
         }
 
         lock (_lock)
         {
             // None of these requests waits on the leader, so they can share a connection.
             Current.ForeignPeers ??= new PeerClient(_parts.Peers);
-            return new ForeignLeader(Current.ForeignPeers.Channels, brokerId, PollTimeout);
+            return (new ForeignLeader(Current.ForeignPeers.Channels, brokerId, PollTimeout), null);
         }
     }
 

@@ -61,7 +61,7 @@ internal sealed partial class ConsoleCall(HttpContext http, RequestTarget target
         where T : class => JsonRequest.Read(Json, type, unknown);
 
     /// <summary>The decoded segment that the route's pattern calls <c>{name}</c>.</summary>
-    public string Path(string name) => target.ApiPath![Array.IndexOf(route.Segments, $"{{{name}}}")];
+    public string Path(string name) => route.ValuesOf(target.ApiPath!).First(value => value.Key == name).Value;
 
     public long PathNumber(string name, long min = 0, long max = long.MaxValue) => ParseNumber(name, Path(name), min, max);
 
@@ -95,8 +95,12 @@ internal sealed partial class ConsoleCall(HttpContext http, RequestTarget target
     public TopicImage Topic(AclOperation operation, string name)
     {
         caller.DemandTopic(operation, name);
-        return Image.Topics.TryGet(name, out TopicImage? topic) ? topic
-            : throw ConsoleException.Of(ErrorCode.UnknownTopicOrPartition, $"There is no topic {ConsoleException.Quote(name)}.");
+        if (!Image.Topics.TryGet(name, out TopicImage? topic))
+        {
+            throw ConsoleException.Of(ErrorCode.UnknownTopicOrPartition, $"There is no topic {ConsoleException.Quote(name)}.");
+        }
+
+        return topic;
     }
 
     /// <summary>Throws status 400 for a misspelled name or value of dryRun, which would otherwise make the change.</summary>
@@ -108,7 +112,14 @@ internal sealed partial class ConsoleCall(HttpContext http, RequestTarget target
         }
     }
 
-    internal static long ParseNumber(string name, string text, long min, long max) =>
-        long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long number) && number >= min && number <= max ? number
-        : throw ConsoleException.BadRequest($"{name} must be a whole number from {min} to {max}, not {ConsoleException.Quote(text)}.");
+    internal static long ParseNumber(string name, string text, long min, long max)
+    {
+        bool isNumber = long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long number);
+        if (!isNumber || number < min || number > max)
+        {
+            throw ConsoleException.BadRequest($"{name} must be a whole number from {min} to {max}, not {ConsoleException.Quote(text)}.");
+        }
+
+        return number;
+    }
 }

@@ -1,5 +1,5 @@
-using System.Text.Json;
 using Compat.Brokers.Configuration;
+using Compat.Client.Peers;
 using Compat.Platform.Network;
 using Compat.Replication.Metadata;
 using Compat.Web.Console.Api;
@@ -24,61 +24,73 @@ internal static class BrokerRoutes
         bool seesAll = call.Caller.MayCluster(AclOperation.Describe);
         BrokerReply[] disks = seesAll ? await call.AskAllAsync(Disks.Route) : [];
         MetadataImage image = call.Image;
-        await call.ReplyAsync(json =>
+        List<ListedBroker> brokers = [];
+        foreach (BrokerRegistration registration in image.Cluster.Brokers.Values)
         {
-            json.WriteString("clusterId", call.Host.ClusterId);
-            json.WriteNumber("self", call.Host.NodeId);
-            json.WriteNumberOrNull("controller", seesAll && call.Host.ControllerId is >= 0 and var id ? id : null);
-            json.WriteBoolean("maySeeSettings", call.Caller.MayCluster(AclOperation.DescribeConfigs));
-            json.WriteObjects("brokers", image.Cluster.Brokers.Values, broker =>
-            {
-                json.WriteNumber("id", broker.Id);
-                json.WriteString("rack", broker.Rack);
-                json.WriteString("state", broker.Fenced ? "down" : broker.InControlledShutdown ? "stopping" : "running");
-                WriteListeners(json, broker, seesAll ? null : call.Connection?.ListenerName ?? "");
-                if (Array.Find(disks, reply => reply.BrokerId == broker.Id) is { } reply)
-                {
-                    WriteReplicas(json, image.Topics, broker.Id);
-                    json.WriteString("missing", reply.IsSuccess ? null : reply.ToException().Message);
-                    json.WritePropertyName("disks");
-                    json.WriteRawValue(reply.IsSuccess ? reply.Json.Member("disks").GetRawText() : "[]");
-                }
-            });
-        });
+            IEnumerable<BrokerListener> listeners = registration.Endpoints
+                .Where(endpoint => seesAll || endpoint.ListenerName == call.Connection?.ListenerName)
+                .Select(Describe);
+            var broker = new ListedBroker(registration.Id, registration.Rack, StateOf(registration), [.. listeners]);
+            BrokerReply? reply = Array.Find(disks, each => each.BrokerId == broker.Id);
+            brokers.Add(reply is null ? broker : WithDetails(broker, image.Topics, reply));
+        }
+
+        int? controller = seesAll ? JsonNumbers.Known(call.Host.ControllerId) : null;
+        bool maySeeSettings = call.Caller.MayCluster(AclOperation.DescribeConfigs);
+        var list = new BrokerList(call.Host.ClusterId, call.Host.NodeId, controller, maySeeSettings, brokers);
+        await call.ReplyAsync(list, BrokerJson.Default.BrokerList);
     }
 
     private static Task DescribeSettingsAsync(ConsoleCall call)
     {
         call.Caller.DemandCluster(AclOperation.DescribeConfigs);
         int id = (int)call.PathNumber("id", 0, int.MaxValue);
-        return id == call.Host.NodeId ? call.ReplyAsync(json => SettingsReply.Write(json, call.Host.DescribeBrokerSettings()))
-            : call.Image.Cluster.TryGetBroker(id, out _) ? call.ForwardAsync(id, timeoutMs: 3000)
-            : throw ConsoleException.NotFound($"There is no broker {id}.");
+        if (id == call.Host.NodeId)
+        {
+            var settings = new BrokerSettings(call.Host.DescribeBrokerSettings().ConvertAll(Setting.Of));
+            return call.ReplyAsync(settings, BrokerJson.Default.BrokerSettings);
+        }
+
+        if (!call.Image.Cluster.TryGetBroker(id, out _))
+        {
+            throw ConsoleException.NotFound($"There is no broker {id}.");
+        }
+
+        return call.ForwardAsync(id, timeoutMs: 3000);
     }
 
-    private static void WriteListeners(Utf8JsonWriter json, BrokerRegistration broker, string? only) =>
-        json.WriteObjects("listeners", broker.Endpoints.Where(endpoint => only is null || endpoint.ListenerName == only), endpoint =>
-        {
-            json.WriteString("name", endpoint.ListenerName);
-            json.WriteString("protocol", SecurityProtocols.NameOf((SecurityProtocol)endpoint.SecurityProtocol));
-            json.WriteString("address", $"{HostAndPort.WithBrackets(endpoint.Host)}:{endpoint.Port}");
-        });
+    private static BrokerState StateOf(BrokerRegistration broker) => broker switch
+    {
+        { Fenced: true } => BrokerState.Down,
+        { InControlledShutdown: true } => BrokerState.Stopping,
+        _ => BrokerState.Running,
+    };
 
-    private static void WriteReplicas(Utf8JsonWriter json, TopicsImage topics, int broker)
+    private static BrokerListener Describe(BrokerEndpoint endpoint) => new(
+        endpoint.ListenerName,
+        SecurityProtocols.NameOf((SecurityProtocol)endpoint.SecurityProtocol),
+        $"{HostAndPort.WithBrackets(endpoint.Host)}:{endpoint.Port}");
+
+    private static BrokerDetails WithDetails(ListedBroker broker, TopicsImage topics, BrokerReply disks)
     {
         int leaders = 0, replicas = 0, inSync = 0;
         foreach (TopicImage topic in topics.ByName.Values)
         {
             foreach (PartitionRegistration partition in topic.Partitions)
             {
-                leaders += partition.Leader == broker ? 1 : 0;
-                replicas += partition.Replicas.Contains(broker) ? 1 : 0;
-                inSync += partition.Leader >= 0 && partition.Isr.Contains(broker) ? 1 : 0;
+                leaders += partition.Leader == broker.Id ? 1 : 0;
+                replicas += partition.Replicas.Contains(broker.Id) ? 1 : 0;
+                inSync += partition.Leader >= 0 && partition.Isr.Contains(broker.Id) ? 1 : 0;
             }
         }
 
-        json.WriteNumber("leaders", leaders);
-        json.WriteNumber("replicas", replicas);
-        json.WriteNumber("inSync", inSync);
+        return new BrokerDetails(broker)
+        {
+            Leaders = leaders,
+            Replicas = replicas,
+            InSync = inSync,
+            Missing = disks.IsSuccess ? null : disks.ToException().Message,
+            Disks = disks.IsSuccess ? disks.Read(BrokerJson.Default.DiskList).Disks : [],
+        };
     }
 }

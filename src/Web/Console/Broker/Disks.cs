@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Compat.Platform.Files;
 using Compat.Web.Console.Api;
 using Compat.Web.Console.Problems;
@@ -11,6 +10,10 @@ internal static class Disks
 {
     public const string Route = "broker-disks";
 
+    private const string Offline = "offline";
+    private const string Full = "full";
+    private const string NearlyFull = "nearly full";
+
     /// <summary>A disk counts as full for this long after it refused a write.</summary>
     private const int RefusalSeconds = 15;
 
@@ -18,24 +21,30 @@ internal static class Disks
     private const long LowBytes = 256 << 20;
 
     /// <summary>Describes this broker's directories.</summary>
-    public static Task AnswerAsync(ConsoleCall call) => call.ReplyAsync(json =>
+    public static Task AnswerAsync(ConsoleCall call)
     {
         call.Caller.DemandCluster(AclOperation.Describe);
-        json.WriteObjects("disks", call.Host.Logs.Directories, directory =>
+        List<Disk> disks = [];
+        foreach (var directory in call.Host.Logs.Directories)
         {
             StorageVolume volume = directory.IsOnline ? directory.Volume() : new StorageVolume(-1, -1);
             string? refusal = call.Host.Logs.RecentRefusal(directory, TimeSpan.FromSeconds(RefusalSeconds));
             bool isKnown = volume is { TotalBytes: > 0, UsableBytes: >= 0 };
-            json.WriteString("path", directory.FullPath);
-            json.WriteNumberOrNull("size", isKnown ? volume.TotalBytes : null);
-            json.WriteNumberOrNull("free", isKnown ? volume.UsableBytes : null);
-            json.WriteString("state", !directory.IsOnline ? "offline"
-                : refusal is not null ? "full"
-                : isKnown && volume.UsableBytes < Math.Min(LowBytes, volume.TotalBytes / 20) ? "nearly full"
-                : directory.IsCordoned ? "cordoned" : "online");
-            json.WriteString("reason", directory.Failure?.Message ?? refusal);
-        });
-    });
+            long? size = isKnown ? volume.TotalBytes : null;
+            long? free = isKnown ? volume.UsableBytes : null;
+            string state = directory switch
+            {
+                { IsOnline: false } => Offline,
+                _ when refusal is not null => Full,
+                _ when free < Math.Min(LowBytes, volume.TotalBytes / 20) => NearlyFull,
+                { IsCordoned: true } => "cordoned",
+                _ => "online",
+            };
+            disks.Add(new Disk(directory.FullPath, size, free, state, directory.Failure?.Message ?? refusal));
+        }
+
+        return call.ReplyAsync(new DiskList(disks), BrokerJson.Default.DiskList);
+    }
 
     public static async Task<List<Problem>> FindProblemsAsync(ConsoleCall call)
     {
@@ -47,17 +56,17 @@ internal static class Disks
                 continue;
             }
 
-            foreach (JsonElement disk in reply.Json.Items("disks"))
+            foreach (Disk disk in reply.Read(BrokerJson.Default.DiskList).Disks)
             {
-                string subject = $"The log directory {disk.Text("path")} of broker {reply.BrokerId}";
-                string reason = disk.Text("reason")?.TrimEnd('.') ?? "";
+                string subject = $"The log directory {disk.Path} of broker {reply.BrokerId}";
+                string reason = disk.Reason?.TrimEnd('.') ?? "";
                 string link = $"broker/{reply.BrokerId}";
                 const string FreeSpace = "Free space on its disk, empty or delete a topic, or lower retention.bytes.";
-                problems.AddRange(disk.Text("state") switch
+                problems.AddRange(disk.State switch
                 {
-                    "offline" => [new Problem($"{subject} is offline: {reason}.", "Repair the disk and restart the broker.", link)],
-                    "full" => [new Problem($"{subject} is full and refuses writes: {reason}.", FreeSpace, link)],
-                    "nearly full" => [new Problem($"{subject} has only {disk.Number("free") >> 20} MiB free.", FreeSpace, link)],
+                    Offline => [new Problem($"{subject} is offline: {reason}.", "Repair the disk and restart the broker.", link)],
+                    Full => [new Problem($"{subject} is full and refuses writes: {reason}.", FreeSpace, link)],
+                    NearlyFull => [new Problem($"{subject} has only {disk.Free >> 20} MiB free.", FreeSpace, link)],
                     _ => [],
                 });
             }

@@ -19,7 +19,7 @@ internal static class ClientProblems
     private static List<Problem> Find(ClusterClients clients, ClusterFaults faults)
     {
         List<Problem> problems = [];
-        foreach (FaultEntry fault in (FaultEntry[])[.. faults.All.FindAll(each => each.IsActive), .. faults.All.FindAll(each => !each.IsActive)])
+        foreach (FaultEntry fault in (FaultEntry[])[.. faults.All.FindAll(each => each.Active), .. faults.All.FindAll(each => !each.Active)])
         {
             // Half of the lines are left for other troubles.
             if (problems.Count < Problem.Limit / 2 && Describe(fault, clients) is { } problem)
@@ -51,7 +51,7 @@ internal static class ClientProblems
         {
             string? victim = client.Connections.Find(each => each.Wait?.Fault == fault.Id && fault.IsOn(each.Broker))?.Wait is { } wait
                 ? $"{client.Identity.Name} (waits {Wording.Duration(wait.WaitedMs)} on {ClientTroubles.Describe(wait.Api, wait.Topic, wait.Group)})"
-                : client.Requests.FindLast(each => each.Fault == fault.Id && fault.IsOn(each.Broker) && (fault.IsActive || each.LastAt > clients.Now - ClientTroubles.RecentMs)) is { } request
+                : client.Requests.FindLast(each => each.Fault == fault.Id && fault.IsOn(each.Broker) && (fault.Active || each.LastAt > clients.Now - ClientTroubles.RecentMs)) is { } request
                 ? $"{client.Identity.Name} ({ClientTroubles.Describe(request.Api, request.Topic, request.Group)})"
                 : null;
             if (victim is not null && count++ < MaxVictims)
@@ -64,9 +64,9 @@ internal static class ClientProblems
         string hit = count > 0 ? $"It has hit {string.Join(", ", victims)}{(count > MaxVictims ? $" and {Wording.Count(count - MaxVictims, "other client")}" : "")}."
             : fault.Hits > 0 ? $"It has hit {Wording.Count(fault.Hits, "request")}."
             : "It has hit no request yet.";
-        return !fault.IsActive && first is null ? null : new Problem(
+        return !fault.Active && first is null ? null : new Problem(
             $"Injected fault {fault.Id} {fault.Description}. {hit}",
-            fault.IsActive ? "End it on the Faults page." : "It is used up, and hits no further request.",
+            fault.Active ? "End it on the Faults page." : "It is used up, and hits no further request.",
             first is null ? "faults" : LinkTo(first));
     }
 

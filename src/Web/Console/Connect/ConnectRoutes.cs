@@ -1,6 +1,5 @@
 using System.Net;
 using System.Text;
-using System.Text.Json;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Listeners;
 using Compat.Brokers.Hosting;
@@ -62,7 +61,7 @@ internal sealed class ConnectRoutes
 
     public static void Add(RouteTable routes)
     {
-        routes.Get("connect", call => call.ReplyAsync(new ConnectRoutes(call).Write));
+        routes.Get("connect", call => call.ReplyAsync(new ConnectRoutes(call).ToReply(), ConnectJson.Default.ConnectReply));
         routes.Get("connect/{language}", call =>
         {
             Example[] examples = new ConnectRoutes(call)._examples;
@@ -116,33 +115,33 @@ internal sealed class ConnectRoutes
         return AuthorityFile;
     }
 
-    private string? FindMechanism(ConsoleCall call) => call.Query("mechanism") is not { } asked ? _demands.Mechanisms.Count > 0 ? _demands.Mechanisms[0] : null
-        : _demands.Mechanisms.Contains(asked) ? asked
-        : throw ConsoleException.Of(
-            ErrorCode.UnsupportedSaslMechanism, $"The listener's mechanisms are: {(_demands.Mechanisms.Count == 0 ? "none" : string.Join(", ", _demands.Mechanisms))}.", "sasl.enabled.mechanisms");
-
-    private void Write(Utf8JsonWriter json)
+    private string? FindMechanism(ConsoleCall call)
     {
-        json.WriteString("bootstrap", _access.BootstrapServers);
-        json.WriteString("listener", _listener.ListenerName);
-        json.WriteString("protocol", _access.Protocol);
-        json.WriteString("mechanism", _access.Mechanism);
-        json.WriteTexts("mechanisms", _demands.Mechanisms);
-        json.WriteTexts("notes", _notes);
-        json.WriteObjects("listeners", _listeners, listener =>
+        if (call.Query("mechanism") is not { } asked)
         {
-            json.WriteString("name", listener.ListenerName);
-            json.WriteString("address", AddressOf(listener));
-        });
-        json.WriteObjects("examples", _examples, example =>
+            return _demands.Mechanisms.Count > 0 ? _demands.Mechanisms[0] : null;
+        }
+
+        if (_demands.Mechanisms.Contains(asked))
         {
-            json.WriteString("id", example.Id);
-            json.WriteString("language", example.Language);
-            json.WriteString("file", example.File);
-            json.WriteString("install", example.Install);
-            json.WriteString("run", example.Run);
-            json.WriteTexts("variables", example.VariablesFor(_access));
-            json.WriteString("text", example.Text);
-        });
+            return asked;
+        }
+
+        string known = _demands.Mechanisms.Count == 0 ? "none" : string.Join(", ", _demands.Mechanisms);
+        throw ConsoleException.Of(
+            ErrorCode.UnsupportedSaslMechanism, $"The listener's mechanisms are: {known}.", "sasl.enabled.mechanisms");
     }
+
+    private ConnectReply ToReply() => new(
+        _access.BootstrapServers,
+        _listener.ListenerName,
+        _access.Protocol,
+        _access.Mechanism,
+        _demands.Mechanisms,
+        _notes,
+        _listeners.ConvertAll(listener => new ListenerAddress(listener.ListenerName, AddressOf(listener))),
+        Array.ConvertAll(_examples, Describe));
+
+    private ListedExample Describe(Example example) =>
+        new(example.Id, example.Language, example.File, example.Install, example.Run, example.VariablesFor(_access), example.Text);
 }

@@ -16,7 +16,7 @@ internal static class FaultRoutes
         routes.Post("faults", AddAsync).MaxBodyBytes = MaxBodyBytes;
         routes.Delete("faults", call => EndAsync(call, hasId: false));
         routes.Delete("faults/{id}", call => EndAsync(call, hasId: true));
-        routes.Get(ClusterFaults.PartRoute, call => call.ReplyAsync(json => ClusterFaults.WritePart(json, Open(call, AclOperation.Describe), call.Caller))).IsForBrokers = true;
+        routes.Get(ClusterFaults.PartRoute, ListHere).IsForBrokers = true;
         routes.Post(ClusterFaults.PartRoute, AddHere).IsForBrokers = true;
         routes.Delete(ClusterFaults.PartRoute, EndHere).IsForBrokers = true;
     }
@@ -36,12 +36,7 @@ internal static class FaultRoutes
     {
         Open(call, AclOperation.Describe);
         ClusterFaults faults = await ClusterFaults.ReadAsync(call);
-        await call.Http.Response.SendJsonAsync(200, json =>
-        {
-            json.WriteStartArray();
-            faults.All.ForEach(fault => fault.Write(json));
-            json.WriteEndArray();
-        });
+        await call.Http.Response.SendJsonAsync(200, [.. faults.All], FaultJson.Default.FaultEntryArray);
     }
 
     private static async Task AddAsync(ConsoleCall call)
@@ -61,16 +56,13 @@ internal static class FaultRoutes
             throw ConsoleException.Unavailable(string.Join(' ', faults.Missing));
         }
 
-        int id = faults.LastId + 1;
-        foreach (BrokerReply reply in await ChangeAsync(call, faults, owners, "POST", $"id={id}"))
-        {
-            id = reply.IsSuccess ? reply.Json.GetProperty("id").GetInt32() : id;
-        }
-
+        BrokerReply[] replies = await ChangeAsync(call, faults, owners, "POST", $"id={faults.LastId + 1}");
+        int? id = Array.FindLast(replies, reply => reply.IsSuccess)?.Read(FaultPeerJson.Default.AddedFault).Id;
         string plan = $"The fault {FaultText.Describe(fault)}."
             + (owners.Count > 1 && (fault.Times is not null || fault.After > 0) ? $" Each of the {owners.Count} brokers counts for itself." : "")
             + (fault.Topic is not null && !call.Image.Topics.TryGet(fault.Topic, out _) ? " There is no such topic yet." : "");
-        await call.ReplyPlanAsync(WithMissing(plan, faults), null, json => FaultDocument.WriteMembers(json, fault, call.DryRun ? 0 : id), 201);
+        var added = new FaultPlan(FaultDocument.Of(fault)) { Id = id, DryRun = call.DryRun, Plan = WithMissing(plan, faults) };
+        await call.ReplyAsync(added, FaultJson.Default.FaultPlan, call.DryRun ? 200 : 201);
     }
 
     private static async Task EndAsync(ConsoleCall call, bool hasId)
@@ -86,10 +78,13 @@ internal static class FaultRoutes
         }
 
         await ChangeAsync(call, faults, faults.Owners.FindAll(owner => ended.Exists(fault => fault.IsOn(owner))), "DELETE", hasId ? $"id={id}" : "");
-        string plan = ended.Count == 0 ? "There is no fault to end."
-            : ended is [var only] ? $"Ends fault {only.Id}, which {only.Description}. Requests that it holds go on."
-            : $"Ends {Wording.Count(ended.Count, "fault")}. Requests that they hold go on.";
-        await call.ReplyPlanAsync(WithMissing(plan, faults), null, json => json.WriteNumber("ended", ended.Count));
+        string plan = ended switch
+        {
+            [] => "There is no fault to end.",
+            [var only] => $"Ends fault {only.Id}, which {only.Description}. Requests that it holds go on.",
+            _ => $"Ends {Wording.Count(ended.Count, "fault")}. Requests that they hold go on.",
+        };
+        await call.ReplyPlanAsync(WithMissing(plan, faults), null, new EndFaultsPlan(ended.Count), FaultJson.Default.EndFaultsPlan);
     }
 
     /// <summary>Changes the lists of some brokers, unless it is a dry run. It throws only if all of them fail, and notes the other failures.</summary>
@@ -104,11 +99,19 @@ internal static class FaultRoutes
         BrokerReply[] replies = await Task.WhenAll(asked);
         BrokerReply[] failed = Array.FindAll(replies, reply => !reply.IsSuccess);
         Array.ForEach(failed, reply => faults.Missing.Add(reply.ToException().Message));
-        return failed.Length > 0 && failed.Length == replies.Length ? throw failed[0].ToException() : replies;
+        if (failed.Length > 0 && failed.Length == replies.Length)
+        {
+            throw failed[0].ToException();
+        }
+
+        return replies;
     }
 
     private static string WithMissing(string sentence, ClusterFaults faults) =>
         faults.Missing.Count == 0 ? sentence : $"{sentence} It leaves out {Wording.Count(faults.Missing.Count, "broker")}: {string.Join(' ', faults.Missing)}";
+
+    private static Task ListHere(ConsoleCall call) =>
+        call.ReplyAsync(ClusterFaults.PartOf(Open(call, AclOperation.Describe), call.Caller), FaultPeerJson.Default.BrokerFaults);
 
     private static Task AddHere(ConsoleCall call)
     {
@@ -123,7 +126,7 @@ internal static class FaultRoutes
             throw ConsoleException.Conflict($"There are {FaultList.Limit} faults already. End some of them first.");
         }
 
-        return call.ReplyAsync(json => json.WriteNumber("id", fault.Id));
+        return call.ReplyAsync(new AddedFault(fault.Id), FaultPeerJson.Default.AddedFault);
     }
 
     private static Task EndHere(ConsoleCall call)
@@ -138,7 +141,7 @@ internal static class FaultRoutes
             }
         }
 
-        return call.ReplyAsync(static _ => { });
+        return call.ReplyAsync(new EmptyRequest(), ApiJson.Default.EmptyRequest);
     }
 
     private static Fault Read(ConsoleCall call)
@@ -146,7 +149,7 @@ internal static class FaultRoutes
         Fault fault;
         try
         {
-            fault = FaultDocument.Read(call.Json);
+            fault = FaultParser.Read(call.Json);
             FaultList.Check(fault);
         }
         catch (Exception e) when (e is FormatException or ArgumentException)

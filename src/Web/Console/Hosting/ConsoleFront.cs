@@ -41,7 +41,13 @@ internal sealed class ConsoleFront(ConsoleHost host, ConsoleRouter router) : IHt
             var target = new RequestTarget(context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget);
             _browsers.Check(request, isApi: target.ApiPath is not null);
             Principal principal = await AuthenticateAsync(context, connection.Listener!);
-            await (target.ApiPath is null ? _page.SendAsync(context, target, () => host.NoteMisdirected(connection.Listener!)) : CallAsync(context, connection, target, principal));
+            if (target.ApiPath is null)
+            {
+                await _page.SendAsync(context, target, () => host.NoteMisdirected(connection.Listener!));
+                return;
+            }
+
+            await CallAsync(context, connection, target, principal);
         }
         catch (Exception e)
         {
@@ -155,10 +161,16 @@ internal sealed class ConsoleFront(ConsoleHost host, ConsoleRouter router) : IHt
             context.Response.Headers.WWWAuthenticate = $"{(logins.TakesPasswords ? "Basic" : "Bearer")} realm=\"Kafka\", charset=\"UTF-8\"";
         }
 
-        throw new ConsoleException(401, "SASL_AUTHENTICATION_FAILED",
-            logins.TakesPasswords ? $"Log in as a user of the listener {listener.ListenerName}, with curl -u USER:PASSWORD or in the browser's dialog."
-            : logins.TakesTokens ? $"Send an OAuth token of the listener {listener.ListenerName} in the header Authorization: Bearer TOKEN."
-            : logins.HasOnlyKerberos ? $"The listener {listener.ListenerName} has only Kerberos, and the console takes no tickets. Use a listener with another mechanism."
-            : $"The listener {listener.ListenerName} has no TLS, so the console takes SCRAM passwords only from the broker's machine. Use a SASL_SSL listener.");
+        string name = listener.ListenerName;
+        string advice = logins switch
+        {
+            { TakesPasswords: true } => $"Log in as a user of the listener {name}, with curl -u USER:PASSWORD or in the browser's dialog.",
+            { TakesTokens: true } => $"Send an OAuth token of the listener {name} in the header Authorization: Bearer TOKEN.",
+            { HasOnlyKerberos: true } =>
+                $"The listener {name} has only Kerberos, and the console takes no tickets. Use a listener with another mechanism.",
+            _ => $"The listener {name} has no TLS, so the console takes SCRAM passwords only from the broker's machine. "
+                + "Use a SASL_SSL listener.",
+        };
+        throw new ConsoleException(401, "SASL_AUTHENTICATION_FAILED", advice);
     }
 }

@@ -3,6 +3,7 @@ using Compat.Brokers.Configuration;
 using Compat.Client.Cluster;
 using Compat.Platform.Network;
 using Compat.Web.Console.Api;
+using Compat.Web.Routing;
 using Compat.Wire.Messages;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
@@ -17,23 +18,31 @@ internal sealed partial class ConsoleRouter(RouteTable routes)
     /// <summary>The route for a request. Throws status 404 or 405 if there is none, and status 403 for a change that console.access forbids.</summary>
     public ConsoleRoute Find(HttpContext context, RequestTarget target, bool isForwarded)
     {
-        string method = context.Request.Method == "HEAD" ? "GET" : context.Request.Method;
-        List<ConsoleRoute> matching = routes.All.FindAll(route => (isForwarded || !route.IsForBrokers) && target.ApiPath is { } path && route.Matches(path));
-        if (matching.Find(route => route.Method == method) is not { } found)
+        RouteMatch<ConsoleRoute> match = target.ApiPath is { } path
+            ? routes.Match(context.Request.Method, path, route => isForwarded || !route.IsForBrokers)
+            : new RouteMatch<ConsoleRoute>(null, []);
+        if (match.Methods.Count == 0)
         {
-            if (matching.Count == 0)
-            {
-                throw ConsoleException.NotFound($"The API has no path {ConsoleException.Quote(target.RawApiPath)}. GET {ConsoleCall.Root} lists its routes.");
-            }
+            throw ConsoleException.NotFound(
+                $"The API has no path {ConsoleException.Quote(target.RawApiPath)}. GET {ConsoleCall.Root} lists its routes.");
+        }
 
-            string allowed = string.Join(", ", matching.ConvertAll(route => route.Method));
+        if (match.Route is not { } found)
+        {
+            string allowed = string.Join(", ", match.Methods);
             context.Response.Headers.Allow = allowed;
             throw new ConsoleException(405, "METHOD_NOT_ALLOWED", $"This path takes {allowed}.");
         }
 
         // A route for brokers serves another route, which has passed this check on its own broker.
-        return method == "GET" || found.IsForBrokers || routes.Host.Config.Console.AllowsChanges ? found
-            : throw new ConsoleException(403, "READ_ONLY", "This console is read-only. Start the broker with console.access=write to allow changes.") { Setting = ConsoleConfig.AccessSetting };
+        bool needsWriteAccess = found.Method != "GET" && !found.IsForBrokers;
+        if (needsWriteAccess && !routes.Host.Config.Console.AllowsChanges)
+        {
+            const string Message = "This console is read-only. Start the broker with console.access=write to allow changes.";
+            throw new ConsoleException(403, "READ_ONLY", Message) { Setting = ConsoleConfig.AccessSetting };
+        }
+
+        return found;
     }
 
     /// <summary>Runs a route. It throws only if the response cannot carry the error any more.</summary>

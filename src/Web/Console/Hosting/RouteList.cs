@@ -24,21 +24,22 @@ internal static class RouteList
         var routes = new RouteTable(host);
         GroupIndexReader groups = routes.State(static () => new GroupIndexReader());
         var deadLetters = new DeadLetterRoutes(routes.Own(new DeadLetterCounts()));
+        var figures = new FigureReader(new LocalFigures(host));
         var transactions = new TransactionRoutes(new TransactionParties(groups));
 
         // Causes come before their effects.
         ProblemFinder[] problems =
         [
-            TopicProblems.FindAsync,
+            new TopicProblems().FindAsync,
             ClientProblems.FindAsync,
             transactions.FindProblemsAsync,
             new GroupProblems(groups).FindAsync,
             deadLetters.FindProblemsAsync,
         ];
         IndexRoute.Add(routes);
-        new OverviewRoutes(groups, problems).Add(routes);
+        new OverviewRoutes(figures, groups, problems).Add(routes);
         ConnectRoutes.Add(routes);
-        TopicRoutes.Add(routes);
+        new TopicRoutes(figures, groups).Add(routes);
         RecordRoutes.Add(routes);
         new WhyRoutes(groups).Add(routes);
         new GroupRoutes(groups).Add(routes);

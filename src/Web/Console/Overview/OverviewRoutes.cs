@@ -9,7 +9,7 @@ using Compat.Wire;
 namespace Compat.Web.Console.Overview;
 
 /// <summary>The problems of all areas, and the totals of the cluster. Both have only what the caller may see.</summary>
-internal sealed class OverviewRoutes(GroupIndexReader groupIndex, IReadOnlyList<ProblemFinder> finders)
+internal sealed class OverviewRoutes(FigureReader figureReader, GroupIndexReader groupIndex, IReadOnlyList<ProblemFinder> finders)
 {
     /// <summary>Each area has few places in the list, so that one with many problems does not hide the others.</summary>
     private const int MaxProblemsPerArea = 5;
@@ -53,20 +53,20 @@ internal sealed class OverviewRoutes(GroupIndexReader groupIndex, IReadOnlyList<
     private static List<TopicImage> FindTopics(ConsoleCall call) =>
         [.. call.Image.Topics.ByName.Values.Where(topic => !TopicList.IsInternal(topic) && call.Caller.MayTopic(AclOperation.Describe, topic.Name))];
 
-    private static async Task ChartAsync(ConsoleCall call)
+    private async Task ChartAsync(ConsoleCall call)
     {
         List<TopicImage> topics = FindTopics(call);
         long from = ((call.NowMs / PartitionMeter.StepMs) - PartitionMeter.ChartSteps) * PartitionMeter.StepMs;
         bool isComplete = true;
         if (topics.Count > MaxCharted)
         {
-            ClusterFigures all = await ClusterFigures.ReadAsync(call, topics);
+            ClusterFigures all = await figureReader.ReadAsync(call, topics);
             topics = topics.FindAll(topic => all[topic.Name].Rate > 0 || all[topic.Name].NewestMs >= from);
             isComplete = topics.Count <= MaxCharted;
             topics = [.. topics.OrderBy(topic => -(long)(all[topic.Name].Rate * 1000)).ThenBy(topic => -all[topic.Name].NewestMs).Take(MaxCharted)];
         }
 
-        ClusterFigures figures = await ClusterFigures.ReadAsync(call, topics, FigureKind.Chart);
+        ClusterFigures figures = await figureReader.ReadAsync(call, topics, FigureKind.Chart);
         long[] sums = new long[PartitionMeter.ChartSteps];
         foreach (TopicImage topic in topics)
         {

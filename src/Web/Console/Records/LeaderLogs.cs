@@ -17,7 +17,13 @@ internal sealed class LeaderLogs(
     public static async Task<BrokerReply> AskAsync(
         ConsoleCall call, int leader, string path, ReadOnlyMemory<byte> body = default, int timeoutMs = ConsoleCall.AskTimeoutMs)
     {
-        if (await call.Host.FindForeignLeaderAsync(leader) is null)
+        (ForeignLeader? foreignLeader, string? problem) = await call.Host.ProbeLeaderAsync(leader);
+        if (problem is not null)
+        {
+            return new BrokerReply(leader, 503, default, problem);
+        }
+
+        if (foreignLeader is null)
         {
             return await call.AskAsync(leader, path, body: body, timeoutMs: timeoutMs);
         }

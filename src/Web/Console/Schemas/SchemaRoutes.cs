@@ -20,14 +20,17 @@ internal static class SchemaRoutes
 
     private static async Task ListAsync(ConsoleCall call)
     {
-        (string filter, string? topic, int limit) = (call.Query("q") ?? "", call.Query("topic"), call.Limit(100));
+        string filter = call.Query("q") ?? "";
+        string? topic = call.Query("topic");
+        int limit = call.Limit(100);
         List<string> subjects = [];
         if (call.Host.HasSchemas)
         {
             string prefix = topic is null ? "" : "?subjectPrefix=" + ConsoleCall.Escape($":*:{topic}-");
-            foreach (JsonElement subject in (await call.AskRegistryAsync("/subjects" + prefix)).Json.EnumerateArray())
+            BrokerReply names = await call.AskRegistryAsync("/subjects" + prefix);
+            foreach (string name in names.Read(SubjectPeerJson.Default.StringArray))
             {
-                if (subject.ToString() is var name && name.Contains(filter, StringComparison.OrdinalIgnoreCase) && (topic is null || TopicOf(call, name) == topic))
+                if (name.Contains(filter, StringComparison.OrdinalIgnoreCase) && (topic is null || TopicOf(call, name) == topic))
                 {
                     subjects.Add(name);
                 }
@@ -35,16 +38,8 @@ internal static class SchemaRoutes
         }
 
         int first = (int)Math.Min(call.Number("offset") ?? 0, subjects.Count);
-        await call.ReplyAsync(json =>
-        {
-            json.WriteObjects("subjects", subjects.Skip(first).Take(limit), subject =>
-            {
-                json.WriteString("subject", subject);
-                json.WriteString("topic", TopicOf(call, subject));
-            });
-            json.WriteNumber("offset", first);
-            json.WriteNumber("total", subjects.Count);
-        });
+        ListedSubject[] page = [.. subjects.Skip(first).Take(limit).Select(subject => new ListedSubject(subject, TopicOf(call, subject)))];
+        await call.ReplyAsync(new SubjectList(page, first, subjects.Count), SubjectJson.Default.SubjectList);
     }
 
     private static async Task DescribeAsync(ConsoleCall call)
@@ -57,35 +52,31 @@ internal static class SchemaRoutes
         }
 
         string name = ConsoleCall.Escape(subject);
-        JsonElement schema = (await call.AskRegistryAsync($"/subjects/{name}/versions/{version}")).Json;
-        JsonElement versions = (await call.AskRegistryAsync($"/subjects/{name}/versions")).Json;
-        BrokerReply own = await call.AskRegistryAsync($"/config/{name}");
-        string? level = own.IsSuccess ? own.Json.Text("compatibilityLevel") : null;
-        BrokerReply effective = level is null ? await call.AskRegistryAsync($"/config/{name}?defaultToGlobal=true") : own;
-        await call.ReplyAsync(json =>
-        {
-            string text = schema.Text("schema") ?? "";
-            string type = schema.Text("schemaType") ?? "AVRO";
-            json.WriteString("subject", subject);
-            json.WriteString("topic", TopicOf(call, subject));
-            json.WritePropertyName("versions");
-            versions.WriteTo(json);
-            json.WriteNumberOrNull("version", schema.Number("version"));
-            json.WriteNumberOrNull("id", schema.Number("id"));
-            json.WriteString("type", type);
-            json.WriteNumberOrNull("registered", schema.Number("ts", long.MinValue));
-            json.WriteString("compatibility", effective.IsSuccess ? effective.Json.Text("compatibilityLevel") : null);
-            json.WriteString("compatibilitySource", level is null ? "registry" : "subject");
-            json.WriteStartArray("references");
-            foreach (JsonElement reference in schema.Items("references"))
-            {
-                reference.WriteTo(json);
-            }
+        BrokerReply found = await call.AskRegistryAsync($"/subjects/{name}/versions/{version}");
+        RegisteredVersion schema = found.Read(SubjectPeerJson.Default.RegisteredVersion);
+        BrokerReply versions = await call.AskRegistryAsync($"/subjects/{name}/versions");
+        string? ownLevel = await ReadLevelAsync(call, $"/config/{name}");
+        string text = schema.Schema ?? "";
+        var reply = new SubjectVersion(
+            Subject: subject,
+            Topic: TopicOf(call, subject),
+            Versions: versions.Read(SubjectPeerJson.Default.Int32Array),
+            Version: schema.Version,
+            Id: schema.Id,
+            Type: schema.SchemaType ?? "AVRO",
+            Registered: schema.Ts,
+            Compatibility: ownLevel ?? await ReadLevelAsync(call, $"/config/{name}?defaultToGlobal=true"),
+            CompatibilitySource: ownLevel is null ? "registry" : "subject",
+            References: schema.References ?? [],
+            Schema: text,
+            Formatted: schema.SchemaType == "PROTOBUF" ? null : Indent(text));
+        await call.ReplyAsync(reply, SubjectJson.Default.SubjectVersion);
+    }
 
-            json.WriteEndArray();
-            json.WriteString("schema", text);
-            json.WriteString("formatted", type == "PROTOBUF" ? null : Indent(text));
-        });
+    private static async Task<string?> ReadLevelAsync(ConsoleCall call, string path)
+    {
+        BrokerReply reply = await call.AskRegistryAsync(path);
+        return reply.IsSuccess ? reply.Read(SubjectPeerJson.Default.RegisteredConfig).CompatibilityLevel : null;
     }
 
     /// <summary>The topic of <c>orders-value</c>, <c>orders-key</c> or <c>orders-com.shop.Order</c>, in any context, if it exists and the caller may see it.</summary>

@@ -1,8 +1,10 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 
 namespace Compat.Web.Console.Topics;
 
 /// <summary>What the leaders know of a partition, or the sum for a topic.</summary>
+[JsonConverter(typeof(Converter))]
 internal sealed class Figures
 {
     /// <summary>How many partitions are in the sum.</summary>
@@ -23,18 +25,6 @@ internal sealed class Figures
     /// <summary>For one partition: its log start offset, last stable offset, high watermark and log end offset. For a chart: the records of each step.</summary>
     public long[] Numbers { get; set; } = [];
 
-    /// <summary>Reads what <see cref="Write"/> wrote on another broker.</summary>
-    public static Figures Read(JsonElement row) => new()
-    {
-        Partitions = row[0].GetInt32(),
-        Records = row[1].GetInt64(),
-        IsEstimate = row[2].GetBoolean(),
-        Bytes = row[3].GetInt64(),
-        Rate = row[4].GetDouble(),
-        NewestMs = row[5].GetInt64(),
-        Numbers = [.. row.EnumerateArray().Skip(6).Select(number => number.GetInt64())],
-    };
-
     public void Add(Figures other)
     {
         Partitions += other.Partitions;
@@ -54,20 +44,39 @@ internal sealed class Figures
         }
     }
 
-    public void Write(Utf8JsonWriter json, string name)
+    /// <summary>Brokers of all releases exchange the figures as an array, because a response can have one for each topic.</summary>
+    internal sealed class Converter : JsonConverter<Figures>
     {
-        json.WriteStartArray(name);
-        json.WriteNumberValue(Partitions);
-        json.WriteNumberValue(Records);
-        json.WriteBooleanValue(IsEstimate);
-        json.WriteNumberValue(Bytes);
-        json.WriteNumberValue(Rate);
-        json.WriteNumberValue(NewestMs);
-        foreach (long number in Numbers)
+        public override Figures Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
         {
-            json.WriteNumberValue(number);
+            JsonElement row = JsonElement.ParseValue(ref reader);
+            return new Figures
+            {
+                Partitions = row[0].GetInt32(),
+                Records = row[1].GetInt64(),
+                IsEstimate = row[2].GetBoolean(),
+                Bytes = row[3].GetInt64(),
+                Rate = row[4].GetDouble(),
+                NewestMs = row[5].GetInt64(),
+                Numbers = [.. row.EnumerateArray().Skip(6).Select(number => number.GetInt64())],
+            };
         }
 
-        json.WriteEndArray();
+        public override void Write(Utf8JsonWriter writer, Figures value, JsonSerializerOptions options)
+        {
+            writer.WriteStartArray();
+            writer.WriteNumberValue(value.Partitions);
+            writer.WriteNumberValue(value.Records);
+            writer.WriteBooleanValue(value.IsEstimate);
+            writer.WriteNumberValue(value.Bytes);
+            writer.WriteNumberValue(value.Rate);
+            writer.WriteNumberValue(value.NewestMs);
+            foreach (long number in value.Numbers)
+            {
+                writer.WriteNumberValue(number);
+            }
+
+            writer.WriteEndArray();
+        }
     }
 }

@@ -25,9 +25,9 @@ internal static class TopicChange
 
     public static async Task ChangeAsync(ConsoleCall call)
     {
-        call.Json.AllowOnly("partitions", "settings");
-        Dictionary<string, string?> settings = ReadSettings(call);
-        int? partitions = (int?)call.Json.Number("partitions", 1, int.MaxValue);
+        ChangeTopicRequest body = call.Read(TopicJson.Default.ChangeTopicRequest);
+        Dictionary<string, string?> settings = ReadSettings(body.Settings);
+        int? partitions = (int?)body.Partitions.InRange("partitions", 1, int.MaxValue);
         TopicImage topic = call.Topic(partitions is null ? AclOperation.AlterConfigs : AclOperation.Alter);
         if (partitions < topic.Partitions.Length || (settings.Count == 0 && partitions == topic.Partitions.Length))
         {
@@ -35,7 +35,11 @@ internal static class TopicChange
                 ErrorCode.InvalidPartitions, $"{topic.Name} has {Wording.Count(topic.Partitions.Length, "partition")}, and the number can only grow. For fewer, clone the topic.");
         }
 
-        partitions = partitions == topic.Partitions.Length ? null : partitions;
+        if (partitions == topic.Partitions.Length)
+        {
+            partitions = null;
+        }
+
         if (settings.Count == 0 && partitions is null)
         {
             throw ConsoleException.BadRequest("""Nothing to change. Send {"partitions":6} or {"settings":{"retention.ms":"60000"}}; null removes a setting.""");
@@ -61,21 +65,23 @@ internal static class TopicChange
     }
 
     /// <summary>The member <c>settings</c>. A value is a string, a number, a boolean, or null for the broker's value.</summary>
-    public static Dictionary<string, string?> ReadSettings(ConsoleCall call)
+    public static Dictionary<string, string?> ReadSettings(Dictionary<string, JsonElement>? members)
     {
         Dictionary<string, string?> settings = [];
-        foreach (JsonProperty setting in call.Json.Members("settings"))
+        foreach ((string name, JsonElement member) in members ?? [])
         {
-            string? value = settings[setting.Name] = setting.Value.ValueKind switch
+            settings[name] = member.ValueKind switch
             {
                 JsonValueKind.Null => null,
-                JsonValueKind.String => setting.Value.GetString(),
-                JsonValueKind.Object or JsonValueKind.Array => throw ConsoleException.BadRequest($"The value of {ConsoleException.Quote(setting.Name)} must be a string, such as \"compact,delete\"."),
-                _ => setting.Value.GetRawText(),
+                JsonValueKind.String => member.GetString(),
+                JsonValueKind.Object or JsonValueKind.Array => throw ConsoleException.BadRequest(
+                    $"The value of {ConsoleException.Quote(name)} must be a string, such as \"compact,delete\"."),
+                _ => member.GetRawText(),
             };
-            if (settings.Count > MaxSettings || setting.Name.Length > MaxNameLength || value?.Length > MaxValueLength)
+            if (settings.Count > MaxSettings || name.Length > MaxNameLength || settings[name]?.Length > MaxValueLength)
             {
-                throw ConsoleException.BadRequest($"A request may have {MaxSettings} settings, with names of up to {MaxNameLength} characters and values of up to {MaxValueLength}.");
+                throw ConsoleException.BadRequest($"A request may have {MaxSettings} settings, "
+                    + $"with names of up to {MaxNameLength} characters and values of up to {MaxValueLength}.");
             }
         }
 

@@ -14,8 +14,8 @@ internal static class TopicCreation
 {
     public static async Task CreateAsync(ConsoleCall call, TopicImage? original)
     {
-        call.Json.AllowOnly("name", "partitions", "replicationFactor", "settings");
-        string name = call.Json.RequiredText("name");
+        CreateTopicRequest body = call.Read(TopicJson.Default.CreateTopicRequest);
+        string name = body.Name ?? throw ConsoleException.Missing("name");
         if (TopicName.ReasonInvalid(name) is not null)
         {
             throw ConsoleException.Of(
@@ -23,17 +23,18 @@ internal static class TopicCreation
                 $"{ConsoleException.Quote(name)} is not a valid topic name. Use 1 to {TopicName.MaxLength} ASCII letters, digits, '.', '_' and '-', but not only \".\" or \"..\".");
         }
 
-        Dictionary<string, string?> settings = TopicChange.ReadSettings(call);
+        Dictionary<string, string?> settings = TopicChange.ReadSettings(body.Settings);
         foreach ((string setting, string value) in original is null ? ConfigurationsImage.None : call.Image.Configs.Of(ConfigResource.Topic(original.Name)))
         {
             settings.TryAdd(setting, value);
         }
 
+        int defaultFactor = original is null ? -1 : TopicFacts.ReplicationFactorOf(original);
         var topic = new CreateTopicsRequest.CreatableTopic
         {
             Name = name,
-            NumPartitions = (int)(call.Json.Number("partitions", 1, int.MaxValue) ?? original?.Partitions.Length ?? -1),
-            ReplicationFactor = (short)(call.Json.Number("replicationFactor", 1, short.MaxValue) ?? (original is null ? -1 : TopicFacts.ReplicationFactorOf(original))),
+            NumPartitions = (int)(body.Partitions.InRange("partitions", 1, int.MaxValue) ?? original?.Partitions.Length ?? -1),
+            ReplicationFactor = (short)(body.ReplicationFactor.InRange("replicationFactor", 1, short.MaxValue) ?? defaultFactor),
             Configs = [.. settings.Keys.Where(key => settings[key] is not null).Select(key => new CreateTopicsRequest.CreatableTopicConfig { Name = key, Value = settings[key] })],
         };
         var request = new CreateTopicsRequest { Topics = [topic], ValidateOnly = call.DryRun, TimeoutMs = TopicChange.TimeoutMs };
@@ -41,7 +42,8 @@ internal static class TopicCreation
         TopicChange.ThrowIfError(created.ErrorCode, created.ErrorMessage);
 
         // Without the right to describe settings, the response has no counts.
-        (int partitions, int replicas) = (Math.Max(created.NumPartitions, topic.NumPartitions), Math.Max(created.ReplicationFactor, topic.ReplicationFactor));
+        int partitions = Math.Max(created.NumPartitions, topic.NumPartitions);
+        int replicas = Math.Max(created.ReplicationFactor, topic.ReplicationFactor);
         string plan = $"Create the topic {name} with {(partitions > 0 ? Wording.Count(partitions, "partition") : "the default number of partitions")}"
             + (replicas > 1 ? $" and the replication factor {replicas}." : ".")
             + (topic.Configs.Count == 0 ? "" : $" It has {string.Join(", ", topic.Configs.Select(config => $"{config.Name}={SettingText.Phrase(config.Name, config.Value)}"))}.")
@@ -54,12 +56,8 @@ internal static class TopicCreation
                 .. Option("--replication-factor", topic.ReplicationFactor),
                 .. topic.Configs.SelectMany(config => new[] { "--config", $"{config.Name}={config.Value}" }),
             ],
-            json =>
-            {
-                json.WriteString("name", name);
-                json.WriteNumberOrNull("partitions", partitions > 0 ? partitions : null);
-                json.WriteNumberOrNull("replicationFactor", replicas > 0 ? replicas : null);
-            },
+            new CreateTopicPlan(name, partitions > 0 ? partitions : null, replicas > 0 ? replicas : null),
+            TopicJson.Default.CreateTopicPlan,
             status: 201);
     }
 

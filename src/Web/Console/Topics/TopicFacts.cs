@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Compat.Replication.Metadata;
 using Compat.Web.Console.Api;
 using Compat.Web.Console.Groups;
@@ -14,35 +13,36 @@ internal static class TopicFacts
     /// <summary>Kafka shows sizes to those who may describe the cluster. A reader of the topic could add them up.</summary>
     public static bool MaySeeSize(ConsoleCall call, string topic) => call.Caller.MayCluster(AclOperation.Describe) || call.Caller.MayTopic(AclOperation.Read, topic);
 
-    public static void Write(Utf8JsonWriter json, ConsoleCall call, TopicImage topic, Figures figures, GroupIndex groups)
+    public static ListedTopic Describe(ConsoleCall call, TopicImage topic, Figures figures, GroupIndex groups)
     {
         int unavailable = Math.Max(0, topic.Partitions.Length - figures.Partitions);
-        json.WriteString("name", topic.Name);
-        json.WriteBoolean("internal", TopicList.IsInternal(topic));
-        json.WriteNumber("partitions", topic.Partitions.Length);
-        json.WriteNumber("replicationFactor", ReplicationFactorOf(topic));
-        json.WriteNumber("unavailablePartitions", unavailable);
-        json.WriteNumber("underReplicatedPartitions", topic.Partitions.Count(partition => partition.Isr.Length < partition.Replicas.Length));
-        WriteFigures(json, figures, MaySeeSize(call, topic.Name), isPartial: unavailable > 0);
-
         List<TopicReader> readers = groups.ReadersOf(call, topic.Name);
-        json.WriteNumber("readerCount", readers.Count);
-        json.WriteObjects("readers", readers.OrderByDescending(reader => reader.Lag ?? 0).Take(MaxReaders), reader =>
+        IEnumerable<TopicReader> slowest = readers.OrderByDescending(reader => reader.Lag ?? 0).Take(MaxReaders);
+        return new ListedTopic(Summarize(figures, MaySeeSize(call, topic.Name)))
         {
-            json.WriteString("group", reader.Group);
-            json.WriteNumberOrNull("lag", reader.Lag);
-        });
+            Name = topic.Name,
+            Internal = TopicList.IsInternal(topic),
+            Partitions = topic.Partitions.Length,
+            ReplicationFactor = ReplicationFactorOf(topic),
+            UnavailablePartitions = unavailable,
+            UnderReplicatedPartitions = topic.Partitions.Count(partition => partition.Isr.Length < partition.Replicas.Length),
+            Estimate = figures.IsEstimate || unavailable > 0,
+            ReaderCount = readers.Count,
+            Readers = [.. slowest.Select(reader => new ReaderLag(reader.Group, reader.Lag))],
+        };
     }
 
-    /// <summary>Without any leader's report, the figures are null.</summary>
-    public static void WriteFigures(Utf8JsonWriter json, Figures figures, bool withSize, bool isPartial)
+    public static FigureSummary Summarize(Figures figures, bool withSize)
     {
         bool isKnown = figures.Partitions > 0;
-        json.WriteNumberOrNull("records", isKnown ? figures.Records : null);
-        json.WriteBoolean("estimate", figures.IsEstimate || isPartial);
-        json.WriteNumberOrNull("size", isKnown && withSize ? figures.Bytes : null);
-        json.WriteNumber("rate", Math.Round(figures.Rate, 2));
-        json.WriteNumberOrNull("changed", figures.NewestMs > 0 ? figures.NewestMs : null);
+        return new FigureSummary
+        {
+            Records = isKnown ? figures.Records : null,
+            Estimate = figures.IsEstimate,
+            Size = isKnown && withSize ? figures.Bytes : null,
+            Rate = Math.Round(figures.Rate, 2),
+            Changed = figures.NewestMs > 0 ? figures.NewestMs : null,
+        };
     }
 
     /// <summary>A reassignment adds replicas before it removes others.</summary>

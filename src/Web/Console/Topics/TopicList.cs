@@ -8,15 +8,17 @@ using Compat.Wire;
 namespace Compat.Web.Console.Topics;
 
 /// <summary><c>GET topics</c>. It filters and sorts first, and measures only the topics of the page unless the order needs all.</summary>
-internal static class TopicList
+internal sealed class TopicList(FigureReader figureReader, GroupIndexReader groupIndex)
 {
     private const int MaxStarred = 200;
     private const int MaxFilterLength = 1000;
 
+    private readonly SortedTopics _topics = new();
+
     /// <summary>Whether the broker or the schema registry keeps its own state in a topic.</summary>
     public static bool IsInternal(TopicImage topic) => topic.IsInternal || topic.Name == SchemasTopic.Name;
 
-    public static async Task AnswerAsync(ConsoleCall call)
+    public async Task AnswerAsync(ConsoleCall call)
     {
         string sort = call.Query("sort") ?? "name";
         string column = sort.StartsWith('-') ? sort[1..] : sort;
@@ -26,34 +28,49 @@ internal static class TopicList
         }
 
         HashSet<string> starred = [.. call.Query("starred")?.Split(',') ?? []];
-        int limit = starred.Count <= MaxStarred ? call.Limit(100) : throw ConsoleException.BadRequest($"starred may name at most {MaxStarred} topics.");
+        if (starred.Count > MaxStarred)
+        {
+            throw ConsoleException.BadRequest($"starred may name at most {MaxStarred} topics.");
+        }
+
+        int limit = call.Limit(100);
         List<TopicImage> topics = Filter(call, out int visible, out int hidden);
-        Task<GroupIndex> reading = GroupIndex.ReadAsync(call);
-        ClusterFigures? figures = column is "name" or "partitions" or "lag" ? null : await ClusterFigures.ReadAsync(call, topics);
+        Task<GroupIndex> reading = groupIndex.ReadAsync(call);
+        ClusterFigures? figures = column is "name" or "partitions" or "lag" ? null : await figureReader.ReadAsync(call, topics);
         GroupIndex groups = await reading;
 
         int sign = sort == column ? 1 : -1;
-        Comparer<Row> order = Comparer<Row>.Create((left, right) =>
-            left.IsStarred != right.IsStarred ? (left.IsStarred ? -1 : 1)
-            : left.Key != right.Key ? left.Key.CompareTo(right.Key) * sign
-            : CompareNames(left.Name, right.Name) * (column == "name" ? sign : 1));
         List<Row> rows = Sort(topics.ConvertAll(topic => new Row(topic.Name, starred.Contains(topic.Name), KeyOf(topic)) { Topic = topic }), sign, byName: column == "name");
         int first = call.Query("after") is { } after && Row.Parse(after) is var last
-            ? rows.Count(row => order.Compare(row, last) <= 0)
+            ? rows.Count(row => Compare(row, last) <= 0)
             : (int)Math.Min(call.Number("offset") ?? 0, rows.Count);
         List<Row> page = [.. rows.Skip(first).Take(limit)];
-        ClusterFigures shown = figures ?? await ClusterFigures.ReadAsync(call, page.ConvertAll(row => row.Topic!));
-        await call.ReplyAsync(json =>
+        ClusterFigures shown = figures ?? await figureReader.ReadAsync(call, page.ConvertAll(row => row.Topic!));
+        var reply = new TopicListReply(
+            Topics: page.ConvertAll(row => TopicFacts.Describe(call, row.Topic!, shown[row.Name], groups)),
+            Offset: first,
+            Total: rows.Count,
+            Unfiltered: visible,
+            HiddenInternal: hidden,
+            After: first + page.Count < rows.Count ? page[^1].ToString() : null,
+            MayCreate: call.Caller.CanCreateTopics,
+            Missing: shown.Missing);
+        await call.ReplyAsync(reply, TopicJson.Default.TopicListReply);
+
+        int Compare(Row left, Row right)
         {
-            json.WriteObjects("topics", page, row => TopicFacts.Write(json, call, row.Topic!, shown[row.Name], groups));
-            json.WriteNumber("offset", first);
-            json.WriteNumber("total", rows.Count);
-            json.WriteNumber("unfiltered", visible);
-            json.WriteNumber("hiddenInternal", hidden);
-            json.WriteString("after", first + page.Count < rows.Count ? page[^1].ToString() : null);
-            json.WriteBoolean("mayCreate", call.Caller.CanCreateTopics);
-            json.WriteTexts("missing", shown.Missing);
-        });
+            if (left.IsStarred != right.IsStarred)
+            {
+                return left.IsStarred ? -1 : 1;
+            }
+
+            if (left.Key != right.Key)
+            {
+                return left.Key.CompareTo(right.Key) * sign;
+            }
+
+            return CompareNames(left.Name, right.Name) * (column == "name" ? sign : 1);
+        }
 
         long KeyOf(TopicImage topic) => column switch
         {
@@ -68,15 +85,20 @@ internal static class TopicList
     }
 
     /// <summary>The topics that the caller may describe, by name.</summary>
-    private static List<TopicImage> Filter(ConsoleCall call, out int visible, out int hidden)
+    private List<TopicImage> Filter(ConsoleCall call, out int visible, out int hidden)
     {
         string filter = call.Query("q") ?? "";
-        string[] words = filter.Length <= MaxFilterLength ? filter.Split(' ', StringSplitOptions.RemoveEmptyEntries)
-            : throw ConsoleException.BadRequest($"q may have at most {MaxFilterLength} characters.");
+        if (filter.Length > MaxFilterLength)
+        {
+            throw ConsoleException.BadRequest($"q may have at most {MaxFilterLength} characters.");
+        }
+
+        string[] words = filter.Split(' ', StringSplitOptions.RemoveEmptyEntries);
         bool withInternal = call.Flag("internal");
         List<TopicImage> topics = [];
-        (visible, hidden) = (0, 0);
-        foreach (TopicImage topic in call.State(static () => new SortedTopics()).Of(call.Image.Topics))
+        visible = 0;
+        hidden = 0;
+        foreach (TopicImage topic in _topics.Of(call.Image.Topics))
         {
             if (!call.Caller.MayTopic(AclOperation.Describe, topic.Name))
             {

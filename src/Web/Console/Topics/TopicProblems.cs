@@ -8,17 +8,17 @@ using Compat.Wire;
 namespace Compat.Web.Console.Topics;
 
 /// <summary>The overview's problems of disks and partitions. A broker that is down affects many topics, so each kind of problem is one line.</summary>
-internal static class TopicProblems
+internal sealed class TopicProblems
 {
-    public static async Task<List<Problem>> FindAsync(ConsoleCall call)
+    private readonly Troubles _troubles = new();
+
+    public async Task<List<Problem>> FindAsync(ConsoleCall call)
     {
         List<Problem> problems = await Disks.FindProblemsAsync(call);
-        List<Trouble> all = call.State(static () => new Troubles()).Of(call);
+        List<Trouble> all = _troubles.Of(call);
         for (Severity severity = Severity.Offline; severity >= Severity.UnderReplicated; severity--)
         {
-            // Without the right to see its settings, a topic below min.insync.replicas is just under-replicated.
-            List<Trouble> found = all.FindAll(trouble => call.Caller.MayTopic(AclOperation.Describe, trouble.Topic) && severity == (
-                trouble.Severity == Severity.BelowMinimum && !call.Caller.MayTopic(AclOperation.DescribeConfigs, trouble.Topic) ? Severity.UnderReplicated : trouble.Severity));
+            List<Trouble> found = all.FindAll(trouble => VisibleSeverity(call.Caller, trouble) == severity);
             if (found.Count > 0)
             {
                 problems.Add(Describe(found, severity));
@@ -26,6 +26,22 @@ internal static class TopicProblems
         }
 
         return problems;
+    }
+
+    private static Severity VisibleSeverity(Caller caller, Trouble trouble)
+    {
+        if (!caller.MayTopic(AclOperation.Describe, trouble.Topic))
+        {
+            return Severity.None;
+        }
+
+        // Without the right to see its settings, a topic below min.insync.replicas is just under-replicated.
+        if (trouble.Severity == Severity.BelowMinimum && !caller.MayTopic(AclOperation.DescribeConfigs, trouble.Topic))
+        {
+            return Severity.UnderReplicated;
+        }
+
+        return trouble.Severity;
     }
 
     private static Problem Describe(List<Trouble> found, Severity severity)

@@ -10,25 +10,25 @@ using Compat.Wire;
 namespace Compat.Web.Console.Topics;
 
 /// <summary>Empties and deletes topics. Kafka's requests for that have no dry run, so the conditions are checked here first.</summary>
-internal static class TopicRemoval
+internal sealed class TopicRemoval(FigureReader figureReader, GroupIndexReader groupIndex)
 {
     private const int MaxNamedGroups = 5;
     private const int MaxPartitionsInCommand = 200;
     private const long ToHighWatermark = -1;
 
-    public static async Task DeleteAsync(ConsoleCall call)
+    public async Task DeleteAsync(ConsoleCall call)
     {
-        call.Json.AllowOnly();
+        call.Read(ApiJson.Default.EmptyRequest);
         string name = call.Path("topic");
-        TopicImage topic = call.Caller.MayCluster(AclOperation.Delete) && call.Image.Topics.TryGet(name, out TopicImage? found) ? found : call.Topic(AclOperation.Delete);
+        TopicImage topic = FindDeletable(call, name);
         if (!call.Host.Config.Topics.DeleteTopicEnable)
         {
             throw ConsoleException.Of(ErrorCode.TopicDeletionDisabled, "This cluster does not delete topics, because delete.topic.enable is false.", "delete.topic.enable");
         }
 
         bool sees = call.Caller.MayTopic(AclOperation.Describe, name);
-        Figures figures = sees ? (await ClusterFigures.ReadAsync(call, [topic]))[name] : new Figures();
-        List<TopicReader> readers = sees ? (await GroupIndex.ReadAsync(call)).ReadersOf(call, name) : [];
+        Figures figures = sees ? (await figureReader.ReadAsync(call, [topic]))[name] : new Figures();
+        List<TopicReader> readers = sees ? (await groupIndex.ReadAsync(call)).ReadersOf(call, name) : [];
         string plan = $"Delete the topic {name}{(sees ? $" with {Wording.Count(topic.Partitions.Length, "partition")} and {Records(figures, topic.Partitions.Length)}" : "")}."
             + (readers.Count == 0 ? "" : $" The offsets of {Names(readers)} in it are deleted too.")
             + Warning(topic)
@@ -42,26 +42,35 @@ internal static class TopicRemoval
         await call.ReplyPlanAsync(
             plan,
             ["kafka-topics", "--bootstrap-server", call.Bootstrap, "--delete", "--topic", TopicChange.Pattern(name)],
-            json => json.WriteNumberOrNull("records", figures.Partitions > 0 ? figures.Records : null));
+            new RemovalPlan(figures.Partitions > 0 ? figures.Records : null),
+            TopicJson.Default.RemovalPlan);
     }
 
-    public static async Task EmptyAsync(ConsoleCall call)
+    public async Task EmptyAsync(ConsoleCall call)
     {
         TopicImage topic = call.Topic(AclOperation.Delete);
-        call.Json.AllowOnly("partition");
+        EmptyTopicRequest body = call.Read(TopicJson.Default.EmptyTopicRequest);
+        int last = topic.Partitions.Length - 1;
 
         // Ignoring the query's form, which the records have, would empty all partitions.
-        int? only = (int?)(call.Json.Number("partition", 0, topic.Partitions.Length - 1) ?? call.Number("partition", 0, topic.Partitions.Length - 1));
+        int? only = (int?)(body.Partition.InRange("partition", 0, last) ?? call.Number("partition", 0, last));
         List<TopicPartition> partitions = [];
-        for (int index = only ?? 0; index <= (only ?? topic.Partitions.Length - 1); index++)
+        for (int index = only ?? 0; index <= (only ?? last); index++)
         {
-            partitions.Add(topic.Partitions[index].Leader >= 0 ? new TopicPartition(topic.Name, index)
-                : throw ConsoleException.Of(ErrorCode.LeaderNotAvailable, $"Partition {index} of {topic.Name} has no leader. Start its broker, or empty the other partitions one by one."));
+            if (topic.Partitions[index].Leader < 0)
+            {
+                throw ConsoleException.Of(
+                    ErrorCode.LeaderNotAvailable,
+                    $"Partition {index} of {topic.Name} has no leader. Start its broker, or empty the other partitions one by one.");
+            }
+
+            partitions.Add(new TopicPartition(topic.Name, index));
         }
 
         CheckPolicy(call, topic);
-        Figures figures = (await ClusterFigures.ReadAsync(call, [topic], only is null ? FigureKind.Topics : FigureKind.Partitions))[only?.ToString(CultureInfo.InvariantCulture) ?? topic.Name];
-        List<TopicReader> behind = only is null ? (await GroupIndex.ReadAsync(call)).ReadersOf(call, topic.Name).FindAll(reader => reader.Lag > 0) : [];
+        ClusterFigures all = await figureReader.ReadAsync(call, [topic], only is null ? FigureKind.Topics : FigureKind.Partitions);
+        Figures figures = all[only?.ToString(CultureInfo.InvariantCulture) ?? topic.Name];
+        List<TopicReader> behind = only is null ? (await groupIndex.ReadAsync(call)).ReadersOf(call, topic.Name).FindAll(reader => reader.Lag > 0) : [];
         string plan = $"Delete {Records(figures, partitions.Count)} from {(only is null ? "" : $"partition {only} of ")}{topic.Name}. The topic, its settings and its offsets stay."
             + (behind.Count == 0 ? "" : $" Some of the records have not been read by {Names(behind)}.")
             + Warning(topic) + " This cannot be undone.";
@@ -70,7 +79,18 @@ internal static class TopicRemoval
             await DeleteRecordsAsync(call, topic, partitions);
         }
 
-        await call.ReplyShellPlanAsync(plan, EmptyCommand(call, partitions), json => json.WriteNumber("records", figures.Records));
+        await call.ReplyShellPlanAsync(plan, EmptyCommand(call, partitions), new RemovalPlan(figures.Records), TopicJson.Default.RemovalPlan);
+    }
+
+    /// <summary>As in Kafka, the right to delete may be on the cluster or on the topic.</summary>
+    private static TopicImage FindDeletable(ConsoleCall call, string name)
+    {
+        if (call.Caller.MayCluster(AclOperation.Delete) && call.Image.Topics.TryGet(name, out TopicImage? topic))
+        {
+            return topic;
+        }
+
+        return call.Topic(AclOperation.Delete, name);
     }
 
     private static void CheckPolicy(ConsoleCall call, TopicImage topic)
@@ -143,13 +163,22 @@ internal static class TopicRemoval
                 + ShellWords.Join(["kafka-delete-records", "--bootstrap-server", call.Bootstrap, "--offset-json-file", "/dev/stdin"]);
     }
 
-    private static string Records(Figures figures, int partitions) => figures.Partitions == 0 ? "an unknown number of records"
-        : (figures.Partitions < partitions ? "at least " : figures.IsEstimate ? "about " : "") + Wording.Count(figures.Records, "record");
+    private static string Records(Figures figures, int partitions) => figures switch
+    {
+        { Partitions: 0 } => "an unknown number of records",
+        _ when figures.Partitions < partitions => $"at least {Wording.Count(figures.Records, "record")}",
+        { IsEstimate: true } => $"about {Wording.Count(figures.Records, "record")}",
+        _ => Wording.Count(figures.Records, "record"),
+    };
 
     private static string Names(List<TopicReader> readers) =>
         string.Join(", ", readers.Take(MaxNamedGroups).Select(reader => ConsoleException.Quote(reader.Group)))
         + (readers.Count > MaxNamedGroups ? $" and {Wording.Count(readers.Count - MaxNamedGroups, "more group")}" : "");
 
-    private static string Warning(TopicImage topic) => !TopicList.IsInternal(topic) ? ""
-        : topic.IsInternal ? " This is an internal topic: the cluster loses the groups or transactions in it." : " The schema registry loses all its schemas.";
+    private static string Warning(TopicImage topic) => topic switch
+    {
+        { IsInternal: true } => " This is an internal topic: the cluster loses the groups or transactions in it.",
+        _ when TopicList.IsInternal(topic) => " The schema registry loses all its schemas.",
+        _ => "",
+    };
 }

@@ -8,107 +8,94 @@ using Compat.Wire;
 namespace Compat.Web.Console.Topics;
 
 /// <summary>The routes of topics, and the pages of one topic.</summary>
-internal static class TopicRoutes
+internal sealed class TopicRoutes(FigureReader figureReader, GroupIndexReader groupIndex)
 {
-    public static void Add(RouteTable routes)
+    public void Add(RouteTable routes)
     {
-        routes.Get("topics", TopicList.AnswerAsync);
+        var list = new TopicList(figureReader, groupIndex);
+        var removal = new TopicRemoval(figureReader, groupIndex);
+        routes.Get("topics", list.AnswerAsync);
         routes.Get("topics/{topic}", DescribeAsync);
         routes.Get("topics/{topic}/partitions", ListPartitionsAsync);
-        routes.Get("topics/{topic}/settings", call => call.ReplyAsync(json =>
-        {
-            string name = call.Topic(AclOperation.DescribeConfigs).Name;
-            json.WriteBoolean("mayChange", call.Caller.CanChange && call.Caller.MayTopic(AclOperation.AlterConfigs, name));
-            SettingsReply.Write(json, call.Host.DescribeTopicSettings(name));
-        }));
+        routes.Get("topics/{topic}/settings", ListSettingsAsync);
         routes.Get("topics/{topic}/throughput", ChartAsync);
         routes.Post("topics", call => TopicCreation.CreateAsync(call, original: null));
         routes.Post("topics/{topic}/clone", call => TopicCreation.CreateAsync(call, call.Topic(AclOperation.DescribeConfigs)));
         routes.Patch("topics/{topic}", TopicChange.ChangeAsync);
-        routes.Post("topics/{topic}/empty", TopicRemoval.EmptyAsync);
-        routes.Delete("topics/{topic}", TopicRemoval.DeleteAsync);
-        ClusterFigures.Add(routes);
+        routes.Post("topics/{topic}/empty", removal.EmptyAsync);
+        routes.Delete("topics/{topic}", removal.DeleteAsync);
+        figureReader.Add(routes);
     }
 
-    private static async Task DescribeAsync(ConsoleCall call)
+    private static Task ListSettingsAsync(ConsoleCall call)
+    {
+        string name = call.Topic(AclOperation.DescribeConfigs).Name;
+        bool mayChange = call.Caller.CanChange && call.Caller.MayTopic(AclOperation.AlterConfigs, name);
+        var settings = new TopicSettings(mayChange, call.Host.DescribeTopicSettings(name).ConvertAll(Setting.Of));
+        return call.ReplyAsync(settings, TopicJson.Default.TopicSettings);
+    }
+
+    private async Task DescribeAsync(ConsoleCall call)
     {
         TopicImage topic = call.Topic(AclOperation.Describe);
-        Task<GroupIndex> reading = GroupIndex.ReadAsync(call);
-        ClusterFigures figures = await ClusterFigures.ReadAsync(call, [topic]);
+        Task<GroupIndex> reading = groupIndex.ReadAsync(call);
+        ClusterFigures figures = await figureReader.ReadAsync(call, [topic]);
         GroupIndex groups = await reading;
         Caller caller = call.Caller;
         bool seesSettings = caller.MayTopic(AclOperation.DescribeConfigs, topic.Name);
-        await call.ReplyAsync(json =>
+        var rights = new TopicRights(
+            SeeSettings: seesSettings,
+            CreateClone: seesSettings && caller.CanCreateTopics,
+            AddPartitions: caller.CanChange && caller.MayTopic(AclOperation.Alter, topic.Name),
+            Empty: caller.CanChange && !topic.IsInternal && caller.MayTopic(AclOperation.Delete, topic.Name),
+            Delete: caller.CanChange && (caller.MayTopic(AclOperation.Delete, topic.Name) || caller.MayCluster(AclOperation.Delete)));
+        var details = new TopicDetails(TopicFacts.Describe(call, topic, figures[topic.Name], groups), rights)
         {
-            TopicFacts.Write(json, call, topic, figures[topic.Name], groups);
-            json.WriteString("id", topic.Id.ToString());
-            json.WriteBoolean("compacted", seesSettings && call.Host.LogConfigOf(topic.Name).CleanupCompact);
-            json.WriteStartObject("may");
-            json.WriteBoolean("seeSettings", seesSettings);
-            json.WriteBoolean("clone", seesSettings && caller.CanCreateTopics);
-            json.WriteBoolean("addPartitions", caller.CanChange && caller.MayTopic(AclOperation.Alter, topic.Name));
-            json.WriteBoolean("empty", caller.CanChange && !topic.IsInternal && caller.MayTopic(AclOperation.Delete, topic.Name));
-            json.WriteBoolean("delete", caller.CanChange && (caller.MayTopic(AclOperation.Delete, topic.Name) || caller.MayCluster(AclOperation.Delete)));
-            json.WriteEndObject();
-            json.WriteTexts("missing", figures.Missing);
-        });
+            Id = topic.Id.ToString(),
+            Compacted = seesSettings && call.Host.LogConfigOf(topic.Name).CleanupCompact,
+            Missing = figures.Missing,
+        };
+        await call.ReplyAsync(details, TopicJson.Default.TopicDetails);
     }
 
-    private static async Task ListPartitionsAsync(ConsoleCall call)
+    private async Task ListPartitionsAsync(ConsoleCall call)
     {
         TopicImage topic = call.Topic(AclOperation.Describe);
         int first = (int)Math.Min(call.Number("offset") ?? 0, topic.Partitions.Length);
         int end = Math.Min(first + call.Limit(1000), topic.Partitions.Length);
-        ClusterFigures figures = await ClusterFigures.ReadAsync(call, [topic], FigureKind.Partitions);
+        ClusterFigures figures = await figureReader.ReadAsync(call, [topic], FigureKind.Partitions);
         bool withSize = TopicFacts.MaySeeSize(call, topic.Name);
-        await call.ReplyAsync(json =>
+        List<ListedPartition> page = [];
+        for (int index = first; index < end; index++)
         {
-            json.WriteStartArray("partitions");
-            for (int index = first; index < end; index++)
+            PartitionRegistration partition = topic.Partitions[index];
+            Figures own = figures[index.ToString(CultureInfo.InvariantCulture)];
+            long[]? offsets = own.Numbers.Length > 0 ? own.Numbers : null;
+            page.Add(new ListedPartition(TopicFacts.Summarize(own, withSize))
             {
-                PartitionRegistration partition = topic.Partitions[index];
-                Figures own = figures[index.ToString(CultureInfo.InvariantCulture)];
-                json.WriteStartObject();
-                json.WriteNumber("partition", index);
-                json.WriteNumberOrNull("leader", partition.Leader >= 0 ? partition.Leader : null);
-                json.WriteNumber("leaderEpoch", partition.LeaderEpoch);
-                json.WriteNumbers("replicas", partition.Replicas);
-                json.WriteNumbers("isr", partition.Isr);
-                json.WriteBoolean("reassigning", partition.IsReassigning);
-                int next = 0;
-                foreach (string name in (ReadOnlySpan<string>)["start", "stable", "highWatermark", "end"])
-                {
-                    json.WriteNumberOrNull(name, own.Numbers.Length > 0 ? own.Numbers[next++] : null);
-                }
+                Partition = index,
+                Leader = JsonNumbers.Known(partition.Leader),
+                LeaderEpoch = partition.LeaderEpoch,
+                Replicas = partition.Replicas,
+                Isr = partition.Isr,
+                Reassigning = partition.IsReassigning,
+                Start = offsets?[0],
+                Stable = offsets?[1],
+                HighWatermark = offsets?[2],
+                End = offsets?[3],
+            });
+        }
 
-                TopicFacts.WriteFigures(json, own, withSize, isPartial: false);
-                json.WriteEndObject();
-            }
-
-            json.WriteEndArray();
-            json.WriteNumber("offset", first);
-            json.WriteNumber("total", topic.Partitions.Length);
-            json.WriteTexts("missing", figures.Missing);
-        });
+        await call.ReplyAsync(new PartitionList(page, first, topic.Partitions.Length, figures.Missing), TopicJson.Default.PartitionList);
     }
 
-    private static async Task ChartAsync(ConsoleCall call)
+    private async Task ChartAsync(ConsoleCall call)
     {
         TopicImage topic = call.Topic(AclOperation.Describe);
         long step = call.NowMs / PartitionMeter.StepMs;
-        ClusterFigures figures = await ClusterFigures.ReadAsync(call, [topic], FigureKind.Chart);
-        await call.ReplyAsync(json =>
-        {
-            json.WriteNumber("from", (step - PartitionMeter.ChartSteps) * PartitionMeter.StepMs);
-            json.WriteNumber("stepMs", PartitionMeter.StepMs);
-            json.WriteStartArray("records");
-            foreach (long records in figures[topic.Name].Numbers)
-            {
-                json.WriteNumberValue(records);
-            }
-
-            json.WriteEndArray();
-            json.WriteTexts("missing", figures.Missing);
-        });
+        ClusterFigures figures = await figureReader.ReadAsync(call, [topic], FigureKind.Chart);
+        long fromMs = (step - PartitionMeter.ChartSteps) * PartitionMeter.StepMs;
+        var chart = new ThroughputReply(fromMs, PartitionMeter.StepMs, figures[topic.Name].Numbers, figures.Missing);
+        await call.ReplyAsync(chart, TopicJson.Default.ThroughputReply);
     }
 }

@@ -1,5 +1,6 @@
 using Compat.Schemas.Registry;
 using Compat.Schemas.Registry.Decisions;
+using Compat.Web.Routing;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 
@@ -16,6 +17,7 @@ public sealed class RegistryApi(IRegistryStore store, RegistryOptions options, s
 
     private readonly SchemaRegistry _registry = new(store, options);
     private readonly IgnoredMembers _ignored = new(options.Warn);
+    private readonly RouteTable<Route<Handler>> _routes = Routes.Create(clusterId);
 
     /// <summary>Answers a request. It takes the path from the raw request target. The caller limits the size of the body.</summary>
     /// <param name="context">The request.</param>
@@ -105,12 +107,10 @@ public sealed class RegistryApi(IRegistryStore store, RegistryOptions options, s
 
         // Schemas are users' text. No browser may take one for a page.
         headers.XContentTypeOptions = "nosniff";
-        Resource resource = Routes.Find(http.Method, request.Path, clusterId) ?? throw ApiRequest.NotFound("The schema registry has no such path.");
-        if (resource.HandlerOf(http.Method) is not { } handler)
+        RouteMatch<Route<Handler>> match = _routes.Match(http.Method, request.Path);
+        if (match.Route is not { } route)
         {
-            headers.Allow = resource.Methods;
-            return http.Method == "OPTIONS" ? _ => new(Reply.NoContent(), null, mayWrite: false)
-                : throw new RegistryException(405, 405, $"HTTP 405 Method Not Allowed. This path takes {resource.Methods}.");
+            return HandleMiss(context, request, match.Methods);
         }
 
         if (http.Method is "POST" or "PUT" && !MediaTypes.CanRead(http.ContentType))
@@ -120,6 +120,27 @@ public sealed class RegistryApi(IRegistryStore store, RegistryOptions options, s
 
         context.Response.ContentType = MediaTypes.Choose(http.Headers.Accept.ToString())
             ?? throw new RegistryException(406, 406, $"HTTP 406 Not Acceptable. Accept {MediaTypes.V1} or application/json.");
-        return handler;
+        return route.Handler;
+    }
+
+    /// <summary>Answers OPTIONS, and refuses any other request that has no route.</summary>
+    private static Handler HandleMiss(HttpContext context, ApiRequest request, IReadOnlyList<string> methods)
+    {
+        bool isOptions = context.Request.Method == "OPTIONS";
+
+        // Clients take status 404 to mean that no association can be made.
+        if (methods.Count == 0 || (request.Path is ["associations", ..] && !isOptions))
+        {
+            throw ApiRequest.NotFound("The schema registry has no such path.");
+        }
+
+        string allowed = string.Join(", ", methods.Select(method => method == "GET" ? "GET, HEAD" : method).Append("OPTIONS"));
+        context.Response.Headers.Allow = allowed;
+        if (!isOptions)
+        {
+            throw new RegistryException(405, 405, $"HTTP 405 Method Not Allowed. This path takes {allowed}.");
+        }
+
+        return _ => new Operation(Reply.NoContent(), null, mayWrite: false);
     }
 }

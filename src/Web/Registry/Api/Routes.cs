@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Compat.Schemas.Registry;
 using Compat.Schemas.Registry.Decisions;
+using Compat.Web.Routing;
 
 namespace Compat.Web.Registry.Api;
 
@@ -10,36 +11,51 @@ internal static class Routes
     /// <summary>The release of Confluent's registry whose API this is. Tools choose features by it.</summary>
     private const string ApiVersion = "8.3.1";
 
-    public static Resource? Find(string method, string[] path, string clusterId) => path switch
-    {
-        [] => new(get: Root, post: Root),
-        ["subjects"] => new(get: ListSubjects),
-        ["subjects", _] => new(post: LookUp, delete: DeleteSubject),
-        ["subjects", _, "metadata"] => new(get: GetWithMetadata),
-        ["subjects", _, "versions"] => new(get: ListVersions, post: Register),
-        ["subjects", _, "versions", _] => new(get: GetVersion, delete: DeleteVersion),
-        ["subjects", _, "versions", _, "schema"] => new(get: request => Query(call => Reply.Raw(FindVersion(call, request).Text))),
-        ["subjects", _, "versions", _, "referencedby"] => new(get: ListReferrers),
-        ["schemas"] => new(get: ListSchemas),
-        ["schemas", "types"] => new(get: _ => Fixed("""["JSON","PROTOBUF","AVRO"]"""u8)),
-        ["schemas", "ids", _] => new(get: GetById),
-        ["schemas", "ids", _, "schema"] => new(get: request => Query(call => Reply.Raw(FindById(call, request).Text))),
-        ["schemas", "ids", _, "subjects" or "versions"] => new(get: ListUsesOfId),
-        ["schemas", "guids", _] => new(get: GetByGuid),
-        ["schemas", "guids", _, "ids"] => new(get: ListIdsOfGuid),
-        ["compatibility", "subjects", _, "versions"] or ["compatibility", "subjects", _, "versions", _] => new(post: CheckCompatibility),
-        ["config"] or ["config", _] => new(get: GetConfig, put: UpdateConfig, delete: DeleteConfig),
-        ["mode"] or ["mode", _] => new(get: GetMode, put: SetMode, delete: DeleteMode),
-        ["contexts"] => new(get: request => Query(call => Reply.Names(call.ListContexts(request.Text("contextPrefix") ?? "", request.Page)))),
-        ["contexts", _] => new(delete: DeleteContext),
-
-        // Serializers ask for associations before anything else. Without one they use the topic's name. Clients take 404 to mean that none can be made.
-        ["associations", "resources" or "subjects", _] or ["associations", "resources", _, _] when method is "GET" or "HEAD" or "OPTIONS" => new(get: _ => Fixed("[]"u8)),
-        ["v1", "metadata", "id"] => ClusterId(clusterId),
-        ["v1", "metadata", "version"] => new(get: _ => Fixed(json => json.Open('{').Member("version", ApiVersion).Member("commitId", "compat").Close('}'))),
-        ["v1", "metadata", "deployment"] => new(get: _ => Fixed("""{"attributes":[]}"""u8)),
-        _ => null,
-    };
+    public static RouteTable<Route<Handler>> Create(string clusterId) => new(
+    [
+        new("GET", "/", Root),
+        new("POST", "/", Root),
+        new("GET", "/subjects", ListSubjects),
+        new("POST", "/subjects/{subject}", LookUp),
+        new("DELETE", "/subjects/{subject}", DeleteSubject),
+        new("GET", "/subjects/{subject}/metadata", GetWithMetadata),
+        new("GET", "/subjects/{subject}/versions", ListVersions),
+        new("POST", "/subjects/{subject}/versions", Register),
+        new("GET", "/subjects/{subject}/versions/{version}", GetVersion),
+        new("DELETE", "/subjects/{subject}/versions/{version}", DeleteVersion),
+        new("GET", "/subjects/{subject}/versions/{version}/schema", GetTextOfVersion),
+        new("GET", "/subjects/{subject}/versions/{version}/referencedby", ListReferrers),
+        new("GET", "/schemas", ListSchemas),
+        new("GET", "/schemas/types", _ => Fixed("""["JSON","PROTOBUF","AVRO"]"""u8)),
+        new("GET", "/schemas/ids/{id}", GetById),
+        new("GET", "/schemas/ids/{id}/schema", GetTextOfId),
+        new("GET", "/schemas/ids/{id}/subjects", ListUsesOfId),
+        new("GET", "/schemas/ids/{id}/versions", ListUsesOfId),
+        new("GET", "/schemas/guids/{guid}", GetByGuid),
+        new("GET", "/schemas/guids/{guid}/ids", ListIdsOfGuid),
+        new("POST", "/compatibility/subjects/{subject}/versions", CheckCompatibility),
+        new("POST", "/compatibility/subjects/{subject}/versions/{version}", CheckCompatibility),
+        new("GET", "/config", GetConfig),
+        new("PUT", "/config", UpdateConfig),
+        new("DELETE", "/config", DeleteConfig),
+        new("GET", "/config/{subject}", GetConfig),
+        new("PUT", "/config/{subject}", UpdateConfig),
+        new("DELETE", "/config/{subject}", DeleteConfig),
+        new("GET", "/mode", GetMode),
+        new("PUT", "/mode", SetMode),
+        new("DELETE", "/mode", DeleteMode),
+        new("GET", "/mode/{subject}", GetMode),
+        new("PUT", "/mode/{subject}", SetMode),
+        new("DELETE", "/mode/{subject}", DeleteMode),
+        new("GET", "/contexts", ListContexts),
+        new("DELETE", "/contexts/{context}", DeleteContext),
+        new("GET", "/associations/subjects/{subject}", ListAssociations),
+        new("GET", "/associations/resources/{id}", ListAssociations),
+        new("GET", "/associations/resources/{namespace}/{name}", ListAssociations),
+        new("GET", "/v1/metadata/id", _ => ClusterId(clusterId)),
+        new("GET", "/v1/metadata/version", GetApiVersion),
+        new("GET", "/v1/metadata/deployment", _ => Fixed("""{"attributes":[]}"""u8)),
+    ]);
 
     private static Operation Fixed(ReadOnlySpan<byte> json) => new(Reply.Raw(json.ToArray()), null, mayWrite: false);
 
@@ -51,8 +67,25 @@ internal static class Routes
 
     private static Operation Root(ApiRequest request) => Fixed("{}"u8);
 
-    private static Resource ClusterId(string id) => new(get: _ => Fixed(json => json.Open('{').Name("scope").Open('{').Name("path").Raw("[]"u8)
-        .Name("clusters").Open('{').Member("kafka-cluster", id).Member("schema-registry-cluster", "schema-registry").Close('}').Close('}').Close('}')));
+    private static Operation ClusterId(string id) => Fixed(json =>
+    {
+        json.Open('{').Name("scope").Open('{').Name("path").Raw("[]"u8);
+        json.Name("clusters").Open('{').Member("kafka-cluster", id).Member("schema-registry-cluster", "schema-registry").Close('}');
+        json.Close('}').Close('}');
+    });
+
+    private static Operation GetApiVersion(ApiRequest request) =>
+        Fixed(json => json.Open('{').Member("version", ApiVersion).Member("commitId", "compat").Close('}'));
+
+    /// <summary>Serializers ask for associations before anything else. Without one they use the topic's name.</summary>
+    private static Operation ListAssociations(ApiRequest request) => Fixed("[]"u8);
+
+    private static Operation ListContexts(ApiRequest request) =>
+        Query(call => Reply.Names(call.ListContexts(request.Text("contextPrefix") ?? "", request.Page)));
+
+    private static Operation GetTextOfVersion(ApiRequest request) => Query(call => Reply.Raw(FindVersion(call, request).Text));
+
+    private static Operation GetTextOfId(ApiRequest request) => Query(call => Reply.Raw(FindById(call, request).Text));
 
     private static Operation Register(ApiRequest request)
     {

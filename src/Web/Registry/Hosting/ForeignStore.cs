@@ -81,8 +81,13 @@ internal sealed class ForeignStore(RegistryHost host, ForeignLeader leader, ISch
 
             while (_replay.Offset < end)
             {
-                ReadOnlyMemory<byte> batches = await FetchAsync(_replay.Offset, FetchBytes, deadline);
-                if (!_replay.TryApply(batches))
+                FetchResponse.PartitionData data = await FetchAsync(_replay.Offset, FetchBytes, deadline);
+                if (data.Records.Memory.IsEmpty && data.HighWatermark >= end)
+                {
+                    // A leader returns at least one batch if it has one. So compaction has removed the last records.
+                    _replay.SkipTo(end);
+                }
+                else if (!_replay.TryApply(data.Records.Memory))
                 {
                     throw StoreErrors.Failed($"Broker {leader.Id} returned no records of the topic _schemas at offset {_replay.Offset}.");
                 }
@@ -136,7 +141,8 @@ internal sealed class ForeignStore(RegistryHost host, ForeignLeader leader, ISch
         }
 
         // The leader takes a rival batch with as many records for a retry, and acknowledges it without writing it.
-        if (!HasRecords(new RecordBatch(await FetchAsync(stored, maxBytes: 1, deadline)), records))
+        FetchResponse.PartitionData written = await FetchAsync(stored, maxBytes: 1, deadline);
+        if (!HasRecords(new RecordBatch(written.Records.Memory), records))
         {
             return false;
         }
@@ -186,12 +192,8 @@ internal sealed class ForeignStore(RegistryHost host, ForeignLeader leader, ISch
     private Task<long> FindOffsetAsync(long timestamp, CancellationToken deadline) =>
         RetryAsync(() => leader.FindOffsetAsync(Partition, timestamp, deadline), deadline);
 
-    private async Task<ReadOnlyMemory<byte>> FetchAsync(long offset, int maxBytes, CancellationToken deadline)
-    {
-        FetchResponse.PartitionData data =
-            await RetryAsync(() => leader.FetchAsync(Partition, offset, maxBytes, readCommitted: false, deadline), deadline);
-        return data.Records.Memory;
-    }
+    private Task<FetchResponse.PartitionData> FetchAsync(long offset, int maxBytes, CancellationToken deadline) =>
+        RetryAsync(() => leader.FetchAsync(Partition, offset, maxBytes, readCommitted: false, deadline), deadline);
 
     private async Task<T> RetryAsync<T>(Func<Task<T>> request, CancellationToken deadline)
     {

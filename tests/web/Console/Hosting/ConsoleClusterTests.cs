@@ -64,18 +64,14 @@ public class ConsoleClusterTests
 
     private static void AddRoutes(RouteTable routes)
     {
-        routes.Get("here", call => call.ReplyAsync(json => json.WriteString("who", $"{call.Host.NodeId} {call.Caller.Principal.Name}"))).IsForBrokers = true;
+        routes.Get("here", call => call.ReplyWithAsync($"{call.Host.NodeId} {call.Caller.Principal.Name}")).IsForBrokers = true;
         routes.Get("at/{broker}", call => call.PathNumber("broker") is var id && id != call.Host.NodeId
             ? call.ForwardAsync((int)id)
-            : call.ReplyAsync(json => json.WriteNumber("broker", call.Host.NodeId)));
+            : call.ReplyWithAsync(new { broker = call.Host.NodeId }));
         routes.Get("everywhere", async call =>
         {
             BrokerReply[] replies = await call.AskAllAsync("here", timeoutMs: 30_000);
-            await call.ReplyAsync(json =>
-            {
-                json.WritePropertyName("replies");
-                JsonSerializer.Serialize(json, replies.Select(reply => reply.Problem ?? reply.Json.Text("who")));
-            });
+            await call.ReplyWithAsync(new { replies = replies.Select(reply => reply.Problem ?? reply.Read(TestRoutes.TypeOf<string>())) });
         });
         routes.Post("unchecked/{topic}", async call =>
         {
@@ -86,7 +82,7 @@ public class ConsoleClusterTests
         {
             await using var producer = new Producer(call.Client, new ProducerOptions());
             Delivery sent = await producer.ProduceAsync(new ProducerRecord(call.Path("topic"), null, new byte[900_000]) { Partition = (int)call.PathNumber("partition") });
-            await (sent.Error is { } error ? throw error : call.ReplyAsync(json => json.WriteNumber("offset", sent.Offset)));
+            await (sent.Error is { } error ? throw error : call.ReplyWithAsync(new { offset = sent.Offset }));
         });
     }
 }

@@ -60,7 +60,7 @@ public class ConsoleLimitTests
         kafka.Brokers[0].Faults!.Add(new Fault { Api = ApiKey.Produce, Effect = FaultEffect.Answer, Error = ErrorCode.InvalidRecord });
         kafka.Brokers[0].Faults!.Add(new Fault { Api = ApiKey.CreateTopics, Effect = FaultEffect.Answer, Error = ErrorCode.PolicyViolation });
 
-        Assert.Equal("INVALID_RECORD", (await kafka.Http.AskAsync("POST", "send")).Json.Text("error"));
+        Assert.Equal("INVALID_RECORD", (await kafka.Http.AskAsync("POST", "send")).Json.GetProperty("error").GetString());
         Assert.True(kafka.Brokers[0].Parts.Image.Topics.TryGet("orders", out _));
     }
 
@@ -104,6 +104,10 @@ public class ConsoleLimitTests
     [Theory]
     [InlineData("POST", "echo/a", """{"n":"9007199254740993"}""", 200)]
     [InlineData("POST", "echo/a", "", 200)]
+    [InlineData("POST", "echo/a", """{"n":null,"text":null}""", 200)]
+    [InlineData("POST", "echo/a", """{"other":1}""", 400)]
+    [InlineData("POST", "echo/a", """{"names":{}}""", 400)]
+    [InlineData("POST", "echo/a", """{"names":[1]}""", 400)]
     [InlineData("POST", "echo/a", "[]", 400)]
     [InlineData("POST", "echo/a", "{", 400)]
     [InlineData("POST", "echo/a", """{"n":1.5}""", 400)]
@@ -118,12 +122,15 @@ public class ConsoleLimitTests
     public async Task Bad_input_gets_an_error_with_a_message(string method, string path, string body, int expected)
     {
         await using ConsoleFixture kafka = await TestRoutes.StartAsync(1, [], routes => routes.Post("echo/{name}", call =>
-            call.ReplyAsync(json => json.WriteString("message", $"{call.Path("name")} {call.Json.Number("n")} {call.Json.Text("text")}"))).MaxBodyBytes = 40);
+        {
+            EchoRequest echo = call.Read(TestRoutes.TypeOf<EchoRequest>());
+            return call.ReplyWithAsync(new { message = $"{call.Path("name")} {echo.N.InRange("n")} {echo.Text}" });
+        }).MaxBodyBytes = 40);
 
         (HttpStatusCode status, System.Text.Json.JsonElement json) = await kafka.Http.AskAsync(method, path, body);
 
         Assert.Equal(expected, (int)status);
-        Assert.NotEmpty(json.RequiredText("message"));
+        Assert.NotEmpty(json.GetProperty("message").GetString()!);
     }
 
     private static async Task<TcpClient> AskForVersionsAsync(ConsoleFixture kafka)
@@ -132,4 +139,6 @@ public class ConsoleLimitTests
         await client.GetStream().WriteAsync(new byte[] { 0, 0, 0, 10, 0, (byte)ApiKey.ApiVersions, 0, 0, 0, 0, 0, 1, 0, 0 });
         return client;
     }
+
+    private sealed record EchoRequest(RequestNumber N, string? Text, IReadOnlyList<string>? Names);
 }

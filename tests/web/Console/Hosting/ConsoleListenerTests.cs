@@ -140,7 +140,7 @@ public class ConsoleListenerTests
             CreateConsole = host =>
             {
                 RouteTable routes = RouteList.Create(host);
-                states.Add(routes.State(() => new CancellationTokenSource()));
+                states.Add(routes.Own(new CancellationTokenSource()));
                 return new ConsoleSite(routes);
             },
         });

@@ -147,7 +147,7 @@ public class EveryRouteTests
     }
 
     private static List<ConsoleRoute> RoutesOf(ConsoleFixture kafka, bool forBrokers) =>
-        RouteList.Create(kafka.Brokers[0].Parts.Console).All.FindAll(route => route.IsForBrokers == forBrokers);
+        RouteList.Create(kafka.Brokers[0].Parts.Console).All.Where(route => route.IsForBrokers == forBrokers).ToList();
 
     private static async Task<ConsoleFixture> StartAsync(int brokers, params string[] settings)
     {

@@ -95,7 +95,9 @@ internal sealed class PageTypes
             _declarations[(home, type)] = type.IsEnum ? DeclareEnum(info) : DeclareRecord(info, home);
         }
 
-        return home == folder ? type.Name : $"import('../{home}/json.js').{type.Name}";
+        string name = home == folder ? type.Name : $"import('../{home}/json.js').{type.Name}";
+        IList<JsonDerivedType> derived = info.PolymorphismOptions?.DerivedTypes ?? [];
+        return string.Join(" | ", derived.Select(each => Refer(each.DerivedType, null, options, folder)).Prepend(name));
     }
 
     private string ReferToCollection(JsonTypeInfo info, NullabilityInfo? items, string folder)

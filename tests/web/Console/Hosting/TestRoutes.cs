@@ -1,3 +1,5 @@
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 using Compat.Web.Console.Api;
 using Compat.Web.Console.Hosting;
 using Compat.Wire;
@@ -17,6 +19,10 @@ internal static class TestRoutes
             return new ConsoleSite(routes);
         },
     });
+
+    public static JsonTypeInfo<T> TypeOf<T>() => (JsonTypeInfo<T>)JsonSerializerOptions.Web.GetTypeInfo(typeof(T));
+
+    public static Task ReplyWithAsync<T>(this ConsoleCall call, T reply) => call.ReplyAsync(reply, TypeOf<T>());
 
     /// <summary>Adds an endless stream without rows. With <c>topic=T</c> it needs Read on that topic.</summary>
     public static void AddStream(RouteTable routes) => routes.Get("stream", async call =>

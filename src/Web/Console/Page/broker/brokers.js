@@ -1,19 +1,8 @@
 import { SettingList } from '../topics/settings.js';
 import { classes, Facts, formatBytes, formatCount, Header, html, Notice, path, Pending, plural, Section, session, Status, usePoll, withQuery, route } from '../ui/index.js';
 
-/**
- * @typedef {{path: string, size: number | null, free: number | null, state: string, reason: string | null}} Disk
- * @typedef {object} Broker The optional members need the right to describe the cluster.
- * @property {number} id
- * @property {string | null} rack
- * @property {'running' | 'stopping' | 'down'} state
- * @property {{name: string, protocol: string, address: string}[]} listeners
- * @property {number} [leaders]
- * @property {number} [replicas]
- * @property {number} [inSync]
- * @property {Disk[]} [disks]
- * @property {string | null} [missing]
- */
+/** @import { BrokerDetails, BrokerList, BrokerSettings, Disk, ListedBroker } from './json.js' */
+/** @typedef {ListedBroker & Partial<BrokerDetails>} Broker The details need the right to describe the cluster. */
 
 const POLL_MS = 2000;
 
@@ -47,9 +36,10 @@ function Card({ broker: { id, rack, state, listeners, leaders = 0, replicas, inS
 /** @param {{id?: string}} props */
 export function Brokers({ id }) {
     const poll = usePoll('brokers', {}, { every: POLL_MS });
-    /** @type {{clusterId: string, self: number, controller: number | null, maySeeSettings: boolean, brokers: Broker[]} | undefined} */
+    /** @type {BrokerList | undefined} */
     const cluster = poll.data;
     const chosen = id ?? String(cluster?.self);
+    /** @type {ReturnType<typeof usePoll<BrokerSettings>>} */
     const settings = usePoll(cluster?.maySeeSettings ? path`brokers/${chosen}/settings` : null, {}, { every: 2 * POLL_MS });
     const isAlone = cluster?.brokers.length === 1;
     return html`

@@ -1,13 +1,11 @@
 import { Code, CopyButton, Field, html, Notice, Pending, route, setQuery, setSetting, setting, Tabs, usePoll } from '../ui/index.js';
 
-/** @typedef {{id: string, language: string, file: string, install: string, run: string, variables: string[], text: string}} Example */
-/** @typedef {{name: string, address: string, protocol: string}} Listener */
-/** @typedef {{bootstrap: string, listener: string, protocol: string, mechanism: string | null, mechanisms: string[], listeners: Listener[], notes: string[], examples: Example[]}} Access */
+/** @import { ConnectReply } from './json.js' */
 
 /**
  * How clients reach the listener that the address names, with programs for a topic.
  * @param {string} topic
- * @returns {ReturnType<typeof usePoll<Access>>}
+ * @returns {ReturnType<typeof usePoll<ConnectReply>>}
  */
 export const useAccess = topic => usePoll('connect', { topic, listener: route.query.get('listener'), mechanism: route.query.get('mechanism') }, { every: 0 });
 

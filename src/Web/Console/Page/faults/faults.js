@@ -1,15 +1,18 @@
 import { ActionDialog, Button, Empty, formatCount, Header, html, path, Pending, route, session, setQuery, Status, usePoll, useState } from '../ui/index.js';
 import { NewFault } from './form.js';
 
-/** @typedef {{id: number, description: string, hits: number, times?: number, active: boolean, brokers?: number[]}} Fault */
-/** @typedef {{client: string, clientId: string, host: string, fault?: number, wait?: {fault?: number}, id?: string}} Victim */
+/** @import { FaultEntry } from './json.js' */
+/** @import { ClientListReply, RequestListReply, RequestReport } from '../clients/json.js' */
+/** @typedef {Pick<RequestReport, 'client' | 'clientId' | 'host' | 'fault'>} Victim */
 
 export function Faults() {
     const isAllowed = session.info?.faults !== false;
     const poll = usePoll(isAllowed ? 'faults' : null);
-    /** @type {Fault[] | undefined} */
+    /** @type {FaultEntry[] | undefined} */
     const faults = poll.data;
+    /** @type {ReturnType<typeof usePoll<RequestListReply>>} */
     const requests = usePoll(faults?.some(fault => fault.hits > 0) ? 'requests' : null, { faulted: true, limit: 1000 }, { every: 1000 });
+    /** @type {ReturnType<typeof usePoll<ClientListReply>>} */
     const clients = usePoll(faults?.some(fault => fault.hits > 0) ? 'clients' : null, {}, { every: 1000, quiet: true });
     const [ending, setEnding] = useState(/** @type {import('../ui/api.js').ApiRequest | null} */ (null));
     if (!isAllowed) {
@@ -19,9 +22,9 @@ export function Faults() {
     }
 
     /** @type {Victim[]} */
-    const victims = [...requests.data?.requests ?? [], ...(clients.data?.clients ?? []).map((/** @type {Victim} */ each) => ({ ...each, client: each.id, fault: each.wait?.fault }))];
+    const victims = [...requests.data?.requests ?? [], ...(clients.data?.clients ?? []).map(each => ({ ...each, client: each.id, fault: each.wait?.fault }))];
     const add = html`<${Button} write kind="primary" shortcut="n" onClick=${() => setQuery({ new: true })}>New fault…<//>`;
-    const end = (/** @type {Fault} */ fault) => setEnding({
+    const end = (/** @type {FaultEntry} */ fault) => setEnding({
         method: 'DELETE', path: `faults/${fault.id}`,
         // The lists of separate brokers may use one id for different faults.
         query: { broker: faults?.some(other => other !== fault && other.id === fault.id) && fault.brokers?.[0] },
@@ -41,7 +44,7 @@ export function Faults() {
         ${ending && html`<${ActionDialog} title=${ending.path === 'faults' ? 'End all faults' : 'End the fault'} verb="End" request=${ending} onClose=${() => setEnding(null)} />`}`;
 }
 
-/** @param {{fault: Fault, victims: Victim[], onEnd: () => void}} props */
+/** @param {{fault: FaultEntry, victims: Victim[], onEnd: () => void}} props */
 function Line({ fault, victims, onEnd }) {
     const hit = [...new Map(victims.filter(victim => victim.fault === fault.id).map(victim => [victim.client, victim])).values()]
         .sort((one, other) => one.client.localeCompare(other.client)).slice(0, 5);

@@ -4,13 +4,13 @@ import {
 } from '../ui/index.js';
 
 /** @import { Column } from '../ui/table.js' */
-/** @import { Topic, TopicList } from '../topics/api.js' */
+/** @import { ListedTopic, TopicListReply } from '../topics/json.js' */
 /** @import { GroupListReply, ListedGroup as Group } from '../groups/json.js' */
 /** @import { ThroughputReply } from './json.js' */
 
 const ROWS = 10, CHART_MS = 300_000, SAMPLE_MS = 1000, SLOW_POLL_MS = 2500;
 
-/** @type {Column<Topic>[]} */
+/** @type {Column<ListedTopic>[]} */
 const topicColumns = [
     { title: 'Topic', cell: topic => html`<${Name} text=${topic.name} />` },
     { title: 'Records', width: 'min(110px, 25%)', number: true, cell: recordsOf },
@@ -34,7 +34,7 @@ let lagSamples = [];
 
 /** @param {{lag: number}} props */
 export function Activity({ lag }) {
-    /** @type {ReturnType<typeof usePoll<TopicList>>} */
+    /** @type {ReturnType<typeof usePoll<TopicListReply>>} */
     const topics = usePoll('topics', { sort: '-changed', limit: ROWS });
     /** @type {ReturnType<typeof usePoll<GroupListReply>>} */
     const groups = usePoll('groups', { sort: '-changed', limit: ROWS });
@@ -45,8 +45,8 @@ export function Activity({ lag }) {
                 <${Throughput} />
                 <${Pending} poll=${topics} what="the topics" />
                 ${topicRows && html`
-                    <${Table} label="Topics" columns=${topicColumns} rows=${topicRows} rowKey=${(/** @type {Topic} */ topic) => topic.name}
-                        href=${(/** @type {Topic} */ topic) => path`#/topics/${topic.name}`} />`}
+                    <${Table} label="Topics" columns=${topicColumns} rows=${topicRows} rowKey=${(/** @type {ListedTopic} */ topic) => topic.name}
+                        href=${(/** @type {ListedTopic} */ topic) => path`#/topics/${topic.name}`} />`}
             <//>
             <${Section} title="Groups" actions=${html`<a href="#/groups">All groups</a>`}>
                 ${groupRows?.length !== 0 && html`<${Lag} lag=${lag} />`}

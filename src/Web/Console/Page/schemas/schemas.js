@@ -2,21 +2,7 @@ import {
     Button, CopyButton, Empty, Facts, Field, Filter, formatWhen, Header, html, Name, path, Pending, plural, route, setQuery, Table, usePoll, useWindow,
 } from '../ui/index.js';
 
-/**
- * @typedef {{subject: string, topic: string | null}} Subject
- * @typedef {object} Version
- * @property {string | null} topic
- * @property {number[]} versions
- * @property {number} version
- * @property {number} id
- * @property {string} type
- * @property {number | null} registered
- * @property {string | null} compatibility
- * @property {'subject' | 'registry'} compatibilitySource
- * @property {{name: string, subject: string, version: number}[]} references
- * @property {string} schema The text as it is stored.
- * @property {string | null} formatted
- */
+/** @import { ListedSubject, SubjectList, SubjectVersion } from './json.js' */
 
 const POLL_MS = 2000;
 
@@ -36,7 +22,7 @@ function explain(level) {
     }[level.split('_')[0]] ?? 'New versions are not checked.';
 }
 
-/** @type {import('../ui/table.js').Column<Subject>[]} */
+/** @type {import('../ui/table.js').Column<ListedSubject>[]} */
 const columns = [
     { title: 'Subject', cell: row => html`<${Name} text=${row.subject} />` },
     { title: 'Topic', cell: row => row.topic && html`<${Name} text=${row.topic} href=${path`#/topics/${row.topic}`} />` },
@@ -45,6 +31,7 @@ const columns = [
 export function Schemas() {
     const q = route.query.get('q') ?? '', topic = route.query.get('topic');
     const { query, onRange } = useWindow('Subjects', `${topic} ${q}`);
+    /** @type {ReturnType<typeof usePoll<SubjectList>>} */
     const poll = usePoll('schemas', { q, topic, ...query }, { every: POLL_MS });
     return html`
         <${Header} title="Schemas" facts=${[poll.data && plural(poll.data.total, 'subject'), topic && html`of <${Name} text=${topic} href=${path`#/topics/${topic}`} />`]} />
@@ -55,7 +42,7 @@ export function Schemas() {
         <${Pending} poll=${poll} what="the schema registry" />
         ${poll.data && html`
             <${Table} main label="Subjects" columns=${columns} rows=${poll.data.subjects} offset=${poll.data.offset} count=${poll.data.total} onRange=${onRange} reset=${`${topic} ${q}`}
-                rowKey=${(/** @type {Subject} */ row) => row.subject} href=${(/** @type {Subject} */ row) => path`#/schemas/${row.subject}`}
+                rowKey=${(/** @type {ListedSubject} */ row) => row.subject} href=${(/** @type {ListedSubject} */ row) => path`#/schemas/${row.subject}`}
                 empty=${q || topic ? html`<${Empty} title="No subject matches" />` : html`
                     <${Empty} title="No schemas yet" action=${html`<a class="button" href="#/broker?setting=schema.registry">Show the registry's settings</a>`}>
                         A subject appears when a producer with an Avro, Protobuf or JSON Schema serializer registers its schema.
@@ -65,7 +52,7 @@ export function Schemas() {
 /** @param {{subject: string}} props */
 export function Schema({ subject }) {
     const poll = usePoll(path`schemas/${subject}`, { version: route.query.get('version') }, { every: POLL_MS });
-    const data = /** @type {Version | undefined} */ (poll.data);
+    const data = /** @type {SubjectVersion | undefined} */ (poll.data);
     const text = data?.formatted ?? data?.schema ?? '';
     return html`
         <${Header} title=${subject} parent=${{ label: 'Schemas', href: '#/schemas' }} facts=${data ? [TYPES[data.type] ?? data.type, plural(data.versions.length, 'version')] : []}>

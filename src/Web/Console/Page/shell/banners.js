@@ -12,9 +12,10 @@ export const Banners = () => html`
     ${session.info?.faults && html`<${FaultBar} />`}`;
 
 function FaultBar() {
+    /** @type {ReturnType<typeof usePoll<import('../faults/json.js').FaultEntry[]>>} */
     const { data } = usePoll('faults', {}, { quiet: true });
     const [error, setError] = useState('');
-    const faults = (data ?? []).filter((/** @type {{active: boolean}} */ fault) => fault.active);
+    const faults = (data ?? []).filter(fault => fault.active);
     const end = () => send({ method: 'DELETE', path: 'faults' }).then(() => setError(''), failure => setError(failure.message)).then(refresh);
     return faults.length > 0 && html`
         <aside class="banner is-wait" aria-label="Faults">

@@ -7,8 +7,11 @@ const ENTRIES_PER_KIND = 8;
 
 /** @type {Record<string, (item: any) => Entry>} The lists of the API that the palette searches. */
 const lists = {
+    /** @param {import('../topics/json.js').ListedTopic} item */
     topics: ({ name }) => ({ kind: 'Topic', label: name, href: path`#/topics/${name}` }),
+    /** @param {import('../groups/json.js').ListedGroup} item */
     groups: ({ id }) => ({ kind: 'Group', label: id, href: path`#/groups/${id}` }),
+    /** @param {import('../clients/json.js').ListedClient} item */
     clients: ({ id, clientId }) => ({ kind: 'Client', label: clientId, href: path`#/clients/${id}` }),
 };
 

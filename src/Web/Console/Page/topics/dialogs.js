@@ -1,6 +1,6 @@
 import { ActionDialog, Field, go, html, path, useState } from '../ui/index.js';
 
-/** @import { Setting, TopicDetails } from './api.js' */
+/** @import { ChangeTopicRequest, CreateTopicRequest, EmptyTopicRequest, Setting, TopicDetails } from './json.js' */
 /** @typedef {{topic: TopicDetails, onClose: () => void}} TopicProps */
 
 /** Reads lines of `name=value`. @param {string} text */
@@ -21,6 +21,7 @@ export function CreateDialog({ topic, name: proposal = topic ? `${topic.name.sli
     const [partitions, setPartitions] = useState('');
     const [replicas, setReplicas] = useState('');
     const [settings, setSettings] = useState('');
+    /** @type {CreateTopicRequest & {name: string}} */
     const body = { name: name.trim(), partitions: count(partitions), replicationFactor: count(replicas), settings: settings.trim() ? parseSettings(settings) : undefined };
     const request = body.name ? { method: 'POST', path: topic ? path`topics/${topic.name}/clone` : 'topics', body } : null;
     return html`
@@ -38,7 +39,9 @@ export function CreateDialog({ topic, name: proposal = topic ? `${topic.name.sli
 /** @param {TopicProps} props */
 export function AddPartitionsDialog({ topic, onClose }) {
     const [partitions, setPartitions] = useState(String(topic.partitions + 1));
-    const request = partitions.trim() ? { method: 'PATCH', path: path`topics/${topic.name}`, body: { partitions: count(partitions) } } : null;
+    /** @type {ChangeTopicRequest} */
+    const body = { partitions: count(partitions) };
+    const request = partitions.trim() ? { method: 'PATCH', path: path`topics/${topic.name}`, body } : null;
     return html`
         <${ActionDialog} title="Add partitions" verb="Add" danger request=${request} onClose=${onClose}>
             <${Field} label="Partitions in total" inputmode="numeric" value=${partitions} onChange=${setPartitions} />
@@ -48,7 +51,9 @@ export function AddPartitionsDialog({ topic, onClose }) {
 /** @param {TopicProps} props */
 export function EmptyDialog({ topic, onClose }) {
     const [partition, setPartition] = useState('');
-    const request = { method: 'POST', path: path`topics/${topic.name}/empty`, body: { partition: count(partition) } };
+    /** @type {EmptyTopicRequest} */
+    const body = { partition: count(partition) };
+    const request = { method: 'POST', path: path`topics/${topic.name}/empty`, body };
     return html`
         <${ActionDialog} title=${`Empty ${topic.name}`} verb="Delete records" danger request=${request} onClose=${onClose}>
             ${topic.partitions > 1 && html`<${Field} label="Partition" inputmode="numeric" placeholder="all" value=${partition} onChange=${setPartition} />`}
@@ -65,7 +70,9 @@ export function SettingDialog({ topic, setting, onClose }) {
     const [value, setValue] = useState(setting.value ?? '');
     const [inherits, setInherits] = useState(false);
     const isChanged = inherits || value !== (setting.value ?? '');
-    const request = isChanged ? { method: 'PATCH', path: path`topics/${topic}`, body: { settings: { [setting.name]: inherits ? null : value } } } : null;
+    /** @type {ChangeTopicRequest} */
+    const body = { settings: { [setting.name]: inherits ? null : value } };
+    const request = isChanged ? { method: 'PATCH', path: path`topics/${topic}`, body } : null;
     return html`
         <${ActionDialog} title=${`Change ${setting.name}`} verb="Change" request=${request} onClose=${onClose}>
             <${Field} label="Value" mono disabled=${inherits} value=${value} onChange=${setValue} hint=${setting.description}

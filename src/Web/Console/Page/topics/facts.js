@@ -1,26 +1,26 @@
 import { formatBytes, formatCount, formatRate, html, Name, Notice, path, Status } from '../ui/index.js';
 
-/** @import { Figures, Topic } from './api.js' */
+/** @import { FigureSummary, ListedTopic } from './json.js' */
 
 export const unknown = () => html`<span class="quiet" title="Unknown">–</span>`;
 
-/** @param {Figures} figures */
+/** @param {FigureSummary} figures */
 export const recordsOf = ({ records, estimate }) => records === null ? unknown() : `${estimate ? 'about ' : ''}${formatCount(records)}`;
 
-/** @param {Figures} figures */
+/** @param {FigureSummary} figures */
 export const sizeOf = ({ size }) => size === null ? unknown() : formatBytes(size);
 
-/** @param {Figures} figures */
+/** @param {FigureSummary} figures */
 export const rateOf = ({ rate }) => rate > 0 && formatRate(Math.max(rate, 0.1));
 
-/** @param {Topic} topic */
+/** @param {ListedTopic} topic */
 export const troubleOf = ({ unavailablePartitions: unavailable, underReplicatedPartitions: behind }) =>
     unavailable > 0 ? html`<${Status} tone="bad">${formatCount(unavailable)} unavailable<//>`
     : behind > 0 && html`<${Status} tone="wait">${formatCount(behind)} under-replicated<//>`;
 
 /**
  * The groups with the most lag, as links.
- * @param {{topic: Topic, most: number, tabindex?: number}} props
+ * @param {{topic: ListedTopic, most: number, tabindex?: number}} props
  */
 export const Readers = ({ topic: { readers, readerCount }, most, tabindex }) => html`
     ${readers.slice(0, most).map(({ group, lag }, index) => html`

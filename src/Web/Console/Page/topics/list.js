@@ -5,7 +5,7 @@ import {
 import { CreateDialog } from './dialogs.js';
 import { Missing, rateOf, Readers, recordsOf, sizeOf, troubleOf } from './facts.js';
 
-/** @import { Topic, TopicList } from './api.js' */
+/** @import { ListedTopic, TopicListReply } from './json.js' */
 
 /** The stars travel in the address of each request. */
 const MOST_STARS = 50;
@@ -15,7 +15,7 @@ const stars = () => setting('stars', /** @type {string[]} */ ([]));
 /** @param {string} name */
 const toggleStar = name => setSetting('stars', stars().includes(name) ? stars().filter(other => other !== name) : [name, ...stars()].slice(0, MOST_STARS));
 
-/** @type {import('../ui/table.js').Column<Topic>[]} */
+/** @type {import('../ui/table.js').Column<ListedTopic>[]} */
 const columns = [
     {
         title: 'Topic', width: '4fr', sort: 'name', cell: topic => html`
@@ -41,7 +41,7 @@ export function Topics() {
     const internal = setting('internal', false), view = `${sort} ${internal} ${q}`;
     const { query, onRange } = useWindow('Topics', view);
     const poll = usePoll('topics', { q, sort: sort !== 'name' && sort, internal, starred: stars().join(','), ...query });
-    const data = /** @type {TopicList | undefined} */ (poll.data);
+    const data = /** @type {TopicListReply | undefined} */ (poll.data);
     const cursor = useRef('');
     useCommands([{ key: 's', label: 'Star the topic', run: () => data?.topics.some(topic => topic.name === cursor.current) && toggleStar(cursor.current) }]);
 
@@ -65,8 +65,8 @@ export function Topics() {
             <${Table} main label="Topics" columns=${columns} rows=${rows} reset=${view} onRange=${onRange}
                 offset=${isNarrowed ? 0 : data.offset} count=${isNarrowed ? Math.max(1, rows.length) : data.total}
                 sort=${sort} onSort=${(/** @type {string} */ next) => setQuery({ sort: next === 'lag' && sort !== '-lag' ? '-lag' : next === '-lag' ? null : next })}
-                rowKey=${(/** @type {Topic} */ topic) => topic.name} href=${(/** @type {Topic} */ topic) => path`#/topics/${topic.name}`}
-                onSelect=${(/** @type {Topic} */ topic) => cursor.current = topic.name}
+                rowKey=${(/** @type {ListedTopic} */ topic) => topic.name} href=${(/** @type {ListedTopic} */ topic) => path`#/topics/${topic.name}`}
+                onSelect=${(/** @type {ListedTopic} */ topic) => cursor.current = topic.name}
                 empty=${q ? html`<${Empty} title="No topic matches" action=${html`<${Button} onClick=${() => setQuery({ q: null })}>Clear the filter<//>`}>A name must contain each word of the filter.<//>`
                     : html`<${Empty} title="No topics yet" action=${html`<a class="button" href="#/connect">Connect a client</a>`}>Topics appear here when you or a client create them.<//>`} />`}
         ${route.query.has('new') && html`<${CreateDialog} name=${data?.total === 0 ? q.trim() : ''} onClose=${() => setQuery({ new: null })} />`}`;

@@ -1,6 +1,6 @@
 import { Empty, Field, Filter, formatCount, html, mayWrite, route, setQuery, useState } from '../ui/index.js';
 
-/** @import { Setting } from './api.js' */
+/** @import { Setting } from './json.js' */
 
 const FIRST_ROWS = 100;
 

@@ -6,7 +6,7 @@ import { Missing, rateOf, Readers, recordsOf, sizeOf, troubleOf, unknown } from 
 import { SettingList } from './settings.js';
 
 /** @import { Children } from '../ui/html.js' */
-/** @import { Partition, Setting, TopicDetails } from './api.js' */
+/** @import { ListedPartition, PartitionList, Setting, ThroughputReply, TopicDetails, TopicSettings } from './json.js' */
 
 const SLOW_POLL_MS = 2000;
 
@@ -33,6 +33,7 @@ export function TopicPage({ topic, children }) {
 /** @param {{topic: string, data?: TopicDetails, children: Children}} props */
 function TopicHeader({ topic, data, children }) {
     const [action, setAction] = useState('');
+    /** @type {import('../schemas/json.js').SubjectList | undefined} */
     const schemas = usePoll('schemas', { topic, limit: 1 }, { every: 5 * SLOW_POLL_MS, quiet: true }).data;
     const writers = useWriters(topic);
     const Dialog = { clone: CreateDialog, empty: EmptyDialog, delete: DeleteDialog }[action];
@@ -41,7 +42,7 @@ function TopicHeader({ topic, data, children }) {
         data.records !== null && `${data.estimate ? 'about ' : ''}${plural(data.records, 'record')}`,
         data.size !== null && sizeOf(data),
         data.compacted && 'compacted',
-        schemas?.total > 0 && html`<a href=${schemas.total === 1 ? path`#/schemas/${schemas.subjects[0].subject}` : path`#/schemas?topic=${topic}`}>${plural(schemas.total, 'schema')}</a>`,
+        schemas && schemas.total > 0 && html`<a href=${schemas.total === 1 ? path`#/schemas/${schemas.subjects[0].subject}` : path`#/schemas?topic=${topic}`}>${plural(schemas.total, 'schema')}</a>`,
         troubleOf(data),
         data.readerCount > 0 && html`read by <${Readers} topic=${data} most=${2} />`,
         writers.length > 0 && html`
@@ -64,8 +65,9 @@ function TopicHeader({ topic, data, children }) {
  * @param {string} topic
  */
 function useWriters(topic) {
-    /** @type {{id: string, clientId: string, topics: {name: string, written: number}[]}[]} */
-    const clients = usePoll('clients', { topic }, { every: SLOW_POLL_MS, quiet: true }).data?.clients ?? [];
+    /** @type {ReturnType<typeof usePoll<import('../clients/json.js').ClientListReply>>} */
+    const poll = usePoll('clients', { topic }, { every: SLOW_POLL_MS, quiet: true });
+    const clients = poll.data?.clients ?? [];
     const writers = clients.filter(client => client.clientId && client.topics.some(each => each.name === topic && each.written > 0));
     return [...new Map(writers.map(client => [client.clientId, client])).values()];
 }
@@ -73,7 +75,7 @@ function useWriters(topic) {
 /** @param {number | null} offset */
 const offsetOf = offset => offset === null ? unknown() : formatCount(offset);
 
-/** @param {Partition} partition */
+/** @param {ListedPartition} partition */
 function stateOf({ leader, replicas, isr, reassigning, stable, highWatermark, end }) {
     if (leader === null) return html`<${Status} tone="bad">no leader<//>`;
     if (end === null) return html`<${Status} tone="bad">leader does not answer<//>`;
@@ -82,7 +84,7 @@ function stateOf({ leader, replicas, isr, reassigning, stable, highWatermark, en
     return stable === highWatermark ? html`<${Status} tone="good">online<//>` : html`<${Status} tone="wait">transaction open from ${offsetOf(stable)}<//>`;
 }
 
-/** @type {import('../ui/table.js').Column<Partition>[]} */
+/** @type {import('../ui/table.js').Column<ListedPartition>[]} */
 const columns = [
     { title: 'Partition', width: '68px', number: true, cell: row => row.partition },
     { title: 'State', width: '2fr', cell: stateOf },
@@ -101,6 +103,7 @@ const columns = [
 function Partitions({ topic, data }) {
     const [isAdding, setAdding] = useState(false);
     const { query, onRange } = useWindow('Partitions');
+    /** @type {ReturnType<typeof usePoll<PartitionList>>} */
     const poll = usePoll(path`topics/${topic}/partitions`, query);
     return html`
         <${Throughput} topic=${topic} />
@@ -108,14 +111,14 @@ function Partitions({ topic, data }) {
         <${Missing} missing=${poll.data?.missing} />
         ${poll.data && html`
             <${Table} main label="Partitions" columns=${columns} rows=${poll.data.partitions} offset=${poll.data.offset} count=${poll.data.total} onRange=${onRange}
-                rowKey=${(/** @type {Partition} */ row) => row.partition} href=${(/** @type {Partition} */ row) => path`#/topics/${topic}?partition=${row.partition}`} />`}
+                rowKey=${(/** @type {ListedPartition} */ row) => row.partition} href=${(/** @type {ListedPartition} */ row) => path`#/topics/${topic}?partition=${row.partition}`} />`}
         ${data?.may.addPartitions && html`<div><${Button} write onClick=${() => setAdding(true)}>Add partitions…<//></div>`}
         ${isAdding && data && html`<${AddPartitionsDialog} topic=${data} onClose=${() => setAdding(false)} />`}`;
 }
 
 /** @param {{topic: string}} props */
 function Throughput({ topic }) {
-    /** @type {{data?: {from: number, stepMs: number, records: number[]}}} */
+    /** @type {{data?: ThroughputReply}} */
     const { data } = usePoll(path`topics/${topic}/throughput`, {}, { every: SLOW_POLL_MS });
     const points = data?.records.map((records, step) => [data.from + (step + 1) * data.stepMs, 1000 * records / data.stepMs]) ?? [];
     return html`<${Chart} label="Records written" series=${[{ label: 'written', points }]} format=${formatRate} />`;
@@ -124,6 +127,7 @@ function Throughput({ topic }) {
 /** @param {{topic: string}} props */
 function Settings({ topic }) {
     const [changing, setChanging] = useState(/** @type {Setting | null} */ (null));
+    /** @type {ReturnType<typeof usePoll<TopicSettings>>} */
     const poll = usePoll(path`topics/${topic}/settings`, {}, { every: SLOW_POLL_MS });
     return html`
         <${Pending} poll=${poll} what="the settings" />

@@ -3,12 +3,12 @@ import { withQuery } from './router.js';
 
 /** @import { Query } from './router.js' */
 /** @typedef {{method?: string, path: string, query?: Query, body?: unknown}} ApiRequest `path` is below `api/v1/`. `body` is sent as JSON; a Blob as NDJSON. */
-/** @typedef {{version: string, user: string | null, access: string, faults: boolean, authorizer: boolean, registry: boolean, may: Record<string, boolean>}} Info */
+/** @import { ErrorReply, IndexReply } from './json.js' */
 
 const READ_TIMEOUT_MS = 15_000;
 
 /** `info` is the answer of `GET api/v1/`. `goneSince` is the time of the first request that the broker did not answer, or 0. */
-export const session = { info: /** @type {Info | undefined} */ (undefined), goneSince: 0 };
+export const session = { info: /** @type {IndexReply | undefined} */ (undefined), goneSince: 0 };
 
 export const mayWrite = () => session.info?.access === 'write';
 
@@ -16,7 +16,7 @@ export const mayWrite = () => session.info?.access === 'write';
 export class ApiError extends Error {
     /**
      * @param {number} status
-     * @param {{error?: string, message: string, setting?: string}} body
+     * @param {ErrorReply} body
      */
     constructor(status, body) {
         super(body.message);

@@ -59,7 +59,7 @@ export function Dialog({ title, onClose, children, kind }) {
 export function ActionDialog({ title, verb, request, onClose, onDone, details, danger, children }) {
     const curl = request && curlLine(request);
     const file = request?.body instanceof Blob ? request.body : null;
-    const [tried, setTried] = useState(/** @type {{curl?: string | null, plan?: any, error?: Error}} */ ({}));
+    const [tried, setTried] = useState(/** @type {{curl?: string | null, plan?: import('./json.js').PlanReply, error?: Error}} */ ({}));
     const [isActing, setActing] = useState(false);
     const [failure, setFailure] = useState(/** @type {Error | null} */ (null));
     useLayoutEffect(() => {

@@ -14,11 +14,3 @@ internal sealed class Operation(Reply? reply, Func<RegistryCall, Reply>? run, bo
 
     public void Run(RegistryCall call) => Reply = run!(call);
 }
-
-/// <summary>The handlers of one path.</summary>
-internal sealed class Resource(Handler? get = null, Handler? post = null, Handler? put = null, Handler? delete = null)
-{
-    public string Methods => $"{(get is null ? "" : "GET, HEAD, ")}{(post is null ? "" : "POST, ")}{(put is null ? "" : "PUT, ")}{(delete is null ? "" : "DELETE, ")}OPTIONS";
-
-    public Handler? HandlerOf(string method) => method switch { "GET" or "HEAD" => get, "POST" => post, "PUT" => put, "DELETE" => delete, _ => null };
-}

@@ -1,4 +1,5 @@
 using Compat.Brokers.Http;
+using Compat.Web.Routing;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
@@ -6,17 +7,12 @@ using Microsoft.Extensions.Logging;
 
 namespace Compat.Web;
 
-/// <summary>A path and its handler. By default a route serves only GET and HEAD, and only its exact path.</summary>
-internal sealed record Route(string Path, RequestDelegate AnswerAsync)
-{
-    /// <summary>Whether it also gets all other methods and all paths below its own. A change needs JSON and a known host name.</summary>
-    public bool IsResource { get; init; }
-
-    public bool Matches(string path) => path == Path || (IsResource && path.StartsWith(Path + "/", StringComparison.Ordinal));
-}
-
-/// <summary>Applies the limits to each request and calls its route. The route finds the complete body in memory.</summary>
-internal sealed partial class Router(IReadOnlyList<Route> routes, CrossSiteGuard guard, TimeProvider time, ILogger logger) : IHttpApplication<HttpContext>
+/// <summary>
+/// A site without logins. It applies the limits to each request and calls its route, which finds the complete body in memory.
+/// A change needs JSON and a known host name.
+/// </summary>
+internal sealed partial class PlainSite(RouteTable<Route<RequestDelegate>> routes, CrossSiteGuard guard, TimeProvider time, ILogger logger)
+    : IHttpApplication<HttpContext>
 {
     /// <summary>Requests that are answered at the same time. Others wait.</summary>
     internal const int MaxConcurrentRequests = 16;
@@ -38,8 +34,8 @@ internal sealed partial class Router(IReadOnlyList<Route> routes, CrossSiteGuard
         using ITimer deadline = time.CreateTimer(_ => connection.Abort(), null, RequestTimeout, Timeout.InfiniteTimeSpan);
         context.Request.IsHttps = connection.IsTls;
         context.Response.Headers.CacheControl = "no-store";
-        Route? route = routes.FirstOrDefault(each => each.Matches(context.Request.Path.Value ?? ""));
-        bool isChange = route is { IsResource: true } && !IsRead(context.Request);
+        Route<RequestDelegate>? route = FindRoute(context.Request);
+        bool isChange = route is not null && !IsRead(context.Request);
         if (guard.Check(context, isChange ? ExtraChecks.HostOfPrograms : ExtraChecks.None) is { } refusal)
         {
             await context.Response.SendErrorAsync(StatusCodes.Status403Forbidden, refusal.Message);
@@ -108,15 +104,27 @@ internal sealed partial class Router(IReadOnlyList<Route> routes, CrossSiteGuard
         return needsType && !"application/json".Equals(request.ContentType?.Split(';')[0].Trim(), StringComparison.OrdinalIgnoreCase);
     }
 
-    private Task AnswerAsync(HttpContext context, Route? route)
+    private Route<RequestDelegate>? FindRoute(HttpRequest request)
+    {
+        string[] path = request.Path.Value is { Length: > 1 } text ? text[1..].Split('/') : [];
+        Route<RequestDelegate>? route = routes.Match(request.Method, path).Route;
+        foreach ((string name, string value) in route?.ValuesOf(path) ?? [])
+        {
+            request.RouteValues[name] = value;
+        }
+
+        return route;
+    }
+
+    private Task AnswerAsync(HttpContext context, Route<RequestDelegate>? route)
     {
         HttpResponse response = context.Response;
         if (IsRead(context.Request))
         {
-            return route is null ? response.SendTextAsync(StatusCodes.Status404NotFound, ListPaths()) : route.AnswerAsync(context);
+            return route is null ? response.SendTextAsync(StatusCodes.Status404NotFound, ListPaths()) : route.Handler(context);
         }
 
-        if (route is not { IsResource: true })
+        if (route is null)
         {
             return response.SendTextAsync(StatusCodes.Status405MethodNotAllowed, "only GET\n");
         }
@@ -126,10 +134,12 @@ internal sealed partial class Router(IReadOnlyList<Route> routes, CrossSiteGuard
             return response.SendErrorAsync(StatusCodes.Status415UnsupportedMediaType, "send the header Content-Type: application/json");
         }
 
-        return route.AnswerAsync(context);
+        return route.Handler(context);
     }
 
-    private string ListPaths() => string.Concat(routes.Where(route => !route.IsResource).Select(route => route.Path + "\n"));
+    /// <summary>The paths that can only be read.</summary>
+    private string ListPaths() => string.Concat(
+        routes.All.Where(route => routes.Match("GET", route.Segments).Methods is ["GET"]).Select(route => route.Pattern + "\n"));
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Answering an HTTP request failed")]
     private static partial void LogFailed(ILogger logger, Exception exception);

@@ -1,0 +1,48 @@
+using System.Text.Json.Serialization;
+using Compat.Web.Console.Api;
+
+namespace Compat.Web.Console.Schemas;
+
+/// <summary>The JSON of <see cref="SchemaRoutes"/>.</summary>
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, GenerationMode = JsonSourceGenerationMode.Metadata)]
+[JsonSerializable(typeof(SubjectList))]
+[JsonSerializable(typeof(SubjectVersion))]
+internal sealed partial class SubjectJson : JsonSerializerContext;
+
+/// <summary>The parts of the schema registry's responses that these routes read.</summary>
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, GenerationMode = JsonSourceGenerationMode.Metadata)]
+[JsonSerializable(typeof(string[]))]
+[JsonSerializable(typeof(int[]))]
+[JsonSerializable(typeof(RegisteredVersion))]
+[JsonSerializable(typeof(RegisteredConfig))]
+internal sealed partial class SubjectPeerJson : JsonSerializerContext;
+
+internal sealed record SubjectList(IReadOnlyList<ListedSubject> Subjects, int Offset, int Total);
+
+internal sealed record ListedSubject(string Subject, string? Topic);
+
+internal sealed record SubjectVersion(
+    string Subject,
+    string? Topic,
+    IReadOnlyList<int> Versions,
+    int Version,
+    int Id,
+    string Type,
+    long? Registered,
+    string? Compatibility,
+    [property: TypeScript("'subject' | 'registry'")] string CompatibilitySource,
+    IReadOnlyList<VersionReference> References,
+    string Schema,
+    string? Formatted);
+
+internal sealed record VersionReference(string Name, string Subject, int Version);
+
+internal sealed record RegisteredVersion(
+    int Version,
+    int Id,
+    string? SchemaType,
+    string? Schema,
+    long? Ts,
+    IReadOnlyList<VersionReference>? References);
+
+internal sealed record RegisteredConfig(string? CompatibilityLevel);
