@@ -134,7 +134,8 @@ public sealed class StateFileTests
     {
         List<(string Name, byte[] Content)> all = Unpack(Write(Orders()));
 
-        AssertRefused(Pack([.. all, ("../other\n", [1])]), "\"../other?\" appears twice, or state.json does not list it");
+        AssertRefused(
+            Pack([.. all, ("../other\n", [1])], TarEntryFormat.Gnu), "\"../other?\" appears twice, or state.json does not list it");
         AssertRefused(Pack([.. all, all[2]]), "appears twice");
         AssertRefused(Pack([.. all, all[0]]), "appears twice");
         AssertRefused(Pack(all[..2]), $"{Second} is missing");
