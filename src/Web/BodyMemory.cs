@@ -28,6 +28,8 @@ internal sealed class BodyMemory(int maxBytes)
         if (capacity > RequestBody.SmallBytes && Interlocked.Add(ref _uncollectedBytes, capacity) > MaxUncollectedBytes)
         {
             Interlocked.Exchange(ref _uncollectedBytes, capacity);
+
+            // The program has no background collection, so the runtime's own collection of these buffers would pause it as long.
             GC.Collect();
         }
 

@@ -1,6 +1,7 @@
 using Compat.Client.Admin;
 using Compat.Client.Cluster;
 using Compat.Client.Peers;
+using Compat.Client.Reading;
 using Compat.Replication.Metadata;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -18,6 +19,13 @@ public sealed class ForeignLeader(BrokerChannels channels, int brokerId, TimeSpa
 {
     private const short LastWithTopicNames = 12;
     private const short AllInSync = -1;
+
+    private string? _silence;
+
+    /// <summary>
+    /// Whether one request without a response fails all later ones, so that a page waits once and not for each partition.
+    /// </summary>
+    public bool GivesUpAfterSilence { get; init; }
 
     /// <summary>The broker's id.</summary>
     public int Id => brokerId;
@@ -82,13 +90,15 @@ public sealed class ForeignLeader(BrokerChannels channels, int brokerId, TimeSpa
     public async Task<FetchResponse.PartitionData> FetchAsync(
         TopicPartition partition, long offset, int maxBytes, bool readCommitted, CancellationToken cancellation)
     {
-        FetchRequest.FetchPartition wanted = new() { Partition = partition.Partition, FetchOffset = offset, PartitionMaxBytes = maxBytes };
-        var request = new FetchRequest
+        var options = new ReaderOptions
         {
-            IsolationLevel = (sbyte)(readCommitted ? 1 : 0),
-            Topics = [new() { Topic = partition.Topic, Partitions = [wanted] }],
+            ReadCommitted = readCommitted,
+            MaxWaitMs = 0,
+            MinBytes = 0,
+            MaxBytes = int.MaxValue,
+            MaxPartitionBytes = maxBytes,
         };
-        FetchResponse response = await SendAsync(PeerRequest.Of(request, timeout) with { MaxVersion = LastWithTopicNames }, cancellation);
+        FetchResponse response = await SendAsync(options.RequestFor(partition, offset, timeout), cancellation);
         ThrowIfError(response.ErrorCode);
         if (response.Responses is not [{ Partitions: [{ PreferredReadReplica: < 0 } data] }])
         {
@@ -150,11 +160,17 @@ public sealed class ForeignLeader(BrokerChannels channels, int brokerId, TimeSpa
     private async Task<TResponse> SendAsync<TResponse>(PeerRequest<TResponse> request, CancellationToken cancellation)
         where TResponse : class, IWireMessage<TResponse>
     {
+        if (GivesUpAfterSilence && _silence is not null)
+        {
+            throw new KafkaException(ErrorCode.NetworkException, _silence);
+        }
+
         // The response keeps its frame, which the garbage collector frees.
         PeerResult<TResponse> answer = await channels.SendAsync(brokerId, request, cancellation);
         if (!answer.IsAnswered)
         {
-            throw new KafkaException(ErrorCode.NetworkException, $"Broker {brokerId} did not answer: {answer.Reason}.");
+            _silence = $"Broker {brokerId} did not answer: {answer.Reason}.";
+            throw new KafkaException(ErrorCode.NetworkException, _silence);
         }
 
         return answer.Response;

@@ -21,7 +21,7 @@ internal static class OtlpReader
     public static List<OtlpPoint> Read(ReadOnlySpan<byte> message)
     {
         List<OtlpPoint> points = [];
-        for (var resources = new ProtobufReader(message); resources.Next(1, out ReadOnlySpan<byte> resource);)
+        for (var resources = new OtlpFields(message); resources.Next(1, out ReadOnlySpan<byte> resource);)
         {
             ReadResource(resource, points);
         }
@@ -32,14 +32,14 @@ internal static class OtlpReader
     // ResourceMetrics. The client's attributes may follow its metrics.
     private static void ReadResource(ReadOnlySpan<byte> message, List<OtlpPoint> points)
     {
-        (string, string)[] client = ReadAttributes(ProtobufReader.Last(message, 1).Bytes(), 1);
-        for (var scopes = new ProtobufReader(message); scopes.Next(2, out ReadOnlySpan<byte> scope);)
+        (string, string)[] client = ReadAttributes(OtlpFields.Last(message, 1).Bytes(), 1);
+        for (var scopes = new OtlpFields(message); scopes.Next(2, out ReadOnlySpan<byte> scope);)
         {
-            for (var metrics = new ProtobufReader(scope); metrics.Next(2, out ReadOnlySpan<byte> metric);)
+            for (var metrics = new OtlpFields(scope); metrics.Next(2, out ReadOnlySpan<byte> metric);)
             {
-                string name = ProtobufReader.Last(metric, 1).Text();
-                ReadPoints(ProtobufReader.Last(metric, GaugeField).Bytes(), name, client, points);
-                ReadPoints(ProtobufReader.Last(metric, SumField).Bytes(), name, client, points);
+                string name = OtlpFields.Last(metric, 1).Text();
+                ReadPoints(OtlpFields.Last(metric, GaugeField).Bytes(), name, client, points);
+                ReadPoints(OtlpFields.Last(metric, SumField).Bytes(), name, client, points);
             }
         }
     }
@@ -47,9 +47,9 @@ internal static class OtlpReader
     // Gauge and Sum.
     private static void ReadPoints(ReadOnlySpan<byte> message, string name, (string Name, string Value)[] client, List<OtlpPoint> points)
     {
-        bool isDelta = ProtobufReader.Last(message, 2).Varint() == Delta;
-        bool isCounter = ProtobufReader.Last(message, 3).Varint() != 0;
-        for (var reader = new ProtobufReader(message); points.Count < MaxPoints && reader.Next(1, out ReadOnlySpan<byte> point);)
+        bool isDelta = OtlpFields.Last(message, 2).Varint() == Delta;
+        bool isCounter = OtlpFields.Last(message, 3).Varint() != 0;
+        for (var reader = new OtlpFields(message); points.Count < MaxPoints && reader.Next(1, out ReadOnlySpan<byte> point);)
         {
             if (ReadNumber(point) is { } value)
             {
@@ -62,7 +62,7 @@ internal static class OtlpReader
     private static double? ReadNumber(ReadOnlySpan<byte> message)
     {
         double? value = null;
-        for (var reader = new ProtobufReader(message); reader.Next(out int field);)
+        for (var reader = new OtlpFields(message); reader.Next(out int field);)
         {
             value = field switch
             {
@@ -79,9 +79,9 @@ internal static class OtlpReader
     private static (string Name, string Value)[] ReadAttributes(ReadOnlySpan<byte> message, int field)
     {
         List<(string Name, string Value)> attributes = [];
-        for (var reader = new ProtobufReader(message); attributes.Count < OtlpPoint.MaxAttributes && reader.Next(field, out ReadOnlySpan<byte> pair);)
+        for (var reader = new OtlpFields(message); attributes.Count < OtlpPoint.MaxAttributes && reader.Next(field, out ReadOnlySpan<byte> pair);)
         {
-            attributes.Add((ProtobufReader.Last(pair, 1).Text(), ReadValue(ProtobufReader.Last(pair, 2).Bytes())));
+            attributes.Add((OtlpFields.Last(pair, 1).Text(), ReadValue(OtlpFields.Last(pair, 2).Bytes())));
         }
 
         return [.. attributes];
@@ -91,7 +91,7 @@ internal static class OtlpReader
     private static string ReadValue(ReadOnlySpan<byte> message)
     {
         string value = "";
-        for (var reader = new ProtobufReader(message); reader.Next(out int field);)
+        for (var reader = new OtlpFields(message); reader.Next(out int field);)
         {
             value = field switch
             {

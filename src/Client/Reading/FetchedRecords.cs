@@ -69,6 +69,21 @@ public sealed class FetchedRecords
     /// <summary>The leader epoch of the last batch; null without batches.</summary>
     internal int? LastEpoch { get; }
 
+    /// <summary>The parts of a response to a request of <see cref="ReaderOptions"/>.</summary>
+    public static Dictionary<TopicPartition, FetchResponse.PartitionData> PartsOf(FetchResponse response)
+    {
+        Dictionary<TopicPartition, FetchResponse.PartitionData> parts = [];
+        foreach (FetchResponse.FetchableTopicResponse topic in response.Responses)
+        {
+            foreach (FetchResponse.PartitionData data in topic.Partitions)
+            {
+                parts.TryAdd(new TopicPartition(topic.Topic, data.PartitionIndex), data);
+            }
+        }
+
+        return parts;
+    }
+
     /// <summary>Starts at the first record.</summary>
     public Enumerator GetEnumerator() => new(this);
 

@@ -166,15 +166,12 @@ public sealed class PartitionReader(KafkaClient client, ReaderOptions options) :
             return;
         }
 
-        Dictionary<TopicPartition, FetchPosition> asked = fetch.Positions.ToDictionary(position => position.Partition);
-        foreach (FetchResponse.FetchableTopicResponse topic in _current.Response.Responses)
+        Dictionary<TopicPartition, FetchResponse.PartitionData> parts = FetchedRecords.PartsOf(_current.Response);
+        foreach (FetchPosition position in fetch.Positions)
         {
-            foreach (FetchResponse.PartitionData data in topic.Partitions)
+            if (parts.TryGetValue(position.Partition, out FetchResponse.PartitionData? data))
             {
-                if (asked.Remove(new TopicPartition(topic.Topic, data.PartitionIndex), out FetchPosition? position))
-                {
-                    Receive(position, data);
-                }
+                Receive(position, data);
             }
         }
     }

@@ -52,17 +52,38 @@ public sealed record ReaderOptions
     }
 
     /// <summary>The request for one partition, for a caller that needs single fetches instead of a <see cref="PartitionReader"/>.</summary>
-    public PeerRequest<FetchResponse> RequestFor(KafkaClient client, TopicPartition partition, long offset) => RequestFor(client, [new FetchPosition(partition, offset)]);
+    public PeerRequest<FetchResponse> RequestFor(KafkaClient client, TopicPartition partition, long offset) =>
+        RequestFor(client, [new FetchPosition(partition, offset)]);
 
-    internal PeerRequest<FetchResponse> RequestFor(KafkaClient client, IReadOnlyList<FetchPosition> positions)
+    /// <summary>The request for one partition, for a caller with a connection of its own.</summary>
+    public PeerRequest<FetchResponse> RequestFor(TopicPartition partition, long offset, TimeSpan timeout)
     {
-        PeerRequest<FetchResponse> request = client.Request(ApiKey.Fetch, version => Build(positions, version), maxVersion: LastWithTopicNames);
+        FetchRequest request = Build([new FetchPosition(partition, offset)], LastWithTopicNames, rack: "");
+        return PeerRequest.Of(request, timeout) with { MaxVersion = LastWithTopicNames };
+    }
+
+    /// <summary>The request for some partitions of one broker. With a rack, the response may name a replica instead of records.</summary>
+    public PeerRequest<FetchResponse> RequestFor(
+        KafkaClient client, IEnumerable<(TopicPartition Partition, long Offset)> offsets, string rack) =>
+        RequestFor(client, offsets.Select(each => new FetchPosition(each.Partition, each.Offset)).ToList(), rack);
+
+    internal PeerRequest<FetchResponse> RequestFor(KafkaClient client, IReadOnlyList<FetchPosition> positions, string rack = "")
+    {
+        PeerRequest<FetchResponse> request =
+            client.Request(ApiKey.Fetch, version => Build(positions, version, rack), maxVersion: LastWithTopicNames);
         return request with { Timeout = request.Timeout + TimeSpan.FromMilliseconds(MaxWaitMs) };
     }
 
-    private FetchRequest Build(IReadOnlyList<FetchPosition> positions, short version)
+    private FetchRequest Build(IReadOnlyList<FetchPosition> positions, short version, string rack)
     {
-        var request = new FetchRequest { MaxWaitMs = MaxWaitMs, MinBytes = MinBytes, MaxBytes = MaxBytes, IsolationLevel = (sbyte)(ReadCommitted ? 1 : 0) };
+        var request = new FetchRequest
+        {
+            MaxWaitMs = MaxWaitMs,
+            MinBytes = MinBytes,
+            MaxBytes = MaxBytes,
+            IsolationLevel = (sbyte)(ReadCommitted ? 1 : 0),
+            RackId = rack,
+        };
         foreach (FetchPosition position in positions)
         {
             // The broker fills the response in this order, so only neighbours share a topic entry.

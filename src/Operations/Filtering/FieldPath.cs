@@ -26,8 +26,8 @@ internal enum FieldKind
 }
 
 /// <summary>
-/// Names a part of a record: <c>key</c>, <c>value</c>, <c>header.NAME</c>, or a field such as <c>customer.id</c>, <c>value.customer.id</c> or <c>key.id</c>.
-/// A path leads through every item of an array, unless it names an index. One thread at a time may use it.
+/// Names a part of a record: <c>key</c>, <c>value</c>, <c>header.NAME</c>, or a field such as <c>customer.id</c>, <c>value.customer.id</c>
+/// or <c>key.id</c>. A path leads through every item of an array, unless it names an index. One thread at a time may use it.
 /// </summary>
 public sealed class FieldPath : IFieldVisitor
 {
@@ -45,10 +45,13 @@ public sealed class FieldPath : IFieldVisitor
     public FieldPath(string path)
     {
         string[] parts = path.Split('.', 2);
-        (_isInKey, _isHeader, _visitor) = (parts[0] == "key", parts[0] is "header" or "headers", this);
+        _isInKey = parts[0] == "key";
+        _isHeader = parts[0] is "header" or "headers";
+        _visitor = this;
         IsField = !_isInKey && !_isHeader && parts[0] != "value";
-        _path = Encoding.UTF8.GetBytes((IsField ? path : parts is [_, var rest] ? rest : "").Replace('[', '.').Replace("]", ""));
-        _path = _isHeader && parts is [_, var name] ? Encoding.UTF8.GetBytes(name) : _path;
+        string afterPrefix = parts.Length > 1 ? parts[1] : "";
+        string names = IsField ? path : afterPrefix;
+        _path = Encoding.UTF8.GetBytes(_isHeader ? names : names.Replace('[', '.').Replace("]", ""));
     }
 
     /// <summary>Whether it names a field of the value without <c>value.</c> before it.</summary>
@@ -57,7 +60,8 @@ public sealed class FieldPath : IFieldVisitor
     /// <summary>The first text that it leads to, cut after some bytes; null if there is none.</summary>
     public string? First(in Record record, RecordText text, int maxBytes)
     {
-        (_first, _maxBytes) = (null, maxBytes);
+        _first = null;
+        _maxBytes = maxBytes;
         Visit(record, text, this);
         return _first;
     }
@@ -65,7 +69,11 @@ public sealed class FieldPath : IFieldVisitor
     /// <inheritdoc/>
     bool IFieldVisitor.Visit(ReadOnlySpan<byte> text, FieldKind kind)
     {
-        _first = kind == FieldKind.Null ? null : Encoding.UTF8.GetString(text[..Math.Min(text.Length, _maxBytes)]) + (text.Length > _maxBytes ? "…" : "");
+        if (kind != FieldKind.Null)
+        {
+            _first = text.Length > _maxBytes ? Encoding.UTF8.GetString(text[.._maxBytes]) + "…" : Encoding.UTF8.GetString(text);
+        }
+
         return true;
     }
 
@@ -76,8 +84,14 @@ public sealed class FieldPath : IFieldVisitor
         {
             foreach (RecordHeaderView header in record.Headers)
             {
-                if ((_path.Length == 0 && visitor.Visit(header.Key, FieldKind.Text))
-                    || ((_path.Length == 0 || header.Key.SequenceEqual(_path)) && visitor.Visit(header.Value, header.IsValueNull ? FieldKind.Null : FieldKind.Text)))
+                bool isAnyHeader = _path.Length == 0;
+                if (isAnyHeader && visitor.Visit(header.Key, FieldKind.Text))
+                {
+                    return true;
+                }
+
+                bool isWanted = isAnyHeader || header.Key.SequenceEqual(_path);
+                if (isWanted && visitor.Visit(header.Value, header.IsValueNull ? FieldKind.Null : FieldKind.Text))
                 {
                     return true;
                 }
@@ -90,17 +104,27 @@ public sealed class FieldPath : IFieldVisitor
         ReadOnlySpan<byte> json = payload.Of(record);
         if (_path.Length == 0 && payload.Type is null)
         {
-            return visitor.Visit(json, (_isInKey ? record.IsKeyNull : record.IsValueNull) ? FieldKind.Null : FieldKind.Text);
+            bool isNull = _isInKey ? record.IsKeyNull : record.IsValueNull;
+            return visitor.Visit(json, isNull ? FieldKind.Null : FieldKind.Text);
         }
 
-        (_visitor, _type) = (visitor, payload.Type);
+        _visitor = visitor;
+        _type = payload.Type;
         return Walk(json[JsonText.SkipSeparators(json, json is [0xEF, 0xBB, 0xBF, ..] ? 3 : 0)..], _path, 0);
     }
 
     /// <summary>Avro's JSON puts the value of a union into an object, under the name of its type.</summary>
-    private static bool IsAvroType(ReadOnlySpan<byte> name) =>
-        name is [>= (byte)'A' and <= (byte)'Z', ..] || name.Contains((byte)'.')
-        || (name.Length <= 7 && Encoding.UTF8.GetString(name) is "string" or "int" or "long" or "float" or "double" or "boolean" or "bytes" or "array" or "map");
+    private static bool IsAvroType(ReadOnlySpan<byte> name)
+    {
+        if (name is [>= (byte)'A' and <= (byte)'Z', ..] || name.Contains((byte)'.'))
+        {
+            return true;
+        }
+
+        return name.Length <= "boolean".Length
+            && Encoding.UTF8.GetString(name)
+                is "string" or "int" or "long" or "float" or "double" or "boolean" or "bytes" or "array" or "map";
+    }
 
     /// <summary>Follows the rest of the path from a value. At the path's end, the value must have nothing behind it.</summary>
     private bool Walk(ReadOnlySpan<byte> value, ReadOnlySpan<byte> path, int depth)
@@ -111,31 +135,70 @@ public sealed class FieldPath : IFieldVisitor
         }
 
         bool isObject = value[0] == '{';
-        if (path.IsEmpty && !(isObject && _type == SchemaType.Avro) && _visitor.Visit(JsonText.ContentOf(value), value[0] == '"' ? FieldKind.Text : FieldKind.Json))
+        FieldKind kind = value[0] == '"' ? FieldKind.Text : FieldKind.Json;
+        if (path.IsEmpty && isObject && _type == SchemaType.Avro)
+        {
+            // The object may be a union, whose content comes first.
+            return WalkMembers(value, path, depth) || _visitor.Visit(value, kind);
+        }
+
+        if (path.IsEmpty && _visitor.Visit(JsonText.ContentOf(value), kind))
         {
             return true;
         }
 
-        if (isObject ? path.IsEmpty && _type != SchemaType.Avro : value[0] != '[')
+        if (isObject)
         {
-            return false;
+            return !path.IsEmpty && WalkMembers(value, path, depth);
         }
 
-        bool hasIndex = Utf8Parser.TryParse(path, out int wanted, out int digits) && path[digits..] is [] or [(byte)'.', ..];
-        for (int index = 0, at = JsonText.SkipSeparators(value, 1); at < value.Length && value[at] is not ((byte)'}' or (byte)']'); index++)
+        return value[0] == '[' && WalkItems(value, path, depth);
+    }
+
+    private bool WalkMembers(ReadOnlySpan<byte> value, ReadOnlySpan<byte> path, int depth)
+    {
+        int at = JsonText.SkipSeparators(value, 1);
+        for (int index = 0; HasNext(value, at); index++)
         {
-            ReadOnlySpan<byte> name = isObject ? JsonText.ContentOf(Next(value, ref at)) : default;
+            ReadOnlySpan<byte> name = JsonText.ContentOf(Next(value, ref at));
+            ReadOnlySpan<byte> member = Next(value, ref at);
+            int used = LengthOf(name, path);
+            if (used > 0 && Walk(member, After(path, used), depth + 1))
+            {
+                return true;
+            }
+
+            bool isOnlyMember = index == 0 && value[at..] is [(byte)'}', ..];
+            if (used < 0 && _type == SchemaType.Avro && isOnlyMember && IsAvroType(name))
+            {
+                return Walk(member, path, depth + 1);
+            }
+        }
+
+        return false;
+    }
+
+    private bool WalkItems(ReadOnlySpan<byte> value, ReadOnlySpan<byte> path, int depth)
+    {
+        bool hasIndex = Utf8Parser.TryParse(path, out int wanted, out int digits) && path[digits..] is [] or [(byte)'.', ..];
+        ReadOnlySpan<byte> inItem = hasIndex ? After(path, digits) : path;
+        int at = JsonText.SkipSeparators(value, 1);
+        for (int index = 0; HasNext(value, at); index++)
+        {
             ReadOnlySpan<byte> item = Next(value, ref at);
-            int used = isObject ? LengthOf(name, path) : !hasIndex ? 0 : index == wanted ? digits : -1;
-            bool isUnion = used < 0 && isObject && _type == SchemaType.Avro && index == 0 && value[at..] is [(byte)'}', ..] && IsAvroType(name);
-            if ((used >= 0 || isUnion) && Walk(item, used <= 0 ? path : path[Math.Min(used + 1, path.Length)..], depth + 1))
+            if ((!hasIndex || index == wanted) && Walk(item, inItem, depth + 1))
             {
                 return true;
             }
         }
 
-        return path.IsEmpty && isObject && _visitor.Visit(value, FieldKind.Json);
+        return false;
     }
+
+    /// <summary>The path after a step and its dot.</summary>
+    private static ReadOnlySpan<byte> After(ReadOnlySpan<byte> path, int stepLength) => path[Math.Min(stepLength + 1, path.Length)..];
+
+    private static bool HasNext(ReadOnlySpan<byte> json, int at) => at < json.Length && json[at] is not ((byte)'}' or (byte)']');
 
     private static ReadOnlySpan<byte> Next(ReadOnlySpan<byte> json, scoped ref int at)
     {
@@ -152,8 +215,13 @@ public sealed class FieldPath : IFieldVisitor
         {
             // Protobuf's JSON writes order_id as orderId.
             bool isJoined = _type == SchemaType.Protobuf && letter != '_' && path[at..] is [(byte)'_', _, ..];
-            at += isJoined ? 1 : 0;
-            if (at == path.Length || (isJoined ? (path[at] | 0x20) != (letter | 0x20) : path[at] != letter))
+            if (isJoined)
+            {
+                at++;
+            }
+
+            int caseBit = isJoined ? 0x20 : 0;
+            if (at == path.Length || (path[at] | caseBit) != (letter | caseBit))
             {
                 return -1;
             }

@@ -23,8 +23,12 @@ internal sealed class FilterTerm : IFieldVisitor
     /// <param name="isQuoted">Whether the operand had quotes, so that <c>*</c> and <c>null</c> are only text.</param>
     public FilterTerm(string? name, string sign, string operand, bool isQuoted)
     {
-        (IsPartition, _isOffset) = (name == "partition", name == "offset");
-        (_sign, _operand, _search, _isQuoted) = (sign == ":" && (IsPartition || _isOffset) ? "=" : sign, Encoding.UTF8.GetBytes(operand), new TextSearch(operand), isQuoted);
+        IsPartition = name == "partition";
+        _isOffset = name == "offset";
+        _sign = sign == ":" && (IsPartition || _isOffset) ? "=" : sign;
+        _operand = Encoding.UTF8.GetBytes(operand);
+        _search = new TextSearch(operand);
+        _isQuoted = isQuoted;
         _isNumber = JsonText.CompareNumbers(_operand, _operand) is not null;
         _path = name is null ? null : new FieldPath(name);
         _asWord = _path is { IsField: true } ? new TextSearch(name + sign + operand) : null;
@@ -50,23 +54,18 @@ internal sealed class FilterTerm : IFieldVisitor
     public bool Visit(ReadOnlySpan<byte> text, FieldKind kind)
     {
         _hasField = true;
-        if (_sign == ":")
+        return _sign switch
         {
-            return kind != FieldKind.Null && (_operand is [(byte)'*'] && !_isQuoted || _search.IsIn(text));
-        }
-
-        if (_sign is "=" or "!=")
-        {
-            bool isEqual = kind == FieldKind.Null ? !_isQuoted && _operand.AsSpan().SequenceEqual("null"u8)
-                : text.SequenceEqual(_operand) || (_isNumber && kind == FieldKind.Json && JsonText.CompareNumbers(text, _operand) == 0);
+            ":" => kind != FieldKind.Null && (IsKeyword("*"u8) || _search.IsIn(text)),
+            "=" => IsEqual(text, kind),
 
             // An array differs only through its items.
-            return _sign == "=" ? isEqual : !isEqual && !(kind == FieldKind.Json && text is [(byte)'[' or (byte)'{', ..]);
-        }
-
-        // Strings may hold numbers, as Protobuf's 64-bit fields do.
-        int? order = _isNumber ? JsonText.CompareNumbers(text, _operand) : kind == FieldKind.Text ? text.SequenceCompareTo(_operand) : null;
-        return order == 0 ? _sign.Length == 2 : _sign[0] == '<' ? order < 0 : order > 0;
+            "!=" => !IsEqual(text, kind) && !(kind == FieldKind.Json && text is [(byte)'[' or (byte)'{', ..]),
+            "<" => Compare(text, kind) < 0,
+            "<=" => Compare(text, kind) <= 0,
+            ">" => Compare(text, kind) > 0,
+            _ => Compare(text, kind) >= 0,
+        };
     }
 
     private static bool IsAnywhere(TextSearch word, in Record record, RecordText text)
@@ -87,10 +86,44 @@ internal sealed class FilterTerm : IFieldVisitor
         return false;
     }
 
+    private bool IsKeyword(ReadOnlySpan<byte> keyword) => !_isQuoted && keyword.SequenceEqual(_operand);
+
+    private bool IsEqual(ReadOnlySpan<byte> text, FieldKind kind)
+    {
+        if (kind == FieldKind.Null)
+        {
+            return IsKeyword("null"u8);
+        }
+
+        return text.SequenceEqual(_operand) || (_isNumber && kind == FieldKind.Json && JsonText.CompareNumbers(text, _operand) == 0);
+    }
+
+    /// <summary>The order of a value and the operand; null if they have none.</summary>
+    private int? Compare(ReadOnlySpan<byte> text, FieldKind kind)
+    {
+        // Strings may hold numbers, as Protobuf's 64-bit fields do.
+        if (_isNumber)
+        {
+            return JsonText.CompareNumbers(text, _operand);
+        }
+
+        return kind == FieldKind.Text ? text.SequenceCompareTo(_operand) : null;
+    }
+
     private bool Holds(in Record record, RecordText text)
     {
-        // Without such a field, the term may be plain text, as in a URL or in a log line with level=error.
+        if (_path is null)
+        {
+            return IsAnywhere(_search, record, text);
+        }
+
         _hasField = false;
-        return _path is null ? IsAnywhere(_search, record, text) : _path.Visit(record, text, this) || (!_hasField && _asWord is not null && IsAnywhere(_asWord, record, text));
+        if (_path.Visit(record, text, this))
+        {
+            return true;
+        }
+
+        // Without such a field, the term may be plain text, as in a URL or in a log line with level=error.
+        return !_hasField && _asWord is not null && IsAnywhere(_asWord, record, text);
     }
 }

@@ -3,7 +3,9 @@ using System.Text;
 
 namespace Compat.Operations.Filtering;
 
-/// <summary>Scans JSON without validating it. Malformed records are common in a search, and an exception for each would cost more than the search.</summary>
+/// <summary>
+/// Scans JSON without validating it. Malformed records are common in a search, and an exception for each would cost more than the search.
+/// </summary>
 internal static class JsonText
 {
     /// <summary>The position of the next byte that is not white space, a comma or a colon.</summary>
@@ -22,8 +24,10 @@ internal static class JsonText
     {
         if (json[at] is not ((byte)'"' or (byte)'{' or (byte)'['))
         {
-            while (++at < json.Length && json[at] is > (byte)' ' and not ((byte)',' or (byte)'}' or (byte)']'))
+            at++;
+            while (at < json.Length && json[at] is > (byte)' ' and not ((byte)',' or (byte)'}' or (byte)']'))
             {
+                at++;
             }
 
             return at;
@@ -32,24 +36,30 @@ internal static class JsonText
         int depth = 0;
         do
         {
-            byte next = json[at++];
-            depth += next is (byte)'{' or (byte)'[' ? 1 : next is (byte)'}' or (byte)']' ? -1 : 0;
-            while (next == '"' && at < json.Length)
+            switch (json[at++])
             {
-                int found = json[at..].IndexOfAny((byte)'"', (byte)'\\');
-                next = found < 0 || json[at + found] == '"' ? default : next;
-                at = found < 0 ? json.Length : at + found + (next == '"' ? 2 : 1);
+                case (byte)'{' or (byte)'[':
+                    depth++;
+                    break;
+                case (byte)'}' or (byte)']':
+                    depth--;
+                    break;
+                case (byte)'"':
+                    at = SkipRestOfString(json, at);
+                    break;
             }
         }
         while (depth > 0 && at < json.Length);
-        return Math.Min(at, json.Length);
+        return at;
     }
 
     /// <summary>A string's content, or any other value as it is.</summary>
-    public static ReadOnlySpan<byte> ContentOf(ReadOnlySpan<byte> value) => value is [(byte)'"', .. var content, (byte)'"'] ? Unescape(content) : value;
+    public static ReadOnlySpan<byte> ContentOf(ReadOnlySpan<byte> value) =>
+        value is [(byte)'"', .. var content, (byte)'"'] ? Unescape(content) : value;
 
     /// <summary>Replaces JSON's escapes. What is no escape stays.</summary>
-    public static ReadOnlySpan<byte> Unescape(ReadOnlySpan<byte> text) => text.Contains((byte)'\\') ? Unescape(text, new byte[text.Length]) : text;
+    public static ReadOnlySpan<byte> Unescape(ReadOnlySpan<byte> text) =>
+        text.Contains((byte)'\\') ? Unescape(text, new byte[text.Length]) : text;
 
     /// <inheritdoc cref="Unescape(ReadOnlySpan{byte})"/>
     public static ReadOnlySpan<byte> Unescape(ReadOnlySpan<byte> text, Span<byte> buffer)
@@ -60,7 +70,8 @@ internal static class JsonText
             text[..slash].CopyTo(buffer[length..]);
             length += slash;
             text = text[slash..];
-            int unit = CodeUnit(text), low = unit is >= 0xD800 and < 0xDC00 ? CodeUnit(text[6..]) : -1;
+            int unit = CodeUnit(text);
+            int low = unit is >= 0xD800 and < 0xDC00 ? CodeUnit(text[6..]) : -1;
             bool isPair = low is >= 0xDC00 and < 0xE000;
             if (Rune.TryCreate(isPair ? char.ConvertToUtf32((char)unit, (char)low) : unit, out Rune rune))
             {
@@ -103,35 +114,93 @@ internal static class JsonText
         return 0;
     }
 
-    private static int CodeUnit(ReadOnlySpan<byte> text) =>
-        text is [(byte)'\\', (byte)'u', _, _, _, _, ..] && Utf8Parser.TryParse(text[2..6], out ushort unit, out int read, 'x') && read == 4 ? unit : -1;
+    private static int SkipRestOfString(ReadOnlySpan<byte> json, int at)
+    {
+        while (at < json.Length && json[at..].IndexOfAny((byte)'"', (byte)'\\') is >= 0 and var found)
+        {
+            if (json[at + found] == '"')
+            {
+                return at + found + 1;
+            }
+
+            at += found + 2;
+        }
+
+        return json.Length;
+    }
+
+    private static int CodeUnit(ReadOnlySpan<byte> text)
+    {
+        if (text is not [(byte)'\\', (byte)'u', _, _, _, _, ..])
+        {
+            return -1;
+        }
+
+        return Utf8Parser.TryParse(text[2..6], out ushort unit, out int read, 'x') && read == 4 ? unit : -1;
+    }
 
     private static int NextDigit(ref ReadOnlySpan<byte> digits)
     {
-        digits = digits is [(byte)'.', .. var rest] ? rest : digits;
-        int digit = digits.IsEmpty ? '0' : digits[0];
-        digits = digits.IsEmpty ? digits : digits[1..];
+        digits = digits.TrimStart((byte)'.');
+        if (digits.IsEmpty)
+        {
+            return '0';
+        }
+
+        int digit = digits[0];
+        digits = digits[1..];
         return digit;
+    }
+
+    /// <summary>Reads what follows a number's digits: nothing, or an exponent.</summary>
+    private static bool TryReadPower(ReadOnlySpan<byte> suffix, out int power)
+    {
+        power = 0;
+        if (suffix is not [(byte)'e' or (byte)'E', .. var digits])
+        {
+            return suffix.IsEmpty;
+        }
+
+        return Utf8Parser.TryParse(digits, out power, out int read) && read == digits.Length;
+    }
+
+    private static int CountDigits(ReadOnlySpan<byte> text)
+    {
+        int other = text.IndexOfAnyExceptInRange((byte)'0', (byte)'9');
+        return other < 0 ? text.Length : other;
     }
 
     /// <summary>Leaves the digits from the first that is not 0. The number is <c>0.DIGITS</c> times ten to the exponent.</summary>
     private static bool TrySplit(ref ReadOnlySpan<byte> number, out int sign, out long exponent)
     {
         sign = number is [(byte)'-', ..] ? -1 : 1;
-        number = number is [(byte)'-' or (byte)'+', .. var unsigned] ? unsigned : number;
-        int end = 0, point = -1, first = -1, power = 0;
-        for (; end < number.Length && (char.IsAsciiDigit((char)number[end]) || (number[end] == '.' && point < 0)); end++)
+        exponent = 0;
+        if (number is [(byte)'-' or (byte)'+', ..])
         {
-            point = number[end] == '.' ? end : point;
-            first = first < 0 && number[end] > '0' ? end : first;
+            number = number[1..];
         }
 
-        bool isNumber = end > (point < 0 ? 0 : 1)
-            && (end == number.Length || ((number[end] | 0x20) == 'e' && Utf8Parser.TryParse(number[(end + 1)..], out power, out int read) && end + 1 + read == number.Length));
-        point = point < 0 ? end : point;
+        int point = CountDigits(number);
+        int end = point;
+        if (number[point..] is [(byte)'.', .. var fraction])
+        {
+            end += 1 + CountDigits(fraction);
+        }
+
+        if (number[..end] is [] or [(byte)'.'] || !TryReadPower(number[end..], out int power))
+        {
+            return false;
+        }
+
+        int first = number[..end].IndexOfAnyExcept((byte)'0', (byte)'.');
+        if (first < 0)
+        {
+            sign = 0;
+            return true;
+        }
+
         exponent = (long)power + point - first + (first > point ? 1 : 0);
-        sign = first < 0 ? 0 : sign;
-        number = number[Math.Max(first, 0)..end];
-        return isNumber;
+        number = number[first..end];
+        return true;
     }
 }

@@ -1,3 +1,4 @@
+using Compat.Operations.Records;
 using Compat.Schemas.Formats;
 using Compat.Schemas.Serdes;
 using Compat.Wire.Records;
@@ -5,8 +6,8 @@ using Compat.Wire.Records;
 namespace Compat.Operations.Filtering;
 
 /// <summary>
-/// The keys or the values of records as people read them: JSON for the registry's formats, and otherwise the stored bytes. It decodes each record at most once,
-/// and reports failures without throwing. One thread at a time may use it.
+/// The keys or the values of records as people read them: JSON for the registry's formats, and otherwise the stored bytes. It decodes each
+/// record at most once, and reports failures without throwing. One thread at a time may use it.
 /// </summary>
 public sealed class PayloadText : ISchemaLookup
 {
@@ -24,7 +25,7 @@ public sealed class PayloadText : ISchemaLookup
     /// <summary>The decoder's limit counts escapes, which are removed afterwards.</summary>
     private const int BytesPerEscape = 6;
 
-    private readonly Dictionary<SchemaId, object> _schemasOrProblems = [];
+    private readonly Dictionary<SchemaId, Lookup> _lookups = [];
     private readonly ISchemaLookup _schemas;
     private readonly RecordDecoder _decoder;
     private readonly string _topic;
@@ -34,7 +35,13 @@ public sealed class PayloadText : ISchemaLookup
     private bool _isCurrent;
 
     /// <summary>Reads the keys or the values of a topic.</summary>
-    public PayloadText(ISchemaLookup schemas, string topic, bool isKey) => (_schemas, _topic, _isKey, _decoder) = (schemas, topic, isKey, new RecordDecoder(this, isKey));
+    public PayloadText(ISchemaLookup schemas, string topic, bool isKey)
+    {
+        _schemas = schemas;
+        _topic = topic;
+        _isKey = isKey;
+        _decoder = new RecordDecoder(this, isKey);
+    }
 
     /// <summary>The format of the last text; null if that is the stored bytes.</summary>
     public SchemaType? Type { get; private set; }
@@ -51,7 +58,16 @@ public sealed class PayloadText : ISchemaLookup
     /// <summary>The text, which is valid until the next <see cref="Reset"/>.</summary>
     public ReadOnlySpan<byte> Of(in Record record) => Read(record, cutAfterBytes: int.MaxValue);
 
-    /// <summary>The text, or a start of it that exceeds <paramref name="shownBytes"/>. A few bytes can describe millions of items.</summary>
+    /// <summary>The JSON and its schema, if the payload can be decoded. It is valid until the next <see cref="Reset"/>.</summary>
+    public DecodedPayload Decoded(in Record record)
+    {
+        Of(record);
+        return Type is null ? default : DecodedPayload.Of(_decoder);
+    }
+
+    /// <summary>
+    /// The text, or a start of it that exceeds <paramref name="shownBytes"/>. A few bytes can describe millions of items.
+    /// </summary>
     public ReadOnlySpan<byte> StartOf(in Record record, int shownBytes)
     {
         int payloadBytes = Math.Min(_isKey ? record.Key.Length : record.Value.Length, MaxDecodedBytes);
@@ -65,8 +81,13 @@ public sealed class PayloadText : ISchemaLookup
         if (!_isCurrent || isCut)
         {
             _decoder.CutAfterBytes = cutAfterBytes;
-            (_isCurrent, Type, Id, Problem) = (true, null, null, null);
-            if ((bytes is [0 or 1, ..] || record.Headers.Count > 0) && !(_isKey ? record.IsKeyNull : record.IsValueNull))
+            _isCurrent = true;
+            Type = null;
+            Id = null;
+            Problem = null;
+            bool isNull = _isKey ? record.IsKeyNull : record.IsValueNull;
+            bool mayHaveId = bytes is [0 or 1, ..] || record.Headers.Count > 0;
+            if (mayHaveId && !isNull)
             {
                 Decode(record, bytes);
             }
@@ -86,8 +107,15 @@ public sealed class PayloadText : ISchemaLookup
         }
 
         Id = id;
-        object found = bytes.Length > MaxDecodedBytes ? $"It has more than {MaxDecodedBytes >> 20} MB, so it is not decoded." : Find(id);
-        (_schema, Problem) = (found as ParsedSchema, found as string);
+        if (bytes.Length > MaxDecodedBytes)
+        {
+            Problem = $"It has more than {MaxDecodedBytes >> 20} MB, so it is not decoded.";
+            return;
+        }
+
+        Lookup found = Find(id);
+        _schema = found.Schema;
+        Problem = found.Problem;
         try
         {
             Type = _schema is not null && _decoder.TryDecode(record, _topic) ? _schema.Type : null;
@@ -98,35 +126,38 @@ public sealed class PayloadText : ISchemaLookup
         }
     }
 
-    private object Find(SchemaId id)
+    private Lookup Find(SchemaId id)
     {
-        if (_schemasOrProblems.TryGetValue(id, out object? found))
+        if (_lookups.TryGetValue(id, out Lookup? found))
         {
             return found;
         }
 
         if (_unknownIds >= MaxUnknownIds)
         {
-            return "Its schema was not looked up, because too many other records name unknown schemas.";
+            return new Lookup(null, "Its schema was not looked up, because too many other records name unknown schemas.");
         }
 
         try
         {
-            found = _schemas.Find(id, WireFormat.SubjectOf(_topic, _isKey));
+            found = new Lookup(_schemas.Find(id, WireFormat.SubjectOf(_topic, _isKey)), null);
         }
         catch (SchemaException e)
         {
-            found = e.Message;
+            found = new Lookup(null, e.Message);
             _unknownIds++;
         }
 
-        if (_schemasOrProblems.Count >= MaxKnownIds)
+        if (_lookups.Count >= MaxKnownIds)
         {
-            _schemasOrProblems.Clear();
+            _lookups.Clear();
         }
 
-        return _schemasOrProblems[id] = found;
+        _lookups[id] = found;
+        return found;
     }
+
+    private sealed record Lookup(ParsedSchema? Schema, string? Problem);
 }
 
 /// <summary>The <see cref="PayloadText"/> of a record's key and value.</summary>

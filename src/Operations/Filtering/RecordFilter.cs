@@ -4,8 +4,9 @@ using Compat.Wire.Records;
 namespace Compat.Operations.Filtering;
 
 /// <summary>
-/// Selects records by terms that must all hold: <c>word</c>, <c>"two words"</c>, <c>key:42</c> (contains), <c>status=failed</c>, <c>total&gt;10</c>,
-/// <c>header.trace:*</c> (exists), <c>partition:0</c>, and <c>-term</c> for the opposite. One thread at a time may use it.
+/// Selects records by terms that must all hold: <c>word</c>, <c>"two words"</c>, <c>key:42</c> (contains), <c>status=failed</c>,
+/// <c>total&gt;10</c>, <c>header.trace:*</c> (exists), <c>partition:0</c>, and <c>-term</c> for the opposite. One thread at a time may use
+/// it.
 /// </summary>
 public sealed class RecordFilter
 {
@@ -62,12 +63,20 @@ public sealed class RecordFilter
     private static FilterTerm ReadTerm(ref ReadOnlySpan<char> rest)
     {
         bool isNegated = rest is ['-', not ' ', ..];
-        rest = rest[(isNegated ? 1 : 0)..];
+        if (isNegated)
+        {
+            rest = rest[1..];
+        }
 
         // What cannot begin a name is a word, such as 12:30 or {"id":1}.
-        bool isQuoted = rest[0] == '"', mayBeName = isQuoted || char.IsLetter(rest[0]) || rest[0] is '_' or '$' or '@';
+        bool mayBeName = char.IsLetter(rest[0]) || rest[0] is '"' or '_' or '$' or '@';
         string first = ReadText(ref rest, mayBeName ? ":=<>!" : "");
-        string sign = rest is ['!' or '<' or '>', '=', ..] ? rest[..2].ToString() : rest is [':' or '=' or '<' or '>', ..] ? rest[..1].ToString() : "";
+        string sign = rest switch
+        {
+            ['!' or '<' or '>', '=', ..] => rest[..2].ToString(),
+            [':' or '=' or '<' or '>', ..] => rest[..1].ToString(),
+            _ => "",
+        };
         rest = rest[(rest is ['=', '=', not ' ', ..] ? 2 : sign.Length)..];
         bool isOperandQuoted = rest is ['"', ..];
         string second = ReadText(ref rest, "");
@@ -81,16 +90,41 @@ public sealed class RecordFilter
     /// <summary>Reads text in quotes, or up to white space or one of the <paramref name="ends"/>.</summary>
     private static string ReadText(ref ReadOnlySpan<char> rest, string ends)
     {
-        var text = new StringBuilder();
-        bool isQuoted = rest is ['"', ..];
-        int at = isQuoted ? 1 : 0;
-        for (; at < rest.Length && (isQuoted ? rest[at] != '"' : !char.IsWhiteSpace(rest[at]) && !ends.Contains(rest[at])); at++)
+        if (rest is ['"', ..])
         {
-            at += isQuoted && rest[at..] is ['\\', '"' or '\\', ..] ? 1 : 0;
+            return ReadQuoted(ref rest);
+        }
+
+        int length = 0;
+        while (length < rest.Length && !char.IsWhiteSpace(rest[length]) && !ends.Contains(rest[length]))
+        {
+            length++;
+        }
+
+        string text = rest[..length].ToString();
+        rest = rest[length..];
+        return text;
+    }
+
+    private static string ReadQuoted(ref ReadOnlySpan<char> rest)
+    {
+        var text = new StringBuilder();
+        for (int at = 1; at < rest.Length; at++)
+        {
+            if (rest[at] == '"')
+            {
+                rest = rest[(at + 1)..];
+                return text.ToString();
+            }
+
+            if (rest[at..] is ['\\', '"' or '\\', ..])
+            {
+                at++;
+            }
+
             text.Append(rest[at]);
         }
 
-        rest = !isQuoted ? rest[at..] : at < rest.Length ? rest[(at + 1)..] : throw new FormatException("A quote in the filter is not closed. Inside quotes, write a quote as \\\".");
-        return text.ToString();
+        throw new FormatException("A quote in the filter is not closed. Inside quotes, write a quote as \\\".");
     }
 }

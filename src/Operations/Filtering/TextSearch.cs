@@ -4,7 +4,9 @@ using System.Text.Unicode;
 
 namespace Compat.Operations.Filtering;
 
-/// <summary>Finds a word in UTF-8 or binary data without regard to case, also where JSON escapes its characters. One thread at a time may use it.</summary>
+/// <summary>
+/// Finds a word in UTF-8 or binary data without regard to case, also where JSON escapes its characters. One thread at a time may use it.
+/// </summary>
 internal sealed class TextSearch
 {
     private const int PieceBytes = 16 << 10;
@@ -21,7 +23,9 @@ internal sealed class TextSearch
     {
         byte[] bytes = Encoding.UTF8.GetBytes(word);
         Reserve(bytes.Length);
-        (_word, _isAscii, _lowerWord) = (word, bytes.Length == word.Length, ToLowerAscii(bytes).ToArray());
+        _word = word;
+        _isAscii = bytes.Length == word.Length;
+        _lowerWord = ToLowerAscii(bytes).ToArray();
     }
 
     public bool IsIn(ReadOnlySpan<byte> text)
@@ -43,7 +47,9 @@ internal sealed class TextSearch
         if (_lower.Length < length + VectorBytes)
         {
             length = (2 * length) + VectorBytes;
-            (_lower, _unescaped, _characters) = (new byte[length], new byte[length], new char[length]);
+            _lower = new byte[length];
+            _unescaped = new byte[length];
+            _characters = new char[length];
         }
     }
 
@@ -61,8 +67,10 @@ internal sealed class TextSearch
             return isFound;
         }
 
-        // The case of other letters needs decoding, which is slow for binary data and so ends where the text does. A piece may begin inside a character.
-        Utf8.ToUtf16(text[Math.Max(0, text.IndexOfAnyExceptInRange((byte)0x80, (byte)0xBF))..], _characters, out _, out int length, replaceInvalidSequences: false);
+        // The case of other letters needs decoding, which is slow for binary data and so ends where the text does. A piece may begin
+        // inside a character.
+        int start = Math.Max(0, text.IndexOfAnyExceptInRange((byte)0x80, (byte)0xBF));
+        Utf8.ToUtf16(text[start..], _characters, out _, out int length, replaceInvalidSequences: false);
         return new ReadOnlySpan<char>(_characters, 0, length).Contains(_word, StringComparison.OrdinalIgnoreCase);
     }
 

@@ -2,10 +2,14 @@ using System.Text;
 using Compat.Schemas.Avro;
 using Compat.Schemas.Formats;
 using Compat.Schemas.Protobuf.Binary;
+using Compat.Wire.Protobuf;
 
 namespace Compat.Operations.Masking;
 
-/// <summary>Masks Avro's binary encoding, so that the result still fits its schema. A removed field is null if its type allows that, and otherwise empty.</summary>
+/// <summary>
+/// Masks Avro's binary encoding, so that the result still fits its schema. A removed field is null if its type allows that, and otherwise
+/// empty.
+/// </summary>
 internal sealed class AvroMask(MaskSet rules, byte[] data)
 {
     private readonly ProtoWriter _output = new();
@@ -34,7 +38,12 @@ internal sealed class AvroMask(MaskSet rules, byte[] data)
 
         _position = 0;
         Copy(root, value.Kind is AvroKind.Record or AvroKind.Array or AvroKind.Map ? selection : rules.Whole(), 0);
-        return _position == data.Length ? _output.Written.ToArray() : throw Mismatch();
+        if (_position != data.Length)
+        {
+            throw Mismatch();
+        }
+
+        return _output.Written.ToArray();
     }
 
     private static bool HasNoHash(AvroType type) =>
@@ -45,7 +54,8 @@ internal sealed class AvroMask(MaskSet rules, byte[] data)
 
     private void Copy(AvroType type, ulong selection, int depth)
     {
-        if (depth > SchemaLimits.MaxDepth || --_stepsLeft < 0)
+        _stepsLeft--;
+        if (depth > SchemaLimits.MaxDepth || _stepsLeft < 0)
         {
             throw Mismatch();
         }
@@ -54,10 +64,12 @@ internal sealed class AvroMask(MaskSet rules, byte[] data)
         {
             case AvroKind.Int or AvroKind.Long or AvroKind.Enum:
                 long number = ReadLong();
-                WriteLong(selection != 0 && (type.Kind == AvroKind.Enum || LogicalTypes.NameOf(type) is not null) ? 0 : rules.Apply(selection, number));
+                bool becomesZero = selection != 0 && (type.Kind == AvroKind.Enum || LogicalTypes.NameOf(type) is not null);
+                WriteLong(becomesZero ? 0 : rules.Apply(selection, number));
                 break;
             case AvroKind.Boolean or AvroKind.Float or AvroKind.Double or AvroKind.Fixed:
-                ReadOnlySpan<byte> bytes = Take(type.Kind switch { AvroKind.Boolean => 1, AvroKind.Float => 4, AvroKind.Double => 8, _ => type.Size });
+                int size = type.Kind switch { AvroKind.Boolean => 1, AvroKind.Float => 4, AvroKind.Double => 8, _ => type.Size };
+                ReadOnlySpan<byte> bytes = Take(size);
                 _output.Raw(selection == 0 ? bytes : new byte[bytes.Length]);
                 break;
             case AvroKind.String or AvroKind.Bytes:
@@ -118,7 +130,11 @@ internal sealed class AvroMask(MaskSet rules, byte[] data)
             }
 
             Copy(type.Element, ofItem, depth + 1);
-            _output.Length = rules.Removes(ofItem) ? start : _output.Length;
+            if (rules.Removes(ofItem))
+            {
+                _output.Length = start;
+            }
+
             if (type.Kind == AvroKind.Map)
             {
                 rules.Leave();
@@ -128,27 +144,52 @@ internal sealed class AvroMask(MaskSet rules, byte[] data)
         WriteLong(0);
     }
 
-    private AvroType ReadBranch(AvroType union) => ReadLong() is >= 0 and var position && position < union.Branches.Length ? union.Branches[position] : throw Mismatch();
+    private AvroType ReadBranch(AvroType union)
+    {
+        long position = ReadLong();
+        if (position < 0 || position >= union.Branches.Length)
+        {
+            throw Mismatch();
+        }
+
+        return union.Branches[position];
+    }
 
     // A negative count is followed by the block's size in bytes.
     private long ReadCount()
     {
         long count = ReadLong();
-        return count >= 0 ? count : ReadLong() >= 0 && count != long.MinValue ? -count : throw Mismatch();
+        if (count >= 0)
+        {
+            return count;
+        }
+
+        long blockBytes = ReadLong();
+        if (blockBytes < 0 || count == long.MinValue)
+        {
+            throw Mismatch();
+        }
+
+        return -count;
     }
 
     // Both formats have the same variable-length numbers.
     private long ReadLong()
     {
-        var reader = new ProtoReader(data, _position, data.Length);
-        long number = ProtoReader.UnZigZag(reader.ReadNumber(WireType.Varint));
+        var reader = new ProtoCursor(data, _position, data.Length);
+        long number = ProtoCursor.UnZigZag(reader.ReadNumber(WireType.Varint));
         _position = reader.Position;
         return number;
     }
 
     private ReadOnlySpan<byte> Take(long length)
     {
-        _position += length >= 0 && length <= data.Length - _position ? (int)length : throw Mismatch();
+        if (length < 0 || length > data.Length - _position)
+        {
+            throw Mismatch();
+        }
+
+        _position += (int)length;
         return data.AsSpan(_position - (int)length, (int)length);
     }
 

@@ -15,13 +15,23 @@ internal sealed class JsonMask
     private readonly int _embeddings;
     private bool _isChanged;
 
-    private JsonMask(MaskSet rules, int embeddings) => (_rules, _embeddings) = (rules, embeddings);
+    private JsonMask(MaskSet rules, int embeddings)
+    {
+        _rules = rules;
+        _embeddings = embeddings;
+    }
 
-    /// <summary>False if the payload is no valid object or array. <paramref name="masked"/> is null if no rule has selected anything.</summary>
+    /// <summary>
+    /// False if the payload is no valid object or array. <paramref name="masked"/> is null if no rule has selected anything.
+    /// </summary>
     public static bool TryApply(MaskSet rules, ulong selection, ReadOnlySpan<byte> payload, out byte[]? masked, int embeddings = 0)
     {
         masked = null;
-        payload = payload is [0xEF, 0xBB, 0xBF, .. var rest] ? rest : payload;
+        if (payload is [0xEF, 0xBB, 0xBF, .. var afterMark])
+        {
+            payload = afterMark;
+        }
+
         if (!IsContainer(payload) || !Utf8.IsValid(payload))
         {
             return false;
@@ -48,7 +58,8 @@ internal sealed class JsonMask
         return true;
     }
 
-    public static bool IsContainer(ReadOnlySpan<byte> text) => text.Trim(" \t\r\n"u8) is [(byte)'{', .., (byte)'}'] or [(byte)'[', .., (byte)']'];
+    public static bool IsContainer(ReadOnlySpan<byte> text) =>
+        text.Trim(" \t\r\n"u8) is [(byte)'{', .., (byte)'}'] or [(byte)'[', .., (byte)']'];
 
     private void Copy(ref Utf8JsonReader reader, ulong selection)
     {
@@ -78,7 +89,8 @@ internal sealed class JsonMask
 
     private void CopyItems(ref Utf8JsonReader reader, ulong selection)
     {
-        bool isObject = reader.TokenType == JsonTokenType.StartObject, isFirst = true;
+        bool isObject = reader.TokenType == JsonTokenType.StartObject;
+        bool isFirst = true;
         _output.Write(isObject ? "{"u8 : "["u8);
         while (reader.Read() && reader.TokenType is not (JsonTokenType.EndObject or JsonTokenType.EndArray))
         {
@@ -92,7 +104,11 @@ internal sealed class JsonMask
                     continue;
                 }
 
-                _output.Write(isFirst ? default : ","u8);
+                if (!isFirst)
+                {
+                    _output.Write(","u8);
+                }
+
                 isFirst = false;
                 if (isObject)
                 {

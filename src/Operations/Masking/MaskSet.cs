@@ -4,8 +4,8 @@ using System.Text;
 namespace Compat.Operations.Masking;
 
 /// <summary>
-/// The rules for the keys, the values or the headers of one topic, and the path of the current field. A selection has one bit for each rule.
-/// A rule that selects a field also selects everything in it, and the rules of a selection apply in their order.
+/// The rules for the keys, the values or the headers of one topic, and the path of the current field. A selection has one bit for each
+/// rule. A rule that selects a field also selects everything in it, and the rules of a selection apply in their order.
 /// </summary>
 public sealed class MaskSet(Pseudonyms pseudonyms)
 {
@@ -15,7 +15,9 @@ public sealed class MaskSet(Pseudonyms pseudonyms)
     private readonly List<MaskRule> _rules = [];
     private readonly List<string> _names = [];
     private readonly List<string> _aliases = [];
-    private ulong _removing, _selectingAll, _maskingWhole;
+    private ulong _removing;
+    private ulong _selectingAll;
+    private ulong _maskingWhole;
     private bool _hasMaskedField;
     private bool _hasMaskedWhole;
 
@@ -183,8 +185,13 @@ public sealed class MaskSet(Pseudonyms pseudonyms)
     {
         for (int i = 0; i < Count; i++)
         {
+            if (!Has(selection, i))
+            {
+                continue;
+            }
+
             MaskRule rule = _rules[i];
-            text = !Has(selection, i) ? text : rule.Type switch
+            text = rule.Type switch
             {
                 MaskType.Hash => pseudonyms.Of(text),
                 MaskType.Mask => Encoding.UTF8.GetBytes(rule.MaskCharacters(Encoding.UTF8.GetString(text))),

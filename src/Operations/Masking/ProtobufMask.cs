@@ -3,10 +3,14 @@ using Compat.Schemas.Protobuf.Binary;
 using Compat.Schemas.Protobuf.Linking;
 using Compat.Schemas.Protobuf.Model;
 using Compat.Schemas.Protobuf.Values;
+using Compat.Wire.Protobuf;
 
 namespace Compat.Operations.Masking;
 
-/// <summary>Masks Protobuf's binary format, so that the result still fits its schema. It drops what the schema does not describe, because no rule can name that.</summary>
+/// <summary>
+/// Masks Protobuf's binary format, so that the result still fits its schema. It drops what the schema does not describe, because no rule
+/// can name that.
+/// </summary>
 internal sealed class ProtobufMask(MaskSet rules, FileSet files, byte[] data)
 {
     private readonly ProtoWriter _output = new();
@@ -16,17 +20,20 @@ internal sealed class ProtobufMask(MaskSet rules, FileSet files, byte[] data)
     {
         Message type = ReadIndex(out int start);
         _output.Raw(data.AsSpan(0, start));
-        CopyMessage(type, new ProtoReader(data, start, data.Length), rules.Start(), 0);
+        CopyMessage(type, new ProtoCursor(data, start, data.Length), rules.Start(), 0);
         return _output.Written.ToArray();
     }
 
     /// <summary>The last occurrence of a field, or one with the number 0.</summary>
-    private static ProtoReader Find(ProtoReader message, int number)
+    private static ProtoCursor Find(ProtoCursor message, int number)
     {
-        var found = new ProtoReader([]);
+        var found = new ProtoCursor([]);
         while (message.Next())
         {
-            found = message.Number == number ? message : found;
+            if (message.Number == number)
+            {
+                found = message;
+            }
         }
 
         return found;
@@ -34,7 +41,7 @@ internal sealed class ProtobufMask(MaskSet rules, FileSet files, byte[] data)
 
     private Message ReadIndex(out int length)
     {
-        var reader = new ProtoReader(data);
+        var reader = new ProtoCursor(data);
         try
         {
             Message type = MessageIndexes.Read(ref reader, files.Effective);
@@ -44,13 +51,13 @@ internal sealed class ProtobufMask(MaskSet rules, FileSet files, byte[] data)
         catch (SchemaException) when (data is [] or [>= 8, ..])
         {
             // The serializer of kafkajs writes no index, so its payload begins with a tag.
-            reader = new ProtoReader([0]);
+            reader = new ProtoCursor([0]);
             length = 0;
             return MessageIndexes.Read(ref reader, files.Effective);
         }
     }
 
-    private void CopyMessage(Message type, ProtoReader message, ulong selection, int depth)
+    private void CopyMessage(Message type, ProtoCursor message, ulong selection, int depth)
     {
         if (depth > SchemaLimits.MaxDepth)
         {
@@ -65,7 +72,13 @@ internal sealed class ProtobufMask(MaskSet rules, FileSet files, byte[] data)
             return;
         }
 
-        while ((selection == 0 || !isWellKnown || type.Name is not ("Timestamp" or "Duration")) && message.Next())
+        if (selection != 0 && isWellKnown && type.Name is "Timestamp" or "Duration")
+        {
+            // A masked time is zero, which has no fields.
+            return;
+        }
+
+        while (message.Next())
         {
             if (type.Index.Find(message.Number) is not { } field)
             {
@@ -90,7 +103,7 @@ internal sealed class ProtobufMask(MaskSet rules, FileSet files, byte[] data)
         }
     }
 
-    private void CopyField(Field field, ProtoReader value, ulong selection, int depth)
+    private void CopyField(Field field, ProtoCursor value, ulong selection, int depth)
     {
         if (value.Type is WireType.Delimited or WireType.StartGroup && field.MapEntry is { } entry)
         {
@@ -116,7 +129,7 @@ internal sealed class ProtobufMask(MaskSet rules, FileSet files, byte[] data)
         else if (value.Type == WireType.Delimited && field.Kind.IsPackable())
         {
             int start = _output.Open(field.Number);
-            for (ProtoReader packed = value.Content; !packed.IsAtEnd;)
+            for (ProtoCursor packed = value.Content; !packed.IsAtEnd;)
             {
                 _output.Number(field.Kind.OnWire(), MaskNumber(field.Kind, packed.ReadNumber(field.Kind.OnWire()), selection));
             }
@@ -131,9 +144,10 @@ internal sealed class ProtobufMask(MaskSet rules, FileSet files, byte[] data)
     }
 
     /// <summary>A text key is the name of its value.</summary>
-    private void CopyEntry(Message type, ProtoReader entry, ulong selection, int depth)
+    private void CopyEntry(Message type, ProtoCursor entry, ulong selection, int depth)
     {
-        ProtoReader key = Find(entry.Content, 1), value = Find(entry.Content, 2);
+        ProtoCursor key = Find(entry.Content, 1);
+        ProtoCursor value = Find(entry.Content, 2);
         selection = rules.Enter(selection, key.Text);
         if (!rules.Removes(selection))
         {
@@ -158,7 +172,7 @@ internal sealed class ProtobufMask(MaskSet rules, FileSet files, byte[] data)
         rules.Leave();
     }
 
-    private void CopyAny(ProtoReader any, ulong selection, int depth)
+    private void CopyAny(ProtoCursor any, ulong selection, int depth)
     {
         string url = Find(any, 1).Text;
         _output.Text(1, url);
@@ -170,10 +184,11 @@ internal sealed class ProtobufMask(MaskSet rules, FileSet files, byte[] data)
         }
     }
 
-    private ulong MaskNumber(FieldKind kind, ulong bits, ulong selection) => selection == 0 ? bits : kind switch
+    private ulong MaskNumber(FieldKind kind, ulong bits, ulong selection) => kind switch
     {
+        _ when selection == 0 => bits,
         FieldKind.Double or FieldKind.Float or FieldKind.Bool or FieldKind.Enum => 0,
-        FieldKind.SInt32 or FieldKind.SInt64 => ProtoWriter.ZigZag(rules.Apply(selection, ProtoReader.UnZigZag(bits))),
+        FieldKind.SInt32 or FieldKind.SInt64 => ProtoWriter.ZigZag(rules.Apply(selection, ProtoCursor.UnZigZag(bits))),
         FieldKind.UInt32 or FieldKind.Fixed32 => (uint)rules.Apply(selection, (int)bits),
         _ => (ulong)rules.Apply(selection, kind.Is64Bit() ? (long)bits : (int)bits),
     };

@@ -18,8 +18,11 @@ public sealed class Pseudonyms
     private readonly byte[] _secret = RandomNumberGenerator.GetBytes(32);
 
     /// <summary>The number, if the text is how that number is printed.</summary>
-    internal static long? NumberOf(ReadOnlySpan<byte> text) =>
-        text is [(byte)'0'] or [>= (byte)'1' and <= (byte)'9', ..] or [(byte)'-', >= (byte)'1', ..] && Utf8Parser.TryParse(text, out long number, out int read) && read == text.Length ? number : null;
+    internal static long? NumberOf(ReadOnlySpan<byte> text)
+    {
+        bool hasPlainStart = text is [(byte)'0'] or [>= (byte)'1' and <= (byte)'9', ..] or [(byte)'-', >= (byte)'1', ..];
+        return hasPlainStart && Utf8Parser.TryParse(text, out long number, out int read) && read == text.Length ? number : null;
+    }
 
     internal byte[] Of(ReadOnlySpan<byte> text)
     {
@@ -42,7 +45,9 @@ public sealed class Pseudonyms
         }
 
         // Hashes of 31 bits would collide among some 50,000 ids, so a Feistel network permutes them.
-        long sign = number >> 63, high = (number ^ sign) >> 16, low = (number ^ sign) & 0xFFFF;
+        long sign = number >> 63;
+        long high = (number ^ sign) >> 16;
+        long low = (number ^ sign) & 0xFFFF;
         for (byte round = 1; round <= 4; round += 2)
         {
             high ^= Hash(round, low) & 0x7FFF;
@@ -54,7 +59,8 @@ public sealed class Pseudonyms
 
     private long Hash(byte round, long number)
     {
-        Span<byte> input = stackalloc byte[1 + sizeof(long)], hash = stackalloc byte[HMACSHA256.HashSizeInBytes];
+        Span<byte> input = stackalloc byte[1 + sizeof(long)];
+        Span<byte> hash = stackalloc byte[HMACSHA256.HashSizeInBytes];
         input[0] = round;
         BinaryPrimitives.WriteInt64LittleEndian(input[1..], number);
         HMACSHA256.HashData(_secret, input, hash);

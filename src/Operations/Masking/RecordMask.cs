@@ -47,11 +47,15 @@ public sealed class RecordMask
         int count = 0;
         foreach (RecordHeaderView header in record.Headers)
         {
-            count += TryMask(header, out headers[count]) ? 1 : 0;
+            if (TryMask(header, out headers[count]))
+            {
+                count++;
+            }
         }
 
         int keyStart = _repeats.Position;
-        ReadOnlyMemory<byte>? key = null, value = null;
+        ReadOnlyMemory<byte>? key = null;
+        ReadOnlyMemory<byte>? value = null;
         if (!record.IsKeyNull)
         {
             key = Mask(Keys, record.Key, record.Headers, isKey: true);
@@ -136,7 +140,8 @@ public sealed class RecordMask
             return json ?? data.ToArray();
         }
 
-        if (WireFormat.Read(data, headers, isKey, out ReadOnlySpan<byte> payload) is { IsPlausible: true } id && MaskWithSchema(rules, id, payload, isKey) is { } masked)
+        SchemaId? id = WireFormat.Read(data, headers, isKey, out ReadOnlySpan<byte> payload);
+        if (id is { IsPlausible: true } && MaskWithSchema(rules, id, payload, isKey) is { } masked)
         {
             // The id precedes the payload, or it is in a header together with Protobuf's message index.
             int prefix = data.Length - payload.Length;

@@ -14,8 +14,6 @@ namespace Compat.Operations.Pulling;
 /// </summary>
 internal sealed class SliceReader(PullContext context, KafkaClient client, PullLimits limits, LogWatch watch, string rack)
 {
-    // Later versions name topics by id only.
-    private const short LastWithTopicNames = 12;
     private const int MaxPartitionsPerFetch = 500;
 
     private readonly ArrayBufferWriter<byte> _buffer = new();
@@ -106,29 +104,17 @@ internal sealed class SliceReader(PullContext context, KafkaClient client, PullL
 
     private PeerRequest<FetchResponse> Build(List<PartitionCopy> asked)
     {
-        var request = new FetchRequest
+        var options = new ReaderOptions
         {
-            MaxWaitMs = 500,
+            ReadCommitted = true,
 
             // The leader has the offsets already, but a follower may have to wait for them.
             MinBytes = asked[0].Replica >= 0 ? 1 : 0,
             MaxBytes = limits.FetchBytes,
-            IsolationLevel = 1,
-            RackId = asked[0].HasReplicaFailed ? "" : rack,
+            MaxPartitionBytes = limits.PartitionFetchBytes,
         };
-        foreach (PartitionCopy copy in asked)
-        {
-            TopicPartition partition = copy.Slice.Partition;
-            if (request.Topics.LastOrDefault()?.Topic != partition.Topic)
-            {
-                request.Topics.Add(new() { Topic = partition.Topic });
-            }
-
-            request.Topics[^1].Partitions.Add(
-                new() { Partition = partition.Partition, FetchOffset = copy.Position, PartitionMaxBytes = limits.PartitionFetchBytes });
-        }
-
-        return client.Request(request, maxVersion: LastWithTopicNames);
+        string wantedRack = asked[0].HasReplicaFailed ? "" : rack;
+        return options.RequestFor(client, asked.Select(copy => (copy.Slice.Partition, copy.Position)), wantedRack);
     }
 
     /// <summary>Returns the bytes of the response's records.</summary>
@@ -137,12 +123,7 @@ internal sealed class SliceReader(PullContext context, KafkaClient client, PullL
         PartitionCopy first = asked[0];
         TopicPartition partition = first.Slice.Partition;
         KafkaException.ThrowIfError(response.ErrorCode, partition.ToString());
-        Dictionary<TopicPartition, FetchResponse.PartitionData> parts = [];
-        foreach (FetchResponse.FetchableTopicResponse topic in response.Responses)
-        {
-            topic.Partitions.ForEach(data => parts[new TopicPartition(topic.Topic, data.PartitionIndex)] = data);
-        }
-
+        Dictionary<TopicPartition, FetchResponse.PartitionData> parts = FetchedRecords.PartsOf(response);
         int served = 0;
         foreach (PartitionCopy copy in asked.TakeWhile(_ => limits.Read < limits.MaxBytes))
         {

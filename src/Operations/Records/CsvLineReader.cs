@@ -6,13 +6,17 @@ using Compat.Text.Times;
 namespace Compat.Operations.Records;
 
 /// <summary>
-/// Reads records from CSV (RFC 4180) whose first row names the columns, as <see cref="CsvLineWriter"/> writes it. That row also decides whether commas,
-/// semicolons or tabs separate the cells. Without an encoding column, an empty cell is null and <c>""</c> is empty.
+/// Reads records from CSV (RFC 4180) whose first row names the columns, as <see cref="CsvLineWriter"/> writes it. That row also decides
+/// whether commas, semicolons or tabs separate the cells. Without an encoding column, an empty cell is null and <c>""</c> is empty.
 /// </summary>
 /// <inheritdoc cref="RecordLineReader"/>
 public sealed class CsvLineReader(Stream input, TimeText times) : RecordLineReader(input, times)
 {
     private const int MaxColumns = 20;
+    private const string QuoteAdvice = "Put quotes around a cell that contains the separator.";
+
+    private static readonly string[] KnownColumns =
+        ["topic", "partition", "offset", "timestamp", "key", "value", "headers", "key_encoding", "value_encoding", "state"];
 
     private readonly List<byte[]?> _cells = [];
     private readonly List<string> _columns = [];
@@ -31,7 +35,7 @@ public sealed class CsvLineReader(Stream input, TimeText times) : RecordLineRead
             }
 
             DemandUtf8(Rest[..length], "Save the file as UTF-8, or give the bytes as base 64 with the encoding base64.");
-            RecordLine? record = _cells.TrueForAll(cell => cell is null) ? null : _columns.Count == 0 ? ReadColumns() : ReadRecord();
+            RecordLine? record = ReadRow();
             Consume(length);
             if (record is not null)
             {
@@ -55,9 +59,14 @@ public sealed class CsvLineReader(Stream input, TimeText times) : RecordLineRead
             {
                 // A doubled quote closes the cell and opens it again.
                 int close = text[(at + 1)..].IndexOf((byte)'"');
+                if (close < 0 && IsAtEnd)
+                {
+                    throw Error("A quote is not closed.");
+                }
+
                 if (close < 0)
                 {
-                    return IsAtEnd ? throw Error("A quote is not closed.") : -1;
+                    return -1;
                 }
 
                 at += close + 2;
@@ -72,18 +81,31 @@ public sealed class CsvLineReader(Stream input, TimeText times) : RecordLineRead
             int end = found < 0 ? text.Length : at + found;
             bool isLast = found < 0 || text[end] == '\n';
             ReadOnlySpan<byte> plain = isLast ? text[at..end].TrimEnd((byte)'\r') : text[at..end];
-            _cells.Add(!isQuoted ? (plain.IsEmpty || (isLast && _cells.Count == 0 && plain.Trim((byte)' ').IsEmpty) ? null : plain.ToArray())
-                : plain.IsEmpty ? Unquote(text[(start + 1)..(at - 1)])
-                : throw Error("Text follows a closing quote. Write a quote inside a cell twice."));
+            if (isQuoted && !plain.IsEmpty)
+            {
+                throw Error("Text follows a closing quote. Write a quote inside a cell twice.");
+            }
+
+            if (isQuoted)
+            {
+                _cells.Add(Unquote(text[(start + 1)..(at - 1)]));
+            }
+            else
+            {
+                bool isBlankRow = isLast && _cells.Count == 0 && plain.Trim((byte)' ').IsEmpty;
+                _cells.Add(plain.IsEmpty || isBlankRow ? null : plain.ToArray());
+            }
+
             if (isLast)
             {
                 return Math.Min(end + 1, text.Length);
             }
 
-            (_separator, at) = (text[end], end);
+            _separator = text[end];
+            at = end;
         }
 
-        throw Error($"The row has more than {MaxColumns} cells. Put quotes around a cell that contains the separator.");
+        throw Error($"The row has more than {MaxColumns} cells. {QuoteAdvice}");
     }
 
     private static byte[] Unquote(ReadOnlySpan<byte> text)
@@ -97,26 +119,49 @@ public sealed class CsvLineReader(Stream input, TimeText times) : RecordLineRead
         return cell;
     }
 
-    private RecordLine? ReadColumns()
+    /// <summary>The record of the current cells; null for a blank row and for the first one.</summary>
+    private RecordLine? ReadRow()
+    {
+        if (_cells.TrueForAll(cell => cell is null))
+        {
+            return null;
+        }
+
+        if (_columns.Count == 0)
+        {
+            ReadColumns();
+            return null;
+        }
+
+        return ReadRecord();
+    }
+
+    private void ReadColumns()
     {
         foreach (byte[]? cell in _cells)
         {
             string name = Encoding.UTF8.GetString(cell ?? []).Trim().ToLowerInvariant();
-            _columns.Add(name is "topic" or "partition" or "offset" or "timestamp" or "key" or "value" or "headers" or "key_encoding" or "value_encoding" or "state" && !_columns.Contains(name)
-                ? name
-                : throw Error($"The column {Quote(name)} is unknown or repeated. The first row names the columns, such as: key,value,headers,partition,timestamp"));
+            if (!KnownColumns.Contains(name) || _columns.Contains(name))
+            {
+                throw Error($"The column {Quote(name)} is unknown or repeated. "
+                    + "The first row names the columns, such as: key,value,headers,partition,timestamp");
+            }
+
+            _columns.Add(name);
         }
 
         // With one column, commas belong to the cell.
-        _separator = _separator == 0 ? (byte)'\n' : _separator;
-        return null;
+        if (_separator == 0)
+        {
+            _separator = (byte)'\n';
+        }
     }
 
     private RecordLine ReadRecord()
     {
         if (_cells.Count != _columns.Count)
         {
-            throw Error($"The row has {_cells.Count} cells, but the first row names {_columns.Count} columns. Put quotes around a cell that contains the separator.");
+            throw Error($"The row has {_cells.Count} cells, but the first row names {_columns.Count} columns. {QuoteAdvice}");
         }
 
         var record = new RecordLine
@@ -158,5 +203,6 @@ public sealed class CsvLineReader(Stream input, TimeText times) : RecordLineRead
 
     private byte[]? Cell(string column) => _columns.IndexOf(column) is >= 0 and var index ? _cells[index] : null;
 
-    private string? Text(string column) => Cell(column) is [_, ..] cell ? Encoding.UTF8.GetString(cell.AsSpan(CsvLineWriter.GuardOf(cell))) : null;
+    private string? Text(string column) =>
+        Cell(column) is [_, ..] cell ? Encoding.UTF8.GetString(cell.AsSpan(CsvLineWriter.GuardOf(cell))) : null;
 }

@@ -17,11 +17,18 @@ public sealed class CsvLineWriter(TimeText times) : RecordLineWriter
     public override ReadOnlySpan<byte> Preamble => "partition,offset,timestamp,key,value,headers,key_encoding,value_encoding,state\r\n"u8;
 
     /// <inheritdoc/>
-    public override void Write(IBufferWriter<byte> output, in Record record, int partition, string? state, ReadOnlySpan<byte> keyJson = default, ReadOnlySpan<byte> valueJson = default)
+    public override void Write(
+        IBufferWriter<byte> output,
+        in Record record,
+        int partition,
+        string? state,
+        DecodedPayload decodedKey = default,
+        DecodedPayload decodedValue = default)
     {
         WriteNumber(output, default, partition);
         WriteNumber(output, ","u8, record.Offset);
-        WriteText(output, $",{times.Format(record.Timestamp) ?? (record.Timestamp < 0 ? "'-1" : $"{record.Timestamp}")}");
+        string asNumber = record.Timestamp < 0 ? "'-1" : $"{record.Timestamp}";
+        WriteText(output, $",{times.Format(record.Timestamp) ?? asNumber}");
         string key = WriteBytes(output, record.Key, record.IsKeyNull);
         string value = WriteBytes(output, record.Value, record.IsValueNull);
         _headers.ResetWrittenCount();
@@ -33,7 +40,9 @@ public sealed class CsvLineWriter(TimeText times) : RecordLineWriter
     /// <summary>The length of the apostrophe that was put before a cell: 0 or 1.</summary>
     internal static int GuardOf(ReadOnlySpan<byte> cell) => cell is [(byte)'\'', ..] && LooksLikeFormula(cell) ? 1 : 0;
 
-    /// <summary>Apostrophes are skipped, so that text which already has one before a formula gets a second one and keeps its own.</summary>
+    /// <summary>
+    /// Apostrophes are skipped, so that text which already has one before a formula gets a second one and keeps its own.
+    /// </summary>
     private static bool LooksLikeFormula(ReadOnlySpan<byte> cell) => cell.TrimStart("' "u8)
         is [(byte)'=' or (byte)'+' or (byte)'-' or (byte)'@' or (byte)'\t' or (byte)'\r' or (byte)'\n', ..]
         or [0xEF, 0xBC, 0x9D or 0x8B or 0x8D or 0xA0, ..]; // The same four signs in full width.

@@ -9,7 +9,8 @@ namespace Compat.Operations.Records;
 /// <summary>Turns one record's JSON into a <see cref="RecordLine"/>. Malformed JSON throws <see cref="JsonException"/>.</summary>
 internal ref struct JsonLineParser(RecordLineReader source, ReadOnlySpan<byte> text)
 {
-    private const string HeaderForms = """The headers must be a list of pairs such as [["trace","1"]], or an object such as {"trace":"1"}.""";
+    private const string HeaderForms =
+        """The headers must be a list of pairs such as [["trace","1"]], or an object such as {"trace":"1"}.""";
 
     private readonly ReadOnlySpan<byte> _text = text;
     private Utf8JsonReader _json = new(text, Options);
@@ -44,8 +45,7 @@ internal ref struct JsonLineParser(RecordLineReader source, ReadOnlySpan<byte> t
                     record.Topic = ReadScalar(name);
                     break;
                 case "partition":
-                    record.Partition = _json.TokenType == JsonTokenType.Number && _json.TryGetInt32(out int index) && index >= 0 ? index
-                        : ReadScalar(name) is { } partition ? source.ParsePartition(partition) : null;
+                    record.Partition = ReadPartition(name);
                     break;
                 case "timestamp" or "ts":
                     record.Timestamp = ReadTimestamp(name);
@@ -71,7 +71,8 @@ internal ref struct JsonLineParser(RecordLineReader source, ReadOnlySpan<byte> t
                     break;
                 default:
                     // Ignoring a misspelled "value" would send a tombstone.
-                    throw source.Error($"The member {RecordLineReader.Quote(name)} is unknown. A record has key, value, headers, partition and timestamp; the payload belongs in value.");
+                    throw source.Error($"The member {RecordLineReader.Quote(name)} is unknown. "
+                        + "A record has key, value, headers, partition and timestamp; the payload belongs in value.");
             }
         }
 
@@ -84,7 +85,12 @@ internal ref struct JsonLineParser(RecordLineReader source, ReadOnlySpan<byte> t
     {
         _json.Read();
         RecordHeader[] headers = ReadHeaders();
-        return _json.Read() ? throw source.Error(HeaderForms) : headers;
+        if (_json.Read())
+        {
+            throw source.Error(HeaderForms);
+        }
+
+        return headers;
     }
 
     private RecordHeader[] ReadHeaders()
@@ -99,7 +105,7 @@ internal ref struct JsonLineParser(RecordLineReader source, ReadOnlySpan<byte> t
         }
         else if (_json.TokenType == JsonTokenType.StartArray)
         {
-            while (_json.Read() && _json.TokenType != JsonTokenType.EndArray)
+            while (NextItem())
             {
                 headers.Add(_json.TokenType == JsonTokenType.StartObject ? ReadHeaderObject() : ReadHeaderPair());
             }
@@ -115,11 +121,29 @@ internal ref struct JsonLineParser(RecordLineReader source, ReadOnlySpan<byte> t
     /// <summary>Reads a name and a value, which kcat does not put in brackets.</summary>
     private RecordHeader ReadHeaderPair()
     {
-        bool hasBrackets = _json.TokenType == JsonTokenType.StartArray && _json.Read();
+        bool hasBrackets = _json.TokenType == JsonTokenType.StartArray;
+        if (hasBrackets)
+        {
+            _json.Read();
+        }
+
         string? name = _json.TokenType == JsonTokenType.String ? Encoding.UTF8.GetString(ReadString().Span) : null;
-        var header = name is not null && _json.Read() && _json.TokenType != JsonTokenType.EndArray ? new RecordHeader(name, ReadBytes()) : throw source.Error(HeaderForms);
-        return hasBrackets && _json.Read() && _json.TokenType != JsonTokenType.EndArray ? throw source.Error(HeaderForms) : header;
+        if (name is null || !NextItem())
+        {
+            throw source.Error(HeaderForms);
+        }
+
+        var header = new RecordHeader(name, ReadBytes());
+        if (hasBrackets && NextItem())
+        {
+            throw source.Error(HeaderForms);
+        }
+
+        return header;
     }
+
+    /// <summary>Moves to the next item; false at the end of the array.</summary>
+    private bool NextItem() => _json.Read() && _json.TokenType != JsonTokenType.EndArray;
 
     private RecordHeader ReadHeaderObject()
     {
@@ -133,7 +157,12 @@ internal ref struct JsonLineParser(RecordLineReader source, ReadOnlySpan<byte> t
             }
             else
             {
-                value = member switch { "value" => ReadBytes(), "valueBase64" or "value_base64" => ReadBase64(), _ => throw source.Error(HeaderForms) };
+                value = member switch
+                {
+                    "value" => ReadBytes(),
+                    "valueBase64" or "value_base64" => ReadBase64(),
+                    _ => throw source.Error(HeaderForms),
+                };
             }
         }
 
@@ -142,7 +171,12 @@ internal ref struct JsonLineParser(RecordLineReader source, ReadOnlySpan<byte> t
 
     private readonly void Give(LinePart part, ReadOnlyMemory<byte>? bytes, string name)
     {
-        part.Bytes = part.Bytes is null ? bytes : bytes is null ? part.Bytes : throw source.Error($"The member {name} repeats what the record already has.");
+        if (part.Bytes is not null && bytes is not null)
+        {
+            throw source.Error($"The member {name} repeats what the record already has.");
+        }
+
+        part.Bytes ??= bytes;
         part.IsGiven = true;
     }
 
@@ -162,7 +196,12 @@ internal ref struct JsonLineParser(RecordLineReader source, ReadOnlySpan<byte> t
     /// <summary>The names that most records have need no new string.</summary>
     private static string NameOf(ReadOnlySpan<byte> name)
     {
-        string likely = name.IsEmpty ? "" : (char)name[0] switch
+        if (name.IsEmpty)
+        {
+            return "";
+        }
+
+        string likely = (char)name[0] switch
         {
             'k' => "key",
             'v' => "value",
@@ -176,10 +215,31 @@ internal ref struct JsonLineParser(RecordLineReader source, ReadOnlySpan<byte> t
     }
 
     /// <summary>Reads the two usual forms without a string, and the others through <see cref="TimeText"/>.</summary>
-    private long? ReadTimestamp(string name) =>
-        _json.TokenType == JsonTokenType.Number && _json.TryGetInt64(out long ms) && ms >= 0 ? ms
-        : _json.TokenType == JsonTokenType.String && _json.ValueSpan is [(byte)'2', .., (byte)'Z'] && !_json.ValueIsEscaped && _json.TryGetDateTimeOffset(out DateTimeOffset time) ? time.ToUnixTimeMilliseconds()
-        : ReadScalar(name) is { } timestamp ? source.ParseTimestamp(timestamp) : null;
+    private long? ReadTimestamp(string name)
+    {
+        if (_json.TokenType == JsonTokenType.Number && _json.TryGetInt64(out long ms) && ms >= 0)
+        {
+            return ms;
+        }
+
+        bool isUtc = _json.TokenType == JsonTokenType.String && _json.ValueSpan is [(byte)'2', .., (byte)'Z'] && !_json.ValueIsEscaped;
+        if (isUtc && _json.TryGetDateTimeOffset(out DateTimeOffset time))
+        {
+            return time.ToUnixTimeMilliseconds();
+        }
+
+        return ReadScalar(name) is { } timestamp ? source.ParseTimestamp(timestamp) : null;
+    }
+
+    private int? ReadPartition(string name)
+    {
+        if (_json.TokenType == JsonTokenType.Number && _json.TryGetInt32(out int index) && index >= 0)
+        {
+            return index;
+        }
+
+        return ReadScalar(name) is { } partition ? source.ParsePartition(partition) : null;
+    }
 
     private readonly string? ReadScalar(string name) => _json.TokenType switch
     {
@@ -189,7 +249,9 @@ internal ref struct JsonLineParser(RecordLineReader source, ReadOnlySpan<byte> t
         _ => throw source.Error($"The member {name} must be a string or a number."),
     };
 
-    /// <summary>A string is its bytes, an object with the only member base64 is the decoded bytes, and any other value is its text as written.</summary>
+    /// <summary>
+    /// A string is its bytes, an object with the only member base64 is the decoded bytes, and any other value is its text as written.
+    /// </summary>
     private ReadOnlyMemory<byte>? ReadBytes()
     {
         if (_json.TokenType is JsonTokenType.Null or JsonTokenType.String)
@@ -200,14 +262,27 @@ internal ref struct JsonLineParser(RecordLineReader source, ReadOnlySpan<byte> t
         int start = (int)_json.TokenStartIndex;
         _json.Skip();
         ReadOnlySpan<byte> written = _text[start..Consumed];
-        return written[0] == '{' && written[1..].TrimStart(WhiteSpace) is [(byte)'"', (byte)'b' or (byte)'\\', ..] && new JsonLineParser(source, written).ReadOnlyBase64() is { } decoded
-            ? decoded
-            : written.ToArray();
+        bool mayBeBase64 = written[0] == '{' && written[1..].TrimStart(WhiteSpace) is [(byte)'"', (byte)'b' or (byte)'\\', ..];
+        if (mayBeBase64 && new JsonLineParser(source, written).ReadOnlyBase64() is { } decoded)
+        {
+            return decoded;
+        }
+
+        return written.ToArray();
     }
 
     /// <summary>Reads a text that holds one object; null unless its only member is the string base64.</summary>
-    private ReadOnlyMemory<byte>? ReadOnlyBase64() =>
-        _json.Read() && NextMember() == "base64" && _json.TokenType == JsonTokenType.String && _text[Consumed..^1].Trim(WhiteSpace).IsEmpty ? ReadBase64() : null;
+    private ReadOnlyMemory<byte>? ReadOnlyBase64()
+    {
+        _json.Read();
+        if (NextMember() != "base64" || _json.TokenType != JsonTokenType.String)
+        {
+            return null;
+        }
+
+        bool isOnlyMember = _text[Consumed..^1].Trim(WhiteSpace).IsEmpty;
+        return isOnlyMember ? ReadBase64() : null;
+    }
 
     private readonly ReadOnlyMemory<byte>? ReadBase64() => _json.TokenType switch
     {

@@ -5,8 +5,8 @@ using Compat.Text.Times;
 namespace Compat.Operations.Records;
 
 /// <summary>
-/// Reads records as JSON objects, one after the other or in an array. An object may take several lines. It reads the output of <see cref="JsonLineWriter"/>,
-/// <c>compat read --output json</c>, <c>kcat -J</c> and <c>rpk topic consume</c>.
+/// Reads records as JSON objects, one after the other or in an array. An object may take several lines. It reads the output of
+/// <see cref="JsonLineWriter"/>, <c>compat read --output json</c>, <c>kcat -J</c> and <c>rpk topic consume</c>.
 /// </summary>
 /// <inheritdoc cref="RecordLineReader"/>
 public sealed class JsonLineReader(Stream input, TimeText times) : RecordLineReader(input, times)
@@ -45,13 +45,22 @@ public sealed class JsonLineReader(Stream input, TimeText times) : RecordLineRea
         }
         catch (JsonException e)
         {
-            throw Error($"The record is not valid JSON{(e.LineNumber > 0 ? $", which shows on line {Line + e.LineNumber}" : "")} at column {e.BytePositionInLine + 1}. A record looks like {Example}.");
+            string laterLine = e.LineNumber > 0 ? $", which shows on line {Line + e.LineNumber}" : "";
+            throw Error($"The record is not valid JSON{laterLine} at column {e.BytePositionInLine + 1}. A record looks like {Example}.");
         }
 
-        return _isInArray ? throw Error("The array of records has no closing bracket.") : null;
+        if (_isInArray)
+        {
+            throw Error("The array of records has no closing bracket.");
+        }
+
+        return null;
     }
 
-    /// <summary>Parses a record on a line of its own once, without a search for its end. Null leaves everything else, also each error, to the general path.</summary>
+    /// <summary>
+    /// Parses a record on a line of its own once, without a search for its end. Null leaves everything else, also each error, to the
+    /// general path.
+    /// </summary>
     private RecordLine? ReadShortLine()
     {
         ReadOnlySpan<byte> line = Rest;

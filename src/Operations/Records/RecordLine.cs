@@ -28,7 +28,9 @@ public sealed class RecordLine
     /// <summary>The headers; null if it does not mention any.</summary>
     public RecordHeader[]? Headers { get; set; }
 
-    /// <summary>Whether an export marked it as aborted or as a transaction marker. Sending it would expose a record that consumers never saw.</summary>
+    /// <summary>
+    /// Whether an export marked it as aborted or as a transaction marker. Sending it would expose a record that consumers never saw.
+    /// </summary>
     public bool IsVoid { get; set; }
 
     /// <summary>The size of a batch with only this record. A record adds less than that to any batch.</summary>
@@ -48,7 +50,8 @@ public sealed class RecordLine
     }
 
     /// <summary>The record for a producer.</summary>
-    public ProducerRecord ToRecord(string topic) => new(topic, Key.Bytes, Value.Bytes) { Partition = Partition, Timestamp = Timestamp, Headers = Headers };
+    public ProducerRecord ToRecord(string topic) =>
+        new(topic, Key.Bytes, Value.Bytes) { Partition = Partition, Timestamp = Timestamp, Headers = Headers };
 }
 
 /// <summary>The key or the value of a <see cref="RecordLine"/>.</summary>

@@ -8,7 +8,8 @@ using Compat.Text.Times;
 namespace Compat.Operations.Records;
 
 /// <summary>
-/// Reads records from text, one at a time, so its memory depends only on the largest record. The text is UTF-8 or UTF-16, with or without a byte order mark.
+/// Reads records from text, one at a time, so its memory depends only on the largest record. The text is UTF-8 or UTF-16, with or without
+/// a byte order mark.
 /// </summary>
 /// <param name="input">The text. It stays open.</param>
 /// <param name="times">Reads timestamps.</param>
@@ -20,10 +21,8 @@ public abstract class RecordLineReader(Stream input, TimeText times) : IDisposab
     private const int ChunkBytes = 64 << 10;
 
     private readonly NativeBuffer _buffer = new();
-    private byte[]? _chunk;
-    private char[]? _characters;
-    private Decoder? _decoder;
-    private Encoder? _encoder;
+    private readonly MarkedTextStream _text = new(input, InputKind.Text);
+    private readonly byte[] _chunk = new byte[ChunkBytes];
     private int _start;
 
     /// <summary>The number of the line on which <see cref="Rest"/> begins.</summary>
@@ -42,6 +41,7 @@ public abstract class RecordLineReader(Stream input, TimeText times) : IDisposab
     /// <inheritdoc/>
     public void Dispose()
     {
+        _text.Dispose();
         _buffer.Dispose();
         GC.SuppressFinalize(this);
     }
@@ -78,7 +78,8 @@ public abstract class RecordLineReader(Stream input, TimeText times) : IDisposab
         }
 
         Rest.CopyTo(_buffer.GetSpan());
-        (_start, _buffer.Count) = (0, kept);
+        _start = 0;
+        _buffer.Count = kept;
         while (!IsAtEnd && _buffer.Count <= Math.Min(2L * kept, MaxRecordBytes))
         {
             ReadChunk();
@@ -98,50 +99,50 @@ public abstract class RecordLineReader(Stream input, TimeText times) : IDisposab
     internal ReadOnlyMemory<byte> FromBase64(ReadOnlySpan<byte> text)
     {
         byte[] bytes = new byte[Base64.GetMaxDecodedFromUtf8Length(text.Length)];
-        return Base64.DecodeFromUtf8(text, bytes, out _, out int length) == OperationStatus.Done
-            ? bytes.AsMemory(0, length)
-            : throw Error("The base 64 text is malformed. It needs the standard alphabet and its padding.");
+        if (Base64.DecodeFromUtf8(text, bytes, out _, out int length) != OperationStatus.Done)
+        {
+            throw Error("The base 64 text is malformed. It needs the standard alphabet and its padding.");
+        }
+
+        return bytes.AsMemory(0, length);
     }
 
     /// <summary>Reads a timestamp; -1 means none.</summary>
-    internal long ParseTimestamp(string text) =>
-        times.Parse(text) is >= -1 and var ms ? ms : throw Error($"The timestamp {Quote(text)} is not a time since 1970. Use {TimeText.Forms}.");
+    internal long ParseTimestamp(string text)
+    {
+        if (times.Parse(text) is not { } ms || ms < -1)
+        {
+            throw Error($"The timestamp {Quote(text)} is not a time since 1970. Use {TimeText.Forms}.");
+        }
+
+        return ms;
+    }
 
     /// <summary>Reads a partition; null for -1, which clients use for any partition.</summary>
-    internal int? ParsePartition(string text) =>
-        text == "-1" ? null : int.TryParse(text, out int partition) && partition >= 0 ? partition : throw Error($"The partition {Quote(text)} must be a whole number from 0.");
+    internal int? ParsePartition(string text)
+    {
+        if (text == "-1")
+        {
+            return null;
+        }
+
+        if (!int.TryParse(text, out int partition) || partition < 0)
+        {
+            throw Error($"The partition {Quote(text)} must be a whole number from 0.");
+        }
+
+        return partition;
+    }
 
     private void ReadChunk()
     {
-        bool isFirst = _chunk is null;
-        _chunk ??= new byte[ChunkBytes];
-        ReadOnlySpan<byte> bytes = _chunk.AsSpan(0, input.ReadAtLeast(_chunk, isFirst ? 3 : 1, throwOnEndOfStream: false));
-        IsAtEnd = bytes.IsEmpty;
-        if (isFirst)
-        {
-            // Without a mark, UTF-16 shows in the first character, which is ASCII.
-            bool isBigEndian = bytes is [0xFE, 0xFF, ..] or [0, not 0, ..];
-            if (isBigEndian || bytes is [0xFF, 0xFE, ..] or [not 0, 0, ..])
-            {
-                _decoder = new UnicodeEncoding(isBigEndian, byteOrderMark: false, throwOnInvalidBytes: true).GetDecoder();
-                (_encoder, _characters) = (Encoding.UTF8.GetEncoder(), new char[ChunkBytes]);
-            }
-
-            bytes = bytes[(bytes is [0xEF, 0xBB, 0xBF, ..] ? 3 : bytes is [0xFE, 0xFF, ..] or [0xFF, 0xFE, ..] ? 2 : 0)..];
-        }
-
-        if (_decoder is null)
-        {
-            _buffer.Write(bytes);
-            return;
-        }
-
         try
         {
-            int count = _decoder.GetChars(bytes, _characters, IsAtEnd);
-            _buffer.Advance(_encoder!.GetBytes(_characters.AsSpan(0, count), _buffer.GetSpan((3 * count) + 4), IsAtEnd));
+            int count = _text.Read(_chunk, 0, _chunk.Length);
+            IsAtEnd = count == 0;
+            _buffer.Write(_chunk.AsSpan(0, count));
         }
-        catch (DecoderFallbackException)
+        catch (InvalidDataException e) when (e.InnerException is DecoderFallbackException)
         {
             throw Error("The text from here on is not valid UTF-16. Save the file as UTF-8.");
         }

@@ -6,7 +6,10 @@ using Compat.Wire.Records;
 
 namespace Compat.Operations.Records;
 
-/// <summary>Writes records as text from which a <see cref="RecordLineReader"/> restores every byte. A large record goes to the output in small pieces.</summary>
+/// <summary>
+/// Writes records as text from which a <see cref="RecordLineReader"/> restores every byte. A large record goes to the output in small
+/// pieces.
+/// </summary>
 public abstract class RecordLineWriter
 {
     // A multiple of 3, so that base 64 has no padding between pieces.
@@ -20,13 +23,22 @@ public abstract class RecordLineWriter
     /// <param name="record">The record.</param>
     /// <param name="partition">Its partition.</param>
     /// <param name="state">Why consumers do not get it, such as <c>aborted</c>; null if they do.</param>
-    /// <param name="keyJson">The key as the schema registry's format decodes it; empty if it has none.</param>
-    /// <param name="valueJson">The same for the value.</param>
-    public abstract void Write(IBufferWriter<byte> output, in Record record, int partition, string? state, ReadOnlySpan<byte> keyJson = default, ReadOnlySpan<byte> valueJson = default);
+    /// <param name="decodedKey">The key as its schema decodes it.</param>
+    /// <param name="decodedValue">The same for the value.</param>
+    public abstract void Write(
+        IBufferWriter<byte> output,
+        in Record record,
+        int partition,
+        string? state,
+        DecodedPayload decodedKey = default,
+        DecodedPayload decodedValue = default);
 
     /// <summary>Whether the bytes are UTF-8 without control characters other than tabs and line ends.</summary>
     public static bool IsText(ReadOnlySpan<byte> bytes) =>
-        !bytes.ContainsAnyInRange((byte)0, (byte)8) && !bytes.ContainsAnyInRange((byte)14, (byte)31) && !bytes.ContainsAny((byte)11, (byte)12, (byte)127) && Utf8.IsValid(bytes);
+        !bytes.ContainsAnyInRange((byte)0, (byte)8)
+        && !bytes.ContainsAnyInRange((byte)14, (byte)31)
+        && !bytes.ContainsAny((byte)11, (byte)12, (byte)127)
+        && Utf8.IsValid(bytes);
 
     private protected static void WriteText(IBufferWriter<byte> output, string? text) => Encoding.UTF8.GetBytes(text, output);
 
@@ -63,7 +75,8 @@ public abstract class RecordLineWriter
         output.Write(headers.Count == 0 ? "[]"u8 : "]]"u8);
     }
 
-    private protected static void WriteJsonBytes(IBufferWriter<byte> output, ReadOnlySpan<byte> before, ReadOnlySpan<byte> bytes, bool isNull)
+    private protected static void WriteJsonBytes(
+        IBufferWriter<byte> output, ReadOnlySpan<byte> before, ReadOnlySpan<byte> bytes, bool isNull)
     {
         output.Write(before);
         if (isNull)
@@ -87,7 +100,8 @@ public abstract class RecordLineWriter
         output.Write("\""u8);
         while (!text.IsEmpty)
         {
-            int count = Math.Min(text.Length, PieceBytes / 6), length = 0;
+            int count = Math.Min(text.Length, PieceBytes / 6);
+            int length = 0;
             Span<byte> escaped = output.GetSpan(6 * count);
             foreach (byte next in text[..count])
             {

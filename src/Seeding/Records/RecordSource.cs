@@ -82,9 +82,8 @@ internal sealed class RecordSource : ISeedSource
         try
         {
             using Stream text = Unpacked.Open(file.Open());
-            using var reader = new JsonLineReader(text, new TimeText(_nowMs));
             RecordTopic? topic = null;
-            while (reader.Read() is { } record)
+            foreach (RecordLine record in RecordFiles.Read(text, RecordFormat.Json, new TimeText(_nowMs)))
             {
                 cancellation.ThrowIfCancellationRequested();
                 if (!record.IsVoid)

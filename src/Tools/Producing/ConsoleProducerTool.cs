@@ -1,4 +1,5 @@
 using Compat.Client.Producing;
+using Compat.Operations.Records;
 using Compat.Schemas.Formats;
 using Compat.Tools.Framework;
 using Compat.Tools.Registry;

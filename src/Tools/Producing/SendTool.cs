@@ -1,5 +1,7 @@
 using System.Text;
 using Compat.Client.Producing;
+using Compat.Operations.Records;
+using Compat.Operations.Sending;
 using Compat.Schemas.Formats;
 using Compat.Tools.Framework;
 using Compat.Tools.Registry;
@@ -13,11 +15,10 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
 {
     private readonly bool _isTyped = run.Context.InputIsTerminal && run.Arguments.Words.Count == 1;
     private readonly bool _reports = run.Out.IsTerminal || run.IsJson;
+    private readonly DeliveryTally _tally = new();
     private Action<Delivery>? _onDelivered;
     private long _lineNumber;
     private long _read;
-    private long _delivered;
-    private long _inDoubt;
     private ToolException? _failure;
 
     public static Command Declare() => new(
@@ -141,15 +142,15 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
             await sender.DisposeAsync();
         }
 
-        if (_delivered == _read)
+        if (_tally.Delivered == _read)
         {
             return 0;
         }
 
-        string count = $"Sent {_delivered} of {_read} record(s).";
-        if (_inDoubt > 0)
+        string count = $"Sent {_tally.Delivered} of {_read} record(s).";
+        if (_tally.InDoubt > 0)
         {
-            count += $" Another {_inDoubt} got no confirmation and may be stored too.";
+            count += $" Another {_tally.InDoubt} got no confirmation and may be stored too.";
         }
 
         if (run.Interrupted.IsCancellationRequested)
@@ -226,20 +227,15 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
 
     private void OnDelivered(Delivery delivery)
     {
+        _tally.Add(delivery);
         if (delivery.Error is { } error)
         {
-            if (delivery.IsInDoubt)
-            {
-                _inDoubt++;
-            }
-
             bool lacksPartition = error is { Error: ErrorCode.UnknownTopicOrPartition, Partition: null };
             _failure ??= lacksPartition ? new ToolException($"topic {template.Topic} has no partition {template.Partition}") : sender.Describe(error);
             _ = stop.CancelAsync();
             return;
         }
 
-        _delivered++;
         if (_reports)
         {
             (string topic, int partition) = (delivery.Partition.Topic, delivery.Partition.Partition);

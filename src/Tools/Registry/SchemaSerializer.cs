@@ -1,5 +1,3 @@
-using System.Buffers;
-using System.Text.Json;
 using Compat.Schemas.Formats;
 using Compat.Schemas.Remote;
 using Compat.Schemas.Serdes;
@@ -11,7 +9,7 @@ namespace Compat.Tools.Registry;
 /// <summary>Turns JSON into keys or into values with one schema. The schema is registered when the first value fits it, so a failed attempt leaves no version behind.</summary>
 internal sealed class SchemaSerializer
 {
-    private readonly ArrayBufferWriter<byte> _payload = new();
+    private readonly PayloadEncoder _encoder;
     private readonly SerializerSettings _settings;
     private readonly RegistryClient _client;
     private readonly RemoteSchema _source;
@@ -19,7 +17,6 @@ internal sealed class SchemaSerializer
     private readonly string _subject;
     private readonly string? _messageName;
     private readonly bool _usesHeader;
-    private readonly bool _skipsValidation;
     private RemoteSchema? _registered;
 
     /// <param name="settings">The properties.</param>
@@ -30,7 +27,10 @@ internal sealed class SchemaSerializer
     /// <exception cref="RegistryClientException">The registry lacks the schema, or cannot be asked.</exception>
     public SchemaSerializer(SerializerSettings settings, RemoteSchema? given, RemoteSchemas schemas, string topic)
     {
-        (_settings, _client, _messageName, _usesHeader) = (settings, schemas.Client, settings.MessageName, settings.UsesHeader);
+        _settings = settings;
+        _client = schemas.Client;
+        _messageName = settings.MessageName;
+        _usesHeader = settings.UsesHeader;
         ParsedSchema? own = given is null ? null : schemas.Parse(given);
         _subject = settings.SubjectOf(topic, own, _client);
 
@@ -42,7 +42,7 @@ internal sealed class SchemaSerializer
 
         _source = _registered ?? given!;
         _schema = _registered is null ? own! : schemas.Parse(_registered);
-        _skipsValidation = _schema.Type == SchemaType.Json && !settings.ValidatesJson;
+        _encoder = new PayloadEncoder(ValueSyntax.Json) { ValidatesJson = _schema.Type != SchemaType.Json || settings.ValidatesJson };
         if (own is not null && _registered is not null && settings.ChecksCompatibility)
         {
             CheckCompatibility(own);
@@ -55,20 +55,7 @@ internal sealed class SchemaSerializer
     /// <exception cref="SchemaException">The text does not fit the schema.</exception>
     public byte[]? Serialize(ReadOnlyMemory<byte> json, ref RecordHeader[]? headers)
     {
-        JsonElement value = json.Span.Contains((byte)0)
-            ? throw new SchemaException("It has zero bytes, as UTF-16 does. Convert the input to UTF-8.")
-            : SchemaJson.Parse(json.Span, "It");
-        _payload.ResetWrittenCount();
-        if (_skipsValidation)
-        {
-            _payload.Write(json.Span);
-        }
-        else
-        {
-            _schema.Encode(value, _payload, _messageName);
-        }
-
-        if (_schema.Type == SchemaType.Avro && value.ValueKind == JsonValueKind.Null)
+        if (_encoder.Encode(_schema, json.Span, _messageName) is not { } payload)
         {
             return null;
         }
@@ -76,12 +63,16 @@ internal sealed class SchemaSerializer
         _registered ??= Register();
         if (!_usesHeader)
         {
-            return WireFormat.WithPrefix(_registered.Id, _payload.WrittenSpan);
+            return WireFormat.WithPrefix(_registered.Id, payload.Span);
         }
 
-        byte[] data = Guid.TryParse(_registered.Guid, out Guid guid)
-            ? WireFormat.WithHeader(guid, _schema.Type, _payload.WrittenSpan, _settings.IsKey, out RecordHeader header)
-            : throw new FormatException($"The registry gave the schema no GUID, which a header needs. Remove {_settings.Part}.schema.id.serializer.");
+        if (!Guid.TryParse(_registered.Guid, out Guid guid))
+        {
+            throw new FormatException(
+                $"The registry gave the schema no GUID, which a header needs. Remove {_settings.Part}.schema.id.serializer.");
+        }
+
+        byte[] data = WireFormat.WithHeader(guid, _schema.Type, payload.Span, _settings.IsKey, out RecordHeader header);
         headers = [.. headers ?? [], header];
         return data;
     }

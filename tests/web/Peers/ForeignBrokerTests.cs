@@ -7,6 +7,7 @@ using Compat.Web.Tests.Console;
 using Compat.Web.Tests.Console.Groups;
 using Compat.Web.Tests.Console.Records;
 using Compat.Wire;
+using Compat.Wire.Messages;
 
 namespace Compat.Web.Tests.Peers;
 
@@ -172,6 +173,28 @@ public sealed class ForeignBrokerTests
 
         Assert.Equal(ErrorCode.TopicAuthorizationFailed, results.Values.Single().Error);
         Assert.Equal(0, await client.ListOffsetAsync(new("t", 0), OffsetRequests.Earliest));
+    }
+
+    [Fact]
+    public async Task Records_page_sends_one_Fetch_to_a_hung_foreign_leader_and_recovers_with_it()
+    {
+        await using ConsoleFixture cluster = await StartAsync();
+        await cluster.PlaceAsync("t", [2], [2], [2], [1]);
+        for (int partition = 0; partition < 4; partition++)
+        {
+            await cluster.ProduceAsync("t", partition, "a");
+        }
+
+        int fetches = 0;
+        _kafka.Ignores = request => request is FetchRequest { Topics: [{ Topic: "t" }] } && Interlocked.Increment(ref fetches) > 0;
+
+        JsonElement page = await cluster.Http.PageAsync();
+
+        Assert.Equal(1, fetches);
+        Assert.Single(page.Rows());
+        Assert.Equal(["[0,1,2]"], page.ShowAll("missing", "partitions"));
+        _kafka.Ignores = null;
+        await cluster.Http.UntilAsync("topics/t/records", json => json.GetProperty("records").GetArrayLength() == 4);
     }
 
     private Task<ConsoleFixture> StartAsync(int brokers = 2) => ConsoleFixture.StartAsync(

@@ -26,6 +26,9 @@ internal sealed class OtherSoftware(PeerKind kind) : IRequestInterceptor
     /// <summary>How often peers have asked in vain.</summary>
     public int FailedProbes { get; private set; }
 
+    /// <summary>Selects requests that get no response.</summary>
+    public Func<object, bool>? Ignores { get; set; }
+
     public BrokerOptions ApplyTo(BrokerOptions options) => options with { Faults = new FaultList(), Intercept = _ => this };
 
     public InterceptedRequest? Intercept(ConnectionInfo connection, in RequestHeader header, ApiHandler handler, ReadOnlyMemory<byte> body)
@@ -51,6 +54,7 @@ internal sealed class OtherSoftware(PeerKind kind) : IRequestInterceptor
 
         return request switch
         {
+            _ when Ignores?.Invoke(request) == true => new Ignored(handler),
             ApiVersionsRequest => new Changed(handler, null),
             DescribeClusterRequest { RegistryRequests: [_] } when kind == PeerKind.Foreign =>
                 new Changed(handler, new DescribeClusterResponse()),
@@ -58,6 +62,17 @@ internal sealed class OtherSoftware(PeerKind kind) : IRequestInterceptor
                 new Changed(handler, new DescribeClusterResponse { ErrorCode = ErrorCode.InvalidRequest }),
             _ => null,
         };
+    }
+
+    private sealed class Ignored(ApiHandler handler) : InterceptedRequest
+    {
+        public override ApiHandler Handler => handler;
+
+        public override void Start(RequestContext context, Action carryOut)
+        {
+        }
+
+        internal override void Encode(PendingRequest request, ResponseWriter output) => handler.Encode(request, output);
     }
 
     private sealed class Changed(ApiHandler handler, object? response) : InterceptedRequest

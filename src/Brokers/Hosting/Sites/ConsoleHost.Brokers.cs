@@ -68,7 +68,7 @@ public sealed partial class ConsoleHost
         {
             // None of these requests waits on the leader, so they can share a connection.
             Current.ForeignPeers ??= new PeerClient(_parts.Peers);
-            return (new ForeignLeader(Current.ForeignPeers.Channels, brokerId, PollTimeout), null);
+            return (new ForeignLeader(Current.ForeignPeers.Channels, brokerId, PollTimeout) { GivesUpAfterSilence = true }, null);
         }
     }
 

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Numerics;
 using System.Text;
+using Compat.Wire.Protobuf;
 
 namespace Compat.Schemas.Protobuf.Binary;
 

@@ -17,7 +17,7 @@ internal static class DescriptorOptions
     /// <param name="content">The encoded options.</param>
     /// <param name="typeName">Their message in <c>descriptor.proto</c>, such as FieldOptions.</param>
     /// <param name="owner">The element.</param>
-    public static void Read(ProtoReader content, string typeName, Element owner)
+    public static void Read(ProtoCursor content, string typeName, Element owner)
     {
         if (content.IsAtEnd)
         {
@@ -80,7 +80,7 @@ internal static class DescriptorOptions
         BuiltInFiles.FindFile("confluent/meta.proto")!.Extends.Find(extend => extend.Extended!.Name == typeName)?.Fields[0];
 
     // The built-in types that this reaches are not recursive, so they limit the depth.
-    private static List<ProtoOption> ReadValues(ProtoReader content, Field field)
+    private static List<ProtoOption> ReadValues(ProtoCursor content, Field field)
     {
         var values = new List<ProtoOption>();
         while (content.Next())
@@ -95,7 +95,7 @@ internal static class DescriptorOptions
         return field.IsRepeated || values.Count < 2 ? values : [NormalOptions.Merge(values, field)];
     }
 
-    private static ProtoOption? ReadValue(ProtoReader value, Field field) => field.Type switch
+    private static ProtoOption? ReadValue(ProtoCursor value, Field field) => field.Type switch
     {
         Message type => ReadMembers(value.Content, type),
         EnumType type => type.Find(value.Int32) is { } constant ? new ProtoOption { Kind = OptionKind.Word, Text = constant.Name } : null,
@@ -104,7 +104,7 @@ internal static class DescriptorOptions
         _ => new ProtoOption { Kind = OptionKind.Number, Text = value.Int32.ToString(CultureInfo.InvariantCulture) },
     };
 
-    private static ProtoOption ReadMembers(ProtoReader content, Message type)
+    private static ProtoOption ReadMembers(ProtoCursor content, Message type)
     {
         var members = new List<ProtoOption>();
         foreach (var field in type.Fields)

@@ -2,6 +2,7 @@ using Compat.Schemas.Formats;
 using Compat.Schemas.Protobuf.Binary;
 using Compat.Schemas.Protobuf.Model;
 using Compat.Schemas.Protobuf.Syntax;
+using Compat.Wire.Protobuf;
 
 namespace Compat.Schemas.Protobuf.Descriptors;
 
@@ -10,10 +11,10 @@ internal sealed class DescriptorReader
 {
     private readonly ProtoFile _file = new();
 
-    public static ProtoFile Read(byte[] descriptor) => new DescriptorReader().ReadFile(new ProtoReader(descriptor));
+    public static ProtoFile Read(byte[] descriptor) => new DescriptorReader().ReadFile(new ProtoCursor(descriptor));
 
     // The last value of a singular field counts.
-    private static bool Find(ProtoReader fields, int number, WireType type, out ProtoReader found)
+    private static bool Find(ProtoCursor fields, int number, WireType type, out ProtoCursor found)
     {
         found = default;
         while (fields.Next())
@@ -24,11 +25,11 @@ internal sealed class DescriptorReader
         return found.Number == number;
     }
 
-    private static string? Text(ProtoReader fields, int number) => Find(fields, number, WireType.Delimited, out var found) ? found.Text : null;
+    private static string? Text(ProtoCursor fields, int number) => Find(fields, number, WireType.Delimited, out var found) ? found.Text : null;
 
-    private static int? Integer(ProtoReader fields, int number) => Find(fields, number, WireType.Varint, out var found) ? found.Int32 : null;
+    private static int? Integer(ProtoCursor fields, int number) => Find(fields, number, WireType.Varint, out var found) ? found.Int32 : null;
 
-    private static bool Next(ref ProtoReader fields, int number)
+    private static bool Next(ref ProtoCursor fields, int number)
     {
         while (fields.Next())
         {
@@ -42,7 +43,7 @@ internal sealed class DescriptorReader
     }
 
     // Names are printed without quotes, so other characters could change what the text declares.
-    private static string Name(ProtoReader fields, int number, bool isDotted = false)
+    private static string Name(ProtoCursor fields, int number, bool isDotted = false)
     {
         string name = Text(fields, number) ?? "";
         foreach (string part in isDotted ? name[(name.StartsWith('.') ? 1 : 0)..].Split('.') : [name])
@@ -56,7 +57,7 @@ internal sealed class DescriptorReader
         return name;
     }
 
-    private static void ReadOptions(ProtoReader fields, int number, string typeName, Element owner)
+    private static void ReadOptions(ProtoCursor fields, int number, string typeName, Element owner)
     {
         while (Next(ref fields, number))
         {
@@ -64,7 +65,7 @@ internal sealed class DescriptorReader
         }
     }
 
-    private static void ReadRanges(ProtoReader fields, int number, List<RangeList> lists, bool includesEnd, bool hasOptions = false)
+    private static void ReadRanges(ProtoCursor fields, int number, List<RangeList> lists, bool includesEnd, bool hasOptions = false)
     {
         while (Next(ref fields, number))
         {
@@ -77,7 +78,7 @@ internal sealed class DescriptorReader
         }
     }
 
-    private static void ReadReservedNames(ProtoReader fields, int number, List<RangeList> lists)
+    private static void ReadReservedNames(ProtoCursor fields, int number, List<RangeList> lists)
     {
         while (Next(ref fields, number))
         {
@@ -85,7 +86,7 @@ internal sealed class DescriptorReader
         }
     }
 
-    private static EnumType ReadEnum(ProtoReader fields)
+    private static EnumType ReadEnum(ProtoCursor fields)
     {
         var type = new EnumType { Name = Name(fields, 1) };
         for (var values = fields; Next(ref values, 2);)
@@ -100,7 +101,7 @@ internal sealed class DescriptorReader
         return type;
     }
 
-    private static Service ReadService(ProtoReader fields)
+    private static Service ReadService(ProtoCursor fields)
     {
         var service = new Service { Name = Name(fields, 1) };
         for (var methods = fields; Next(ref methods, 2);)
@@ -119,7 +120,7 @@ internal sealed class DescriptorReader
         return service;
     }
 
-    private ProtoFile ReadFile(ProtoReader fields)
+    private ProtoFile ReadFile(ProtoCursor fields)
     {
         _file.Syntax = Text(fields, 12) is ("proto2" or "proto3") and var syntax ? syntax : null;
         _file.Package = Text(fields, 2) is null or "" ? "" : Name(fields, 2, isDotted: true);
@@ -137,7 +138,7 @@ internal sealed class DescriptorReader
             ? throw new SchemaException("It declares nothing.") : _file;
     }
 
-    private void ReadImports(ProtoReader fields)
+    private void ReadImports(ProtoCursor fields)
     {
         HashSet<int> isPublic = [], isWeak = [];
         for (var indexes = fields; indexes.Next();)
@@ -163,7 +164,7 @@ internal sealed class DescriptorReader
         }
     }
 
-    private void ReadMembers(ProtoReader fields, Container container, int messages, int enums, int extensions, int depth)
+    private void ReadMembers(ProtoCursor fields, Container container, int messages, int enums, int extensions, int depth)
     {
         for (var each = fields; Next(ref each, messages);)
         {
@@ -189,7 +190,7 @@ internal sealed class DescriptorReader
         }
     }
 
-    private Message ReadMessage(ProtoReader fields, int depth)
+    private Message ReadMessage(ProtoCursor fields, int depth)
     {
         var message = new Message { Name = Name(fields, 1) };
         for (var each = fields; Next(ref each, 8);)
@@ -220,7 +221,7 @@ internal sealed class DescriptorReader
         return message;
     }
 
-    private Field ReadField(ProtoReader fields)
+    private Field ReadField(ProtoCursor fields)
     {
         var field = new Field { Name = Name(fields, 1), Number = Integer(fields, 3) ?? 0, DeclaredJsonName = Text(fields, 10) };
         field.SetType(Text(fields, 6) is not (null or "") ? Name(fields, 6, isDotted: true)

@@ -1,6 +1,7 @@
 using Compat.Schemas.Formats;
 using Compat.Schemas.Protobuf.Binary;
 using Compat.Schemas.Protobuf.Model;
+using Compat.Wire.Protobuf;
 
 namespace Compat.Schemas.Protobuf.Values;
 
@@ -30,7 +31,7 @@ internal sealed class FieldValues
         var chosen = type.Oneofs.Count > 0 ? new Dictionary<Element, Element>() : null;
         foreach (var part in parts)
         {
-            for (var reader = new ProtoReader(data, part.Start, part.End); reader.Next();)
+            for (var reader = new ProtoCursor(data, part.Start, part.End); reader.Next();)
             {
                 if (_index.Find(reader.Number) is not { } field || !Fits(field, reader.Type))
                 {

@@ -17,7 +17,7 @@ internal sealed class MessageDecoder(FileSet files, byte[] data, Utf8JsonWriter 
     public static void Decode(FileSet files, ReadOnlySpan<byte> payload, Utf8JsonWriter json, bool usesJsonNames)
     {
         byte[] data = payload.ToArray();
-        var reader = new ProtoReader(data);
+        var reader = new ProtoCursor(data);
         var type = MessageIndexes.Read(ref reader, files.Effective);
         new MessageDecoder(files, data, json, usesJsonNames).WriteMessage(type, new[] { new Occurrence { Start = reader.Position, End = data.Length } });
     }
@@ -66,7 +66,7 @@ internal sealed class MessageDecoder(FileSet files, byte[] data, Utf8JsonWriter 
                     continue;
                 }
 
-                for (var packed = new ProtoReader(data, value.Start, value.End); !packed.IsAtEnd; CheckSize())
+                for (var packed = new ProtoCursor(data, value.Start, value.End); !packed.IsAtEnd; CheckSize())
                 {
                     Scalars.Write(json, field, packed.ReadNumber(field.Kind.OnWire()));
                 }

@@ -3,6 +3,7 @@ using Compat.Schemas.Formats;
 using Compat.Schemas.Protobuf.Binary;
 using Compat.Schemas.Protobuf.Linking;
 using Compat.Schemas.Protobuf.Model;
+using Compat.Wire.Protobuf;
 
 namespace Compat.Schemas.Protobuf.Values;
 

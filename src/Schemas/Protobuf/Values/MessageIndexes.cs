@@ -1,13 +1,14 @@
 using Compat.Schemas.Formats;
 using Compat.Schemas.Protobuf.Binary;
 using Compat.Schemas.Protobuf.Model;
+using Compat.Wire.Protobuf;
 
 namespace Compat.Schemas.Protobuf.Values;
 
 /// <summary>The start of a payload: the position of its message in the file, and then within each enclosing message.</summary>
 internal static class MessageIndexes
 {
-    public static Message Read(ref ProtoReader payload, ProtoFile file)
+    public static Message Read(ref ProtoCursor payload, ProtoFile file)
     {
         long count = payload.IsAtEnd ? throw new SchemaException("The Protobuf payload is empty. It must begin with a message index.") : Next(ref payload);
         if (count == 0)
@@ -49,7 +50,7 @@ internal static class MessageIndexes
         return message;
     }
 
-    private static long Next(ref ProtoReader payload) => ProtoReader.UnZigZag(payload.ReadNumber(WireType.Varint));
+    private static long Next(ref ProtoCursor payload) => ProtoCursor.UnZigZag(payload.ReadNumber(WireType.Varint));
 
     private static Message First(ProtoFile file) => file.Messages is [var first, ..] ? first : throw new SchemaException("The schema declares no message.");
 

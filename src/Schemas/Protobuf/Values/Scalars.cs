@@ -21,8 +21,8 @@ internal static class Scalars
         var kind => (kind switch
         {
             FieldKind.Int64 or FieldKind.SFixed64 => (long)bits,
-            FieldKind.SInt64 => ProtoReader.UnZigZag(bits),
-            FieldKind.SInt32 => ProtoReader.UnZigZag((uint)bits),
+            FieldKind.SInt64 => ProtoCursor.UnZigZag(bits),
+            FieldKind.SInt32 => ProtoCursor.UnZigZag((uint)bits),
             FieldKind.UInt32 or FieldKind.Fixed32 => (uint)bits,
             _ => (long)(int)bits,
         }).ToString(CultureInfo.InvariantCulture),

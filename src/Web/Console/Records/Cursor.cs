@@ -32,12 +32,12 @@ internal sealed class Cursor
     /// <summary>Each partition's <see cref="ScanRange.Top"/>; empty unless the pages show the latest values.</summary>
     public long[] Tops { get; init; } = [];
 
-    public static Cursor Parse(ConsoleCall call, string text, Uuid topicId, int partitions)
+    public static Cursor Parse(LongCursors cursors, string text, Uuid topicId, int partitions)
     {
         string[] parts = text.Split('.');
         try
         {
-            byte[] bytes = parts[0].StartsWith('~') ? call.State(static () => new LongCursors()).Find(parts[0]) : Base64Url.DecodeFromChars(parts[0]);
+            byte[] bytes = parts[0].StartsWith('~') ? cursors.Find(parts[0]) : Base64Url.DecodeFromChars(parts[0]);
             if (bytes.Length < 8 || BitConverter.ToInt32(bytes) != Check(bytes.AsSpan(4)))
             {
                 throw new FormatException();
@@ -66,7 +66,7 @@ internal sealed class Cursor
         }
     }
 
-    public string Format(ConsoleCall call, Uuid topicId)
+    public string Format(LongCursors cursors, Uuid topicId)
     {
         var stream = new MemoryStream();
         var output = new BinaryWriter(stream);
@@ -84,14 +84,14 @@ internal sealed class Cursor
 
         byte[] bytes = stream.ToArray();
         BitConverter.TryWriteBytes(bytes, Check(bytes.AsSpan(4)));
-        return bytes.Length <= MaxLength / 4 * 3 ? Base64Url.EncodeToString(bytes) : call.State(static () => new LongCursors()).Keep(bytes);
+        return bytes.Length <= MaxLength / 4 * 3 ? Base64Url.EncodeToString(bytes) : cursors.Keep(bytes);
     }
 
     private static int Check(ReadOnlySpan<byte> bytes) => (int)XxHash3.HashToUInt64(bytes);
 
     private static int Check(Uuid topicId) => Check(System.Text.Encoding.ASCII.GetBytes(topicId.ToString()));
 
-    private static ConsoleException Expired(string reason) => new(410, "CURSOR_EXPIRED", $"{reason} Start again without it.");
+    internal static ConsoleException Expired(string reason) => new(410, "CURSOR_EXPIRED", $"{reason} Start again without it.");
 
     /// <summary>Writes each position as its difference from the one before, because partitions tend to be alike. A difference of 0 is followed by its repeats.</summary>
     private static void WritePositions(BinaryWriter output, long[] positions)
@@ -131,41 +131,5 @@ internal sealed class Cursor
         }
 
         return positions;
-    }
-
-    /// <summary>The cursors of topics with thousands of partitions, under a hash of their content. They hold only offsets.</summary>
-    private sealed class LongCursors
-    {
-        private const int MaxBytes = 16 << 20;
-
-        private readonly Lock _lock = new();
-        private Dictionary<string, byte[]> _newer = [];
-        private Dictionary<string, byte[]> _older = [];
-        private int _newerBytes;
-
-        public string Keep(byte[] bytes)
-        {
-            string name = $"~{XxHash3.HashToUInt64(bytes):x}";
-            lock (_lock)
-            {
-                if (_newer.TryAdd(name, bytes) && (_newerBytes += bytes.Length) > MaxBytes / 2)
-                {
-                    (_older, _newer, _newerBytes) = (_newer, [], 0);
-                }
-            }
-
-            return name;
-        }
-
-        public byte[] Find(string name)
-        {
-            lock (_lock)
-            {
-                byte[] bytes = _newer.GetValueOrDefault(name) ?? _older.GetValueOrDefault(name)
-                    ?? throw Expired("A cursor of so many partitions is kept only by the broker that gave it, and only while it is in use.");
-                Keep(bytes);
-                return bytes;
-            }
-        }
     }
 }

@@ -47,7 +47,13 @@ internal sealed class LeaderLogs(
             return new LeaderLogs(call, topic, foreign: null, []);
         }
 
-        if (await call.Host.FindForeignLeaderAsync(leader) is not { } foreign)
+        (ForeignLeader? foreign, string? problem) = await call.Host.ProbeLeaderAsync(leader);
+        if (problem is not null)
+        {
+            throw ConsoleException.Unavailable(problem);
+        }
+
+        if (foreign is null)
         {
             return null;
         }

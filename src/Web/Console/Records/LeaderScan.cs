@@ -19,7 +19,7 @@ internal sealed class LeaderScan(int brokerId) : RowSource(brokerId)
     public List<ScanRange> Ranges { get; } = [];
 
     /// <summary>Answers <see cref="AskAsync"/>.</summary>
-    public static async Task AnswerAsync(ConsoleCall call)
+    public static async Task AnswerAsync(ConsoleCall call, ScanResources shared)
     {
         TopicImage topic = call.Topic(AclOperation.Read);
         var input = new BinaryReader(new MemoryStream(call.Body.ToArray()));
@@ -36,7 +36,11 @@ internal sealed class LeaderScan(int brokerId) : RowSource(brokerId)
         bool hasWork = Array.Exists(ranges, range => range.Left > 0);
         List<Row> rows = [];
         long? frontier = null;
-        await (hasWork ? Worker.Run(() => frontier = Read(call, topic, logs, query, ranges, rows)) : Task.CompletedTask);
+        if (hasWork)
+        {
+            frontier = await Worker.Compute(() => Read(call, shared, topic, logs, query, ranges, rows));
+        }
+
         var response = new MemoryStream(rows.Sum(row => row.Text.Length + 24) + (16 * ranges.Length) + 16);
         var output = new BinaryWriter(response);
         Array.ForEach(ranges, range => range.Write(output));
@@ -92,9 +96,9 @@ internal sealed class LeaderScan(int brokerId) : RowSource(brokerId)
         }
     }
 
-    private static long? Read(ConsoleCall call, TopicImage topic, LeaderLogs logs, ScanQuery query, ScanRange[] ranges, List<Row> rows)
+    private static long? Read(
+        ConsoleCall call, ScanResources shared, TopicImage topic, LeaderLogs logs, ScanQuery query, ScanRange[] ranges, List<Row> rows)
     {
-        ScanResources shared = call.State(static () => new ScanResources());
         using var scan = new Scan(query, new CallSchemas(call), shared.Turns, call.Host.Time, call.Aborted);
         LatestKeys? keys = query.IsLatest ? shared.KeysOf(topic.Id) : null;
         ScanRange[] open = Array.FindAll(ranges, range => range.Left > 0);

@@ -16,8 +16,9 @@ internal sealed class ListRequest
     private readonly RecordFilter _filter;
     private readonly HashSet<int>? _partitions;
 
-    public ListRequest(ConsoleCall call, TopicImage topic)
+    public ListRequest(ConsoleCall call, TopicImage topic, LongCursors cursors)
     {
+        Cursors = cursors;
         IsEvents = call.Accepts("text/event-stream");
         RowFormat format = IsEvents ? RowFormat.JsonLines : call.Query("format") switch
         {
@@ -48,8 +49,8 @@ internal sealed class ListRequest
 
         // A whole export is in the order that an import needs.
         bool isWhole = format != RowFormat.List && !Follows && call.Query("limit") is null;
-        Start = after is null ? StartOf(call, topic, times, isWhole ? "oldest" : "newest") : Cursor.Parse(call, after, topic.Id, topic.Partitions.Length);
-        Until = call.Query("until") is { } until ? Cursor.Parse(call, until, topic.Id, topic.Partitions.Length) : null;
+        Start = after is null ? StartOf(call, topic, times, isWhole ? "oldest" : "newest") : Cursor.Parse(cursors, after, topic.Id, topic.Partitions.Length);
+        Until = call.Query("until") is { } until ? Cursor.Parse(cursors, until, topic.Id, topic.Partitions.Length) : null;
         Query = new ScanQuery
         {
             Topic = topic.Name,
@@ -67,6 +68,8 @@ internal sealed class ListRequest
             throw ConsoleException.BadRequest("A stream follows the topic forward and has no end. Leave out order=newest, latest and until, and use a cursor that leads to newer records.");
         }
     }
+
+    public LongCursors Cursors { get; }
 
     public ScanQuery Query { get; }
 

@@ -19,7 +19,7 @@ internal static class OneRecord
         var rows = new RowWriter(new RecordText(new CallSchemas(call), topic.Name), ListRequest.FieldsOf(call), isDetail: true);
         using StoredRecord stored = await StoredRecord.LoadAsync(call, topic);
         Task reply = Task.CompletedTask;
-        await Worker.Run(() => reply = call.ReplyAsync(json =>
+        await Worker.Run(() => reply = JsonReply.SendAsync(call.Http.Response, 200, json =>
         {
             json.WriteString("topic", topic.Name);
             rows.Write(json, stored.Record, (int)call.PathNumber("partition"), stored.States, stored.DueMs);

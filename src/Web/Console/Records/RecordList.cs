@@ -13,10 +13,10 @@ internal static class RecordList
 
     private const int DefaultMs = 10_000;
 
-    public static async Task GetAsync(ConsoleCall call)
+    public static async Task GetAsync(ConsoleCall call, LongCursors cursors)
     {
         TopicImage topic = call.Topic(AclOperation.Read);
-        var request = new ListRequest(call, topic);
+        var request = new ListRequest(call, topic, cursors);
         var reader = new TopicScan(call, request, topic);
         if (request.IsSearch)
         {
@@ -41,23 +41,18 @@ internal static class RecordList
         }
         while (rows.Count < limit && bytes < MaxBytes && leftMs > 0 && reader.HasMore);
 
-        await call.ReplyAsync(json =>
-        {
-            json.WriteStartArray("records");
-            rows.ForEach(row => json.WriteRawValue(row.Text.Span, skipInputValidation: true));
-            json.WriteEndArray();
-            json.WriteString("after", reader.After().Format(call, topic.Id));
-            json.WriteString("before", reader.Before().Format(call, topic.Id));
-            json.WriteNumber("read", reader.Read);
-            json.WriteNumber("of", reader.Read + reader.Ranges.Sum(range => range.Left));
-            json.WriteBoolean("complete", reader.Ranges.All(range => range.Left == 0 && range.Problem is null));
-            json.WriteObjects("partitions", reader.Ranges.Where(range => range.IsResolved && range.Position != range.Start), range =>
-            {
-                json.WriteNumber("partition", range.Partition);
-                json.WriteNumber("from", Math.Min(range.Start, range.Position));
-                json.WriteNumber("to", Math.Max(range.Start, range.Position));
-            });
-            TopicScan.WriteMissing(json, reader.Ranges);
-        });
+        IEnumerable<PassedRange> passed = reader.Ranges
+            .Where(range => range.IsResolved && range.Position != range.Start)
+            .Select(each => new PassedRange(each.Partition, Math.Min(each.Start, each.Position), Math.Max(each.Start, each.Position)));
+        var page = new RecordPage(
+            new WrittenRows(rows),
+            After: reader.After().Format(cursors, topic.Id),
+            Before: reader.Before().Format(cursors, topic.Id),
+            Read: reader.Read,
+            Of: reader.Read + reader.Ranges.Sum(range => range.Left),
+            Complete: reader.Ranges.All(range => range.Left == 0 && range.Problem is null),
+            Partitions: [.. passed],
+            Missing: TopicScan.MissingOf(reader.Ranges));
+        await call.ReplyAsync(page, RecordJson.Default.RecordPage);
     }
 }

@@ -1,4 +1,5 @@
 using Compat.Web.Console.Api;
+using Compat.Web.Console.Records.Scanning;
 
 namespace Compat.Web.Console.Records;
 
@@ -10,7 +11,9 @@ internal static class RecordRoutes
 
     public static void Add(RouteTable routes)
     {
-        routes.Get(Records, RecordList.GetAsync);
+        var cursors = new LongCursors();
+        var scans = new ScanResources();
+        routes.Get(Records, call => RecordList.GetAsync(call, cursors));
         routes.Get(One, OneRecord.GetAsync);
         routes.Get(One + "/key", call => OneRecord.DownloadAsync(call, "key"));
         routes.Get(One + "/value", call => OneRecord.DownloadAsync(call, "value"));
@@ -18,7 +21,7 @@ internal static class RecordRoutes
         routes.Get("topics/{topic}/bounds", TopicBounds.GetAsync);
         routes.Post(Records, SendRoutes.SendAsync).MaxBodyBytes = SendRoutes.MaxBodyBytes;
         routes.Post(One + "/resend", SendRoutes.ResendAsync).MaxBodyBytes = SendRoutes.MaxBodyBytes;
-        routes.Get("topics/{topic}/" + LeaderScan.Route, LeaderScan.AnswerAsync).IsForBrokers = true;
+        routes.Get("topics/{topic}/" + LeaderScan.Route, call => LeaderScan.AnswerAsync(call, scans)).IsForBrokers = true;
         routes.Get("topics/{topic}/" + StoredRecord.Route + "/{partition}/{offset}", StoredRecord.AnswerAsync).IsForBrokers = true;
     }
 }

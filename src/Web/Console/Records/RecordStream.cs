@@ -132,7 +132,7 @@ internal sealed class RecordStream(ConsoleCall call, ListRequest request, TopicS
         }
 
         _moved.Clear();
-        return cursor.Format(call, reader.Topic.Id);
+        return cursor.Format(request.Cursors, reader.Topic.Id);
     }
 
     private void StartEvent(Row row, string? cursor)

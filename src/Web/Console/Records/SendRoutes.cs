@@ -18,15 +18,9 @@ internal static class SendRoutes
 
     public static Task SendAsync(ConsoleCall call)
     {
-        bool isCsv = call.Query("format") switch
-        {
-            null => call.Http.Request.ContentType?.StartsWith("text/csv", StringComparison.OrdinalIgnoreCase) ?? false,
-            "csv" => true,
-            "json" or "ndjson" or "jsonl" => false,
-            var other => throw ConsoleException.BadRequest($"format must be ndjson or csv, not {ConsoleException.Quote(other)}."),
-        };
+        RecordFormat format = FormatOf(call);
         TimeText times = ListRequest.TimesOf(call);
-        return new RecordImporter(call, call.Path("topic"), use => ReadBody(call, isCsv, times, use)).SendAsync();
+        return RecordImporter.SendAsync(call, call.Path("topic"), () => ReadBody(call, format, times));
     }
 
     public static async Task ResendAsync(ConsoleCall call)
@@ -36,20 +30,28 @@ internal static class SendRoutes
         RecordLine copy;
         using (StoredRecord stored = await StoredRecord.LoadAsync(call, source))
         {
-            copy = stored.States == RecordStates.Marker ? throw ConsoleException.BadRequest("This offset has a transaction's marker, which only the broker writes.") : Copy(stored.Record);
+            if (stored.States == RecordStates.Marker)
+            {
+                throw ConsoleException.BadRequest("This offset has a transaction's marker, which only the broker writes.");
+            }
+
+            copy = Copy(stored.Record);
         }
 
-        string topic = ReadChanges(call, times).Topic ?? source.Name;
-        await new RecordImporter(call, topic, use =>
+        string topic = RecordImporter.Check(() => ReadChanges(call, times)).Topic ?? source.Name;
+        await RecordImporter.SendAsync(call, topic, () =>
         {
             RecordLine record = ReadChanges(call, times);
-            bool isSameKey = !record.Key.IsGiven || (record.Key.Bytes is { } key ? copy.Key.Bytes is { } old && key.Span.SequenceEqual(old.Span) : copy.Key.Bytes is null);
-            record.Partition ??= topic == source.Name && isSameKey ? (int)call.PathNumber("partition") : null;
-            record.Headers ??= copy.Headers;
             Complete(record.Key, copy.Key);
             Complete(record.Value, copy.Value);
-            Convert(() => use(record));
-        }).SendAsync();
+            record.Headers ??= copy.Headers;
+            if (topic == source.Name && AreEqual(record.Key.Bytes, copy.Key.Bytes))
+            {
+                record.Partition ??= (int)call.PathNumber("partition");
+            }
+
+            return [record];
+        });
     }
 
     private static void Complete(LinePart part, LinePart stored)
@@ -57,7 +59,9 @@ internal static class SendRoutes
         if (!part.IsGiven)
         {
             // The stored bytes are serialized already.
-            (part.Bytes, part.Subject, part.SchemaId) = (stored.Bytes, null, null);
+            part.Bytes = stored.Bytes;
+            part.Subject = null;
+            part.SchemaId = null;
         }
     }
 
@@ -78,30 +82,37 @@ internal static class SendRoutes
     private static RecordLine ReadChanges(ConsoleCall call, TimeText times)
     {
         RecordLine? changes = null;
-        ReadBody(call, isCsv: false, times, record => changes = changes is null ? record : throw new LineException(record.Line, "The body must be one object with the changes."));
+        foreach (RecordLine record in ReadBody(call, RecordFormat.Json, times))
+        {
+            if (changes is not null)
+            {
+                throw new LineException(record.Line, "The body must be one object with the changes.");
+            }
+
+            changes = record;
+        }
+
         return changes ?? new RecordLine { Line = 1 };
     }
 
-    private static void ReadBody(ConsoleCall call, bool isCsv, TimeText times, Action<RecordLine> use) => Convert(() =>
+    private static IEnumerable<RecordLine> ReadBody(ConsoleCall call, RecordFormat format, TimeText times)
     {
         ArraySegment<byte> body = MemoryMarshal.TryGetArray(call.Body, out ArraySegment<byte> array) ? array : call.Body.ToArray();
-        var input = new MemoryStream(body.Array ?? [], body.Offset, body.Count, writable: false);
-        using RecordLineReader reader = isCsv ? new CsvLineReader(input, times) : new JsonLineReader(input, times);
-        while (reader.Read() is { } record)
-        {
-            use(record);
-        }
-    });
-
-    private static void Convert(Action read)
-    {
-        try
-        {
-            read();
-        }
-        catch (LineException e)
-        {
-            throw ConsoleException.Of(ErrorCode.InvalidRecord, $"{e.Message} Nothing was sent.");
-        }
+        return RecordFiles.Read(new MemoryStream(body.Array ?? [], body.Offset, body.Count, writable: false), format, times);
     }
+
+    private static RecordFormat FormatOf(ConsoleCall call)
+    {
+        if (call.Query("format") is { } name)
+        {
+            return RecordFiles.FormatNamed(name)
+                ?? throw ConsoleException.BadRequest($"format must be ndjson or csv, not {ConsoleException.Quote(name)}.");
+        }
+
+        bool isCsv = call.Http.Request.ContentType?.StartsWith("text/csv", StringComparison.OrdinalIgnoreCase) ?? false;
+        return isCsv ? RecordFormat.Csv : RecordFormat.Json;
+    }
+
+    private static bool AreEqual(ReadOnlyMemory<byte>? left, ReadOnlyMemory<byte>? right) =>
+        left.HasValue == right.HasValue && left.GetValueOrDefault().Span.SequenceEqual(right.GetValueOrDefault().Span);
 }

@@ -31,9 +31,9 @@ internal static class TopicBounds
         if (call.IsForwarded)
         {
             LeaderLogs logs = await LeaderLogs.OpenAsync(call, topic);
-            ReadOnlyMemory<byte> own = default;
-            await logs.RunAsync(() => own = JsonReply.ToBytes(json => WriteOwn(json, logs, topic, places)));
-            await call.Http.Response.Body.WriteAsync(own, call.Aborted);
+            Bounds? own = null;
+            await logs.RunAsync(() => own = ReadOwn(logs, topic, places));
+            await call.ReplyAsync(own!, RecordJson.Default.Bounds);
             return;
         }
 
@@ -44,82 +44,55 @@ internal static class TopicBounds
                 ?? LeaderLogs.AskAsync(call, partition.Leader, $"topics/{topic.Name}/bounds?offsets={string.Join(',', places)}");
         }
 
-        BrokerReply[] replies = Array.FindAll(await Task.WhenAll(leaders.Values), reply => reply.IsSuccess);
-        var found = new JsonElement[topic.Partitions.Length];
-        foreach (BrokerReply reply in replies)
+        BrokerReply[] replies = await Task.WhenAll(leaders.Values);
+        List<Bounds> parts = [.. replies.Where(reply => reply.IsSuccess).Select(reply => reply.Read(RecordJson.Default.Bounds))];
+        ILookup<int, PartitionBounds> found = parts.SelectMany(part => part.Partitions).ToLookup(each => each.Partition);
+        List<PartitionBounds> partitions = [];
+        List<ScanRange> missing = [];
+        for (int index = 0; index < topic.Partitions.Length; index++)
         {
-            foreach (JsonElement partition in reply.Json.GetProperty("partitions").EnumerateArray())
+            if (found[index].LastOrDefault() is { } bounds)
             {
-                if (partition.GetProperty("partition").GetInt32() is var index && index < found.Length)
-                {
-                    found[index] = partition;
-                }
+                partitions.Add(bounds);
+                continue;
             }
+
+            BrokerReply reply = await leaders[topic.Partitions[index].Leader];
+            missing.Add(new ScanRange(index) { Problem = reply.Problem ?? "The leader cannot read the partition at the moment." });
         }
 
-        await call.ReplyAsync(json =>
-        {
-            List<ScanRange> missing = [];
-            json.WriteStartArray("partitions");
-            for (int index = 0; index < found.Length; index++)
-            {
-                if (found[index].ValueKind == JsonValueKind.Undefined)
-                {
-                    missing.Add(new ScanRange(index) { Problem = leaders[topic.Partitions[index].Leader].Result.Problem ?? "The leader cannot read the partition at the moment." });
-                }
-                else
-                {
-                    found[index].WriteTo(json);
-                }
-            }
-
-            json.WriteEndArray();
-            json.WriteStartArray("offsets");
-            foreach (BrokerReply reply in replies)
-            {
-                foreach (JsonElement offset in reply.Json.GetProperty("offsets").EnumerateArray())
-                {
-                    offset.WriteTo(json);
-                }
-            }
-
-            json.WriteEndArray();
-            TopicScan.WriteMissing(json, missing);
-        });
+        var all = new Bounds(partitions, [.. parts.SelectMany(part => part.Offsets)], TopicScan.MissingOf(missing));
+        await call.ReplyAsync(all, RecordJson.Default.Bounds);
     }
 
-    private static void WriteOwn(Utf8JsonWriter json, LeaderLogs leader, TopicImage topic, string[] places)
+    private static Bounds ReadOwn(LeaderLogs leader, TopicImage topic, string[] places)
     {
         try
         {
             var logs = new IRecordLog?[topic.Partitions.Length];
-            json.WriteStartArray("partitions");
+            List<PartitionBounds> partitions = [];
             for (int partition = 0; partition < logs.Length; partition++)
             {
                 if (leader.Find(partition) is { } log)
                 {
                     logs[partition] = log;
-                    WritePartition(json, partition, log);
+                    partitions.Add(ReadPartition(partition, log));
                 }
             }
 
-            json.WriteEndArray();
-            json.WriteStartArray("offsets");
+            List<OffsetState> offsets = [];
             foreach (string place in places)
             {
                 int partition = ListRequest.PlaceOf(topic, place, out long offset);
                 if (logs[partition] is { } log && BatchBuffer.HeaderAt(log, Math.Max(offset, log.LogStartOffset)) is { } batch)
                 {
-                    json.WriteStartObject();
-                    json.WriteNumber("partition", partition);
-                    json.WriteNumber("offset", offset);
-                    json.WriteNumber("timestamp", TimeOf(batch, offset));
-                    RowWriter.WriteState(json, log.StatesOf(batch), log.DueMsOf(batch));
-                    json.WriteEndObject();
+                    RecordStates states = log.StatesOf(batch);
+                    long? dueAt = states.HasFlag(RecordStates.NotDue) ? log.DueMsOf(batch) : null;
+                    offsets.Add(new OffsetState(partition, offset, TimeOf(batch, offset), LogVisibility.NameOf(states), dueAt));
                 }
             }
 
-            json.WriteEndArray();
+            return new Bounds(partitions, offsets, Missing: []);
         }
         catch (Exception e) when (e is IOException or ObjectDisposedException)
         {
@@ -127,47 +100,31 @@ internal static class TopicBounds
         }
     }
 
-    private static void WritePartition(Utf8JsonWriter json, int partition, IRecordLog log)
+    private static PartitionBounds ReadPartition(int partition, IRecordLog log)
     {
         LogLimits limits = log.Limits;
-        long start = log.LogStartOffset, end = limits.EndOffset;
-        json.WriteStartObject();
-        json.WriteNumber("partition", partition);
-        json.WriteNumber("start", start);
-        json.WriteNumber("end", end);
-        json.WriteNumber("highWatermark", limits.HighWatermark);
-        json.WriteNumber("stable", limits.StableOffset);
-        json.WriteNumber("due", limits.DueOffset);
-        if (start < end)
-        {
-            json.WriteNumber("firstTime", TimeAt(log, start));
-            json.WriteNumber("lastTime", TimeAt(log, end - 1));
-        }
-
-        json.WriteStartArray("hidden");
+        long start = log.LogStartOffset;
+        long end = limits.EndOffset;
+        long? firstTime = start < end ? TimeAt(log, start) : null;
+        long? lastTime = start < end ? TimeAt(log, end - 1) : null;
+        List<HiddenRange> hidden = [];
         List<AbortedTransaction> aborted = log.AbortedTransactions(Math.Max(start, end - AbortedWindow), end);
         for (int index = Math.Max(0, aborted.Count - MaxAborted); index < aborted.Count; index++)
         {
-            WriteHidden(RecordStates.Aborted, Math.Max(start, aborted[index].FirstOffset), aborted[index].LastOffset);
+            AddHidden(RecordStates.Aborted, Math.Max(start, aborted[index].FirstOffset), aborted[index].LastOffset);
         }
 
-        WriteHidden(RecordStates.InOpenTransaction, Math.Max(start, limits.StableOffset), limits.HighWatermark);
-        WriteHidden(RecordStates.NotDue, limits.DueOffset, limits.HighWatermark);
-        WriteHidden(RecordStates.NotReplicated, limits.HighWatermark, end);
-        json.WriteEndArray();
-        json.WriteEndObject();
+        AddHidden(RecordStates.InOpenTransaction, Math.Max(start, limits.StableOffset), limits.HighWatermark);
+        AddHidden(RecordStates.NotDue, limits.DueOffset, limits.HighWatermark);
+        AddHidden(RecordStates.NotReplicated, limits.HighWatermark, end);
+        return new PartitionBounds(
+            partition, start, end, limits.HighWatermark, limits.StableOffset, limits.DueOffset, firstTime, lastTime, hidden);
 
-        void WriteHidden(RecordStates state, long from, long to)
+        void AddHidden(RecordStates state, long from, long to)
         {
             if (from < to)
             {
-                json.WriteStartObject();
-                json.WriteString("state", LogVisibility.NameOf(state));
-                json.WriteNumber("from", from);
-                json.WriteNumber("to", to);
-                json.WriteNumber("fromTime", TimeAt(log, from));
-                json.WriteNumber("toTime", TimeAt(log, to - 1));
-                json.WriteEndObject();
+                hidden.Add(new HiddenRange(LogVisibility.NameOf(state)!, from, to, TimeAt(log, from), TimeAt(log, to - 1)));
             }
         }
     }

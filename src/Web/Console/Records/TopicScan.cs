@@ -26,15 +26,13 @@ internal sealed class TopicScan(ConsoleCall call, ListRequest request, TopicImag
 
     public long Read => request.Start.Read + Ranges.Sum(range => range.IsResolved ? Math.Abs(range.Position - range.Start) : 0);
 
-    /// <summary>Writes the member <c>missing</c>: the partitions that share each problem.</summary>
-    public static void WriteMissing(Utf8JsonWriter json, IEnumerable<ScanRange> ranges)
-    {
-        json.WriteObjects("missing", ranges.Where(range => range.Problem is not null).GroupBy(range => range.Problem!), alike =>
-        {
-            json.WriteNumbers("partitions", alike.Select(range => range.Partition));
-            json.WriteString("message", alike.Key);
-        });
-    }
+    /// <summary>The partitions that share each problem.</summary>
+    public static List<MissingPartitions> MissingOf(IEnumerable<ScanRange> ranges) =>
+    [
+        .. ranges.Where(range => range.Problem is not null)
+            .GroupBy(range => range.Problem!, range => range.Partition)
+            .Select(alike => new MissingPartitions([.. alike], alike.Key)),
+    ];
 
     /// <summary>Reads one round. It may find no rows although offsets are left.</summary>
     public async Task<List<Row>> NextAsync(int maxRows, int maxBytes, long maxMs = RoundMs)

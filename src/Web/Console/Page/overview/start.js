@@ -4,7 +4,7 @@ import {
     Button, Field, formatTime, html, InlineError, mayWrite, path, refresh, route, Section, send, setQuery, Status, usePoll, useState,
 } from '../ui/index.js';
 
-/** @import { RecordPage, Sent } from '../records/api.js' */
+/** @import { RecordPage, SendReply as Sent } from '../records/json.js' */
 
 const SHOWN_RECORDS = 5;
 

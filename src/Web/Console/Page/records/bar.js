@@ -1,13 +1,13 @@
 import { formatIso, formatWhen, get, html, path, plural, setQuery, useEffect, usePoll, useRepeat, useState } from '../ui/index.js';
 import { isTime, NOWHERE, placeOf } from './view.js';
 
-/** @typedef {import('./api.js').Bounds} Bounds */
+/** @typedef {import('./json.js').Bounds} Bounds */
 /** @typedef {{id: string, lag: number | null, places: {partition: number, offset: number}[]}} Reader */
 /** @typedef {{groups: {id: string, topics: {name: string, lag: number | null, offsets?: Reader['places']}[]}[]}} Groups */
 
 const STEPS = 500, DRAG_MS = 120, MOST_READERS = 4, MOST_PLACES = 50, MOST_RANGES = 40;
 
-/** @type {Record<import('./api.js').State, string>} */
+/** @type {Record<import('./record.js').State, string>} */
 export const STATES = {
     marker: 'marker', aborted: 'aborted', 'not-replicated': 'not replicated', 'open-transaction': 'open transaction',
     'behind-open-transaction': 'behind an open transaction', 'not-due': 'not due', 'behind-not-due': 'behind one not due',

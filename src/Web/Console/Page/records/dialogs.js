@@ -6,7 +6,7 @@ import { isJson, line } from './text.js';
 import { addressOf, MOST_COLUMNS, NOWHERE, recordsPath, splitColumns } from './view.js';
 
 /** @typedef {import('./view.js').View} View */
-/** @typedef {import('./api.js').Row} Row */
+/** @typedef {import('./record.js').Row} Row */
 
 const MOST_SUGGESTIONS = 60, DEEPEST_SUGGESTION = 3;
 
@@ -131,7 +131,7 @@ export function ExportDialog({ view: { topic, scope, begin, isPast, isOldest, si
         <//>`;
 }
 
-/** @param {{topic: string, onClose: () => void, onDone: (sent: import('./api.js').Sent) => void}} props */
+/** @param {{topic: string, onClose: () => void, onDone: (sent: import('./json.js').SendReply) => void}} props */
 export function ImportDialog({ topic, onClose, onDone }) {
     const [file, setFile] = useState(/** @type {File | undefined} */ (undefined));
     const [keepsPartitions, setKeepsPartitions] = useState(true);

@@ -1,9 +1,9 @@
 import { ApiError, get } from '../ui/index.js';
 import { placeOf, recordsPath } from './view.js';
 
-/** @typedef {import('./api.js').RecordPage} RecordPage */
+/** @typedef {import('./json.js').RecordPage} RecordPage */
 /** @typedef {{rank: number, after: string, left: number}} Edge The end of one answer, where the list can be cut and continued. */
-/** @typedef {import('./api.js').Row & {edge: Edge}} Entry */
+/** @typedef {import('./record.js').Row & {edge: Edge}} Entry */
 /** @typedef {{id: number, after: string, until: string, left: number, edge: Edge}} Gap Offsets that a live request left out. */
 /** @typedef {Entry | Gap} Item */
 
@@ -40,7 +40,7 @@ export class Feed {
         this.spentMs = 0;
         /** @type {Map<number, {from: number, to: number}>} The offsets passed, by partition. */
         this.passed = new Map();
-        /** @type {import('./api.js').Missing[]} */
+        /** @type {import('./json.js').MissingPartitions[]} */
         this.missing = [];
         /** @type {ApiError | undefined} */
         this.error = undefined;
@@ -169,7 +169,7 @@ export class Feed {
 
     /**
      * Takes over the current states of rows, and drops the rows of deleted records.
-     * @param {import('./api.js').Bounds} bounds
+     * @param {import('./json.js').Bounds} bounds
      */
     update(bounds) {
         const states = new Map(bounds.offsets.map(state => [placeOf(state), state]));
@@ -232,7 +232,7 @@ export class Feed {
     }
 }
 
-/** @param {import('./api.js').RowState} row */
+/** @param {import('./record.js').RowState} row */
 export const mayChange = ({ state }) => state !== undefined && state !== 'marker' && state !== 'aborted';
 
 /**

@@ -16,7 +16,7 @@ import { addressOf, placeOf, recordsPath } from './view.js';
 
 /** @typedef {import('./feed.js').Item} Item */
 /** @typedef {import('./feed.js').Entry} Entry */
-/** @typedef {import('./api.js').Sent} Sent */
+/** @typedef {import('./json.js').SendReply} Sent */
 
 const ROWS_AHEAD = 60;
 

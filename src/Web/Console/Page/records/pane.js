@@ -7,7 +7,7 @@ import { Dump, PartText, PartTools } from './payload.js';
 import { isJson, line } from './text.js';
 import { addressOf, NOWHERE, placeOf, recordsPath } from './view.js';
 
-/** @typedef {import('./api.js').RecordDetail} RecordDetail */
+/** @typedef {import('./record.js').RecordDetail} RecordDetail */
 /** @typedef {import('./payload.js').Part} Part */
 
 const SHOWN_HEADERS = 50, SHORT_TEXT = 400;

@@ -1,7 +1,7 @@
 import { apiUrl, Button, copy, fetchApi, formatBytes, formatCount, html, InlineError, Notice, useMemo, useRepeat, useState } from '../ui/index.js';
 import { hexOf, indent, isDecoded, isJson, note, spaced, startOf, visible } from './text.js';
 
-/** @typedef {import('./api.js').Payload} Payload */
+/** @typedef {import('./record.js').Payload} Payload */
 /** @typedef {{payload: Payload | null, path: string}} Part A key, value or header, and the API path of its bytes. */
 
 const SHOWN_CHARACTERS = 16_384, DUMP_BYTES = 2048, DUMP_WIDTH = 8, MOST_COPIED_BYTES = 32 << 20;

@@ -3,9 +3,9 @@ import { useRecord } from './pane.js';
 import { isDecoded, spaced } from './text.js';
 import { placeOf, recordsPath } from './view.js';
 
-/** @typedef {import('./api.js').Payload} Payload */
-/** @typedef {import('./api.js').RecordDetail} RecordDetail */
-/** @typedef {import('./api.js').Sent} Sent */
+/** @typedef {import('./record.js').Payload} Payload */
+/** @typedef {import('./record.js').RecordDetail} RecordDetail */
+/** @typedef {import('./json.js').SendReply} Sent */
 /** @typedef {{form: string, text: string, subject?: string, schemaId?: string, isChanged?: boolean, size?: number}} Draft `size` is that of an original that is too long to edit. */
 
 const MOST_EDITED_HEADERS = 50;
@@ -25,7 +25,7 @@ function draftOf(payload) {
 /**
  * @param {Draft} draft
  * @param {string} what
- * @returns {import('./api.js').Bytes}
+ * @returns {import('./record.js').Bytes}
  */
 function bytesOf({ form, text }, what) {
     if (form !== 'hex') return form === 'null' ? null : text;
@@ -62,7 +62,7 @@ export function ResendDialog({ place, ...rest }) {
 
 /**
  * The form for a record. With an original, the request names only what was changed, and the broker copies the rest exactly.
- * @param {{topic: string, original?: RecordDetail, like?: import('./api.js').Row, onClose: () => void, onDone: (sent: Sent) => void}} props `like` suggests the formats.
+ * @param {{topic: string, original?: RecordDetail, like?: import('./record.js').Row, onClose: () => void, onDone: (sent: Sent) => void}} props `like` suggests the formats.
  */
 export function SendDialog({ topic, original, like, onClose, onDone }) {
     /** @type {(name: 'key' | 'value', form: string) => Draft} */

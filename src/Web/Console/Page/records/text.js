@@ -1,6 +1,6 @@
 import { html } from '../ui/index.js';
 
-/** @typedef {import('./api.js').Payload} Payload */
+/** @typedef {import('./record.js').Payload} Payload */
 
 const MOST_INDENT = 20;
 

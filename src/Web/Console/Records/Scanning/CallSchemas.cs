@@ -49,5 +49,9 @@ internal sealed class CallSchemas(ConsoleCall call) : ISchemaLookup, IRegistryCo
 /// <summary>Runs work that blocks or takes long on a thread of its own, so that the pool's threads stay free for Kafka's requests.</summary>
 internal static class Worker
 {
-    public static Task Run(Action work) => Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously, TaskScheduler.Default);
+    private const TaskCreationOptions OwnThread = TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously;
+
+    public static Task Run(Action work) => Task.Factory.StartNew(work, CancellationToken.None, OwnThread, TaskScheduler.Default);
+
+    public static Task<T> Compute<T>(Func<T> work) => Task.Factory.StartNew(work, CancellationToken.None, OwnThread, TaskScheduler.Default);
 }

@@ -27,7 +27,7 @@ internal sealed class RowWriter(RecordText text, string fields, bool isDetail = 
 
     public static Utf8JsonWriter CreateJson(IBufferWriter<byte> output) => new(output, new JsonWriterOptions { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, SkipValidation = true });
 
-    public static void WriteState(Utf8JsonWriter json, RecordStates states, long dueMs)
+    private static void WriteState(Utf8JsonWriter json, RecordStates states, long dueMs)
     {
         if (LogVisibility.NameOf(states) is { } state)
         {

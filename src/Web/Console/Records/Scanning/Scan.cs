@@ -61,7 +61,7 @@ internal sealed class Scan : IDisposable
         text.Reset();
         lines.Write(output, record, partition, LogVisibility.NameOf(states), Decoded(text.Key, record), Decoded(text.Value, record));
 
-        ReadOnlySpan<byte> Decoded(PayloadText payload, in Record record) => lines is JsonLineWriter && payload.Of(record) is var json && payload.Type is not null ? json : default;
+        DecodedPayload Decoded(PayloadText payload, in Record record) => lines is JsonLineWriter ? payload.Decoded(record) : default;
     }
 
     public bool Matches(in Record record)

@@ -2,6 +2,7 @@ using System.Text;
 using Compat.Brokers.Clients;
 using Compat.Log.Configuration;
 using Compat.Operations.Records;
+using Compat.Operations.Sending;
 using Compat.Replication.Metadata;
 using Compat.Web.Console.Api;
 using Compat.Wire;
@@ -51,20 +52,32 @@ internal sealed class SendPlan
 
     public int Partitions { get; private set; }
 
-    public long Count { get; private set; }
+    public string Sentence(ImportPlan plan)
+    {
+        string records = Wording.Count(plan.Count, "record");
+        string sentence = CreatesTopic
+            ? $"Create the topic {Topic} with {Wording.Count(Partitions, "partition")}, and send {records} to it."
+            : $"Send {records} to {Topic}.";
+        if (plan.Count == 1 && _first!.Value.Bytes is null && _config.CleanupCompact)
+        {
+            sentence += " It has no value, so it deletes its key.";
+        }
 
-    public long Skipped { get; set; }
+        if (plan.Skipped > 0)
+        {
+            sentence += $" Leave out {Wording.Count(plan.Skipped, "aborted record")}.";
+        }
 
-    public long LargestBytes { get; private set; }
+        bool expires = _config is { CleanupDelete: true, RetentionMs: >= 0, MessageTimestampType: TimestampType.CreateTime };
+        if (expires && _nowMs - _oldestMs > _config.RetentionMs)
+        {
+            sentence += " Some timestamps are older than the topic's retention.ms, so these records may be deleted soon.";
+        }
 
-    public string Sentence => (CreatesTopic ? $"Create the topic {Topic} with {Wording.Count(Partitions, "partition")}, and send {Wording.Count(Count, "record")} to it." : $"Send {Wording.Count(Count, "record")} to {Topic}.")
-        + (Count == 1 && _first!.Value.Bytes is null && _config.CleanupCompact ? " It has no value, so it deletes its key." : "")
-        + (Skipped > 0 ? $" Leave out {Wording.Count(Skipped, "aborted record")}." : "")
-        + (_config is { CleanupDelete: true, RetentionMs: >= 0, MessageTimestampType: TimestampType.CreateTime } && _nowMs - _oldestMs > _config.RetentionMs
-            ? " Some timestamps are older than the topic's retention.ms, so these records may be deleted soon."
-            : "");
+        return sentence;
+    }
 
-    /// <summary>Counts a record, or throws the error that the broker would return for it.</summary>
+    /// <summary>Notes a record, or throws the error that the broker would return for it.</summary>
     public void Add(RecordLine record)
     {
         if (record.Partition >= (CreatesTopic ? Math.Max(Partitions, MaxCreatedPartitions) : Partitions))
@@ -94,14 +107,15 @@ internal sealed class SendPlan
             _oldestMs = Math.Min(_oldestMs, timestamp);
         }
 
-        (Partitions, LargestBytes, Count) = (Math.Max(Partitions, (record.Partition ?? 0) + 1), Math.Max(LargestBytes, size), Count + 1);
+        Partitions = Math.Max(Partitions, (record.Partition ?? 0) + 1);
         _first ??= record;
     }
 
     /// <summary>The words of <c>compat send</c>; null if it cannot send the same.</summary>
-    public List<string>? Command(string bootstrap)
+    public List<string>? Command(ImportPlan plan, string bootstrap)
     {
-        if (Count != 1 || LargestBytes > MaxCommandBytes || _first is not { Timestamp: null } record || (record.Key.Bytes ?? record.Value.Bytes) is null)
+        bool isOneShortRecord = plan is { Count: 1, LargestBytes: <= MaxCommandBytes };
+        if (!isOneShortRecord || _first is not { Timestamp: null } record || (record.Key.Bytes ?? record.Value.Bytes) is null)
         {
             return null;
         }

@@ -1,12 +1,22 @@
 using System.Text;
 
-namespace Compat.Tools.Producing;
+namespace Compat.Operations.Records;
+
+/// <summary>What an input may hold.</summary>
+public enum InputKind
+{
+    /// <summary>Binary data can begin like a byte order mark, so a mark counts only if the first line is text in its encoding.</summary>
+    TextOrBinary,
+
+    /// <summary>Text that begins with an ASCII character, so UTF-16 shows even without a mark.</summary>
+    Text,
+}
 
 /// <summary>
-/// Converts text that begins with a byte order mark, as Windows saves it, to UTF-8 without the mark. Any other input passes unchanged.
-/// Binary data can begin with the same bytes, so a mark counts only if the first line is text in its encoding.
+/// Converts text that begins with a byte order mark, as Windows saves it, to UTF-8 without the mark. Any other input passes unchanged. The
+/// input stays open.
 /// </summary>
-internal sealed class MarkedTextStream(Stream input) : Stream
+public sealed class MarkedTextStream(Stream input, InputKind kind = InputKind.TextOrBinary) : Stream
 {
     private const int ChunkBytes = 64 * 1024;
 
@@ -26,20 +36,26 @@ internal sealed class MarkedTextStream(Stream input) : Stream
     private Decoder? _decoder;
     private ReadOnlyMemory<byte> _ready;
 
+    /// <inheritdoc/>
     public override bool CanRead => true;
 
+    /// <inheritdoc/>
     public override bool CanSeek => false;
 
+    /// <inheritdoc/>
     public override bool CanWrite => false;
 
+    /// <inheritdoc/>
     public override long Length => throw new NotSupportedException();
 
+    /// <inheritdoc/>
     public override long Position
     {
         get => throw new NotSupportedException();
         set => throw new NotSupportedException();
     }
 
+    /// <inheritdoc/>
     /// <exception cref="InvalidDataException">The input began as UTF-16 or UTF-32 and continues as something else.</exception>
     public override int Read(byte[] buffer, int offset, int count)
     {
@@ -67,23 +83,33 @@ internal sealed class MarkedTextStream(Stream input) : Stream
         return taken;
     }
 
+    /// <inheritdoc/>
     public override void Flush()
     {
     }
 
+    /// <inheritdoc/>
     public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
 
+    /// <inheritdoc/>
     public override void SetLength(long value) => throw new NotSupportedException();
 
+    /// <inheritdoc/>
     public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 
     private void ReadStart()
     {
-        Encoding? marked = Array.Find(Encodings, encoding => HasMark(encoding) && HasText(encoding));
-        _ready = _chunk.AsMemory((marked?.Preamble.Length ?? 0).._length);
-        if (marked is not (null or UTF8Encoding))
+        Encoding? encoding = Array.Find(Encodings, each => HasMark(each) && (kind == InputKind.Text || HasText(each)));
+        int markBytes = encoding?.Preamble.Length ?? 0;
+        if (encoding is null && kind == InputKind.Text && Fill(2) && _chunk is [0, not 0, ..] or [not 0, 0, ..])
         {
-            _decoder = marked.GetDecoder();
+            encoding = new UnicodeEncoding(bigEndian: _chunk[0] == 0, byteOrderMark: false, throwOnInvalidBytes: true);
+        }
+
+        _ready = _chunk.AsMemory(markBytes.._length);
+        if (encoding is not (null or UTF8Encoding))
+        {
+            _decoder = encoding.GetDecoder();
             _ready = ToUtf8(_ready.Span);
         }
     }

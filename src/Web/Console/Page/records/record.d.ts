@@ -1,4 +1,5 @@
-// The JSON of the records routes, below api/v1/. Offsets are numbers, because no log reaches 2^53. Payloads are always strings.
+// Kafka records as RowWriter.cs writes them and JsonLineParser.cs reads them. The other replies are in json.d.ts.
+// Offsets are numbers, because no log reaches 2^53. Payloads are always strings.
 
 /** Query of `GET topics/T/records`. Repeat all parameters but `from` and `order` with a cursor. */
 export interface ListQuery {
@@ -31,30 +32,6 @@ export interface ListQuery {
   format?: 'ndjson' | 'csv';
   /** The zone of exported times: `Europe/Berlin` or `+02:00`; UTC by default. */
   zone?: string;
-}
-
-export interface RecordPage {
-  /** In the order of reading. */
-  records: Row[];
-  /** Continues in the same order. */
-  after: string;
-  /** Goes the other way from where this page began. Its rows come in the opposite order, nearest first. */
-  before: string;
-  /** The offsets passed since the first page, with or without a hit. */
-  read: number;
-  /** `read` plus the offsets that are left. */
-  of: number;
-  /** Nothing is left, and no partition is missing. */
-  complete: boolean;
-  /** The offsets that this page passed, from `from` to below `to`. Partitions without any are left out. */
-  partitions: { partition: number; from: number; to: number }[];
-  missing: Missing[];
-}
-
-/** Partitions that could not be read. Cursors keep their positions. */
-export interface Missing {
-  partitions: number[];
-  message: string;
 }
 
 export type State = 'marker' | 'aborted' | 'not-replicated' | 'open-transaction' | 'behind-open-transaction' | 'not-due' | 'behind-not-due';
@@ -110,30 +87,6 @@ export interface RecordDetail extends Row {
   batch: { firstOffset: number; records: number; bytes: number; compression: string; leaderEpoch: number; transactional: boolean; producerId: string | null; producerEpoch: number };
 }
 
-/** `GET topics/T/bounds?offsets=P:O,P:O`: cheap enough to poll. It reads only batch headers, so its times are those of batches. */
-export interface Bounds {
-  partitions: PartitionBounds[];
-  /** For each of up to 500 `offsets` that has a batch at or after it: the states of shown rows, and the times of groups' positions. */
-  offsets: (RowState & { partition: number; offset: number; timestamp: number })[];
-  missing: Missing[];
-}
-
-export interface PartitionBounds {
-  partition: number;
-  start: number;
-  end: number;
-  highWatermark: number;
-  /** The last stable offset. */
-  stable: number;
-  /** The first offset that is not due; the high watermark if all are. */
-  due: number;
-  /** Absent in an empty partition. */
-  firstTime?: number;
-  lastTime?: number;
-  /** The end that read_committed consumers cannot read yet, and up to 10 of the latest aborted transactions. `to` is exclusive. */
-  hidden: { state: State; from: number; to: number; fromTime: number; toTime: number }[];
-}
-
 /** Text, null, or bytes. Scripts may also give any other JSON value, which is sent as written. */
 export type Bytes = string | null | { base64: string };
 
@@ -164,16 +117,4 @@ export interface NewRecord {
  */
 export interface Resend extends NewRecord {
   topic?: string;
-}
-
-export interface Sent {
-  plan: string;
-  /** In a dry run, if a tool can do the same. */
-  command?: string;
-  topic: string;
-  count: number;
-  /** Lines with the state `aborted` or `marker`, which are not sent. */
-  skipped: number;
-  /** The first 1,000, in the order of the input. Absent in a dry run. */
-  records?: { partition: number; offset: number }[];
 }

@@ -1,7 +1,7 @@
 using System.Text;
-using Compat.Tools.Producing;
+using Compat.Operations.Records;
 
-namespace Compat.Tools.Tests;
+namespace Compat.Operations.Tests;
 
 public sealed class LineReaderTests
 {

@@ -1,11 +1,11 @@
-namespace Compat.Tools.Producing;
+namespace Compat.Operations.Records;
 
 /// <summary>Splits a stream into lines at LF, CR LF or CR, without decoding or copying them. The last line needs no end.</summary>
 /// <param name="input">The stream.</param>
 /// <param name="maxLineBytes">Longer lines are only counted, so that memory stays bounded.</param>
 /// <param name="onLine">Receives each line, which is valid only during the call. It may block.</param>
 /// <param name="onTooLong">Receives the length of a line above the limit.</param>
-internal sealed class LineReader(Stream input, int maxLineBytes, Action<ReadOnlyMemory<byte>> onLine, Action<long> onTooLong)
+public sealed class LineReader(Stream input, int maxLineBytes, Action<ReadOnlyMemory<byte>> onLine, Action<long> onTooLong)
 {
     private const int ChunkBytes = 256 * 1024;
 
@@ -19,17 +19,20 @@ internal sealed class LineReader(Stream input, int maxLineBytes, Action<ReadOnly
     public async Task ReadAsync(CancellationToken cancellation)
     {
         // A read from a console or pipe blocks and cannot be cancelled, so it gets a thread that may be left behind.
-        Task reading = Task.Factory.StartNew(() => Read(cancellation), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        Task reading = RunOnThread(() => Read(cancellation));
         try
         {
             await reading.WaitAsync(cancellation);
         }
         catch (OperationCanceledException)
         {
-            await Task.Factory.StartNew(() => _splitting.EnterScope().Dispose(), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+            await RunOnThread(() => _splitting.EnterScope().Dispose());
             throw;
         }
     }
+
+    private static Task RunOnThread(Action work) =>
+        Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
     private void Read(CancellationToken cancellation)
     {
@@ -54,7 +57,8 @@ internal sealed class LineReader(Stream input, int maxLineBytes, Action<ReadOnly
     private void Split(int end)
     {
         int start = 0;
-        for (int scanned = _pending; _buffer.AsSpan(scanned..end).IndexOfAny((byte)'\n', (byte)'\r') is >= 0 and var found; scanned = start)
+        int scanned = _pending;
+        while (_buffer.AsSpan(scanned..end).IndexOfAny((byte)'\n', (byte)'\r') is >= 0 and var found)
         {
             int lineEnd = scanned + found;
             if (!(_endedWithReturn && lineEnd == start && _dropped == 0 && _buffer[lineEnd] == '\n'))
@@ -62,13 +66,16 @@ internal sealed class LineReader(Stream input, int maxLineBytes, Action<ReadOnly
                 Emit(start, lineEnd - start);
             }
 
-            (_endedWithReturn, start) = (_buffer[lineEnd] == '\r', lineEnd + 1);
+            _endedWithReturn = _buffer[lineEnd] == '\r';
+            start = lineEnd + 1;
+            scanned = start;
         }
 
         _pending = end - start;
         if (_pending > maxLineBytes)
         {
-            (_dropped, _pending) = (_dropped + _pending, 0);
+            _dropped += _pending;
+            _pending = 0;
         }
         else if (start > 0)
         {

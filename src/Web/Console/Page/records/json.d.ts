@@ -1,0 +1,72 @@
+// Generated from the C# records. To update it, run PageTypesTests with UPDATE_PAGE_TYPES=1.
+
+export interface Bounds {
+    partitions: PartitionBounds[];
+    offsets: OffsetState[];
+    missing: MissingPartitions[];
+}
+
+export interface HiddenRange {
+    state: import('./record.js').State;
+    from: number;
+    to: number;
+    fromTime: number;
+    toTime: number;
+}
+
+export interface MissingPartitions {
+    partitions: number[];
+    message: string;
+}
+
+export interface OffsetState {
+    partition: number;
+    offset: number;
+    timestamp: number;
+    state?: import('./record.js').State;
+    dueAt?: number;
+}
+
+export interface PartitionBounds {
+    partition: number;
+    start: number;
+    end: number;
+    highWatermark: number;
+    stable: number;
+    due: number;
+    firstTime?: number;
+    lastTime?: number;
+    hidden: HiddenRange[];
+}
+
+export interface PassedRange {
+    partition: number;
+    from: number;
+    to: number;
+}
+
+export interface RecordPage {
+    records: import('./record.js').Row[];
+    after: string;
+    before: string;
+    read: number;
+    of: number;
+    complete: boolean;
+    partitions: PassedRange[];
+    missing: MissingPartitions[];
+}
+
+export interface RecordPlace {
+    partition: number;
+    offset: number;
+}
+
+export interface SendReply {
+    dryRun: boolean;
+    plan: string;
+    command: string | null;
+    topic: string;
+    count: number;
+    skipped: number;
+    records?: RecordPlace[];
+}
