@@ -10,8 +10,6 @@ namespace Compat.Web.Console.Api;
 /// <param name="problem">Why the broker did not answer; null if it did.</param>
 internal sealed class BrokerReply(int brokerId, int status, ReadOnlyMemory<byte> body, string? problem)
 {
-    private JsonDocument? _document;
-
     public int BrokerId => brokerId;
 
     public int Status => status;
@@ -22,11 +20,6 @@ internal sealed class BrokerReply(int brokerId, int status, ReadOnlyMemory<byte>
 
     /// <summary>A sentence that says why the broker did not answer; null if it did.</summary>
     public string? Problem => problem;
-
-    /// <summary>The body of a successful response. Otherwise it throws the broker's error, or status 503.</summary>
-    public JsonElement Json => IsSuccess ? Parsed : throw ToException();
-
-    private JsonElement Parsed => (_document ??= JsonDocument.Parse(body, new JsonDocumentOptions { MaxDepth = 1000 })).RootElement;
 
     /// <summary>Reads a successful response. Otherwise it throws the broker's error, or status 503.</summary>
     public T Read<T>(JsonTypeInfo<T> type)

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Microsoft.AspNetCore.Http;
 
@@ -18,27 +17,16 @@ internal sealed partial class ConsoleCall
 
     private CallLimits Limits => routes.Limits;
 
-    /// <summary>Sends a JSON object. <paramref name="members"/> writes what is between its braces, before this method returns.</summary>
-    public Task ReplyAsync(Action<Utf8JsonWriter> members, int status = 200) => JsonReply.SendAsync(http.Response, status, members);
-
     /// <summary>Answers a change, planned or done: <c>{"dryRun":true,"plan":"...","command":"...", ...}</c>.</summary>
     /// <param name="plan">A plain sentence that says what the change does.</param>
     /// <param name="command">The words of a <c>kafka-*</c> or <c>compat</c> line that does the same, or null. They are quoted for a POSIX shell.</param>
-    /// <param name="details">Writes further members.</param>
     /// <param name="status">The status if the change was made. A dry run has 200.</param>
-    public Task ReplyPlanAsync(string plan, IEnumerable<string>? command = null, Action<Utf8JsonWriter>? details = null, int status = 200) =>
-        ReplyShellPlanAsync(plan, command is null ? null : ShellWords.Join(command), details, status);
+    public Task ReplyPlanAsync(string plan, IEnumerable<string>? command = null, int status = 200) =>
+        ReplyShellPlanAsync(plan, command is null ? null : ShellWords.Join(command), status);
 
     /// <summary>A plan whose command is a whole line of a shell, which may have a pipe or two commands.</summary>
-    public Task ReplyShellPlanAsync(string plan, string? line, Action<Utf8JsonWriter>? details = null, int status = 200) => ReplyAsync(
-        json =>
-        {
-            json.WriteBoolean("dryRun", DryRun);
-            json.WriteString("plan", plan);
-            json.WriteString("command", ShellWords.CanRun(line) ? line : null);
-            details?.Invoke(json);
-        },
-        DryRun ? 200 : status);
+    public Task ReplyShellPlanAsync(string plan, string? line, int status = 200) =>
+        ReplyShellPlanAsync(plan, line, new PlanReply(), ApiJson.Default.PlanReply, status);
 
     public Task ReplyAsync<T>(T reply, JsonTypeInfo<T> type, int status = 200) => JsonReply.SendAsync(http.Response, status, reply, type);
 

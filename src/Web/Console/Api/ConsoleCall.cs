@@ -15,8 +15,6 @@ internal sealed partial class ConsoleCall(HttpContext http, RequestTarget target
 {
     public const string Root = "/api/v1/";
 
-    private JsonElement _json;
-
     /// <summary>The broker.</summary>
     public ConsoleHost Host => routes.Host;
 
@@ -46,19 +44,19 @@ internal sealed partial class ConsoleCall(HttpContext http, RequestTarget target
     /// <summary>The complete body.</summary>
     public ReadOnlyMemory<byte> Body { get; init; }
 
-    /// <summary>The body as a JSON object, to be read with <see cref="JsonFields"/>. An empty body is an empty object.</summary>
-    public JsonElement Json => _json.ValueKind == JsonValueKind.Undefined ? _json = JsonFields.ParseObject(Body.Span.Trim(" \t\r\n"u8).IsEmpty ? "{}"u8.ToArray() : Body, "The body") : _json;
-
     /// <summary>Whether a change is only to be checked and described.</summary>
     public bool DryRun => Flag("dryRun");
 
-    /// <inheritdoc cref="RouteTable.State"/>
-    public T State<T>(Func<T> create)
-        where T : class => routes.State(create);
+    /// <summary>The body as a JSON object. An empty body is an empty object.</summary>
+    public JsonElement ParseBody()
+    {
+        bool isEmpty = Body.Span.Trim(" \t\r\n"u8).IsEmpty;
+        return JsonRequest.ParseObject(isEmpty ? "{}"u8.ToArray() : Body, "The body");
+    }
 
     /// <summary>Reads the body into its record. An empty body is an empty object.</summary>
     public T Read<T>(JsonTypeInfo<T> type, UnknownMembers unknown = UnknownMembers.Refuse)
-        where T : class => JsonRequest.Read(Json, type, unknown);
+        where T : class => JsonRequest.Read(ParseBody(), type, unknown);
 
     /// <summary>The decoded segment that the route's pattern calls <c>{name}</c>.</summary>
     public string Path(string name) => route.ValuesOf(target.ApiPath!).First(value => value.Key == name).Value;

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Compat.Wire;
 
 namespace Compat.Web.Console.Api;
@@ -34,17 +33,6 @@ internal sealed class ConsoleException(int status, string error, string message)
     public static string Quote(string text) => $"\"{Words.Clip(text)}\"";
 
     public ErrorReply ToReply() => new(error, Message, Setting);
-
-    /// <summary>Writes the members of the response.</summary>
-    public void Write(Utf8JsonWriter json)
-    {
-        json.WriteString("error", error);
-        json.WriteString("message", Message);
-        if (Setting is not null)
-        {
-            json.WriteString("setting", Setting);
-        }
-    }
 
     private static int StatusOf(ErrorCode error) => error switch
     {

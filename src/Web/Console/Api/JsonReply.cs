@@ -39,7 +39,6 @@ internal static class JsonReply
         json.WriteEndObject();
     }
 
-    /// <summary>An object as bytes, such as the body for <see cref="ConsoleCall.AskAsync"/>.</summary>
     public static ReadOnlyMemory<byte> ToBytes(Action<Utf8JsonWriter> members)
     {
         var body = new ArrayBufferWriter<byte>(1024);

@@ -16,10 +16,10 @@ internal sealed class ConsoleRoute(string method, string pattern, ConsoleHandler
     public bool IsForBrokers { get; set; }
 }
 
-/// <summary>The console's routes and the state that they share. Both are created at the first request, and dropped when the console is idle.</summary>
+/// <summary>The console's routes. They are created at the first request, and dropped when the console is idle.</summary>
 internal sealed class RouteTable(ConsoleHost host) : RouteTable<ConsoleRoute>
 {
-    private readonly List<object> _states = [];
+    private readonly List<IDisposable> _owned = [];
 
     public ConsoleHost Host => host;
 
@@ -34,41 +34,13 @@ internal sealed class RouteTable(ConsoleHost host) : RouteTable<ConsoleRoute>
 
     public ConsoleRoute Delete(string pattern, ConsoleHandler handler) => Add(new ConsoleRoute("DELETE", pattern, handler));
 
-    /// <summary>The one instance of a class, such as a cache or the samples of a chart. All callers share it, and it must be thread-safe.</summary>
-    public T State<T>(Func<T> create)
-        where T : class
-    {
-        lock (_states)
-        {
-            foreach (object state in _states)
-            {
-                if (state is T found)
-                {
-                    return found;
-                }
-            }
-
-            T created = create();
-            _states.Add(created);
-            return created;
-        }
-    }
-
     /// <summary>Returns its argument, and disposes it when the console is idle. Call it while the routes are added.</summary>
     public T Own<T>(T resource)
         where T : IDisposable
     {
-        _states.Add(resource);
+        _owned.Add(resource);
         return resource;
     }
 
-    /// <summary>Disposes the states that are <see cref="IDisposable"/>.</summary>
-    public void Release()
-    {
-        lock (_states)
-        {
-            _states.ForEach(state => (state as IDisposable)?.Dispose());
-            _states.Clear();
-        }
-    }
+    public void Release() => _owned.ForEach(resource => resource.Dispose());
 }

@@ -149,7 +149,7 @@ internal static class FaultRoutes
         Fault fault;
         try
         {
-            fault = FaultParser.Read(call.Json);
+            fault = FaultParser.Read(call.ParseBody());
             FaultList.Check(fault);
         }
         catch (Exception e) when (e is FormatException or ArgumentException)

@@ -36,16 +36,7 @@ internal sealed class GroupIndex
     /// <summary>The number of groups, members, offsets and subscriptions, which decides the cost of a reading.</summary>
     public long Size { get; }
 
-    public static Task<GroupIndex> ReadAsync(ConsoleCall call) => CacheOf(call).ReadAsync(call);
-
-    /// <summary>Makes the next reading a new one, so that it shows a change.</summary>
-    public static void Invalidate(ConsoleCall call) => CacheOf(call).Invalidate();
-
-    public static LagHistory HistoryOf(ConsoleCall call) => CacheOf(call).History;
-
     /// <summary>The groups that read a topic and that the caller may describe, by id. The caller must be allowed to describe the topic.</summary>
     public List<TopicReader> ReadersOf(ConsoleCall call, string topic) =>
         _readers.GetValueOrDefault(topic)?.FindAll(reader => call.Caller.MayGroup(AclOperation.Describe, reader.Group)) ?? [];
-
-    private static GroupIndexReader CacheOf(ConsoleCall call) => call.State(static () => new GroupIndexReader());
 }

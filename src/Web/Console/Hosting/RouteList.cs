@@ -22,7 +22,7 @@ internal static class RouteList
     public static RouteTable Create(ConsoleHost host)
     {
         var routes = new RouteTable(host);
-        GroupIndexReader groups = routes.State(static () => new GroupIndexReader());
+        var groups = new GroupIndexReader();
         var deadLetters = new DeadLetterRoutes(routes.Own(new DeadLetterCounts()));
         var figures = new FigureReader(new LocalFigures(host));
         var transactions = new TransactionRoutes(new TransactionParties(groups));

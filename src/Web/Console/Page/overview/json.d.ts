@@ -1,5 +1,10 @@
 // Generated from the C# records. To update it, run PageTypesTests with UPDATE_PAGE_TYPES=1.
 
+export interface LinkedName {
+    text: string;
+    link: string;
+}
+
 export interface OverviewReply {
     bootstrap: string;
     brokers: number;
@@ -14,7 +19,20 @@ export interface Problem {
     message: string;
     remedy: string;
     link: string;
+    severity: Severity;
+    code: string | null;
+    id: string | null;
+    cause: string | null;
+    names: LinkedName[];
+    action: ProblemAction | null;
 }
+
+export interface ProblemAction {
+    label: string;
+    link: string;
+}
+
+export type Severity = 'outage' | 'warning' | 'hint';
 
 export interface ThroughputReply {
     from: number;
