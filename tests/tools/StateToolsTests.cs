@@ -9,16 +9,18 @@ public sealed class StateToolsTests
     [Theory]
     [InlineData("save", "save needs a file")]
     [InlineData("save state.zip", "state.zip: the name of a state must end with .tar.zst")]
-    [InlineData("save a.tar --undo", "undo is not a recognized option")]
+    [InlineData("save a.tar --undo", "--undo is not an argument of save")]
     [InlineData("restore a.tar --undo", "restore --undo takes neither a file nor --add")]
     [InlineData("restore a.tar 9192", "9192 is not an argument of restore")]
-    [InlineData("restore --undo=false", "--undo takes no value")]
+    [InlineData("restore --undo=false", "--undo=false is not an argument of restore")]
+    [InlineData("restore -- a.tar", "-- is not an argument of restore")]
+    [InlineData("restore a.tar --override --port=9192", "--override needs a value")]
     public async Task A_wrong_argument_of_save_or_restore_is_named_and_nothing_runs(string line, string message)
     {
         ToolResult result = await RunAsync(line);
 
         Assert.Equal(1, result.ExitCode);
-        Assert.Contains(message, result.Error, StringComparison.Ordinal);
+        Assert.StartsWith($"compat: {message}", Assert.Single(result.Error.TrimEnd().Split('\n')), StringComparison.Ordinal);
         Assert.Null(_performed);
     }
 
@@ -29,10 +31,10 @@ public sealed class StateToolsTests
     [Fact]
     public async Task Restore_passes_on_the_address_and_the_options_of_the_broker()
     {
-        (await RunAsync("restore --add a.tar -b 7 --override a=1 --override=b=2 --ephemeral")).Succeeded();
+        (await RunAsync("restore --add a.tar -b 7 --port:9192 --override a=1 --override=b=2 --ephemeral")).Succeeded();
 
         Assert.Equal((StateAction.Add, "a.tar", "7"), (_performed!.Action, _performed.File, _performed.Server));
-        Assert.Equal(["--override=a=1", "--override=b=2", "--ephemeral"], _performed.BrokerOptions);
+        Assert.Equal(["--port=9192", "--override=a=1", "--override=b=2", "--ephemeral"], _performed.BrokerOptions);
     }
 
     private async Task<ToolResult> RunAsync(string line)

@@ -12,13 +12,14 @@ internal static class BrokerDialectParser
         var words = new Queue<string>(result.Raw);
         while (words.TryDequeue(out string? word))
         {
-            if (!word.StartsWith('-') && result.Words.Count == 0)
+            // A single dash names a standard stream.
+            if ((word == "-" || !word.StartsWith('-')) && result.Words.Count == 0)
             {
                 result.Words.Add(word);
                 continue;
             }
 
-            string[] parts = word.Split(['=', ':'], 2);
+            string[] parts = SplitOption(word);
             Option? option = Find(result, parts[0]);
             if (option is null || (option.Arity == Arity.None && parts.Length > 1))
             {
@@ -33,7 +34,7 @@ internal static class BrokerDialectParser
             {
                 result.Add(option, parts[1]);
             }
-            else if (words.TryDequeue(out string? value) && Find(result, value) is null)
+            else if (words.TryDequeue(out string? value) && Find(result, SplitOption(value)[0]) is null)
             {
                 result.Add(option, value);
             }
@@ -44,6 +45,8 @@ internal static class BrokerDialectParser
             }
         }
     }
+
+    private static string[] SplitOption(string word) => word.Split(['=', ':'], 2);
 
     private static Option? Find(ParsedArguments result, string word) => result.Declared.FirstOrDefault(
         option => word == $"--{option.Name}" || (option.ShortName is { } letter && word == $"-{letter}"));

@@ -8,6 +8,7 @@ namespace Compat.Tools.States;
 internal static class StateTools
 {
     public static Command DeclareSave() => Declare(
+        "save",
         "Writes the topics, records, groups and ACLs of a running or stopped broker to one file.\n"
             + $"FILE ends with {StateWriter.Endings}; - is standard output.",
         ParseSave,
@@ -17,6 +18,7 @@ internal static class StateTools
         ]);
 
     public static Command DeclareRestore() => Declare(
+        "restore",
         "Replaces the state of a running or stopped broker with a saved one.\n"
             + "FILE comes from compat save or compat pull; - is standard input.",
         ParseRestore,
@@ -26,14 +28,14 @@ internal static class StateTools
             Option.Flag("allow-incomplete", "go on although the undo file will lack unreadable records, or cannot be loaded"),
         ]);
 
-    private static Command Declare(string description, Func<ToolRun, StateArguments> parse, Option[] options) => new(
-        Dialect.Jopt,
+    private static Command Declare(string name, string description, Func<ToolRun, StateArguments> parse, Option[] options) => new(
+        Dialect.Broker,
         $"{description}\nIt finds the broker on this machine by its address, or by the broker's own options and environment.",
         run => Run(run, parse(run)))
     {
+        Name = name,
         Words = "FILE",
         HelpExitCode = 0,
-        Version = null,
         RunsWithoutArguments = true,
         OnFailure = (run, error) => run.Fail($"compat: {OutputWriter.Escape(error.Message)}"),
         Options =
@@ -82,15 +84,15 @@ internal static class StateTools
         return Parse(run.Arguments, StateAction.Save, file) with
         {
             Compression = compression ?? throw new ToolException($"{file}: the name of a state must end with {StateWriter.Endings}"),
-            WithPasswords = HasFlag(run.Arguments, "with-passwords"),
+            WithPasswords = run.Arguments.Has("with-passwords"),
         };
     }
 
     private static StateArguments ParseRestore(ToolRun run)
     {
         ParsedArguments arguments = run.Arguments;
-        bool adds = HasFlag(arguments, "add");
-        if (!HasFlag(arguments, "undo"))
+        bool adds = arguments.Has("add");
+        if (!arguments.Has("undo"))
         {
             return Parse(arguments, adds ? StateAction.Add : StateAction.Replace, FileOf(arguments, "restore"));
         }
@@ -111,13 +113,13 @@ internal static class StateTools
             ofBroker.AddRange(arguments.All(option.Name).Select(value => $"--{option.Name}={value}"));
         }
 
-        if (HasFlag(arguments, "ephemeral"))
+        if (arguments.Has("ephemeral"))
         {
             ofBroker.Add("--ephemeral");
         }
 
         string? server = arguments.All("bootstrap-server") is [.., var last] ? last : null;
-        return new StateArguments(action, file, server, ofBroker, HasFlag(arguments, "allow-incomplete"));
+        return new StateArguments(action, file, server, ofBroker, arguments.Has("allow-incomplete"));
     }
 
     /// <summary>Null for a standard stream.</summary>
@@ -125,18 +127,6 @@ internal static class StateTools
     {
         [] or [""] => throw new ToolException($"{command} needs a file, such as state.tar.zst"),
         ["-"] => null,
-        [var file] => file,
-        [_, var other, ..] => throw new ToolException($"{other} is not an argument of {command}, which takes one file"),
+        [var file, ..] => file,
     };
-
-    // The parser ignores a flag's value, as Kafka's does, so --undo=false would undo.
-    private static bool HasFlag(ParsedArguments arguments, string name)
-    {
-        if (arguments.Has(name) && arguments.Raw.Any(word => word.TrimStart('-').StartsWith($"{name}=", StringComparison.Ordinal)))
-        {
-            throw new ToolException($"--{name} takes no value");
-        }
-
-        return arguments.Has(name);
-    }
 }
