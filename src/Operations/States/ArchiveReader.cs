@@ -6,8 +6,13 @@ namespace Compat.Operations.States;
 /// <summary>Reads the regular files of an untrusted tar archive. Damage is a <see cref="StateFileException"/>.</summary>
 internal sealed class ArchiveReader : IDisposable
 {
-    // A few headers with 64 KiB of attributes. TarReader alone would read up to 2 GB of them into memory.
-    private const int MaxHeaderBytes = 68 << 10;
+    private const int BlockBytes = 512;
+
+    // TarReader allocates the size that an extended header claims, up to 2 GB, before it reads the attributes.
+    private const int MaxAttributeBytes = 64 << 10;
+
+    // All headers of one entry.
+    private const int MaxHeaderBytes = MaxAttributeBytes + (8 * BlockBytes);
 
     // tar fills its last record with zeros.
     private const int MaxTrailingBytes = 1 << 20;
@@ -58,6 +63,7 @@ internal sealed class ArchiveReader : IDisposable
             Length = entry.Length;
             _content = entry.DataStream ?? Stream.Null;
             _input.Allowance = Length;
+            _input.ExpectsHeaders = false;
             return true;
         }
 
@@ -102,17 +108,44 @@ internal sealed class ArchiveReader : IDisposable
     private static StateFileException Damaged() =>
         new("The file is not a tar archive, or it is damaged. A state is a file that compat save or compat pull wrote.");
 
+    /// <summary>The size of the attributes that follow a header; 0 unless it is an extended header.</summary>
+    private static int CheckAttributeSize(ReadOnlySpan<byte> header)
+    {
+        const int SizeOffset = 124;
+        const int SizeLength = 12;
+        const int TypeOffset = 156;
+        var type = (TarEntryType)header[TypeOffset];
+        if (type is not (TarEntryType.ExtendedAttributes or TarEntryType.GlobalExtendedAttributes
+            or TarEntryType.LongPath or TarEntryType.LongLink))
+        {
+            return 0;
+        }
+
+        int size = 0;
+        foreach (byte character in header.Slice(SizeOffset, SizeLength).Trim(" \0"u8))
+        {
+            int octalDigit = character - '0';
+            size = (size * 8) + octalDigit;
+            if (octalDigit is < 0 or > 7 || size > MaxAttributeBytes)
+            {
+                throw Damaged();
+            }
+        }
+
+        return size;
+    }
+
     private TarEntry? ReadHeader()
     {
         _input.Allowance = MaxHeaderBytes;
+        _input.ExpectsHeaders = true;
         try
         {
             return _tar.GetNextEntry();
         }
         catch (Exception e) when (e is InvalidDataException or FormatException or OverflowException or ArgumentException
-            or InvalidOperationException or NotSupportedException or OutOfMemoryException)
+            or InvalidOperationException or NotSupportedException)
         {
-            // TarReader reserves the claimed size of an extended header before it reads, which fails under a memory limit.
             throw Damaged();
         }
     }
@@ -120,7 +153,11 @@ internal sealed class ArchiveReader : IDisposable
     /// <summary>Limits reads, and makes the end of the input an error. TarReader would return a truncated file as a shorter one.</summary>
     private sealed class GuardedInput(Stream input) : ForwardStream(isForWriting: false)
     {
+        private int _unreadAttributeBytes;
+
         public long Allowance { get; set; }
+
+        public bool ExpectsHeaders { get; set; }
 
         public override int Read(Span<byte> buffer)
         {
@@ -134,10 +171,20 @@ internal sealed class ArchiveReader : IDisposable
                 throw Damaged();
             }
 
-            int count = input.Read(buffer);
-            if (count == 0)
+            int count = input.ReadAtLeast(buffer, buffer.Length, throwOnEndOfStream: false);
+            if (count < buffer.Length)
             {
                 throw Unpacked.CutOff();
+            }
+
+            if (_unreadAttributeBytes > 0)
+            {
+                _unreadAttributeBytes -= count;
+            }
+            else if (ExpectsHeaders && count == BlockBytes)
+            {
+                // TarReader reads a header in one call, and padding is shorter than a block.
+                _unreadAttributeBytes = CheckAttributeSize(buffer);
             }
 
             Allowance -= count;

@@ -117,11 +117,14 @@ public sealed class StateFileTests
     [InlineData('x', "not a tar archive")]
     [InlineData('g', "not a tar archive")]
     [InlineData('L', "not a tar archive")]
+    [InlineData('x', "not a tar archive", 65_537)]
+    [InlineData('K', "not a tar archive", 65_537)]
+    [InlineData('x', "ends too early", 65_536)]
     [InlineData('0', "and the limit is")]
-    public void A_header_that_claims_a_huge_size_is_refused_before_its_content_is_read(char type, string message)
+    public void A_header_that_claims_a_huge_size_is_refused_before_its_content_is_read(char type, string message, int size = 0x800_0001)
     {
         byte[] header = Write(Orders())[..512];
-        "01000000001"u8.CopyTo(header.AsSpan(124));
+        Encoding.ASCII.GetBytes(Convert.ToString(size, 8).PadLeft(11, '0')).CopyTo(header, 124);
         header[156] = (byte)type;
         header.AsSpan(148, 8).Fill((byte)' ');
         Encoding.ASCII.GetBytes(Convert.ToString(header.Sum(each => each), 8).PadLeft(6, '0') + '\0').CopyTo(header, 148);
