@@ -5,7 +5,7 @@ namespace Compat.Brokers.Tests.Transactions.Recordings;
 
 /// <summary>
 /// A recorded conversation with Apache Kafka: a file of JSON lines, the first of which describes the rest. The folder of the recordings is outside of
-/// the repository; <c>KAFKA_CONVERSATIONS</c> names it.
+/// the repository; <c>COMPAT_RECORDINGS</c> names it.
 /// </summary>
 internal sealed class Recording
 {
