@@ -11,7 +11,8 @@ test('rejected records go back as they were, once', async t => {
     await broker.tool('console-share-consumer', '--topic', 'outbox', '--group', 'mail', '--reject', '--max-messages', '3');
 
     const page = await openPage(t, broker);
-    await page.getByRole('link', { name: 'Show: dlq.mail has 3 dead letters.' }).click();
+    await page.getByRole('listitem').filter({ hasText: 'dlq.mail has 3 dead letters.' }).getByRole('link', { name: 'Send back…' }).click();
+    await page.getByRole('dialog', { name: 'Send dead letters back' }).getByRole('button', { name: 'Cancel' }).click();
     const card = page.getByRole('region', { name: 'dlq.mail' });
     await card.getByRole('row', { name: /^3 rejected outbox mail/ }).waitFor();
     await card.getByRole('button', { name: 'Send back 3…' }).click();

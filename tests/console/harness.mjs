@@ -1,7 +1,9 @@
 // What the browser tests share: brokers, clients and pages that end with their test.
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -104,6 +106,7 @@ export async function startBroker(scope, { settings = {}, args = [] } = {}) {
         pid: () => server.child.pid,
         log: () => server.output(),
         stop: () => server.kill('SIGTERM'),
+        kill: () => server.kill(),
         /** Starts the stopped broker again, on the same port and data. */
         restart: async () => void await (server = launch(port)).printed(listening),
 
@@ -130,6 +133,31 @@ export async function startBroker(scope, { settings = {}, args = [] } = {}) {
         /** Starts a Python program in which `BOOTSTRAP` is this broker's address. @param {Scope} owner @param {string} program */
         python: (owner, program) => start(owner, PYTHON, ['-u', '-c', `BOOTSTRAP = '${bootstrap}'\n${program}`]),
     };
+}
+
+/**
+ * Starts three nodes as separate processes, so that a test can stop some of them.
+ * @param {Scope} scope
+ */
+export async function startCluster(scope) {
+    const reserved = [1, 2, 3].map(() => createServer().listen(0, '127.0.0.1'));
+    await Promise.all(reserved.map(server => once(server, 'listening')));
+    const ports = reserved.map(server => /** @type {import('node:net').AddressInfo} */ (server.address()).port);
+    await Promise.all(reserved.map(server => once(server.close(), 'close')));
+    const brokers = await Promise.all(ports.map((port, index) => startBroker(scope, {
+        settings: {
+            'node.id': index + 1,
+            'cluster.id': 'ConsoleTestCluster000A',
+            'process.roles': 'broker,controller',
+            listeners: `PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:${port}`,
+            'controller.listener.names': 'CONTROLLER',
+            'controller.quorum.voters': ports.map((voter, at) => `${at + 1}@127.0.0.1:${voter}`).join(),
+            'offsets.topic.replication.factor': 3,
+            'offsets.topic.num.partitions': 3,
+        },
+    })));
+    await until('three brokers', async () => (await brokers[0].api('GET', 'overview')).brokers === 3);
+    return brokers;
 }
 
 /** @type {Promise<import('playwright-core').Browser> | undefined} */

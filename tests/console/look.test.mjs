@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { findViolations } from './accessibility.mjs';
 import { openPage, startBroker } from './harness.mjs';
+import { startOutage } from './outage.mjs';
 import { LONG_NAME, show, startScene, views } from './scene.mjs';
 
 /** Runs in the page. Lists text with a contrast below 4.5:1, sideways scrolling, and controls without a name. */
@@ -48,7 +50,8 @@ async function flawsInEveryForm(page) {
         await page.emulateMedia({ colorScheme });
         await page.setViewportSize({ width, height: 720 });
         await page.evaluate(() => new Promise(drawn => requestAnimationFrame(() => requestAnimationFrame(drawn))));
-        flaws.push(...new Set((await page.evaluate(findFlaws)).map(flaw => `${colorScheme}, ${width} px: ${flaw}`)));
+        const found = [...await page.evaluate(findFlaws), ...await findViolations(page)];
+        flaws.push(...new Set(found.map(flaw => `${colorScheme}, ${width} px: ${flaw}`)));
     }
     return flaws;
 }
@@ -80,6 +83,17 @@ test('every page is readable in both themes and at the width of a phone', async 
     });
 });
 
+test('the pages of a cluster with an outage are readable', async t => {
+    const { brokers } = await startOutage(t);
+    const page = await openPage(t, brokers[0], '#/connect');
+    for (const address of ['#/', '#/topics', '#/topics/clicks?tab=partitions', '#/groups/analytics', '#/broker']) {
+        await t.test(address, async () => {
+            await show(page, brokers[0], { name: address, address });
+            assert.deepEqual(await flawsInEveryForm(page), []);
+        });
+    }
+});
+
 test('the first visit is readable, and the check finds flaws', async t => {
     const page = await openPage(t, await startBroker(t));
     await page.locator('main pre').first().waitFor();
@@ -87,4 +101,6 @@ test('the first visit is readable, and the check finds flaws', async t => {
 
     await page.locator('main h1').evaluate(heading => void Object.assign(heading.style, { opacity: '0.3', minWidth: '2000px' }));
     assert.match((await page.evaluate(findFlaws)).join('\n'), /is too wide: <main[^]*has a contrast of [12]\.\d\d: <h1/);
+    await page.locator('.brand img').evaluate(icon => icon.removeAttribute('alt'));
+    assert.match((await findViolations(page)).join('\n'), /violates image-alt/);
 });

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { greeting, languages, startExample } from './examples.mjs';
-import { clipboard, openPage, startBroker } from './harness.mjs';
+import { clipboard, openPage, startBroker, until } from './harness.mjs';
+import { startOutage } from './outage.mjs';
 
 test('the first visit ends with the own client on the page', async t => {
     const broker = await startBroker(t);
@@ -71,4 +72,50 @@ producer.commit_transaction()`);
     await page.getByRole('list', { name: 'Problems' }).getByRole('listitem').filter({ hasText: /"shop-1" has been open for \d+ s and hides 1 record of orders 0.*Commit it/ }).waitFor();
     producer.child.stdin.end('\n');
     await page.getByText('No problems').waitFor();
+});
+
+test('a stopped broker is one outage with its effects, and a lost quorum comes before it', async t => {
+    const { brokers } = await startOutage(t);
+    const page = await openPage(t, brokers[0], '#/?problems=true');
+    const causes = page.getByRole('list', { name: 'Problems' }).locator('> li');
+    const effects = causes.first().filter({ hasText: /^OutageBroker 3 is down/ }).getByRole('list', { name: 'Effects' });
+    for (const words of [/of clicks has no leader/, /of payments have fewer in-sync/, /under-replicated/]) await effects.getByText(words).waitFor();
+    await effects.getByRole('link', { name: 'checkout', exact: true }).waitFor();
+    await page.getByText('2 of 3 brokers').waitFor();
+    await effects.getByRole('link', { name: 'clicks', exact: true }).first().click();
+    await page.getByRole('row', { name: 'no leader' }).waitFor();
+
+    await brokers[1].kill();
+    await page.getByRole('alert').getByText('No controller quorum').waitFor();
+    await page.goBack();
+    await causes.first().getByText('has lost the controller quorum').waitFor();
+    await page.getByText('1 of 3 brokers').waitFor();
+
+    await brokers[1].restart();
+    await page.getByText('controller quorum').first().waitFor({ state: 'detached' });
+});
+
+test('the flow has the lag in each topic, also on a phone, and finds one of many topics', async t => {
+    const broker = await startBroker(t);
+    const write = (/** @type {string} */ topic, /** @type {string} */ lines) => broker.kcat(['-P', '-t', topic, '-X', 'client.id=shop'], lines);
+    for (const topic of ['orders', 'refunds']) await write(topic, 'a');
+    await broker.tool('consumer-groups', '--group', 'billing', '--topic', 'orders', '--topic', 'refunds', '--reset-offsets', '--to-earliest', '--execute');
+    await write('orders', 'b\nc');
+    const page = await openPage(t, broker), flow = page.getByRole('region', { name: 'Flow' });
+    const nodes = (/** @type {string} */ name) => flow.getByRole('list', { name }).getByRole('listitem');
+    await nodes('Producers').getByRole('link', { name: 'shop' }).waitFor();
+    await nodes('Groups').locator('.overview-figures').getByText('4 behind').waitFor();
+    assert.equal(await flow.locator('path').count(), 4);
+
+    await nodes('Topics').getByRole('link', { name: 'orders' }).focus();
+    await nodes('Groups').locator('.overview-figures').getByText('3 behind').waitFor();
+    assert.equal(await flow.locator('path.is-traced').count(), 2);
+
+    await page.setViewportSize({ width: 390, height: 760 });
+    assert.match(await nodes('Topics').filter({ hasText: 'refunds' }).innerText(), /from\s+shop[^]*to\s+billing\s+1 behind/);
+
+    for (let index = 0; index < 20; index++) await broker.api('POST', 'topics', { name: `idle-${index}` });
+    await flow.getByRole('heading', { name: 'Topics: 8 of 22' }).waitFor();
+    await flow.getByLabel('Filter the flow').fill('idle-9');
+    await until('one topic', async () => (await nodes('Topics').getByRole('link').allInnerTexts()).join() === 'idle-9');
 });

@@ -1,6 +1,7 @@
 // node screenshots.mjs FOLDER [VIEW...] writes a picture of each view in both themes, and one at a phone's width.
 import { join } from 'node:path';
 import { closeBrowser, openPage, startBroker } from './harness.mjs';
+import { startOutage } from './outage.mjs';
 import { show, startScene, views } from './scene.mjs';
 
 const [folder = '../../artifacts/screenshots', ...chosen] = process.argv.slice(2);
@@ -14,6 +15,7 @@ const scope = { after: (/** @type {() => unknown} */ cleanUp) => void cleanUps.p
  * @param {string} name
  */
 async function capture(page, name) {
+    if (name === 'overview' || name === 'outage') await page.getByRole('list', { name: 'Groups' }).getByText(/[1-9]\d*\/s/).first().waitFor();
     await page.mouse.move(0, 0);
     for (const [form, colorScheme, width, height] of /** @type {const} */ ([['phone', 'light', 390, 780], ['dark', 'dark', 1280, 720], ['light', 'light', 1280, 720]])) {
         await page.emulateMedia({ colorScheme });
@@ -28,6 +30,11 @@ try {
         const empty = await startBroker(scope), page = await openPage(scope, empty);
         await page.locator('main pre').first().waitFor();
         await capture(page, 'first-visit');
+        await page.close();
+    }
+    if (chosen.length === 0 || chosen.includes('outage')) {
+        const { brokers } = await startOutage(scope), page = await openPage(scope, brokers[0]);
+        await capture(page, 'outage');
         await page.close();
     }
     const broker = await startScene(scope), page = await openPage(scope, broker, '#/connect');

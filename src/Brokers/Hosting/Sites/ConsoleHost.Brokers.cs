@@ -1,4 +1,5 @@
 using Compat.Brokers.Peers;
+using Compat.Brokers.Views;
 using Compat.Client.Peers;
 using Compat.Replication.Metadata;
 using Compat.Wire;
@@ -45,6 +46,20 @@ public sealed partial class ConsoleHost
         // The frame is reused.
         answer.Response.Body = answer.Response.Body.ToArray();
         return answer.Response;
+    }
+
+    /// <summary>Says why a broker does not answer a Kafka request; null if it does, or if it is fenced.</summary>
+    public async Task<UnansweredBroker?> PingAsync(int brokerId, CancellationToken cancellation)
+    {
+        if (brokerId == NodeId || !IsUp(brokerId))
+        {
+            return null;
+        }
+
+        PeerRequest<MetadataResponse> request = PeerRequest.Of(new MetadataRequest { Topics = [] }, PollTimeout);
+        using PeerResult<MetadataResponse> answer =
+            await UsePeersAsync(async peers => await peers.Channels.SendAsync(brokerId, request, cancellation));
+        return answer.IsAnswered ? null : new UnansweredBroker(brokerId, answer.Reason ?? "it does not answer");
     }
 
     /// <summary>The partitions that a broker leads; null unless it is known to be foreign.</summary>

@@ -31,7 +31,13 @@ public sealed partial class ConsoleHost
     public LogManager Logs => _parts.Logs;
 
     /// <summary>The active controller; -1 if this broker knows none.</summary>
-    public int ControllerId => _parts.Quorum.Leader.LeaderId;
+    public int ControllerId => IsIsolated ? -1 : _parts.Quorum.Leader.LeaderId;
+
+    /// <summary>Whether the quorum has been silent for a whole broker session, so that the metadata may be stale.</summary>
+    public bool IsIsolated => _parts.Replication.Isolation.IsIsolated;
+
+    /// <summary>The voters of the metadata quorum, as this broker last knew them.</summary>
+    public IReadOnlyList<int> VoterIds => [.. _parts.Quorum.Describe().Voters.Select(voter => voter.NodeId).Order()];
 
     /// <summary>The effective settings of a topic.</summary>
     public LogConfig LogConfigOf(string topic) => Image.Configs.Of(ConfigResource.Topic(topic)) is { Count: > 0 } own ? Config.OfTopic(own) : Config.Topics.Log;

@@ -56,22 +56,33 @@ internal static class Disks
                 continue;
             }
 
-            foreach (Disk disk in reply.Read(BrokerJson.Default.DiskList).Disks)
-            {
-                string subject = $"The log directory {disk.Path} of broker {reply.BrokerId}";
-                string reason = disk.Reason?.TrimEnd('.') ?? "";
-                string link = $"broker/{reply.BrokerId}";
-                const string FreeSpace = "Free space on its disk, empty or delete a topic, or lower retention.bytes.";
-                problems.AddRange(disk.State switch
-                {
-                    Offline => [new Problem($"{subject} is offline: {reason}.", "Repair the disk and restart the broker.", link)],
-                    Full => [new Problem($"{subject} is full and refuses writes: {reason}.", FreeSpace, link)],
-                    NearlyFull => [new Problem($"{subject} has only {disk.Free >> 20} MiB free.", FreeSpace, link)],
-                    _ => [],
-                });
-            }
+            IReadOnlyList<Disk> disks = reply.Read(BrokerJson.Default.DiskList).Disks;
+            problems.AddRange(disks.Where(disk => disk.State is Offline or Full or NearlyFull).Select(disk => Describe(disk, reply.BrokerId)));
         }
 
         return problems;
+    }
+
+    private static Problem Describe(Disk disk, int brokerId)
+    {
+        string reason = disk.Reason?.TrimEnd('.') ?? "";
+        string link = BrokerProblems.LinkTo(brokerId);
+        string state = disk.State switch
+        {
+            Offline => $"is offline: {reason}",
+            Full => $"is full and refuses writes: {reason}",
+            _ => $"has only {disk.Free >> 20} MiB free",
+        };
+        string remedy = disk.State == Offline
+            ? "Repair the disk and restart the broker."
+            : "Free space on its disk, empty or delete a topic, or lower retention.bytes.";
+        bool hasFailed = disk.State != NearlyFull;
+        return new Problem($"The log directory {disk.Path} of broker {brokerId} {state}.", remedy, link)
+        {
+            Severity = hasFailed ? Severity.Outage : Severity.Warning,
+            Code = "disk",
+            Id = hasFailed ? link : null,
+            Names = [new LinkedName($"broker {brokerId}", link)],
+        };
     }
 }

@@ -17,6 +17,7 @@ internal sealed record IndexReply(
     bool Authorizer,
     bool Registry,
     bool Faults,
+    bool Isolated,
     CallerRights May,
     IReadOnlyList<string> Routes);
 

@@ -19,6 +19,7 @@ internal static class IndexRoute
         Authorizer: call.Host.HasAuthorizer,
         Registry: call.Host.Config.Registry.Listeners.Count > 0 || call.Host.HasSchemas,
         Faults: call.Host.Config.Metrics.AllowsFaults && call.Caller.MayCluster(AclOperation.Describe),
+        Isolated: call.Host.IsIsolated,
         May: RightsOf(call.Caller),
         Routes: [.. routes.All.Where(route => !route.IsForBrokers).Select(route => $"{route.Method} {ConsoleCall.Root}{route.Pattern}")]);
 

@@ -1,10 +1,11 @@
+using Compat.Brokers.Views;
 using Compat.Replication.Metadata;
 using Compat.Web.Console.Api;
+using Compat.Web.Console.Broker;
 using Compat.Web.Console.Clients;
 using Compat.Web.Console.Groups;
 using Compat.Web.Console.Problems;
 using Compat.Web.Console.Topics;
-using Compat.Wire;
 
 namespace Compat.Web.Console.Overview;
 
@@ -21,41 +22,36 @@ internal sealed class OverviewRoutes(FigureReader figureReader, GroupIndexReader
     {
         routes.Get("overview", SummarizeAsync);
         routes.Get("overview/throughput", ChartAsync);
+        routes.Get("overview/flow", new FlowRoute(figureReader, groupIndex).AnswerAsync);
         routes.Get("overview/clients", ClientRoutes.ListNewestAsync);
     }
 
     private async Task SummarizeAsync(ConsoleCall call)
     {
         int limit = call.Limit(MaxProblemsPerArea, Problem.Limit);
-        List<Problem>[] problems = [FindBrokersDown(call), .. await Task.WhenAll(finders.Select(find => find(call)))];
-        List<GroupRow> groups = GroupList.RowsOf(call, await groupIndex.ReadAsync(call));
+        Task<List<Problem>[]> finding = Task.WhenAll(finders.Select(find => find(call)));
+        List<UnansweredBroker> unreachable = await BrokerProblems.FindUnreachableAsync(call);
+        GroupIndex index = await groupIndex.ReadAsync(call);
+        List<Problem>[] problems = [BrokerProblems.Find(call, [.. unreachable, .. index.Unanswered]), .. await finding];
+        IEnumerable<Problem> listed = problems.SelectMany(area => area.OrderBy(problem => (int)problem.Severity).Take(limit));
+        List<GroupRow> groups = GroupList.RowsOf(call, index);
         var reply = new OverviewReply
         {
             Bootstrap = call.Bootstrap,
-            Brokers = call.Image.Cluster.Brokers.Values.Count(broker => !broker.Fenced),
-            Topics = FindTopics(call).Count,
+            Brokers = call.Image.Cluster.Brokers.Values.Count(broker => !broker.Fenced && !unreachable.Exists(each => each.Id == broker.Id)),
+            RegisteredBrokers = call.Image.Cluster.Brokers.Count,
+            Topics = TopicList.UserTopicsOf(call).Count,
             Groups = groups.Count,
             Lag = groups.Sum(group => group.Lag ?? 0),
             ProblemCount = problems.Sum(area => area.Count),
-            Problems = [.. problems.SelectMany(area => area.Take(limit))],
+            Problems = ProblemOrder.Arrange(listed),
         };
         await call.ReplyAsync(reply, OverviewJson.Default.OverviewReply);
     }
 
-    private static List<Problem> FindBrokersDown(ConsoleCall call) => !call.Caller.MayCluster(AclOperation.Describe) ? [] :
-    [
-        .. call.Image.Cluster.Brokers.Values.Where(broker => broker.Fenced).OrderBy(broker => broker.Id).Select(broker => new Problem(
-            $"Broker {broker.Id} is down or does not reach the controller.",
-            $"Start it, and read its log. If it is gone for good, run kafka-cluster unregister --id {broker.Id}.",
-            "broker")),
-    ];
-
-    private static List<TopicImage> FindTopics(ConsoleCall call) =>
-        [.. call.Image.Topics.ByName.Values.Where(topic => !TopicList.IsInternal(topic) && call.Caller.MayTopic(AclOperation.Describe, topic.Name))];
-
     private async Task ChartAsync(ConsoleCall call)
     {
-        List<TopicImage> topics = FindTopics(call);
+        List<TopicImage> topics = TopicList.UserTopicsOf(call);
         long from = ((call.NowMs / PartitionMeter.StepMs) - PartitionMeter.ChartSteps) * PartitionMeter.StepMs;
         bool isComplete = true;
         if (topics.Count > MaxCharted)

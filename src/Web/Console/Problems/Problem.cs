@@ -29,6 +29,9 @@ internal sealed record Problem(string Message, string Remedy, string Link)
     /// <summary>The remedy as a button, if the caller may apply it.</summary>
     public ProblemAction? Action { get; init; }
 
+    /// <summary>Further ids, for a line that stands for many topics. They are not in the JSON.</summary>
+    internal IEnumerable<string> Aliases { get; init; } = [];
+
     /// <summary>The link to the page of a topic, group or client.</summary>
     public static string LinkTo(string page, string name) => $"{page}/{Uri.EscapeDataString(name)}";
 }
@@ -36,7 +39,7 @@ internal sealed record Problem(string Message, string Remedy, string Link)
 [JsonConverter(typeof(KebabCaseConverter<Severity>))]
 internal enum Severity
 {
-    /// <summary>Records cannot be written or are not processed.</summary>
+    /// <summary>A node is down, or records cannot be written or are not processed.</summary>
     Outage,
 
     /// <summary>Something is degraded, or probably broken.</summary>

@@ -95,7 +95,13 @@ internal sealed record TopicDetails : ListedTopic
 }
 
 internal sealed record TopicRights(
-    bool SeeSettings, [property: JsonPropertyName("clone")] bool CreateClone, bool AddPartitions, bool Empty, bool Delete);
+    bool SeeSettings,
+    [property: JsonPropertyName("clone")] bool CreateClone,
+    bool AddPartitions,
+    bool Empty,
+    bool Delete,
+    bool Read,
+    bool Write);
 
 internal sealed record PartitionList(IReadOnlyList<ListedPartition> Partitions, int Offset, int Total, IReadOnlyList<string> Missing);
 

@@ -18,6 +18,10 @@ internal sealed class TopicList(FigureReader figureReader, GroupIndexReader grou
     /// <summary>Whether the broker or the schema registry keeps its own state in a topic.</summary>
     public static bool IsInternal(TopicImage topic) => topic.IsInternal || topic.Name == SchemasTopic.Name;
 
+    /// <summary>The topics that are not internal and that the caller may describe, in no order.</summary>
+    public static List<TopicImage> UserTopicsOf(ConsoleCall call) =>
+        [.. call.Image.Topics.ByName.Values.Where(topic => !IsInternal(topic) && call.Caller.MayTopic(AclOperation.Describe, topic.Name))];
+
     public async Task AnswerAsync(ConsoleCall call)
     {
         string sort = call.Query("sort") ?? "name";

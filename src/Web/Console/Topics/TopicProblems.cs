@@ -7,7 +7,7 @@ using Compat.Wire;
 
 namespace Compat.Web.Console.Topics;
 
-/// <summary>The overview's problems of disks and partitions. A broker that is down affects many topics, so each kind of problem is one line.</summary>
+/// <summary>The overview's problems of disks and partitions. A broker that is down affects many topics, so each kind of its effects is one line.</summary>
 internal sealed class TopicProblems
 {
     private readonly Troubles _troubles = new();
@@ -16,52 +16,67 @@ internal sealed class TopicProblems
     {
         List<Problem> problems = await Disks.FindProblemsAsync(call);
         List<Trouble> all = _troubles.Of(call);
-        for (Severity severity = Severity.Offline; severity >= Severity.UnderReplicated; severity--)
+        for (Damage damage = Damage.Offline; damage >= Damage.UnderReplicated; damage--)
         {
-            List<Trouble> found = all.FindAll(trouble => VisibleSeverity(call.Caller, trouble) == severity);
-            if (found.Count > 0)
-            {
-                problems.Add(Describe(found, severity));
-            }
+            problems.AddRange(all
+                .Where(trouble => VisibleDamage(call.Caller, trouble) == damage)
+                .GroupBy(trouble => BrokerProblems.LinkTo(trouble.Absent.FirstOrDefault()))
+                .Select(found => Describe([.. found], damage, cause: found.Key)));
         }
 
         return problems;
     }
 
-    private static Severity VisibleSeverity(Caller caller, Trouble trouble)
+    private static Damage VisibleDamage(Caller caller, Trouble trouble)
     {
         if (!caller.MayTopic(AclOperation.Describe, trouble.Topic))
         {
-            return Severity.None;
+            return Damage.None;
         }
 
         // Without the right to see its settings, a topic below min.insync.replicas is just under-replicated.
-        if (trouble.Severity == Severity.BelowMinimum && !caller.MayTopic(AclOperation.DescribeConfigs, trouble.Topic))
+        if (trouble.Damage == Damage.BelowMinimum && !caller.MayTopic(AclOperation.DescribeConfigs, trouble.Topic))
         {
-            return Severity.UnderReplicated;
+            return Damage.UnderReplicated;
         }
 
-        return trouble.Severity;
+        return trouble.Damage;
     }
 
-    private static Problem Describe(List<Trouble> found, Severity severity)
+    private static Problem Describe(List<Trouble> found, Damage damage, string cause)
     {
         Trouble first = found.Find(trouble => !trouble.IsInternal) ?? found[0];
         int partitions = found.Sum(trouble => trouble.Partitions);
-        string subject = $"{Wording.Count(partitions, "partition")} of {first.Topic}{(found.Count > 1 ? $" and {Wording.Count(found.Count - 1, "other topic")}" : "")}";
+        int others = found.DistinctBy(trouble => trouble.Topic).Count() - 1;
+        string topics = others > 0 ? $"{first.Topic} and {Wording.Count(others, "other topic")}" : first.Topic;
+        string subject = $"{Wording.Count(partitions, "partition")} of {topics}";
         string has = partitions == 1 ? "has" : "have";
-        string remedy = $"Start or check {first.Brokers}";
+        string are = partitions == 1 ? "is" : "are";
+        string remedy = $"Start or check {(first.Absent.Length == 1 ? "broker" : "brokers")} {string.Join(", ", first.Absent)}";
         string link = Problem.LinkTo("topics", first.Topic) + "?tab=partitions";
-        return severity switch
+        Problem problem = damage switch
         {
-            Severity.Offline => new($"{subject} {has} no leader, so reading and writing fail.", $"{remedy}.", link),
-            Severity.BelowMinimum => new(
-                $"{subject} {has} fewer in-sync replicas than min.insync.replicas, so writes with acks=all fail.", $"{remedy}, or lower min.insync.replicas from {first.Minimum}.", link),
-            _ => new($"{subject} {(partitions == 1 ? "is" : "are")} under-replicated.", $"{remedy}. Replicas catch up by themselves.", link),
+            Damage.Offline => new($"{subject} {has} no leader, so reading and writing fail.", $"{remedy}.", link) { Code = "no-leader" },
+            Damage.BelowMinimum => new(
+                $"{subject} {has} fewer in-sync replicas than min.insync.replicas, so writes with acks=all fail.",
+                $"{remedy}, or lower min.insync.replicas from {first.Minimum}.",
+                link)
+            {
+                Code = "under-min-isr",
+            },
+            _ => new($"{subject} {are} under-replicated.", $"{remedy}. Replicas catch up by themselves.", link) { Code = "under-replicated" },
+        };
+        return problem with
+        {
+            Severity = damage == Damage.UnderReplicated ? Severity.Warning : Severity.Outage,
+            Id = $"{cause}/{problem.Code}",
+            Aliases = found.Select(trouble => Problem.LinkTo("topics", trouble.Topic)),
+            Cause = cause,
+            Names = [new LinkedName(first.Topic, link)],
         };
     }
 
-    private enum Severity
+    private enum Damage
     {
         None,
         UnderReplicated,
@@ -69,18 +84,18 @@ internal sealed class TopicProblems
         Offline,
     }
 
-    /// <summary>The partitions of a topic that have one kind of problem, and the brokers that the first of them lacks.</summary>
-    private sealed class Trouble(TopicImage topic, Severity severity, int minimum, string brokers)
+    /// <summary>The partitions of a topic that have one kind of problem, and that lack the same brokers.</summary>
+    private sealed class Trouble(TopicImage topic, Damage damage, int minimum, int[] absent)
     {
         public string Topic => topic.Name;
 
         public bool IsInternal => TopicList.IsInternal(topic);
 
-        public Severity Severity => severity;
+        public Damage Damage => damage;
 
         public int Minimum => minimum;
 
-        public string Brokers => brokers;
+        public int[] Absent => absent;
 
         public int Partitions { get; set; }
     }
@@ -120,12 +135,18 @@ internal sealed class TopicProblems
                 }
 
                 minimum ??= call.Host.LogConfigOf(topic.Name).MinInsyncReplicas;
-                Severity severity = partition.Leader < 0 ? Severity.Offline : partition.Isr.Length < minimum ? Severity.BelowMinimum : Severity.UnderReplicated;
-                Trouble? trouble = found.Find(each => each.Severity == severity);
+                Damage damage = partition switch
+                {
+                    { Leader: < 0 } => Damage.Offline,
+                    _ when partition.Isr.Length < minimum => Damage.BelowMinimum,
+                    _ => Damage.UnderReplicated,
+                };
+                int[] absent = [.. partition.Replicas.Where(id => partition.Leader < 0 || !partition.Isr.Contains(id)).Order()];
+                Trouble? trouble = found.Find(each => each.Damage == damage && each.Absent.AsSpan().SequenceEqual(absent));
                 if (trouble is null)
                 {
-                    int[] absent = [.. partition.Replicas.Where(id => partition.Leader < 0 || !partition.Isr.Contains(id))];
-                    found.Add(trouble = new Trouble(topic, severity, minimum.Value, $"broker{(absent.Length == 1 ? "" : "s")} {string.Join(", ", absent)}"));
+                    trouble = new Trouble(topic, damage, minimum.Value, absent);
+                    found.Add(trouble);
                 }
 
                 trouble.Partitions++;

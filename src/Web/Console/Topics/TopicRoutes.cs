@@ -48,7 +48,9 @@ internal sealed class TopicRoutes(FigureReader figureReader, GroupIndexReader gr
             CreateClone: seesSettings && caller.CanCreateTopics,
             AddPartitions: caller.CanChange && caller.MayTopic(AclOperation.Alter, topic.Name),
             Empty: caller.CanChange && !topic.IsInternal && caller.MayTopic(AclOperation.Delete, topic.Name),
-            Delete: caller.CanChange && (caller.MayTopic(AclOperation.Delete, topic.Name) || caller.MayCluster(AclOperation.Delete)));
+            Delete: caller.CanChange && (caller.MayTopic(AclOperation.Delete, topic.Name) || caller.MayCluster(AclOperation.Delete)),
+            Read: caller.MayTopic(AclOperation.Read, topic.Name),
+            Write: caller.CanChange && !topic.IsInternal && caller.MayTopic(AclOperation.Write, topic.Name));
         var details = new TopicDetails(TopicFacts.Describe(call, topic, figures[topic.Name], groups), rights)
         {
             Id = topic.Id.ToString(),

@@ -19,6 +19,25 @@ public class OverviewTests
         JsonElement problems = (await console.Http.JsonAsync("overview")).GetProperty("problems");
         Assert.StartsWith($"Broker {stopped} is down", problems[0].GetProperty("message").GetString(), StringComparison.Ordinal);
         Assert.Contains("3 partitions of orders", problems[1].GetProperty("message").GetString(), StringComparison.Ordinal);
+        Assert.Equal($"outage broker/{stopped}", $"{problems[0].GetProperty("severity")} {problems[0].GetProperty("id")}");
+        Assert.Equal($"warning broker/{stopped}", $"{problems[1].GetProperty("severity")} {problems[1].GetProperty("cause")}");
+    }
+
+    [Fact]
+    public async Task A_lost_quorum_is_the_first_problem_and_silent_brokers_are_not_counted()
+    {
+        await using ConsoleFixture console = await ConsoleFixture.StartAsync(3);
+        Assert.False((await console.Http.JsonAsync("")).GetProperty("isolated").GetBoolean());
+
+        await Task.WhenAll(console.Brokers.Skip(1).Select(broker => broker.EndAsync(isWholeCluster: true).AsTask()));
+        await Eventually.True(async () => (await console.Http.JsonAsync("")).GetProperty("isolated").GetBoolean());
+
+        JsonElement overview = await console.Http.JsonAsync("overview");
+        JsonElement first = overview.GetProperty("problems")[0];
+        Assert.Equal("no-quorum", first.GetProperty("code").GetString());
+        Assert.Contains("at least 2 of the controllers", first.GetProperty("remedy").GetString(), StringComparison.Ordinal);
+        Assert.Equal("1 of 3", $"{overview.GetProperty("brokers")} of {overview.GetProperty("registeredBrokers")}");
+        Assert.Equal(JsonValueKind.Null, (await console.Http.JsonAsync("brokers")).GetProperty("controller").ValueKind);
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 import {
-    ActionDialog, Button, Empty, Field, formatCount, formatWhen, Header, html, mayWrite, Name, Notice, path, Pending, plural, Status, usePoll, useState,
+    ActionDialog, Button, Empty, Field, formatCount, formatWhen, Header, html, may, Name, Notice, path, Pending, plural, route, setQuery,
+    Status, useLayoutEffect, usePoll, useState,
 } from '../ui/index.js';
 
 /** @import { DeadLetterCause, DeadLetterList, DeadLetterTopic, RedrivePlan } from './json.js' */
@@ -18,6 +19,12 @@ export function DeadLetters() {
     const [outcome, setOutcome] = useState(/** @type {RedrivePlan | null} */ (null));
     const { topics = [], missing = [] } = poll.data ?? {};
     const waiting = topics.reduce((sum, topic) => sum + topic.waiting, 0);
+    const linked = topics.find(({ topic }) => topic === route.query.get('send'));
+    useLayoutEffect(() => {
+        if (!linked) return;
+        setQuery({ send: null });
+        if (linked.waiting > 0) setChoice({ topic: linked.topic, count: linked.waiting });
+    }, [linked]);
     return html`
         <${Header} title="Dead letters" facts=${[topics.length > 0 && `${formatCount(waiting)} in ${plural(topics.length, 'topic')}`]} />
         <${Pending} poll=${poll} what="the dead letters" />
@@ -40,7 +47,7 @@ const Card = ({ topic: { topic, waiting, sentBack, complete, causes }, onChoose 
     <section class="card" aria-label=${topic}>
         <div class="toolbar">
             <h2 class="deadletters-name"><${Name} text=${topic} href=${path`#/topics/${topic}`} /></h2>
-            ${waiting > 0 && mayWrite() && html`<${Button} onClick=${() => onChoose({ topic, count: waiting })}>Send back ${formatCount(waiting)}…<//>`}
+            ${waiting > 0 && may('writeRecords') && html`<${Button} onClick=${() => onChoose({ topic, count: waiting })}>Send back ${formatCount(waiting)}…<//>`}
         </div>
         <p class="facts">
             <span><${Status} tone=${waiting > 0 ? 'wait' : complete ? 'good' : 'quiet'}>${!complete && 'at least '}${plural(waiting, 'dead letter')}<//></span>
@@ -48,7 +55,7 @@ const Card = ({ topic: { topic, waiting, sentBack, complete, causes }, onChoose 
         </p>
         ${causes.length > 0 && html`
             <table class="deadletters-table">
-                <thead><tr><th class="number">Count</th><th>Cause</th><th>From topic</th><th>Group</th><th class="deadletters-time">Newest</th><th /></tr></thead>
+                <thead><tr><th class="number">Count</th><th>Cause</th><th>From topic</th><th>Group</th><th class="deadletters-time">Newest</th><th><span class="unseen">Action</span></th></tr></thead>
                 <tbody>${causes.map(cause => html`
                     <tr>
                         <td class="number">${formatCount(cause.count)}</td>
@@ -56,7 +63,7 @@ const Card = ({ topic: { topic, waiting, sentBack, complete, causes }, onChoose 
                         <td><${Name} text=${cause.source} href=${path`#/topics/${cause.source}`} /></td>
                         <td>${cause.group && html`<${Name} text=${cause.group} href=${path`#/groups/${cause.group}`} />`}</td>
                         <td class="deadletters-time">${formatWhen(cause.newest)}</td>
-                        <td class="number">${causes.length > 1 && mayWrite() && html`
+                        <td class="number">${causes.length > 1 && may('writeRecords') && html`
                             <${Button} aria-label=${`Send these back: ${describe(cause)}, ${cause.source}, ${cause.group}`}
                                 onClick=${() => onChoose({ topic, count: cause.count, cause })}>Send…<//>`}</td>
                     </tr>`)}

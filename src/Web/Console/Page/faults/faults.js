@@ -1,4 +1,4 @@
-import { ActionDialog, Button, Empty, formatCount, Header, html, path, Pending, route, session, setQuery, Status, usePoll, useState } from '../ui/index.js';
+import { ActionDialog, Button, Empty, formatCount, Header, html, may, path, Pending, route, session, setQuery, Status, usePoll, useState } from '../ui/index.js';
 import { NewFault } from './form.js';
 
 /** @import { FaultEntry } from './json.js' */
@@ -23,7 +23,7 @@ export function Faults() {
 
     /** @type {Victim[]} */
     const victims = [...requests.data?.requests ?? [], ...(clients.data?.clients ?? []).map(each => ({ ...each, client: each.id, fault: each.wait?.fault }))];
-    const add = html`<${Button} write kind="primary" shortcut="n" onClick=${() => setQuery({ new: true })}>New fault…<//>`;
+    const add = may('alterCluster') && html`<${Button} write kind="primary" shortcut="n" onClick=${() => setQuery({ new: true })}>New fault…<//>`;
     const end = (/** @type {FaultEntry} */ fault) => setEnding({
         method: 'DELETE', path: `faults/${fault.id}`,
         // The lists of separate brokers may use one id for different faults.
@@ -31,7 +31,7 @@ export function Faults() {
     });
     return html`
         <${Header} title="Faults" facts=${['make requests fail on purpose, to see what clients do']}>
-            ${faults && faults.length > 1 && html`<${Button} write onClick=${() => setEnding({ method: 'DELETE', path: 'faults' })}>End all…<//>`}
+            ${faults && faults.length > 1 && may('alterCluster') && html`<${Button} write onClick=${() => setEnding({ method: 'DELETE', path: 'faults' })}>End all…<//>`}
             ${add}
         <//>
         <${Pending} poll=${poll} what="the faults" />
@@ -60,6 +60,6 @@ function Line({ fault, victims, onEnd }) {
                     ${hit.map(victim => html` · <a href=${path`#/clients/${victim.client}`}>${victim.clientId || victim.host}</a>`)}
                 </p>
             </div>
-            <button type="button" hidden=${session.info?.access !== 'write'} aria-label=${`End fault ${fault.id}`} onClick=${onEnd}>${fault.active ? 'End…' : 'Remove…'}</button>
+            <button type="button" hidden=${!may('alterCluster')} aria-label=${`End fault ${fault.id}`} onClick=${onEnd}>${fault.active ? 'End…' : 'Remove…'}</button>
         </li>`;
 }

@@ -1,7 +1,8 @@
 import { rateOf, recordsOf } from '../topics/facts.js';
 import {
-    Chart, Empty, formatCount, formatRate, formatWhen, html, Name, path, Pending, Section, Status, Table, usePoll, useRef, useRepeat, useState,
+    Chart, Empty, formatCount, formatRate, formatWhen, html, Name, path, Pending, Section, Status, Table, usePoll, useRepeat, useState,
 } from '../ui/index.js';
+import { useSteadyOrder } from './order.js';
 
 /** @import { Column } from '../ui/table.js' */
 /** @import { ListedTopic, TopicListReply } from '../topics/json.js' */
@@ -57,19 +58,6 @@ export function Activity({ lag }) {
                         empty=${html`<${Empty} title="No groups" action=${html`<a class="button" href="#/connect">Connect a consumer</a>`}>A group appears when a consumer joins it.<//>`} />`}
             <//>
         </div>`;
-}
-
-/**
- * Busy rows would change places with every poll. So rows keep their order while they are in the list, and new ones enter on top.
- * @template Row
- * @param {Row[] | undefined} rows
- * @param {(row: Row) => string} keyOf
- */
-function useSteadyOrder(rows, keyOf) {
-    const order = useRef(/** @type {string[]} */ ([]));
-    const steady = rows?.toSorted((a, b) => order.current.indexOf(keyOf(a)) - order.current.indexOf(keyOf(b)));
-    order.current = steady?.map(keyOf) ?? [];
-    return steady;
 }
 
 function Throughput() {

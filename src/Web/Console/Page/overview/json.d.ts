@@ -1,5 +1,47 @@
 // Generated from the C# records. To update it, run PageTypesTests with UPDATE_PAGE_TYPES=1.
 
+export interface FlowGroup {
+    id: string;
+    members: number;
+    reads: FlowRead[];
+}
+
+export interface FlowProducer {
+    name: string;
+    link: string;
+    clients: number;
+    connected: boolean;
+    writes: FlowWrite[];
+}
+
+export interface FlowRead {
+    topic: string;
+    rate: number | null;
+    lag: number | null;
+    growing: boolean;
+}
+
+export interface FlowReply {
+    producers: FlowProducer[];
+    topics: FlowTopic[];
+    groups: FlowGroup[];
+    producerCount: number;
+    topicCount: number;
+    groupCount: number;
+    missing: string[];
+}
+
+export interface FlowTopic {
+    name: string;
+    rate: number | null;
+    unavailablePartitions: number;
+}
+
+export interface FlowWrite {
+    topic: string;
+    rate: number | null;
+}
+
 export interface LinkedName {
     text: string;
     link: string;
@@ -8,6 +50,7 @@ export interface LinkedName {
 export interface OverviewReply {
     bootstrap: string;
     brokers: number;
+    registeredBrokers: number;
     topics: number;
     groups: number;
     lag: number;

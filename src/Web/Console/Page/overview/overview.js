@@ -1,12 +1,17 @@
-import { Header, html, Notice, Pending, plural, route, setQuery, Status, useLayoutEffect, usePoll } from '../ui/index.js';
+import { Header, html, Pending, plural, route, setQuery, Status, useLayoutEffect, usePoll } from '../ui/index.js';
 import { Activity } from './activity.js';
+import { Flow } from './flow.js';
+import { Problems } from './problems.js';
 import { FirstSteps } from './start.js';
 
 /** @import { OverviewReply } from './json.js' */
 
+const MOST_PROBLEMS_PER_AREA = 20;
+
 export function Overview() {
+    const isExpanded = route.query.has('problems');
     /** @type {ReturnType<typeof usePoll<OverviewReply>>} */
-    const poll = usePoll('overview');
+    const poll = usePoll('overview', { limit: isExpanded && MOST_PROBLEMS_PER_AREA });
     const summary = poll.data;
     const isEmpty = summary?.topics === 0;
     // The first steps create a topic. The address keeps them on the page after that.
@@ -14,26 +19,22 @@ export function Overview() {
     useLayoutEffect(() => void (isEmpty && !isKept && setQuery({ start: true })), [isEmpty, isKept]);
     if (!summary) return html`<${Header} title="Overview" /><${Pending} poll=${poll} what="the overview" />`;
     const isStart = isEmpty || isKept;
+    const isHealthy = summary.problems.every(problem => problem.severity === 'hint');
+    const brokers = plural(summary.registeredBrokers, 'broker');
     const facts = [
-        html`${summary.problemCount === 0 ? 'Ready at' : 'At'} <code>${summary.bootstrap}</code>`,
-        summary.brokers > 1 && plural(summary.brokers, 'broker'),
+        html`${isHealthy ? 'Ready at' : 'At'} <code>${summary.bootstrap}</code>`,
+        summary.brokers < summary.registeredBrokers ? `${summary.brokers} of ${brokers}` : summary.brokers > 1 && brokers,
         plural(summary.topics, 'topic'),
         summary.groups > 0 && plural(summary.groups, 'group'),
-        !isStart && summary.problemCount === 0 && html`<${Status} tone="good">No problems<//>`,
+        !isStart && isHealthy && html`<${Status} tone="good">No problems<//>`,
     ];
     return html`
         <${Header} title=${isStart ? 'First steps' : 'Overview'} facts=${facts}>
             ${!isEmpty && html`<a class="button" href=${isStart ? '#/' : '#/?start=true'}>${isStart ? 'Show the overview' : 'First steps'}</a>`}
         <//>
         <${Pending} poll=${poll} what="the overview" />
-        ${summary.problemCount > 0 && html`<${Problems} summary=${summary} />`}
+        ${summary.problemCount > 0 && html`
+            <${Problems} summary=${summary} isExpanded=${isExpanded} onExpand=${(/** @type {boolean} */ problems) => setQuery({ problems })} />`}
+        ${!isStart && html`<${Flow} problems=${summary.problems} />`}
         ${isStart ? html`<${FirstSteps} hasTopics=${!isEmpty} />` : html`<${Activity} lag=${summary.lag} />`}`;
 }
-
-/** @param {{summary: OverviewReply}} props */
-const Problems = ({ summary: { problems, problemCount } }) => html`
-    <ul class="overview-problems" aria-label="Problems">
-        ${problems.map(({ message, remedy, link }) => html`
-            <li><${Notice} tone="wait"><p>${message}</p><p class="quiet">${remedy} <a href=${`#/${link}`} aria-label=${`Show: ${message}`}>Show</a></p><//></li>`)}
-        ${problemCount > problems.length && html`<li class="quiet">and ${plural(problemCount - problems.length, 'more problem')}</li>`}
-    </ul>`;

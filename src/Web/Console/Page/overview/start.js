@@ -1,7 +1,7 @@
 import { Arrivals } from '../connect/arrivals.js';
 import { Examples, useAccess } from '../connect/examples.js';
 import {
-    Button, Field, formatTime, html, InlineError, mayWrite, path, refresh, route, Section, send, setQuery, Status, usePoll, useState,
+    Button, Field, formatTime, html, InlineError, may, mayWrite, path, refresh, route, Section, send, setQuery, Status, usePoll, useState,
 } from '../ui/index.js';
 
 /** @import { RecordPage, SendReply as Sent } from '../records/json.js' */
@@ -31,6 +31,7 @@ function SendForm({ typed, topic }) {
     const [value, setValue] = useState('hello');
     const [outcome, setOutcome] = useState(/** @type {{sent?: Sent, error?: Error, isSending?: boolean}} */ ({}));
     if (!mayWrite()) return html`<p class="quiet">This console is read-only. The programs below send a record.</p>`;
+    if (!may('writeRecords')) return html`<p class="quiet">Sending a record needs the right Write on a topic.</p>`;
     const submit = async (/** @type {Event} */ event) => {
         event.preventDefault();
         if (outcome.isSending) return;

@@ -3,7 +3,7 @@ import { isTime, NOWHERE, placeOf } from './view.js';
 
 /** @typedef {import('./json.js').Bounds} Bounds */
 /** @typedef {{id: string, lag: number | null, places: {partition: number, offset: number}[]}} Reader */
-/** @typedef {{groups: {id: string, topics: {name: string, lag: number | null, offsets?: Reader['places']}[]}[]}} Groups */
+/** @typedef {import('../groups/json.js').GroupListReply} Groups */
 
 const STEPS = 500, DRAG_MS = 120, MOST_READERS = 4, MOST_PLACES = 50, MOST_RANGES = 40;
 

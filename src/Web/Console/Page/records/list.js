@@ -1,5 +1,5 @@
 import {
-    Button, focusContent, formatCount, formatIso, go, html, InlineError, mayWrite, Notice, plural, route, setQuery, Status, Table, useCommands, useKept,
+    Button, focusContent, formatCount, formatIso, go, html, InlineError, may, Notice, plural, route, setQuery, Status, Table, useCommands, useKept,
     useLayoutEffect, useRef, useState,
 } from '../ui/index.js';
 import { Bar, useLog } from './bar.js';
@@ -25,9 +25,9 @@ const recordsIn = items => /** @type {Entry[]} */ (items.filter(item => item && 
 
 /**
  * The records of a topic, and the one that the address names.
- * @param {{view: import('./view.js').View, place: {partition: string, offset: string} | null}} props
+ * @param {{view: import('./view.js').View, place: {partition: string, offset: string} | null, maySend: boolean}} props
  */
-export function Records({ view, place }) {
+export function Records({ view, place, maySend }) {
     const { topic } = view;
     const [cursor, setCursor] = useKept('records cursor', /** @type {string | null} */ (null));
     const [range, setRange] = useKept('records range', [0, 0]);
@@ -35,7 +35,9 @@ export function Records({ view, place }) {
     const [dialog, setDialog] = useState(/** @type {{name?: string, place?: Entry | typeof place}} */ ({}));
     const [outcome, setOutcome] = useState(/** @type {{sent?: Sent, error?: Error}} */ ({}));
     const selected = place && !cursor?.startsWith('gap') ? placeOf(place) : cursor;
-    const { feed, identity, isHeld } = useFeed(view, ({ items }) => range[0] > 0 || (selected !== null && items.some(item => keyOf(item) === selected)));
+    const hasSelectedText = useSelectedText();
+    const { feed, identity, isHeld } = useFeed(view, ({ items }) =>
+        hasSelectedText || range[0] > 0 || (selected !== null && items.some(item => keyOf(item) === selected)));
     const { items, waiting } = feed;
     const inView = recordsIn(items.slice(range[0], range[1]));
     const { bounds, readers } = useLog(topic, () => inView.filter(mayChange), bounds => feed.update(bounds));
@@ -52,7 +54,7 @@ export function Records({ view, place }) {
         if (view.time !== undefined && route.query.get('at') !== formatIso(view.time)) setQuery({ at: formatIso(view.time) });
         if (route.query.has('new')) {
             setQuery({ new: null });
-            if (mayWrite()) setDialog({ name: 'new' });
+            if (maySend) setDialog({ name: 'new' });
         }
     });
 
@@ -65,6 +67,7 @@ export function Records({ view, place }) {
     const toTop = () => {
         if (place) go(addressOf(topic), { replace: true });
         setCursor(null);
+        getSelection()?.removeAllRanges();
         setReturns(returns + 1);
         setOutcome({});
         focusContent();
@@ -76,7 +79,7 @@ export function Records({ view, place }) {
     useCommands([
         { key: 'c', label: 'Copy the record\'s value', run: () => copy('value') },
         { key: 'C', label: 'Copy the record\'s key', run: () => copy('key') },
-        { key: 'r', label: 'Send the record again', write: true, run: () => target && !full?.marker && resend() },
+        may('writeRecords') && { key: 'r', label: 'Send the record again', run: () => target && !full?.marker && resend() },
         { key: 't', label: 'Go to the top, and show new records', run: toTop },
     ]);
 
@@ -84,7 +87,8 @@ export function Records({ view, place }) {
     const openDialog = (/** @type {string} */ name) => setDialog({ name });
     const mayReadBack = view.isPast && !view.scope.latest && feed.bottom && !feed.isAtStart && !feed.isFull && range[0] === 0;
     return html`
-        <${Toolbar} view=${view} partitionCount=${(bounds?.partitions.length ?? 0) + (bounds?.missing.flatMap(({ partitions }) => partitions).length ?? 0)} onDialog=${openDialog} onError=${fail} />
+        <${Toolbar} view=${view} partitionCount=${(bounds?.partitions.length ?? 0) + (bounds?.missing.flatMap(({ partitions }) => partitions).length ?? 0)}
+            maySend=${maySend} onDialog=${openDialog} onError=${fail} />
         <${Bar} view=${view} bounds=${bounds} readers=${readers} />
         <div class="fill records-body">
             <div class="fill records-list" aria-busy=${!feed.bottom && !feed.error}>
@@ -99,17 +103,18 @@ export function Records({ view, place }) {
                     <${Table} main anchor label="Records" rows=${items} rowKey=${keyOf} selected=${selected} onSelect=${select} onOpen=${open} reset=${`${identity} ${returns}`}
                         columns=${columnsOf(view, [...inView, ...recordsIn([items[0], items[items.length - 1]])])} rowClass=${(/** @type {Item} */ item) => isGap(item) && 'records-gap'}
                         onRange=${(/** @type {number} */ first, /** @type {number} */ end) => (feed.want(end + ROWS_AHEAD), setRange([first, end]))}
-                        empty=${html`<${NoRows} feed=${feed} view=${view} onNew=${() => openDialog('new')} />`} />
+                        empty=${html`<${NoRows} feed=${feed} view=${view} onNew=${maySend ? () => openDialog('new') : undefined} />`} />
                 </div>
                 <div class="toolbar records-small">
                     <${Progress} feed=${feed} view=${view} />
                     <span class="grow" role="status">${outcome.sent && html`<${SentLine} topic=${topic} sent=${outcome.sent} />`}${outcome.error && html`<${Status} tone="bad">${outcome.error.message}<//>`}</span>
                     <${Button} kind="plain" shortcut="o" onClick=${() => openDialog('columns')}>Columns…<//>
                     <${Button} kind="plain" shortcut="e" onClick=${() => openDialog('export')}>Export…<//>
-                    <${Button} kind="plain" shortcut="i" write onClick=${() => openDialog('import')}>Import…<//>
+                    ${maySend && html`<${Button} kind="plain" shortcut="i" onClick=${() => openDialog('import')}>Import…<//>`}
                 </div>
             </div>
-            ${place && html`<${Pane} topic=${topic} place=${place} record=${record} isListed=${!!row} onResend=${resend} onClose=${closeRecord} />`}
+            ${place && html`<${Pane} topic=${topic} place=${place} record=${record} isListed=${!!row}
+                maySend=${maySend} onResend=${resend} onClose=${closeRecord} />`}
         </div>
         ${dialog.name === 'new' && html`<${SendDialog} like=${recordsIn(items).find(({ value }) => value)} ...${shared} />`}
         ${dialog.name === 'resend' && html`<${ResendDialog} place=${dialog.place} ...${shared} />`}
@@ -117,6 +122,20 @@ export function Records({ view, place }) {
         ${dialog.name === 'columns' && html`<${ColumnsDialog} rows=${recordsIn(items.slice(range[0], range[0] + 100))} ...${shared} />`}
         ${dialog.name === 'export' && html`<${ExportDialog} ...${shared} />`}
         ${dialog.name === 'import' && html`<${ImportDialog} ...${shared} />`}`;
+}
+
+/** Whether text in the rows is selected. New rows would move it away before it is copied. */
+function useSelectedText() {
+    const [isSelected, setSelected] = useState(false);
+    useLayoutEffect(() => {
+        const update = () => {
+            const selection = getSelection(), rows = document.querySelector('.records-rows [role=rowgroup]');
+            setSelected(!!rows && selection?.isCollapsed === false && selection.getRangeAt(0).intersectsNode(rows));
+        };
+        document.addEventListener('selectionchange', update);
+        return () => document.removeEventListener('selectionchange', update);
+    }, []);
+    return isSelected;
 }
 
 /** @param {{topic: string, sent: Sent}} props */

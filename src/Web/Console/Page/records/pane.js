@@ -1,5 +1,5 @@
 import {
-    Button, Facts, formatBytes, formatCount, formatIso, html, InlineError, Notice, Pending, plural, route, Tabs, useCommands, useKept, useLayoutEffect, usePoll,
+    Button, Facts, formatBytes, formatCount, formatIso, html, InlineError, may, Notice, Pending, plural, route, Tabs, useCommands, useKept, useLayoutEffect, usePoll,
     useRef, useState,
 } from '../ui/index.js';
 import { Why } from '../why/why.js';
@@ -14,9 +14,10 @@ const SHOWN_HEADERS = 50, SHORT_TEXT = 400;
 
 /**
  * One record, or the reason why its offset has none.
- * @param {{topic: string, place: {partition: string, offset: string}, record: ReturnType<typeof useRecord>, isListed: boolean, onResend: () => void, onClose: () => void}} props
+ * @param {{topic: string, place: {partition: string, offset: string}, record: ReturnType<typeof useRecord>, isListed: boolean,
+ *     maySend: boolean, onResend: () => void, onClose: () => void}} props
  */
-export function Pane({ topic, place, record: poll, isListed, onResend, onClose }) {
+export function Pane({ topic, place, record: poll, isListed, maySend, onResend, onClose }) {
     const pane = useRef(/** @type {HTMLElement | null} */ (null));
     const [tab, setTab] = useKept('record tab', 'value');
     const record = poll.data, name = placeOf(place), path = recordsPath(topic, place);
@@ -33,7 +34,8 @@ export function Pane({ topic, place, record: poll, isListed, onResend, onClose }
         <aside ref=${pane} class="records-pane" aria-label="Record" tabindex="-1">
             <div class="toolbar">
                 <h2 class="grow">Record <span class="mono">${line(name, 40)}</span></h2>
-                ${record && !record.marker && !record.problem && html`<${Button} write title="Key: r" onClick=${onResend}>Send again…<//>`}
+                ${record && !record.marker && !record.problem && may('writeRecords') && html`
+                    <${Button} write title="Key: r" onClick=${onResend}>${maySend ? 'Send again…' : 'Send to another topic…'}<//>`}
                 <${Button} kind="plain" aria-label="Close the record" title="Key: Escape" onClick=${onClose}>✕<//>
             </div>
             ${record && html`

@@ -1,4 +1,4 @@
-import { apiUrl, Button, copy, fetchApi, formatBytes, formatCount, html, InlineError, Notice, useMemo, useRepeat, useState } from '../ui/index.js';
+import { apiUrl, Button, copy, fetchApi, FoldedJson, formatBytes, formatCount, html, InlineError, Notice, useMemo, useRepeat, useState } from '../ui/index.js';
 import { hexOf, indent, isDecoded, isJson, note, spaced, startOf, visible } from './text.js';
 
 /** @typedef {import('./record.js').Payload} Payload */
@@ -57,11 +57,15 @@ export function PartText({ part: { payload, path }, absent, label, isIndented, s
     const [length, setLength] = useState(step);
     const text = useMemo(() => !payload ? '' : payload.format === 'hex' ? spaced(payload.text) : isIndented && isJson(payload) ? indent(payload.text) : payload.text,
         [payload?.text, payload?.format, isIndented]);
-    const content = useMemo(() => visible(startOf(text, length), true), [text, length]);
+    const hasFolds = isIndented && !!payload && isJson(payload);
+    const content = useMemo(() => {
+        const start = startOf(text, length), escape = (/** @type {string} */ part) => visible(part, true);
+        return hasFolds ? html`<${FoldedJson} text=${start} escape=${escape} />` : escape(start);
+    }, [text, length, hasFolds]);
     if (!payload || payload.format === 'empty') return html`<p class="records-text" role="group" aria-label=${label}>${note(payload ? 'empty' : absent)}</p>`;
     return html`
         ${payload.problem && html`<${Notice}>${payload.problem}<//>`}
-        <pre class="records-text" role="group" aria-label=${label}>${content}</pre>
+        <pre class="records-text" tabindex="0" role="group" aria-label=${label}>${content}</pre>
         ${(text.length > length || payload.cut) && html`
             <div class="toolbar records-small">
                 <small>This is the start of ${formatBytes(payload.size)}.</small>
@@ -96,7 +100,7 @@ export function Dump({ part: { payload, path } }) {
                 <small>page ${formatCount(start / DUMP_BYTES + 1)} of ${formatCount(last / DUMP_BYTES + 1)}</small>
             </div>`}
         <${InlineError} error=${shown.error} />
-        ${shown.text && html`<pre class="records-text records-dump" role="group" aria-label="Bytes">${shown.text}</pre>`}`;
+        ${shown.text && html`<pre class="records-text records-dump" tabindex="0" role="group" aria-label="Bytes">${shown.text}</pre>`}`;
 }
 
 /**

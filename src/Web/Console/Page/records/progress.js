@@ -43,7 +43,7 @@ function passed(feed) {
 
 /**
  * Says why the list has no rows, and what would fill it.
- * @param {{feed: Feed, view: View, onNew: () => void}} props
+ * @param {{feed: Feed, view: View, onNew?: () => void}} props
  */
 export function NoRows({ feed, view, onNew }) {
     const action = (/** @type {string} */ label, /** @type {import('../ui/router.js').Query} */ changes) => html`<${Button} onClick=${() => setQuery(changes)}>${label}<//>`;
@@ -60,5 +60,5 @@ export function NoRows({ feed, view, onNew }) {
     if (view.since) return html`<${Empty} title="No records since then" action=${action('Show earlier records', { since: null })}>What arrives from now on appears here.<//>`;
     return html`
         <${Empty} title=${view.scope.latest ? 'No keys with a value' : view.scope.committed ? 'No committed records' : 'No records yet'}
-            action=${html`<${Button} write onClick=${onNew}>Send a record<//>`}>${view.isLive && 'Records appear here as they arrive.'}<//>`;
+            action=${onNew && html`<${Button} write onClick=${onNew}>Send a record<//>`}>${view.isLive && 'Records appear here as they arrive.'}<//>`;
 }

@@ -1,12 +1,14 @@
 import { formatBytes, formatCount, formatDate, formatOffset, formatTime, formatWhen, html, plural, Status } from '../ui/index.js';
 import { STATES } from './bar.js';
 import { isGap } from './feed.js';
-import { line, note, preview } from './text.js';
+import { line, note, preview, previewWidth } from './text.js';
 import { isTime, placeOf } from './view.js';
 
 /** @typedef {import('./feed.js').Item} Item */
 /** @typedef {import('./feed.js').Entry} Entry */
 /** @typedef {import('../ui/html.js').Children} Children */
+
+const KEY_LENGTH = 80;
 
 /**
  * The columns of the list. Dates and offsets from UTC appear in the rows once they differ from today's.
@@ -19,7 +21,7 @@ export function columnsOf(view, sample) {
     const times = sample.map(row => row.timestamp).filter(isTime);
     const hasDate = times.some(time => formatDate(time) !== today), hasOffset = times.some(time => formatOffset(time) !== offsetNow);
     const longest = sample.reduce((length, row) => Math.max(length, placeOf(row).length), 6);
-    const longestKey = sample.reduce((length, row) => Math.max(length, Math.min(24, row.key?.format === 'hex' ? 24 : row.key?.text.length ?? 0)), 8);
+    const longestKey = sample.reduce((length, row) => Math.max(length, previewWidth(row.key, KEY_LENGTH)), 8);
     /** @type {(cell: (row: Entry) => Children) => (item: Item) => Children} */
     const ofRecord = cell => item => isGap(item) ? null : cell(item);
     /** The width of so many characters. @param {number} count */
@@ -33,7 +35,10 @@ export function columnsOf(view, sample) {
                 : [hasDate && html`<span class="records-date">${formatDate(item.timestamp)} </span>`, formatTime(item.timestamp), hasOffset && html`<span class="quiet">${formatOffset(item.timestamp)}</span>`],
         },
         { title: 'Offset', width: characters(longest), mono: true, number: true, optional: true, cell: ofRecord(row => html`<span class="quiet">${row.partition}:</span>${row.offset}`) },
-        { title: 'Key', width: `min(${characters(longestKey)}, 24%)`, mono: true, cell: ofRecord(row => row.marker || row.problem ? null : preview(row.key, 'no key', 80)) },
+        {
+            title: 'Key', width: `min(${characters(longestKey)} + var(--records-key-padding), 38%)`, mono: true,
+            cell: ofRecord(row => row.marker || row.problem ? null : preview(row.key, 'no key', KEY_LENGTH)),
+        },
         ...view.columns.map((title, index) => ({ title, mono: true, cell: ofRecord(row => fieldOf(row.fields?.[index])) })),
         { title: 'Value', width: view.columns.length > 0 ? '2fr' : '1fr', mono: true, cell: ofRecord(valueOf) },
         { title: 'Headers', width: '66px', number: true, optional: true, cell: ofRecord(row => row.headerCount > 0 && html`<span class="quiet">${formatCount(row.headerCount)}</span>`) },

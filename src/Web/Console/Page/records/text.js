@@ -1,8 +1,8 @@
-import { html } from '../ui/index.js';
+import { colourJson, html, useMemo } from '../ui/index.js';
 
 /** @typedef {import('./record.js').Payload} Payload */
 
-const MOST_INDENT = 20;
+const MOST_INDENT = 20, LINE_LENGTH = 240, TAG_PADDING = 3;
 
 // Characters that show as nothing, look like a space, or reorder their neighbours. The joiners within an emoji are left alone.
 const UNSEEN = String.raw`(?:(?! |(?<=\p{Extended_Pictographic}|\p{Emoji_Modifier})(?:\u200d|\ufe0f))[\p{Cc}\p{Cf}\p{Cs}\p{Z}\p{Default_Ignorable_Code_Point}])`;
@@ -36,7 +36,7 @@ export const startOf = (text, length) => text.slice(0, (text.codePointAt(length 
  * A text on one line.
  * @param {string} text
  */
-export const line = (text, length = 240) => [visible(startOf(text, length)), text.length > length && '…'];
+export const line = (text, length = LINE_LENGTH) => [visible(startOf(text, length)), text.length > length && '…'];
 
 /** What is said about a payload, as opposed to its content. @param {string} words */
 export const note = words => html`<i class="records-note">${words}</i>`;
@@ -59,11 +59,40 @@ export const hexOf = bytes => Array.from(bytes, byte => byte.toString(16).padSta
  * @param {string} absent The words for null.
  * @param {number} [length]
  */
-export function preview(payload, absent, length) {
+export function preview(payload, absent, length = LINE_LENGTH) {
     if (!payload || payload.format === 'empty') return note(payload ? 'empty' : absent);
-    const text = payload.format === 'hex' ? spaced(payload.text.slice(0, length ?? 240)) : isJson(payload) ? payload.text.replace(/\r?\n[ \t]*/g, ' ') : payload.text;
-    return [(payload.format === 'hex' || isDecoded(payload)) && html`<span class="tag" title=${payload.problem}>${payload.format}</span> `, line(text, length)];
+    const text = previewText(payload, length);
+    // Only a plain line marks the white space at its ends.
+    const content = isJson(payload) && text === text.trim() ? html`<${JsonLine} text=${text} length=${length} />` : line(text, length);
+    return [hasTag(payload) && html`<span class="tag" title=${payload.problem}>${payload.format}</span> `, content];
 }
+
+/**
+ * The width of a preview, in characters of the monospace font. Characters beyond Latin may take two.
+ * @param {Payload | null} payload
+ * @param {number} length
+ */
+export function previewWidth(payload, length) {
+    if (!payload) return 0;
+    const parts = startOf(previewText(payload, length), length + 1).split(IN_LINE);
+    const text = parts.map((part, index) => index % 2 === 0 ? part : `${[...part].map(escape).join('')} `).join('');
+    return text.replace(/[^ -\u024f]/g, '..').length + (hasTag(payload) ? payload.format.length + TAG_PADDING : 0);
+}
+
+/** @param {Payload} payload */
+const hasTag = payload => payload.format === 'hex' || isDecoded(payload);
+
+/**
+ * @param {Payload} payload
+ * @param {number} length
+ */
+function previewText(payload, length) {
+    if (payload.format === 'hex') return spaced(payload.text.slice(0, length));
+    return isJson(payload) ? payload.text.replace(/\r?\n[ \t]*/g, ' ') : payload.text;
+}
+
+/** @param {{text: string, length: number}} props */
+const JsonLine = ({ text, length }) => useMemo(() => [colourJson(startOf(text, length), visible), text.length > length && '…'], [text, length]);
 
 /**
  * Indents JSON, or the start of it. Only the white space between tokens changes, so digits, escapes and repeated names stay.

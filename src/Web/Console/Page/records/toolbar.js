@@ -1,4 +1,4 @@
-import { Button, Filter, formatDateTime, formatOffset, get, html, route, setQuery, useMemo } from '../ui/index.js';
+import { Button, Filter, formatDateTime, formatOffset, get, html, PhoneMenu, route, setQuery, useMemo } from '../ui/index.js';
 import { goLive, NOWHERE, recordsPath } from './view.js';
 
 const MOST_LISTED_PARTITIONS = 1000;
@@ -9,31 +9,34 @@ const Choice = ({ label, value, options, onChange }) => html`
         ${useMemo(() => options.map(([value, text]) => html`<option value=${value}>${text}</option>`), [options.join()])}
     </select>`;
 
-/** @param {{view: import('./view.js').View, partitionCount: number, onDialog: (name: string) => void, onError: (error: Error) => void}} props */
-export function Toolbar({ view, partitionCount, onDialog, onError }) {
+/** @param {{view: import('./view.js').View, partitionCount: number, maySend: boolean, onDialog: (name: string) => void, onError: (error: Error) => void}} props */
+export function Toolbar({ view, partitionCount, maySend, onDialog, onError }) {
     const { scope, time } = view;
     const partitions = new Set(Array.from({ length: Math.min(partitionCount, MOST_LISTED_PARTITIONS) }, (_, index) => String(index)));
     if (scope.partition) partitions.add(scope.partition);
     const fromNowOn = () => view.since ? setQuery({ since: null })
         : get(recordsPath(view.topic), { limit: 1 }).then(page => setQuery({ ...NOWHERE, order: view.isOldest && 'oldest', live: null, since: page.before }), onError);
+    const changed = [scope.partition, scope.latest || scope.committed, view.isOldest, view.isPast || !view.isLive, view.since].filter(Boolean).length;
     return html`
         <div class="toolbar records-tools">
             <${Filter} label="Search records" placeholder="Search: word, key:42, status=failed, total>10" value=${route.query.get('q') ?? ''}
                 onChange=${(/** @type {string} */ q) => setQuery({ q })} />
-            ${(partitionCount !== 1 || scope.partition) && html`
-                <${Choice} label="Partition" value=${scope.partition} options=${[['', 'All partitions'], ...[...partitions].map(number => [number, `Partition ${number}`])]}
-                    onChange=${(/** @type {string} */ partition) => setQuery({ partition, after: null, from: null, order: view.isOldest && 'oldest' })} />`}
-            <${Choice} label="Records shown" value=${scope.latest ? 'latest' : scope.committed ? 'committed' : ''}
-                options=${[['', 'All records'], ['committed', 'Committed only'], ['latest', 'Latest per key']]}
-                onChange=${(/** @type {string} */ kind) => setQuery({ latest: kind === 'latest', committed: kind === 'committed', after: null })} />
-            ${!scope.latest && html`
-                <${Choice} label="Order" value=${view.order} options=${[['newest', 'Newest first'], ['oldest', 'Oldest first']]}
-                    onChange=${(/** @type {string} */ order) => setQuery({ order: (order === 'oldest' || route.query.has('from')) && order, after: null })} />`}
-            <${Button} shortcut="g" pressed=${view.isPast} onClick=${() => onDialog('go')}>
-                ${time === undefined ? 'Go to time…' : `At ${formatDateTime(time).slice(0, 19)} ${formatOffset(time)}`}
+            <${PhoneMenu} label=${changed > 0 ? `Options (${changed})` : 'Options'}>
+                ${(partitionCount !== 1 || scope.partition) && html`
+                    <${Choice} label="Partition" value=${scope.partition} options=${[['', 'All partitions'], ...[...partitions].map(number => [number, `Partition ${number}`])]}
+                        onChange=${(/** @type {string} */ partition) => setQuery({ partition, after: null, from: null, order: view.isOldest && 'oldest' })} />`}
+                <${Choice} label="Records shown" value=${scope.latest ? 'latest' : scope.committed ? 'committed' : ''}
+                    options=${[['', 'All records'], ['committed', 'Committed only'], ['latest', 'Latest per key']]}
+                    onChange=${(/** @type {string} */ kind) => setQuery({ latest: kind === 'latest', committed: kind === 'committed', after: null })} />
+                ${!scope.latest && html`
+                    <${Choice} label="Order" value=${view.order} options=${[['newest', 'Newest first'], ['oldest', 'Oldest first']]}
+                        onChange=${(/** @type {string} */ order) => setQuery({ order: (order === 'oldest' || route.query.has('from')) && order, after: null })} />`}
+                <${Button} shortcut="g" pressed=${view.isPast} onClick=${() => onDialog('go')}>
+                    ${time === undefined ? 'Go to time…' : `At ${formatDateTime(time).slice(0, 19)} ${formatOffset(time)}`}
+                <//>
+                <${Button} shortcut="l" pressed=${view.isLive} class="records-live" onClick=${() => view.isLive ? setQuery({ live: 'false' }) : view.isPast && !view.isOldest ? goLive() : setQuery({ live: null })}>Live<//>
+                <${Button} shortcut="f" pressed=${view.since !== ''} onClick=${fromNowOn}>From now on<//>
+                ${maySend && html`<${Button} shortcut="n" kind="primary" onClick=${() => onDialog('new')}>New record<//>`}
             <//>
-            <${Button} shortcut="l" pressed=${view.isLive} class="records-live" onClick=${() => view.isLive ? setQuery({ live: 'false' }) : view.isPast && !view.isOldest ? goLive() : setQuery({ live: null })}>Live<//>
-            <${Button} shortcut="f" pressed=${view.since !== ''} onClick=${fromNowOn}>From now on<//>
-            <${Button} write shortcut="n" kind="primary" onClick=${() => onDialog('new')}>New record<//>
         </div>`;
 }

@@ -1,5 +1,5 @@
 import {
-    Button, CopyButton, Empty, Facts, Field, Filter, formatWhen, Header, html, Name, path, Pending, plural, route, setQuery, Table, usePoll, useWindow,
+    Button, CopyButton, Empty, Facts, Field, Filter, FoldedJson, formatWhen, Header, html, Name, path, Pending, plural, route, setQuery, Table, usePoll, useWindow,
 } from '../ui/index.js';
 
 /** @import { ListedSubject, SubjectList, SubjectVersion } from './json.js' */
@@ -53,7 +53,7 @@ export function Schemas() {
 export function Schema({ subject }) {
     const poll = usePoll(path`schemas/${subject}`, { version: route.query.get('version') }, { every: POLL_MS });
     const data = /** @type {SubjectVersion | undefined} */ (poll.data);
-    const text = data?.formatted ?? data?.schema ?? '';
+    const text = data?.formatted ?? data?.schema ?? '', start = text.slice(0, MOST_SHOWN);
     return html`
         <${Header} title=${subject} parent=${{ label: 'Schemas', href: '#/schemas' }} facts=${data ? [TYPES[data.type] ?? data.type, plural(data.versions.length, 'version')] : []}>
             ${data && html`
@@ -73,6 +73,8 @@ export function Schema({ subject }) {
                 data.references.length > 0 && ['References', data.references.map(reference => html`
                     <div><code>${reference.name}</code> is <a href=${path`#/schemas/${reference.subject}?version=${reference.version}`}>${reference.subject}, version ${reference.version}</a></div>`)],
             ].filter(Boolean)} />
-            <pre class="schemas-text" role="region" aria-label="Schema">${text.slice(0, MOST_SHOWN)}</pre>
+            <pre class="schemas-text" role="region" aria-label="Schema">
+                ${data.formatted ? html`<${FoldedJson} key=${data.id} text=${start} />` : start}
+            </pre>
             ${text.length > MOST_SHOWN && html`<p class="quiet">This is the start of ${plural(text.length, 'character')}. Copy gives all of them.</p>`}`}`;
 }

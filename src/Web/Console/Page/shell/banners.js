@@ -1,15 +1,31 @@
 import {
-    Button, copied, Dialog, formatWhen, html, redraw, refresh, send, session, Status, useLayoutEffect, usePoll, useState,
+    Button, copied, Dialog, formatWhen, html, may, redraw, refresh, send, session, Status, useLayoutEffect, usePoll, useState,
 } from '../ui/index.js';
 
-/** The lines below the menu: a broker that is gone, and faults that are on. */
+/** The lines below the menu: a broker that is gone or isolated, a new cluster, and faults that are on. */
 export const Banners = () => html`
     ${session.goneSince > 0 && html`
         <div class="banner is-bad" role="alert">
             <${Status} tone="bad">The broker has not answered since ${formatWhen(session.goneSince)}.<//>
             <span>The page shows the last data, and continues when the broker is back.</span>
         </div>`}
+    ${session.goneSince === 0 && session.info?.isolated && html`
+        <div class="banner is-bad" role="alert">
+            <${Status} tone="bad">No controller quorum.<//>
+            <span>Leaders, replicas and topics are shown as this broker last knew them.</span>
+        </div>`}
+    ${session.info && html`<${NewCluster} cluster=${session.info.cluster} />`}
     ${session.info?.faults && html`<${FaultBar} />`}`;
+
+/** @param {{cluster: string}} props */
+function NewCluster({ cluster }) {
+    const [known, setKnown] = useState(cluster);
+    return known !== cluster && html`
+        <div class="banner" role="status">
+            <${Status} tone="quiet">A new cluster answers at this address.<//>
+            <${Button} onClick=${() => setKnown(cluster)}>Dismiss<//>
+        </div>`;
+}
 
 function FaultBar() {
     /** @type {ReturnType<typeof usePoll<import('../faults/json.js').FaultEntry[]>>} */
@@ -21,7 +37,7 @@ function FaultBar() {
         <aside class="banner is-wait" aria-label="Faults">
             <a href="#/faults"><${Status} tone="wait">${faults.length === 1 ? '1 fault is on' : `${faults.length} faults are on`}<//></a>
             <span class="grow">${error || (faults.length === 1 && `It ${faults[0].description}.`)}</span>
-            ${session.info?.may.alterCluster && html`<${Button} write onClick=${end}>${faults.length === 1 ? 'End the fault' : 'End all faults'}<//>`}
+            ${may('alterCluster') && html`<${Button} write onClick=${end}>${faults.length === 1 ? 'End the fault' : 'End all faults'}<//>`}
         </aside>`;
 }
 

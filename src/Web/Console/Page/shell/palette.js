@@ -1,4 +1,4 @@
-import { currentCommands, Dialog, get, go, html, mayWrite, Name, path, useLayoutEffect, useRepeat, useState } from '../ui/index.js';
+import { currentCommands, Dialog, get, go, html, may, Name, path, useLayoutEffect, useRepeat, useState } from '../ui/index.js';
 import { areas } from './areas.js';
 
 /** @typedef {{kind: string, label: string, href?: string, key?: string, run?: () => unknown}} Entry */
@@ -35,7 +35,7 @@ export function Palette({ menu, onClose }) {
     const entries = rank([
         ...menu.map(entry => ({ kind: 'Page', label: entry.label, href: `#/${entry.path}` })),
         ...found.entries,
-        ...areas.flatMap(area => area.links ?? []).filter(link => !link.write || mayWrite()).map(link => ({ kind: 'Action', ...link })),
+        ...areas.flatMap(area => area.links ?? []).filter(link => !link.needs || may(link.needs)).map(link => ({ kind: 'Action', ...link })),
         ...currentCommands().flatMap(({ label, key, run }) => label ? { kind: 'Action', label, key, run } : []),
     ].filter((entry, index, all) => entry.kind !== 'Action' || all.findLastIndex(other => other.label === entry.label) === index), wanted);
     const index = Math.min(cursor, entries.length - 1);

@@ -1,6 +1,6 @@
 import {
-    browserZone, Button, Code, curlLine, currentCommands, Dialog, Facts, Field, formatDateTime, formatOffset, html, mayWrite, redraw, route, session, setSetting,
-    setting, shownRequests, useCommands, useLayoutEffect, useRepeat, useState, zone,
+    browserZone, Button, Code, curlLine, currentCommands, Dialog, Facts, Field, formatDateTime, formatOffset, html, mayWrite,
+    PhoneMenu, redraw, route, session, setSetting, setting, shownRequests, useCommands, useLayoutEffect, useRepeat, useState, zone,
 } from '../ui/index.js';
 import { areas, findPage } from './areas.js';
 import { Palette } from './palette.js';
@@ -35,11 +35,13 @@ export function TopBar() {
     }), []);
     return html`
         <header class="topbar">
-            <a class="brand" href="#/" title=${`Compat ${session.info?.version ?? ''}`}><img src="icon.svg" alt="" width="18" height="18" />Compat</a>
-            <nav aria-label="Pages">
-                ${menu.map(({ label, path }) => html`
-                    <a key=${path} href="#/${path}" aria-current=${path === current ? 'page' : undefined}>${label}</a>`)}
-            </nav>
+            <a class="brand" aria-label="Compat" href="#/" title=${`Compat ${session.info?.version ?? ''}`}><img src="icon.svg" alt="" width="18" height="18" /><span>Compat</span></a>
+            <${PhoneMenu} key=${route.segments.join('/')} label="Menu">
+                <nav aria-label="Pages">
+                    ${menu.map(({ label, path }) => html`
+                        <a key=${path} href="#/${path}" aria-current=${path === current ? 'page' : undefined}>${label}</a>`)}
+                </nav>
+            <//>
             <div class="tools">
                 ${session.info && !mayWrite() && html`<span class="tag">Read-only</span>`}
                 ${session.info?.user && html`<span class="user" title="Logged in as ${session.info.user}">${session.info.user}</span>`}

@@ -4,5 +4,5 @@ import { Topics } from './list.js';
 export default {
     routes: { topics: Topics },
     menu: { label: 'Topics', path: 'topics' },
-    links: [{ label: 'New topic', href: '#/topics?new=true', write: true }],
+    links: [{ label: 'New topic', href: '#/topics?new=true', needs: 'createTopics' }],
 };

@@ -145,6 +145,8 @@ export interface TopicRights {
     addPartitions: boolean;
     empty: boolean;
     delete: boolean;
+    read: boolean;
+    write: boolean;
 }
 
 export interface TopicSettings {

@@ -1,5 +1,7 @@
+import { Fragment } from 'preact';
 import {
-    Button, Chart, formatCount, formatRate, Header, html, InlineError, Name, path, Pending, plural, route, setQuery, Status, Table, Tabs, usePoll, useState, useWindow,
+    Button, Chart, formatCount, formatRate, Header, html, InlineError, Name, Notice, path, Pending, PhoneMenu, plural, route, setQuery, Status,
+    Table, Tabs, usePoll, useRef, useState, useWindow,
 } from '../ui/index.js';
 import { AddPartitionsDialog, CreateDialog, DeleteDialog, EmptyDialog, SettingDialog } from './dialogs.js';
 import { Missing, rateOf, Readers, recordsOf, sizeOf, troubleOf, unknown } from './facts.js';
@@ -11,23 +13,49 @@ import { SettingList } from './settings.js';
 const SLOW_POLL_MS = 2000;
 
 /**
- * A topic's page: its header, and the tab that the address names. The children are the tab of records.
- * @param {{topic: string, children: Children}} props
+ * A topic's page: its header, and the tab that the address names. `records` draws the tab of records.
+ * @param {{topic: string, records: (details?: TopicDetails) => Children}} props
  */
-export function TopicPage({ topic, children }) {
+export function TopicPage({ topic, records }) {
     const poll = usePoll(path`topics/${topic}`);
     const data = /** @type {TopicDetails | undefined} */ (poll.data);
     const tab = route.query.get('tab') ?? 'records';
     const tabs = [{ id: 'records', label: 'Records' }, { id: 'partitions', label: 'Partitions' }, ...data?.may.seeSettings === false ? [] : [{ id: 'settings', label: 'Settings' }]];
     const isRefused = !data && poll.error && poll.error.status !== 0;
+    const generation = useGeneration(data?.id);
+    const [dismissed, setDismissed] = useState(0);
+    const content = () => {
+        if (isRefused) return html`<${InlineError} error=${poll.error} />`;
+        if (tab === 'partitions') return html`<${Partitions} topic=${topic} data=${data} />`;
+        if (tab === 'settings') return html`<${Settings} topic=${topic} />`;
+        return records(data);
+    };
     return html`
         <${TopicHeader} topic=${topic} data=${data}>
             ${!isRefused && html`<${Tabs} label="Topic" tabs=${tabs} value=${tab} onChange=${(/** @type {string} */ id) => setQuery({ tab: id !== 'records' && id })} />`}
         <//>
-        ${isRefused ? html`<${InlineError} error=${poll.error} />`
-        : tab === 'partitions' ? html`<${Partitions} topic=${topic} data=${data} />`
-        : tab === 'settings' ? html`<${Settings} topic=${topic} />`
-        : children}`;
+        ${generation > dismissed && !isRefused && html`
+            <${Notice}>
+                <div class="toolbar">
+                    <span class="grow" role="status">This is a new topic with the same name. The former one is gone.</span>
+                    <${Button} onClick=${() => setDismissed(generation)}>Dismiss<//>
+                </div>
+            <//>`}
+        <${Fragment} key=${generation}>${content()}<//>`;
+}
+
+/**
+ * Counts how often the name has got another topic id. It also forgets the former topic's records, which Back would restore.
+ * @param {string | undefined} id
+ */
+function useGeneration(id) {
+    const known = useRef({ id, generation: 0 }).current;
+    if (id && known.id && id !== known.id) {
+        known.generation++;
+        route.kept.clear();
+    }
+    if (id) known.id = id;
+    return known.generation;
 }
 
 /** @param {{topic: string, data?: TopicDetails, children: Children}} props */
@@ -53,9 +81,11 @@ function TopicHeader({ topic, data, children }) {
     return html`
         <${Header} title=${topic} parent=${{ label: 'Topics', href: '#/topics' }} facts=${facts}>
             <div class="topics-tabs">${children}</div>
-            ${data?.may.clone && html`<${Button} write onClick=${() => setAction('clone')}>Clone…<//>`}
-            ${data?.may.empty && html`<${Button} write onClick=${() => setAction('empty')}>Empty…<//>`}
-            ${data?.may.delete && html`<${Button} write onClick=${() => setAction('delete')}>Delete…<//>`}
+            <${PhoneMenu} label="Actions">
+                ${data?.may.clone && html`<${Button} write onClick=${() => setAction('clone')}>Clone…<//>`}
+                ${data?.may.empty && html`<${Button} write onClick=${() => setAction('empty')}>Empty…<//>`}
+                ${data?.may.delete && html`<${Button} write onClick=${() => setAction('delete')}>Delete…<//>`}
+            <//>
         <//>
         ${Dialog && data && html`<${Dialog} topic=${data} onClose=${() => setAction('')} />`}`;
 }

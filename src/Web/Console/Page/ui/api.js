@@ -12,6 +12,9 @@ export const session = { info: /** @type {IndexReply | undefined} */ (undefined)
 
 export const mayWrite = () => session.info?.access === 'write';
 
+/** Whether the user has a right on any resource. @param {keyof import('./json.js').CallerRights} right */
+export const may = right => session.info?.may[right] === true;
+
 /** A refusal by the broker. The status is 0 if the broker did not answer. */
 export class ApiError extends Error {
     /**

@@ -1,4 +1,5 @@
 import type { ComponentType } from 'preact';
+import type { CallerRights } from './json.js';
 
 /** What an area's `area.js` exports as its default. */
 export interface Area {
@@ -17,5 +18,5 @@ export interface Area {
     };
 
     /** Entries of the palette on every page, such as `#/topics?new=true`. */
-    links?: { label: string; href: string; write?: boolean }[];
+    links?: { label: string; href: string; needs?: keyof CallerRights }[];
 }

@@ -1,4 +1,4 @@
-import { useId, useRef } from 'preact/hooks';
+import { useId, useRef, useState } from 'preact/hooks';
 import { mayWrite } from './api.js';
 import { classes, html } from './html.js';
 import { focusContent, useCommands } from './keys.js';
@@ -17,6 +17,17 @@ export function Button({ children, onClick, kind, write, shortcut, pressed, ...r
     return write && !mayWrite() ? null : html`
         <button type="button" class=${kind} aria-pressed=${pressed} aria-keyshortcuts=${shortcut} title=${shortcut && `Key: ${shortcut}`}
             onClick=${onClick && (() => onClick())} ...${rest}>${children}</button>`;
+}
+
+/**
+ * Controls of a tool bar that a phone shows only on request.
+ * @param {{label: Children, children: Children}} props
+ */
+export function PhoneMenu({ label, children }) {
+    const [isOpen, setOpen] = useState(false);
+    return html`
+        <button type="button" class="phone-toggle" aria-expanded=${isOpen} onClick=${() => setOpen(!isOpen)}>${label}</button>
+        <div class="phone-menu">${children}</div>`;
 }
 
 /**

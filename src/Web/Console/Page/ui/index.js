@@ -11,6 +11,7 @@ export * from './layout.js';
 export * from './poll.js';
 export * from './router.js';
 export * from './settings.js';
+export * from './syntax.js';
 export * from './table.js';
 export * from './time.js';
 export * from './window.js';

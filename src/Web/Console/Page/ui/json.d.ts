@@ -26,6 +26,7 @@ export interface IndexReply {
     authorizer: boolean;
     registry: boolean;
     faults: boolean;
+    isolated: boolean;
     may: CallerRights;
     routes: string[];
 }

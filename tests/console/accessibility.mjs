@@ -1,0 +1,15 @@
+// Runs axe-core in a page.
+import axe from 'axe-core';
+
+/**
+ * Lists the violations of WCAG A and AA and of axe-core's best practices, whatever their impact.
+ * @param {import('./harness.mjs').Page} page
+ */
+export async function findViolations(page) {
+    // The page's security policy forbids a script element, but not the debugger's evaluation.
+    if (!await page.evaluate(() => 'axe' in window)) await page.evaluate(axe.source);
+    return page.evaluate(async () => {
+        const { violations } = await axe.run(document, { resultTypes: ['violations'], preload: false });
+        return violations.flatMap(({ id, nodes }) => nodes.map(node => `violates ${id}: ${node.html.slice(0, 160)}`));
+    });
+}
