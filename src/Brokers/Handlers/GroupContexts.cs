@@ -16,6 +16,7 @@ internal static class GroupContexts
         new(context.ApiVersion, context.ClientId ?? "", "/" + Print(context.Connection.RemoteEndPoint.Address))
         {
             Sight = context.SeesTopic is { } sees ? new TopicVisibility(context.Connection.Principal.ToString(), sees) : null,
+            ConnectionClosed = context.ConnectionClosed,
         };
 
     /// <summary>An address as java.net.InetAddress prints it, which is what tools show as a member's host: IPv6 without abbreviation.</summary>

@@ -1,4 +1,5 @@
 using Compat.Coordination.Groups.Common;
+using Compat.Coordination.Groups.Consumer;
 using Compat.Coordination.Groups.Streams;
 using Compat.Coordination.Runtime;
 using Compat.Wire;
@@ -26,7 +27,21 @@ public sealed partial class GroupCoordinator
                 .WaitAsync(PatternWait, _time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
-        return await Runtime.RunAsync(PartitionFor(request.GroupId), GroupShard.ConsumerHeartbeatDecision, new(request, context)).ConfigureAwait(false);
+        bool isWatched = await NoteContactAsync(request.GroupId, request.MemberId, context, isJoin: false).ConfigureAwait(false);
+        ConsumerGroupHeartbeatResponse response = await Runtime.RunAsync(
+            PartitionFor(request.GroupId), GroupShard.ConsumerHeartbeatDecision, new(request, context)).ConfigureAwait(false);
+        if (request.MemberEpoch == 0 && response.ErrorCode == ErrorCode.None)
+        {
+            isWatched = await NoteContactAsync(request.GroupId, request.MemberId, context, isJoin: true).ConfigureAwait(false);
+        }
+
+        if (isWatched)
+        {
+            // Only a heartbeat gives a member the partitions of a removed one.
+            response.HeartbeatIntervalMs = Math.Min(response.HeartbeatIntervalMs, ConsumerGroup.BusyHeartbeatIntervalMs);
+        }
+
+        return response;
     }
 
     /// <summary>ShareGroupHeartbeat.</summary>

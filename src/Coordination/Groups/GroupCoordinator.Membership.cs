@@ -25,10 +25,17 @@ public sealed partial class GroupCoordinator
         ErrorCode error = request.GroupId.Length == 0 ? ErrorCode.InvalidGroupId
             : request.SessionTimeoutMs < config.MinSessionTimeoutMs || request.SessionTimeoutMs > config.MaxSessionTimeoutMs ? ErrorCode.InvalidSessionTimeout
             : ErrorCode.None;
+        await NoteContactAsync(request.GroupId, request.MemberId, context, isJoin: error == ErrorCode.None).ConfigureAwait(false);
         JoinGroupResponse response = error == ErrorCode.None
             ? await Runtime.RunAsync(
                 PartitionFor(request.GroupId), GroupShard.JoinDecision, new GroupCall<JoinGroupRequest>(request, context)).ConfigureAwait(false)
             : ClassicErrors.Join(request.MemberId, error);
+        if (response.ErrorCode == ErrorCode.None)
+        {
+            // A new member was unknown before its request.
+            await NoteContactAsync(request.GroupId, response.MemberId, context, isJoin: true).ConfigureAwait(false);
+        }
+
         if (context.ApiVersion < NullableProtocolNameVersion)
         {
             response.ProtocolName ??= "";
@@ -49,10 +56,16 @@ public sealed partial class GroupCoordinator
     }
 
     /// <summary>Heartbeat.</summary>
-    public ValueTask<HeartbeatResponse> HeartbeatAsync(HeartbeatRequest request, GroupRequestContext context) =>
-        request.GroupId.Length == 0
-            ? new ValueTask<HeartbeatResponse>(request.Refuse(ErrorCode.InvalidGroupId))
-            : Runtime.RunAsync(PartitionFor(request.GroupId), GroupShard.HeartbeatDecision, request);
+    public async ValueTask<HeartbeatResponse> HeartbeatAsync(HeartbeatRequest request, GroupRequestContext context)
+    {
+        if (request.GroupId.Length == 0)
+        {
+            return request.Refuse(ErrorCode.InvalidGroupId);
+        }
+
+        await NoteContactAsync(request.GroupId, request.MemberId, context, isJoin: false).ConfigureAwait(false);
+        return await Runtime.RunAsync(PartitionFor(request.GroupId), GroupShard.HeartbeatDecision, request).ConfigureAwait(false);
+    }
 
     /// <summary>LeaveGroup: for one member before version 3, and for any number from version 3.</summary>
     public async ValueTask<LeaveGroupResponse> LeaveGroupAsync(LeaveGroupRequest request, GroupRequestContext context)
@@ -75,5 +88,18 @@ public sealed partial class GroupCoordinator
         }
 
         return response;
+    }
+
+    /// <summary>Tells a group which connection a member uses. Returns whether the group is looking for disconnected members.</summary>
+    private async ValueTask<bool> NoteContactAsync(string groupId, string memberId, GroupRequestContext context, bool isJoin)
+    {
+        if (config.DisconnectedMemberTimeoutMs < 0)
+        {
+            return false;
+        }
+
+        var contact = new MemberContact(groupId, memberId, isJoin, context.ConnectionClosed);
+        ContactReply reply = await Runtime.RunAsync(PartitionFor(groupId), GroupShard.ContactDecision, contact).ConfigureAwait(false);
+        return reply.IsWatching;
     }
 }

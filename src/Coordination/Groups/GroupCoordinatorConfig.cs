@@ -54,6 +54,10 @@ public sealed record GroupCoordinatorConfig(SettingReader Read = default) : Sett
     public int InitialRebalanceDelayMs { get; init; } = Math.Max(0, Read.Int("group.initial.rebalance.delay.ms", 3000, null,
         "Time in milliseconds that a new group waits for more members before its first rebalance."));
 
+    public int DisconnectedMemberTimeoutMs { get; init; } = Read.Int("group.disconnected.member.timeout.ms", -1, AtLeast(-1),
+        "Time in milliseconds after which a dynamic consumer with a closed connection is removed when another one joins. "
+        + "-1 waits for its session timeout, as Apache Kafka does.");
+
     public int MaxSize { get; init; } = Read.Int("group.max.size", int.MaxValue, AtLeast(1),
         "Maximum number of members in a group.");
 

@@ -8,6 +8,10 @@ namespace Compat.Coordination.Groups.Assigned;
 /// <summary>How members join, prove their identity and epoch, and leave.</summary>
 internal abstract partial class AssignedGroup<TKey, TMember>
 {
+    /// <inheritdoc/>
+    public override ShardTimer? FindDynamicSession(string memberId) =>
+        Find(memberId) is { InstanceId: null } member ? member.Session : null;
+
     /// <summary>The member's session timeout.</summary>
     protected abstract int SessionTimeoutMs(TMember member);
 

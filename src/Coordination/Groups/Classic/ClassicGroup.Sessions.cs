@@ -21,6 +21,10 @@ internal sealed partial class ClassicGroup
     }
 
     /// <inheritdoc/>
+    public override ShardTimer? FindDynamicSession(string memberId) =>
+        _members.Find(memberId) is { GroupInstanceId: null } member ? member.Session : null;
+
+    /// <inheritdoc/>
     public override void NoteCommit(string memberId, Turn turn)
     {
         if (State is ClassicGroupState.Stable or ClassicGroupState.PreparingRebalance)

@@ -31,6 +31,12 @@ internal abstract class Group(string groupId)
     /// </summary>
     public abstract long? RetentionStartMs { get; }
 
+    /// <summary>The members' connections; null unless group.disconnected.member.timeout.ms is set.</summary>
+    public MemberConnections? Connections { get; set; }
+
+    /// <summary>The session timer of a member; null for a static or unknown one.</summary>
+    public abstract ShardTimer? FindDynamicSession(string memberId);
+
     /// <summary>Whether members read the topic now, as far as the group knows.</summary>
     public abstract bool IsSubscribedTo(string topic);
 

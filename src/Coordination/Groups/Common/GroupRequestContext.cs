@@ -8,6 +8,9 @@ public readonly record struct GroupRequestContext(short ApiVersion, string Clien
 {
     /// <summary>Which topics the client may see; null if it may see all.</summary>
     public TopicVisibility? Sight { get; init; }
+
+    /// <summary>Cancelled when the client's connection closes.</summary>
+    public CancellationToken ConnectionClosed { get; init; }
 }
 
 /// <summary>The topics that a client may see. Each call uses the current access rules.</summary>
