@@ -26,7 +26,7 @@ public sealed class KafkaBroker
         _kafka = kafka;
         _config = config;
         _machine = new Machine(device);
-        _registry = new RegistryEndpoint([this]);
+        _registry = new RegistryEndpoint([this], kafka.Web);
         Faults = new KafkaFaults(kafka.Faults.List, kafka.Faults.Unfinished, Id);
     }
 
@@ -50,7 +50,7 @@ public sealed class KafkaBroker
     {
         get
         {
-            WebLoader.Require(WebLoader.Console);
+            _kafka.Web.Require(WebSites.Console);
             return _consoleUrl ?? throw new InvalidOperationException("The console is off. Remove the setting console.access=off.");
         }
     }
@@ -78,6 +78,9 @@ public sealed class KafkaBroker
 
     /// <summary>The first URL of schema.registry.listeners; null if that is not set.</summary>
     internal string? ConfiguredRegistryUrl => _configuredRegistryUrl;
+
+    /// <summary>The URL of the web console; null with console.access=off.</summary>
+    internal string? ConsoleUrlIfOn => _consoleUrl;
 
     /// <summary>The machine that it runs on.</summary>
     internal Machine Machine => _machine;

@@ -25,11 +25,12 @@ public sealed partial class TestKafka : IAsyncDisposable
     private TestKafka(TestKafkaOptions options)
     {
         _options = options;
+        Web = options.Web ?? WebLoader.Sites;
         Clock = new KafkaClock(options.Time ?? HostMachine.Time);
         IReadOnlyList<BrokerConfig> configs = ClusterConfigs.Create(options);
         _configs = configs;
         Brokers = [.. configs.Select(config => new KafkaBroker(this, config, ClusterConfigs.StorageOf(options, Clock)))];
-        _registry = new RegistryEndpoint(Brokers);
+        _registry = new RegistryEndpoint(Brokers, Web);
         DefaultPartitions = configs[0].Topics.DefaultPartitions;
         Client = new ClusterClient(this);
         Loggers = options.Log is { } write ? new LineLoggers(write, Clock) : options.Loggers;
@@ -67,6 +68,12 @@ public sealed partial class TestKafka : IAsyncDisposable
     /// <summary>num.partitions: the partitions of a topic that is created on demand.</summary>
     internal int DefaultPartitions { get; }
 
+    /// <summary>The settings of the first broker.</summary>
+    internal BrokerConfig Config => _configs[0];
+
+    /// <summary>The HTTP servers.</summary>
+    internal WebSites Web { get; }
+
     /// <summary>The brokers' loggers.</summary>
     internal ILoggerFactory Loggers { get; }
 
@@ -98,6 +105,11 @@ public sealed partial class TestKafka : IAsyncDisposable
         {
             throw new ArgumentException(
                 $"There are {options.Racks.Count} racks for {Report.Count(options.Brokers, "broker")}; {nameof(TestKafkaOptions.Brokers)} says how many brokers there are.", nameof(options));
+        }
+
+        if (options.Port is { } port && ClusterNetwork.IsOfControllers(port))
+        {
+            throw new BrokerStartException($"Port {port} is reserved. Choose one from 1024 on.");
         }
 
         ProvideThreads();

@@ -1,3 +1,4 @@
+using Compat.Testing.Cluster;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -44,6 +45,12 @@ public sealed record TestKafkaOptions
 
     /// <summary>Limits clients to the protocol of an Apache Kafka release; null offers all versions.</summary>
     public KafkaRelease? Release { get; init; }
+
+    /// <summary>The first broker's port, which the others follow; null for free ports.</summary>
+    public int? Port { get; init; }
+
+    /// <summary>The HTTP servers; null loads them by name.</summary>
+    internal WebSites? Web { get; init; }
 
     /// <summary>The origin of the settings in error messages.</summary>
     internal string OriginOfSettings { get; init; } = $"{nameof(TestKafkaOptions)}.{nameof(Settings)}";

@@ -104,7 +104,7 @@ public partial class LayerTests
                 .Select(line => $"{path}:{line.Line}: {line.Text.Trim()}"));
         }
 
-        Rule.Holds(offences, "Only a test assembly may be named a friend. The exceptions are Compat.Testing for faults and Compat.Operations for masks.");
+        Rule.Holds(offences, "Only a test assembly may be named a friend. The exceptions are Testing for faults, Operations for masks, and the users of test clusters.");
     }
 
     private static bool IsOrIsIn(string used, string project) =>
@@ -126,6 +126,6 @@ public partial class LayerTests
     [GeneratedRegex(@"^\s*namespace\s+([\w.]+)")]
     private static partial Regex NamespaceDeclaration();
 
-    [GeneratedRegex("""InternalsVisibleTo(\(|\s+Include=)"(Compat\.[\w.]*Tests|Compat\.Simulation|Compat\.Testing|Compat\.Operations|DynamicProxyGenAssembly2)""")]
+    [GeneratedRegex("""InternalsVisibleTo(\(|\s+Include=)"(Compat\.[\w.]*Tests|Compat\.Simulation|Compat\.Testing|Compat\.Operations|Compat\.Checking|compat|DynamicProxyGenAssembly2)""")]
     private static partial Regex TestFriend();
 }

@@ -39,9 +39,9 @@ internal sealed class BrokerProcess
             MaxOpenFiles = OpenFiles.Limit / options.Brokers,
             FindMachineName = static () => "localhost",
             OpenNetwork = _ => _network,
-            CreateHttpServer = config.Metrics.Port is null ? null : WebLoader.Find(),
-            CreateRegistry = WebLoader.CreateRegistry,
-            CreateConsole = WebLoader.CreateConsole,
+            CreateHttpServer = config.Metrics.Port is null ? null : kafka.Web.CreateMetrics,
+            CreateRegistry = kafka.Web.CreateRegistry,
+            CreateConsole = kafka.Web.CreateConsole,
             Faults = kafka.Faults.List,
             Intercept = faults => options.Release is { } release ? new ReleaseInterceptor(release, members.Watch(faults)) : members.Watch(faults),
             ObserveRequests = parts => new TrafficRecorder(
@@ -50,7 +50,12 @@ internal sealed class BrokerProcess
         _registry = new(() => RegistryPorts.CreatePort(Broker.Options, () => _host?.Open()));
         if (config.Registry.Listeners.Count > 0)
         {
-            WebLoader.Require(WebLoader.Registry);
+            kafka.Web.Require(WebSites.Registry);
+        }
+
+        if (config.Metrics.Port is not null)
+        {
+            kafka.Web.Require(WebSites.Metrics);
         }
     }
 

@@ -29,7 +29,7 @@ internal static class ClusterConfigs
     private static ConfigInputs Inputs(TestKafkaOptions options)
     {
         string directory = options.DataDirectory ?? MemoryDirectory;
-        string clients = "PLAINTEXT://localhost:0";
+        string clients = $"PLAINTEXT://localhost:{options.Port ?? 0}";
         string coordinators = options.Brokers.ToString(CultureInfo.InvariantCulture);
         var settings = new Dictionary<string, string>
         {

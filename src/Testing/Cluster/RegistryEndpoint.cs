@@ -10,7 +10,8 @@ namespace Compat.Testing.Cluster;
 /// brokers' processes.
 /// </summary>
 /// <param name="brokers">The brokers that may get a connection, in order of preference.</param>
-internal sealed class RegistryEndpoint(IReadOnlyList<KafkaBroker> brokers) : IDisposable
+/// <param name="web">The HTTP servers.</param>
+internal sealed class RegistryEndpoint(IReadOnlyList<KafkaBroker> brokers, WebSites web) : IDisposable
 {
     private readonly Lock _lock = new();
     private List<SocketChannelListener>? _sockets;
@@ -41,7 +42,7 @@ internal sealed class RegistryEndpoint(IReadOnlyList<KafkaBroker> brokers) : IDi
 
     private List<SocketChannelListener> Listen()
     {
-        WebLoader.Require(WebLoader.Registry);
+        web.Require(WebSites.Registry);
         List<SocketChannelListener> sockets = SharedPort.Bind(
             [IPAddress.Loopback, IPAddress.IPv6Loopback], 0, endPoint => SocketChannelListener.Bind(endPoint, new SocketOptions(-1, -1, 0)), socket => socket.EndPoint.Port);
         foreach (SocketChannelListener socket in sockets)

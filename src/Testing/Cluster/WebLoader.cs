@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Runtime.InteropServices;
 using System.Runtime.Loader;
@@ -14,12 +15,7 @@ namespace Compat.Testing.Cluster;
 /// </summary>
 internal sealed class WebLoader(string framework) : AssemblyLoadContext(Web)
 {
-    /// <summary>The schema registry's name in messages.</summary>
-    public const string Registry = "The schema registry";
-
-    /// <summary>The console's name in messages.</summary>
-    public const string Console = "The web console";
-
+    private const string NotInProgram = "The native program passes in its own WebSites.";
     private const string Web = "Compat.Web";
 
     /// <summary>An assembly that only the shared framework has. The old Kestrel packages on NuGet do not.</summary>
@@ -27,28 +23,26 @@ internal sealed class WebLoader(string framework) : AssemblyLoadContext(Web)
 
     private static readonly Lazy<AssemblyLoadContext?> Context = new(FindContext);
 
-    /// <summary>Returns the factory of the HTTP server, which loads the assemblies when it is called.</summary>
-    /// <exception cref="BrokerStartException">ASP.NET Core is not installed.</exception>
-    public static Func<Broker, IHttpServer> Find()
-    {
-        AssemblyLoadContext context = Require("metrics.port");
-        return broker => FindFactory<Func<Broker, IHttpServer>>(context, "Compat.Web.MetricsSite")(broker);
-    }
+    /// <summary>Servers whose creation loads the assemblies.</summary>
+    public static WebSites Sites => new(CreateMetrics, CreateRegistry, CreateConsole) { Require = feature => Require(feature) };
 
-    /// <summary>Loads the assemblies and creates a broker's schema registry.</summary>
-    public static IRegistryServer CreateRegistry(RegistryHost host) =>
-        FindFactory<Func<RegistryHost, IRegistryServer>>(Require(Registry), "Compat.Web.Registry.Hosting.RegistrySite")(host);
+    private static IHttpServer CreateMetrics(Broker broker) =>
+        FindFactory<Func<Broker, IHttpServer>>(Require(WebSites.Metrics), "Compat.Web.MetricsSite")(broker);
 
-    /// <summary>Loads the assemblies and creates a broker's web console.</summary>
-    public static IConsoleServer CreateConsole(ConsoleHost host) =>
-        FindFactory<Func<ConsoleHost, IConsoleServer>>(Require(Console), "Compat.Web.Console.Hosting.ConsoleSite")(host);
+    private static IRegistryServer CreateRegistry(RegistryHost host) =>
+        FindFactory<Func<RegistryHost, IRegistryServer>>(Require(WebSites.Registry), "Compat.Web.Registry.Hosting.RegistrySite")(host);
+
+    private static IConsoleServer CreateConsole(ConsoleHost host) =>
+        FindFactory<Func<ConsoleHost, IConsoleServer>>(Require(WebSites.Console), "Compat.Web.Console.Hosting.ConsoleSite")(host);
 
     /// <summary>Finds ASP.NET Core for a feature, without loading it.</summary>
     /// <exception cref="BrokerStartException">It is not installed.</exception>
-    public static AssemblyLoadContext Require(string feature) => Context.Value ?? throw new BrokerStartException(
+    private static AssemblyLoadContext Require(string feature) => Context.Value ?? throw new BrokerStartException(
         $"{feature} needs the ASP.NET Core {Environment.Version.Major} runtime, which comes with the SDK of that version. Install it, "
         + "or add <FrameworkReference Include=\"Microsoft.AspNetCore.App\" /> to a self-contained test project.");
 
+    [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = NotInProgram)]
+    [UnconditionalSuppressMessage("SingleFile", "IL3000", Justification = NotInProgram)]
     protected override Assembly? Load(AssemblyName assemblyName)
     {
         string path = assemblyName.Name == Web ? Default.LoadFromAssemblyName(assemblyName).Location : Path.Combine(framework, assemblyName.Name + ".dll");
@@ -58,6 +52,8 @@ internal sealed class WebLoader(string framework) : AssemblyLoadContext(Web)
         return !isShared && Path.Exists(path) ? LoadFromAssemblyPath(path) : null;
     }
 
+    [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = NotInProgram)]
+    [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = NotInProgram)]
     private static T FindFactory<T>(AssemblyLoadContext context, string type)
         where T : Delegate => context.LoadFromAssemblyName(new AssemblyName(Web)).GetType(type)!.GetMethod("Create")!.CreateDelegate<T>();
 

@@ -1,5 +1,6 @@
 using System.Net;
 using Compat.Client.Cluster;
+using Compat.Schemas.Remote;
 using Compat.Wire;
 using Compat.Wire.Messages;
 
@@ -10,6 +11,12 @@ public static class Connection
 {
     /// <summary>The address that compat's own commands use by default.</summary>
     public const string DefaultServer = "localhost:9092";
+
+    /// <summary>The variable that replaces <see cref="DefaultServer"/>. KAFKA_BOOTSTRAP_SERVERS could name a production cluster.</summary>
+    public const string ServerVariable = "COMPAT_BOOTSTRAP_SERVERS";
+
+    /// <summary>The variable with the registry of the cluster in <see cref="ServerVariable"/>.</summary>
+    public const string RegistryVariable = "COMPAT_REGISTRY_URL";
 
     private const string Servers = "bootstrap.servers";
     private const string Controllers = "bootstrap.controllers";
@@ -64,11 +71,19 @@ public static class Connection
         string? TextOf(string option) => arguments.Declares(option) ? arguments.Text(option) : null;
     }
 
+    /// <summary>The brokers of compat's own commands if the user names none.</summary>
+    public static string DefaultServers(this ToolRun run) =>
+        run.Context.Variable(ServerVariable) is { Length: > 0 } servers ? servers : DefaultServer;
+
     /// <summary>The client settings of a command with <see cref="OwnCommandOptions"/>.</summary>
     public static Dictionary<string, string> OwnCommandProperties(this ToolRun run)
     {
         Dictionary<string, string> properties = run.ClientProperties();
-        properties.TryAdd(Servers, DefaultServer);
+        if (properties.TryAdd(Servers, run.DefaultServers()) && run.Context.Variable(RegistryVariable) is { Length: > 0 } registry)
+        {
+            properties.TryAdd(RegistrySettings.UrlSetting, registry);
+        }
+
         properties.TryAdd(ClientOptions.FallbackSetting, "true");
         if (Array.Find(SettingText.ListOf(properties[Servers]), address => HostOf(address) is null) is { } invalid)
         {

@@ -99,7 +99,8 @@ internal static class RedriveTool
     /// <summary>Only the command line selects the cluster. Scripts rely on the client id and on errors of one line.</summary>
     private static KafkaClient CreateClient(ToolRun run, TimeSpan timeout)
     {
-        string servers = ClientSettings.WithDefaultHost(run.Arguments.Text("bootstrap-server")!);
+        string given = run.Arguments.Has("bootstrap-server") ? run.Arguments.Text("bootstrap-server")! : run.DefaultServers();
+        string servers = ClientSettings.WithDefaultHost(given);
         ClientSettings settings = ReadSettings(run);
         var options = new ClientOptions
         {

@@ -75,7 +75,7 @@ internal static class Candidates
         string? file = ValueOf(words, "--command-config", "--consumer.config", "--producer.config");
         Dictionary<string, string> properties = run.ClientProperties();
         properties.SetAll(file is null ? [] : run.Files.ReadProperties(file is ['~', '/', ..] ? run.Context.Variable("HOME") + file[1..] : file));
-        properties["bootstrap.servers"] = ValueOf(words, "--bootstrap-server", "-b") ?? properties.GetValueOrDefault("bootstrap.servers", Connection.DefaultServer);
+        properties["bootstrap.servers"] = ValueOf(words, "--bootstrap-server", "-b") ?? properties.GetValueOrDefault("bootstrap.servers", run.DefaultServers());
         properties["default.api.timeout.ms"] = "0";
         KafkaClient client = await run.ConnectAsync(properties);
         return kind == Completion.Topics ? (await client.DescribeTopicsAsync(null)).Select(topic => topic.Name) : (await client.ListGroupsAsync()).Select(group => group.GroupId);

@@ -1,0 +1,101 @@
+using System.IO.Pipes;
+
+namespace Compat.Platform.Processes;
+
+/// <summary>A <see cref="ProcessTree"/> on Linux and macOS.</summary>
+internal sealed class UnixProcessTree : ProcessTree
+{
+    private const int ProbeSignal = 0;
+    private const int SignalMask = 0x7f;
+
+    private readonly bool _sharesTerminal;
+    private readonly AnonymousPipeServerStream _watchdogInput = new(PipeDirection.Out);
+    private readonly int _watchdog;
+    private volatile bool _isGone;
+
+    public UnixProcessTree(ChildCommand command)
+    {
+        _sharesTerminal = command.Streams == ChildStreams.Inherited && UnixProcesses.ForegroundGroup is not null;
+        AnonymousPipeServerStream?[] streams = [];
+        if (command.Streams == ChildStreams.Captured)
+        {
+            var output = new AnonymousPipeServerStream(PipeDirection.In);
+            var error = new AnonymousPipeServerStream(PipeDirection.In);
+            streams = [null, output, error];
+            Output = output;
+            Error = error;
+        }
+
+        try
+        {
+            Id = UnixProcesses.Spawn(command, streams, hasOwnGroup: !_sharesTerminal);
+
+            // The kernel closes the pipe however this process ends.
+            var watchdog = ChildCommand.InShell($"read line; kill -9 {Target}");
+            _watchdog = UnixProcesses.Spawn(watchdog, [_watchdogInput, null, null], hasOwnGroup: true);
+        }
+        catch (ChildStartException) when (Id > 0)
+        {
+            // An image without a shell has no watchdog. Its container ends the command.
+        }
+        catch (ChildStartException)
+        {
+            Output.Dispose();
+            Error.Dispose();
+            _watchdogInput.Dispose();
+            throw;
+        }
+
+        const TaskCreationOptions OwnThread = TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously;
+        Exited = Task.Factory.StartNew(WaitForExit, CancellationToken.None, OwnThread, TaskScheduler.Default);
+    }
+
+    public override Task<int> Exited { get; }
+
+    public override bool HasProcesses => TrySignal(ProbeSignal);
+
+    public override bool GetsKeyboardSignals => _sharesTerminal && UnixProcesses.ForegroundGroup == UnixProcesses.GetOwnGroup();
+
+    // A negative id means the group.
+    private int Target => _sharesTerminal ? Id : -Id;
+
+    public override void Signal(ChildSignal signal)
+    {
+        // The first process may have moved to another group.
+        if (!TrySignal((int)signal) && !Exited.IsCompleted)
+        {
+            _ = UnixProcesses.Kill(Id, (int)signal);
+        }
+    }
+
+    private protected override void Release()
+    {
+        _isGone = true;
+        if (_watchdog > 0)
+        {
+            _ = UnixProcesses.Kill(_watchdog, (int)ChildSignal.Kill);
+            _ = UnixProcesses.Wait(_watchdog);
+        }
+
+        _watchdogInput.Dispose();
+    }
+
+    private bool TrySignal(int signal)
+    {
+        // The id of an empty group may be given to another process, so it is never used again.
+        if (!_isGone && UnixProcesses.Kill(Target, signal) != 0)
+        {
+            _isGone = true;
+        }
+
+        return !_isGone;
+    }
+
+    private int WaitForExit()
+    {
+        int status = UnixProcesses.Wait(Id) ?? throw new IOException($"The exit code of process {Id} is not available.");
+        TrySignal(ProbeSignal);
+        int signal = status & SignalMask;
+        return signal == 0 ? (status >> 8) & byte.MaxValue : SignalExitBase + signal;
+    }
+}

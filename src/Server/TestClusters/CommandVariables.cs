@@ -1,0 +1,54 @@
+using Compat.Testing;
+using Compat.Tools.Framework;
+
+namespace Compat.Server.TestClusters;
+
+/// <summary>The environment variables that lead a command to its cluster.</summary>
+internal sealed class CommandVariables
+{
+    private readonly Dictionary<string, string> _templates = new()
+    {
+        ["KAFKA_BOOTSTRAP_SERVERS"] = "{bootstrap}",
+        ["KAFKA_BROKERS"] = "{bootstrap}",
+        ["SPRING_KAFKA_BOOTSTRAP_SERVERS"] = "{bootstrap}",
+        ["SCHEMA_REGISTRY_URL"] = "{registry}",
+        [Connection.ServerVariable] = "{bootstrap}",
+        [Connection.RegistryVariable] = "{registry}",
+    };
+
+    /// <param name="assignments">The values of <c>--env</c>.</param>
+    /// <exception cref="FormatException">One is not NAME=VALUE.</exception>
+    public CommandVariables(IEnumerable<string> assignments)
+    {
+        foreach (string assignment in assignments)
+        {
+            if (assignment.Split('=', 2) is not [{ Length: > 0 } name, var template])
+            {
+                throw new FormatException($"--env takes NAME=VALUE, such as 'BROKERS={{bootstrap}}', and not {assignment}");
+            }
+
+            _templates[name] = template;
+        }
+    }
+
+    /// <summary>The variables with their placeholders replaced. Other braces stay, because a value may be JSON.</summary>
+    /// <param name="kafka">The cluster.</param>
+    /// <param name="placeholders">Further placeholders, by their names without braces.</param>
+    public Dictionary<string, string> For(TestKafka kafka, IReadOnlyDictionary<string, string>? placeholders = null)
+    {
+        string address = kafka.BootstrapServers.Split(',')[0];
+        int colon = address.LastIndexOf(':');
+        var values = new Dictionary<string, string>(placeholders ?? new Dictionary<string, string>())
+        {
+            ["bootstrap"] = kafka.BootstrapServers,
+            ["host"] = address[..colon],
+            ["port"] = address[(colon + 1)..],
+            ["registry"] = kafka.SchemaRegistryUrl,
+            ["console"] = kafka.Brokers[0].ConsoleUrlIfOn ?? "",
+        };
+        return _templates.ToDictionary(variable => variable.Key, variable => Fill(variable.Value, values));
+    }
+
+    private static string Fill(string template, Dictionary<string, string> values) =>
+        values.Aggregate(template, (text, value) => text.Replace($"{{{value.Key}}}", value.Value, StringComparison.Ordinal));
+}
