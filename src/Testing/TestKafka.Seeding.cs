@@ -58,6 +58,7 @@ public sealed partial class TestKafka
             await fill([.. Brokers.Select(broker => broker.Broker)], _filling.Token);
         }
 
+        cancellationToken.ThrowIfCancellationRequested();
         SeedGate = null;
         Hide(false);
 

@@ -47,8 +47,12 @@ public sealed class TestKafkaRestoreTests : IDisposable
         using var http = new HttpClient { BaseAddress = new Uri(kafka.SchemaRegistryUrl) };
         (await http.PostAsJsonAsync("/subjects/a/versions", new { schema = "\"int\"" }, Cancellation)).EnsureSuccessStatusCode();
 
+        // A start does not always log, so the test also cancels when the restore first waits.
         _cancellingText = "";
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => kafka.RestoreAsync(empty, _restoring.Token));
+        Task restore = kafka.RestoreAsync(empty, _restoring.Token);
+        await _restoring.CancelAsync();
+        _cancellingText = null;
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => restore);
 
         await kafka.Topic("orders").ShouldHaveAsync(1);
         await kafka.RestoreAsync(empty, Cancellation);
