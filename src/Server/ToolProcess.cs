@@ -9,6 +9,7 @@ using Compat.Server.Commands;
 using Compat.Server.Machine;
 using Compat.Server.Settings;
 using Compat.Server.States;
+using Compat.Server.TestClusters;
 using Compat.Tools;
 using Compat.Tools.Framework;
 
@@ -70,7 +71,7 @@ internal static class ToolProcess
         var interruption = new CancellationTokenSource();
         bool isTerminated = false;
         long firstSignalAt = 0;
-        string[]? brokerArguments = null;
+        Func<Task<int>>? serve = null;
         PosixSignalRegistration[] signals = [PosixSignalRegistration.Create(PosixSignal.SIGINT, Interrupt), PosixSignalRegistration.Create(PosixSignal.SIGTERM, Interrupt)];
         int exitCode = await run(new ToolContext
         {
@@ -91,23 +92,26 @@ internal static class ToolProcess
             Version = Broker.Version,
             Program = ProgramName.Command,
             StartBroker = StartBroker,
+            HostTestClusters = HostTestClusters,
             SaveOrRestore = StateCommand.Run,
             Interrupted = interruption.Token,
         });
-        if (exitCode == 0 && brokerArguments is not null)
+        if (exitCode == 0 && serve is not null)
         {
             Array.ForEach(signals, signal => signal.Dispose());
-            return await BrokerProcess.RunAsync(brokerArguments, Console.Out, Console.Error);
+            return await serve();
         }
 
         GC.KeepAlive(signals);
         return isTerminated ? TerminatedExitCode : exitCode;
 
+        void HostTestClusters(TestClusterArguments arguments) => serve = () => TestClusterProcess.RunAsync(arguments);
+
         void StartBroker(string[] arguments, string? log)
         {
             if (log is null)
             {
-                brokerArguments = arguments;
+                serve = () => BrokerProcess.RunAsync(arguments, Console.Out, Console.Error);
                 return;
             }
 

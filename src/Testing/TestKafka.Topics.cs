@@ -133,7 +133,7 @@ public sealed partial class TestKafka
         return topics.Partition(new TopicPartition(topic, partition)) ?? throw new InvalidOperationException(Report.NoPartition(topics, topic, partition));
     }
 
-    private async Task<TopicImage> KnownTopicAsync(string name)
+    internal async Task<TopicImage> KnownTopicAsync(string name)
     {
         TopicImage? topic = null;
         await Patience.RetryAsync(() => Task.FromResult(Client.Image.Topics.TryGet(name, out topic) ? null : $"Topic {name} is not known yet"));

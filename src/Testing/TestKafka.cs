@@ -71,6 +71,9 @@ public sealed partial class TestKafka : IAsyncDisposable
     /// <summary>The settings of the first broker.</summary>
     internal BrokerConfig Config => _configs[0];
 
+    /// <summary>Cancelled when the cluster is disposed.</summary>
+    internal CancellationToken Disposing => _disposing.Token;
+
     /// <summary>The HTTP servers.</summary>
     internal WebSites Web { get; }
 

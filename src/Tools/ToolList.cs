@@ -16,6 +16,7 @@ using Compat.Tools.Redrive;
 using Compat.Tools.Shell;
 using Compat.Tools.States;
 using Compat.Tools.Storage;
+using Compat.Tools.TestClusters;
 using Compat.Tools.Topics;
 using Compat.Tools.Transactions;
 using Compat.Tools.Versions;
@@ -57,6 +58,8 @@ public static class ToolList
         new("broker-api-versions", BrokerApiVersionsTool.Declare),
         new("server-start", ServerStartTool.Declare),
         new("run-class", RunClassTool.Declare),
+        new("run", TestClusterTools.DeclareRun, IsKafkaTool: false),
+        new("test-server", TestClusterTools.DeclareTestServer, IsKafkaTool: false),
         new("links", LinksTool.Declare, IsKafkaTool: false),
         new("completion", CompletionTool.Declare, IsKafkaTool: false),
 

@@ -12,6 +12,7 @@ internal static class ProgramHelp
           compat                     run a broker on localhost:9092; topics are created on demand, and Ctrl+C stops it
           compat --ephemeral         the same, but the data is deleted at exit
           compat --brokers 3         run a cluster
+          compat run -- npm test     run a command with a temporary broker
           compat send orders hello   send a record
           compat read orders         print the records of a topic
           compat look                show topics, groups and lag; -b HOST:PORT selects another broker

@@ -59,12 +59,14 @@ public sealed class KafkaFault : IDisposable
     /// <param name="times">The number of hits.</param>
     /// <param name="within">How long to wait; 30 seconds by default.</param>
     /// <exception cref="TimeoutException">The fault had too few hits in that time.</exception>
-    public async Task HitAsync(int times = 1, TimeSpan? within = null)
+    public Task HitAsync(int times = 1, TimeSpan? within = null) =>
+        WaitForHitsAsync(times, within ?? Patience.Default, CancellationToken.None);
+
+    internal async Task WaitForHitsAsync(int times, TimeSpan patience, CancellationToken cancellation)
     {
-        TimeSpan patience = within ?? Patience.Default;
         try
         {
-            await _fault.WaitForHitsAsync(times).WaitAsync(patience, HostMachine.Time);
+            await _fault.WaitForHitsAsync(times, cancellation).WaitAsync(patience, HostMachine.Time, cancellation);
         }
         catch (TimeoutException e)
         {

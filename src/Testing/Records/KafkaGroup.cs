@@ -79,6 +79,11 @@ public sealed class KafkaGroup
     /// <inheritdoc/>
     public override string ToString() => Name;
 
+    /// <summary>A line about its members and offsets.</summary>
+    internal async Task<string> DescribeAsync() => Describe(await TryReadAsync());
+
+    private static string Describe(State? state) => state?.ToString() ?? "No running broker has loaded its offsets.\n";
+
     private Task WaitAsync(Func<State, bool> isOver, Func<string> wish, TimeSpan? within) => WaitAsync(state => Task.FromResult(isOver(state)), wish, within);
 
     private async Task WaitAsync(Func<State, Task<bool>> isOver, Func<string> wish, TimeSpan? within)
@@ -88,7 +93,7 @@ public sealed class KafkaGroup
         if (!await patience.UntilAsync(async () => (state = await TryReadAsync()) is not null && await isOver(state)))
         {
             throw new KafkaAssertionException(
-                $"{wish()} {patience}.\n{state?.ToString() ?? "No running broker has loaded its offsets.\n"}{Report.Requests(_kafka.Traffic, request => request.Group == Name)}");
+                $"{wish()} {patience}.\n{Describe(state)}{Report.Requests(_kafka.Traffic, request => request.Group == Name)}");
         }
     }
 

@@ -21,12 +21,17 @@ public sealed class KafkaRecord
         _key = record.IsKeyNull ? null : record.Key.ToArray();
         _value = record.IsValueNull ? null : record.Value.ToArray();
         var headers = new List<KeyValuePair<string, string?>>();
+        var headerBytes = new List<RecordHeader>();
         foreach (RecordHeaderView header in record.Headers)
         {
-            headers.Add(new(Encoding.UTF8.GetString(header.Key), header.IsValueNull ? null : Encoding.UTF8.GetString(header.Value)));
+            string key = Encoding.UTF8.GetString(header.Key);
+            byte[]? value = header.IsValueNull ? null : header.Value.ToArray();
+            headers.Add(new(key, TextOf(value)));
+            headerBytes.Add(new RecordHeader(key, MemoryOf(value)));
         }
 
         Headers = headers;
+        HeaderBytes = headerBytes;
     }
 
     /// <summary>Its topic.</summary>
@@ -56,18 +61,30 @@ public sealed class KafkaRecord
     /// <summary>The headers in their order, with their values as UTF-8 text.</summary>
     public IReadOnlyList<KeyValuePair<string, string?>> Headers { get; }
 
+    internal IReadOnlyList<RecordHeader> HeaderBytes { get; }
+
+    /// <summary>The key as JSON; null unless the reader has decoded it with a schema.</summary>
+    internal string? DecodedKey { get; init; }
+
+    /// <summary>The value as JSON; null unless the reader has decoded it with a schema.</summary>
+    internal string? DecodedValue { get; init; }
+
     /// <summary>The value of the last header with this key, as UTF-8 text; null if the header or its value is missing.</summary>
     public string? Header(string key) => Headers.LastOrDefault(header => header.Key == key).Value;
 
     /// <summary>The record in one line. Long keys and values are truncated.</summary>
     public override string ToString() =>
-        string.Create(CultureInfo.InvariantCulture, $"{Topic}-{Partition} offset {Offset}: key {Show(_key)}, value {Show(_value)}")
+        string.Create(CultureInfo.InvariantCulture, $"{Topic}-{Partition} offset {Offset}: ")
+            + $"key {Show(_key, DecodedKey)}, value {Show(_value, DecodedValue)}"
             + (Headers.Count == 0 ? "" : $", headers {string.Join(", ", Headers.Select(Show))}");
 
     internal static string Show(KeyValuePair<string, string?> header) => $"{header.Key}={header.Value ?? "null"}";
 
-    internal static string Show(string? text) =>
-        text is null ? "null" : $"\"{(text.Length > MaxTextLength ? string.Concat(text.AsSpan(0, MaxTextLength), "...") : text)}\"";
+    internal static string Show(string? text) => text is null ? "null" : $"\"{Shorten(text)}\"";
+
+    internal static string Shorten(string text) => text.Length > MaxTextLength ? string.Concat(text.AsSpan(0, MaxTextLength), "...") : text;
+
+    private static string Show(byte[]? bytes, string? decoded) => decoded is null ? Show(bytes) : Shorten(decoded);
 
     // Without the type, a null array would convert to empty memory.
     private static ReadOnlyMemory<byte>? MemoryOf(byte[]? bytes) => bytes is null ? default(ReadOnlyMemory<byte>?) : bytes;
@@ -75,7 +92,7 @@ public sealed class KafkaRecord
     private static string? TextOf(byte[]? bytes) => bytes is null ? null : Encoding.UTF8.GetString(bytes);
 
     // Binary data is more readable in hex than as replacement characters.
-    private static string Show(byte[]? bytes) => bytes is null || !IsBinary(bytes) ? Show(TextOf(bytes))
+    internal static string Show(byte[]? bytes) => bytes is null || !IsBinary(bytes) ? Show(TextOf(bytes))
         : $"{bytes.Length} bytes {Convert.ToHexStringLower(bytes.AsSpan(0, Math.Min(bytes.Length, MaxTextLength / 4)))}";
 
     private static bool IsBinary(byte[] bytes) => TextOf(bytes)!.Any(letter => letter == '\uFFFD' || (char.IsControl(letter) && !char.IsWhiteSpace(letter)));

@@ -26,13 +26,16 @@ public sealed partial class KafkaTopic
     /// <summary>Its name.</summary>
     public string Name { get; }
 
+    /// <summary>Whether records in the registry's format are also read as JSON.</summary>
+    internal bool DecodesRecords { get; init; }
+
     /// <summary>All records that a consumer with <c>isolation.level=read_committed</c> can read now, each partition from its beginning.</summary>
     /// <exception cref="InvalidOperationException">No broker is running.</exception>
     public async Task<IReadOnlyList<KafkaRecord>> ReadAsync()
     {
         // This throws if no broker is running, which would otherwise look like an empty topic.
         _ = _kafka.Client.Image;
-        return await new TopicReader(_kafka, Name).ReadAsync();
+        return await CreateReader().ReadAsync();
     }
 
     /// <inheritdoc cref="ProduceAsync(string?, string?, IEnumerable{KeyValuePair{string, string?}}?, DateTimeOffset?, int)"/>
@@ -58,38 +61,13 @@ public sealed partial class KafkaTopic
     public async Task<long> ProduceBytesAsync(
         byte[]? key, byte[]? value, IEnumerable<KeyValuePair<string, string?>>? headers = null, DateTimeOffset? timestamp = null, int partition = ByKey)
     {
-        int partitions = _kafka.PartitionsOf(Name);
-        if (partitions == 0)
-        {
-            partitions = Math.Max(partition + 1, _kafka.DefaultPartitions);
-            await _kafka.CreateTopicAsync(Name, partitions);
-        }
-
-        // The default partitioner of Confluent.Kafka and librdkafka takes the key's CRC-32, which is 0 for no key.
-        partition = partition == ByKey ? (int)(Crc32.HashToUInt32(key) % (uint)partitions) : partition;
-        if (partition < 0 || partition >= partitions)
-        {
-            throw new InvalidOperationException(Report.NoPartition(_kafka.Client.Image.Topics, Name, partition));
-        }
-
-        // The leader is looked up for each record: a former one may be isolated, and would hold the request until its timeout.
-        _kafka.Client.Requests.Metadata.Forget(Name);
-        var options = new ProducerOptions { Linger = TimeSpan.Zero, DeliveryTimeout = Patience.Default, BufferBytes = int.MaxValue, CreatesTopics = false };
-        await using var producer = new Producer(_kafka.Client.Requests, options);
         var record = new ProducerRecord(Name, ProducerRecord.BytesOf(key), ProducerRecord.BytesOf(value))
         {
-            Partition = partition,
-            Timestamp = (timestamp ?? _kafka.Clock.GetUtcNow()).ToUnixTimeMilliseconds(),
+            Partition = partition == ByKey ? null : partition,
+            Timestamp = timestamp?.ToUnixTimeMilliseconds(),
             Headers = [.. (headers ?? []).Select(HeaderOf)],
         };
-        try
-        {
-            return (await producer.ProduceAsync(record)).Offset;
-        }
-        catch (KafkaException e)
-        {
-            throw e.Error.IsRetriable() ? new TimeoutException(e.Message, e) : new InvalidOperationException($"{Name}-{partition} refuses a record: {e.Error}, {e.Message}", e);
-        }
+        return (await AppendAsync(record, KeyHash.Crc32)).Offset;
     }
 
     /// <inheritdoc cref="ShouldReceiveAsync(string?, string?, Func{KafkaRecord, bool}?, TimeSpan?, IEnumerable{KeyValuePair{string, string?}}?)"/>
@@ -104,14 +82,9 @@ public sealed partial class KafkaTopic
     /// <param name="within">How long to wait; 30 seconds by default.</param>
     /// <param name="headers">Headers that it has, for example <c>[new("trace", "1")]</c>. It may have others.</param>
     /// <exception cref="KafkaAssertionException">No such record arrived in time.</exception>
-    public async Task<KafkaRecord> ShouldReceiveAsync(
-        string? key = null, string? value = null, Func<KafkaRecord, bool>? where = null, TimeSpan? within = null, IEnumerable<KeyValuePair<string, string?>>? headers = null)
-    {
-        var wanted = new WantedRecord(key, value, where, headers);
-        List<KafkaRecord> seen = [];
-        bool isThere = await WaitAsync(seen, () => seen.Any(wanted.IsMetBy), within);
-        return isThere ? seen.First(wanted.IsMetBy) : throw Failure($"No record{wanted} has come to {Name} {new Patience(within)}", wanted.Nearest(seen), seen.Count);
-    }
+    public Task<KafkaRecord> ShouldReceiveAsync(
+        string? key = null, string? value = null, Func<KafkaRecord, bool>? where = null, TimeSpan? within = null, IEnumerable<KeyValuePair<string, string?>>? headers = null) =>
+        ExpectAsync(new WantedRecord(key, value, where, headers), within);
 
     /// <summary>Waits until the topic has this many readable records, and fails if it has more.</summary>
     /// <param name="records">The number of records.</param>
@@ -137,19 +110,95 @@ public sealed partial class KafkaTopic
     /// <param name="where">An additional condition.</param>
     /// <param name="headers">Headers that it has. It may have others.</param>
     /// <exception cref="KafkaAssertionException">A matching record exists.</exception>
-    public async Task ShouldNotReceiveAsync(
-        TimeSpan during, string? key = null, string? value = null, Func<KafkaRecord, bool>? where = null, IEnumerable<KeyValuePair<string, string?>>? headers = null)
-    {
-        var unwanted = new WantedRecord(key, value, where, headers);
-        List<KafkaRecord> seen = [];
-        if (await WaitAsync(seen, () => seen.Any(unwanted.IsMetBy), during))
-        {
-            throw new KafkaAssertionException($"A record{unwanted} has come to {Name}, which it should not:\n  {seen.First(unwanted.IsMetBy)}");
-        }
-    }
+    public Task ShouldNotReceiveAsync(
+        TimeSpan during, string? key = null, string? value = null, Func<KafkaRecord, bool>? where = null, IEnumerable<KeyValuePair<string, string?>>? headers = null) =>
+        ExpectNoneAsync(new WantedRecord(key, value, where, headers), during);
 
     /// <inheritdoc/>
     public override string ToString() => Name;
+
+    internal async Task<KafkaRecord> ExpectAsync(IWantedRecord wanted, TimeSpan? within)
+    {
+        List<KafkaRecord> seen = [];
+        if (!await WaitAsync(seen, () => seen.Any(wanted.IsMetBy), within))
+        {
+            throw Failure($"No record{wanted} has come to {Name} {new Patience(within)}", wanted.Nearest(seen), seen.Count);
+        }
+
+        return seen.First(wanted.IsMetBy);
+    }
+
+    internal async Task ExpectNoneAsync(IWantedRecord unwanted, TimeSpan during)
+    {
+        List<KafkaRecord> seen = [];
+        if (await WaitAsync(seen, () => seen.Any(unwanted.IsMetBy), during))
+        {
+            KafkaRecord found = seen.First(unwanted.IsMetBy);
+            throw new KafkaAssertionException($"A record{unwanted} has come to {Name}, which it should not:\n  {found}");
+        }
+    }
+
+    /// <summary>Appends a record, and creates the topic if it is missing.</summary>
+    internal async Task<Delivery> AppendAsync(ProducerRecord record, KeyHash hash)
+    {
+        int partitions = await CreateIfMissingAsync(Math.Max((record.Partition ?? 0) + 1, _kafka.DefaultPartitions));
+        int partition = record.Partition ?? PartitionOf(record.Key, hash, partitions);
+        if (partition < 0 || partition >= partitions)
+        {
+            throw new InvalidOperationException(Report.NoPartition(_kafka.Client.Image.Topics, Name, partition));
+        }
+
+        // The leader is looked up for each record: a former one may be isolated, and would hold the request until its timeout.
+        _kafka.Client.Requests.Metadata.Forget(Name);
+        var options = new ProducerOptions
+        {
+            Linger = TimeSpan.Zero,
+            DeliveryTimeout = Patience.Default,
+            BufferBytes = int.MaxValue,
+            CreatesTopics = false,
+        };
+        await using var producer = new Producer(_kafka.Client.Requests, options);
+        long timestamp = record.Timestamp ?? _kafka.Clock.GetUtcNow().ToUnixTimeMilliseconds();
+        try
+        {
+            return await producer.ProduceAsync(record with { Partition = partition, Timestamp = timestamp });
+        }
+        catch (KafkaException e) when (e.Error.IsRetriable())
+        {
+            throw new TimeoutException(e.Message, e);
+        }
+        catch (KafkaException e)
+        {
+            throw new InvalidOperationException($"{Name}-{partition} refuses a record: {e.Error}, {e.Message}", e);
+        }
+    }
+
+    private static int PartitionOf(ReadOnlyMemory<byte>? key, KeyHash hash, int partitions) => key switch
+    {
+        null => 0,
+        { } bytes when hash == KeyHash.Crc32 => (int)(Crc32.HashToUInt32(bytes.Span) % (uint)partitions),
+        { } bytes => Partitioner.PartitionOf(bytes.Span, partitions),
+    };
+
+    /// <summary>Returns the number of partitions that the topic has.</summary>
+    private async Task<int> CreateIfMissingAsync(int partitions)
+    {
+        if (_kafka.PartitionsOf(Name) == 0)
+        {
+            try
+            {
+                await _kafka.CreateTopicAsync(Name, partitions);
+            }
+            catch (ArgumentException e) when (e.InnerException is KafkaException { Error: ErrorCode.TopicAlreadyExists })
+            {
+                // A concurrent call or a client has created it.
+            }
+        }
+
+        return (await _kafka.KnownTopicAsync(Name)).Partitions.Length;
+    }
+
+    private TopicReader CreateReader() => new(_kafka, Name, DecodesRecords ? new RecordDecoding(_kafka) : null);
 
     private static byte[]? BytesOf(string? text) => text is null ? null : Encoding.UTF8.GetBytes(text);
 
@@ -161,7 +210,7 @@ public sealed partial class KafkaTopic
 
     private Task<bool> WaitAsync(List<KafkaRecord> seen, Func<bool> isOver, TimeSpan? within)
     {
-        var reader = new TopicReader(_kafka, Name);
+        TopicReader reader = CreateReader();
         return new Patience(within).UntilAsync(async () =>
         {
             seen.AddRange(await reader.ReadAsync());

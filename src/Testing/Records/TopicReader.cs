@@ -10,7 +10,7 @@ namespace Compat.Testing.Records;
 /// <summary>
 /// Reads a topic from its beginning as a consumer with <c>isolation.level=read_committed</c> does. Each call continues where the previous one ended.
 /// </summary>
-internal sealed class TopicReader(TestKafka kafka, string topic)
+internal sealed class TopicReader(TestKafka kafka, string topic, RecordDecoding? decoding = null)
 {
     private const int MaxBytes = 16 * 1024 * 1024;
 
@@ -61,7 +61,7 @@ internal sealed class TopicReader(TestKafka kafka, string topic)
         var fetched = new FetchedRecords(place, position, data);
         foreach (Record record in fetched)
         {
-            records.Add(new KafkaRecord(topic, partition, record));
+            records.Add(decoding?.Decode(topic, partition, record) ?? new KafkaRecord(topic, partition, record));
         }
 
         _positions[(image.Id, partition)] = fetched.NextOffset;

@@ -2,6 +2,7 @@ namespace Compat.Testing.Records;
 
 /// <summary>What a test expects of a record.</summary>
 internal sealed class WantedRecord(string? key, string? value, Func<KafkaRecord, bool>? where, IEnumerable<KeyValuePair<string, string?>>? headers)
+    : IWantedRecord
 {
     private readonly KeyValuePair<string, string?>[] _headers = [.. headers ?? []];
 

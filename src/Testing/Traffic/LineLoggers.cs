@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 namespace Compat.Testing.Traffic;
 
 /// <summary>Passes the brokers' log lines to a callback, such as a test's output.</summary>
-internal sealed class LineLoggers(Action<string> write, TimeProvider time) : ILoggerFactory, ILogger
+internal sealed class LineLoggers(Action<string> write, TimeProvider time, LogLevel least = LogLevel.Information) : ILoggerFactory, ILogger
 {
     public ILogger CreateLogger(string categoryName) => this;
 
@@ -13,7 +13,7 @@ internal sealed class LineLoggers(Action<string> write, TimeProvider time) : ILo
     public IDisposable? BeginScope<TState>(TState state)
         where TState : notnull => null;
 
-    public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Information;
+    public bool IsEnabled(LogLevel logLevel) => logLevel >= least;
 
     public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
     {

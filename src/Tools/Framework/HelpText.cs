@@ -10,8 +10,15 @@ internal static class HelpText
     private const int Indent = 42;
 
     public static string Usage(string program, Command tool, Command? subcommand) =>
-        $"usage: {program}{(subcommand is null ? "" : $" {subcommand.Name}")}{((subcommand ?? tool).Words is { } words ? $" {words}" : "")} [options]"
+        $"usage: {program}{(subcommand is null ? "" : $" {subcommand.Name}")} {ArgumentsOf(subcommand ?? tool)}"
         + (subcommand is null && tool.Subcommands.Count > 0 ? $" {{{string.Join(',', tool.Subcommands.Select(each => each.Name))}}} ..." : "");
+
+    private static string ArgumentsOf(Command command) => command.Words switch
+    {
+        null => "[options]",
+        ['-', '-', ' ', ..] => $"[options] {command.Words}",
+        _ => $"{command.Words} [options]",
+    };
 
     public static string Of(string program, Command tool, Command? subcommand)
     {

@@ -57,6 +57,9 @@ public sealed record ToolContext
     /// <summary>Starts a broker with the given arguments: in the background with its log in the given file, or without a file in this process once the tool has ended.</summary>
     public Action<string[], string?>? StartBroker { get; init; }
 
+    /// <summary>Hosts test clusters in this process once the tool has ended. They handle signals themselves.</summary>
+    public Action<TestClusterArguments>? HostTestClusters { get; init; }
+
     /// <summary>Saves or restores a broker of this machine, which needs the broker's code. Returns the lines for the user.</summary>
     public Func<StateArguments, (string Summary, IReadOnlyList<string> Warnings)>? SaveOrRestore { get; init; }
 

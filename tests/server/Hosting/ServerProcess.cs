@@ -38,6 +38,17 @@ internal sealed partial class ServerProcess : IDisposable
         return new ServerProcess([.. limit, .. signals, "dotnet", Path.Combine(Paths.Output, "compat.dll"), .. arguments], environment);
     }
 
+    /// <summary>Runs a line of bash on Linux, in which "$@" is the program.</summary>
+    public static ServerProcess StartInShell(string line) =>
+        new(["env", "--default-signal=INT,HUP,QUIT", "bash", "-c", line, "bash", "dotnet", Path.Combine(Paths.Output, "compat.dll")], null);
+
+    /// <summary>Writes to its standard input.</summary>
+    public void Type(string text)
+    {
+        _process.Input.Write(text);
+        _process.Input.Flush();
+    }
+
     /// <summary>Starts a broker and waits until it is ready.</summary>
     public static async Task<ServerProcess> StartReadyAsync(params string[] arguments)
     {

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Sockets;
 using Compat.Brokers.Configuration.Listeners;
 using Compat.Brokers.Http;
@@ -6,6 +7,7 @@ using Compat.Platform.Network;
 using Compat.Security.Configuration;
 using Compat.Security.Tls;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Compat.Brokers.Hosting;
 
@@ -32,6 +34,22 @@ public static class SitePort
         catch (Exception e) when (e is SocketException or StoreException or FormatException or ArgumentException)
         {
             throw new IOException(e.Message, e);
+        }
+    }
+
+    /// <summary>Listens on a free port of 127.0.0.1 until the process ends, independently of any broker. Returns the port.</summary>
+    /// <exception cref="IOException">No port is available.</exception>
+    public static int OpenOnLoopback(Func<IHttpServer> createServer, int maxConnections, TimeProvider time)
+    {
+        var port = new HttpPort(createServer, time, NullLogger.Instance) { ConnectionLimit = maxConnections };
+        try
+        {
+            port.Listen([IPAddress.Loopback], 0);
+            return port.Port;
+        }
+        catch (SocketException e)
+        {
+            throw new IOException($"No port of {IPAddress.Loopback} can be opened: {e.Message}", e);
         }
     }
 }

@@ -57,13 +57,14 @@ internal sealed class MemberConnections
 
     private void Check(Turn turn)
     {
+        bool hasSuccessor = _group.MemberCount > 1;
         foreach ((string memberId, CancellationToken closed) in _closed)
         {
             if (_group.FindDynamicSession(memberId) is not { } session)
             {
                 _closed.Remove(memberId);
             }
-            else if (closed.IsCancellationRequested && session.IsSet && session.DueAt > turn.UptimeMs + _timeoutMs)
+            else if (hasSuccessor && closed.IsCancellationRequested && session.IsSet && session.DueAt > turn.UptimeMs + _timeoutMs)
             {
                 turn.Set(session, _timeoutMs);
             }

@@ -1,0 +1,74 @@
+using Compat.Brokers.Hosting;
+using Compat.Testing;
+using Compat.Web.Control;
+
+namespace Compat.Server.TestClusters.Api;
+
+/// <summary>Creates, describes and deletes clusters.</summary>
+internal sealed class ClusterRoutes(ClusterTable clusters, TestKafkaOptions defaults)
+{
+    public void Add(ControlRoutes routes)
+    {
+        routes.Add("POST", "clusters", call => CreateAsync(RequestValues.Read<ClusterRequest>(call.Body)));
+        routes.Add("GET", ControlRoutes.ClusterPath, call => Task.FromResult<Reply>(Describe(clusters.Find(ControlRoutes.IdOf(call)))));
+        routes.Add("DELETE", ControlRoutes.ClusterPath, DeleteAsync);
+    }
+
+    private async Task<Reply> CreateAsync(ClusterRequest request)
+    {
+        RequestValues.CheckRange("brokers", request.Brokers, 1, LocalCluster.MaxBrokers);
+        RequestValues.CheckRange("port", request.Port, 0, ushort.MaxValue);
+        NewTopicRequest[] topics = [.. (request.Topics ?? []).Select(RequestValues.Read<NewTopicRequest>)];
+        HostedCluster cluster = await clusters.CreateAsync(defaults with
+        {
+            Brokers = request.Brokers ?? 1,
+            Racks = RequestValues.Texts("racks", request.Racks),
+            Settings = RequestValues.Settings(request.Settings),
+            OriginOfSettings = "settings",
+            From = RequestValues.Texts("from", request.From),
+            Release = request.Release is { } release ? ParseRelease(release) : null,
+            Port = request.Port,
+        });
+        try
+        {
+            foreach (NewTopicRequest topic in topics)
+            {
+                await TopicRoutes.CreateAsync(cluster, topic);
+            }
+
+            return Describe(cluster);
+        }
+        catch
+        {
+            await clusters.DeleteAsync(cluster.Id);
+            throw;
+        }
+    }
+
+    private async Task<Reply> DeleteAsync(ControlCall call)
+    {
+        await clusters.DeleteAsync(ControlRoutes.IdOf(call));
+        return new Reply();
+    }
+
+    private static ClusterReply Describe(HostedCluster cluster)
+    {
+        TestKafka kafka = cluster.Kafka;
+        BrokerRow[] brokers =
+            [.. kafka.Brokers.Select(broker => new BrokerRow(broker.Id, broker.Address, broker.IsRunning, broker.IsPaused, broker.IsIsolated))];
+        return new ClusterReply(
+            cluster.Id, kafka.ClusterId, kafka.BootstrapServers, kafka.SchemaRegistryUrl, kafka.Brokers[0].ConsoleUrlIfOn, brokers);
+    }
+
+    private static KafkaRelease ParseRelease(string text)
+    {
+        // V3_9 is "3.9".
+        var releases = Enum.GetValues<KafkaRelease>().ToDictionary(release => release.ToString()[1..].Replace('_', '.'));
+        if (!releases.TryGetValue(text, out KafkaRelease found))
+        {
+            throw ControlException.Invalid($"release must be one of {string.Join(", ", releases.Keys)}.");
+        }
+
+        return found;
+    }
+}

@@ -1,0 +1,41 @@
+using Compat.Brokers.Hosting;
+using Compat.Brokers.Http;
+using Compat.Platform.Processes;
+using Compat.Testing;
+using Compat.Web.Control;
+
+namespace Compat.Server.TestClusters.Api;
+
+/// <summary>The control API on a free loopback port. It belongs to no broker, and serves until the process ends.</summary>
+internal sealed class ControlServer
+{
+    /// <summary>Changes only when a client would break.</summary>
+    public const int Protocol = 1;
+
+    /// <summary>Each waiting request holds a connection.</summary>
+    private const int MaxConnections = 1000;
+
+    /// <exception cref="IOException">No port is available.</exception>
+    public ControlServer(ClusterTable clusters, TestKafkaOptions defaults)
+    {
+        int port = SitePort.OpenOnLoopback(() => CreateSite(clusters, defaults), MaxConnections, HostMachine.Time);
+        Url = $"http://127.0.0.1:{port}";
+    }
+
+    public string Url { get; }
+
+    public string Token { get; } = Secrets.CreateToken().ToString();
+
+    private IHttpServer CreateSite(ClusterTable clusters, TestKafkaOptions defaults)
+    {
+        var routes = new ControlRoutes(clusters);
+        new ClusterRoutes(clusters, defaults).Add(routes);
+        BrokerRoutes.Add(routes);
+        TopicRoutes.Add(routes);
+        GroupRoutes.Add(routes);
+        FaultRoutes.Add(routes);
+        StateRoutes.Add(routes);
+        InspectionRoutes.Add(routes);
+        return ControlSite.Create(routes.Table, Token, HostMachine.Time);
+    }
+}

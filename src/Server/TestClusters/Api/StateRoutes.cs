@@ -1,0 +1,62 @@
+using Compat.Testing;
+using Compat.Web.Control;
+
+namespace Compat.Server.TestClusters.Api;
+
+/// <summary>The clock, snapshots and state files.</summary>
+internal static class StateRoutes
+{
+    /// <summary>Timestamps in nanoseconds overflow after 292 years.</summary>
+    private static readonly TimeSpan MaxAhead = TimeSpan.FromDays(100 * 366);
+
+    public static void Add(ControlRoutes routes)
+    {
+        routes.Query<ClockRequest>("advance-clock", (cluster, request) => Advance(cluster.Kafka.Clock, request.Ms));
+        routes.Query<EmptyRequest>("snapshot", (cluster, _) => RunAloneAsync(cluster, () => SnapshotAsync(cluster)));
+        routes.Query<RestoreRequest>("restore", (cluster, request) => RunAloneAsync(cluster, () => RestoreAsync(cluster, request)));
+        routes.Query<SaveRequest>("save", (cluster, request) => RunAloneAsync(cluster, () => SaveAsync(cluster, request)));
+    }
+
+    private static ClockReply Advance(KafkaClock clock, long ms)
+    {
+        RequestValues.CheckRange("ms", ms, 0, (long)(MaxAhead - clock.Ahead).TotalMilliseconds);
+        clock.Advance(TimeSpan.FromMilliseconds(ms));
+        return new ClockReply(clock.GetUtcNow().ToUnixTimeMilliseconds());
+    }
+
+    private static async Task<Reply> SnapshotAsync(HostedCluster cluster)
+    {
+        KafkaMoment moment = await cluster.Kafka.SnapshotAsync();
+        return new SnapshotReply(cluster.Snapshots.Add(() => moment));
+    }
+
+    private static async Task<Reply> RestoreAsync(HostedCluster cluster, RestoreRequest request)
+    {
+        await (request switch
+        {
+            { Snapshot: { } number, Path: null } => cluster.Kafka.RestoreAsync(cluster.Snapshots.Find(number)),
+            { Snapshot: null, Path: { Length: > 0 } path } => cluster.Kafka.RestoreAsync(path),
+            _ => throw ControlException.Invalid("Give either snapshot or path."),
+        });
+        return new Reply();
+    }
+
+    private static async Task<Reply> SaveAsync(HostedCluster cluster, SaveRequest request)
+    {
+        await cluster.Kafka.SaveAsync(request.Path);
+        return new Reply();
+    }
+
+    private static async Task<Reply> RunAloneAsync(HostedCluster cluster, Func<Task<Reply>> operation)
+    {
+        await cluster.StateLock.WaitAsync();
+        try
+        {
+            return await operation();
+        }
+        finally
+        {
+            cluster.StateLock.Release();
+        }
+    }
+}

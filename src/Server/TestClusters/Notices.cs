@@ -1,0 +1,21 @@
+using System.Text;
+using Compat.Brokers.Logging;
+using Compat.Server.Machine;
+
+namespace Compat.Server.TestClusters;
+
+/// <summary>Lines on standard error. The Console class would change the mode of a terminal that belongs to the user's command.</summary>
+internal static class Notices
+{
+    public static void Write(string message)
+    {
+        try
+        {
+            StandardStream.Open(2).Write(Encoding.UTF8.GetBytes($"compat: {LogText.Escape(message)}{Environment.NewLine}"));
+        }
+        catch (IOException)
+        {
+            // A closed standard error must not change the exit code.
+        }
+    }
+}

@@ -1,0 +1,77 @@
+using Compat.Platform.Processes;
+using Compat.Server.TestClusters.Api;
+using Compat.Testing;
+using Compat.Testing.Cluster;
+using Compat.Tools.Framework;
+
+namespace Compat.Server.TestClusters;
+
+/// <summary><c>compat run</c>: a cluster that lives as long as a command.</summary>
+internal static class RunCommand
+{
+    /// <summary>How long the processes that a command leaves behind may take to end.</summary>
+    private static readonly TimeSpan LeftoverTimeout = TimeSpan.FromSeconds(10);
+
+    public static async Task<int> RunAsync(RunArguments arguments, ClusterTable clusters)
+    {
+        try
+        {
+            var templates = new CommandVariables(arguments.Variables);
+            var server = new ControlServer(clusters, ProgramCluster.Options);
+            HostedCluster cluster = await clusters.CreateAsync(OptionsOf(arguments));
+            Dictionary<string, string> variables = templates.For(cluster.Kafka);
+            variables["COMPAT_CONTROL_URL"] = server.Url;
+            variables["COMPAT_CONTROL_TOKEN"] = server.Token;
+            variables["COMPAT_CLUSTER"] = cluster.Id;
+            Announce(cluster);
+            int exitCode = await RunAsync(new ChildCommand(arguments.Command) { Variables = variables });
+            if (cluster.Kafka.Traffic.Count == 0)
+            {
+                Notices.Write("no Kafka client connected. If the command does not read KAFKA_BOOTSTRAP_SERVERS, "
+                    + "add --env 'NAME={bootstrap}' or --port 9092.");
+            }
+
+            return exitCode;
+        }
+        catch (Exception e) when (e is BrokerStartException or FormatException or IOException)
+        {
+            Notices.Write(e.Message);
+            return (e as ChildStartException)?.ExitCode ?? 1;
+        }
+    }
+
+    private static TestKafkaOptions OptionsOf(RunArguments arguments)
+    {
+        var settings = new Dictionary<string, string>(arguments.Settings);
+        settings.TryAdd("group.disconnected.member.timeout.ms", "1000");
+        return ProgramCluster.Options with { Brokers = arguments.Brokers, Port = arguments.Port, From = arguments.From, Settings = settings };
+    }
+
+    private static void Announce(HostedCluster cluster)
+    {
+        foreach (string warning in cluster.Warnings.Lines)
+        {
+            Notices.Write(warning);
+        }
+
+        TestKafka kafka = cluster.Kafka;
+        string console = kafka.Brokers[0].ConsoleUrlIfOn is { } url ? $", console {url}" : "";
+        Notices.Write($"Kafka {kafka.BootstrapServers}, schema registry {kafka.SchemaRegistryUrl}{console}");
+    }
+
+    private static async Task<int> RunAsync(ChildCommand command)
+    {
+        using var signals = new SignalForwarder();
+        await using ProcessTree tree = signals.Start(command);
+        int exitCode = await tree.Exited;
+
+        // A wrapper such as sh ends before the application, which needs the brokers for its shutdown. A second signal could abort that.
+        if (!signals.HasForwarded)
+        {
+            tree.Signal(ChildSignal.Terminate);
+        }
+
+        await new Patience(LeftoverTimeout).UntilAsync(() => Task.FromResult(!tree.HasProcesses));
+        return exitCode;
+    }
+}

@@ -1,0 +1,57 @@
+using System.Runtime.InteropServices;
+using System.Text.Json;
+using Compat.Brokers.Hosting;
+using Compat.Platform.Processes;
+using Compat.Server.Machine;
+using Compat.Server.TestClusters.Api;
+using Compat.Tools.Framework;
+
+namespace Compat.Server.TestClusters;
+
+/// <summary>
+/// The process of <c>compat test-server</c> and <c>compat run</c>. It exits without stopping its clusters: their data is in memory,
+/// and a stuck broker must not keep the process alive.
+/// </summary>
+internal static class TestClusterProcess
+{
+    public static async Task<int> RunAsync(TestClusterArguments arguments)
+    {
+        ProcessMemory.KeepFlat();
+        using var idleMemory = new IdleMemory(HostMachine.Time);
+        var clusters = new ClusterTable(arguments.MaxClusters);
+        return await (arguments is RunArguments run ? RunCommand.RunAsync(run, clusters) : ServeAsync(clusters));
+    }
+
+    private static async Task<int> ServeAsync(ClusterTable clusters)
+    {
+        var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, OnSignal);
+        using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, OnSignal);
+        try
+        {
+            var server = new ControlServer(clusters, ProgramCluster.Options);
+            var greeting = new Greeting(server.Url, server.Token, ControlServer.Protocol, Broker.Version);
+            StandardStream.Open(1).Write([.. JsonSerializer.SerializeToUtf8Bytes(greeting, ControlJson.Default.Greeting), (byte)'\n']);
+        }
+        catch (IOException e)
+        {
+            Notices.Write(e.Message);
+            return 1;
+        }
+
+        // A failed read also means that the parent is gone.
+        await Task.WhenAny(ended.Task, Task.Run(() => StandardStream.Open(0).CopyTo(Stream.Null)));
+        return 0;
+
+        void OnSignal(PosixSignalContext signal)
+        {
+            signal.Cancel = true;
+
+            // Ctrl+C also reaches the test process, whose cleanup still needs the server.
+            if (signal.Signal == PosixSignal.SIGTERM || !Console.IsInputRedirected)
+            {
+                ended.TrySetResult();
+            }
+        }
+    }
+}

@@ -1,0 +1,11 @@
+namespace Compat.Testing;
+
+/// <summary>How a key selects its partition.</summary>
+internal enum KeyHash
+{
+    /// <summary>As in librdkafka and Confluent.Kafka.</summary>
+    Crc32,
+
+    /// <summary>As in Java clients.</summary>
+    Murmur2,
+}

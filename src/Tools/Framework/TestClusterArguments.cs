@@ -1,0 +1,29 @@
+namespace Compat.Tools.Framework;
+
+/// <summary>A command line for <see cref="ToolContext.HostTestClusters"/>.</summary>
+public abstract record TestClusterArguments
+{
+    /// <summary>The default of <see cref="MaxClusters"/>.</summary>
+    public const int DefaultMaxClusters = 100;
+
+    /// <summary>How many clusters may exist at once.</summary>
+    public int MaxClusters { get; init; } = DefaultMaxClusters;
+}
+
+/// <summary>The command line of <c>compat test-server</c>.</summary>
+public sealed record TestServerArguments : TestClusterArguments;
+
+/// <summary>The command line of <c>compat run</c>.</summary>
+/// <param name="Command">The program and its arguments.</param>
+/// <param name="Brokers">The number of brokers.</param>
+/// <param name="Port">The first broker's port; null for free ports.</param>
+/// <param name="From">The seed files.</param>
+/// <param name="Settings">The brokers' settings.</param>
+/// <param name="Variables">The values of <c>--env</c>.</param>
+public sealed record RunArguments(
+    IReadOnlyList<string> Command,
+    int Brokers,
+    int? Port,
+    IReadOnlyList<string> From,
+    IReadOnlyDictionary<string, string> Settings,
+    IReadOnlyList<string> Variables) : TestClusterArguments;
