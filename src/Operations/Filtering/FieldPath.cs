@@ -1,5 +1,6 @@
 using System.Buffers.Text;
 using System.Text;
+using Compat.Operations.Values;
 using Compat.Schemas.Formats;
 using Compat.Wire.Records;
 
@@ -62,7 +63,11 @@ public sealed class FieldPath : IFieldVisitor
     {
         _first = null;
         _maxBytes = maxBytes;
-        Visit(record, text, this);
+        if (!Visit(record, text, this) && HasLogicalValues(text))
+        {
+            Visit(record, text, this, ValueForm.Underlying);
+        }
+
         return _first;
     }
 
@@ -77,8 +82,14 @@ public sealed class FieldPath : IFieldVisitor
         return true;
     }
 
+    /// <summary>Whether the part that was visited last also has an underlying form.</summary>
+    internal bool HasLogicalValues(RecordText text) => !_isHeader && (_isInKey ? text.Key : text.Value).Decoder.HasLogicalValues;
+
+    /// <summary>Whether a schema describes the part that is being visited.</summary>
+    internal bool HasSchema { get; private set; }
+
     /// <summary>Whether the visitor has ended the visit.</summary>
-    internal bool Visit(in Record record, RecordText text, IFieldVisitor visitor)
+    internal bool Visit(in Record record, RecordText text, IFieldVisitor visitor, ValueForm form = ValueForm.Logical)
     {
         if (_isHeader)
         {
@@ -102,7 +113,13 @@ public sealed class FieldPath : IFieldVisitor
 
         PayloadText payload = _isInKey ? text.Key : text.Value;
         ReadOnlySpan<byte> json = payload.Of(record);
-        if (_path.Length == 0 && payload.Type is null)
+        if (form == ValueForm.Underlying)
+        {
+            json = payload.Decoder.Underlying(record);
+        }
+
+        HasSchema = payload.Decoder.Kind is PayloadKind.Schema or PayloadKind.Connect;
+        if (_path.Length == 0 && payload.Decoder.Kind is not (PayloadKind.Schema or PayloadKind.Number))
         {
             bool isNull = _isInKey ? record.IsKeyNull : record.IsValueNull;
             return visitor.Visit(json, isNull ? FieldKind.Null : FieldKind.Text);

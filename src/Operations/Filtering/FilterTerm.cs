@@ -1,5 +1,9 @@
 using System.Buffers.Text;
+using System.Globalization;
 using System.Text;
+using Compat.Operations.Values;
+using Compat.Schemas.Formats;
+using Compat.Schemas.Logical;
 using Compat.Wire.Records;
 
 namespace Compat.Operations.Filtering;
@@ -7,6 +11,8 @@ namespace Compat.Operations.Filtering;
 /// <summary>One condition of a <see cref="RecordFilter"/>.</summary>
 internal sealed class FilterTerm : IFieldVisitor
 {
+    private const int MaxTimeBytes = 40;
+
     private readonly FieldPath? _path;
     private readonly string _sign;
     private readonly byte[] _operand;
@@ -15,7 +21,10 @@ internal sealed class FilterTerm : IFieldVisitor
     private readonly bool _isNumber;
     private readonly bool _isQuoted;
     private readonly bool _isOffset;
+    private readonly long? _integer;
+    private readonly Moment? _moment;
     private bool _hasField;
+    private bool _hasTime;
 
     /// <param name="name">What it compares; null for a word, which may be anywhere.</param>
     /// <param name="sign">The operator.</param>
@@ -30,6 +39,8 @@ internal sealed class FilterTerm : IFieldVisitor
         _search = new TextSearch(operand);
         _isQuoted = isQuoted;
         _isNumber = JsonText.CompareNumbers(_operand, _operand) is not null;
+        _integer = long.TryParse(operand, CultureInfo.InvariantCulture, out long integer) ? integer : null;
+        _moment = Temporals.Read(operand);
         _path = name is null ? null : new FieldPath(name);
         _asWord = _path is { IsField: true } ? new TextSearch(name + sign + operand) : null;
         if ((IsPartition || _isOffset) && !_isNumber)
@@ -54,6 +65,7 @@ internal sealed class FilterTerm : IFieldVisitor
     public bool Visit(ReadOnlySpan<byte> text, FieldKind kind)
     {
         _hasField = true;
+        _hasTime |= _isNumber && _sign != ":" && MayBeTime(text, kind);
         return _sign switch
         {
             ":" => kind != FieldKind.Null && (IsKeyword("*"u8) || _search.IsIn(text)),
@@ -75,6 +87,11 @@ internal sealed class FilterTerm : IFieldVisitor
             return true;
         }
 
+        if (IsInDetails(word, text.Key.Decoder) || IsInDetails(word, text.Value.Decoder))
+        {
+            return true;
+        }
+
         foreach (RecordHeaderView header in record.Headers)
         {
             if (word.IsIn(header.Value) || word.IsIn(header.Key))
@@ -86,6 +103,9 @@ internal sealed class FilterTerm : IFieldVisitor
         return false;
     }
 
+    private static bool IsInDetails(TextSearch word, PayloadDecoder decoder) =>
+        (decoder.MessageName ?? decoder.Window) is not null && word.IsIn(Encoding.UTF8.GetBytes($"{decoder.MessageName} {decoder.Window}"));
+
     private bool IsKeyword(ReadOnlySpan<byte> keyword) => !_isQuoted && keyword.SequenceEqual(_operand);
 
     private bool IsEqual(ReadOnlySpan<byte> text, FieldKind kind)
@@ -93,6 +113,12 @@ internal sealed class FilterTerm : IFieldVisitor
         if (kind == FieldKind.Null)
         {
             return IsKeyword("null"u8);
+        }
+
+        // No text has the bytes of a Java integer, so key=42 needs no chosen format.
+        if (CompareTimes(text, kind) == 0 || (_integer is not null && PlainFormats.AsSmallInteger(text) == _integer))
+        {
+            return true;
         }
 
         return text.SequenceEqual(_operand) || (_isNumber && kind == FieldKind.Json && JsonText.CompareNumbers(text, _operand) == 0);
@@ -107,7 +133,22 @@ internal sealed class FilterTerm : IFieldVisitor
             return JsonText.CompareNumbers(text, _operand);
         }
 
-        return kind == FieldKind.Text ? text.SequenceCompareTo(_operand) : null;
+        return kind == FieldKind.Text ? CompareTimes(text, kind) ?? text.SequenceCompareTo(_operand) : null;
+    }
+
+    private bool MayBeTime(ReadOnlySpan<byte> text, FieldKind kind) =>
+        _path is { HasSchema: true } && kind == FieldKind.Text && text.Length <= MaxTimeBytes
+        && text is [_, _, _, _, (byte)'-', ..] or [_, _, (byte)':', ..];
+
+    /// <summary>Offsets and decimal places do not count. A time without an offset is UTC.</summary>
+    private int? CompareTimes(ReadOnlySpan<byte> text, FieldKind kind)
+    {
+        if (_moment is null || !MayBeTime(text, kind) || Temporals.Read(Encoding.UTF8.GetString(text)) is not { } time)
+        {
+            return null;
+        }
+
+        return time.HasDate == _moment.HasDate ? time.Nanos.CompareTo(_moment.Nanos) : null;
     }
 
     private bool Holds(in Record record, RecordText text)
@@ -118,7 +159,16 @@ internal sealed class FilterTerm : IFieldVisitor
         }
 
         _hasField = false;
-        if (_path.Visit(record, text, this))
+        _hasTime = false;
+        bool holds = _path.Visit(record, text, this);
+
+        // A number is compared with the stored count of a time, and a path may name the branch of a union.
+        if ((_hasTime || !_hasField) && _path.HasLogicalValues(text))
+        {
+            holds = _path.Visit(record, text, this, ValueForm.Underlying);
+        }
+
+        if (holds)
         {
             return true;
         }

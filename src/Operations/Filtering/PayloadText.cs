@@ -1,4 +1,5 @@
 using Compat.Operations.Records;
+using Compat.Operations.Values;
 using Compat.Schemas.Formats;
 using Compat.Schemas.Serdes;
 using Compat.Wire.Records;
@@ -6,7 +7,7 @@ using Compat.Wire.Records;
 namespace Compat.Operations.Filtering;
 
 /// <summary>
-/// The keys or the values of records as people read them: JSON for the registry's formats, and otherwise the stored bytes. It decodes each
+/// The keys or the values of records as people read them: decoded if their format is known, and otherwise the stored bytes. It decodes each
 /// record at most once, and reports failures without throwing. One thread at a time may use it.
 /// </summary>
 public sealed class PayloadText : ISchemaLookup
@@ -27,30 +28,24 @@ public sealed class PayloadText : ISchemaLookup
 
     private readonly Dictionary<SchemaId, Lookup> _lookups = [];
     private readonly ISchemaLookup _schemas;
-    private readonly RecordDecoder _decoder;
-    private readonly string _topic;
-    private readonly bool _isKey;
-    private ParsedSchema? _schema;
     private int _unknownIds;
     private bool _isCurrent;
 
     /// <summary>Reads the keys or the values of a topic.</summary>
-    public PayloadText(ISchemaLookup schemas, string topic, bool isKey)
+    public PayloadText(ISchemaLookup schemas, string topic, bool isKey, PayloadFormat format = PayloadFormat.Auto)
     {
         _schemas = schemas;
-        _topic = topic;
-        _isKey = isKey;
-        _decoder = new RecordDecoder(this, isKey);
+        Decoder = new PayloadDecoder(this, topic, isKey, format) { MaxBytes = MaxDecodedBytes };
     }
 
-    /// <summary>The format of the last text; null if that is the stored bytes.</summary>
-    public SchemaType? Type { get; private set; }
+    /// <summary>It has the details of the last text.</summary>
+    public PayloadDecoder Decoder { get; }
 
-    /// <summary>The schema that the last record names, also if it could not be decoded.</summary>
-    public SchemaId? Id { get; private set; }
+    /// <summary>The language of the schema that has decoded the last text.</summary>
+    public SchemaType? Type => Decoder.Schema?.Type;
 
-    /// <summary>Why the last record with an <see cref="Id"/> could not be decoded.</summary>
-    public string? Problem { get; private set; }
+    /// <summary>Why the last record could not be decoded.</summary>
+    public string? Problem => Decoder.Problem;
 
     /// <summary>Discards the decoded text. Call it before each record.</summary>
     public void Reset() => _isCurrent = false;
@@ -62,7 +57,7 @@ public sealed class PayloadText : ISchemaLookup
     public DecodedPayload Decoded(in Record record)
     {
         Of(record);
-        return Type is null ? default : DecodedPayload.Of(_decoder);
+        return Decoder.ForExport(record);
     }
 
     /// <summary>
@@ -70,63 +65,41 @@ public sealed class PayloadText : ISchemaLookup
     /// </summary>
     public ReadOnlySpan<byte> StartOf(in Record record, int shownBytes)
     {
-        int payloadBytes = Math.Min(_isKey ? record.Key.Length : record.Value.Length, MaxDecodedBytes);
+        int payloadBytes = Math.Min(Decoder.BytesOf(record).Length, MaxDecodedBytes);
         return Read(record, (shownBytes * BytesPerEscape) + (payloadBytes * OrdinaryExpansion));
     }
 
     private ReadOnlySpan<byte> Read(in Record record, int cutAfterBytes)
     {
-        ReadOnlySpan<byte> bytes = _isKey ? record.Key : record.Value;
-        bool isCut = Type is not null && _decoder.IsCut;
-        if (!_isCurrent || isCut)
+        if (!_isCurrent || Decoder.IsCut)
         {
-            _decoder.CutAfterBytes = cutAfterBytes;
             _isCurrent = true;
-            Type = null;
-            Id = null;
-            Problem = null;
-            bool isNull = _isKey ? record.IsKeyNull : record.IsValueNull;
-            bool mayHaveId = bytes is [0 or 1, ..] || record.Headers.Count > 0;
-            if (mayHaveId && !isNull)
-            {
-                Decode(record, bytes);
-            }
+            Decoder.CutAfterBytes = cutAfterBytes;
+            Decoder.Decode(record);
         }
 
-        return Type is null ? bytes : _decoder.Json;
+        return Decoder.Kind == PayloadKind.Stored ? Decoder.BytesOf(record) : Decoder.Text;
     }
 
     /// <inheritdoc/>
-    ParsedSchema ISchemaLookup.Find(SchemaId id, string subject) => _schema!;
-
-    private void Decode(in Record record, ReadOnlySpan<byte> bytes)
+    ParsedSchema ISchemaLookup.Find(SchemaId id, string subject)
     {
-        if (WireFormat.Read(bytes[..Math.Min(bytes.Length, 32)], record.Headers, _isKey, out _) is not { IsPlausible: true } id)
-        {
-            return;
-        }
-
-        Id = id;
-        if (bytes.Length > MaxDecodedBytes)
-        {
-            Problem = $"It has more than {MaxDecodedBytes >> 20} MB, so it is not decoded.";
-            return;
-        }
-
-        Lookup found = Find(id);
-        _schema = found.Schema;
-        Problem = found.Problem;
-        try
-        {
-            Type = _schema is not null && _decoder.TryDecode(record, _topic) ? _schema.Type : null;
-        }
-        catch (SchemaException e)
-        {
-            Problem = e.Message;
-        }
+        Lookup found = Find(id, subject);
+        return found.Schema ?? throw new SchemaException(found.Problem!);
     }
 
-    private Lookup Find(SchemaId id)
+    /// <inheritdoc/>
+    ParsedSchema? ISchemaLookup.TryFind(SchemaId id, string subject, out string? problem)
+    {
+        Lookup found = Find(id, subject);
+        problem = found.Problem;
+        return found.Schema;
+    }
+
+    /// <inheritdoc/>
+    IReadOnlyList<string> ISchemaLookup.SubjectsOf(SchemaId id, string subject) => _schemas.SubjectsOf(id, subject);
+
+    private Lookup Find(SchemaId id, string subject)
     {
         if (_lookups.TryGetValue(id, out Lookup? found))
         {
@@ -140,7 +113,7 @@ public sealed class PayloadText : ISchemaLookup
 
         try
         {
-            found = new Lookup(_schemas.Find(id, WireFormat.SubjectOf(_topic, _isKey)), null);
+            found = new Lookup(_schemas.Find(id, subject), null);
         }
         catch (SchemaException e)
         {
@@ -161,13 +134,14 @@ public sealed class PayloadText : ISchemaLookup
 }
 
 /// <summary>The <see cref="PayloadText"/> of a record's key and value.</summary>
-public sealed class RecordText(ISchemaLookup schemas, string topic)
+public sealed class RecordText(
+    ISchemaLookup schemas, string topic, PayloadFormat keyFormat = PayloadFormat.Auto, PayloadFormat valueFormat = PayloadFormat.Auto)
 {
     /// <summary>The key.</summary>
-    public PayloadText Key { get; } = new(schemas, topic, isKey: true);
+    public PayloadText Key { get; } = new(schemas, topic, isKey: true, keyFormat);
 
     /// <summary>The value.</summary>
-    public PayloadText Value { get; } = new(schemas, topic, isKey: false);
+    public PayloadText Value { get; } = new(schemas, topic, isKey: false, valueFormat);
 
     /// <summary>Discards the decoded text. Call it before each record.</summary>
     public void Reset()

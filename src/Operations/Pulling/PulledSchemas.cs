@@ -60,6 +60,8 @@ internal sealed class PulledSchemas : ISchemaLookup
         }
     }
 
+    public IReadOnlyList<string> SubjectsOf(SchemaId id, string subject) => _registry?.SubjectsOf(id, subject) ?? [];
+
     /// <summary>Fetches the schemas that a record names.</summary>
     public void Note(string topic, in Record record)
     {

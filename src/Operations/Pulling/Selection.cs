@@ -85,9 +85,10 @@ public sealed record Selection
     {
         ReadOnlySpan<byte> text = key.Of(record);
         ReadOnlySpan<byte> content = key.Type is not null && text is [(byte)'"', .. var inner, (byte)'"'] ? inner : text;
+        ReadOnlySpan<byte> underlying = key.Decoder.HasLogicalValues ? key.Decoder.Underlying(record) : text;
         foreach (byte[] wanted in Keys)
         {
-            if (!record.IsKeyNull && (text.SequenceEqual(wanted) || content.SequenceEqual(wanted)))
+            if (!record.IsKeyNull && (text.SequenceEqual(wanted) || content.SequenceEqual(wanted) || underlying.SequenceEqual(wanted)))
             {
                 return true;
             }

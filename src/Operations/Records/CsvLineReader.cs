@@ -16,7 +16,10 @@ public sealed class CsvLineReader(Stream input, TimeText times) : RecordLineRead
     private const string QuoteAdvice = "Put quotes around a cell that contains the separator.";
 
     private static readonly string[] KnownColumns =
-        ["topic", "partition", "offset", "timestamp", "key", "value", "headers", "key_encoding", "value_encoding", "state"];
+    [
+        "topic", "partition", "offset", "timestamp", "key", "value", "headers", "key_encoding", "value_encoding", "state",
+        "key_decoded", "value_decoded",
+    ];
 
     private readonly List<byte[]?> _cells = [];
     private readonly List<string> _columns = [];

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Text;
 using Compat.Text.Times;
 using Compat.Wire.Records;
 
@@ -11,10 +12,16 @@ namespace Compat.Operations.Records;
 /// <param name="times">Writes the timestamps as dates.</param>
 public sealed class CsvLineWriter(TimeText times) : RecordLineWriter
 {
+    private const string Columns = "partition,offset,timestamp,key,value,headers,key_encoding,value_encoding,state";
+
     private readonly ArrayBufferWriter<byte> _headers = new();
 
+    /// <summary>Whether two more columns have the decoded key and value.</summary>
+    public bool HasDecodedColumns { get; init; }
+
     /// <inheritdoc/>
-    public override ReadOnlySpan<byte> Preamble => "partition,offset,timestamp,key,value,headers,key_encoding,value_encoding,state\r\n"u8;
+    public override ReadOnlySpan<byte> Preamble =>
+        Encoding.UTF8.GetBytes(HasDecodedColumns ? $"{Columns},key_decoded,value_decoded\r\n" : $"{Columns}\r\n");
 
     /// <inheritdoc/>
     public override void Write(
@@ -34,7 +41,14 @@ public sealed class CsvLineWriter(TimeText times) : RecordLineWriter
         _headers.ResetWrittenCount();
         WriteHeaders(_headers, record.Headers);
         WriteBytes(output, _headers.WrittenSpan, isNull: record.Headers.Count == 0, isText: true);
-        WriteText(output, $",{key},{value},{state}\r\n");
+        WriteText(output, $",{key},{value},{state}");
+        if (HasDecodedColumns)
+        {
+            WriteDecoded(output, decodedKey);
+            WriteDecoded(output, decodedValue);
+        }
+
+        output.Write("\r\n"u8);
     }
 
     /// <summary>The length of the apostrophe that was put before a cell: 0 or 1.</summary>
@@ -46,6 +60,12 @@ public sealed class CsvLineWriter(TimeText times) : RecordLineWriter
     private static bool LooksLikeFormula(ReadOnlySpan<byte> cell) => cell.TrimStart("' "u8)
         is [(byte)'=' or (byte)'+' or (byte)'-' or (byte)'@' or (byte)'\t' or (byte)'\r' or (byte)'\n', ..]
         or [0xEF, 0xBC, 0x9D or 0x8B or 0x8D or 0xA0, ..]; // The same four signs in full width.
+
+    private static void WriteDecoded(IBufferWriter<byte> output, DecodedPayload decoded)
+    {
+        ReadOnlySpan<byte> json = decoded.Logical.IsEmpty ? decoded.Json : decoded.Logical;
+        WriteBytes(output, DecodedPayload.WithSuffix(json, decoded.Suffix, decoded.Window), isNull: json.IsEmpty, isText: true);
+    }
 
     /// <summary>Writes a comma and a cell, and returns its encoding.</summary>
     private static string WriteBytes(IBufferWriter<byte> output, ReadOnlySpan<byte> bytes, bool isNull, bool isText = false)

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using Compat.Client.Producing;
+using Compat.Schemas.Serdes;
 using Compat.Text.Times;
 using Compat.Wire.Records;
 
@@ -33,6 +34,7 @@ internal ref struct JsonLineParser(RecordLineReader source, ReadOnlySpan<byte> t
             switch (name)
             {
                 case "key" or "value" or "payload":
+                    part.IsJson = _json.TokenType is JsonTokenType.Number or JsonTokenType.True or JsonTokenType.False;
                     Give(part, ReadBytes(), name);
                     break;
                 case "key_base64" or "keyBase64" or "value_base64" or "valueBase64":
@@ -66,6 +68,17 @@ internal ref struct JsonLineParser(RecordLineReader source, ReadOnlySpan<byte> t
                 case "keyMessage" or "valueMessage":
                     part.Message = ReadScalar(name);
                     break;
+                case "keyFormat" or "valueFormat":
+                    string format = ReadScalar(name) ?? PayloadFormat.Auto.Name();
+                    part.Format = PayloadFormats.Parse(format) ?? throw source.Error(PayloadFormats.Unknown(name, format));
+                    break;
+                case "keySuffix" or "valueSuffix":
+                    part.Suffix = ReadBase64();
+                    break;
+                case "keyStored" or "valueStored":
+                    part.Stored = ReadBase64();
+                    break;
+                case "keyLogical" or "valueLogical" or "keyWindow":
                 case "offset" or "broker" or "tstype" or "keyDecoded" or "valueDecoded":
                     _json.Skip();
                     break;

@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Unicode;
+using Compat.Schemas.Serdes;
 using Compat.Text.Times;
 using Compat.Wire.Records;
 
@@ -72,6 +73,8 @@ public sealed class JsonLineWriter(string topic, TimeText times, JsonShape shape
             WriteHeaderObjects(output, record.Headers);
         }
 
+        WriteMeaning(output, ",\"key"u8, decodedKey);
+        WriteMeaning(output, ",\"value"u8, decodedValue);
         output.Write("}\n"u8);
     }
 
@@ -96,12 +99,10 @@ public sealed class JsonLineWriter(string topic, TimeText times, JsonShape shape
         IBufferWriter<byte> output, ReadOnlySpan<byte> openName, ReadOnlySpan<byte> bytes, bool isNull, DecodedPayload decoded = default)
     {
         output.Write(openName);
-        if (decoded.Id is { } id)
+        if (!decoded.Json.IsEmpty)
         {
             WriteDecoded(output, "\":"u8, decoded.Json);
-            output.Write(openName);
-            output.Write("SchemaId\":"u8);
-            WriteText(output, id.Guid is null ? $"{id}" : $"\"{id}\"");
+            WriteEncoding(output, openName, bytes, decoded);
         }
         else if (isNull)
         {
@@ -121,6 +122,45 @@ public sealed class JsonLineWriter(string topic, TimeText times, JsonShape shape
             output.Write("Base64\":\""u8);
             WriteBase64(output, bytes);
             output.Write("\""u8);
+        }
+    }
+
+    /// <summary>Writes what an encoder needs to restore the bytes.</summary>
+    private static void WriteEncoding(
+        IBufferWriter<byte> output, ReadOnlySpan<byte> openName, ReadOnlySpan<byte> bytes, DecodedPayload decoded)
+    {
+        if (decoded.Id is { } id)
+        {
+            output.Write(openName);
+            WriteText(output, id.Guid is null ? $"SchemaId\":{id}" : $"SchemaId\":\"{id}\"");
+        }
+        else
+        {
+            WriteMember(output, openName, "Format\":"u8, decoded.Format.Name());
+        }
+
+        WriteMember(output, openName, "Suffix\":"u8, decoded.Suffix.IsEmpty ? null : Convert.ToBase64String(decoded.Suffix));
+        WriteMember(output, openName, "Stored\":"u8, decoded.IsLossy ? Convert.ToBase64String(bytes) : null);
+    }
+
+    private static void WriteMeaning(IBufferWriter<byte> output, ReadOnlySpan<byte> openName, DecodedPayload decoded)
+    {
+        if (!decoded.Logical.IsEmpty)
+        {
+            output.Write(openName);
+            WriteDecoded(output, "Logical\":"u8, decoded.Logical);
+        }
+
+        WriteMember(output, openName, "Message\":"u8, decoded.MessageName);
+        WriteMember(output, openName, "Window\":"u8, decoded.Window);
+    }
+
+    private static void WriteMember(IBufferWriter<byte> output, ReadOnlySpan<byte> openName, ReadOnlySpan<byte> restOfName, string? text)
+    {
+        if (text is not null)
+        {
+            output.Write(openName);
+            WriteJsonBytes(output, restOfName, Encoding.UTF8.GetBytes(text), isNull: false);
         }
     }
 

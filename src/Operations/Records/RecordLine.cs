@@ -1,5 +1,6 @@
 using System.Text;
 using Compat.Client.Producing;
+using Compat.Schemas.Serdes;
 using Compat.Wire.Records;
 
 namespace Compat.Operations.Records;
@@ -71,6 +72,18 @@ public sealed class LinePart
 
     /// <summary>The full name of the Protobuf message.</summary>
     public string? Message { get; set; }
+
+    /// <summary>How the bytes, which are then text, are to be encoded.</summary>
+    public PayloadFormat Format { get; set; }
+
+    /// <summary>Whether the bytes are known to be JSON, and not a string without its quotes.</summary>
+    public bool IsJson { get; set; }
+
+    /// <summary>Bytes to append after encoding, such as the window of a key.</summary>
+    public ReadOnlyMemory<byte>? Suffix { get; set; }
+
+    /// <summary>The bytes that the text was decoded from. They are sent unless the text was edited.</summary>
+    public ReadOnlyMemory<byte>? Stored { get; set; }
 }
 
 /// <summary>A record in the input is malformed. The message names its line.</summary>

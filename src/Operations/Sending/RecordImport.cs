@@ -36,6 +36,11 @@ public sealed class RecordImport(string topic, Func<IEnumerable<RecordLine>> rea
 
     private const int ManyTimeoutSeconds = 30;
 
+    private readonly KeyPartitions _keys = new();
+    private bool _hasValues;
+    private bool _hasTombstonesToPlace;
+    private bool _hasSearched;
+
     /// <summary>Whether records go to the partitions that they name. Otherwise their keys choose.</summary>
     public bool KeepsPartitions { get; init; } = true;
 
@@ -60,11 +65,38 @@ public sealed class RecordImport(string topic, Func<IEnumerable<RecordLine>> rea
 
             Prepare(record);
             check(record);
+            NoteTombstone(record);
             count++;
             largestBytes = Math.Max(largestBytes, record.BatchSize());
         }
 
         return new ImportPlan(count, skipped, largestBytes);
+    }
+
+    /// <summary>
+    /// After <see cref="Plan"/>, finds the partitions of the tombstones' keys, and returns the first warning. An import that also has
+    /// values is left to the partitioner, which keeps its values and tombstones together.
+    /// </summary>
+    public string? PlaceTombstones(KafkaClient client, TimeProvider time, CancellationToken cancellation)
+    {
+        if (_hasValues || !_hasTombstonesToPlace)
+        {
+            return null;
+        }
+
+        Wait(_keys.SearchAsync(client, topic, time, cancellation));
+        string? warning = null;
+        foreach (RecordLine record in read().Where(record => !record.IsVoid))
+        {
+            Prepare(record);
+            if (record is { Partition: null, Key.Bytes: { } key })
+            {
+                warning ??= _keys.Warning(key.Span);
+            }
+        }
+
+        _hasSearched = true;
+        return warning;
     }
 
     /// <summary>Sends the records until one fails. It cannot be cancelled, because half an import is worse than a whole one.</summary>
@@ -123,6 +155,16 @@ public sealed class RecordImport(string topic, Func<IEnumerable<RecordLine>> rea
         };
     }
 
+    private void NoteTombstone(RecordLine record)
+    {
+        _hasValues |= record.Value.Bytes is not null;
+        if (!_hasValues && record is { Partition: null, Key.Bytes: { } key })
+        {
+            _keys.Want(key.Span);
+            _hasTombstonesToPlace = true;
+        }
+    }
+
     private void Prepare(RecordLine record)
     {
         if (!KeepsPartitions)
@@ -136,5 +178,9 @@ public sealed class RecordImport(string topic, Func<IEnumerable<RecordLine>> rea
         }
 
         encoder.Encode(record);
+        if (_hasSearched && record.Key.Bytes is { } key)
+        {
+            record.Partition ??= _keys.PartitionOf(key.Span);
+        }
     }
 }

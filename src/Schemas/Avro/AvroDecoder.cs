@@ -3,21 +3,25 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Unicode;
 using Compat.Schemas.Formats;
+using Compat.Schemas.Logical;
 using Compat.Schemas.Values;
 
 namespace Compat.Schemas.Avro;
 
-/// <summary>Turns Avro's binary encoding into its JSON encoding.</summary>
+/// <summary>Turns Avro's binary encoding into JSON.</summary>
 internal ref struct AvroDecoder
 {
     private readonly Utf8JsonWriter _json;
     private readonly ValuePath _path = new();
     private readonly long _maxWritten;
     private readonly int _maxDepth;
+    private readonly ValueForm _form;
     private ReadOnlySpan<byte> _rest;
+    private bool _dependsOnForm;
 
-    private AvroDecoder(ReadOnlySpan<byte> payload, Utf8JsonWriter json)
+    private AvroDecoder(ReadOnlySpan<byte> payload, Utf8JsonWriter json, ValueForm form)
     {
+        _form = form;
         _rest = payload;
         _json = json;
         _maxWritten = Written + SchemaLimits.MaxDecodedBytes;
@@ -26,14 +30,15 @@ internal ref struct AvroDecoder
 
     private readonly long Written => _json.BytesCommitted + _json.BytesPending;
 
-    /// <summary>Like Confluent's deserializers, it ignores bytes after the value.</summary>
-    public static void Decode(AvroType root, ReadOnlySpan<byte> payload, Utf8JsonWriter json, bool namesOuterBranch = true)
+    /// <summary>As in Confluent's deserializers, bytes after the value are no error. The result counts them.</summary>
+    public static DecodeResult Decode(
+        AvroType root, ReadOnlySpan<byte> payload, Utf8JsonWriter json, ValueForm form = ValueForm.Underlying, bool namesOuterBranch = true)
     {
-        var decoder = new AvroDecoder(payload, json);
+        var decoder = new AvroDecoder(payload, json, form);
         if (root.Kind == AvroKind.Bytes)
         {
             // Confluent's serializers write no length if the whole schema is "bytes".
-            json.WriteStringValue(Encoding.Latin1.GetString(decoder.Take(payload.Length)));
+            decoder.ReadBytes(root, payload.Length);
         }
         else if (root.Kind == AvroKind.Union && !namesOuterBranch)
         {
@@ -45,6 +50,7 @@ internal ref struct AvroDecoder
         }
 
         decoder.CheckSize(0);
+        return new DecodeResult(decoder._rest.Length, MessageName: null, decoder._dependsOnForm);
     }
 
     private void Read(AvroType type)
@@ -59,12 +65,8 @@ internal ref struct AvroDecoder
                 byte flag = Take(1)[0];
                 _json.WriteBooleanValue(flag <= 1 ? flag == 1 : throw Mismatch($"a boolean is 0 or 1, not {flag}"));
                 break;
-            case AvroKind.Int:
-                long number = ReadLong();
-                _json.WriteNumberValue(number == (int)number ? number : throw Mismatch($"{number} is too large for an int"));
-                break;
-            case AvroKind.Long:
-                _json.WriteNumberValue(ReadLong());
+            case AvroKind.Int or AvroKind.Long:
+                ReadWhole(type);
                 break;
             case AvroKind.Float:
                 WriteFraction(JavaNumber.Print(BinaryPrimitives.ReadSingleLittleEndian(Take(sizeof(float)))));
@@ -73,7 +75,7 @@ internal ref struct AvroDecoder
                 WriteFraction(JavaNumber.Print(BinaryPrimitives.ReadDoubleLittleEndian(Take(sizeof(double)))));
                 break;
             case AvroKind.Bytes or AvroKind.Fixed:
-                _json.WriteStringValue(Encoding.Latin1.GetString(Take(type.Kind == AvroKind.Fixed ? type.Size : ReadLong())));
+                ReadBytes(type, type.Kind == AvroKind.Fixed ? type.Size : ReadLong());
                 break;
             case AvroKind.String:
                 // Like Java, GetString replaces bytes that are not UTF-8.
@@ -84,7 +86,10 @@ internal ref struct AvroDecoder
                 _json.WriteStringValue(type.Symbols[ReadPosition(type, type.Symbols.Length, "symbol")]);
                 break;
             case AvroKind.Union:
-                ReadBranch(type.Branches[ReadPosition(type, type.Branches.Length, "branch")]);
+                ReadBranch(type);
+                break;
+            case AvroKind.Record when ShowsMeaning(type):
+                ReadVariableDecimal(type);
                 break;
             case AvroKind.Record:
                 ReadRecord(type);
@@ -95,11 +100,64 @@ internal ref struct AvroDecoder
         }
     }
 
-    private void ReadBranch(AvroType branch)
+    /// <summary>Whether a value gets its logical form. It also notes that the forms differ.</summary>
+    private bool ShowsMeaning(AvroType type)
     {
-        if (branch.Kind == AvroKind.Null)
+        bool isLogical = type.Logical.Kind != LogicalKind.None;
+        _dependsOnForm |= isLogical;
+        return isLogical && _form != ValueForm.Underlying;
+    }
+
+    private void ReadWhole(AvroType type)
+    {
+        long number = ReadLong();
+        if (type.Kind == AvroKind.Int && number != (int)number)
         {
-            _json.WriteNullValue();
+            throw Mismatch($"{number} is too large for an int");
+        }
+
+        if (ShowsMeaning(type) && Temporals.Print(type.Logical, number) is { } time)
+        {
+            _json.WriteStringValue(time);
+            return;
+        }
+
+        _json.WriteNumberValue(number);
+    }
+
+    private void ReadBytes(AvroType type, long length)
+    {
+        ReadOnlySpan<byte> bytes = Take(length);
+        if (ShowsMeaning(type) && LogicalBytes.Print(type.Logical, bytes) is { } meaning)
+        {
+            _json.WriteRawValue(meaning, skipInputValidation: true);
+            return;
+        }
+
+        _json.WriteStringValue(Encoding.Latin1.GetString(bytes));
+    }
+
+    private void ReadVariableDecimal(AvroType record)
+    {
+        ReadOnlySpan<byte> start = _rest;
+        long scale = ReadLong();
+        if (Decimals.Print(Take(ReadLong()), scale) is { } number)
+        {
+            _json.WriteRawValue(number, skipInputValidation: true);
+            return;
+        }
+
+        _rest = start;
+        ReadRecord(record);
+    }
+
+    private void ReadBranch(AvroType union)
+    {
+        // The name of an underlying type would only mislead, as in {"bytes":19.99}.
+        AvroType branch = union.Branches[ReadPosition(union, union.Branches.Length, "branch")];
+        if (branch.Kind == AvroKind.Null || (union.IsOptional && ShowsMeaning(branch)))
+        {
+            Read(branch);
             return;
         }
 

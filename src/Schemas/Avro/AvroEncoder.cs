@@ -4,18 +4,20 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using Compat.Schemas.Formats;
+using Compat.Schemas.Logical;
 using Compat.Schemas.Values;
 
 namespace Compat.Schemas.Avro;
 
 /// <summary>
 /// Turns Avro's JSON encoding into its binary encoding. It also takes a union's value without the branch's name if only one branch fits,
-/// and a record without the fields that have defaults.
+/// and a record without the fields that have defaults. The form says whether it takes logical values.
 /// </summary>
-internal sealed class AvroEncoder(IBufferWriter<byte> payload)
+internal sealed class AvroEncoder(IBufferWriter<byte> payload, ValueForm form)
 {
     private readonly ValuePath _path = new();
     private AvroDefaults? _defaults;
+    private bool _omitsLength;
 
     // Inside a field's default, a union's value never names its branch.
     private bool _isDefault;
@@ -25,15 +27,9 @@ internal sealed class AvroEncoder(IBufferWriter<byte> payload)
 
     public void Encode(AvroType root, JsonValue value)
     {
-        if (root.Kind == AvroKind.Bytes && Accepts(root, value))
-        {
-            // Confluent's serializers write no length if the whole schema is "bytes".
-            WriteBytes(Encoding.Latin1.GetBytes(value.Text));
-        }
-        else
-        {
-            Write(root, value);
-        }
+        // Confluent's serializers write no length if the whole schema is "bytes".
+        _omitsLength = root.Kind == AvroKind.Bytes;
+        Write(root, value);
     }
 
     /// <summary>Whether a value fits a type, without a look at the values inside it.</summary>
@@ -99,6 +95,18 @@ internal sealed class AvroEncoder(IBufferWriter<byte> payload)
             type = type.Branches[branch];
         }
 
+        try
+        {
+            if (TakesMeaning(type) && TryWriteMeaning(type, value))
+            {
+                return;
+            }
+        }
+        catch (FormatException e)
+        {
+            throw Mismatch($"{value} {e.Message}");
+        }
+
         if (!Accepts(type, value))
         {
             throw Mismatch($"the type {type} needs {Expected(type)}, not {value}");
@@ -137,6 +145,58 @@ internal sealed class AvroEncoder(IBufferWriter<byte> payload)
         }
     }
 
+    // A default always has the underlying form.
+    private bool TakesMeaning(AvroType type) => form != ValueForm.Underlying && !_isDefault && type.Logical.Kind != LogicalKind.None;
+
+    /// <summary>False if the value is to be written as the underlying type.</summary>
+    /// <exception cref="FormatException">It does not fit the logical type.</exception>
+    private bool TryWriteMeaning(AvroType type, JsonValue value)
+    {
+        switch (type.Kind)
+        {
+            case AvroKind.Int or AvroKind.Long when value.Number is null:
+                WriteLong(Temporals.Parse(type.Logical, value.Text));
+                return true;
+            case AvroKind.Bytes when LogicalBytes.Parse(type, value, form) is { } bytes:
+                WriteSized(bytes);
+                return true;
+            case AvroKind.Fixed when LogicalBytes.Parse(type, value, form) is { } bytes:
+                WriteBytes(bytes);
+                return true;
+            case AvroKind.Record when Decimals.NumberOf(value) is { } number:
+                WriteLong(number.Scale);
+                WriteSized(Decimals.ToBytes(number, number.Scale));
+                return true;
+            case AvroKind.String:
+                LogicalBytes.ParseUuid(value);
+                return false;
+            default:
+                return false;
+        }
+    }
+
+    private bool FitsBranch(AvroType branch, JsonValue value)
+    {
+        try
+        {
+            bool mayHaveMeaning = TakesMeaning(branch) && value.Kind != JsonValueKind.Null;
+            if (mayHaveMeaning && new AvroEncoder(new ArrayBufferWriter<byte>(), form).TryWriteMeaning(branch, value))
+            {
+                return true;
+            }
+        }
+        catch (FormatException) when (form == ValueForm.Logical)
+        {
+            return false;
+        }
+        catch (FormatException)
+        {
+            // An ambiguous value must not slip into another branch, so the underlying type decides.
+        }
+
+        return Accepts(branch, value) && (branch.Kind != AvroKind.Record || HasFieldsOf(branch, value));
+    }
+
     /// <summary>Chooses the branch, or gives -1. If the value names its branch, it is replaced by its content.</summary>
     private int BranchOf(AvroType union, ref JsonValue value)
     {
@@ -152,7 +212,12 @@ internal sealed class AvroEncoder(IBufferWriter<byte> payload)
         for (int i = 0; i < union.Branches.Length; i++)
         {
             AvroType branch = union.Branches[i];
-            if (Accepts(branch, value) && (branch.Kind != AvroKind.Record || HasFieldsOf(branch, value)))
+            if (union.IsOptional && value.Kind != JsonValueKind.Null && TakesMeaning(branch))
+            {
+                return i;
+            }
+
+            if (FitsBranch(branch, value))
             {
                 chosen = chosen < 0 ? i : throw Mismatch(
                     $"{value} fits both {union.Branches[chosen]} and {branch}. Name the branch, as in {{{SchemaJson.Quote(union.Branches[chosen].FullName)}:...}}");
@@ -268,7 +333,11 @@ internal sealed class AvroEncoder(IBufferWriter<byte> payload)
 
     private void WriteSized(byte[] bytes)
     {
-        WriteLong(bytes.Length);
+        if (!_omitsLength)
+        {
+            WriteLong(bytes.Length);
+        }
+
         WriteBytes(bytes);
     }
 

@@ -79,5 +79,14 @@ public sealed class AvroSchema : ParsedSchema
         AvroDecoder.Decode(_root, payload, json, namesOuterBranch: false);
 
     /// <inheritdoc/>
-    public override void Encode(JsonElement json, IBufferWriter<byte> payload, string? messageName = null) => new AvroEncoder(payload).Encode(_root, JsonValue.From(json));
+    public override void Encode(JsonElement json, IBufferWriter<byte> payload, string? messageName = null) =>
+        EncodeAs(ValueForm.Underlying, json, payload);
+
+    /// <inheritdoc/>
+    public override DecodeResult DecodeAs(ValueForm form, ReadOnlySpan<byte> payload, Utf8JsonWriter json) =>
+        AvroDecoder.Decode(_root, payload, json, form);
+
+    /// <inheritdoc/>
+    public override void EncodeAs(ValueForm form, JsonElement json, IBufferWriter<byte> payload, string? messageName = null) =>
+        new AvroEncoder(payload, form).Encode(_root, JsonValue.From(json));
 }

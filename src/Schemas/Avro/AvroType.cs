@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Compat.Schemas.Formats;
+using Compat.Schemas.Logical;
 using Compat.Schemas.Values;
 
 namespace Compat.Schemas.Avro;
@@ -66,6 +67,12 @@ internal sealed class AvroType(AvroKind kind)
     public bool HasDefaultSymbol => DefaultSymbol is not null && PositionOf(DefaultSymbol) >= 0;
 
     public int Size { get; set; }
+
+    /// <summary>It is cached, so only a complete type may be asked.</summary>
+    public LogicalType Logical => field ??= LogicalTypes.MeaningOf(this);
+
+    /// <summary>Whether it is a union of null and one other type.</summary>
+    public bool IsOptional => Branches is [{ Kind: AvroKind.Null }, _] or [_, { Kind: AvroKind.Null }];
 
     public bool IsPrimitive => Kind <= AvroKind.String;
 

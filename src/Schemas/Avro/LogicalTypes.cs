@@ -1,8 +1,9 @@
+using Compat.Schemas.Logical;
 using Compat.Schemas.Values;
 
 namespace Compat.Schemas.Avro;
 
-/// <summary>Recognizes valid logical types. Only the order of a normalized text depends on them; invalid ones are plain properties.</summary>
+/// <summary>Recognizes valid logical types. Invalid ones are plain properties.</summary>
 internal static class LogicalTypes
 {
     /// <summary>The declared logical type, whether it is valid or not.</summary>
@@ -38,6 +39,39 @@ internal static class LogicalTypes
             _ => false,
         };
         return isValid ? ["logicalType"] : [];
+    }
+
+    /// <summary>What a type's values mean, by its logical type or else by the name that Connect's Avro converter gives it.</summary>
+    public static LogicalType MeaningOf(AvroType type) => (PropertiesOf(type).Length > 0 ? NameOf(type) : null) switch
+    {
+        "decimal" => LogicalType.OfDecimal(Property(type, "scale")?.AsCount() ?? 0, Property(type, "precision")?.AsCount()),
+        "big-decimal" => new(LogicalKind.BigDecimal),
+        "uuid" => new(LogicalKind.Uuid),
+        "duration" => new(LogicalKind.Duration),
+        "date" => new(LogicalKind.Date),
+        "time-millis" => new(LogicalKind.Time, LogicalType.Millis),
+        "time-micros" => new(LogicalKind.Time, LogicalType.Micros),
+        "timestamp-millis" => new(LogicalKind.Timestamp, LogicalType.Millis),
+        "timestamp-micros" => new(LogicalKind.Timestamp, LogicalType.Micros),
+        "timestamp-nanos" => new(LogicalKind.Timestamp, LogicalType.Nanos),
+        "local-timestamp-millis" => new(LogicalKind.LocalTimestamp, LogicalType.Millis),
+        "local-timestamp-micros" => new(LogicalKind.LocalTimestamp, LogicalType.Micros),
+        "local-timestamp-nanos" => new(LogicalKind.LocalTimestamp, LogicalType.Nanos),
+        _ => MeaningInConnect(type),
+    };
+
+    private static LogicalType MeaningInConnect(AvroType type)
+    {
+        var meaning = LogicalType.OfConnect(Property(type, "connect.name")?.Text ?? type.FullName, Property(type, "connect.parameters"));
+        bool fits = meaning switch
+        {
+            { Kind: LogicalKind.Decimal } => type.Kind is AvroKind.Bytes or AvroKind.Fixed,
+            { Kind: LogicalKind.VariableDecimal } =>
+                type.Fields is [{ Name: "scale", Type.Kind: AvroKind.Int }, { Name: "value", Type.Kind: AvroKind.Bytes }],
+            { Kind: LogicalKind.Date } or { Kind: LogicalKind.Time, Scale: LogicalType.Millis } => type.Kind == AvroKind.Int,
+            _ => type.Kind == AvroKind.Long,
+        };
+        return fits ? meaning : LogicalType.None;
     }
 
     private static JsonValue? Property(AvroType type, string name) => Array.Find(type.Properties, property => property.Name == name);

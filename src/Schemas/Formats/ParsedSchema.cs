@@ -45,4 +45,15 @@ public abstract class ParsedSchema
     /// <param name="messageName">The full name of the Protobuf message, or null for the file's first.</param>
     /// <exception cref="SchemaException">The value does not fit the schema.</exception>
     public abstract void Encode(JsonElement json, IBufferWriter<byte> payload, string? messageName = null);
+
+    /// <summary>Like <see cref="Decode"/>, with a choice of the form.</summary>
+    public virtual DecodeResult DecodeAs(ValueForm form, ReadOnlySpan<byte> payload, Utf8JsonWriter json)
+    {
+        Decode(payload, json);
+        return default;
+    }
+
+    /// <summary>Like <see cref="Encode"/>, with a choice of the form.</summary>
+    public virtual void EncodeAs(ValueForm form, JsonElement json, IBufferWriter<byte> payload, string? messageName = null) =>
+        Encode(json, payload, messageName);
 }

@@ -99,6 +99,14 @@ public sealed class ProtobufSchema : ParsedSchema
     public override void Encode(JsonElement json, IBufferWriter<byte> payload, string? messageName = null) =>
         payload.Write(MessageEncoder.Encode(_files, json, messageName));
 
+    /// <inheritdoc/>
+    public override DecodeResult DecodeAs(ValueForm form, ReadOnlySpan<byte> payload, Utf8JsonWriter json) =>
+        MessageDecoder.Decode(_files, payload, json, usesJsonNames: true, form);
+
+    /// <inheritdoc/>
+    public override void EncodeAs(ValueForm form, JsonElement json, IBufferWriter<byte> payload, string? messageName = null) =>
+        payload.Write(MessageEncoder.Encode(_files, json, messageName, form));
+
     private static ProtoFile Read(string text, bool isStrict)
     {
         // Every statement of a text has a character that base64 lacks. A text that starts with a slash is a comment.

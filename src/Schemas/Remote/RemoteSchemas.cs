@@ -43,6 +43,26 @@ public sealed class RemoteSchemas(RegistryClient client, TimeProvider time) : IS
         return entry.Parsed ?? throw (entry.Failure is RegistryClientException refusal ? new RegistryClientException(refusal.Message, refusal.Status) : new SchemaException(entry.Failure!.Message));
     }
 
+    /// <inheritdoc/>
+    public IReadOnlyList<string> SubjectsOf(SchemaId id, string subject)
+    {
+        if (id.Guid is not null || !_cache.TryGetValue($"{id} {subject}", out Entry? entry))
+        {
+            return [];
+        }
+
+        try
+        {
+            entry.Subjects ??= client.VersionsOf(id.Number, subject).ConvertAll(version => version.Subject);
+        }
+        catch (RegistryClientException)
+        {
+            entry.Subjects = [];
+        }
+
+        return entry.Subjects;
+    }
+
     /// <summary>Parses a schema, and fetches its references for that.</summary>
     /// <exception cref="SchemaException">The schema is invalid, or a reference does not exist.</exception>
     /// <exception cref="RegistryClientException">The registry cannot be asked, or refuses to answer.</exception>
@@ -136,6 +156,8 @@ public sealed class RemoteSchemas(RegistryClient client, TimeProvider time) : IS
     private sealed class Entry
     {
         public ParsedSchema? Parsed { get; init; }
+
+        public List<string>? Subjects { get; set; }
 
         public RemoteSchema? Referenced { get; init; }
 

@@ -10,4 +10,14 @@ public interface ISchemaLookup
     /// <param name="subject">The subject that probably has the schema. It selects the context of a number.</param>
     /// <exception cref="SchemaException">The schema is unknown or invalid.</exception>
     ParsedSchema Find(SchemaId id, string subject);
+
+    /// <summary>Like <see cref="Find"/>, but it may return null with the reason. An exception for each record would slow a search.</summary>
+    ParsedSchema? TryFind(SchemaId id, string subject, out string? problem)
+    {
+        problem = null;
+        return Find(id, subject);
+    }
+
+    /// <summary>The subjects of a schema that <see cref="Find"/> has returned; empty if they are not known.</summary>
+    IReadOnlyList<string> SubjectsOf(SchemaId id, string subject) => [];
 }

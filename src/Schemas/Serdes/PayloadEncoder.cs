@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text;
 using System.Text.Json;
+using Compat.Schemas.Avro;
 using Compat.Schemas.Formats;
 
 namespace Compat.Schemas.Serdes;
@@ -16,7 +17,7 @@ public enum ValueSyntax
 }
 
 /// <summary>Encodes text with a schema. <see cref="WireFormat"/> adds the schema id. One thread at a time may use it.</summary>
-public sealed class PayloadEncoder(ValueSyntax syntax)
+public sealed class PayloadEncoder
 {
     private readonly ArrayBufferWriter<byte> _payload = new();
 
@@ -29,37 +30,46 @@ public sealed class PayloadEncoder(ValueSyntax syntax)
     /// <param name="schema">The schema.</param>
     /// <param name="text">The user's text.</param>
     /// <param name="messageName">The full name of the Protobuf message, or null for the file's first.</param>
+    /// <param name="syntax">How the text states the value.</param>
+    /// <param name="form">The form of logical types.</param>
     /// <exception cref="SchemaException">The text does not fit the schema.</exception>
-    public ReadOnlyMemory<byte>? Encode(ParsedSchema schema, ReadOnlySpan<byte> text, string? messageName)
+    public ReadOnlyMemory<byte>? Encode(
+        ParsedSchema schema, ReadOnlySpan<byte> text, string? messageName, ValueSyntax syntax, ValueForm form)
     {
+        if (syntax == ValueSyntax.Json && text.Contains((byte)0))
+        {
+            throw new SchemaException("It has zero bytes, as UTF-16 does. Convert the input to UTF-8.");
+        }
+
+        ReadOnlySpan<byte> start = text.TrimStart(" \t\r\n"u8);
+        if (syntax == ValueSyntax.Json || start is [(byte)'{' or (byte)'[', ..])
+        {
+            return EncodeJson(schema, text, messageName, form);
+        }
+
+        // With ["null","string"], the string "null" must not become a tombstone.
+        byte[] quoted = Encoding.UTF8.GetBytes(new StringBuilder().AppendJsonString(Encoding.UTF8.GetString(text)).ToString());
+        bool prefersString = start.SequenceEqual("null"u8) && schema is AvroSchema avro
+            && Array.Exists(avro.Root.Branches, branch => branch.Kind == AvroKind.String);
         try
         {
-            return EncodeJson(schema, text, messageName);
+            return EncodeJson(schema, prefersString ? quoted : text, messageName, form);
         }
-        catch (SchemaException asJson) when (MayBeString(text))
+        catch (SchemaException asJson)
         {
-            string quoted = new StringBuilder().AppendJsonString(Encoding.UTF8.GetString(text)).ToString();
             try
             {
-                return EncodeJson(schema, Encoding.UTF8.GetBytes(quoted), messageName);
+                return EncodeJson(schema, quoted, messageName, form);
             }
-            catch (SchemaException)
+            catch (SchemaException) when (schema is not AvroSchema { Root.Logical.IsTemporal: true })
             {
                 throw new SchemaException(asJson.Message);
             }
         }
     }
 
-    private bool MayBeString(ReadOnlySpan<byte> text) =>
-        syntax == ValueSyntax.JsonOrString && text.TrimStart((byte)' ') is not [(byte)'{' or (byte)'[', ..];
-
-    private ReadOnlyMemory<byte>? EncodeJson(ParsedSchema schema, ReadOnlySpan<byte> json, string? messageName)
+    private ReadOnlyMemory<byte>? EncodeJson(ParsedSchema schema, ReadOnlySpan<byte> json, string? messageName, ValueForm form)
     {
-        if (syntax == ValueSyntax.Json && json.Contains((byte)0))
-        {
-            throw new SchemaException("It has zero bytes, as UTF-16 does. Convert the input to UTF-8.");
-        }
-
         JsonElement value = SchemaJson.Parse(json, "It");
         _payload.ResetWrittenCount();
         if (schema.Type == SchemaType.Json && !ValidatesJson)
@@ -68,7 +78,7 @@ public sealed class PayloadEncoder(ValueSyntax syntax)
         }
         else
         {
-            schema.Encode(value, _payload, messageName);
+            schema.EncodeAs(form, value, _payload, messageName);
         }
 
         if (schema.Type == SchemaType.Avro && value.ValueKind == JsonValueKind.Null)

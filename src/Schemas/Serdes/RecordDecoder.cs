@@ -20,6 +20,12 @@ public sealed class RecordDecoder(ISchemaLookup schemas, bool isKey)
     /// <summary>Whether an outermost Avro union names no branch. Such JSON cannot always be encoded again.</summary>
     public bool OmitsOuterBranch { get; init; }
 
+    /// <summary>The form of logical types.</summary>
+    internal ValueForm Form { get; init; }
+
+    /// <summary>What the last decoding has found, unless it <see cref="IsCut"/>.</summary>
+    internal DecodeResult Result { get; private set; }
+
     /// <summary>Decoding stops soon after this many bytes of JSON.</summary>
     internal int CutAfterBytes { get; set; } = int.MaxValue;
 
@@ -43,13 +49,21 @@ public sealed class RecordDecoder(ISchemaLookup schemas, bool isKey)
         }
 
         ParsedSchema schema = schemas.Find(id, WireFormat.SubjectOf(topic, isKey));
-        if (Decode(schema, payload) is { } problem && !(MayLackIndex(schema, payload) && Decode(schema, WithFirstIndex(payload)) is null))
+        if (DecodePayload(schema, payload) is { } problem)
         {
             throw new SchemaException($"The bytes do not fit schema {id}: {problem}");
         }
 
         Id = id;
         return true;
+    }
+
+    /// <summary>Decodes the bytes after the schema id. Returns why they do not fit; null if they do.</summary>
+    internal string? DecodePayload(ParsedSchema schema, ReadOnlySpan<byte> payload)
+    {
+        string? problem = Decode(schema, payload);
+        bool fitsWithIndex = problem is not null && MayLackIndex(schema, payload) && Decode(schema, WithFirstIndex(payload)) is null;
+        return fitsWithIndex ? null : problem;
     }
 
     /// <summary>The serializer of kafkajs writes no message index. A message begins with a tag of 8 or more, which as an index would mean four levels of nesting.</summary>
@@ -64,6 +78,7 @@ public sealed class RecordDecoder(ISchemaLookup schemas, bool isKey)
         _json.Reset();
         _buffer.Reset(CutAfterBytes);
         IsCut = false;
+        Result = default;
         try
         {
             if (OmitsOuterBranch && schema.Type == SchemaType.Avro)
@@ -76,7 +91,7 @@ public sealed class RecordDecoder(ISchemaLookup schemas, bool isKey)
             }
             else
             {
-                schema.Decode(payload, _json);
+                Result = schema.DecodeAs(Form, payload, _json);
             }
 
             _json.Flush();

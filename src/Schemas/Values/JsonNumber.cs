@@ -44,6 +44,18 @@ internal sealed class JsonNumber
     /// <summary>A hash code that is the same for all spellings of a value.</summary>
     public int Hash => Sign == 0 ? 0 : HashCode.Combine(_digits.GetHashCode(), _exponent * 2 + Sign);
 
+    /// <summary>The decimal places as written, which is the scale of Java's BigDecimal.</summary>
+    public int Scale => _trailingZeros - _exponent;
+
+    /// <summary>Whether so many decimal places hold the number without rounding.</summary>
+    public bool FitsScale(int scale) => Sign == 0 || _exponent + scale >= 0;
+
+    /// <summary>The digits of <see cref="Unscaled"/>.</summary>
+    public int PrecisionAt(int scale) => Sign == 0 ? 1 : _digits.Length + _exponent + scale;
+
+    /// <summary>The number times ten to a scale that fits it. The caller limits <see cref="PrecisionAt"/> first.</summary>
+    public BigInteger Unscaled(int scale) => Sign == 0 ? 0 : Sign * ToInteger(_digits + new string('0', _exponent + scale));
+
     public int CompareTo(JsonNumber other)
     {
         if (Sign != other.Sign || Sign == 0)

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Text;
+using Compat.Operations.Values;
 using Compat.Replication.Metadata;
-using Compat.Tools.Decoding;
 using Compat.Tools.Framework;
 using Compat.Wire;
 using Compat.Wire.Messages;

@@ -1,4 +1,4 @@
-using Compat.Tools.Decoding;
+using Compat.Operations.Values;
 using Compat.Tools.Framework;
 using Compat.Tools.Registry;
 using Compat.Wire.Messages;

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using System.Text.Unicode;
+using Compat.Operations.Values;
 using Compat.Tools.Framework;
 using Compat.Tools.Registry;
 using Compat.Wire.Records;
@@ -9,8 +10,8 @@ namespace Compat.Tools.Formatting;
 
 /// <summary>One line per record with time, position, key, value and headers. Control characters are escaped in a pipe too, so a record stays one line.</summary>
 /// <param name="isColoured">Whether to write ANSI colours.</param>
-/// <param name="decoder">Decodes keys and values with schemas; null to print their bytes.</param>
-internal sealed class ReadableFormatter(bool isColoured, LenientDecoder? decoder = null) : RecordFormatter
+/// <param name="decoder">Decodes keys and values.</param>
+internal sealed class ReadableFormatter(bool isColoured, LenientDecoder decoder) : RecordFormatter
 {
     private const long LastMillisecond = 253_402_300_799_999;
 
@@ -35,7 +36,7 @@ internal sealed class ReadableFormatter(bool isColoured, LenientDecoder? decoder
 
     public override void Write(in Record record, RecordOrigin origin, OutputWriter output)
     {
-        decoder?.Decode(record, origin.Partition);
+        decoder.Decode(record, origin.Partition);
         Colour(Dim, output);
         WriteTime(record.Timestamp, output);
         output.WriteRaw("\t"u8);
@@ -44,9 +45,9 @@ internal sealed class ReadableFormatter(bool isColoured, LenientDecoder? decoder
         output.Write(record.Offset);
         Colour(Plain, output);
         output.WriteRaw("\t"u8);
-        WriteField(Shown(decoder?.Key, record.Key), record.IsKeyNull, "\e[36m"u8, output);
+        WriteField(Shown(decoder.Key, record.Key), record.IsKeyNull, "\e[36m"u8, output);
         output.WriteRaw("\t"u8);
-        WriteField(Shown(decoder?.Value, record.Value), record.IsValueNull, default, output);
+        WriteField(Shown(decoder.Value, record.Value), record.IsValueNull, default, output);
         ReadOnlySpan<byte> separator = "\t"u8;
         foreach (RecordHeaderView header in record.Headers)
         {
@@ -57,7 +58,18 @@ internal sealed class ReadableFormatter(bool isColoured, LenientDecoder? decoder
             separator = ", "u8;
         }
 
+        WriteMessageName(decoder.Key, output);
+        WriteMessageName(decoder.Value, output);
         output.WriteRaw("\n"u8);
+    }
+
+    private void WriteMessageName(PayloadDecoder part, OutputWriter output)
+    {
+        if (part.MessageName is { } name)
+        {
+            output.WriteRaw("\t"u8);
+            WriteField(Encoding.UTF8.GetBytes($"({(part.IsKey ? "key" : "value")}: {name})"), isNull: false, Dim, output);
+        }
     }
 
     private void WriteField(ReadOnlySpan<byte> bytes, bool isNull, ReadOnlySpan<byte> colour, OutputWriter output)

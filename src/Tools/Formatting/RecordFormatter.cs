@@ -1,5 +1,6 @@
 using Compat.Client.Reading;
-using Compat.Schemas.Serdes;
+using Compat.Operations.Records;
+using Compat.Operations.Values;
 using Compat.Tools.Framework;
 using Compat.Wire;
 using Compat.Wire.Records;
@@ -33,6 +34,7 @@ internal abstract class RecordFormatter
     /// <exception cref="FormatException">The record's bytes do not have the expected form.</exception>
     public abstract void Write(in Record record, RecordOrigin origin, OutputWriter output);
 
-    /// <summary>The JSON that the decoder has made of a key or value, or else its bytes.</summary>
-    protected static ReadOnlySpan<byte> Shown(RecordDecoder? decoder, ReadOnlySpan<byte> bytes) => decoder?.Id is null ? bytes : decoder.Json;
+    /// <summary>The text that the decoder has made of a key or value, or else its bytes.</summary>
+    protected static ReadOnlySpan<byte> Shown(PayloadDecoder decoder, ReadOnlySpan<byte> bytes) =>
+        decoder.Kind == PayloadKind.Stored ? bytes : DecodedPayload.WithSuffix(decoder.Text, decoder.Suffix.Span, decoder.Window);
 }

@@ -1,4 +1,6 @@
 using System.Text;
+using Compat.Operations.Values;
+using Compat.Schemas.Serdes;
 using Compat.Tools.Framework;
 using Compat.Tools.Registry;
 using Compat.Wire.Records;
@@ -11,10 +13,10 @@ internal sealed class TemplateFormatter : RecordFormatter
     private const string Placeholders = "tpokKsShTd";
 
     private readonly List<Part> _parts = [];
-    private readonly LenientDecoder? _decoder;
+    private readonly LenientDecoder _decoder;
 
     /// <exception cref="FormatException">The format has an unknown placeholder or escape.</exception>
-    public TemplateFormatter(string format, LenientDecoder? decoder = null)
+    public TemplateFormatter(string format, LenientDecoder decoder)
     {
         _decoder = decoder;
         var text = new StringBuilder();
@@ -44,7 +46,7 @@ internal sealed class TemplateFormatter : RecordFormatter
 
     public override void Write(in Record record, RecordOrigin origin, OutputWriter output)
     {
-        _decoder?.Decode(record, origin.Partition);
+        _decoder.Decode(record, origin.Partition);
         foreach (Part part in _parts)
         {
             output.WriteRaw(part.Text);
@@ -54,7 +56,7 @@ internal sealed class TemplateFormatter : RecordFormatter
                     output.Write(origin.Partition.Topic);
                     break;
                 case 'k' or 's':
-                    output.WriteData(part.Placeholder == 'k' ? Shown(_decoder?.Key, record.Key) : Shown(_decoder?.Value, record.Value));
+                    output.WriteData(part.Placeholder == 'k' ? Printed(_decoder.Key, record.Key) : Printed(_decoder.Value, record.Value));
                     break;
                 case 'h':
                     WriteHeaders(record.Headers, output);
@@ -75,6 +77,10 @@ internal sealed class TemplateFormatter : RecordFormatter
             }
         }
     }
+
+    /// <summary>Scripts copy records with a format string, so it decodes only what an option asks for.</summary>
+    private static ReadOnlySpan<byte> Printed(PayloadDecoder decoder, ReadOnlySpan<byte> bytes) =>
+        decoder.Kind == PayloadKind.Schema || decoder.Format.IsPlain() ? Shown(decoder, bytes) : bytes;
 
     private static void WriteHeaders(RecordHeaders headers, OutputWriter output)
     {

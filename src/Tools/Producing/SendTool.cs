@@ -3,6 +3,7 @@ using Compat.Client.Producing;
 using Compat.Operations.Records;
 using Compat.Operations.Sending;
 using Compat.Schemas.Formats;
+using Compat.Schemas.Serdes;
 using Compat.Tools.Framework;
 using Compat.Tools.Registry;
 using Compat.Wire;
@@ -20,6 +21,8 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
     private long _lineNumber;
     private long _read;
     private ToolException? _failure;
+    private KeyPartitions? _keys;
+    private bool _hasWarned;
 
     public static Command Declare() => new(
         Dialect.Jopt,
@@ -42,6 +45,7 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
             RegistrySetup.RegistryOption("values are JSON, and are encoded with the topic's latest schema; so are keys, if the topic has a key schema"),
             Option.Value("schema", "FILE", "register this schema for the values, and encode them with it; implies --registry").Excludes("tombstone"),
             Option.Value("schema-type", "TYPE", "avro, json or protobuf; by default the file's ending .avsc, .json or .proto decides").Suggests("avro", "json", "protobuf"),
+            .. FormatOptions.Declare(),
             .. Connection.OwnCommandOptions(),
             Option.Output(),
         ],
@@ -74,9 +78,15 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
     private static RecordSerializer? SerializerOf(ToolRun run, Dictionary<string, string> properties, string topic)
     {
         ParsedArguments arguments = run.Arguments;
-        if (arguments.Count("registry", "schema", "schema-type") == 0)
+        var formats = FormatOptions.Of(arguments);
+        if (arguments.Count("registry", "schema", "schema-type") == 0 && !formats.NeedsSchema)
         {
-            return null;
+            return RecordSerializer.ForFormats(formats);
+        }
+
+        if (arguments.Has("schema") && formats.Value.IsPlain())
+        {
+            throw new UsageException($"--value-format {formats.Value.Name()} uses no schema. Leave out --schema.");
         }
 
         if (arguments.Text("schema") is { } file)
@@ -166,7 +176,9 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
         bool isTombstone = run.Arguments.Has("tombstone");
         if (isTombstone && template.Key is not null)
         {
-            await SendAsync(serializer?.Serialize(template, 1) ?? template);
+            ProducerRecord tombstone = serializer?.Serialize(template, 1) ?? template;
+            await FindKeysAsync([tombstone]);
+            await SendAsync(tombstone);
             return;
         }
 
@@ -179,6 +191,7 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
                 records[i] = RecordOf(Encoding.UTF8.GetBytes(run.Arguments.Words[i + 1]), i + 1);
             }
 
+            await FindKeysAsync(records);
             foreach (ProducerRecord record in records)
             {
                 await SendAsync(record);
@@ -187,6 +200,7 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
             return;
         }
 
+        await FindKeysAsync([]);
         if (_isTyped)
         {
             run.Error.WriteLine($"Type one {(isTombstone ? "key" : "value")} per line. {(OperatingSystem.IsWindows() ? "Ctrl+Z" : "Ctrl+D")} ends the input.");
@@ -197,7 +211,7 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
         void SendLine(ReadOnlyMemory<byte> line)
         {
             _lineNumber++;
-            if (serializer is null || RecordSerializer.HasText(ref line))
+            if (serializer is null or { TakesBlankLines: true } || RecordSerializer.HasText(ref line))
             {
                 SendAsync(RecordOf(line, _lineNumber)).GetAwaiter().GetResult();
             }
@@ -212,10 +226,50 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
         }
     }
 
+    /// <summary>Looks for the partitions of the tombstones' keys, or of all keys if the tombstones are not known yet.</summary>
+    private async Task FindKeysAsync(ProducerRecord[] tombstones)
+    {
+        if (!run.Arguments.Has("tombstone") || template.Partition is not null)
+        {
+            return;
+        }
+
+        _keys = new KeyPartitions();
+        foreach (ProducerRecord tombstone in tombstones)
+        {
+            _keys.Want(tombstone.Key.GetValueOrDefault().Span);
+        }
+
+        try
+        {
+            await _keys.SearchAsync(sender.Client, template.Topic, run.Time, run.Interrupted);
+        }
+        catch (OperationCanceledException)
+        {
+            throw new ToolException("interrupted. Nothing was sent.");
+        }
+    }
+
+    private ProducerRecord Placed(in ProducerRecord record)
+    {
+        if (_keys is null || record.Key is not { } key)
+        {
+            return record;
+        }
+
+        if (!_hasWarned && _keys.Warning(key.Span) is { } warning)
+        {
+            _hasWarned = true;
+            run.Error.WriteLine($"compat send: {OutputWriter.Escape(warning)}");
+        }
+
+        return record with { Partition = _keys.PartitionOf(key.Span) };
+    }
+
     private Task SendAsync(in ProducerRecord record)
     {
         _read++;
-        return _failure is null ? sender.SendAsync(record, _onDelivered!) : Task.CompletedTask;
+        return _failure is null ? sender.SendAsync(Placed(record), _onDelivered!) : Task.CompletedTask;
     }
 
     private void Refuse(long length)

@@ -3,6 +3,7 @@ using Compat.Client.Admin;
 using Compat.Client.Cluster;
 using Compat.Client.Consuming;
 using Compat.Client.Reading;
+using Compat.Schemas.Remote;
 using Compat.Text.Times;
 using Compat.Tools.Formatting;
 using Compat.Tools.Framework;
@@ -39,6 +40,7 @@ internal static class ReadTool
                 @"a format such as '%k %s\n': %t topic, %p partition, %o offset, %k key, %s value, %K and %S their sizes, %h headers, %T timestamp, %d time").Excludes("output"),
             Option.Value("output", "FORMAT", "text (default), or json for one object per line").Suggests("text", "json"),
             RegistrySetup.RegistryOption("print keys and values that have a schema as JSON"),
+            .. FormatOptions.Declare(),
             Option.Value("isolation-level", "LEVEL", "read_committed hides open and aborted transactions; default: read_uncommitted").Suggests("read_committed", "read_uncommitted"),
             .. Connection.OwnCommandOptions(),
         ],
@@ -49,7 +51,9 @@ internal static class ReadTool
         ParsedArguments arguments = run.Arguments;
         string name = arguments.Words is [var word] ? word : throw new UsageException("Name exactly one topic, as in: compat read orders");
         Dictionary<string, string> properties = PropertiesOf(run);
-        LenientDecoder? decoder = arguments.Has("registry") ? new LenientDecoder(run.RegistryOfCommand(properties), run.Error) : null;
+        var formats = FormatOptions.Of(arguments);
+        RemoteSchemas? schemas = arguments.Has("registry") || formats.NeedsSchema ? run.RegistryOfCommand(properties) : null;
+        var decoder = new LenientDecoder(schemas, name, formats, run.Error);
         var printer = new ReadPrinter(run.Out, FormatterOf(run, decoder), CountOf(arguments, "max-messages") ?? long.MaxValue);
         (long? since, long? until) = (TimeOf(run, "since"), TimeOf(run, "until"));
         (long? last, long? offset, int? partition) = (CountOf(arguments, "last"), CountOf(arguments, "offset"), arguments.Int("partition"));
@@ -115,7 +119,7 @@ internal static class ReadTool
         }
     }
 
-    private static int ReportUndecoded(ToolRun run, LenientDecoder? decoder)
+    private static int ReportUndecoded(ToolRun run, LenientDecoder decoder)
     {
         if (decoder is not { Undecoded: > 0 })
         {
@@ -168,7 +172,7 @@ internal static class ReadTool
             : throw new ToolException($"topic {name} has no partition {only}; its last one is {topic.Partitions.Count - 1}");
     }
 
-    private static RecordFormatter FormatterOf(ToolRun run, LenientDecoder? decoder) => (run.Arguments.Text("format"), run.Arguments.Text("output")) switch
+    private static RecordFormatter FormatterOf(ToolRun run, LenientDecoder decoder) => (run.Arguments.Text("format"), run.Arguments.Text("output")) switch
     {
         ({ } format, _) => new TemplateFormatter(format, decoder),
         (_, "json") => new JsonFormatter(decoder),

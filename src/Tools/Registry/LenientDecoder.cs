@@ -1,4 +1,4 @@
-using Compat.Schemas.Formats;
+using Compat.Operations.Values;
 using Compat.Schemas.Remote;
 using Compat.Schemas.Serdes;
 using Compat.Tools.Framework;
@@ -8,15 +8,15 @@ using Compat.Wire.Records;
 namespace Compat.Tools.Registry;
 
 /// <summary>Decodes what it can of any topic. Each reason for leaving bytes as they are is reported once.</summary>
-internal sealed class LenientDecoder(ISchemaLookup schemas, OutputWriter error)
+internal sealed class LenientDecoder(ISchemaLookup? schemas, string topic, FormatOptions formats, OutputWriter error)
 {
     private const int MaxWarnings = 20;
 
     private readonly HashSet<string> _reasons = [];
 
-    public RecordDecoder Key { get; } = new(schemas, isKey: true);
+    public PayloadDecoder Key { get; } = new(schemas, topic, isKey: true, formats.Key);
 
-    public RecordDecoder Value { get; } = new(schemas, isKey: false);
+    public PayloadDecoder Value { get; } = new(schemas, topic, isKey: false, formats.Value);
 
     /// <summary>The number of keys and values for which a reason was found.</summary>
     public long Undecoded { get; private set; }
@@ -31,21 +31,25 @@ internal sealed class LenientDecoder(ISchemaLookup schemas, OutputWriter error)
         Decode(Value, record, partition);
     }
 
-    private void Decode(RecordDecoder decoder, in Record record, TopicPartition partition)
+    private void Decode(PayloadDecoder decoder, in Record record, TopicPartition partition)
     {
         string? reason;
         try
         {
+            decoder.Decode(record);
+
             // Keys without a schema are the normal case.
-            reason = decoder.TryDecode(record, partition.Topic) || decoder == Key || record.IsValueNull ? null : "It has no schema id.";
+            bool lacksId = schemas is not null && decoder == Value && decoder.Kind == PayloadKind.Stored && !record.IsValueNull;
+            reason = decoder.Problem ?? (lacksId ? "It has no schema id." : null);
         }
-        catch (Exception e) when (e is SchemaException or RegistryClientException)
+        catch (RegistryClientException e)
         {
-            RegistryHasFailed |= e is RegistryClientException;
+            RegistryHasFailed = true;
             reason = e.Message;
         }
 
-        if (reason is not null)
+        bool isWanted = schemas is not null || decoder.Format != PayloadFormat.Auto;
+        if (reason is not null && isWanted)
         {
             Undecoded++;
             if (_reasons.Count < MaxWarnings && _reasons.Add(reason))

@@ -1,7 +1,9 @@
 using System.Text;
 using Compat.Client.Producing;
+using Compat.Operations.Values;
 using Compat.Schemas.Formats;
 using Compat.Schemas.Remote;
+using Compat.Schemas.Serdes;
 using Compat.Tools.Framework;
 using Compat.Wire.Records;
 
@@ -14,6 +16,7 @@ internal sealed class RecordSerializer
 
     private SchemaSerializer? _key;
     private SchemaSerializer? _value;
+    private FormatOptions _formats;
 
     // The size of a key that is a number; 0 for text.
     private int _keyBytes;
@@ -42,12 +45,28 @@ internal sealed class RecordSerializer
     public static RecordSerializer ForSend(ToolRun run, Dictionary<string, string> properties, SchemaType type, string topic, bool hasKeys, bool hasValues)
     {
         RemoteSchemas schemas = run.RegistryOfCommand(properties);
-        return new RecordSerializer
+        var formats = FormatOptions.Of(run.Arguments);
+        var serializer = new RecordSerializer { _formats = formats };
+        if (hasValues && !formats.Value.IsPlain())
         {
-            _value = hasValues ? Create(run, new SerializerSettings(properties, isKey: false), type, schemas, topic, isOptional: false) : null,
-            _key = hasKeys ? Create(run, new SerializerSettings(properties, isKey: true), type, schemas, topic, isOptional: true) : null,
-        };
+            var settings = new SerializerSettings(properties, isKey: false) { Form = formats.Value.Form() };
+            serializer._value = Create(run, settings, type, schemas, topic, isOptional: false);
+        }
+
+        if (hasKeys && !formats.Key.IsPlain())
+        {
+            var settings = new SerializerSettings(properties, isKey: true) { Form = formats.Key.Form() };
+            serializer._key = Create(run, settings, type, schemas, topic, isOptional: formats.Key == PayloadFormat.Auto);
+        }
+
+        return serializer;
     }
+
+    /// <summary>For formats without a registry; null if none is chosen.</summary>
+    public static RecordSerializer? ForFormats(FormatOptions formats) => formats == default ? null : new() { _formats = formats };
+
+    /// <summary>Whether a blank line is a value, which it is not in JSON or as a number.</summary>
+    public bool TakesBlankLines => _key is null && _value is null && _formats.Value is PayloadFormat.Text or PayloadFormat.Hex;
 
     /// <summary>Removes the byte-order mark that Windows puts before a first line. False for a blank line, which is no JSON value and is skipped.</summary>
     public static bool HasText(ref ReadOnlyMemory<byte> line)
@@ -63,18 +82,28 @@ internal sealed class RecordSerializer
         string part = "key";
         try
         {
-            ReadOnlyMemory<byte>? key = record.Key is not { } keyText ? record.Key
-                : _key is not null ? ProducerRecord.BytesOf(_key.Serialize(keyText, ref headers))
-                : _keyBytes > 0 ? NumberOf(keyText.Span)
-                : keyText;
+            ReadOnlyMemory<byte>? key = _keyBytes > 0 && record.Key is { } digits
+                ? NumberOf(digits.Span)
+                : SerializePart(record.Key, _key, _formats.Key, ref headers);
             part = "value";
-            ReadOnlyMemory<byte>? value = record.Value is { } valueText ? ProducerRecord.BytesOf(_value!.Serialize(valueText, ref headers)) : record.Value;
+            ReadOnlyMemory<byte>? value = SerializePart(record.Value, _value, _formats.Value, ref headers);
             return record with { Key = key, Value = value, Headers = headers };
         }
         catch (SchemaException e)
         {
             throw new ToolException($"The {part} on line {lineNumber} cannot be serialized. {e.Message}", ConfluentClasses.SerializationException);
         }
+    }
+
+    private static ReadOnlyMemory<byte>? SerializePart(
+        ReadOnlyMemory<byte>? given, SchemaSerializer? schema, PayloadFormat format, ref RecordHeader[]? headers)
+    {
+        if (given is not { } text)
+        {
+            return null;
+        }
+
+        return ProducerRecord.BytesOf(schema is null ? PlainFormats.Encode(format, text.Span) : schema.Serialize(text, ref headers));
     }
 
     private static SchemaSerializer? Create(ToolRun run, SerializerSettings settings, SchemaType type, RemoteSchemas schemas, string topic, bool isOptional)

@@ -42,7 +42,7 @@ internal sealed class SchemaSerializer
 
         _source = _registered ?? given!;
         _schema = _registered is null ? own! : schemas.Parse(_registered);
-        _encoder = new PayloadEncoder(ValueSyntax.Json) { ValidatesJson = _schema.Type != SchemaType.Json || settings.ValidatesJson };
+        _encoder = new PayloadEncoder { ValidatesJson = _schema.Type != SchemaType.Json || settings.ValidatesJson };
         if (own is not null && _registered is not null && settings.ChecksCompatibility)
         {
             CheckCompatibility(own);
@@ -55,7 +55,7 @@ internal sealed class SchemaSerializer
     /// <exception cref="SchemaException">The text does not fit the schema.</exception>
     public byte[]? Serialize(ReadOnlyMemory<byte> json, ref RecordHeader[]? headers)
     {
-        if (_encoder.Encode(_schema, json.Span, _messageName) is not { } payload)
+        if (_encoder.Encode(_schema, json.Span, _messageName, ValueSyntax.Json, _settings.Form) is not { } payload)
         {
             return null;
         }

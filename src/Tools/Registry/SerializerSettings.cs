@@ -17,6 +17,9 @@ internal sealed class SerializerSettings(Dictionary<string, string> properties, 
 
     public bool IsKey => isKey;
 
+    /// <summary>Confluent's tools take logical types only as their underlying types.</summary>
+    public ValueForm Form { get; init; } = ValueForm.Underlying;
+
     public string Part => isKey ? "key" : "value";
 
     /// <summary>Whether the properties give a schema, in any of the three ways.</summary>

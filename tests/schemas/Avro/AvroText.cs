@@ -25,20 +25,20 @@ internal static class AvroText
 
     public static void Refused(string reason, Action action) => Assert.Contains(Quoted(reason), Assert.Throws<SchemaException>(action).Message);
 
-    public static byte[] Encode(ParsedSchema schema, string value)
+    public static byte[] Encode(ParsedSchema schema, string value, ValueForm form = ValueForm.Underlying)
     {
         var payload = new ArrayBufferWriter<byte>();
         using var document = JsonDocument.Parse(Quoted(value), new JsonDocumentOptions { MaxDepth = 10_000 });
-        schema.Encode(document.RootElement, payload);
+        schema.EncodeAs(form, document.RootElement, payload);
         return payload.WrittenSpan.ToArray();
     }
 
-    public static string Decode(ParsedSchema schema, byte[] payload)
+    public static string Decode(ParsedSchema schema, byte[] payload, ValueForm form = ValueForm.Underlying)
     {
         var text = new ArrayBufferWriter<byte>();
         using (var json = new Utf8JsonWriter(text, new JsonWriterOptions { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping }))
         {
-            schema.Decode(payload, json);
+            schema.DecodeAs(form, payload, json);
         }
 
         return Encoding.UTF8.GetString(text.WrittenSpan);

@@ -31,10 +31,13 @@ internal sealed class FieldValues
         var chosen = type.Oneofs.Count > 0 ? new Dictionary<Element, Element>() : null;
         foreach (var part in parts)
         {
-            for (var reader = new ProtoCursor(data, part.Start, part.End); reader.Next();)
+            var reader = new ProtoCursor(data, part.Start, part.End);
+            for (int start = part.Start; reader.Next(); start = reader.Position)
             {
                 if (_index.Find(reader.Number) is not { } field || !Fits(field, reader.Type))
                 {
+                    Unknown ??= new ProtoWriter();
+                    Unknown.Raw(data.AsSpan(start, reader.Position - start));
                     continue;
                 }
 
@@ -65,6 +68,9 @@ internal sealed class FieldValues
             }
         }
     }
+
+    /// <summary>The fields that the schema does not declare, with their tags; null if there are none.</summary>
+    public ProtoWriter? Unknown { get; }
 
     public IReadOnlyList<Occurrence> this[Field field] => _values.TryGetValue(field, out var values) ? values : Array.Empty<Occurrence>();
 

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Unicode;
 using Compat.Schemas.Formats;
+using Compat.Schemas.Logical;
 using Compat.Schemas.Protobuf.Binary;
 using Compat.Schemas.Protobuf.Linking;
 using Compat.Schemas.Protobuf.Model;
@@ -9,17 +10,22 @@ using Compat.Schemas.Protobuf.Model;
 namespace Compat.Schemas.Protobuf.Values;
 
 /// <summary>Writes a payload in Protobuf's JSON mapping. Like Confluent's console consumer, it includes the defaults of absent fields.</summary>
-internal sealed class MessageDecoder(FileSet files, byte[] data, Utf8JsonWriter json, bool usesJsonNames)
+internal sealed class MessageDecoder(FileSet files, byte[] data, Utf8JsonWriter json, bool usesJsonNames, ValueForm form)
 {
     private readonly long _maxBytes = json.BytesCommitted + json.BytesPending + SchemaLimits.MaxDecodedBytes;
     private readonly int _maxDepth = json.CurrentDepth + SchemaLimits.MaxDepth;
+    private bool _dependsOnForm;
 
-    public static void Decode(FileSet files, ReadOnlySpan<byte> payload, Utf8JsonWriter json, bool usesJsonNames)
+    public static DecodeResult Decode(
+        FileSet files, ReadOnlySpan<byte> payload, Utf8JsonWriter json, bool usesJsonNames, ValueForm form = ValueForm.Underlying)
     {
         byte[] data = payload.ToArray();
         var reader = new ProtoCursor(data);
         var type = MessageIndexes.Read(ref reader, files.Effective);
-        new MessageDecoder(files, data, json, usesJsonNames).WriteMessage(type, new[] { new Occurrence { Start = reader.Position, End = data.Length } });
+        var decoder = new MessageDecoder(files, data, json, usesJsonNames, form);
+        decoder.WriteMessage(type, new[] { new Occurrence { Start = reader.Position, End = data.Length } });
+        bool isOnlyMessage = files.Effective.Messages is [var only] && only == type;
+        return new DecodeResult(UnreadBytes: 0, isOnlyMessage ? null : type.FullName, decoder._dependsOnForm);
     }
 
     private void WriteMessage(Message type, IReadOnlyList<Occurrence> parts)
@@ -30,8 +36,17 @@ internal sealed class MessageDecoder(FileSet files, byte[] data, Utf8JsonWriter 
             return;
         }
 
+        var values = new FieldValues(data, type, parts);
+        bool isDecimal = WellKnown.IsDecimal(type) && values.Unknown is null;
+        _dependsOnForm |= isDecimal;
+        if (isDecimal && form != ValueForm.Underlying && Decimals.Print(Bytes(values[1]), (int)values.Integer(3)) is { } number)
+        {
+            json.WriteRawValue(number, skipInputValidation: true);
+            return;
+        }
+
         Enter().WriteStartObject();
-        WriteFields(new FieldValues(data, type, parts));
+        WriteFields(values);
         json.WriteEndObject();
     }
 
@@ -41,6 +56,12 @@ internal sealed class MessageDecoder(FileSet files, byte[] data, Utf8JsonWriter 
         {
             json.WritePropertyName(usesJsonNames ? field.JsonName : field.Name);
             WriteField(field, values[field]);
+        }
+
+        _dependsOnForm |= values.Unknown is not null;
+        if (values.Unknown is { } unknown && form != ValueForm.Underlying)
+        {
+            json.WriteBase64String(WellKnown.UnknownFields, unknown.Written);
         }
     }
 

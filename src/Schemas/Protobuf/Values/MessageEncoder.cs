@@ -1,21 +1,23 @@
 using System.Text.Json;
 using Compat.Schemas.Formats;
+using Compat.Schemas.Logical;
 using Compat.Schemas.Protobuf.Binary;
 using Compat.Schemas.Protobuf.Linking;
 using Compat.Schemas.Protobuf.Model;
+using Compat.Schemas.Values;
 using Compat.Wire.Protobuf;
 
 namespace Compat.Schemas.Protobuf.Values;
 
 /// <summary>Turns Protobuf's JSON mapping into a payload. Fields are written in the order of their numbers, as the runtimes do.</summary>
-internal sealed class MessageEncoder(FileSet files)
+internal sealed class MessageEncoder(FileSet files, ValueForm form)
 {
     private readonly ProtoWriter _out = new();
     private int _depth;
 
-    public static ReadOnlySpan<byte> Encode(FileSet files, JsonElement json, string? messageName)
+    public static ReadOnlySpan<byte> Encode(FileSet files, JsonElement json, string? messageName, ValueForm form = ValueForm.Underlying)
     {
-        var encoder = new MessageEncoder(files);
+        var encoder = new MessageEncoder(files, form);
         var type = MessageIndexes.Write(encoder._out, files.Effective, messageName);
         try
         {
@@ -50,10 +52,43 @@ internal sealed class MessageEncoder(FileSet files)
         {
             WriteWellKnown(known, value, place);
         }
+        else if (form != ValueForm.Underlying && WellKnown.IsDecimal(type) && Decimals.NumberOf(JsonValue.From(value)) is { } number)
+        {
+            WriteDecimal(number, place);
+        }
         else
         {
             WriteFields(type, value.ValueKind == JsonValueKind.Object ? value : throw Mismatch(place, $"an object with the fields of {type.FullName}", value), isInAny: false);
         }
+    }
+
+    private void WriteDecimal(JsonNumber number, Field? place)
+    {
+        int precision = number.PrecisionAt(number.Scale);
+        if (!Decimals.IsScale(number.Scale) || precision > Decimals.MaxDigits)
+        {
+            throw Mismatch(place, $"a decimal of at most {Decimals.MaxDigits} digits", number.ToString());
+        }
+
+        _out.Bytes(1, Decimals.ToBytes(number, number.Scale));
+        _out.Integer(2, precision);
+        if (number.Scale != 0)
+        {
+            _out.Integer(3, number.Scale);
+        }
+    }
+
+    private static byte[] ReadUnknownFields(JsonElement value)
+    {
+        byte[] bytes = Base64Text.Decode(value.ToString())
+            ?? throw new SchemaException($"The member {WellKnown.UnknownFields} must be base 64.");
+        var fields = new ProtoCursor(bytes);
+        while (fields.Next())
+        {
+            // Reading refuses bytes that would make the message malformed.
+        }
+
+        return bytes;
     }
 
     private void WriteFields(Message type, JsonElement value, bool isInAny)
@@ -61,10 +96,17 @@ internal sealed class MessageEncoder(FileSet files)
         Enter();
         var members = new List<Element>();
         var given = new HashSet<Element>();
+        byte[] unknown = [];
         foreach (var property in value.EnumerateObject())
         {
             if (isInAny && property.NameEquals("@type"u8))
             {
+                continue;
+            }
+
+            if (form != ValueForm.Underlying && property.NameEquals(WellKnown.UnknownFields))
+            {
+                unknown = ReadUnknownFields(property.Value);
                 continue;
             }
 
@@ -91,6 +133,7 @@ internal sealed class MessageEncoder(FileSet files)
             WriteField(member.Field, member.Value, member.Field);
         }
 
+        _out.Raw(unknown);
         _depth--;
     }
 

@@ -8,6 +8,9 @@ namespace Compat.Schemas.Protobuf.Values;
 /// <summary>The messages of <c>google.protobuf</c> that have their own form in JSON.</summary>
 internal static class WellKnown
 {
+    /// <summary>The member of the logical form that has a message's undeclared fields as base 64.</summary>
+    public const string UnknownFields = "@unknown";
+
     private const long FirstSecond = -62_135_596_800, LastSecond = 253_402_300_799, LongestDuration = 315_576_000_000;
     private const int NanosPerSecond = 1_000_000_000;
 
@@ -15,6 +18,13 @@ internal static class WellKnown
     public static Message? Of(Message type) => type.FullName.StartsWith("google.protobuf.", StringComparison.Ordinal) && type.FullName.AsSpan(16)
         is "Any" or "Timestamp" or "Duration" or "FieldMask" or "Struct" or "Value" or "ListValue" or "DoubleValue" or "FloatValue" or "Int64Value"
         or "UInt64Value" or "Int32Value" or "UInt32Value" or "BoolValue" or "StringValue" or "BytesValue" ? BuiltInFiles.Google(type.Name) : null;
+
+    /// <summary>Whether it is the decimal of Connect's Protobuf converter: an unscaled value, a precision and a scale.</summary>
+    public static bool IsDecimal(Message type) => type is
+    {
+        FullName: "confluent.type.Decimal",
+        Fields: [{ Number: 1, Kind: FieldKind.Bytes }, { Number: 2, Kind: FieldKind.UInt32 }, { Number: 3, Kind: FieldKind.Int32 }],
+    };
 
     /// <summary>Whether JSON's null is a value of the field's type.</summary>
     public static bool TakesNull(Field field) => !field.IsWrittenAsMap && field.Type?.FullName is "google.protobuf.Value" or "google.protobuf.NullValue";

@@ -23,7 +23,7 @@ internal sealed class LeaderScan(int brokerId) : RowSource(brokerId)
     {
         TopicImage topic = call.Topic(AclOperation.Read);
         var input = new BinaryReader(new MemoryStream(call.Body.ToArray()));
-        ScanQuery query = ScanQuery.Read(input);
+        ScanQuery query = ScanQuery.Read(input, Decoding.Of(call));
         var ranges = new ScanRange[input.ReadInt32()];
         for (int index = 0; index < ranges.Length; index++)
         {
@@ -72,7 +72,8 @@ internal sealed class LeaderScan(int brokerId) : RowSource(brokerId)
         }
 
         int timeoutMs = query.MaxMs + (query.IsLatest ? LatestGraceMs : GraceMs);
-        BrokerReply reply = await LeaderLogs.AskAsync(call, Id, $"topics/{query.Topic}/{Route}", request.ToArray(), timeoutMs);
+        string path = $"topics/{query.Topic}/{Route}?{query.Decoding.Query}";
+        BrokerReply reply = await LeaderLogs.AskAsync(call, Id, path, request.ToArray(), timeoutMs);
         if (!reply.IsSuccess)
         {
             // A broker may not know a new topic yet.

@@ -58,6 +58,7 @@ internal sealed class ListRequest
             Fields = FieldsOf(call),
             Zone = call.Query("zone") ?? "UTC",
             Format = format,
+            Decoding = Decoding.Of(call),
             IsBackward = Start.IsBackward,
             StartMs = Start.StartMs,
             IsCommitted = call.Flag("committed"),

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Compat.Operations.Filtering;
+using Compat.Operations.Values;
 using Compat.Replication.Metadata;
 using Compat.Web.Console.Api;
 using Compat.Web.Console.Records.Scanning;
@@ -16,7 +17,8 @@ internal static class OneRecord
     public static async Task GetAsync(ConsoleCall call)
     {
         TopicImage topic = call.Topic(AclOperation.Read);
-        var rows = new RowWriter(new RecordText(new CallSchemas(call), topic.Name), ListRequest.FieldsOf(call), isDetail: true);
+        RecordText text = Decoding.Of(call).CreateText(new CallSchemas(call), topic.Name);
+        var rows = new RowWriter(text, ListRequest.FieldsOf(call), isDetail: true);
         using StoredRecord stored = await StoredRecord.LoadAsync(call, topic);
         Task reply = Task.CompletedTask;
         await Worker.Run(() => reply = JsonReply.SendAsync(call.Http.Response, 200, json =>
@@ -40,9 +42,15 @@ internal static class OneRecord
             bool isDecoded = call.Flag("decoded") && part != "header" && !isNull;
             if (isDecoded)
             {
-                var text = new PayloadText(new CallSchemas(call), topic.Name, isKey: part == "key");
+                RecordText both = Decoding.Of(call).CreateText(new CallSchemas(call), topic.Name);
+                PayloadText text = part == "key" ? both.Key : both.Value;
                 bytes = text.Of(record);
-                isDecoded = text.Problem is { } problem ? throw new ConsoleException(422, "INVALID_RECORD", problem) : text.Type is not null;
+                if (text.Problem is { } problem)
+                {
+                    throw new ConsoleException(422, "INVALID_RECORD", problem);
+                }
+
+                isDecoded = text.Decoder.Kind != PayloadKind.Stored;
             }
 
             bytes = bytes[(int)Math.Min(bytes.Length, call.Number("start") ?? 0)..];

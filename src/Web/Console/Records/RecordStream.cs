@@ -156,8 +156,9 @@ internal sealed class RecordStream(ConsoleCall call, ListRequest request, TopicS
         using StoredRecord stored = await StoredRecord.LoadAsync(call, reader.Topic, row.Partition, row.Offset);
         await CheckAsync();
         StartEvent(row, cursor);
+        RecordText text = _query.Decoding.CreateText(new CallSchemas(call), _query.Topic);
         _mayBlock = true;
-        await Worker.Run(() => Scan.WriteLine(_query.CreateWriter()!, this, stored.Record, row.Partition, stored.States, new RecordText(new CallSchemas(call), _query.Topic)));
+        await Worker.Run(() => Scan.WriteLine(_query.CreateWriter()!, this, stored.Record, row.Partition, stored.States, text));
         _mayBlock = false;
         this.Write(cursor is null ? default : "\n"u8);
         await FlushAsync();

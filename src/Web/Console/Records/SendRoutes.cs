@@ -3,6 +3,7 @@ using Compat.Client.Producing;
 using Compat.Log;
 using Compat.Operations.Records;
 using Compat.Replication.Metadata;
+using Compat.Schemas.Serdes;
 using Compat.Text.Times;
 using Compat.Web.Console.Api;
 using Compat.Web.Console.Records.Sending;
@@ -62,6 +63,12 @@ internal static class SendRoutes
             part.Bytes = stored.Bytes;
             part.Subject = null;
             part.SchemaId = null;
+            part.Format = PayloadFormat.Auto;
+            part.Suffix = null;
+        }
+        else if (part.Bytes is not null)
+        {
+            part.Stored = stored.Bytes;
         }
     }
 

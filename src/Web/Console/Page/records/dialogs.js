@@ -2,6 +2,7 @@ import {
     ActionDialog, apiUrl, Button, Code, curlLine, Dialog, Field, formatDateTime, formatIso, formatOffset, go, html, Notice, parseTime, setQuery, setSetting, useMemo,
     usePoll, useState, zone,
 } from '../ui/index.js';
+import { chooseFormats, FORMATS, formatsOf } from './formats.js';
 import { isJson, line } from './text.js';
 import { addressOf, MOST_COLUMNS, NOWHERE, recordsPath, splitColumns } from './view.js';
 
@@ -101,6 +102,20 @@ export function ColumnsDialog({ view, rows, onClose }) {
         <//>`;
 }
 
+/** @param {{topic: string, onClose: () => void}} props */
+export function FormatsDialog({ topic, onClose }) {
+    const [keyFormat, setKeyFormat] = useState(formatsOf(topic).keyFormat);
+    const [valueFormat, setValueFormat] = useState(formatsOf(topic).valueFormat);
+    const options = [{ value: '', label: 'Automatic' }, ...FORMATS];
+    const submit = () => chooseFormats(topic, { keyFormat, valueFormat });
+    return html`
+        <${ViewDialog} title="Decode keys and values" verb="Show" onSubmit=${submit} onClose=${onClose}>
+            <${Field} label="Keys" value=${keyFormat} onChange=${setKeyFormat} options=${options} />
+            <${Field} label="Values" value=${valueFormat} onChange=${setValueFormat} options=${options} />
+            <small>The list, the search and the export use this choice. The numbers are those of Kafka's Java serializers.</small>
+        <//>`;
+}
+
 /** @param {{view: View, onClose: () => void}} props */
 export function ExportDialog({ view: { topic, scope, begin, isPast, isOldest, since, time }, onClose }) {
     const [format, setFormat] = useState('ndjson');
@@ -108,7 +123,7 @@ export function ExportDialog({ view: { topic, scope, begin, isPast, isOldest, si
     // A broker without the zone database knows only offsets.
     const trial = usePoll(recordsPath(topic), { limit: 1, maxMs: 1, zone: zone() }, { every: 0, quiet: true });
     const exportZone = trial.error?.code === 'UNKNOWN_TIME_ZONE' ? formatOffset(time ?? Date.now()) : zone();
-    const query = { ...scope, fields: format === 'csv' && scope.fields, ...start, format, zone: exportZone };
+    const query = { ...scope, fields: format === 'csv' && scope.fields, decoded: format === 'csv', ...start, format, zone: exportZone };
     const which = [
         scope.latest ? 'the latest value of each key' : scope.committed ? 'all committed records' : 'all records',
         scope.partition && `of partition ${scope.partition}`,

@@ -3,7 +3,7 @@ import {
     useLayoutEffect, useRef, useState,
 } from '../ui/index.js';
 import { Bar, useLog } from './bar.js';
-import { ColumnsDialog, ExportDialog, GoToDialog, ImportDialog } from './dialogs.js';
+import { ColumnsDialog, ExportDialog, FormatsDialog, GoToDialog, ImportDialog } from './dialogs.js';
 import { isGap, keyOf, mayChange } from './feed.js';
 import { useFeed } from './follow.js';
 import { Pane, useRecord } from './pane.js';
@@ -74,7 +74,7 @@ export function Records({ view, place, maySend }) {
     };
     const target = place ?? row, full = place ? record.data ?? row : row;
     const fail = (/** @type {Error} */ error) => setOutcome({ error });
-    const copy = (/** @type {'key' | 'value'} */ part) => full && !full.marker && copyPart({ payload: full[part], path: `${recordsPath(topic, full)}/${part}` }, `the ${part}`).then(() => setOutcome({}), fail);
+    const copy = (/** @type {'key' | 'value'} */ part) => full && !full.marker && copyPart({ payload: full[part], path: `${recordsPath(topic, full)}/${part}`, formats: view.scope }, `the ${part}`).then(() => setOutcome({}), fail);
     const resend = () => setDialog({ name: 'resend', place: target });
     useCommands([
         { key: 'c', label: 'Copy the record\'s value', run: () => copy('value') },
@@ -108,6 +108,7 @@ export function Records({ view, place, maySend }) {
                 <div class="toolbar records-small">
                     <${Progress} feed=${feed} view=${view} />
                     <span class="grow" role="status">${outcome.sent && html`<${SentLine} topic=${topic} sent=${outcome.sent} />`}${outcome.error && html`<${Status} tone="bad">${outcome.error.message}<//>`}</span>
+                    <${Button} kind="plain" shortcut="d" onClick=${() => openDialog('formats')}>Decode…<//>
                     <${Button} kind="plain" shortcut="o" onClick=${() => openDialog('columns')}>Columns…<//>
                     <${Button} kind="plain" shortcut="e" onClick=${() => openDialog('export')}>Export…<//>
                     ${maySend && html`<${Button} kind="plain" shortcut="i" onClick=${() => openDialog('import')}>Import…<//>`}
@@ -120,6 +121,7 @@ export function Records({ view, place, maySend }) {
         ${dialog.name === 'resend' && html`<${ResendDialog} place=${dialog.place} ...${shared} />`}
         ${dialog.name === 'go' && html`<${GoToDialog} ...${shared} />`}
         ${dialog.name === 'columns' && html`<${ColumnsDialog} rows=${recordsIn(items.slice(range[0], range[0] + 100))} ...${shared} />`}
+        ${dialog.name === 'formats' && html`<${FormatsDialog} ...${shared} />`}
         ${dialog.name === 'export' && html`<${ExportDialog} ...${shared} />`}
         ${dialog.name === 'import' && html`<${ImportDialog} ...${shared} />`}`;
 }

@@ -3,6 +3,7 @@ import {
     useRef, useState,
 } from '../ui/index.js';
 import { Why } from '../why/why.js';
+import { formatsOf } from './formats.js';
 import { Dump, PartText, PartTools } from './payload.js';
 import { isJson, line } from './text.js';
 import { addressOf, NOWHERE, placeOf, recordsPath } from './view.js';
@@ -54,13 +55,14 @@ export function Pane({ topic, place, record: poll, isListed, maySend, onResend, 
  * @param {{partition: number | string, offset: number | string} | null} place
  * @returns {{data: RecordDetail | undefined, error: import('../ui/api.js').ApiError | undefined}}
  */
-export const useRecord = (topic, place) => usePoll(place && recordsPath(topic, place), {}, { every: 0 });
+export const useRecord = (topic, place) => usePoll(place && recordsPath(topic, place), formatsOf(topic), { every: 0 });
 
 /** @param {{record: RecordDetail, path: string, tab: string, onTab: (tab: string) => void}} props */
 function Content({ record, path, tab, onTab }) {
     const [isIndented, setIndented] = useState(true);
     if (record.marker || record.problem) return html`<${InlineError} error=${record.problem && new Error(record.problem)} /><${Batch} record=${record} />`;
-    const key = { payload: record.key, path: `${path}/key` }, value = { payload: record.value, path: `${path}/value` };
+    const formats = formatsOf(record.topic);
+    const key = { payload: record.key, path: `${path}/key`, formats }, value = { payload: record.value, path: `${path}/value`, formats };
     const tabs = [{ id: 'value', label: 'Value' }, { id: 'headers', label: `Headers ${formatCount(record.headerCount)}` }, { id: 'raw', label: 'Raw' }, { id: 'batch', label: 'Batch' }];
     return html`
         <div class="records-part">

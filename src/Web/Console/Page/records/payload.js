@@ -1,8 +1,8 @@
 import { apiUrl, Button, copy, fetchApi, FoldedJson, formatBytes, formatCount, html, InlineError, Notice, useMemo, useRepeat, useState } from '../ui/index.js';
-import { hexOf, indent, isDecoded, isJson, note, spaced, startOf, visible } from './text.js';
+import { detailOf, hexOf, indent, isDecoded, isJson, note, spaced, startOf, visible } from './text.js';
 
 /** @typedef {import('./record.js').Payload} Payload */
-/** @typedef {{payload: Payload | null, path: string}} Part A key, value or header, and the API path of its bytes. */
+/** @typedef {{payload: Payload | null, path: string, formats?: import('./formats.js').Formats}} Part A key, value or header, and the API path of its bytes. */
 
 const SHOWN_CHARACTERS = 16_384, DUMP_BYTES = 2048, DUMP_WIDTH = 8, MOST_COPIED_BYTES = 32 << 20;
 
@@ -11,11 +11,11 @@ const SHOWN_CHARACTERS = 16_384, DUMP_BYTES = 2048, DUMP_WIDTH = 8, MOST_COPIED_
  * @param {Part} part
  * @param {string} what
  */
-export async function copyPart({ payload, path }, what) {
+export async function copyPart({ payload, path, formats }, what) {
     if (!payload) throw new Error(`Nothing was copied: ${what} is null.`);
     if (!payload.cut) return copy(payload.text, payload.format === 'hex' ? `${what} as hex` : what);
     if (payload.size > MOST_COPIED_BYTES) throw new Error(`Nothing was copied: ${what} is larger than ${formatBytes(MOST_COPIED_BYTES)}. Download it.`);
-    const bytes = new Uint8Array(await (await fetchApi({ path, query: { decoded: isDecoded(payload) } })).arrayBuffer());
+    const bytes = new Uint8Array(await (await fetchApi({ path, query: { decoded: isDecoded(payload), ...formats } })).arrayBuffer());
     const text = payload.format === 'hex' ? undefined : strictText(bytes);
     if (text === undefined && bytes.length > MOST_COPIED_BYTES / 32) throw new Error(`Nothing was copied: ${what} is large and not text. Download it.`);
     return copy(text ?? hexOf(bytes), text === undefined ? `${what} as hex` : what);
@@ -37,7 +37,7 @@ function strictText(bytes) {
 export function PartTools({ part, what, title, children }) {
     const [error, setError] = useState(/** @type {Error | null} */ (null));
     const { payload, path } = part;
-    const facts = payload && [payload.format, payload.schemaId && `schema ${payload.schemaId}`, formatBytes(payload.size)].filter(Boolean).join(' · ');
+    const facts = payload && [payload.format, payload.message, payload.schemaId && `schema ${payload.schemaId}`, formatBytes(payload.size)].filter(Boolean).join(' · ');
     return html`
         <div class="toolbar records-small">
             <span class="grow">${title} <small title=${payload && `${formatCount(payload.size)} bytes`}>${facts}</small></span>
@@ -53,7 +53,7 @@ export function PartTools({ part, what, title, children }) {
  * The content of a payload. Long text appears in steps, because laying it out takes time.
  * @param {{part: Part, absent: string, label: string, isIndented?: boolean, step?: number}} props
  */
-export function PartText({ part: { payload, path }, absent, label, isIndented, step = SHOWN_CHARACTERS }) {
+export function PartText({ part: { payload, path, formats }, absent, label, isIndented, step = SHOWN_CHARACTERS }) {
     const [length, setLength] = useState(step);
     const text = useMemo(() => !payload ? '' : payload.format === 'hex' ? spaced(payload.text) : isIndented && isJson(payload) ? indent(payload.text) : payload.text,
         [payload?.text, payload?.format, isIndented]);
@@ -66,11 +66,12 @@ export function PartText({ part: { payload, path }, absent, label, isIndented, s
     return html`
         ${payload.problem && html`<${Notice}>${payload.problem}<//>`}
         <pre class="records-text" tabindex="0" role="group" aria-label=${label}>${content}</pre>
+        ${detailOf(payload) && html`<small>${detailOf(payload)}</small>`}
         ${(text.length > length || payload.cut) && html`
             <div class="toolbar records-small">
                 <small>This is the start of ${formatBytes(payload.size)}.</small>
                 ${text.length > length ? html`<${Button} onClick=${() => setLength(length + Math.max(length, SHOWN_CHARACTERS))}>Show more<//>`
-                : html`<a href=${apiUrl(path, { decoded: isDecoded(payload) })} download>Download all of it</a>`}
+                : html`<a href=${apiUrl(path, { decoded: isDecoded(payload), ...formats })} download>Download all of it</a>`}
             </div>`}`;
 }
 

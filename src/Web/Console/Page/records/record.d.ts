@@ -32,6 +32,11 @@ export interface ListQuery {
   format?: 'ndjson' | 'csv';
   /** The zone of exported times: `Europe/Berlin` or `+02:00`; UTC by default. */
   zone?: string;
+  /** A format of formats.js; automatic by default. */
+  keyFormat?: string;
+  valueFormat?: string;
+  /** CSV gets columns with the decoded key and value. */
+  decoded?: boolean;
 }
 
 export type State = 'marker' | 'aborted' | 'not-replicated' | 'open-transaction' | 'behind-open-transaction' | 'not-due' | 'behind-not-due';
@@ -65,13 +70,23 @@ export interface Payload {
   /** The stored bytes. */
   size: number;
   /** `json` is the text as written. `avro`, `protobuf` and `json-schema` are decoded to JSON. `hex` is two digits a byte, without spaces. */
-  format: 'empty' | 'text' | 'json' | 'avro' | 'protobuf' | 'json-schema' | 'hex';
+  format: 'empty' | 'text' | 'json' | 'avro' | 'protobuf' | 'json-schema' | 'hex' | 'connect' | 'internal'
+    | 'short' | 'int' | 'long' | 'float' | 'double' | 'uuid';
   /** In a list at most 1 KB; for one record at most 256 KB. */
   text: string;
   /** `text` is only the start. */
   cut?: true;
   /** The schema's number or GUID, also if decoding failed. */
   schemaId?: string;
+  /** The Protobuf message, unless it is the only one of its file. */
+  message?: string;
+  /** The bytes after the decoded value as hex digits, cut like `text`. */
+  suffix?: string;
+  suffixSize?: number;
+  /** The suffix as a window of Kafka Streams. */
+  window?: string;
+  /** With `hex`: what four or eight bytes would be as a Java integer. */
+  number?: string;
   /** With `hex`: why it is neither text nor decoded. */
   problem?: string;
 }
@@ -109,6 +124,11 @@ export interface NewRecord {
   valueSchemaId?: number | string;
   /** The full name of the Protobuf message; the schema's first by default. */
   valueMessage?: string;
+  /** The format that encodes the text. */
+  keyFormat?: string;
+  valueFormat?: string;
+  /** Base 64 of the bytes that follow the encoded key. */
+  keySuffix?: string;
 }
 
 /**

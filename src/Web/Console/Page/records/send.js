@@ -1,26 +1,57 @@
 import { ActionDialog, Button, Dialog, Field, formatBytes, html, InlineError, parseTime, Pending, useState } from '../ui/index.js';
+import { FORMATS, formatsOf } from './formats.js';
 import { useRecord } from './pane.js';
-import { isDecoded, spaced } from './text.js';
+import { isScalar, spaced } from './text.js';
 import { placeOf, recordsPath } from './view.js';
 
 /** @typedef {import('./record.js').Payload} Payload */
 /** @typedef {import('./record.js').RecordDetail} RecordDetail */
 /** @typedef {import('./json.js').SendReply} Sent */
-/** @typedef {{form: string, text: string, subject?: string, schemaId?: string, isChanged?: boolean, size?: number}} Draft `size` is that of an original that is too long to edit. */
+/**
+ * @typedef {object} Draft
+ * @property {string} form
+ * @property {string} text
+ * @property {string} [subject]
+ * @property {string} [schemaId]
+ * @property {string} [message] The Protobuf message.
+ * @property {string} [window] The window of the original key.
+ * @property {string} [suffix] That window as hex digits.
+ * @property {boolean} [isChanged]
+ * @property {number} [size] That of an original that is too long to edit.
+ */
 
 const MOST_EDITED_HEADERS = 50;
-const FORMS = [{ value: 'text', label: 'Text' }, { value: 'hex', label: 'Hex' }, { value: 'null', label: 'Null' }];
+const NULL_FORM = { value: 'null', label: 'Null' };
+
+/** Whether the broker encodes the text of a form. Headers have only the other forms. @param {string} form */
+const isEncoded = form => !['text', 'hex', 'null'].includes(form);
+
+/** @param {string} form */
+const usesSchema = form => form === 'schema' || form === 'avro-json';
+
+/**
+ * @param {Payload} payload
+ * @param {string} chosen The format that it was read with.
+ */
+function formOf(payload, chosen) {
+    if (['avro', 'protobuf', 'json-schema'].includes(payload.format)) return usesSchema(chosen) ? chosen : 'schema';
+    return isScalar(payload) || ['hex', 'connect'].includes(payload.format) ? payload.format : 'text';
+}
 
 /**
  * @param {Payload | null} payload
  * @returns {Draft}
  */
-function draftOf(payload) {
+function draftOf(payload, chosen = '') {
     if (!payload) return { form: 'null', text: '' };
-    const form = payload.format === 'hex' ? 'hex' : isDecoded(payload) ? 'schema' : 'text';
-    const schemaId = form === 'schema' ? payload.schemaId : undefined;
-    return payload.cut ? { form, text: '', schemaId, size: payload.size } : { form, text: form === 'hex' ? spaced(payload.text) : payload.text, schemaId };
+    const form = formOf(payload, chosen), { message, window, suffix } = payload;
+    const draft = { form, schemaId: usesSchema(form) ? payload.schemaId : undefined, message, window, suffix };
+    if (payload.cut) return { ...draft, text: '', size: payload.size };
+    return { ...draft, text: form === 'hex' ? spaced(payload.text) : payload.text };
 }
+
+/** @param {string} digits */
+const base64Of = digits => btoa(digits.replace(/../g, pair => String.fromCharCode(parseInt(pair, 16))));
 
 /**
  * @param {Draft} draft
@@ -31,7 +62,7 @@ function bytesOf({ form, text }, what) {
     if (form !== 'hex') return form === 'null' ? null : text;
     const digits = text.replace(/\s/g, '');
     if (digits.length % 2 !== 0 || /[^\da-f]/i.test(digits)) throw new Error(`The ${what} needs two hex digits for each byte, such as 00 ff.`);
-    return { base64: btoa(digits.replace(/../g, pair => String.fromCharCode(parseInt(pair, 16)))) };
+    return { base64: base64Of(digits) };
 }
 
 /**
@@ -40,7 +71,10 @@ function bytesOf({ form, text }, what) {
  */
 const membersOf = (name, draft) => ({
     [name]: bytesOf(draft, name),
-    ...draft.form === 'schema' && (draft.subject ? { [`${name}Subject`]: draft.subject } : { [`${name}SchemaId`]: draft.schemaId }),
+    ...isEncoded(draft.form) && { [`${name}Format`]: draft.form },
+    ...draft.window && draft.suffix && { [`${name}Suffix`]: base64Of(draft.suffix) },
+    ...usesSchema(draft.form) && draft.message && { [`${name}Message`]: draft.message },
+    ...usesSchema(draft.form) && (draft.subject ? { [`${name}Subject`]: draft.subject } : { [`${name}SchemaId`]: draft.schemaId }),
 });
 
 /** A time in the page's zone. The broker reads the other forms, such as `-2h`. @param {string} text */
@@ -66,8 +100,11 @@ export function ResendDialog({ place, ...rest }) {
  */
 export function SendDialog({ topic, original, like, onClose, onDone }) {
     /** @type {(name: 'key' | 'value', form: string) => Draft} */
-    const initial = (name, form) => original ? draftOf(original[name])
-        : like?.[name] && isDecoded(like[name]) ? { form: 'schema', text: '', schemaId: like[name].schemaId } : { form, text: '' };
+    const initial = (name, form) => {
+        const draft = draftOf((original ?? like)?.[name] ?? null, formatsOf(topic)[`${name}Format`]);
+        if (original) return draft;
+        return isEncoded(draft.form) ? { form: draft.form, text: '', schemaId: draft.schemaId, message: draft.message } : { form, text: '' };
+    };
     const [key, setKey] = useState(() => initial('key', 'null'));
     const [value, setValue] = useState(() => initial('value', 'text'));
     const [firstHeaders] = useState(() => (original?.headers ?? []).map(([name, payload]) => ({ name, value: draftOf(payload) })));
@@ -118,6 +155,7 @@ export function SendDialog({ topic, original, like, onClose, onDone }) {
 /** @param {{label: string, absent: string, subject?: string, draft: Draft, onChange: (draft: Draft) => void}} props */
 function DraftField({ label, absent, subject, draft, onChange, ...rest }) {
     const change = (/** @type {Partial<Draft>} */ values) => onChange({ ...draft, ...values, isChanged: true, size: undefined });
+    const forms = [...FORMATS.filter(({ value }) => subject || !isEncoded(value)), NULL_FORM];
     const placeholder = draft.size ? `the original ${formatBytes(draft.size)}; type to replace it` : draft.form === 'null' ? absent : '';
     return html`
         <div class="records-draft">
@@ -126,11 +164,15 @@ function DraftField({ label, absent, subject, draft, onChange, ...rest }) {
             <div class="records-form">
                 <select aria-label=${`Format of the ${label.toLowerCase()}`} value=${draft.form}
                     onInput=${(/** @type {{currentTarget: HTMLSelectElement}} */ event) => change({ form: event.currentTarget.value, subject: draft.subject ?? (draft.schemaId ? undefined : subject) })}>
-                    ${[...FORMS, ...subject ? [{ value: 'schema', label: 'Schema' }] : []].map(form => html`<option value=${form.value}>${form.label}</option>`)}
+                    ${forms.map(form => html`<option value=${form.value}>${form.label}</option>`)}
                 </select>
             </div>
         </div>
-        ${draft.form === 'schema' && !draft.size && html`
+        ${draft.window && draft.form !== 'null' && html`<small>The key keeps its window ${draft.window}.</small>`}
+        ${usesSchema(draft.form) && draft.message !== undefined && !draft.size && html`
+            <${Field} inline label=${`Protobuf message of the ${label.toLowerCase()}`} value=${draft.message}
+                onChange=${(/** @type {string} */ message) => change({ message })} />`}
+        ${usesSchema(draft.form) && !draft.size && html`
             <${Field} inline label=${`Subject for the ${label.toLowerCase()}'s JSON`} placeholder=${draft.schemaId && `schema ${draft.schemaId}`} value=${draft.subject ?? ''}
                 onChange=${(/** @type {string} */ subject) => change({ subject })} />`}`;
 }

@@ -1,4 +1,5 @@
 import { colourJson, html, useMemo } from '../ui/index.js';
+import { SCALAR_FORMATS } from './formats.js';
 
 /** @typedef {import('./record.js').Payload} Payload */
 
@@ -42,10 +43,23 @@ export const line = (text, length = LINE_LENGTH) => [visible(startOf(text, lengt
 export const note = words => html`<i class="records-note">${words}</i>`;
 
 /** @param {Payload} payload */
-export const isJson = payload => !['empty', 'text', 'hex'].includes(payload.format);
+export const isJson = payload => !['empty', 'text', 'hex'].includes(payload.format) && !isScalar(payload);
+
+/** @param {Payload} payload */
+export const isScalar = payload => SCALAR_FORMATS.some(({ value }) => value === payload.format);
 
 /** @param {Payload} payload */
 export const isDecoded = payload => isJson(payload) && payload.format !== 'json';
+
+/**
+ * What the text of a payload leaves out.
+ * @param {Payload} payload
+ */
+export function detailOf({ window, suffix, suffixSize, number, size }) {
+    if (window) return `window ${window}`;
+    if (suffix) return `and ${suffixSize} unread ${suffixSize === 1 ? 'byte' : 'bytes'}: ${spaced(suffix.slice(0, 64))}`;
+    return number ? `${number} as Java's ${size === 8 ? 'long' : 'int'}` : '';
+}
 
 /** @param {string} digits */
 export const spaced = digits => digits.replace(/..(?!$)/g, '$& ');
@@ -64,7 +78,8 @@ export function preview(payload, absent, length = LINE_LENGTH) {
     const text = previewText(payload, length);
     // Only a plain line marks the white space at its ends.
     const content = isJson(payload) && text === text.trim() ? html`<${JsonLine} text=${text} length=${length} />` : line(text, length);
-    return [hasTag(payload) && html`<span class="tag" title=${payload.problem}>${payload.format}</span> `, content];
+    const tag = hasTag(payload) && html`<span class="tag" title=${payload.problem}>${tagOf(payload)}</span> `;
+    return [tag, content, payload.suffix && note(` ${detailOf(payload)}`)];
 }
 
 /**
@@ -76,18 +91,25 @@ export function previewWidth(payload, length) {
     if (!payload) return 0;
     const parts = startOf(previewText(payload, length), length + 1).split(IN_LINE);
     const text = parts.map((part, index) => index % 2 === 0 ? part : `${[...part].map(escape).join('')} `).join('');
-    return text.replace(/[^ -\u024f]/g, '..').length + (hasTag(payload) ? payload.format.length + TAG_PADDING : 0);
+    const suffixWidth = payload.suffix ? detailOf(payload).length + 1 : 0;
+    return text.replace(/[^ -\u024f]/g, '..').length + suffixWidth + (hasTag(payload) ? tagOf(payload).length + TAG_PADDING : 0);
 }
 
 /** @param {Payload} payload */
 const hasTag = payload => payload.format === 'hex' || isDecoded(payload);
+
+/** As hex, a small long is mostly zeros. @param {Payload} payload */
+const longOf = payload => payload.size === 8 ? payload.number : undefined;
+
+/** @param {Payload} payload */
+const tagOf = payload => longOf(payload) ? 'as long' : payload.message?.split('.').at(-1) ?? payload.format;
 
 /**
  * @param {Payload} payload
  * @param {number} length
  */
 function previewText(payload, length) {
-    if (payload.format === 'hex') return spaced(payload.text.slice(0, length));
+    if (payload.format === 'hex') return longOf(payload) ?? spaced(payload.text.slice(0, length));
     return isJson(payload) ? payload.text.replace(/\r?\n[ \t]*/g, ' ') : payload.text;
 }
 

@@ -1,4 +1,5 @@
 import { parseTime, path, route, setQuery, setting, withQuery } from '../ui/index.js';
+import { formatsOf } from './formats.js';
 
 /** @typedef {import('../ui/router.js').Query} Query */
 /** @typedef {ReturnType<typeof readView>} View */
@@ -26,7 +27,7 @@ export function readView(topic) {
     const columns = splitColumns(route.query.get('columns') ?? setting(`columns.${topic}`, ''));
 
     /** What every request of the list repeats. */
-    const scope = { q: value('q').trim(), partition: value('partition'), committed, latest, fields: columns.join(',') };
+    const scope = { q: value('q').trim(), partition: value('partition'), committed, latest, fields: columns.join(','), ...formatsOf(topic) };
     const cursor = after || (isOldest && !isPlaced ? since : '');
     return {
         topic, time, order, isOldest, isPast, since, columns, scope,

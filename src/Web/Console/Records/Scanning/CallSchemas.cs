@@ -30,6 +30,8 @@ internal sealed class CallSchemas(ConsoleCall call) : ISchemaLookup, IRegistryCo
         }
     }
 
+    public IReadOnlyList<string> SubjectsOf(SchemaId id, string subject) => Schemas.SubjectsOf(id, subject);
+
     public JsonDocument Send(string path, byte[]? body = null)
     {
         BrokerReply reply;

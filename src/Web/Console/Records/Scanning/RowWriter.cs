@@ -6,7 +6,9 @@ using System.Text.Unicode;
 using Compat.Log;
 using Compat.Operations.Filtering;
 using Compat.Operations.Records;
+using Compat.Operations.Values;
 using Compat.Schemas.Formats;
+using Compat.Schemas.Serdes;
 using Compat.Wire.Records;
 
 namespace Compat.Web.Console.Records.Scanning;
@@ -105,34 +107,70 @@ internal sealed class RowWriter(RecordText text, string fields, bool isDetail = 
 
         // The same bytes decide the format in a list and for one record.
         ReadOnlySpan<byte> start = Cut(bytes, DetailBytes);
-        string format = decoded?.Type switch
+        PayloadDecoder? decoder = decoded?.Decoder;
+        bool isDecoded = decoder is { Kind: not PayloadKind.Stored };
+        string format = decoder switch
         {
-            SchemaType.Avro => "avro",
-            SchemaType.Protobuf => "protobuf",
-            SchemaType.Json => "json-schema",
-            _ => bytes.IsEmpty ? "empty" : !RecordLineWriter.IsText(start) ? "hex" : IsJson(start, start.Length == bytes.Length) ? "json" : "text",
+            { Schema.Type: SchemaType.Avro } => "avro",
+            { Schema.Type: SchemaType.Protobuf } => "protobuf",
+            { Schema.Type: SchemaType.Json } => "json-schema",
+            { Kind: PayloadKind.Connect } => "connect",
+            { Kind: PayloadKind.Internal } => "internal",
+            _ when bytes.IsEmpty => "empty",
+            { Format: not PayloadFormat.Auto } when isDecoded => decoder.Format.Name(),
+            _ when !RecordLineWriter.IsText(start) => "hex",
+            _ => IsJson(start, start.Length == bytes.Length) ? "json" : "text",
         };
-        ReadOnlySpan<byte> shown = format == "hex" ? bytes[..Math.Min(bytes.Length, maxBytes / 2)] : Cut(bytes, maxBytes);
+        bool isBinary = format == "hex" && !isDecoded;
+        ReadOnlySpan<byte> shown = isBinary ? bytes[..Math.Min(bytes.Length, maxBytes / 2)] : Cut(bytes, maxBytes);
         json.WriteStartObject();
         json.WriteNumber("size"u8, size);
         json.WriteString("format"u8, format);
-        json.WriteString("text"u8, format == "hex" ? Convert.ToHexStringLower(shown) : Encoding.UTF8.GetString(shown));
+        json.WriteString("text"u8, isBinary ? Convert.ToHexStringLower(shown) : Encoding.UTF8.GetString(shown));
         if (shown.Length < bytes.Length)
         {
             json.WriteBoolean("cut"u8, true);
         }
 
-        if (decoded?.Id is { } id)
+        if (isDecoded)
+        {
+            WriteDetails(json, decoder!, maxBytes);
+        }
+        else if (PlainFormats.AsSmallInteger(bytes) is { } number)
+        {
+            json.WriteString("number"u8, FormattableString.Invariant($"{number}"));
+        }
+
+        if (decoder?.Id is { } id)
         {
             json.WriteString("schemaId"u8, id.ToString());
         }
 
-        if ((decoded?.Problem ?? (format == "hex" ? WhyHex(start) : null)) is { } problem)
+        if ((decoded?.Problem ?? (isBinary ? WhyHex(start) : null)) is { } problem)
         {
             json.WriteString("problem"u8, SchemaJson.Printable(problem, ListBytes));
         }
 
         json.WriteEndObject();
+    }
+
+    private static void WriteDetails(Utf8JsonWriter json, PayloadDecoder decoder, int maxBytes)
+    {
+        if (decoder.MessageName is { } message)
+        {
+            json.WriteString("message"u8, SchemaJson.Printable(message, maxBytes));
+        }
+
+        if (decoder.Window is { } window)
+        {
+            json.WriteString("window"u8, window);
+        }
+
+        if (decoder.Suffix.Span is { IsEmpty: false } suffix)
+        {
+            json.WriteString("suffix"u8, Convert.ToHexStringLower(suffix[..Math.Min(suffix.Length, maxBytes / 2)]));
+            json.WriteNumber("suffixSize"u8, suffix.Length);
+        }
     }
 
     /// <summary>Cuts between two characters.</summary>

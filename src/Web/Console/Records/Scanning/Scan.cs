@@ -43,7 +43,7 @@ internal sealed class Scan : IDisposable
     public Scan(ScanQuery query, ISchemaLookup schemas, SemaphoreSlim turns, TimeProvider time, CancellationToken cancellation)
     {
         (Query, Filter, Cancellation, _turns, _time, _startedAt) = (query, new RecordFilter(query.Filter), cancellation, turns, time, time.GetTimestamp());
-        _text = new RecordText(schemas, query.Topic);
+        _text = query.Decoding.CreateText(schemas, query.Topic);
         (_json, _rows, _lines) = (RowWriter.CreateJson(_row), new RowWriter(_text, query.Fields), query.CreateWriter());
     }
 
@@ -61,7 +61,8 @@ internal sealed class Scan : IDisposable
         text.Reset();
         lines.Write(output, record, partition, LogVisibility.NameOf(states), Decoded(text.Key, record), Decoded(text.Value, record));
 
-        DecodedPayload Decoded(PayloadText payload, in Record record) => lines is JsonLineWriter ? payload.Decoded(record) : default;
+        DecodedPayload Decoded(PayloadText payload, in Record record) =>
+            lines is CsvLineWriter { HasDecodedColumns: false } ? default : payload.Decoded(record);
     }
 
     public bool Matches(in Record record)

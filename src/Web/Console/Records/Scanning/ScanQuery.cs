@@ -24,6 +24,8 @@ internal sealed class ScanQuery
 
     public RowFormat Format { get; init; }
 
+    public Decoding Decoding { get; init; }
+
     public bool IsBackward { get; init; }
 
     public bool IsCommitted { get; init; }
@@ -39,8 +41,9 @@ internal sealed class ScanQuery
 
     public int MaxMs { get; set; }
 
-    public static ScanQuery Read(BinaryReader input) => new()
+    public static ScanQuery Read(BinaryReader input, Decoding decoding) => new()
     {
+        Decoding = decoding,
         Topic = input.ReadString(),
         Filter = input.ReadString(),
         Fields = input.ReadString(),
@@ -75,7 +78,12 @@ internal sealed class ScanQuery
     public RecordLineWriter? CreateWriter()
     {
         var times = new TimeText(0, TimeText.FindZone(Zone));
-        return Format switch { RowFormat.JsonLines => new JsonLineWriter(Topic, times), RowFormat.Csv => new CsvLineWriter(times), _ => null };
+        return Format switch
+        {
+            RowFormat.JsonLines => new JsonLineWriter(Topic, times),
+            RowFormat.Csv => new CsvLineWriter(times) { HasDecodedColumns = Decoding.InCsv },
+            _ => null,
+        };
     }
 
     /// <summary>Orders timestamps so that the greater rank comes first.</summary>

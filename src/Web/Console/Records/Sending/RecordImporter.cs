@@ -27,6 +27,11 @@ internal static class RecordImporter
             throw ConsoleException.BadRequest("""The body has no record. One looks like {"key":"42","value":"hello"}.""");
         }
 
+        if (!target.CreatesTopic && target.Partitions > 1)
+        {
+            target.TombstoneWarning = await Worker.Compute(() => import.PlaceTombstones(call.Client, call.Host.Time, call.Aborted));
+        }
+
         var reply = new SendReply(topic, plan.Count, plan.Skipped);
         if (!call.DryRun)
         {

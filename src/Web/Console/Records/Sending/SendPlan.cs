@@ -52,15 +52,23 @@ internal sealed class SendPlan
 
     public int Partitions { get; private set; }
 
+    /// <summary>Why a tombstone may miss its key.</summary>
+    public string? TombstoneWarning { get; set; }
+
     public string Sentence(ImportPlan plan)
     {
         string records = Wording.Count(plan.Count, "record");
         string sentence = CreatesTopic
             ? $"Create the topic {Topic} with {Wording.Count(Partitions, "partition")}, and send {records} to it."
             : $"Send {records} to {Topic}.";
-        if (plan.Count == 1 && _first!.Value.Bytes is null && _config.CleanupCompact)
+        if (TombstoneWarning is not null)
         {
-            sentence += " It has no value, so it deletes its key.";
+            sentence += $" {TombstoneWarning}";
+        }
+        else if (plan.Count == 1 && _first!.Value.Bytes is null && _config.CleanupCompact)
+        {
+            string where = _first.Partition is { } partition && Partitions > 1 ? $" in partition {partition}" : "";
+            sentence += $" It has no value, so it deletes its key{where}.";
         }
 
         if (plan.Skipped > 0)

@@ -1,18 +1,31 @@
 using Compat.Wire;
 using Compat.Wire.Messages;
 
-namespace Compat.Tools.Decoding;
+namespace Compat.Operations.Values;
 
 /// <summary>Reads the records of one internal topic. A key starts with its record type, and a value with its version.</summary>
-internal sealed class CoordinatorRecords(CoordinatorRecords.PartReader readKey, CoordinatorRecords.PartReader readValue)
+public sealed class CoordinatorRecords(CoordinatorRecords.PartReader readKey, CoordinatorRecords.PartReader readValue)
 {
-    internal delegate IStoredRecord? PartReader(short type, ref WireReader reader, short version);
+    /// <summary>Reads a key or value; null if its type is unknown.</summary>
+    public delegate IStoredRecord? PartReader(short type, ref WireReader reader, short version);
 
+    /// <summary>The records of <c>__consumer_offsets</c>.</summary>
     public static CoordinatorRecords Groups => new(GroupsRecordTypes.ReadKey, GroupsRecordTypes.ReadValue);
 
+    /// <summary>The records of <c>__transaction_state</c>.</summary>
     public static CoordinatorRecords Transactions => new(TransactionsRecordTypes.ReadKey, TransactionsRecordTypes.ReadValue);
 
+    /// <summary>The records of <c>__share_group_state</c>.</summary>
     public static CoordinatorRecords ShareState => new(ShareRecordTypes.ReadKey, ShareRecordTypes.ReadValue);
+
+    /// <summary>Null for any other topic.</summary>
+    internal static CoordinatorRecords? Of(string topic) => topic switch
+    {
+        "__consumer_offsets" => Groups,
+        "__transaction_state" => Transactions,
+        "__share_group_state" => ShareState,
+        _ => null,
+    };
 
     /// <summary>The type of a key, or the version of a value.</summary>
     public static short PrefixOf(byte[] part) => new WireReader(part).ReadInt16();

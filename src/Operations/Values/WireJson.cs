@@ -1,19 +1,28 @@
+using System.Buffers;
 using System.Collections;
 using System.Globalization;
+using System.Text;
+using System.Text.Encodings.Web;
 using System.Text.Json;
 using Compat.Schemas.Values;
-using Compat.Tools.Framework;
 using Compat.Wire;
 
-namespace Compat.Tools.Decoding;
+namespace Compat.Operations.Values;
 
 /// <summary>Prints any stored Wire record as JSON, in the form of Kafka's JSON converters.</summary>
-internal static class WireJson
+public static class WireJson
 {
     /// <summary>The fields of a record as one JSON object, for example <c>WireJson.Of(key.ListFields(0))</c>.</summary>
     /// <param name="fields">The fields.</param>
     /// <param name="replace">Receives the name and value of each field at any depth, and returns the value to print.</param>
-    public static string Of(FieldList fields, Func<string, object?, object?>? replace = null) => Table.JsonOf(json => Write(json, fields, replace));
+    public static string Of(FieldList fields, Func<string, object?, object?>? replace = null)
+    {
+        var buffer = new ArrayBufferWriter<byte>();
+        using var json = new Utf8JsonWriter(buffer, new JsonWriterOptions { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping });
+        Write(json, fields, replace);
+        json.Flush();
+        return Encoding.UTF8.GetString(buffer.WrittenSpan);
+    }
 
     private static void Write(Utf8JsonWriter json, object? value, Func<string, object?, object?>? replace)
     {

@@ -1,0 +1,178 @@
+using System.IO.Hashing;
+using Compat.Client.Admin;
+using Compat.Client.Cluster;
+using Compat.Client.Producing;
+using Compat.Client.Reading;
+using Compat.Wire;
+using Compat.Wire.Records;
+
+namespace Compat.Operations.Sending;
+
+/// <summary>
+/// Finds the partitions that hold keys, by reading the topic. Clients have different partitioners, and adding partitions moves keys, so a
+/// tombstone that follows Java's partitioner may delete nothing.
+/// </summary>
+public sealed class KeyPartitions
+{
+    /// <summary>The keys that it remembers, which take about 70 MB.</summary>
+    public const int MaxKeys = 500_000;
+
+    private const int MaxSeconds = 5;
+    private const long MaxBytes = 256 << 20;
+    private const int FetchWaitMs = 20;
+
+    private readonly Dictionary<UInt128, Place> _places = [];
+    private byte[]? _firstWanted;
+    private string? _problem;
+
+    /// <summary>Limits the search to this key and the others that are named so. By default it remembers every key.</summary>
+    public void Want(ReadOnlySpan<byte> key)
+    {
+        _firstWanted ??= key.ToArray();
+        Add(XxHash128.HashToUInt128(key));
+    }
+
+    /// <summary>Reads the topic within the limits. A failure is no error, and <see cref="Warning"/> reports it.</summary>
+    public async Task SearchAsync(KafkaClient client, string topic, TimeProvider time, CancellationToken cancellation)
+    {
+        using var deadline = new CancellationTokenSource(TimeSpan.FromSeconds(MaxSeconds), time);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, deadline.Token);
+        try
+        {
+            client.Metadata.Invalidate(topic);
+            if (await client.FindTopicAsync(topic, stop.Token) is not { Partitions.Count: > 1 } found)
+            {
+                return;
+            }
+
+            ILookup<bool, TopicPartition> byChance = found.TopicPartitions().ToLookup(each => IsLikely(each, found.Partitions.Count));
+            await ScanAsync(client, [.. byChance[true]], stop.Token);
+            await ScanAsync(client, [.. byChance[false]], stop.Token);
+        }
+        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+        {
+            _problem = $"it ended after {MaxSeconds} s";
+        }
+        catch (Exception e) when (e is KafkaException or WireFormatException)
+        {
+            _problem = e.Message.TrimEnd('.');
+        }
+    }
+
+    /// <summary>A partition that has a value for the key, or else one that has its tombstone; null if none was found.</summary>
+    public int? PartitionOf(ReadOnlySpan<byte> key) => _places.GetValueOrDefault(XxHash128.HashToUInt128(key)) switch
+    {
+        { WithValue: [_, ..] partitions } => partitions.Min(),
+        var place => place?.Last,
+    };
+
+    /// <summary>Why one tombstone may not delete a key; null if it does.</summary>
+    public string? Warning(ReadOnlySpan<byte> key)
+    {
+        if (_places.GetValueOrDefault(XxHash128.HashToUInt128(key)) is { WithValue: [_, _, ..] partitions })
+        {
+            return $"A key has values in {partitions.Count} partitions, and its tombstone goes only to partition {partitions.Min()}. "
+                + "Send it again for each of the others.";
+        }
+
+        return _problem is null || PartitionOf(key) is not null
+            ? null
+            : $"The search for a key's partition is incomplete ({_problem}). Its tombstone goes where Java's producer puts the key. "
+                + "If another client wrote the key, name the partition.";
+    }
+
+    /// <summary>The default partitions of Java and librdkafka are read first, so that the limits seldom hide a key.</summary>
+    private bool IsLikely(TopicPartition candidate, int count) =>
+        _firstWanted is { } key
+        && (candidate.Partition == Partitioner.PartitionOf(key, count) || candidate.Partition == Crc32.HashToUInt32(key) % count);
+
+    private async Task ScanAsync(KafkaClient client, List<TopicPartition> partitions, CancellationToken cancellation)
+    {
+        if (partitions.Count == 0)
+        {
+            return;
+        }
+
+        var starts = await client.RequireOffsetsAsync(partitions, OffsetRequests.Earliest, cancellation: cancellation);
+        var ends = await client.RequireOffsetsAsync(partitions, OffsetRequests.Latest, cancellation: cancellation);
+        var options = new ReaderOptions { ReadCommitted = true, MaxWaitMs = FetchWaitMs, ResetTo = OffsetRequests.Earliest };
+        await using var reader = new PartitionReader(client, options);
+        partitions.ForEach(partition => reader.Assign(partition, starts[partition]));
+        long bytes = 0;
+        while (ends.Count > 0 && bytes < MaxBytes)
+        {
+            FetchedRecords records = await reader.ReadAsync(cancellation);
+            bytes += Note(records);
+            bool isAtEnd = records.NextOffset >= ends[records.Partition];
+            bool isBlocked = !isAtEnd && records.NextOffset >= records.LastStableOffset;
+            if (isBlocked)
+            {
+                _problem = $"partition {records.Partition.Partition} has records that cannot be read yet";
+            }
+
+            if (isAtEnd || isBlocked)
+            {
+                ends.Remove(records.Partition);
+                reader.Unassign(records.Partition);
+            }
+        }
+
+        if (ends.Count > 0)
+        {
+            _problem = $"it ended after {MaxBytes >> 20} MB";
+        }
+    }
+
+    /// <summary>Returns the size of the records.</summary>
+    private long Note(FetchedRecords records)
+    {
+        long bytes = 0;
+        foreach (Record record in records)
+        {
+            bytes += record.SizeInBytes;
+            if (!record.IsKeyNull)
+            {
+                UInt128 hash = XxHash128.HashToUInt128(record.Key);
+                Place? place = _firstWanted is null ? Add(hash) : _places.GetValueOrDefault(hash);
+                place?.Note(records.Partition.Partition, hasValue: !record.IsValueNull);
+            }
+        }
+
+        return bytes;
+    }
+
+    private Place? Add(UInt128 hash)
+    {
+        if (_places.TryGetValue(hash, out Place? place))
+        {
+            return place;
+        }
+
+        if (_places.Count >= MaxKeys)
+        {
+            _problem ??= $"it holds at most {MaxKeys} keys";
+            return null;
+        }
+
+        place = new Place();
+        _places[hash] = place;
+        return place;
+    }
+
+    private sealed class Place
+    {
+        public List<int> WithValue { get; } = [];
+
+        public int? Last { get; private set; }
+
+        public void Note(int partition, bool hasValue)
+        {
+            Last = partition;
+            WithValue.Remove(partition);
+            if (hasValue)
+            {
+                WithValue.Add(partition);
+            }
+        }
+    }
+}

@@ -1,0 +1,24 @@
+using Compat.Operations.Filtering;
+using Compat.Schemas.Serdes;
+using Compat.Web.Console.Api;
+
+namespace Compat.Web.Console.Records.Scanning;
+
+/// <summary>How a request wants keys and values decoded. Leaders get it as query parameters, which an older release ignores.</summary>
+/// <param name="Key">The format of keys.</param>
+/// <param name="Value">The format of values.</param>
+/// <param name="InCsv">Whether CSV has columns for the results.</param>
+internal readonly record struct Decoding(PayloadFormat Key, PayloadFormat Value, bool InCsv)
+{
+    public string Query => $"keyFormat={Key.Name()}&valueFormat={Value.Name()}&decoded={(InCsv ? "true" : "false")}";
+
+    public static Decoding Of(ConsoleCall call) => new(FormatOf(call, "keyFormat"), FormatOf(call, "valueFormat"), call.Flag("decoded"));
+
+    public RecordText CreateText(ISchemaLookup schemas, string topic) => new(schemas, topic, Key, Value);
+
+    private static PayloadFormat FormatOf(ConsoleCall call, string parameter)
+    {
+        string name = call.Query(parameter) ?? PayloadFormat.Auto.Name();
+        return PayloadFormats.Parse(name) ?? throw ConsoleException.BadRequest(PayloadFormats.Unknown(parameter, name));
+    }
+}

@@ -1,0 +1,202 @@
+using System.Net.Http.Json;
+using System.Text;
+using System.Text.Json.Nodes;
+using Compat.Tools.Tests;
+
+namespace Compat.Operations.Tests.EntryPoints;
+
+/// <summary>Keys and values are shown, found and sent again alike in the console and the short commands.</summary>
+public sealed class ValueTests(SharedKafka shared) : IDisposable
+{
+    private const string Order = """
+        {"type":"record","name":"Order","fields":[
+          {"name":"price","type":{"type":"bytes","logicalType":"decimal","precision":10,"scale":2}},
+          {"name":"at","type":["null",{"type":"long","logicalType":"timestamp-millis"}]}]}
+        """;
+
+    private const string Events = """syntax = "proto3"; message Placed { string id = 1; } message Cancelled { string id = 1; }""";
+    private const string Bill = """
+        syntax = "proto3"; import "confluent/type/decimal.proto"; message Bill { confluent.type.Decimal sum = 1; }
+        """;
+
+    private const string Start = "0000018BCFE56800";
+    private const string StartText = "2023-11-14T22:13:20.000Z";
+
+    private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
+
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
+
+    private string Registry => $"--registry={shared.Kafka.SchemaRegistryUrl}";
+
+    public void Dispose() => _http.Dispose();
+
+    [Theory]
+    [InlineData(Order, "0407CF0202", "auto", """{"price":19.99,"at":"1970-01-01T00:00:00.001Z"}""", "")]
+    [InlineData(Order, "023500", "auto", """{"price":0.53,"at":null}""", "")]
+    [InlineData(Order, "0600000100", "schema", """{"price":0.01,"at":null}""", "")]
+    [InlineData(Order, "023500", "avro-json", """{"price":"5","at":null}""", "")]
+    [InlineData("\"long\"", "0E" + Start, "auto", "7", " @ " + StartText)]
+    [InlineData("\"long\"", "0EFF", "auto", "7", " + 0xff")]
+    [InlineData("\"string\"", "027B", "auto", "\"{\"", "")]
+    [InlineData("""["null","int"]""", "00", "auto", "null", "")]
+    [InlineData(Events, "02020A01611001" + Start, "auto", """{"id":"a","@unknown":"EAE="}""", " @ " + StartText)]
+    [InlineData(Bill, "000A080A0207CF10041802", "schema", """{"sum":19.99}""", "")]
+    [InlineData(null, "61" + Start + Start, "auto", "a", $" @ {StartText}/{StartText}")]
+    [InlineData(null, "000000000000002A" + Start + "00000003", "long", "42", $" @ {StartText} #3")]
+    [InlineData(null, "FFFFFFFE", "int", "-2", "")]
+    [InlineData(null, "3FF8000000000000", "double", "1.5", "")]
+    [InlineData(null, "FFC00001", "float", "NaN", "")]
+    [InlineData(null, "61", "hex", "61", "")]
+    public async Task A_key_is_shown_whole_and_sent_again_with_its_bytes(string? schema, string hex, string format, string text, string end)
+    {
+        string topic = await shared.CreateTopicAsync();
+        string key = schema is null ? hex : $"00{await RegisterAsync($"{topic}-key", schema):X8}{hex}";
+        await shared.Kafka.Topic(topic).ProduceBytesAsync(Convert.FromHexString(key), null);
+
+        Assert.Equal(text, (string?)(await RowsAsync(topic, $"keyFormat={format}"))[0]!["key"]!["text"]);
+        Assert.Equal(text + end, (await shared.RunAsync("read", topic, Registry, "--key-format", format)).Succeeded().Split('\t')[2]);
+
+        await PostAsync(topic, "", (await shared.RunAsync("read", topic, Registry, "--key-format", format, "--output=json")).Succeeded());
+        await PostAsync(topic, "", await GetAsync(topic, $"format=ndjson&keyFormat={format}"));
+        await PostAsync(topic, "?format=csv", await GetAsync(topic, $"format=csv&decoded=true&keyFormat={format}"));
+        var stored = await shared.Kafka.Topic(topic).ReadAsync();
+        Assert.Equal(Enumerable.Repeat(key, 8), stored.Select(record => HexOf(record.KeyBytes)));
+    }
+
+    [Theory]
+    [InlineData("price=19.990", 1)]
+    [InlineData("price>20", 0)]
+    [InlineData("at=2023-11-14T23:13:20+01:00", 1)]
+    [InlineData("at>2023-11-14T22:13:20", 0)]
+    [InlineData("at=1700000000000", 1)]
+    [InlineData("at!=1700000000000", 0)]
+    [InlineData("at.long>5", 1)]
+    [InlineData("key=42", 1)]
+    [InlineData("key=43", 0)]
+    public async Task A_filter_compares_logical_and_stored_values(string filter, int count)
+    {
+        string topic = await shared.CreateTopicAsync();
+        await RegisterAsync($"{topic}-value", Order);
+        string value = $$"""{"price":19.99,"at":"{{StartText}}"}""";
+        (await shared.RunAsync("send", topic, Registry, "--key=42", "--key-format=long", value)).Succeeded();
+
+        Assert.Equal(count, (await RowsAsync(topic, $"q={Uri.EscapeDataString(filter)}")).Count);
+    }
+
+    [Fact]
+    public async Task JSON_output_keeps_the_underlying_value_and_an_edit_overrides_the_stored_bytes()
+    {
+        string topic = await CreateWithValueAsync(Order, "023500");
+        string line = (await shared.RunAsync("read", topic, Registry, "--output=json")).Succeeded();
+
+        Assert.Contains("\"value\":{\"price\":\"5\"", line);
+        Assert.Contains("\"valueLogical\":{\"price\":0.53", line);
+        Assert.Contains("\"valueDecoded\":{\"price\":\"5\"", await GetAsync(topic, "format=ndjson"));
+        Assert.Contains("\"\"price\"\":0.53", await GetAsync(topic, "format=csv&decoded=true"));
+
+        await PostAsync(topic, "", line.Replace("\"5\"", "19.99", StringComparison.Ordinal));
+        Assert.EndsWith("0407CF00", await LastValueAsync(topic));
+    }
+
+    [Fact]
+    public async Task An_edited_Protobuf_record_keeps_its_message_and_undeclared_fields()
+    {
+        string topic = await CreateWithValueAsync(Events, "02020A01611001");
+
+        await PostAsync(topic, "/0/0/resend", $$"""{"value":{"id":"b","@unknown":"EAE="},"valueSubject":"{{topic}}-value"}""");
+
+        Assert.EndsWith("02020A01621001", await LastValueAsync(topic));
+        Assert.Equal("Cancelled", (string?)(await RowsAsync(topic, "q=cancelled"))[0]!["value"]!["message"]);
+    }
+
+    [Theory]
+    [InlineData("312D00")]
+    [InlineData("808001")]
+    public async Task A_long_that_begins_like_the_schema_id_of_another_topic_is_decoded_only_on_request(string end)
+    {
+        string topic = await shared.CreateTopicAsync();
+        int id = await RegisterAsync("ages-value", """{"type":"record","name":"Age","fields":[{"name":"age","type":"int"}]}""");
+        await shared.Kafka.Topic(topic).ProduceBytesAsync(Convert.FromHexString($"00{id:X8}{end}"), null);
+
+        Assert.Equal("hex", (string?)(await RowsAsync(topic, ""))[0]!["key"]!["format"]);
+        Assert.Equal("avro", (string?)(await RowsAsync(topic, "keyFormat=schema"))[0]!["key"]!["format"]);
+    }
+
+    [Fact]
+    public async Task A_quoted_null_is_a_string_and_a_number_is_not()
+    {
+        string topic = await CreateWithValueAsync("""["null","string"]""", "00");
+
+        await PostAsync(topic, "", $$"""{"value":"null","valueSubject":"{{topic}}-value"}""");
+        await PostAsync(topic, "", $$"""{"value":5,"valueSubject":"{{topic}}-value"}""", status: 400);
+
+        Assert.EndsWith("02086E756C6C", await LastValueAsync(topic));
+    }
+
+    [Fact]
+    public async Task A_Connect_envelope_is_found_by_its_logical_values_and_sent_again_with_its_bytes()
+    {
+        string envelope = JsonNode.Parse("""
+            {"schema":{"type":"struct","fields":[
+              {"field":"price","type":"bytes","name":"org.apache.kafka.connect.data.Decimal","parameters":{"scale":"2"}},
+              {"field":"days","type":"array","items":{"type":"int32","name":"io.debezium.time.Date"}}]},
+             "payload":{"price":"B88=","days":[1,null]}}
+            """)!.ToJsonString();
+        string topic = await shared.CreateTopicAsync();
+        await shared.Kafka.Topic(topic).ProduceAsync(null, envelope);
+
+        string shown = (string)(await RowsAsync(topic, "q=payload.price%3E10"))[0]!["value"]!["text"]!;
+        (await shared.RunAsync("send", topic, "--value-format=connect", shown)).Succeeded();
+
+        Assert.StartsWith("""{"payload":{"price":19.99,"days":["1970-01-02",null]}""", shown);
+        Assert.Equal(envelope + envelope, (await shared.RunAsync("read", topic, "--format=%s")).Succeeded());
+    }
+
+    [Fact]
+    public async Task Tombstones_go_to_each_partition_that_has_their_key_in_turn()
+    {
+        string topic = await shared.CreateTopicAsync(partitions: 6);
+        await PostAsync(topic, "", """{"key":"k","value":"v","partition":1} {"key":"k","value":"v","partition":4}""");
+
+        Assert.Contains("values in 2 partitions", await PostAsync(topic, "", """{"key":"k","value":null}"""));
+        (await shared.RunAsync("send", topic, "--tombstone", "k")).Succeeded();
+
+        Assert.Empty(await RowsAsync(topic, "latest=true"));
+    }
+
+    private static string HexOf(ReadOnlyMemory<byte>? bytes) => Convert.ToHexString(bytes.GetValueOrDefault().Span);
+
+    private async Task<string> LastValueAsync(string topic) => HexOf((await shared.Kafka.Topic(topic).ReadAsync())[^1].ValueBytes);
+
+    private async Task<string> CreateWithValueAsync(string schema, string hex)
+    {
+        string topic = await shared.CreateTopicAsync();
+        int id = await RegisterAsync($"{topic}-value", schema);
+        await shared.Kafka.Topic(topic).ProduceBytesAsync(null, Convert.FromHexString($"00{id:X8}{hex}"));
+        return topic;
+    }
+
+    private async Task<int> RegisterAsync(string subject, string schema)
+    {
+        string schemaType = schema.StartsWith("syntax", StringComparison.Ordinal) ? "PROTOBUF" : "AVRO";
+        string url = $"{shared.Kafka.SchemaRegistryUrl}/subjects/{subject}/versions";
+        using HttpResponseMessage response = await _http.PostAsJsonAsync(url, new { schema, schemaType }, Cancellation);
+        return (int)JsonNode.Parse(await response.Content.ReadAsStringAsync(Cancellation))!["id"]!;
+    }
+
+    private string UrlOf(string topic) => $"{shared.Kafka.ConsoleUrl.TrimEnd('/')}/api/v1/topics/{topic}/records";
+
+    private Task<string> GetAsync(string topic, string query) => _http.GetStringAsync($"{UrlOf(topic)}?{query}", Cancellation);
+
+    private async Task<JsonArray> RowsAsync(string topic, string query) =>
+        JsonNode.Parse(await GetAsync(topic, query))!["records"]!.AsArray();
+
+    private async Task<string> PostAsync(string topic, string rest, string body, int status = 200)
+    {
+        using var content = new StringContent(body, Encoding.UTF8, "application/json");
+        using HttpResponseMessage response = await _http.PostAsync(UrlOf(topic) + rest, content, Cancellation);
+        string reply = await response.Content.ReadAsStringAsync(Cancellation);
+        Assert.True((int)response.StatusCode == status, $"{body} gives {reply}");
+        return reply;
+    }
+}
