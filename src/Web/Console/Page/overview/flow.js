@@ -85,6 +85,7 @@ export function Flow({ problems }) {
             <${Pending} poll=${poll} what="the flow" />
             ${flow?.topicCount === 0 && html`<${Empty} title="No producer, topic or group matches" />`}
             ${flow && flow.topicCount > 0 && html`<${Diagram} key=${flow.topics.length} flow=${flow} problems=${problems} />`}
+            ${(isCut || q !== '') && html`<small>Rates and lag count only the listed topics. Rows that are left out have no lines.</small>`}
             ${flow && flow.missing.length > 0 && html`<small>${flow.missing.join(' ')}</small>`}
         <//>`;
 }
