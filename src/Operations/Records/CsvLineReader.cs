@@ -1,18 +1,20 @@
 using System.Text;
 using System.Text.Json;
 using Compat.Client.Producing;
+using Compat.Schemas.Registry;
 using Compat.Text.Times;
 
 namespace Compat.Operations.Records;
 
 /// <summary>
 /// Reads records from CSV (RFC 4180) whose first row names the columns, as <see cref="CsvLineWriter"/> writes it. That row also decides
-/// whether commas, semicolons or tabs separate the cells. Without an encoding column, an empty cell is null and <c>""</c> is empty.
+/// whether commas, semicolons, tabs or bars separate the cells. Without an encoding column, an empty cell is null and <c>""</c> is empty.
+/// With other columns, each row is an event: a JSON object of strings.
 /// </summary>
 /// <inheritdoc cref="RecordLineReader"/>
 public sealed class CsvLineReader(Stream input, TimeText times) : RecordLineReader(input, times)
 {
-    private const int MaxColumns = 20;
+    private const int MaxColumns = 2000;
     private const string QuoteAdvice = "Put quotes around a cell that contains the separator.";
 
     private static readonly string[] KnownColumns =
@@ -24,6 +26,16 @@ public sealed class CsvLineReader(Stream input, TimeText times) : RecordLineRead
     private readonly List<byte[]?> _cells = [];
     private readonly List<string> _columns = [];
     private byte _separator;
+    private ItemKind _items;
+
+    // Whether the names of events have a blank after each separator, so that the cells have one too.
+    private bool _isPadded;
+
+    // The cells of the first data row. Some programs end only the data rows, or only the first row, with a separator.
+    private int _width;
+
+    // Whether the current row has a sign outside quotes that could be the real separator.
+    private bool _hasOtherSeparator;
 
     /// <inheritdoc/>
     public override RecordLine? Read()
@@ -54,8 +66,20 @@ public sealed class CsvLineReader(Stream input, TimeText times) : RecordLineRead
     {
         ReadOnlySpan<byte> text = Rest;
         _cells.Clear();
+        _hasOtherSeparator = false;
+        if (_columns.Count == 0 && EndsWithReturnAlone(text.TrimStart((byte)'\r')))
+        {
+            LineEnd = (byte)'\r';
+        }
+
+        ReadOnlySpan<byte> anyEnd = [(byte)',', (byte)';', (byte)'\t', (byte)'|', LineEnd];
         for (int at = 0; _cells.Count < MaxColumns; at++)
         {
+            if (_isPadded)
+            {
+                at = text.Length - text[at..].TrimStart((byte)' ').Length;
+            }
+
             int start = at;
             bool isQuoted = text[at..] is [(byte)'"', ..];
             while (text[at..] is [(byte)'"', ..])
@@ -75,14 +99,14 @@ public sealed class CsvLineReader(Stream input, TimeText times) : RecordLineRead
                 at += close + 2;
             }
 
-            int found = _separator == 0 ? text[at..].IndexOfAny(",;\t\n"u8) : text[at..].IndexOfAny(_separator, (byte)'\n');
+            int found = _separator == 0 ? text[at..].IndexOfAny(anyEnd) : text[at..].IndexOfAny(_separator, LineEnd);
             if (found < 0 && !IsAtEnd)
             {
                 return -1;
             }
 
             int end = found < 0 ? text.Length : at + found;
-            bool isLast = found < 0 || text[end] == '\n';
+            bool isLast = found < 0 || text[end] == LineEnd;
             ReadOnlySpan<byte> plain = isLast ? text[at..end].TrimEnd((byte)'\r') : text[at..end];
             if (isQuoted && !plain.IsEmpty)
             {
@@ -95,6 +119,7 @@ public sealed class CsvLineReader(Stream input, TimeText times) : RecordLineRead
             }
             else
             {
+                _hasOtherSeparator |= plain.IndexOfAny(_columns.Count == 0 ? ";\t"u8 : ",;\t|"u8) >= 0;
                 bool isBlankRow = isLast && _cells.Count == 0 && plain.Trim((byte)' ').IsEmpty;
                 _cells.Add(plain.IsEmpty || isBlankRow ? null : plain.ToArray());
             }
@@ -110,6 +135,10 @@ public sealed class CsvLineReader(Stream input, TimeText times) : RecordLineRead
 
         throw Error($"The row has more than {MaxColumns} cells. {QuoteAdvice}");
     }
+
+    /// <summary>Whether the first line ends as in Excel's format for the Macintosh.</summary>
+    private static bool EndsWithReturnAlone(ReadOnlySpan<byte> text) =>
+        text.IndexOfAny((byte)'\r', (byte)'\n') is >= 0 and var end && text[end..].TrimStart((byte)'\r') is [not (byte)'\n', ..];
 
     private static byte[] Unquote(ReadOnlySpan<byte> text)
     {
@@ -136,37 +165,123 @@ public sealed class CsvLineReader(Stream input, TimeText times) : RecordLineRead
             return null;
         }
 
-        return ReadRecord();
+        CheckWidth();
+        return _items == ItemKind.Events ? ReadEvent() : ReadRecord();
     }
 
     private void ReadColumns()
     {
-        foreach (byte[]? cell in _cells)
+        List<string> names = _cells.ConvertAll(cell => Encoding.UTF8.GetString(cell ?? []).Trim());
+
+        // Excel's line "sep=;" has set the separator.
+        if (names is ["sep=", ""])
         {
-            string name = Encoding.UTF8.GetString(cell ?? []).Trim().ToLowerInvariant();
-            if (!KnownColumns.Contains(name) || _columns.Contains(name))
+            return;
+        }
+
+        List<string> lowered = names.ConvertAll(name => name.ToLowerInvariant());
+        _items = StatedItems ?? ItemNames.KindOf(lowered, IsRecordColumn);
+        _columns.AddRange(_items == ItemKind.Events ? names : lowered);
+        _isPadded = _items == ItemKind.Events && _cells.Count > 1 && _cells.Skip(1).All(cell => cell is [(byte)' ', ..]);
+        HashSet<string> seen = [];
+        foreach (string name in _columns.Where(name => name != ""))
+        {
+            if (_items == ItemKind.Events)
             {
-                throw Error($"The column {Quote(name)} is unknown or repeated. "
-                    + "The first row names the columns, such as: key,value,headers,partition,timestamp");
+                CheckEventColumn(name);
+            }
+            else if (!IsRecordColumn(name))
+            {
+                throw Error($"The column {Quote(name)} is unknown. "
+                    + $"Records have key, value, headers, partition and timestamp.{EventsAdvice}");
             }
 
-            _columns.Add(name);
+            if (!seen.Add(name))
+            {
+                throw Error($"The column {Quote(name)} is repeated. The first row must give each column its own name.");
+            }
         }
 
         // With one column, commas belong to the cell.
         if (_separator == 0)
         {
-            _separator = (byte)'\n';
+            _separator = LineEnd;
         }
+    }
+
+    private static bool IsRecordColumn(string name) => name == "" || KnownColumns.Contains(name);
+
+    private void CheckEventColumn(string name)
+    {
+        if (_hasOtherSeparator)
+        {
+            throw Error("The first row has several kinds of separator. Put quotes around a name that contains one.");
+        }
+
+        bool isNumberOrTime = name.TrimStart('-') is [>= '0' and <= '9', ..] && name.Where(char.IsLetter).All(sign => sign is 'T' or 'Z');
+        if ((isNumberOrTime || name[0] == '{') && Options.Items is null)
+        {
+            throw Error($"The first row must name the columns, but {Quote(name)} looks like data. Add a row of names. "
+                + $"If it is a name, use {Options.Spell(RecordFileOptions.ItemsName, "events")}.");
+        }
+    }
+
+    private void CheckWidth()
+    {
+        if (_width == 0)
+        {
+            bool hasAllNamed = _cells.Count > _columns.FindLastIndex(name => name != "");
+            _width = hasAllNamed && _cells.Skip(_columns.Count).All(cell => cell is null) ? _cells.Count : _columns.Count;
+        }
+
+        if (_cells.Count != _width)
+        {
+            throw Error($"The row has {_cells.Count} cells, but the rows above have {_width}. {QuoteAdvice}");
+        }
+
+        for (int i = 0; i < _cells.Count; i++)
+        {
+            if (_cells[i] is [_, ..] && (i >= _columns.Count || _columns[i] == ""))
+            {
+                throw Error($"Column {i + 1} has text but no name. The first row must name each column, without a title above it.");
+            }
+        }
+    }
+
+    private RecordLine ReadEvent()
+    {
+        if (_columns.Count == 1 && _hasOtherSeparator)
+        {
+            throw Error($"The row has a separator, but the first row names one column. Remove a title above the names. {QuoteAdvice}");
+        }
+
+        JsonBuffer json = new JsonBuffer().Open('{');
+        bool repeatsNames = _columns.Count > 1;
+        foreach ((string name, byte[]? cell) in _columns.Zip(_cells).Where(pair => pair.First != ""))
+        {
+            repeatsNames = repeatsNames && Encoding.UTF8.GetString(cell ?? []).Trim(' ', '\uFEFF') == name;
+            if (cell is null)
+            {
+                json.Name(name).Raw("null"u8);
+            }
+            else
+            {
+                json.Name(name).Value(cell);
+            }
+        }
+
+        if (repeatsNames)
+        {
+            throw Error("The row repeats the names of the columns. Remove it.");
+        }
+
+        var record = RecordLine.OfEvent(Line, json.Close('}').Written);
+        record.Value.IsRow = true;
+        return record;
     }
 
     private RecordLine ReadRecord()
     {
-        if (_cells.Count != _columns.Count)
-        {
-            throw Error($"The row has {_cells.Count} cells, but the first row names {_columns.Count} columns. {QuoteAdvice}");
-        }
-
         var record = new RecordLine
         {
             Line = Line,
@@ -206,6 +321,10 @@ public sealed class CsvLineReader(Stream input, TimeText times) : RecordLineRead
 
     private byte[]? Cell(string column) => _columns.IndexOf(column) is >= 0 and var index ? _cells[index] : null;
 
-    private string? Text(string column) =>
-        Cell(column) is [_, ..] cell ? Encoding.UTF8.GetString(cell.AsSpan(CsvLineWriter.GuardOf(cell))) : null;
+    private string? Text(string column)
+    {
+        byte[]? cell = Cell(column);
+        ReadOnlySpan<byte> text = cell.AsSpan(CsvLineWriter.GuardOf(cell)).Trim((byte)' ');
+        return text.IsEmpty ? null : Encoding.UTF8.GetString(text);
+    }
 }

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using Compat.Client.Producing;
+using Compat.Schemas.Registry;
 using Compat.Schemas.Serdes;
 using Compat.Text.Times;
 using Compat.Wire.Records;
@@ -22,6 +23,20 @@ internal ref struct JsonLineParser(RecordLineReader source, ReadOnlySpan<byte> t
 
     /// <summary>The length of the text that has been read.</summary>
     public readonly int Consumed => (int)_json.BytesConsumed;
+
+    /// <summary>Whether <see cref="ReadRecord"/> takes a member. Every member may be null.</summary>
+    public static bool IsMember(RecordLineReader source, string name)
+    {
+        try
+        {
+            new JsonLineParser(source, new JsonBuffer().Open('{').Name(name).Raw("null"u8).Close('}').Written.Span).ReadRecord();
+            return true;
+        }
+        catch (LineException)
+        {
+            return false;
+        }
+    }
 
     public RecordLine ReadRecord()
     {
@@ -85,7 +100,8 @@ internal ref struct JsonLineParser(RecordLineReader source, ReadOnlySpan<byte> t
                 default:
                     // Ignoring a misspelled "value" would send a tombstone.
                     throw source.Error($"The member {RecordLineReader.Quote(name)} is unknown. "
-                        + "A record has key, value, headers, partition and timestamp; the payload belongs in value.");
+                        + "A record has key, value, headers, partition and timestamp; the payload belongs in value."
+                        + source.EventsAdvice);
             }
         }
 

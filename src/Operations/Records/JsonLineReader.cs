@@ -5,7 +5,7 @@ using Compat.Text.Times;
 namespace Compat.Operations.Records;
 
 /// <summary>
-/// Reads records as JSON objects, one after the other or in an array. An object may take several lines. It reads the output of
+/// Reads JSON objects, one after the other or in an array. An object may take several lines. They are plain events, or records as from
 /// <see cref="JsonLineWriter"/>, <c>compat read --output json</c>, <c>kcat -J</c> and <c>rpk topic consume</c>.
 /// </summary>
 /// <inheritdoc cref="RecordLineReader"/>
@@ -15,6 +15,7 @@ public sealed class JsonLineReader(Stream input, TimeText times) : RecordLineRea
 
     private const int ShortLineBytes = 16 << 10;
 
+    private ItemKind? _items;
     private bool _isInArray;
     private bool _hasOtherLayout;
 
@@ -25,7 +26,7 @@ public sealed class JsonLineReader(Stream input, TimeText times) : RecordLineRea
         {
             while (SkipToRecord())
             {
-                if (ReadShortLine() is { } usual)
+                if (_items == ItemKind.Records && ReadShortLine() is { } usual)
                 {
                     return usual;
                 }
@@ -34,8 +35,9 @@ public sealed class JsonLineReader(Stream input, TimeText times) : RecordLineRea
                 if (reader.Read() && reader.TrySkip())
                 {
                     ReadOnlySpan<byte> text = Rest[..(int)reader.BytesConsumed];
-                    DemandUtf8(text, "Give such bytes as value_base64 or key_base64.");
-                    RecordLine record = new JsonLineParser(this, text).ReadRecord();
+                    DemandUtf8(text, "Save the file as UTF-8, or give such bytes as value_base64 or key_base64.");
+                    _items ??= StatedItems ?? ItemNames.KindOf(EventJson.NamesOf(text.ToArray()), IsMember);
+                    RecordLine record = _items == ItemKind.Events ? ReadEvent(text) : new JsonLineParser(this, text).ReadRecord();
                     Consume(text.Length);
                     return record;
                 }
@@ -55,6 +57,20 @@ public sealed class JsonLineReader(Stream input, TimeText times) : RecordLineRea
         }
 
         return null;
+    }
+
+    private bool IsMember(string name) => JsonLineParser.IsMember(this, name);
+
+    private RecordLine ReadEvent(ReadOnlySpan<byte> text)
+    {
+        ReadOnlyMemory<byte> value = EventJson.OnOneLine(text);
+        bool mayBeRecord = StatedItems is null && (text.IndexOf("\"value"u8) >= 0 || text.IndexOf("\"payload"u8) >= 0);
+        if (mayBeRecord && ItemNames.HasValueAndAddress(EventJson.NamesOf(value)))
+        {
+            throw Error($"The file begins with a plain event, but this object looks like a record. Give each kind a file.{EventsAdvice}");
+        }
+
+        return RecordLine.OfEvent(Line, value);
     }
 
     /// <summary>
@@ -112,7 +128,8 @@ public sealed class JsonLineReader(Stream input, TimeText times) : RecordLineRea
                 case [(byte)' ' or (byte)'\t' or (byte)'\r' or (byte)'\n', ..]:
                     break;
                 default:
-                    throw Error($"A record must be a JSON object such as {Example}.");
+                    throw Error($"A record must be a JSON object such as {Example}. "
+                        + $"For lines of other text, use {Options.Spell(RecordFileOptions.FormatName, "lines")}.");
             }
 
             Consume(1);

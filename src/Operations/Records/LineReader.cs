@@ -31,7 +31,8 @@ public sealed class LineReader(Stream input, int maxLineBytes, Action<ReadOnlyMe
         }
     }
 
-    private static Task RunOnThread(Action work) =>
+    /// <summary>Runs blocking work on a thread of its own.</summary>
+    public static Task RunOnThread(Action work) =>
         Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
     private void Read(CancellationToken cancellation)

@@ -19,6 +19,7 @@ public enum InputKind
 public sealed class MarkedTextStream(Stream input, InputKind kind = InputKind.TextOrBinary) : Stream
 {
     private const int ChunkBytes = 64 * 1024;
+    private const int MaxPeekBytes = 1 << 20;
 
     // UTF-32 comes before UTF-16, whose mark is a prefix of its own.
     private static readonly Encoding[] Encodings =
@@ -96,6 +97,31 @@ public sealed class MarkedTextStream(Stream input, InputKind kind = InputKind.Te
 
     /// <inheritdoc/>
     public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+
+    /// <summary>The first line that is not blank, or about a megabyte of it. Later reads return it again.</summary>
+    internal ReadOnlySpan<byte> PeekLine()
+    {
+        byte[] start = new byte[ChunkBytes];
+        int length = 0;
+        while (true)
+        {
+            int count = Read(start, length, start.Length - length);
+            length += count;
+            ReadOnlySpan<byte> text = start.AsSpan(0, length).TrimStart(" \t\r\n"u8);
+            int end = text.IndexOfAny((byte)'\n', (byte)'\r');
+            if (end >= 0 || count == 0 || length >= MaxPeekBytes)
+            {
+                _ready = (byte[])[.. start.AsSpan(0, length), .. _ready.Span];
+                _hasEnded |= count == 0;
+                return end >= 0 ? text[..end] : text;
+            }
+
+            if (length == start.Length)
+            {
+                Array.Resize(ref start, 2 * length);
+            }
+        }
+    }
 
     private void ReadStart()
     {

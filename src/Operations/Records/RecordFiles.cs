@@ -1,3 +1,4 @@
+using System.Text;
 using Compat.Text.Times;
 
 namespace Compat.Operations.Records;
@@ -5,32 +6,134 @@ namespace Compat.Operations.Records;
 /// <summary>The format of a record file.</summary>
 public enum RecordFormat
 {
-    /// <summary>JSON objects, as lines or in an array.</summary>
+    /// <summary>JSON objects, one after the other or in an array. Lines of a key and a JSON object count too.</summary>
     Json,
 
     /// <summary>CSV whose first row names the columns.</summary>
     Csv,
+
+    /// <summary>One value on each line, after its key if there is a key separator.</summary>
+    Lines,
+
+    /// <summary>All bytes are one value.</summary>
+    Whole,
+
+    /// <summary><see cref="Json"/> or <see cref="Lines"/>, if the first line leaves no doubt.</summary>
+    Auto,
 }
 
-/// <summary>Reads record files, for every entry point that takes them.</summary>
+/// <summary>Reads record files, for every entry point that takes them. It encodes nothing.</summary>
 public static class RecordFiles
 {
-    /// <summary>The format for a name or a file's extension without its dot; null if there is none.</summary>
+    private const int ChunkBytes = 64 << 10;
+
+    /// <summary>The format with a name; null if there is none.</summary>
     public static RecordFormat? FormatNamed(string name) => name switch
     {
         "json" or "ndjson" or "jsonl" => RecordFormat.Json,
-        "csv" => RecordFormat.Csv,
+        "csv" or "tsv" => RecordFormat.Csv,
+        "lines" => RecordFormat.Lines,
+        "whole" => RecordFormat.Whole,
+        "auto" => RecordFormat.Auto,
         _ => null,
     };
 
+    /// <summary>The format that a file's ending states.</summary>
+    public static RecordFormat FormatOfFile(string path) =>
+        FormatNamed(Path.GetExtension(WithoutCompression(path)).TrimStart('.').ToLowerInvariant()) ?? RecordFormat.Auto;
+
+    /// <summary>A path without the ending of gzip or zstd.</summary>
+    public static string WithoutCompression(string path) =>
+        Path.GetExtension(path).ToUpperInvariant() is ".GZ" or ".ZST" or ".ZSTD" ? Path.ChangeExtension(path, null) : path;
+
+    /// <inheritdoc cref="Read(Stream, RecordFileOptions, TimeText)"/>
+    public static IEnumerable<RecordLine> Read(Stream input, RecordFormat format, TimeText times) =>
+        Read(input, new RecordFileOptions(format), times);
+
     /// <summary>Reads one record at a time. The input stays open.</summary>
-    /// <exception cref="LineException">A record is malformed.</exception>
-    public static IEnumerable<RecordLine> Read(Stream input, RecordFormat format, TimeText times)
+    /// <exception cref="LineException">A record is malformed, or the file can be read in several ways.</exception>
+    public static IEnumerable<RecordLine> Read(Stream input, RecordFileOptions options, TimeText times)
     {
-        using RecordLineReader reader = format == RecordFormat.Csv ? new CsvLineReader(input, times) : new JsonLineReader(input, times);
+        var doubts = new RecordDoubts(options);
+        foreach (RecordLine record in options.Format == RecordFormat.Whole ? [ReadWhole(input)] : ReadText(input, options, times))
+        {
+            if (options.KeyField is { } field)
+            {
+                EventJson.SetKey(record, field);
+            }
+
+            doubts.Check(record);
+            yield return record;
+        }
+    }
+
+    private static IEnumerable<RecordLine> ReadText(Stream input, RecordFileOptions options, TimeText times)
+    {
+        using RecordLineReader reader = Open(new MarkedTextStream(input, InputKind.Text), options, times);
         while (reader.Read() is { } record)
         {
             yield return record;
         }
+    }
+
+    private static RecordLineReader Open(MarkedTextStream text, RecordFileOptions options, TimeText times) => options switch
+    {
+        { Format: RecordFormat.Csv } => new CsvLineReader(text, times) { Options = options },
+        { Format: RecordFormat.Lines } => new TextLineReader(text, times, options.KeySeparator) { Options = options },
+        { Items: ItemKind.Records } => new JsonLineReader(text, times) { Options = options },
+        _ => OpenByFirstLine(text, options, times),
+    };
+
+    private static RecordLineReader OpenByFirstLine(MarkedTextStream text, RecordFileOptions options, TimeText times)
+    {
+        ReadOnlySpan<byte> line;
+        try
+        {
+            line = text.PeekLine().TrimStart("\uFEFF \t"u8);
+        }
+        catch (InvalidDataException e) when (e.InnerException is DecoderFallbackException)
+        {
+            throw new LineException(1, RecordLineReader.InvalidUtf16);
+        }
+
+        if (TextLineReader.SeparatorOf(line) is { } separator)
+        {
+            return new TextLineReader(text, times, separator) { Options = options };
+        }
+
+        if (line is [(byte)'{' or (byte)'[', ..])
+        {
+            return new JsonLineReader(text, times) { Options = options };
+        }
+
+        if (line.IndexOfAny(TextLineReader.Separators) is >= 0 and var found)
+        {
+            string sign = line[found] == '\t' ? @"\t" : $"{(char)line[found]}";
+            throw new LineException(1, $"The first line is no JSON object and has '{sign}', so the file can be read in several ways. "
+                + $"For keys and values, use {options.Spell(RecordFileOptions.KeySeparatorName, sign)}. "
+                + $"For columns, use {options.Spell(RecordFileOptions.FormatName, "csv")}. "
+                + $"For one value on each line, use {options.Spell(RecordFileOptions.FormatName, "lines")}.");
+        }
+
+        return options.Format == RecordFormat.Json
+            ? new JsonLineReader(text, times) { Options = options }
+            : new TextLineReader(text, times, separator: null) { Options = options };
+    }
+
+    private static RecordLine ReadWhole(Stream input)
+    {
+        using var content = new MemoryStream();
+        byte[] chunk = new byte[ChunkBytes];
+        while (input.Read(chunk, 0, chunk.Length) is > 0 and var count)
+        {
+            if (content.Length + count > RecordLineReader.MaxRecordBytes)
+            {
+                throw new LineException(1, $"The file has more than {RecordLineReader.MaxRecordBytes} bytes, the limit of one record.");
+            }
+
+            content.Write(chunk, 0, count);
+        }
+
+        return RecordLine.OfEvent(1, content.GetBuffer().AsMemory(0, (int)content.Length));
     }
 }

@@ -34,6 +34,13 @@ public sealed class RecordLine
     /// </summary>
     public bool IsVoid { get; set; }
 
+    /// <summary>Whether the file has only its value and perhaps its key, as an application sees them.</summary>
+    public bool IsEvent { get; init; }
+
+    /// <summary>The record of an event.</summary>
+    public static RecordLine OfEvent(long line, ReadOnlyMemory<byte> value) =>
+        new() { Line = line, IsEvent = true, Value = { Bytes = value, IsGiven = true } };
+
     /// <summary>The size of a batch with only this record. A record adds less than that to any batch.</summary>
     public long BatchSize()
     {
@@ -60,6 +67,9 @@ public sealed class LinePart
 {
     /// <summary>Whether the record mentions it, also as null.</summary>
     public bool IsGiven { get; set; }
+
+    /// <summary>Whether the bytes are a CSV row as a JSON object of strings, to which a schema gives their types.</summary>
+    public bool IsRow { get; set; }
 
     /// <summary>The bytes, or null.</summary>
     public ReadOnlyMemory<byte>? Bytes { get; set; }

@@ -18,15 +18,30 @@ public abstract class RecordLineReader(Stream input, TimeText times) : IDisposab
     /// <summary>The text of one record.</summary>
     public const int MaxRecordBytes = 256 << 20;
 
+    internal const string InvalidUtf16 = "The text from here on is not valid UTF-16. Save the file as UTF-8.";
+
     private const int ChunkBytes = 64 << 10;
 
     private readonly NativeBuffer _buffer = new();
-    private readonly MarkedTextStream _text = new(input, InputKind.Text);
+    private readonly MarkedTextStream _text = input as MarkedTextStream ?? new(input, InputKind.Text);
     private readonly byte[] _chunk = new byte[ChunkBytes];
     private int _start;
 
+    internal RecordFileOptions Options { get; init; } = new(RecordFormat.Auto);
+
+    /// <summary>The remedy for a name that records do not have.</summary>
+    internal string EventsAdvice => Options.Items is null
+        ? $" If the file has plain events, use {Options.Spell(RecordFileOptions.ItemsName, "events")}."
+        : "";
+
+    /// <summary>What the user says that the objects or rows are; null if their names decide.</summary>
+    private protected ItemKind? StatedItems => Options.KeyField is null ? Options.Items : ItemKind.Events;
+
     /// <summary>The number of the line on which <see cref="Rest"/> begins.</summary>
     internal long Line { get; private set; } = 1;
+
+    /// <summary>The last byte of a line.</summary>
+    private protected byte LineEnd { get; set; } = (byte)'\n';
 
     /// <summary>Whether <see cref="Rest"/> reaches the end of the input.</summary>
     private protected bool IsAtEnd { get; private set; }
@@ -64,7 +79,7 @@ public abstract class RecordLineReader(Stream input, TimeText times) : IDisposab
     /// <summary>Drops the start of <see cref="Rest"/>.</summary>
     private protected void Consume(int count)
     {
-        Line += Rest[..count].Count((byte)'\n');
+        Line += Rest[..count].Count(LineEnd);
         _start += count;
     }
 
@@ -144,7 +159,7 @@ public abstract class RecordLineReader(Stream input, TimeText times) : IDisposab
         }
         catch (InvalidDataException e) when (e.InnerException is DecoderFallbackException)
         {
-            throw Error("The text from here on is not valid UTF-16. Save the file as UTF-8.");
+            throw Error(InvalidUtf16);
         }
     }
 }

@@ -89,6 +89,12 @@ public sealed class RecordEncoder(RemoteSchemas? registry, string topic)
         bool isKey = part == record.Key;
         NumberedSchema found = Find(part, isKey);
         string? message = part.Message ?? InheritedMessage(part, original);
+        if (part.IsRow)
+        {
+            part.Bytes = found.Cells.Apply(part.Bytes!.Value, message);
+            part.Format = PayloadFormat.Schema;
+        }
+
         ValueSyntax syntax = part.IsJson ? ValueSyntax.Json : ValueSyntax.JsonOrString;
         ReadOnlyMemory<byte>? encoded = _encoder.Encode(found.Schema, part.Bytes!.Value.Span, message, syntax, part.Format.Form());
 
@@ -204,5 +210,8 @@ public sealed class RecordEncoder(RemoteSchemas? registry, string topic)
         return client.Get(new SchemaId(0, id), subject: null) with { Id = client.NumberOf(id, out _) };
     }
 
-    private sealed record NumberedSchema(ParsedSchema Schema, int Id);
+    private sealed record NumberedSchema(ParsedSchema Schema, int Id)
+    {
+        public CellTypes Cells { get; } = new(Schema);
+    }
 }

@@ -1,5 +1,6 @@
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Hosting;
+using Compat.Operations.Records;
 using Compat.Platform.Files;
 using Compat.Seeding.Sources;
 using Compat.Text.Yaml;
@@ -21,36 +22,27 @@ public static class DeclarationFiles
 
         var gitOps = new GitOpsReader(set, context);
         var resources = new ResourceReader(set, context);
+        List<(string Path, Exception Error)> invalidJson = [];
         try
         {
             foreach (SeedFile file in files.Where(file => file.Kind == SeedKind.Declarations))
             {
                 cancellation.ThrowIfCancellationRequested();
-                List<YamlNode> documents = YamlReader.Read(SettingFiles.Read(file.Path, file.Path, file.Open, YamlReader.MaxBytes), file.Path);
-                if (documents.Count == 0)
+                try
                 {
-                    context.Warn($"{file.Path} is empty");
+                    Read(file, gitOps, resources, context);
                 }
-
-                foreach (YamlNode root in documents)
+                catch (Exception e) when (e is FormatException or IOException && Path.GetExtension(file.Path) == ".json")
                 {
-                    foreach (YamlNode document in root.Kind == YamlKind.List ? root.Items : [root])
-                    {
-                        if (document.Kind != YamlKind.Map)
-                        {
-                            throw document.Error("expected topics: or a resource with apiVersion and kind");
-                        }
-
-                        if (document.Find("apiVersion") is not null || document.Find("kind") is not null)
-                        {
-                            resources.Add(document);
-                        }
-                        else
-                        {
-                            gitOps.Add(document);
-                        }
-                    }
+                    // Another declaration may list it as a file of records.
+                    invalidJson.Add((Path.GetFullPath(file.Path), e));
                 }
+            }
+
+            if (invalidJson.Find(each => !set.Files.ContainsKey(each.Path)) is ({ } path, { } error))
+            {
+                string entry = DeclaredFile.Default(path).Options.Spell(RecordFileOptions.ItemsName, "events");
+                throw new SeedException($"{error.Message} (if the file has events, use {entry})", error);
             }
 
             gitOps.Finish();
@@ -62,5 +54,31 @@ public static class DeclarationFiles
         }
 
         return set;
+    }
+
+    private static void Read(SeedFile file, GitOpsReader gitOps, ResourceReader resources, SeedContext context)
+    {
+        List<YamlNode> documents = YamlReader.Read(SettingFiles.Read(file.Path, file.Path, file.Open, YamlReader.MaxBytes), file.Path);
+        if (documents.Count == 0)
+        {
+            context.Warn($"{file.Path} is empty");
+        }
+
+        foreach (YamlNode document in documents.SelectMany(root => root.Kind == YamlKind.List ? root.Items : [root]))
+        {
+            if (document.Kind != YamlKind.Map)
+            {
+                throw document.Error("expected topics: or a resource with apiVersion and kind");
+            }
+
+            if (document.Find("apiVersion") is not null || document.Find("kind") is not null)
+            {
+                resources.Add(document);
+            }
+            else
+            {
+                gitOps.Add(document);
+            }
+        }
     }
 }

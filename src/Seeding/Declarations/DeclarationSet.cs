@@ -31,6 +31,9 @@ public sealed class DeclarationSet
     /// <summary>The topics.</summary>
     public IReadOnlyCollection<DeclaredTopic> Topics => _topics.Values;
 
+    /// <summary>The listed record files, by their full paths.</summary>
+    internal Dictionary<string, DeclaredFile> Files { get; } = [];
+
     /// <summary>The users.</summary>
     public IReadOnlyCollection<DeclaredUser> Users => _users.Values;
 

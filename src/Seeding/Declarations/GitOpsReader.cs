@@ -4,23 +4,38 @@ using Compat.Text.Yaml;
 
 namespace Compat.Seeding.Declarations;
 
-/// <summary>Reads the state files of kafka-gitops.</summary>
+/// <summary>Reads the state files of kafka-gitops, and the added section <c>files</c>.</summary>
 internal sealed class GitOpsReader(DeclarationSet set, SeedContext context)
 {
     private readonly List<YamlNode> _documents = [];
     private readonly HashSet<string> _readSections = [];
 
+    public static string[] KnownKeys =>
+        ["topics", "settings", "services", "users", "customServiceAcls", "customUserAcls", "schemas", "files"];
+
+    /// <summary>Anchors need a place, and compose files have made x- the usual prefix for it.</summary>
+    public static bool IsKnownKey(string key) => KnownKeys.Contains(key) || key is ['x', '-', ..] or ['.', ..];
+
     public void Add(YamlNode document)
     {
-        string[] known = ["topics", "settings", "services", "users", "customServiceAcls", "customUserAcls", "schemas"];
-        foreach (YamlNode key in document.Keys)
+        if (document.Keys.FirstOrDefault(key => !IsKnownKey(key.Text) && !OnlyHoldsAnchors(key, document.ValueOf(key))) is { } unknown)
         {
-            // Anchors need a place, and compose files have made x- the usual prefix for it.
-            if (Array.IndexOf(known, key.Text) < 0 && !key.Text.StartsWith("x-", StringComparison.Ordinal) && !key.Text.StartsWith('.') && !OnlyHoldsAnchors(key, document.ValueOf(key)))
+            bool hasValue = (document.Find("value") ?? document.Find("payload")) is not null;
+            if (hasValue && unknown.Text is "topic" or "key" or "value" or "payload")
             {
-                throw key.Text is "topic" or "key" or "value" or "payload" && (document.Find("value") ?? document.Find("payload")) is not null
-                    ? key.Error("this looks like a record; a file of records must end in .jsonl")
-                    : key.Unknown("key", [.. known, "apiVersion", "kind"]);
+                throw unknown.Error("this looks like a record; a file of records must be JSON and end in .jsonl");
+            }
+
+            throw unknown.Unknown("key", [.. KnownKeys, "apiVersion", "kind"]);
+        }
+
+        YamlNode? files = document.Find("files");
+        foreach (YamlNode name in files?.Keys ?? [])
+        {
+            var file = DeclaredFile.Read(name, files!.ValueOf(name));
+            if (!set.Files.TryAdd(Path.GetFullPath(file.Path), file))
+            {
+                throw name.Error($"the file {name} is also listed in {set.Files[Path.GetFullPath(file.Path)].Origin}");
             }
         }
 
@@ -53,7 +68,7 @@ internal sealed class GitOpsReader(DeclarationSet set, SeedContext context)
         _ => false,
     };
 
-    private static string PathOf(YamlNode name) => name.Text.Length == 0 || name.Text.Contains('\0', StringComparison.Ordinal)
+    public static string PathOf(YamlNode name) => name.Text.Length == 0 || name.Text.Contains('\0', StringComparison.Ordinal)
         ? throw name.Error("expected the name of a file")
         : Path.Join(Path.GetDirectoryName(name.File), name.Text);
 

@@ -7,33 +7,36 @@ using Compat.Text.Times;
 
 namespace Compat.Seeding.Records;
 
-/// <summary>Files of JSON records. They are read twice, once to check them and once to write them, so memory does not depend on their size.</summary>
-internal sealed class RecordSource : ISeedSource
+/// <summary>Files of records. They are read twice, to check and to write them, so memory does not depend on their size.</summary>
+internal sealed class RecordSource(DeclarationSet declarations, SeedSchemas schemas, SeedContext context) : ISeedSource
 {
     private readonly List<RecordFile> _files = [];
     private readonly Dictionary<string, RecordTopic> _topics = [];
-    private readonly SeedContext _context;
-    private readonly long _nowMs;
+    private readonly long _nowMs = context.Time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    /// <inheritdoc/>
+    public IEnumerable<string> Topics => _topics.Keys;
 
     /// <summary>Checks the files, and declares the topics that nothing else declares. The set must have all other declarations.</summary>
     /// <exception cref="SeedException">A record is invalid.</exception>
-    public RecordSource(IEnumerable<SeedFile> files, DeclarationSet declarations, SeedContext context, CancellationToken cancellation)
+    public void Check(IEnumerable<SeedFile> files, IEnumerable<string> topicsOfStates, CancellationToken cancellation)
     {
-        (_context, _nowMs) = (context, context.Time.GetUtcNow().ToUnixTimeMilliseconds());
-        foreach (SeedFile file in files)
+        // Optional files come last, and get only the topics that no other file fills.
+        HashSet<string> filled = [.. topicsOfStates];
+        foreach (SeedFile file in files.OrderBy(file => file.IsOptional))
         {
-            var source = new RecordFile(file);
-            _files.Add(source);
-            Read(file, (name, record) =>
+            DeclaredFile entry = declarations.Files.GetValueOrDefault(Path.GetFullPath(file.Path)) ?? DeclaredFile.Default(file.Path);
+            var source = new RecordFile(file, entry);
+            try
             {
-                if (!_topics.TryGetValue(name, out RecordTopic? topic))
-                {
-                    _topics[name] = topic = Find(name, file, record, declarations);
-                }
-
-                source.Topics.Add(topic);
-                return topic;
-            }, (topic, record) => topic.Check(record), cancellation);
+                Check(source, filled, cancellation);
+                _files.Add(source);
+            }
+            catch (SeedException e) when (file.IsOptional)
+            {
+                source.FirstNamed.ForEach(name => _topics.Remove(name));
+                context.Warn($"Not loaded: {e.Message}");
+            }
         }
 
         foreach (RecordTopic topic in _topics.Values)
@@ -41,9 +44,6 @@ internal sealed class RecordSource : ISeedSource
             topic.Declare(declarations);
         }
     }
-
-    /// <inheritdoc/>
-    public IEnumerable<string> Topics => _topics.Keys;
 
     /// <inheritdoc/>
     public Task FillAsync(SeedTarget target, CancellationToken cancellation)
@@ -55,8 +55,10 @@ internal sealed class RecordSource : ISeedSource
             if (existing.Count < source.Topics.Count)
             {
                 long before = batches.Records;
-                Read(source.File, (name, record) => _topics.GetValueOrDefault(name) ?? throw new LineException(record.Line, "The file changed while it was loaded."), batches.Add, cancellation);
-                _context.Inform($"{source.File.Path}: loaded {batches.Records - before} {(batches.Records - before == 1 ? "record" : "records")}");
+                Read(source, source.Entry.Options, FindChecked, batches.Add, cancellation);
+                long count = batches.Records - before;
+                string encoding = source.Subject is null ? "" : $" with the schema {source.Subject}";
+                context.Inform($"{source.File.Path}: loaded {count} {(count == 1 ? "record" : "records")}{encoding}");
             }
 
             target.ReportExisting(source.File, existing);
@@ -66,31 +68,98 @@ internal sealed class RecordSource : ISeedSource
         return Task.CompletedTask;
     }
 
-    private RecordTopic Find(string name, SeedFile file, RecordLine record, DeclarationSet declarations)
+    private void Check(RecordFile source, HashSet<string> filled, CancellationToken cancellation)
     {
-        string? problem = name.Length > TopicName.MaxLength ? $"A topic's name has at most {TopicName.MaxLength} characters"
-            : TopicName.IsInternal(name) || name == TopicName.ClusterMetadata ? $"The topic {name} is internal"
-            : _topics.Count == RecordTopic.MaxImplied ? $"The files name more than {RecordTopic.MaxImplied} topics"
-            : TopicName.ReasonInvalid(name);
-        return problem is null
-            ? new RecordTopic(name, declarations.Find(name), $"{file.Path}:{record.Line}", _context.Config)
-            : throw new LineException(record.Line, record.Topic is null ? $"{problem}. Rename the file, or give the record a topic." : $"{problem}.");
+        string path = source.File.Path;
+        RecordFileOptions options = source.Entry.Options with { Warn = (line, text) => context.Warn($"{path}:{line}: {text}") };
+        bool hasJson = false;
+        Read(source, options, Find, Take, cancellation);
+        string? schema = source.Topics.Select(schemas.FileResembling).OfType<string>().FirstOrDefault();
+        if (hasJson && source.Subject is null && schema is not null)
+        {
+            string relative = Path.GetRelativePath(Path.GetDirectoryName(Path.GetFullPath(path))!, schema);
+            context.Warn($"{path}: the values stay JSON. To encode them, use {options.Spell("schema", relative)}");
+        }
+
+        RecordTopic Find(string name, RecordLine record)
+        {
+            if (!source.File.IsOptional)
+            {
+                filled.Add(name);
+            }
+            else if (filled.Contains(name))
+            {
+                throw new LineException(0, $"Another file fills the topic {name}. To load both, use {options.Spell("topic", name)}.");
+            }
+
+            if (!_topics.TryGetValue(name, out RecordTopic? topic))
+            {
+                topic = Create(name, source, record);
+                _topics[name] = topic;
+                source.FirstNamed.Add(name);
+            }
+
+            source.Topics.Add(topic);
+            return topic;
+        }
+
+        void Take(RecordTopic topic, RecordLine record)
+        {
+            topic.Check(record, options);
+            source.Subject ??= record.Value.Subject;
+            hasJson |= record.Value.Bytes is { Span: [(byte)'{', ..] };
+        }
     }
 
-    private void Read(SeedFile file, Func<string, RecordLine, RecordTopic> find, Action<RecordTopic, RecordLine> take, CancellationToken cancellation)
+    private RecordTopic FindChecked(string name, RecordLine record) =>
+        _topics.GetValueOrDefault(name) ?? throw new LineException(record.Line, "The file changed while it was loaded.");
+
+    private RecordTopic Create(string name, RecordFile source, RecordLine record)
     {
+        string? problem = name switch
+        {
+            { Length: > TopicName.MaxLength } => $"A topic's name has at most {TopicName.MaxLength} characters",
+            _ when TopicName.IsInternal(name) || name == TopicName.ClusterMetadata => $"The topic {name} is internal",
+            _ when _topics.Count == RecordTopic.MaxImplied => $"The files name more than {RecordTopic.MaxImplied} topics",
+            _ => TopicName.ReasonInvalid(name),
+        };
+        if (problem is not null)
+        {
+            string advice = name == source.File.Stem ? $" Rename the file, or use {source.Entry.Options.Spell("topic", "NAME")}." : "";
+            throw new LineException(record.Line, $"{problem}.{advice}");
+        }
+
+        return new RecordTopic(name, declarations.Find(name), $"{source.File.Path}:{record.Line}", context.Config);
+    }
+
+    private void Read(
+        RecordFile source,
+        RecordFileOptions options,
+        Func<string, RecordLine, RecordTopic> find,
+        Action<RecordTopic, RecordLine> take,
+        CancellationToken cancellation)
+    {
+        SeedFile file = source.File;
         try
         {
-            using Stream text = Unpacked.Open(file.Open());
+            using Stream text = options.Format == RecordFormat.Whole ? file.Open() : Unpacked.Open(file.Open());
             RecordTopic? topic = null;
-            foreach (RecordLine record in RecordFiles.Read(text, RecordFormat.Json, new TimeText(_nowMs)))
+            foreach (RecordLine record in RecordFiles.Read(text, options, new TimeText(_nowMs)))
             {
                 cancellation.ThrowIfCancellationRequested();
-                if (!record.IsVoid)
+                if (record.IsVoid)
                 {
-                    string name = record.Topic ?? file.Stem;
-                    take(topic = name == topic?.Name ? topic : find(name, record), record);
+                    continue;
                 }
+
+                string name = source.Entry.Topic ?? record.Topic ?? file.Stem;
+                if (name != topic?.Name)
+                {
+                    topic = find(name, record);
+                }
+
+                schemas.Encode(record, topic, source.Entry);
+                take(topic, record);
             }
         }
         catch (LineException e)
@@ -103,10 +172,18 @@ internal sealed class RecordSource : ISeedSource
         }
     }
 
-    private sealed class RecordFile(SeedFile file)
+    private sealed class RecordFile(SeedFile file, DeclaredFile entry)
     {
         public SeedFile File => file;
 
+        public DeclaredFile Entry => entry;
+
         public HashSet<RecordTopic> Topics { get; } = [];
+
+        /// <summary>The topics that no earlier file has.</summary>
+        public List<string> FirstNamed { get; } = [];
+
+        /// <summary>The subject of its first encoded value.</summary>
+        public string? Subject { get; set; }
     }
 }

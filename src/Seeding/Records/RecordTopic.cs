@@ -1,6 +1,7 @@
 using Compat.Brokers.Configuration;
 using Compat.Log.Configuration;
 using Compat.Operations.Records;
+using Compat.Schemas.Serdes;
 using Compat.Seeding.Declarations;
 
 namespace Compat.Seeding.Records;
@@ -25,11 +26,15 @@ internal sealed class RecordTopic
 
     public string Name => _declared.Name;
 
+    public string KeySubject => field ??= WireFormat.SubjectOf(Name, isKey: true);
+
+    public string ValueSubject => field ??= WireFormat.SubjectOf(Name, isKey: false);
+
     public int MaxBatchBytes { get; }
 
     /// <summary>Refuses what the broker would refuse from a producer.</summary>
     /// <exception cref="LineException">The record does not fit the topic.</exception>
-    public void Check(RecordLine record)
+    public void Check(RecordLine record, RecordFileOptions options)
     {
         if (record.Partition is { } partition && partition >= _partitions)
         {
@@ -38,14 +43,17 @@ internal sealed class RecordTopic
                 : $"The topic {Name} has no partition {partition}: {_declared.Origin} gives it {_partitions}. Declare more partitions, or remove the record's partition.");
         }
 
-        string? problem = _needsKeys && record.Key.Bytes is null ? $"The record needs a key, because the topic {Name} is compacted."
-            : (record.Key.Subject ?? record.Key.SchemaId ?? record.Value.Subject ?? record.Value.SchemaId) is not null
-                ? "The record names a schema, but a start serializes nothing. Give its bytes as value_base64 or key_base64, or use compat pull."
-            : record.BatchSize() is var size && size > MaxBatchBytes ? $"The record needs {size} bytes, and the topic {Name} takes {MaxBatchBytes}. Raise its max.message.bytes."
-            : null;
-        if (problem is not null)
+        if (_needsKeys && record.Key.Bytes is null)
         {
-            throw new LineException(record.Line, problem);
+            string advice = record.IsEvent ? $" Use {options.Spell(RecordFileOptions.KeyFieldName, "FIELD")}." : "";
+            throw new LineException(record.Line, $"The record needs a key, because the topic {Name} is compacted.{advice}");
+        }
+
+        long size = record.BatchSize();
+        if (size > MaxBatchBytes)
+        {
+            throw new LineException(
+                record.Line, $"The record needs {size} bytes, and the topic {Name} takes {MaxBatchBytes}. Raise its max.message.bytes.");
         }
     }
 

@@ -1,4 +1,6 @@
+using Compat.Operations.Records;
 using Compat.Platform.Files;
+using Compat.Seeding.Declarations;
 using Compat.Seeding.Sources;
 
 // The user's files are outside of the broker's storage, like those of SettingFiles.
@@ -22,17 +24,25 @@ internal sealed class SeedFiles
     public SeedFiles(IEnumerable<string> paths, string? scriptFolder = null)
     {
         _scriptFolder = scriptFolder;
+        HashSet<string> named = [];
         foreach (string path in paths)
         {
             if (Directory.Exists(path))
             {
                 AddFolder(path);
+                continue;
             }
-            else
+
+            if (!File.Exists(path))
             {
-                Add(File.Exists(path) ? path : throw SeedException.At(path, 0, "there is no such file or folder to load"));
+                throw SeedException.At(path, 0, "there is no such file or folder to load");
             }
+
+            named.Add(Path.GetFullPath(path));
+            Add(path);
         }
+
+        MarkOptional(named);
     }
 
     public List<SeedFile> Found { get; } = [];
@@ -40,7 +50,9 @@ internal sealed class SeedFiles
     /// <summary>One line about all that is not loaded; null if there is nothing.</summary>
     public string? Warning => _ignored.Count == 0 ? null
         : $"Not loaded: {SeedText.List(_ignored, max: 10)}. "
-            + "Only files that end in .yaml, .yml, .json, .jsonl or .tar are loaded, the last two also with .gz or .zst. The broker itself runs no scripts, and a subfolder needs its own --from";
+            + "Only declarations (.yaml, .yml, .json), records (.json, .jsonl, .csv, .tsv), schemas (.avsc, .proto) and states (.tar) "
+            + "are loaded, and what a declaration lists under files. "
+            + "The broker itself runs no scripts, and a subfolder needs its own --from";
 
     public static Stream Open(string path)
     {
@@ -57,16 +69,34 @@ internal sealed class SeedFiles
     private static SeedException Unreadable(string path, Exception e) => SeedException.At(
         path, 0, e is UnauthorizedAccessException ? "this process may not read it" : e is FileNotFoundException or DirectoryNotFoundException ? "there is no such file" : e.Message, e);
 
-    private static SeedKind? KindOf(string ending, bool isCompressed) => ending.ToUpperInvariant() switch
+    /// <summary>Adds the files that declarations list, and drops those that they skip or name as schemas.</summary>
+    public void Apply(IReadOnlyDictionary<string, DeclaredFile> entries)
     {
-        ".YAML" or ".YML" or ".JSON" when !isCompressed => SeedKind.Declarations,
-        ".JSONL" or ".NDJSON" => SeedKind.Records,
-        ".TAR" => SeedKind.State,
-        ".TGZ" or ".TZST" when !isCompressed => SeedKind.State,
-        _ => null,
-    };
+        HashSet<string> schemas =
+            [.. entries.Values.SelectMany(entry => new[] { entry.Schema, entry.KeySchema }).OfType<string>().Select(Path.GetFullPath)];
+        HashSet<string> named = [.. entries.Keys, .. schemas];
+        HashSet<string> folders = [.. named.Select(path => Path.GetDirectoryName(path) + Path.DirectorySeparatorChar)];
+        _ignored.RemoveAll(path => named.Contains(Path.GetFullPath(path)) || folders.Contains(Path.GetFullPath(path)));
+        Found.RemoveAll(file => entries.ContainsKey(Path.GetFullPath(file.Path)));
+        Found.RemoveAll(file => file.Kind == SeedKind.Records && schemas.Contains(Path.GetFullPath(file.Path)));
+        foreach (DeclaredFile entry in entries.Values.Where(entry => !entry.IsSkipped))
+        {
+            if (!File.Exists(entry.Path))
+            {
+                throw new SeedException($"{entry.Origin}: there is no file {entry.Path}");
+            }
 
-    private void AddFolder(string folder)
+            Found.Add(FileOf(entry.Path, SeedKind.Records));
+        }
+
+        if (Found.Count > MaxFiles)
+        {
+            throw SeedException.At(Found[^1].Path, 0, $"a start loads at most {MaxFiles} files");
+        }
+    }
+
+    /// <summary>The files and subfolders of a folder, in the order of their names.</summary>
+    public static IEnumerable<string> EntriesOf(string folder)
     {
         string[] entries;
         try
@@ -86,7 +116,40 @@ internal sealed class SeedFiles
         Array.Sort(entries, StringComparer.Ordinal);
 
         // Hidden entries belong to editors, to macOS (._topics.yaml) or to Kubernetes, which keeps a second copy of a ConfigMap in ..data.
-        foreach (string entry in entries.Where(entry => !Path.GetFileName(entry).StartsWith('.')))
+        return entries.Where(entry => !Path.GetFileName(entry).StartsWith('.'));
+    }
+
+    private static SeedFile FileOf(string path, SeedKind kind) =>
+        new(path, kind, Path.GetFileNameWithoutExtension(RecordFiles.WithoutCompression(path)), () => Open(path));
+
+    /// <summary>A pipe has no length, and looking into it would consume it.</summary>
+    private static Stream OpenToLook(string path)
+    {
+        var file = new FileInfo(path);
+        FileSystemInfo? target = file.LinkTarget is null ? file : file.ResolveLinkTarget(returnFinalTarget: true);
+        return target is FileInfo { Exists: true, Length: > 0 } ? Open(path) : Stream.Null;
+    }
+
+    private void MarkOptional(HashSet<string> named)
+    {
+        if (Found.TrueForAll(file => FileKinds.MayBeUnrelated(file.Path) || IsJsonData(file)))
+        {
+            return;
+        }
+
+        for (int i = 0; i < Found.Count; i++)
+        {
+            string path = Found[i].Path;
+            Found[i] = Found[i] with { IsOptional = FileKinds.MayBeUnrelated(path) && !named.Contains(Path.GetFullPath(path)) };
+        }
+
+        static bool IsJsonData(SeedFile file) =>
+            file.Kind != SeedKind.Declarations && file.Path.EndsWith(".json", StringComparison.OrdinalIgnoreCase);
+    }
+
+    private void AddFolder(string folder)
+    {
+        foreach (string entry in EntriesOf(folder))
         {
             if (Directory.Exists(entry))
             {
@@ -112,12 +175,9 @@ internal sealed class SeedFiles
             throw SeedException.At(path, 0, $"a start loads at most {MaxFiles} files");
         }
 
-        string name = Path.GetFileName(path);
-        bool isCompressed = Path.GetExtension(name).ToUpperInvariant() is ".GZ" or ".ZST" or ".ZSTD";
-        name = isCompressed ? Path.GetFileNameWithoutExtension(name) : name;
-        if (KindOf(Path.GetExtension(name), isCompressed) is { } kind)
+        if (FileKinds.Of(path, () => OpenToLook(path)) is { } kind)
         {
-            Found.Add(new SeedFile(path, kind, Path.GetFileNameWithoutExtension(name), () => Open(path)));
+            Found.Add(FileOf(path, kind));
         }
         else if (!IsStartScript(path))
         {

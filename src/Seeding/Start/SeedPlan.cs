@@ -1,6 +1,7 @@
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Hosting;
 using Compat.Platform.Files;
+using Compat.Seeding.Declarations;
 using Compat.Seeding.Sources;
 using Microsoft.Extensions.Logging;
 
@@ -21,7 +22,7 @@ public sealed class SeedPlan
     private SeedContext? _context;
     private List<ISeedSource> _sources = [];
 
-    /// <summary>Finds the files, without reading them.</summary>
+    /// <summary>Finds the files, without checking them.</summary>
     /// <param name="configs">The settings of the brokers in this process.</param>
     /// <param name="paths">The files and folders to load.</param>
     /// <param name="topics">Topics to create in addition to those of <c>create.topics</c>.</param>
@@ -44,8 +45,8 @@ public sealed class SeedPlan
     /// <summary>The files that will be read.</summary>
     public IEnumerable<string> Paths => _files.Found.Select(file => file.Path);
 
-    /// <summary>Whether replicas have to copy records before the listeners open.</summary>
-    public bool HasRecords => FirstWithRecords is not null;
+    /// <summary>Whether replicas may have to copy records before the listeners open. A declaration can list record files.</summary>
+    public bool MayHaveRecords => _files.Found.Count > 0;
 
     /// <summary>Whether the files are all that is loaded, without the topics of <c>create.topics</c>.</summary>
     internal bool IsRestore { get; init; }
@@ -75,12 +76,22 @@ public sealed class SeedPlan
         };
         try
         {
+            // Declarations come first, because they decide a topic's partitions and settings, and may list further files.
+            DeclarationSet declared = DeclarationFiles.Read(_files.Found, _context, cancellation);
+            _files.Apply(declared.Files);
+            if (!_context.IsWholeCluster && _files.Found.FindAll(each => each.IsOptional) is [_, ..] optional)
+            {
+                string names = SeedText.List(optional.ConvertAll(each => each.Path), max: 10);
+                _context.Warn($"Not loaded: {names}. Records and schemas need the whole cluster in one process");
+                _files.Found.RemoveAll(each => each.IsOptional);
+            }
+
             if (hasOthers && config.ZooKeeper is null && FirstWithRecords is { } file)
             {
                 throw SeedRun.NeedsOneProcess(file);
             }
 
-            _sources = SourceList.Check(_files.Found, _context, cancellation);
+            _sources = SourceList.Check(_files.Found, declared, _context, cancellation);
         }
         catch (Exception e) when (e is SeedException or IOException)
         {

@@ -8,16 +8,18 @@ namespace Compat.Seeding.Start;
 /// <summary>Turns files into sources.</summary>
 internal static class SourceList
 {
-    /// <summary>Checks all files. The sources are applied in the order of the result.</summary>
+    /// <summary>Checks the other files, and declares their topics. The sources are applied in the order of the result.</summary>
     /// <exception cref="SeedException">A file is invalid.</exception>
-    public static List<ISeedSource> Check(IReadOnlyList<SeedFile> files, SeedContext context, CancellationToken cancellation)
+    public static List<ISeedSource> Check(
+        IReadOnlyList<SeedFile> files, DeclarationSet declared, SeedContext context, CancellationToken cancellation)
     {
-        // Declarations come first, because they decide a topic's partitions and settings. They include context.Topics. States and records add what they need.
-        DeclarationSet declared = DeclarationFiles.Read(files, context, cancellation);
-
         // States come before records, which then follow a state's last offset.
         List<StateSource> states = StateSource.Check(files.Where(file => file.Kind == SeedKind.State), declared, context, cancellation);
-        var records = new RecordSource(files.Where(file => file.Kind == SeedKind.Records), declared, context, cancellation);
-        return [new DeclarationSource(declared, context), .. states, records, new SchemaSource(states, cancellation)];
+        var stateSchemas = new SchemaSource(states, cancellation);
+        var schemas = new SeedSchemas(files.Where(file => file.Kind == SeedKind.Schema), stateSchemas, context, SeedFiles.EntriesOf);
+        var records = new RecordSource(declared, schemas, context);
+        records.Check(files.Where(file => file.Kind == SeedKind.Records), states.SelectMany(state => state.Topics), cancellation);
+        schemas.CheckRest(records.Topics);
+        return [new DeclarationSource(declared, context), .. states, records, stateSchemas, schemas];
     }
 }

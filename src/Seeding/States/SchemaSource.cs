@@ -7,7 +7,7 @@ namespace Compat.Seeding.States;
 
 /// <summary>
 /// Merges the schemas of states into a <c>_schemas</c> that has other content: the broker's, or that of the first state.
-/// It is the last source, because records in an existing topic cannot be taken back.
+/// It follows the sources of topics, because records in an existing topic cannot be taken back.
 /// </summary>
 internal sealed class SchemaSource : ISeedSource
 {
@@ -72,6 +72,19 @@ internal sealed class SchemaSource : ISeedSource
     /// <inheritdoc/>
     public Task FinishAsync(SeedTarget target, CancellationToken cancellation) =>
         SchemasLog.AppendAsync(target, Merge(target, target.Context.Warn, cancellation), cancellation);
+
+    /// <summary>A copy of the schemas that the broker will have after <see cref="FinishAsync"/>.</summary>
+    public SchemaSet Predict(SeedTarget target, CancellationToken cancellation)
+    {
+        bool isFilledByState = _states.Count > 0 && target.IsNew(SchemasTopic.Name);
+        SchemaSet schemas = isFilledByState ? _states[0].CopySchemas(cancellation) : SchemasLog.Read(target);
+        foreach (StateSource state in _states.Where(state => NeedsMerge(state, target)))
+        {
+            Add(schemas, state, _ => { }, cancellation);
+        }
+
+        return schemas;
+    }
 
     private static SeedException Refusal(StateSource state, List<string> conflicts, string other, string advice)
     {

@@ -24,7 +24,8 @@ internal sealed class SeedStart
         _plan = paths is null ? null : new SeedPlan(configs, paths, topics);
         _hasMarker = HasRestoreMarker(configs);
         Paths = [.. _plan?.Paths ?? []];
-        Gate = new StartGate(HostMachine.CreateRandom(), connectsReplicas: (_hasMarker || _plan?.HasRecords == true) && configs.Count > 1);
+        bool mayHaveRecords = _hasMarker || _plan?.MayHaveRecords == true;
+        Gate = new StartGate(HostMachine.CreateRandom(), connectsReplicas: mayHaveRecords && configs.Count > 1);
     }
 
     /// <summary>The files that will be read.</summary>

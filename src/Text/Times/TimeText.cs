@@ -47,6 +47,15 @@ public sealed partial class TimeText(long nowMs, TimeZoneInfo? zone = null)
         return name.Length is > 0 and < MaxLength && TimeZoneInfo.TryFindSystemTimeZoneById(name, out TimeZoneInfo? found) ? found : null;
     }
 
+    /// <summary>A warning for milliseconds that are probably seconds, microseconds or nanoseconds; null for any other time.</summary>
+    public static string? WrongUnitOf(long ms) => ms switch
+    {
+        >= FirstLikelySeconds and <= LastLikelySeconds =>
+            $"The time {ms} counts as milliseconds, so it is in 1970. If it is in seconds, write {ms}000.",
+        > LatestMs => $"The time {ms} counts as milliseconds, so it is after the year 9999. Convert it if it has a smaller unit.",
+        _ => null,
+    };
+
     /// <summary>Milliseconds since 1970; null if the text has none of the <see cref="Forms"/>.</summary>
     /// <remarks><c>2h</c> and <c>-2h</c> are in the past, and <c>+2h</c> is in the future. Any form may follow an <c>@</c>.</remarks>
     public long? Parse(string text)

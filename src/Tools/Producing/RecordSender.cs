@@ -112,7 +112,8 @@ internal sealed class RecordSender : IAsyncDisposable
         };
     }
 
-    private static long SizeOf(in ProducerRecord record)
+    /// <summary>The size that counts against <c>max.request.size</c>.</summary>
+    public static long SizeOf(in ProducerRecord record)
     {
         long size = RecordOverhead + 1 + WithLength(record.Key?.Length ?? 0) + WithLength(record.Value?.Length ?? 0);
         foreach (RecordHeader header in record.Headers ?? [])

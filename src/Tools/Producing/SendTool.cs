@@ -15,18 +15,22 @@ namespace Compat.Tools.Producing;
 internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord template, LineFormat? format, RecordSerializer? serializer, CancellationTokenSource stop)
 {
     private readonly bool _isTyped = run.Context.InputIsTerminal && run.Arguments.Words.Count == 1;
-    private readonly bool _reports = run.Out.IsTerminal || run.IsJson;
+    private readonly bool _reports = (run.Out.IsTerminal && !SentFile.IsSelected(run.Arguments)) || run.IsJson;
     private readonly DeliveryTally _tally = new();
     private Action<Delivery>? _onDelivered;
     private long _lineNumber;
     private long _read;
+    private bool _hasReadFile;
     private ToolException? _failure;
     private KeyPartitions? _keys;
     private bool _hasWarned;
 
+    private SentFile? File { get; init; }
+
     public static Command Declare() => new(
         Dialect.Jopt,
-        "Sends records to a topic.\nEach VALUE is one record. Without a VALUE, each line of standard input is one. Put -- before a value that begins with a dash.",
+        "Sends records to a topic.\nEach VALUE is one record. Without a VALUE or --file, each line of standard input is one. "
+            + "Put -- before a value that begins with a dash.",
         RunAsync)
     {
         Words = "TOPIC [VALUE...]",
@@ -36,6 +40,7 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
         OnFailure = ReportFailure,
         Options =
         [
+            .. SentFile.Options(),
             Option.Value("key", "KEY", "the key of every record").Short('k').Excludes("key-separator"),
             Option.Value("key-separator", "TEXT", @"each value begins with its key and this text; \t is a tab").Short('K'),
             Option.Value("header", "NAME=VALUE", "a header for every record").Short('H').Repeated(),
@@ -70,9 +75,13 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
         properties.TryAdd("client.id", "compat-send");
         properties.TryAdd("max.block.ms", "10000");
         properties.TryAdd("delivery.timeout.ms", "30000");
-        RecordSerializer? serializer = SerializerOf(run, properties, template.Topic);
+        SentFile? file = SentFile.IsSelected(arguments)
+            ? new SentFile(run, template, () => run.RegistryOfCommand(properties), () => SerializerOf(run, properties, template.Topic))
+            : null;
+        RecordSerializer? serializer = file is null ? SerializerOf(run, properties, template.Topic) : null;
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(run.Interrupted);
-        return await new SendTool(run, await RecordSender.CreateAsync(run, properties, template.Topic), template, format, serializer, stop).SendAllAsync();
+        RecordSender sender = await RecordSender.CreateAsync(run, properties, template.Topic);
+        return await new SendTool(run, sender, template, format, serializer, stop) { File = file }.SendAllAsync();
     }
 
     private static RecordSerializer? SerializerOf(ToolRun run, Dictionary<string, string> properties, string topic)
@@ -102,7 +111,8 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
             "protobuf" or ".proto" => SchemaType.Protobuf,
             _ => throw new UsageException("--schema-type must be avro, json or protobuf, unless the schema's file ends with .avsc, .json or .proto."),
         };
-        return RecordSerializer.ForSend(run, properties, type, topic, hasKeys: arguments.Count("key", "key-separator", "tombstone") > 0, hasValues: !arguments.Has("tombstone"));
+        bool hasKeys = arguments.Count("key", "key-separator", "tombstone") > 0 || SentFile.IsSelected(arguments);
+        return RecordSerializer.ForSend(run, properties, type, topic, hasKeys, hasValues: !arguments.Has("tombstone"));
     }
 
     private static ProducerRecord TemplateOf(ParsedArguments arguments)
@@ -136,7 +146,7 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
         try
         {
             await sender.Client.ConnectAsync(run.Interrupted);
-            await SendValuesAsync();
+            await (File is null ? SendValuesAsync() : SendFileAsync(File));
         }
         catch (OperationCanceledException)
         {
@@ -152,12 +162,18 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
             await sender.DisposeAsync();
         }
 
-        if (_tally.Delivered == _read)
+        bool isCutShort = File is not null && !_hasReadFile;
+        if (_tally.Delivered == _read && !isCutShort)
         {
+            if (_hasReadFile && run.Out.IsTerminal && !run.IsJson)
+            {
+                run.Out.WriteLine($"Sent {_read} record(s) to {template.Topic}");
+            }
+
             return 0;
         }
 
-        string count = $"Sent {_tally.Delivered} of {_read} record(s).";
+        string count = isCutShort ? $"Sent {_tally.Delivered} record(s)." : $"Sent {_tally.Delivered} of {_read} record(s).";
         if (_tally.InDoubt > 0)
         {
             count += $" Another {_tally.InDoubt} got no confirmation and may be stored too.";
@@ -169,6 +185,36 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
         }
 
         throw new ToolException(_failure?.Message ?? "interrupted", _failure?.JavaClass ?? ToolException.Kafka) { Advice = count };
+    }
+
+    private async Task SendFileAsync(SentFile file)
+    {
+        var sending = new Lock();
+        CancellationToken stopped = stop.Token;
+        try
+        {
+            // A read from a pipe blocks and cannot be cancelled, so it gets a thread that may be left behind.
+            await LineReader.RunOnThread(() => file.Send(sender, Send, stopped)).WaitAsync(stopped);
+            _hasReadFile = true;
+        }
+        catch (ToolException e) when (_read > 0)
+        {
+            _failure ??= e;
+        }
+        catch (OperationCanceledException)
+        {
+            await LineReader.RunOnThread(() => sending.EnterScope().Dispose());
+            throw;
+        }
+
+        void Send(ProducerRecord record)
+        {
+            lock (sending)
+            {
+                stopped.ThrowIfCancellationRequested();
+                SendAsync(record).GetAwaiter().GetResult();
+            }
+        }
     }
 
     private async Task SendValuesAsync()
@@ -285,7 +331,8 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
         if (delivery.Error is { } error)
         {
             bool lacksPartition = error is { Error: ErrorCode.UnknownTopicOrPartition, Partition: null };
-            _failure ??= lacksPartition ? new ToolException($"topic {template.Topic} has no partition {template.Partition}") : sender.Describe(error);
+            string missing = template.Partition is null ? "that a record names; add --ignore-partitions" : $"{template.Partition}";
+            _failure ??= lacksPartition ? new ToolException($"topic {template.Topic} has no partition {missing}") : sender.Describe(error);
             _ = stop.CancelAsync();
             return;
         }

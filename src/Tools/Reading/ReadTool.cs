@@ -190,7 +190,13 @@ internal static class ReadTool
             return null;
         }
 
-        return new TimeText(run.Time.GetUtcNow().ToUnixTimeMilliseconds()).ParseBound(text) ?? throw new UsageException(
+        long ms = new TimeText(run.Time.GetUtcNow().ToUnixTimeMilliseconds()).ParseBound(text) ?? throw new UsageException(
             $"--{option} needs an age such as 15m, a time such as 2026-01-31T12:00, or milliseconds since 1970, not {text}");
+        if (TimeText.WrongUnitOf(ms) is { } warning)
+        {
+            run.Error.WriteLine($"--{option}: {warning}");
+        }
+
+        return ms;
     }
 }

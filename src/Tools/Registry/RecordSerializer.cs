@@ -1,5 +1,6 @@
 using System.Text;
 using Compat.Client.Producing;
+using Compat.Operations.Records;
 using Compat.Operations.Values;
 using Compat.Schemas.Formats;
 using Compat.Schemas.Remote;
@@ -93,6 +94,19 @@ internal sealed class RecordSerializer
         {
             throw new ToolException($"The {part} on line {lineNumber} cannot be serialized. {e.Message}", ConfluentClasses.SerializationException);
         }
+    }
+
+    /// <inheritdoc cref="Serialize(in ProducerRecord, long)"/>
+    public ProducerRecord Serialize(RecordLine line, string topic)
+    {
+        if (line.Value.IsRow && _formats.Value == PayloadFormat.Auto)
+        {
+            _value?.Form = ValueForm.Logical;
+        }
+
+        line.Key.Bytes = _key?.JsonOf(line.Key) ?? line.Key.Bytes;
+        line.Value.Bytes = _value?.JsonOf(line.Value) ?? line.Value.Bytes;
+        return Serialize(line.ToRecord(topic), line.Line);
     }
 
     private static ReadOnlyMemory<byte>? SerializePart(

@@ -1,3 +1,5 @@
+using Compat.Operations.Records;
+using Compat.Operations.Sending;
 using Compat.Schemas.Formats;
 using Compat.Schemas.Remote;
 using Compat.Schemas.Serdes;
@@ -18,6 +20,7 @@ internal sealed class SchemaSerializer
     private readonly string? _messageName;
     private readonly bool _usesHeader;
     private RemoteSchema? _registered;
+    private CellTypes? _cellTypes;
 
     /// <param name="settings">The properties.</param>
     /// <param name="given">The user's schema; null for the registry's.</param>
@@ -28,6 +31,7 @@ internal sealed class SchemaSerializer
     public SchemaSerializer(SerializerSettings settings, RemoteSchema? given, RemoteSchemas schemas, string topic)
     {
         _settings = settings;
+        Form = settings.Form;
         _client = schemas.Client;
         _messageName = settings.MessageName;
         _usesHeader = settings.UsesHeader;
@@ -49,13 +53,28 @@ internal sealed class SchemaSerializer
         }
     }
 
+    /// <summary>How the text states logical types.</summary>
+    public ValueForm Form { get; set; }
+
+    /// <summary>The JSON of a record file's key or value, whose strings have no quotes and whose CSV cells have no types.</summary>
+    public ReadOnlyMemory<byte>? JsonOf(LinePart part)
+    {
+        _cellTypes ??= new CellTypes(_schema);
+        return part.Bytes switch
+        {
+            { } row when part.IsRow => _cellTypes.Apply(row, _messageName),
+            { } text => _cellTypes.ApplyToWhole(text),
+            null => part.Bytes,
+        };
+    }
+
     /// <summary>The key or value; null for Avro's null, as in Confluent's serializer.</summary>
     /// <param name="json">The user's text.</param>
     /// <param name="headers">The record's headers, to which the schema id may be added.</param>
     /// <exception cref="SchemaException">The text does not fit the schema.</exception>
     public byte[]? Serialize(ReadOnlyMemory<byte> json, ref RecordHeader[]? headers)
     {
-        if (_encoder.Encode(_schema, json.Span, _messageName, ValueSyntax.Json, _settings.Form) is not { } payload)
+        if (_encoder.Encode(_schema, json.Span, _messageName, ValueSyntax.Json, Form) is not { } payload)
         {
             return null;
         }

@@ -19,9 +19,21 @@ internal static class SendRoutes
 
     public static Task SendAsync(ConsoleCall call)
     {
-        RecordFormat format = FormatOf(call);
+        HashSet<string> warnings = [];
+        RecordFileOptions options = OptionsOf(call) with { Warn = (line, text) => warnings.Add($"Line {line}: {text}") };
         TimeText times = ListRequest.TimesOf(call);
-        return RecordImporter.SendAsync(call, call.Path("topic"), () => ReadBody(call, format, times));
+        string? keySubject = call.Query("keySubject");
+        string? valueSubject = call.Query("valueSubject");
+        string? valueMessage = call.Query("valueMessage");
+        return RecordImporter.SendAsync(call, call.Path("topic"), () => ReadBody(call, options, times).Select(AddSchemas), warnings);
+
+        RecordLine AddSchemas(RecordLine record)
+        {
+            record.Key.Subject ??= keySubject;
+            record.Value.Subject ??= valueSubject;
+            record.Value.Message ??= valueMessage;
+            return record;
+        }
     }
 
     public static async Task ResendAsync(ConsoleCall call)
@@ -89,7 +101,7 @@ internal static class SendRoutes
     private static RecordLine ReadChanges(ConsoleCall call, TimeText times)
     {
         RecordLine? changes = null;
-        foreach (RecordLine record in ReadBody(call, RecordFormat.Json, times))
+        foreach (RecordLine record in ReadBody(call, new RecordFileOptions(RecordFormat.Json) { Items = ItemKind.Records }, times))
         {
             if (changes is not null)
             {
@@ -102,22 +114,24 @@ internal static class SendRoutes
         return changes ?? new RecordLine { Line = 1 };
     }
 
-    private static IEnumerable<RecordLine> ReadBody(ConsoleCall call, RecordFormat format, TimeText times)
+    private static IEnumerable<RecordLine> ReadBody(ConsoleCall call, RecordFileOptions options, TimeText times)
     {
         ArraySegment<byte> body = MemoryMarshal.TryGetArray(call.Body, out ArraySegment<byte> array) ? array : call.Body.ToArray();
-        return RecordFiles.Read(new MemoryStream(body.Array ?? [], body.Offset, body.Count, writable: false), format, times);
+        return RecordFiles.Read(new MemoryStream(body.Array ?? [], body.Offset, body.Count, writable: false), options, times);
     }
 
-    private static RecordFormat FormatOf(ConsoleCall call)
+    private static RecordFileOptions OptionsOf(ConsoleCall call)
     {
-        if (call.Query("format") is { } name)
-        {
-            return RecordFiles.FormatNamed(name)
-                ?? throw ConsoleException.BadRequest($"format must be ndjson or csv, not {ConsoleException.Quote(name)}.");
-        }
-
         bool isCsv = call.Http.Request.ContentType?.StartsWith("text/csv", StringComparison.OrdinalIgnoreCase) ?? false;
-        return isCsv ? RecordFormat.Csv : RecordFormat.Json;
+        RecordFormat byType = isCsv ? RecordFormat.Csv : RecordFormat.Json;
+        try
+        {
+            return new RecordFileOptions(call.Query("file") is { } name ? RecordFiles.FormatOfFile(name) : byType).With(call.Query);
+        }
+        catch (FormatException e)
+        {
+            throw ConsoleException.BadRequest(e.Message);
+        }
     }
 
     private static bool AreEqual(ReadOnlyMemory<byte>? left, ReadOnlyMemory<byte>? right) =>

@@ -146,18 +146,48 @@ export function ExportDialog({ view: { topic, scope, begin, isPast, isOldest, si
         <//>`;
 }
 
+const IMPORT_FORMATS = [
+    { value: '', label: 'Automatic' }, { value: 'json', label: 'JSON' }, { value: 'csv', label: 'CSV' },
+    { value: 'lines', label: 'Lines of text' }, { value: 'whole', label: 'Whole: all bytes are one value' },
+];
+const IMPORT_ITEMS = [
+    { value: '', label: 'Automatic' }, { value: 'events', label: 'Events: each object or row is a value' },
+    { value: 'records', label: 'Records with key, value and headers' },
+];
+
 /** @param {{topic: string, onClose: () => void, onDone: (sent: import('./json.js').SendReply) => void}} props */
 export function ImportDialog({ topic, onClose, onDone }) {
     const [file, setFile] = useState(/** @type {File | undefined} */ (undefined));
     const [keepsPartitions, setKeepsPartitions] = useState(true);
     const [keepsTimes, setKeepsTimes] = useState(true);
-    const query = { format: /\.csv$/i.test(file?.name ?? '') && 'csv', keepPartitions: !keepsPartitions && 'false', keepTimestamps: !keepsTimes && 'false' };
+    const [format, setFormat] = useState('');
+    const [items, setItems] = useState('');
+    const [keyField, setKeyField] = useState('');
+    const [keySeparator, setKeySeparator] = useState('');
+    const [valueSubject, setValueSubject] = useState('');
+    const [keySubject, setKeySubject] = useState('');
+    const query = {
+        file: file?.name, format, as: items, keyField, keySeparator, valueSubject, keySubject,
+        keepPartitions: !keepsPartitions && 'false', keepTimestamps: !keepsTimes && 'false',
+    };
     return html`
         <${ActionDialog} title="Import records" verb="Import" request=${file ? { method: 'POST', path: recordsPath(topic), query, body: file } : null} onClose=${onClose} onDone=${onDone}>
             <label class="field">
-                <small>File: an export, or lines such as <code>{"key":"42","value":"hello"}</code></small>
+                <small>File: JSON events, CSV, lines of key and value, or an export</small>
                 <input type="file" onChange=${(/** @type {{currentTarget: HTMLInputElement}} */ event) => setFile(event.currentTarget.files?.[0])} />
             </label>
+            <${Field} mono label="Key field" hint="For events and CSV, such as customer.id" value=${keyField} onChange=${setKeyField} />
+            <details>
+                <summary>Format and schemas</summary>
+                <div class="stack">
+                    <${Field} label="Format" value=${format} onChange=${setFormat} options=${IMPORT_FORMATS} />
+                    <${Field} label="Read as" value=${items} onChange=${setItems} options=${IMPORT_ITEMS} />
+                    <${Field} mono label="Key separator" value=${keySeparator} onChange=${setKeySeparator} />
+                    <${Field} mono label="Subject of the values" hint=${`Its latest schema encodes them, such as ${topic}-value`}
+                        value=${valueSubject} onChange=${setValueSubject} />
+                    <${Field} mono label="Subject of the keys" value=${keySubject} onChange=${setKeySubject} />
+                </div>
+            </details>
             <${Field} label="Keep the partitions" value=${keepsPartitions} onChange=${setKeepsPartitions} />
             <${Field} label="Keep the times" hint="Retention counts from a record's time." value=${keepsTimes} onChange=${setKeepsTimes} />
         <//>`;

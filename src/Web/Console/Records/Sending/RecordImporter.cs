@@ -13,7 +13,8 @@ namespace Compat.Web.Console.Records.Sending;
 /// <summary>Runs a <see cref="RecordImport"/> for a request, and answers it.</summary>
 internal static class RecordImporter
 {
-    public static async Task SendAsync(ConsoleCall call, string topic, Func<IEnumerable<RecordLine>> read)
+    public static async Task SendAsync(
+        ConsoleCall call, string topic, Func<IEnumerable<RecordLine>> read, IEnumerable<string>? warnings = null)
     {
         var target = new SendPlan(call, topic);
         var import = new RecordImport(topic, read, new RecordEncoder(new CallSchemas(call).Schemas, topic))
@@ -46,7 +47,8 @@ internal static class RecordImporter
             reply = reply with { Records = [.. result.First.Select(each => new RecordPlace(each.Partition.Partition, each.Offset))] };
         }
 
-        await call.ReplyPlanAsync(target.Sentence(plan), target.Command(plan, call.Bootstrap), reply, RecordJson.Default.SendReply);
+        string sentence = string.Join(' ', (warnings ?? []).Prepend(target.Sentence(plan)));
+        await call.ReplyPlanAsync(sentence, target.Command(plan, call.Bootstrap), reply, RecordJson.Default.SendReply);
     }
 
     /// <summary>Runs a step before the first record is sent, and turns its errors into the console's.</summary>

@@ -1,0 +1,47 @@
+using System.Buffers.Text;
+using Compat.Text.Times;
+
+namespace Compat.Operations.Records;
+
+/// <summary>Finds the records of one file that are well-formed but probably not what their author meant.</summary>
+internal sealed class RecordDoubts(RecordFileOptions options)
+{
+    private bool _hasWarnedOfUnit;
+    private bool _hasWarnedOfMeasurement;
+
+    private string Choices => $"If the file has events, use {options.Spell(RecordFileOptions.ItemsName, "events")}. "
+        + $"Otherwise use {options.Spell(RecordFileOptions.ItemsName, "records")}.";
+
+    /// <exception cref="LineException">The record would lose all its content.</exception>
+    public void Check(RecordLine record)
+    {
+        if (record.IsEvent || record.IsVoid)
+        {
+            return;
+        }
+
+        if (!_hasWarnedOfUnit && record.Timestamp is { } timestamp && TimeText.WrongUnitOf(timestamp) is { } warning)
+        {
+            _hasWarnedOfUnit = true;
+            options.Warn?.Invoke(record.Line, warning);
+        }
+
+        if (options.Items is not null || record is not { Key.IsGiven: false, Topic: null, Partition: null, Headers: null })
+        {
+            return;
+        }
+
+        if (!record.Value.IsGiven)
+        {
+            throw new LineException(record.Line, $"The record has neither a key nor a value. {Choices}");
+        }
+
+        if (!_hasWarnedOfMeasurement && record is { Timestamp: not null, Value.Bytes: { } value } && IsNumber(value.Span))
+        {
+            _hasWarnedOfMeasurement = true;
+            options.Warn?.Invoke(record.Line, $"The time becomes the record's timestamp, and its value is only the number. {Choices}");
+        }
+    }
+
+    private static bool IsNumber(ReadOnlySpan<byte> text) => Utf8Parser.TryParse(text, out double _, out int used) && used == text.Length;
+}

@@ -1,0 +1,90 @@
+namespace Compat.Operations.Records;
+
+/// <summary>What the JSON objects or CSV rows of a file are.</summary>
+public enum ItemKind
+{
+    /// <summary>Each describes a record: its key, value, headers, partition and timestamp.</summary>
+    Records,
+
+    /// <summary>Each is the value of a record.</summary>
+    Events,
+}
+
+/// <summary>How to read a record file. Every entry point has the same options, in its own syntax.</summary>
+/// <param name="Format">The syntax.</param>
+public sealed record RecordFileOptions(RecordFormat Format)
+{
+    /// <summary>The name of <see cref="Format"/> for users.</summary>
+    public const string FormatName = "format";
+
+    /// <summary>The name of <see cref="Items"/> for users.</summary>
+    public const string ItemsName = "as";
+
+    /// <summary>The name of <see cref="KeyField"/> for users.</summary>
+    public const string KeyFieldName = "keyField";
+
+    /// <summary>The name of <see cref="KeySeparator"/> for users.</summary>
+    public const string KeySeparatorName = "keySeparator";
+
+    /// <summary>Null lets the names in the first object or row decide.</summary>
+    public ItemKind? Items { get; init; }
+
+    /// <summary>The field of each event that is its key, such as <c>customer.id</c>.</summary>
+    public string? KeyField { get; init; }
+
+    /// <summary>The text between key and value, for <see cref="RecordFormat.Lines"/>.</summary>
+    public string? KeySeparator { get; init; }
+
+    /// <summary>Writes an option with a value as the user would give it, for the remedy in a message.</summary>
+    public Func<string, string, string> Spell { get; init; } = static (name, value) => $"{name}={value}";
+
+    /// <summary>Receives the line and the text of a warning, once for each cause.</summary>
+    public Action<long, string>? Warn { get; init; }
+
+    /// <summary>Applies the user's options.</summary>
+    /// <param name="find">The value of an option; null if it is not given.</param>
+    /// <exception cref="FormatException">A value is invalid, or contradicts another.</exception>
+    public RecordFileOptions With(Func<string, string?> find)
+    {
+        RecordFileOptions options = this with { Items = ItemsNamed(find(ItemsName)), KeyField = find(KeyFieldName) };
+        string? format = find(FormatName);
+        if (format is not null)
+        {
+            RecordFormat named = RecordFiles.FormatNamed(format)
+                ?? throw new FormatException($"The format must be json, csv, lines or whole, not {RecordLineReader.Quote(format)}.");
+            options = options with { Format = named };
+        }
+
+        if (find(KeySeparatorName) is { } separator)
+        {
+            Demand(separator.Length > 0, "The key separator must not be empty.");
+            Demand(options.KeyField is null, "Give either a key field or a key separator.");
+            Demand(format is null or "lines" or "auto", "A key separator needs the format lines.");
+            options = options with { Format = RecordFormat.Lines, KeySeparator = separator == @"\t" ? "\t" : separator };
+        }
+
+        if (options.Items == ItemKind.Records)
+        {
+            Demand(options.KeyField is null, "Records have their own keys. A key field is for events.");
+            Demand(options.Format is not (RecordFormat.Lines or RecordFormat.Whole), "Only JSON and CSV can describe records.");
+        }
+
+        return options;
+    }
+
+    private static ItemKind? ItemsNamed(string? name) => name switch
+    {
+        null => null,
+        "records" => ItemKind.Records,
+        "events" => ItemKind.Events,
+        _ => throw new FormatException($"A file is read as records or as events, not as {RecordLineReader.Quote(name)}."),
+    };
+
+    private static void Demand(bool condition, string message)
+    {
+        if (!condition)
+        {
+            throw new FormatException(message);
+        }
+    }
+}

@@ -1,0 +1,111 @@
+using System.Text;
+using Compat.Operations.Records;
+using Compat.Operations.States;
+using Compat.Seeding.Declarations;
+using Compat.Seeding.Sources;
+using Compat.Text;
+using Compat.Text.Times;
+
+namespace Compat.Seeding.Start;
+
+/// <summary>Tells what a file holds: by its ending, and for <c>.json</c> and <c>.txt</c> by its first objects.</summary>
+internal static class FileKinds
+{
+    private const int MaxEdits = 2;
+
+    /// <summary>Null for a file that is not loaded.</summary>
+    public static SeedKind? Of(string path, Func<Stream> open)
+    {
+        string unpacked = RecordFiles.WithoutCompression(path);
+        bool isCompressed = unpacked != path;
+        return Path.GetExtension(unpacked).ToUpperInvariant() switch
+        {
+            ".YAML" or ".YML" when !isCompressed => SeedKind.Declarations,
+            ".AVSC" or ".PROTO" when !isCompressed => SeedKind.Schema,
+            ".JSON" when !isCompressed => OfJson(path, open),
+            ".JSON" or ".TXT" when OfJson(path, open) == SeedKind.Records => SeedKind.Records,
+            ".JSONL" or ".NDJSON" or ".CSV" or ".TSV" => SeedKind.Records,
+            ".TAR" => SeedKind.State,
+            ".TGZ" or ".TZST" when !isCompressed => SeedKind.State,
+            _ => null,
+        };
+    }
+
+    /// <summary>Whether folders hold files with this ending for other programs too.</summary>
+    public static bool MayBeUnrelated(string path) => Path.GetExtension(RecordFiles.WithoutCompression(path)).ToUpperInvariant() switch
+    {
+        ".AVSC" or ".PROTO" or ".CSV" or ".TSV" or ".TXT" => true,
+        ".JSON" => RecordFiles.WithoutCompression(path) != path,
+        _ => false,
+    };
+
+    /// <summary>Text that is no JSON counts as declarations, because their reader also takes YAML and reports the errors.</summary>
+    private static SeedKind OfJson(string path, Func<Stream> open)
+    {
+        List<RecordLine> items = FirstItems(open);
+        if (items is not [var first, ..])
+        {
+            return SeedKind.Declarations;
+        }
+
+        if (first.Key.Bytes is { } key)
+        {
+            string name = Encoding.UTF8.GetString(key.Span).Trim('"');
+            bool isYaml = GitOpsReader.IsKnownKey(name) || name is "metadata" or "spec" or ['#' or '-', ..];
+            return isYaml ? SeedKind.Declarations : SeedKind.Records;
+        }
+
+        Dictionary<string, ReadOnlyMemory<byte>> members = [];
+        foreach ((string name, ReadOnlyMemory<byte> value) in EventJson.MembersOf(first.Value.Bytes!.Value))
+        {
+            members[name] = value;
+        }
+
+        bool isSingle = items.Count == 1;
+        if (IsResource(members) || members.Keys.All(GitOpsReader.IsKnownKey) || (isSingle && members.Any(ResemblesSection)))
+        {
+            return SeedKind.Declarations;
+        }
+
+        return isSingle && IsSchema(path, members) ? SeedKind.Schema : SeedKind.Records;
+    }
+
+    private static List<RecordLine> FirstItems(Func<Stream> open)
+    {
+        List<RecordLine> items = [];
+        try
+        {
+            using Stream text = Unpacked.Open(open());
+            var options = new RecordFileOptions(RecordFormat.Json) { Items = ItemKind.Events };
+            foreach (RecordLine item in RecordFiles.Read(text, options, new TimeText(0)).Take(2))
+            {
+                items.Add(item);
+            }
+        }
+        catch (Exception e) when (e is LineException or IOException or SeedException)
+        {
+            // The reader of the file's kind reports it.
+        }
+
+        return items;
+    }
+
+    /// <summary>Events often have a kind too.</summary>
+    private static bool IsResource(Dictionary<string, ReadOnlyMemory<byte>> members) => members.ContainsKey("apiVersion")
+        || (members.ContainsKey("kind") && members.Keys.All(name => name is "kind" or "metadata" or "spec" or "items"))
+        || TextOf(members, "kind") is "KafkaTopic" or "KafkaUser";
+
+    /// <summary>A declaration with a misspelt key must stay an error.</summary>
+    private static bool ResemblesSection(KeyValuePair<string, ReadOnlyMemory<byte>> member) =>
+        member.Value.Span is [(byte)'{' or (byte)'[', ..] && Spelling.Nearest(member.Key, GitOpsReader.KnownKeys, MaxEdits) is { } meant
+        && (meant == member.Key || meant == "topics");
+
+    private static bool IsSchema(string path, Dictionary<string, ReadOnlyMemory<byte>> members) =>
+        path.EndsWith(".schema.json", StringComparison.OrdinalIgnoreCase)
+        || TextOf(members, "$schema").Contains("json-schema.org", StringComparison.Ordinal)
+        || (TextOf(members, "type") == "object" && members.ContainsKey("properties"))
+        || (TextOf(members, "type") == "record" && members.ContainsKey("fields"));
+
+    private static string TextOf(Dictionary<string, ReadOnlyMemory<byte>> members, string name) =>
+        Encoding.UTF8.GetString(members.GetValueOrDefault(name).Span).Trim('"');
+}
