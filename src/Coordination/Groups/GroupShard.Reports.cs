@@ -30,6 +30,7 @@ internal sealed partial class GroupShard
             if (group is not ShareGroup)
             {
                 _offsets.AddTo(report);
+                group.History.AddTo(report, turn.NowMs);
                 continue;
             }
 

@@ -31,6 +31,7 @@ internal abstract partial class AssignedGroup<TKey, TMember>
     {
         turn.Append(Record(type.Epoch, null, EpochValue(Epoch + 1)));
         _busyUntilMs = turn.UptimeMs + BusyMs;
+        History.AddRebalance(turn.NowMs);
         CountRebalance();
     }
 

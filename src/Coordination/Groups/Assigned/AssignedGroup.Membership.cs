@@ -68,6 +68,17 @@ internal abstract partial class AssignedGroup<TKey, TMember>
     /// <returns>The member; null if the metadata is too large for a record.</returns>
     protected TMember? TryStore(string memberId, TMember? known, IWireMessage? metadata, Turn turn)
     {
+        TMember? member = TryLog(memberId, known, metadata, turn);
+        if (member is not null && member != known)
+        {
+            member.JoinedMs = turn.NowMs;
+        }
+
+        return member;
+    }
+
+    private TMember? TryLog(string memberId, TMember? known, IWireMessage? metadata, Turn turn)
+    {
         if (known is null || known.MemberId == memberId)
         {
             return metadata is null ? known : turn.TryAppend(MemberRecord(memberId, metadata)) ? Find(memberId) : null;
@@ -75,6 +86,7 @@ internal abstract partial class AssignedGroup<TKey, TMember>
 
         PartitionSet<TKey> kept = known.Holding.Assigned;
         PartitionSet<TKey> target = TargetOf(known.MemberId);
+        NoteDeparture(known, DepartureCauses.Replaced, turn);
         Delete(known, turn);
         if (!turn.TryAppend(MemberRecord(memberId, metadata ?? known.Logged)))
         {
@@ -106,6 +118,7 @@ internal abstract partial class AssignedGroup<TKey, TMember>
         }
         else if (!error.IsError)
         {
+            NoteDeparture(member!, DepartureCauses.Left, turn);
             Remove([member!], turn);
         }
 
@@ -161,6 +174,7 @@ internal abstract partial class AssignedGroup<TKey, TMember>
             AssignedGroupLog.RebalanceExpired(environment.Logger, GroupId, member.MemberId, member.Holding.Epoch);
         }
 
+        NoteDeparture(member, isSession ? DepartureCauses.Expired : DepartureCauses.Late, turn);
         Remove([member], turn);
     }
 }

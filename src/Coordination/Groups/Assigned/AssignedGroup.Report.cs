@@ -30,11 +30,25 @@ internal abstract partial class AssignedGroup<TKey, TMember>
             reported.StepEndsMs = turn.FiresAtMs(member.Rebalance);
             reported.SessionEndsMs = turn.FiresAtMs(member.Session);
             reported.HeardMs = reported.SessionEndsMs < 0 ? -1 : Math.Min(turn.NowMs, reported.SessionEndsMs - SessionTimeoutMs(member));
+            reported.JoinedMs = member.JoinedMs;
             reported.Holds = Report(holding.All);
             reported.Target = holding.IsSettledIn(TargetEpoch) ? [] : Report(TargetOf(member.MemberId));
             report.Members.Add(reported);
         }
     }
+
+    /// <summary>Adds a member to the history, before it is removed.</summary>
+    protected void NoteDeparture(TMember member, string cause, Turn turn) => History.AddDeparture(new()
+    {
+        MemberId = member.MemberId,
+        ClientId = ReportClient(member).ClientId,
+        Cause = cause,
+        JoinedMs = member.JoinedMs,
+        LeftMs = turn.NowMs,
+        PollIntervalMs = member.RebalanceTimeoutMs,
+        OtherMembers = MemberCount - 1,
+        Held = Report(member.Holding.All),
+    });
 
     /// <summary>A member's report with its client id and host.</summary>
     protected abstract ReportGroupsResponse.MemberReport ReportClient(TMember member);

@@ -24,6 +24,9 @@ internal abstract class AssignedMember<TKey>(IWireMessage logged)
     /// <summary>True if the member speaks the classic protocol, in which its epoch is a generation.</summary>
     public virtual bool IsClassic => false;
 
+    /// <summary>When it joined, milliseconds since 1970; -1 for a member that was loaded from the log.</summary>
+    public long JoinedMs { get; set; } = -1;
+
     /// <summary>The current assignment.</summary>
     public Holding<TKey> Holding { get; set; } = Holding<TKey>.None;
 

@@ -146,6 +146,7 @@ internal sealed partial class ClassicGroup
     {
         string? oldLeader = _members.Leader;
         ReadOnlyMemory<byte> oldMetadata = old.Protocols.Metadata(Protocol);
+        NoteDeparture(old.MemberId, DepartureCauses.Replaced, turn);
         ClassicMember member = _members.Replace(old, memberId, call.Request, turn);
         _pendingSync.Remove(old.MemberId);
         member.Touch(turn);

@@ -82,6 +82,7 @@ internal sealed partial class ClassicGroup
     /// <param name="turn">The turn.</param>
     private void PrepareRebalance(RebalanceCause cause, string memberId, string? clientReason, Turn turn)
     {
+        History.AddRebalance(turn.NowMs);
         ClassicGroupLog.Rebalancing(_environment.Logger, GroupId, Generation, cause, memberId, clientReason ?? "no reason given");
         if (State == ClassicGroupState.CompletingRebalance)
         {
@@ -138,6 +139,7 @@ internal sealed partial class ClassicGroup
         foreach (ClassicMember late in _members.All.Where(member => member is { AwaitingJoin: null, GroupInstanceId: null }).ToArray())
         {
             ClassicGroupLog.MemberLate(_environment.Logger, GroupId, late.MemberId, Generation + 1);
+            NoteDeparture(late.MemberId, DepartureCauses.Late, turn);
             Remove(late.MemberId, turn);
         }
 

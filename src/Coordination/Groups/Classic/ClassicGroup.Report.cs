@@ -45,11 +45,43 @@ internal sealed partial class ClassicGroup
                 StepEndsMs = step is MemberSteps.Waits or MemberSteps.Settled ? -1 : turn.FiresAtMs(isJoining ? _joinTimer : _syncTimer),
                 HeardMs = sessionEndsMs < 0 ? -1 : sessionEndsMs - member.SessionTimeoutMs,
                 SessionEndsMs = sessionEndsMs,
-                Holds = !isOfConsumers ? [] : ConsumerProtocol.ReadPartitions(member.Assignment)
-                    .ConvertAll(topic => new ReportGroupsResponse.ReportedPartitions { Topic = topic.Topic, Indexes = topic.Partitions }),
+                JoinedMs = member.JoinedMs,
+                Holds = ReportAssignment(member),
             });
         }
 
         report.Topics = [.. topics];
+    }
+
+    private List<ReportGroupsResponse.ReportedPartitions> ReportAssignment(ClassicMember member)
+    {
+        if (_protocolType != ConsumerProtocol.Type)
+        {
+            return [];
+        }
+
+        return ConsumerProtocol.ReadPartitions(member.Assignment)
+            .ConvertAll(topic => new ReportGroupsResponse.ReportedPartitions { Topic = topic.Topic, Indexes = topic.Partitions });
+    }
+
+    /// <summary>Adds a member to the history, before it is removed.</summary>
+    private void NoteDeparture(string memberId, string cause, Turn turn)
+    {
+        if (_members.Find(memberId) is not { } member)
+        {
+            return;
+        }
+
+        History.AddDeparture(new()
+        {
+            MemberId = memberId,
+            ClientId = member.ClientId,
+            Cause = cause,
+            JoinedMs = member.JoinedMs,
+            LeftMs = turn.NowMs,
+            PollIntervalMs = member.RebalanceTimeoutMs,
+            OtherMembers = _members.Count - 1,
+            Held = ReportAssignment(member),
+        });
     }
 }

@@ -1,3 +1,4 @@
+using Compat.Coordination.Groups.Common;
 using Compat.Coordination.Runtime;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -52,6 +53,7 @@ internal sealed partial class ClassicGroup
         ErrorCode error = _members.IsPending(memberId) ? ErrorCode.None : _members.Validate(memberId, leaving.GroupInstanceId);
         if (error == ErrorCode.None)
         {
+            NoteDeparture(memberId, DepartureCauses.OfLeave(leaving.Reason), turn);
             _members.Find(memberId)?.Dismiss(ErrorCode.UnknownMemberId, turn);
             Remove(memberId, turn);
         }
@@ -67,6 +69,7 @@ internal sealed partial class ClassicGroup
             return;
         }
 
+        NoteDeparture(memberId, DepartureCauses.Expired, turn);
         member?.AnswerJoin(ClassicErrors.Join("", ErrorCode.UnknownMemberId), turn);
         Remove(memberId, turn);
         if (member is not null && State is ClassicGroupState.Stable or ClassicGroupState.CompletingRebalance)

@@ -1,3 +1,4 @@
+using Compat.Coordination.Groups.Common;
 using Compat.Coordination.Runtime;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -52,6 +53,7 @@ internal sealed partial class ClassicGroup
 
         foreach (string memberId in _pendingSync.ToArray())
         {
+            NoteDeparture(memberId, DepartureCauses.Late, turn);
             Remove(memberId, turn);
         }
 

@@ -22,6 +22,9 @@ internal sealed class ClassicMember(string memberId, string? groupInstanceId, st
     /// <summary>How long the member may take to rejoin in a rebalance.</summary>
     public int RebalanceTimeoutMs { get; set; }
 
+    /// <summary>When it joined, milliseconds since 1970; -1 for a member that was loaded from the log.</summary>
+    public long JoinedMs { get; set; } = -1;
+
     /// <summary>The member's session timeout.</summary>
     public int SessionTimeoutMs { get; set; }
 

@@ -72,6 +72,7 @@ internal sealed class ClassicMembers(Action<string, Turn> expire)
         RemovePending(memberId, turn);
         ClassicMember member = Add(memberId, call.Request.GroupInstanceId, call.Context.ClientId, call.Context.ClientHost);
         member.IsNew = true;
+        member.JoinedMs = turn.NowMs;
         Update(member, call.Request);
         return member;
     }
@@ -92,6 +93,7 @@ internal sealed class ClassicMembers(Action<string, Turn> expire)
         Remove(old);
         ClassicMember member = Add(memberId, old.GroupInstanceId, old.ClientId, old.ClientHost);
         member.Assignment = old.Assignment;
+        member.JoinedMs = turn.NowMs;
         Update(member, request);
         return member;
     }

@@ -10,6 +10,9 @@ internal abstract class Group(string groupId)
     /// <summary>The group's id.</summary>
     public string GroupId { get; } = groupId;
 
+    /// <summary>Its recent rebalances and departures.</summary>
+    public GroupHistory History { get; } = new();
+
     /// <summary>The group type in ListGroups, such as classic or consumer.</summary>
     public abstract string TypeName { get; }
 

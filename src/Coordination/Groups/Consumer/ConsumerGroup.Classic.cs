@@ -129,6 +129,7 @@ internal sealed partial class ConsumerGroup
             ErrorCode error = member is not null ? ErrorCode.None : Identify(identity.MemberId, identity.GroupInstanceId, out member).Code;
             if (error == ErrorCode.None && !leaving.Contains(member!))
             {
+                NoteDeparture(member!, DepartureCauses.OfLeave(identity.Reason), turn);
                 leaving.Add(member!);
             }
 

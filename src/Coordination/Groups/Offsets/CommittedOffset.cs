@@ -15,6 +15,12 @@ namespace Compat.Coordination.Groups.Offsets;
 internal sealed record CommittedOffset(
     long Offset, int LeaderEpoch, string Metadata, long CommitTimestampMs, long ExpireTimestampMs, Uuid TopicId, long RecordOffset)
 {
+    public CommitRhythm Rhythm { get; private set; } = new(CommitTimestampMs);
+
+    /// <summary>Continues the rhythm of the commit that this one replaces.</summary>
+    public void Follow(CommittedOffset previous) =>
+        Rhythm = previous.Offset == Offset ? previous.Rhythm : previous.Rhythm.AfterMove(CommitTimestampMs);
+
     /// <summary>
     /// Whether the retention has passed since the commit and since <paramref name="retentionStartMs"/>. The commit can be the later one, because consumers that
     /// assign their own partitions commit to an empty group. A commit of versions 2 to 4 sets its own expiry.

@@ -23,7 +23,15 @@ internal sealed partial class CommittedOffsets(int maxMetadataLength, long reten
     {
         foreach ((OffsetKey key, CommittedOffset offset) in _offsets.OfGroup(report.Id))
         {
-            report.Offsets.Add(new() { Topic = key.Topic, Partition = key.Partition, Offset = Math.Max(NoOffset, offset.Offset), CommitMs = offset.CommitTimestampMs });
+            report.Offsets.Add(new()
+            {
+                Topic = key.Topic,
+                Partition = key.Partition,
+                Offset = Math.Max(NoOffset, offset.Offset),
+                CommitMs = offset.CommitTimestampMs,
+                MovedMs = offset.Rhythm.MovedMs,
+                IntervalMs = offset.Rhythm.IntervalMs,
+            });
         }
     }
 

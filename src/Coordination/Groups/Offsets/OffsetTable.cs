@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Compat.Coordination.Runtime;
 
 namespace Compat.Coordination.Groups.Offsets;
@@ -24,7 +25,17 @@ internal sealed class OffsetTable
     public CommittedOffset? Find(OffsetKey key) => _groups.GetValueOrDefault(key.Group)?.GetValueOrDefault(key.Topic)?.GetValueOrDefault(key.Partition);
 
     /// <summary>Sets the offset of a partition.</summary>
-    public void Set(OffsetKey key, CommittedOffset offset) => _groups.GetOrAdd(key.Group).GetOrAdd(key.Topic)[key.Partition] = offset;
+    public void Set(OffsetKey key, CommittedOffset offset)
+    {
+        Dictionary<int, CommittedOffset> partitions = _groups.GetOrAdd(key.Group).GetOrAdd(key.Topic);
+        ref CommittedOffset? stored = ref CollectionsMarshal.GetValueRefOrAddDefault(partitions, key.Partition, out _);
+        if (stored is not null)
+        {
+            offset.Follow(stored);
+        }
+
+        stored = offset;
+    }
 
     /// <summary>Removes the offset of a partition, if there is one.</summary>
     public void Remove(OffsetKey key)
