@@ -131,7 +131,13 @@ internal sealed partial class ConnectionActivity(ConnectionInfo connection, long
                 TransactionalId = _transactionalId,
                 ReadsCommitted = _readsCommitted,
                 Progress = _progress,
+                SucceededAt = [],
             };
+            for (ApiUse? use = _apis; use is not null; use = use.Next)
+            {
+                report.SucceededAt[use.Api.ToString()] = now.TimeOf(use.LastAt);
+            }
+
             AddTopics(report.Topics, query, now);
             return report;
         }

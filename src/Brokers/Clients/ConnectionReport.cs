@@ -72,6 +72,10 @@ public sealed class ConnectionReport(ClientIdentity client) : ClientReport(clien
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Advertised { get; set; }
 
+    /// <summary>The last plain success of each API; null from a broker of an earlier release.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Dictionary<string, long>? SucceededAt { get; init; }
+
     /// <summary>The topics that it has written or read.</summary>
     public List<TopicReport> Topics { get; init; } = [];
 

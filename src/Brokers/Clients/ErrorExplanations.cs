@@ -82,6 +82,7 @@ internal sealed class ErrorExplanations(ClientSources sources, RequestContext re
         ErrorCode.MemberIdRequired => "the coordinator gave the new member its id, and the member joins again",
         ErrorCode.RebalanceInProgress when request.ApiKey == ApiKey.Heartbeat => "the group rebalances, and the member joins again",
         ErrorCode.UnsupportedVersion when request.ApiKey == ApiKey.ApiVersions => "the client asks again in an older version",
+        ErrorCode.RebootstrapRequired => "another cluster or node has this address now, and the client bootstraps again",
         ErrorCode.FetchSessionIdNotFound => "the fetch session has ended, and the client starts another",
         _ => null,
     };
@@ -96,7 +97,11 @@ internal sealed class ErrorExplanations(ClientSources sources, RequestContext re
             "max.message.bytes",
             Reasons.TooLarge),
         ErrorCode.RecordListTooLarge => new($"{DescribeBatch()} is larger than a segment of {Topic}.", "segment.bytes", Reasons.TooLarge),
-        ErrorCode.NotEnoughReplicas or ErrorCode.NotEnoughReplicasAfterAppend when Replica is { } replica => new(
+        ErrorCode.NotEnoughReplicas when request.Request is ProduceRequest { TransactionalId: not null }
+            && Replica is { HasEnoughInSync: true } => new(
+            "The transaction coordinator has not confirmed the partition. It is loading, unreachable, or still ends the previous "
+            + "transaction. The client retries."),
+        ErrorCode.NotEnoughReplicas or ErrorCode.NotEnoughReplicasAfterAppend when Replica is { HasEnoughInSync: false } replica => new(
             $"Partition {error.Partition} of {Topic} has {Wording.Count(replica.InSyncReplicas.Length, "replica")} in sync, "
             + $"and acks=all needs min.insync.replicas={replica.Log.Config.MinInsyncReplicas}.",
             "min.insync.replicas",
@@ -115,7 +120,7 @@ internal sealed class ErrorExplanations(ClientSources sources, RequestContext re
         ErrorCode.InvalidTimestamp => new(
             ClientIdentity.Clip(error.Message) ?? error.Code.Message(),
             ErrorMentions("before") ? "message.timestamp.before.max.ms" : "message.timestamp.after.max.ms"),
-        ErrorCode.InvalidRecord when Replica is { Log.Config.CleanupCompact: true } => new(
+        ErrorCode.InvalidRecord when Replica is { Log.Config.CleanupCompact: true } && HasRecordWithoutKey() => new(
             $"The broker rejected a record. {Topic} is compacted, so each record needs a key.", "cleanup.policy"),
         ErrorCode.OutOfOrderSequenceNumber => new(
             "An earlier batch of this idempotent producer is missing, so the broker rejects the later ones.", "enable.idempotence"),
@@ -125,11 +130,10 @@ internal sealed class ErrorExplanations(ClientSources sources, RequestContext re
     private Explanation? ExplainGroup() => error.Code switch
     {
         ErrorCode.UnknownMemberId => new(
-            "The group has removed this member, because its heartbeats stopped or it did not poll within max.poll.interval.ms.",
-            "session.timeout.ms"),
+            "The group has no member with this id, so the client must join again. The group's page names a cause if the broker saw one."),
         ErrorCode.IllegalGeneration or ErrorCode.FencedMemberEpoch or ErrorCode.StaleMemberEpoch => new(
-            "The group has rebalanced since this member got its partitions. The member may process records for too long between polls.",
-            "max.poll.interval.ms"),
+            "The group has rebalanced since this member got its partitions. The member must catch up with that first.",
+            Reason: Reasons.Retry),
         ErrorCode.RebalanceInProgress => new("The group rebalances. The member must join again first.", Reason: Reasons.Retry),
         ErrorCode.FencedInstanceId or ErrorCode.UnreleasedInstanceId => new(
             "Another member of the group has the same instance id.", "group.instance.id"),
@@ -151,7 +155,7 @@ internal sealed class ErrorExplanations(ClientSources sources, RequestContext re
             "The member no longer holds the record that it acknowledges. Its lock has probably expired.", "share.record.lock.duration.ms"),
         ErrorCode.NotCoordinator => new("This broker is not the coordinator. The client looks it up again."),
         ErrorCode.CoordinatorNotAvailable => new(
-            "The coordinator's partition has no leader, or too few replicas in sync. The client retries."),
+            "The coordinator's partition is being created, has no leader, or has too few replicas in sync. The client retries."),
         _ => null,
     };
 
@@ -218,6 +222,11 @@ internal sealed class ErrorExplanations(ClientSources sources, RequestContext re
 
         return null;
     }
+
+    private bool HasRecordWithoutKey() => ErrorMentions("key") || (request.Response is ProduceResponse response && response.Responses
+        .SelectMany(topic => topic.PartitionResponses)
+        .SelectMany(partition => partition.RecordErrors)
+        .Any(record => record.BatchIndexErrorMessage?.Contains("key", StringComparison.Ordinal) == true));
 
     private bool ErrorMentions(string word) => error.Message?.Contains(word, StringComparison.Ordinal) == true;
 

@@ -61,6 +61,12 @@ internal sealed class RequestRecorder(ClientSources sources) : IRequestObserver
             return;
         }
 
+        // Browsers and port checks open connections that never begin a login.
+        if (connection is { Activity: null, ClientId: null, CloseReason: { } timeout } && PendingLogins.IsTimeout(timeout))
+        {
+            return;
+        }
+
         var now = new Moment(sources.Time);
         var activity = ConnectionActivity.Of(connection, now.Timestamp);
         activity.ClosedAt = now.Timestamp;

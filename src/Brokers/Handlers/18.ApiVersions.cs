@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Compat.Brokers.Requests;
 using Compat.Brokers.Transport;
+using Compat.Client.Cluster;
 using Compat.Client.Peers;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -44,10 +45,11 @@ internal sealed partial class ApiVersionsHandler(Func<ApiHandlers> handlers, IBr
         }
 
         ApiVersionsResponse response = Describe(version);
-        if (request.ClientSoftwareName == PeerOptions.SoftwareName)
+        bool isBroker = request.ClientSoftwareName == PeerOptions.SoftwareName;
+        if (isBroker || request.ClientSoftwareName == KafkaClient.SoftwareName)
         {
             // The name only selects who is told. It grants nothing.
-            foreach (ApiHandler api in handlers().Private)
+            foreach (ApiHandler api in handlers().Private.Where(api => isBroker || api.Key == ApiKey.Diagnose))
             {
                 response.PrivateApis.Add(new() { ApiKey = (short)api.Key, MinVersion = api.MinVersion, MaxVersion = api.MaxVersion });
             }

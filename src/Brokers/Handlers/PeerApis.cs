@@ -1,19 +1,20 @@
 using Compat.Brokers.Peers;
 using Compat.Brokers.Requests;
 using Compat.Brokers.Transport;
+using Compat.Brokers.Views;
 using Compat.Wire;
 using Compat.Wire.Messages;
 
 namespace Compat.Brokers.Handlers;
 
-/// <summary>The private APIs. They name users or apply no ACLs, so only proven brokers of this cluster get an answer.</summary>
+/// <summary>The APIs between brokers. They name users or apply no ACLs, so only proven brokers of this cluster get an answer.</summary>
 internal static class PeerApis
 {
     private const int MaxClients = 10_000;
     private const int MaxClientText = 255;
 
     /// <summary>Creates the handlers, in the order of their keys.</summary>
-    public static ApiHandler[] Create(PeerDirectory peers, PeerServices services) =>
+    public static ApiHandler[] Create(PeerDirectory peers, PeerServices services, BrokerView view) =>
     [
         // The proof itself. It tells only whether the caller already has the token.
         ConfirmPeerRequest.UpToV0.Serve((request, context) =>
@@ -24,6 +25,8 @@ internal static class PeerApis
         ForwardKafkaRequest.UpToV0.ServeTo(peers, services.RunKafka),
         DescribeClientsRequest.UpToV0.ServeTo(peers, (_, _) => Task.FromResult(services.DescribeClients())),
         ReportGroupsRequest.UpToV0.ServeTo(peers, (request, _) => services.ReportGroups(request.Ids)),
+        CountBacklogsRequest.UpToV0.ServeTo(peers, async (request, _) =>
+            new CountBacklogsResponse { Backlogs = await view.CountLocalBacklogsAsync(request.Positions) }),
     ];
 
     /// <summary>The most recently active connections. Clients choose their ids and software names, so those are cut.</summary>

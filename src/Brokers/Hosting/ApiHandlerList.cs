@@ -91,7 +91,9 @@ internal static class ApiHandlerList
             () => PeerApis.DescribeClients(parts.Views.Clients.Connections),
             parts.Groups.ReportAsync);
         var former = new FormerRequests(parts.Peers, services, HasClusterAction);
-        return handlers.Select(former.Wrap).Concat(PeerApis.Create(parts.Peers, services));
+        return handlers.Select(former.Wrap)
+            .Concat(PeerApis.Create(parts.Peers, services, parts.Console.View))
+            .Append(DiagnoseRequest.UpToV0.Serve(async (request, context) => await parts.Console.DiagnoseAsync(request, context)));
 
         bool HasClusterAction(ConnectionInfo sender) => parts.Console.Allows(
             sender.Principal, sender.RemoteEndPoint.Address, AclOperation.ClusterAction, AclResourceType.Cluster, Permission.ClusterName);

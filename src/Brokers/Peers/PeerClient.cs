@@ -33,13 +33,17 @@ internal sealed class PeerClient(PeerDirectory directory) : IAsyncDisposable
         int brokerId, List<string> ids, TimeSpan timeout, CancellationToken cancellation) =>
         SendAsync(brokerId, new ReportGroupsRequest { Ids = ids }, former => former.ReportGroupsAsync(ids), timeout, cancellation);
 
+    public Task<PeerResult<CountBacklogsResponse>> CountBacklogsAsync(
+        int brokerId, List<CountBacklogsRequest.BacklogPosition> positions, TimeSpan timeout) =>
+        SendAsync(brokerId, new CountBacklogsRequest { Positions = positions }, sendToFormer: null, timeout, CancellationToken.None);
+
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => Channels.DisposeAsync();
 
     private async Task<PeerResult<TResponse>> SendAsync<TResponse>(
         int brokerId,
         IRequest<TResponse> request,
-        Func<FormerProtocol, Task<PeerResult<TResponse>>> sendToFormer,
+        Func<FormerProtocol, Task<PeerResult<TResponse>>>? sendToFormer,
         TimeSpan timeout,
         CancellationToken cancellation)
         where TResponse : class, IWireMessage<TResponse>
@@ -50,7 +54,7 @@ internal sealed class PeerClient(PeerDirectory directory) : IAsyncDisposable
             case PeerKind.Current:
                 directory.Sign((IPeerRequest)request, brokerId);
                 return await Channels.SendAsync(brokerId, PeerRequest.Of(request, timeout), cancellation);
-            case PeerKind.Former:
+            case PeerKind.Former when sendToFormer is not null:
                 return await sendToFormer(new FormerProtocol(Channels, brokerId, timeout, cancellation));
             case PeerKind.Unknown:
                 return PeerResult<TResponse>.Failed(PeerFailure.Unreachable, peer.Reason!);

@@ -23,6 +23,8 @@ internal sealed class UserRelay(BrokerChannels channels, int brokerId, TimeSpan 
         Relayed(DeleteRecordsRequest.UpToV2),
         Relayed(DescribeProducersRequest.UpToV0),
         Relayed(OffsetCommitRequest.UpToV10),
+        Relayed(LeaveGroupRequest.UpToV5),
+        Relayed(StreamsGroupHeartbeatRequest.UpToV1),
         Relayed(StreamsGroupDescribeRequest.UpToV1),
         Relayed(DeleteGroupsRequest.UpToV3),
         Relayed(AlterShareGroupOffsetsRequest.UpToV0),

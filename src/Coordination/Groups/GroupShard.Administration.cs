@@ -91,6 +91,7 @@ internal sealed partial class GroupShard
     {
         foreach (Group group in _groups.Values.ToArray())
         {
+            group.History.RemoveExpired(turn.NowMs);
             if (group.RetentionStartMs is { } startMs && _offsets.Expire(group, startMs, turn) && group.IsEmpty)
             {
                 group.Delete(turn);

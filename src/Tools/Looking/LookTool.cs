@@ -11,7 +11,7 @@ internal static class LookTool
 {
     private const int MaxSuggestions = 5;
 
-    public static Command Declare() => new(Dialect.Jopt, "Shows brokers, topics, groups and their lag, or the details of one topic or group.", RunAsync)
+    public static Command Declare() => new(Dialect.Jopt, "Shows brokers, topics, groups, lag and problems, or the details of one topic or group.", RunAsync)
     {
         Words = "[NAME]",
         HelpExitCode = 0,
@@ -44,12 +44,13 @@ internal static class LookTool
         problems.AddRange(groups.Where(group => group.Error != ErrorCode.None).Select(group => $"group {group.Id} is incomplete: {group.Error.Message()}"));
 
         List<TopicPartition> shown = [.. topics.SelectMany(topic => topic.TopicPartitions())];
-        var starts = await OrAsync(OffsetsAsync(shown, OffsetRequests.Earliest), [], "start offsets");
         List<TopicPartition> consumed = [.. groups.SelectMany(LookView.PartitionsOf).Except(shown)];
-        var ends = await OrAsync(OffsetsAsync([.. starts.Keys, .. consumed], OffsetRequests.Latest), [], "end offsets");
+        var starts = await OrAsync(OffsetsAsync([.. shown, .. consumed], OffsetRequests.Earliest), [], "start offsets");
+        var ends = await OrAsync(OffsetsAsync([.. starts.Keys], OffsetRequests.Latest), [], "end offsets");
         var view = new LookView(run, groups, starts, ends)
         {
             HasAllGroups = hasAllGroups,
+            Diagnosis = await Diagnosis.ReadAsync(client, groups, run.Interrupted),
             Delayed = await OrAsync(DelayedRecords.CountAsync(client, ends, run.Interrupted), [], "delayed records"),
         };
         GroupView? named = groups.Find(group => group.Id == name);
@@ -64,6 +65,12 @@ internal static class LookTool
         if (named is not null)
         {
             view.PrintGroup(named);
+        }
+
+        view.PrintProblems(name);
+        if (view.Diagnosis.Failure is { } failure)
+        {
+            problems.Add($"the list of problems is missing: {failure}");
         }
 
         problems.ForEach(problem => run.Error.WriteLine($"compat look: {OutputWriter.Escape(problem)}"));

@@ -16,6 +16,8 @@ internal sealed class LookView(ToolRun run, List<GroupView> groups, Dictionary<T
 
     public required bool HasAllGroups { get; init; }
 
+    public required Diagnosis Diagnosis { get; init; }
+
     /// <summary>The offsets that are not due yet, by topic.</summary>
     public required Dictionary<string, long> Delayed { get; init; }
 
@@ -112,6 +114,36 @@ internal sealed class LookView(ToolRun run, List<GroupView> groups, Dictionary<T
         Print(table, "No offsets.");
     }
 
+    /// <summary>Prints all problems, or those of one topic or group and of the shown groups.</summary>
+    public void PrintProblems(string? name)
+    {
+        List<ListedProblem> problems = Diagnosis.Overview.Problems.FindAll(
+            problem => name is null || problem.IsAbout("topics", name) || groups.Exists(group => problem.IsAbout("groups", group.Id)));
+        if (run.IsJson)
+        {
+            Table table = Create("problem", "SEVERITY", "CODE", "MESSAGE", "REMEDY", "LINK");
+            problems.ForEach(problem => table.Add(problem.Severity, problem.Code, problem.Message, problem.Remedy, problem.Link));
+            if (table.Count > 0)
+            {
+                Print(table);
+            }
+
+            return;
+        }
+
+        foreach (ListedProblem problem in problems)
+        {
+            run.Out.WriteLine("\n" + OutputWriter.Escape($"{problem.Severity.ToUpperInvariant()}: {problem.Message}"));
+            run.Out.WriteLine($"  {OutputWriter.Escape(problem.Remedy)}");
+        }
+
+        int unlisted = Diagnosis.Overview.ProblemCount - Diagnosis.Overview.Problems.Count;
+        if (name is null && unlisted > 0)
+        {
+            run.Out.WriteLine($"\nFurther problems: {unlisted}");
+        }
+    }
+
     // Scripts read the number of offsets from the member "records".
     private static Column ColumnOf(string header) =>
         new(header, header.Length + 1) { Margin = 1, Key = header == OffsetsHeader ? "records" : null };
@@ -129,8 +161,20 @@ internal sealed class LookView(ToolRun run, List<GroupView> groups, Dictionary<T
     private long? OffsetsOf(TopicPartition partition) => ends.Find(partition) - starts.Find(partition);
 
     /// <summary>A share group's lag also depends on its acknowledged records, so its coordinator computes it.</summary>
-    private long? LagOf(GroupView group, OffsetView offset) =>
-        group.Type == GroupView.Share ? offset.Lag : ends.Find(offset.Partition) is { } end ? Math.Max(0, end - offset.Offset) : null;
+    private long? LagOf(GroupView group, OffsetView offset)
+    {
+        if (ends.Find(offset.Partition) is not { } end)
+        {
+            return group.Type == GroupView.Share ? offset.Lag : null;
+        }
+
+        if (!Diagnosis.Lags.TryGetValue(offset, out long readable))
+        {
+            readable = Math.Max(0, end - Math.Max(offset.Offset, starts.Find(offset.Partition) ?? 0));
+        }
+
+        return group.Type != GroupView.Share || offset.Lag > readable ? readable : offset.Lag;
+    }
 
     private Table Create(string kind, params string[] headers) =>
         new(TableLayout.Padded, Array.ConvertAll(headers, ColumnOf)) { Kind = kind, HasColors = true, StartsWithEmptyLine = _hasPrinted };

@@ -17,3 +17,5 @@ public partial class ForwardKafkaRequest : IPeerRequest;
 public partial class DescribeClientsRequest : IPeerRequest;
 
 public partial class ReportGroupsRequest : IPeerRequest;
+
+public partial class CountBacklogsRequest : IPeerRequest;

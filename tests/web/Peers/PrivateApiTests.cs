@@ -48,6 +48,7 @@ public sealed class PrivateApiTests
             Assert.Equal(Denied, (await SendAsync(channels, new ForwardKafkaRequest { SenderId = id, Token = token })).ErrorCode);
             Assert.Equal(Denied, (await SendAsync(channels, new DescribeClientsRequest { SenderId = id, Token = token })).ErrorCode);
             Assert.Equal(Denied, (await SendAsync(channels, new ReportGroupsRequest { SenderId = id, Token = token })).ErrorCode);
+            Assert.Equal(Denied, (await SendAsync(channels, new CountBacklogsRequest { SenderId = id, Token = token })).ErrorCode);
         }
     }
 

@@ -46,7 +46,6 @@ internal abstract partial class AssignedGroup<TKey, TMember>
         JoinedMs = member.JoinedMs,
         LeftMs = turn.NowMs,
         PollIntervalMs = member.RebalanceTimeoutMs,
-        OtherMembers = MemberCount - 1,
         Held = Report(member.Holding.All),
     });
 

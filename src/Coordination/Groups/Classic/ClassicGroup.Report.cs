@@ -80,7 +80,6 @@ internal sealed partial class ClassicGroup
             JoinedMs = member.JoinedMs,
             LeftMs = turn.NowMs,
             PollIntervalMs = member.RebalanceTimeoutMs,
-            OtherMembers = _members.Count - 1,
             Held = ReportAssignment(member),
         });
     }

@@ -30,12 +30,20 @@ internal static class ClientProblems
 
         // A fault that is listed has its line above, and clients with the same cause share a line.
         bool hasFaults = problems.Count > 0;
-        List<ClientSummary> rest = clients.Clients.FindAll(each => each.Trouble is not null && !(hasFaults && each.Trouble.Reason == Reasons.Fault));
+        List<ClientSummary> rest = clients.Clients.FindAll(
+            each => each.Trouble is { IsBrief: false } && !(hasFaults && each.Trouble.Reason == Reasons.Fault));
         while (problems.Count < Problem.Limit && rest is [{ Trouble: { } trouble } client, ..])
         {
             int others = rest.RemoveAll(each => each.Trouble!.Message == trouble.Message) - 1;
             string more = others > 0 ? $" The same holds for {Wording.Count(others, "other client")}." : "";
-            problems.Add(new Problem($"{client.Identity.Name} {trouble.Summary}. {trouble.Message}{more}", RemedyOf(trouble), LinkTo(client)));
+            string message = $"{client.Identity.Name} {trouble.Summary}. {trouble.Message}{more}";
+            problems.Add(new Problem(message, trouble.Remedy ?? RemedyOf(trouble), LinkTo(client))
+            {
+                Code = "client",
+                Severity = trouble.Severity,
+                Cause = trouble.Cause,
+                Names = NamesIn(client, trouble),
+            });
         }
 
         return problems;
@@ -68,6 +76,21 @@ internal static class ClientProblems
             $"Injected fault {fault.Id} {fault.Description}. {hit}",
             fault.Active ? "End it on the Faults page." : "It is used up, and hits no further request.",
             first is null ? "faults" : LinkTo(first));
+    }
+
+    private static List<LinkedName> NamesIn(ClientSummary client, Trouble trouble)
+    {
+        List<LinkedName> names = [new(client.Identity.Name, LinkTo(client))];
+        if (trouble is { Topic: { } topic, Reason: not Reasons.UnknownTopic })
+        {
+            names.Add(new(topic, Problem.LinkTo("topics", topic)));
+        }
+        else if (trouble is { Topic: null, Group: { } group })
+        {
+            names.Add(new(group, Problem.LinkTo("groups", group)));
+        }
+
+        return names;
     }
 
     private static string LinkTo(ClientSummary client) => Problem.LinkTo("clients", client.Identity.Id);

@@ -1,6 +1,8 @@
 using System.Text.Json.Serialization;
 using Compat.Brokers.Clients;
 using Compat.Replication.Metadata;
+using Compat.Web.Console.Problems;
+using Compat.Wire;
 
 namespace Compat.Web.Console.Clients;
 
@@ -15,7 +17,23 @@ internal sealed record Trouble(
     string Summary,
     string Message,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Setting,
-    [property: JsonPropertyName("waiting")] bool IsWait = false);
+    [property: JsonPropertyName("waiting")] bool IsWait = false)
+{
+    internal string? Topic { get; init; }
+
+    internal string? Group { get; init; }
+
+    internal Severity Severity { get; init; } = Severity.Warning;
+
+    /// <summary>The link to the topic or group whose problem causes it.</summary>
+    internal string? Cause { get; init; }
+
+    /// <summary>Replaces the usual remedy for its reason.</summary>
+    internal string? Remedy { get; init; }
+
+    /// <summary>Whether healthy clients have it for this long, so that only the client's own page shows it.</summary>
+    internal bool IsBrief { get; init; }
+}
 
 /// <summary>Finds a client's trouble: a long wait, a recent failure without a later success, or an advertised address that it cannot reach.</summary>
 internal sealed class ClientTroubles(MetadataImage image, List<ConnectionReport> connections, long now)
@@ -26,9 +44,22 @@ internal sealed class ClientTroubles(MetadataImage image, List<ConnectionReport>
     /// <summary>How long a client may retry, or ask only for metadata, before that is a trouble.</summary>
     public const int PatienceMs = 2000;
 
+    /// <summary>Longer than the delay of a first rebalance and the interval between heartbeats.</summary>
+    public const int SlowRebalanceMs = 6000;
+
+    /// <summary>How long a framework has to create a topic that it has missed.</summary>
+    public const int CreationMs = 10_000;
+
     // Clients retry more often than this, so a failure that is older has stopped.
     private const int RetryMs = 15_000;
 
+    private static readonly string[] MembershipApis =
+    [
+        nameof(ApiKey.JoinGroup), nameof(ApiKey.SyncGroup), nameof(ApiKey.Heartbeat), nameof(ApiKey.ConsumerGroupHeartbeat),
+        nameof(ApiKey.ShareGroupHeartbeat), nameof(ApiKey.StreamsGroupHeartbeat),
+    ];
+
+    private ILookup<string?, ConnectionReport>? _byGroup;
     private Dictionary<string, ConnectionReport>? _lastLogins;
     private Dictionary<string, WaitReport>? _joins;
 
@@ -45,7 +76,13 @@ internal sealed class ClientTroubles(MetadataImage image, List<ConnectionReport>
         {
             string time = wait.Api is "Fetch" or "ShareFetch" && wait.Fault == 0 ? "" : $" {Wording.Duration(wait.WaitedMs)}";
             string summary = wait.Api is null ? $"is stuck for{time}" : $"waits{time} on {Describe(wait.Api, wait.Topic, wait.Group)}";
-            return new Trouble(wait.Reason, summary, wait.Message, wait.Setting, IsWait: true);
+            var trouble = new Trouble(wait.Reason, summary, wait.Message, wait.Setting, IsWait: true)
+            {
+                Topic = wait.Topic,
+                Group = wait.Group,
+                Cause = wait.Reason is Reasons.Replicas or Reasons.Uncommitted ? LinkTo("topics", wait.Topic) : null,
+            };
+            return wait.Reason == Reasons.Join ? InRebalance(trouble, wait) : trouble;
         }
 
         RequestReport? last = client.Requests
@@ -53,7 +90,13 @@ internal sealed class ClientTroubles(MetadataImage image, List<ConnectionReport>
             .MaxBy(request => request.LastAt);
         if (last is { IsFailed: true })
         {
-            return new Trouble(last.Reason ?? Reasons.Error, Summarize(last), last.Message ?? "", last.Setting);
+            return new Trouble(last.Reason ?? Reasons.Error, Summarize(last), last.Message ?? "", last.Setting)
+            {
+                Topic = last.Topic,
+                Group = last.Group,
+                Cause = CauseOf(last),
+                IsBrief = IsBrief(last),
+            };
         }
 
         if (client.Wait is { Reason: Reasons.Quota } quota)
@@ -93,8 +136,13 @@ internal sealed class ClientTroubles(MetadataImage image, List<ConnectionReport>
             return request.Reason == Reasons.Quota && request.LastAt > now - PatienceMs;
         }
 
-        TopicReport? topic = client.FindTopic(request.Topic);
-        bool hasGoneOn = topic is not null && request.LastAt < (request.Api == "Produce" ? topic.LastWriteAt : Math.Max(topic.LastWriteAt, topic.LastFetchAt));
+        // Applications create their topics at every start, and a member that leaves no longer needs its group.
+        if (Is(request, ErrorCode.TopicAlreadyExists) || (request.Api == nameof(ApiKey.LeaveGroup) && request.Fault == 0))
+        {
+            return false;
+        }
+
+        bool hasGoneOn = !IsStillUnavailable(request) && (HasUsedTopic(request, client) || HasSucceeded(request, client));
         return request.Reason switch
         {
             Reasons.Retry => !hasGoneOn && request.Count > 2 && request.LastAt - request.FirstAt >= PatienceMs && request.LastAt > now - RetryMs,
@@ -123,10 +171,113 @@ internal sealed class ClientTroubles(MetadataImage image, List<ConnectionReport>
             }
         }
 
-        return client.Connections.Find(each => each is { ClosedAt: 0, Group: not null, MemberId.Length: > 0 }
-            && _joins.GetValueOrDefault(each.Group)?.Message.Contains($"member {each.MemberId} ", StringComparison.Ordinal) == true) is { } late
-            ? new Trouble(Reasons.Join, $"holds up the rebalance of group {late.Group}", "It has not joined again, so its application probably does not poll.", "max.poll.interval.ms")
-            : null;
+        foreach (ConnectionReport connection in client.Connections)
+        {
+            if (connection is { ClosedAt: 0, Group: { } group } && _joins.GetValueOrDefault(group) is { } wait && Awaits(wait, connection))
+            {
+                const string Message = "It has not joined again, so its application probably does not poll.";
+                var trouble = new Trouble(Reasons.Join, $"holds up the rebalance of group {group}", Message, "max.poll.interval.ms");
+                return InRebalance(trouble, wait);
+            }
+        }
+
+        return null;
+    }
+
+    private static bool Awaits(WaitReport wait, ConnectionReport connection) =>
+        connection.MemberId is { Length: > 0 } id && wait.Message.Contains($"member {id} ", StringComparison.Ordinal);
+
+    private Trouble InRebalance(Trouble trouble, WaitReport wait)
+    {
+        trouble = trouble with { Group = wait.Group, Cause = LinkTo("groups", wait.Group), IsBrief = wait.WaitedMs < SlowRebalanceMs };
+        _byGroup ??= connections.ToLookup(connection => connection.Group);
+        List<ConnectionReport> awaited = [.. _byGroup[wait.Group].Where(connection => Awaits(wait, connection))];
+        if (awaited.Count == 0 || awaited.Exists(connection => connection.ClosedAt == 0))
+        {
+            return trouble;
+        }
+
+        return Frameworks.IsStreams(awaited[0].ClientId)
+            ? trouble with { Remedy = Frameworks.StreamsRemedy, Severity = Severity.Hint }
+            : trouble with { Remedy = "That member has disconnected. Wait for its session to expire." };
+    }
+
+    private static string? LinkTo(string page, string? name) => name is null ? null : Problem.LinkTo(page, name);
+
+    private static bool Is(RequestReport request, ErrorCode error) => request.Error == error.KafkaName();
+
+    private static bool IsOfMembership(RequestReport request) =>
+        Is(request, ErrorCode.UnknownMemberId) || Is(request, ErrorCode.IllegalGeneration) || Is(request, ErrorCode.RebalanceInProgress)
+        || Is(request, ErrorCode.FencedMemberEpoch) || Is(request, ErrorCode.StaleMemberEpoch);
+
+    private string? CauseOf(RequestReport request)
+    {
+        if (IsOfMembership(request))
+        {
+            return LinkTo("groups", request.Group);
+        }
+
+        return request.Reason == Reasons.Replicas || IsStillUnavailable(request) ? LinkTo("topics", request.Topic) : null;
+    }
+
+    private bool IsBrief(RequestReport request)
+    {
+        if (request is { Reason: Reasons.UnknownTopic, Topic: { } topic } && Frameworks.MayCreate(request.ClientId, topic))
+        {
+            return request.LastAt - request.FirstAt < CreationMs;
+        }
+
+        return request.Fault == 0 && IsOfMembership(request) && now - request.FirstAt < SlowRebalanceMs;
+    }
+
+    /// <summary>Whether a partition that failed still lacks its leader or replicas. Work in other partitions is then no recovery.</summary>
+    private bool IsStillUnavailable(RequestReport request)
+    {
+        if (request is not { Topic: { } topic, Reason: Reasons.Retry or Reasons.Replicas } || request.LastAt <= now - RetryMs)
+        {
+            return false;
+        }
+
+        return request.Partitions.Exists(index => image.Topics.Partition(new TopicPartition(topic, index)) is { } partition
+            && (partition.Leader < 0 || (request.Reason == Reasons.Replicas && partition.Isr.Length < partition.Replicas.Length)));
+    }
+
+    private static bool HasUsedTopic(RequestReport request, ClientSummary client)
+    {
+        if (client.FindTopic(request.Topic) is not { } topic)
+        {
+            return false;
+        }
+
+        return topic.LastWriteAt > request.LastAt || (request.Api != nameof(ApiKey.Produce) && topic.LastFetchAt > request.LastAt);
+    }
+
+    /// <summary>Whether the same request has succeeded since. Any step of the group protocol shows that a member is back.</summary>
+    private static bool HasSucceeded(RequestReport failed, ClientSummary client)
+    {
+        if (failed.Api == RequestReport.Connect)
+        {
+            return failed.Reason == Reasons.Closed
+                && client.Connections.Exists(each => each is { Progress: Progress.Working, Failures: 0 } && each.OpenedAt > failed.LastAt);
+        }
+
+        // Long requests and administrative changes have reports of their own.
+        if (client.Requests.Exists(each => each is { IsFailed: false, Error: null } && each.LastAt > failed.LastAt
+            && each.Api == failed.Api && each.Topic == failed.Topic && each.Group == failed.Group))
+        {
+            return true;
+        }
+
+        // A connection does not say for which topic an API has succeeded.
+        if (failed is { Topic: not null, Group: null })
+        {
+            return false;
+        }
+
+        bool needsMembership = IsOfMembership(failed) || (failed.Api == nameof(ApiKey.FindCoordinator) && failed.Group is not null);
+        string[] apis = needsMembership ? [failed.Api, .. MembershipApis] : [failed.Api];
+        return client.Connections.Exists(connection => (failed.Group is null || (connection.Group ?? failed.Group) == failed.Group)
+            && Array.Exists(apis, api => connection.SucceededAt?.GetValueOrDefault(api) > failed.LastAt));
     }
 
     /// <summary>A client whose login has succeeded has a user, so it is another client than before.</summary>

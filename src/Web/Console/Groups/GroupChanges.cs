@@ -72,7 +72,7 @@ internal sealed class GroupChanges(GroupIndexReader groupIndex)
             [.. CommandOf(call, report), "--delete"]);
     }
 
-    private static string[] CommandOf(ConsoleCall call, GroupReport report) =>
+    public static string[] CommandOf(ConsoleCall call, GroupReport report) =>
         [$"kafka-{(report.Type == GroupView.Classic ? GroupView.Consumer : report.Type)}-groups", "--bootstrap-server", call.Bootstrap, "--group", report.Id];
 
     private static void DemandNoMembers(ConsoleCall call, GroupReport report, string purpose)

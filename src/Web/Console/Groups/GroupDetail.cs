@@ -39,6 +39,7 @@ internal sealed class GroupDetail
     private readonly Dictionary<string, GroupPartition?[]> _topics = [];
     private readonly TopicsImage _image;
     private readonly Func<string, bool> _includes;
+    private Dictionary<string, Member>? _membersById;
 
     /// <param name="report">What the coordinator reports.</param>
     /// <param name="image">The topics.</param>
@@ -138,10 +139,6 @@ internal sealed class GroupDetail
         }
     }
 
-    /// <summary>The records that a group has yet to read in a partition; null if its offset or the end is unknown.</summary>
-    public static long? LagOf(OffsetReport? stored, PartitionEnds ends) =>
-        stored is { Offset: >= 0 } && ends.LagOf(new TopicPartition(stored.Topic, stored.Partition), stored.Offset) is { } lag ? Math.Max(0, lag - stored.Finished) : null;
-
     /// <summary>The report of the group in the path. Throws status 403, 404 or 503.</summary>
     public static async Task<GroupReport> RequireAsync(ConsoleCall call, AclOperation operation)
     {
@@ -157,6 +154,14 @@ internal sealed class GroupDetail
         return reports.Groups.Count == 0 && reports.Unanswered is [var broker, ..]
             ? throw ConsoleException.Of(ErrorCode.CoordinatorNotAvailable, $"Broker {broker.Id} coordinates the group and did not answer: {broker.Reason}.")
             : reports.Groups.FirstOrDefault();
+    }
+
+    public bool Includes(string topic) => _includes(topic);
+
+    public Member? FindMember(string? id)
+    {
+        _membersById ??= Members.ToDictionary(member => member.Report.Id);
+        return _membersById.GetValueOrDefault(id ?? "");
     }
 
     public GroupPartition? Find(string topic, int index) => _topics.GetValueOrDefault(topic) is { } partitions && (uint)index < partitions.Length ? partitions[index] : null;

@@ -2,25 +2,46 @@ using Compat.Brokers.Clients;
 using Compat.Client.Admin;
 using Compat.Replication.Metadata;
 using Compat.Web.Console.Api;
+using Compat.Web.Console.Clients;
 using Compat.Web.Console.Problems;
+using static Compat.Wire.Messages.ReportGroupsResponse;
 
 namespace Compat.Web.Console.Groups;
 
 /// <summary>The rules that find a group's most important problem. They use no clock and send no request.</summary>
-internal sealed class GroupDiagnosis(GroupEntry entry, GroupDetail group, TopicsImage topics, Func<string, bool> maySee)
+internal sealed class GroupDiagnosis(GroupEntry entry, GroupFindings findings, TopicsImage topics)
 {
-    /// <summary>Longer than the delay of a first rebalance and the interval between heartbeats.</summary>
-    private const long SlowRebalanceMs = 6000;
+    private GroupDetail Group => findings.Evidence.Group;
 
-    private bool IsSettled => group.NowMs - entry.StateSinceMs >= SlowRebalanceMs;
+    /// <summary>The coordinator's history also covers the time before the console's first reading.</summary>
+    private long StateAgeMs => Group.NowMs - Group.Report.RebalancesMs.LastOrDefault(entry.StateSinceMs);
 
-    /// <summary>A cheap guess whether a group has a problem.</summary>
-    public static bool IsSuspect(GroupEntry candidate, long nowMs) =>
-        candidate.IsGrowing
-        || candidate.Report.State != "Stable"
-        || candidate.Report.Members.Exists(member => member.HeardMs >= 0 && nowMs - member.HeardMs > SlowRebalanceMs);
+    private bool IsSettled => StateAgeMs >= ClientTroubles.SlowRebalanceMs;
+
+    /// <summary>A cheap count of the signs that a group has a problem.</summary>
+    public static int Suspicion(GroupEntry candidate, long nowMs)
+    {
+        GroupReport report = candidate.Report;
+        bool[] signs =
+        [
+            candidate.IsGrowing,
+            candidate.Lag > 0,
+            report.Members.Count > 0,
+            report.Departures.Count >= CrashLoop.MinAttempts,
+            report.State is not ("Stable" or "Empty"),
+            candidate.Lag > 0 && report.Offsets.Exists(offset => nowMs - offset.MovedMs >= Stall.MinMs),
+            report.Members.Exists(member => member.HeardMs >= 0 && nowMs - member.HeardMs > ClientTroubles.SlowRebalanceMs),
+        ];
+        return signs.Count(sign => sign);
+    }
 
     public Problem? FindProblem()
+    {
+        Problem? finding = findings.FindProblem();
+        return finding is { Severity: not Severity.Hint } ? finding : FindInPresentState() ?? finding;
+    }
+
+    private Problem? FindInPresentState()
     {
         if (FindBlockedPartitions() is { } blocked)
         {
@@ -28,15 +49,19 @@ internal sealed class GroupDiagnosis(GroupEntry entry, GroupDetail group, Topics
         }
 
         // The other rules need a finished assignment.
-        if (group.Rebalance is { } rebalance)
+        if (Group.Rebalance is { } rebalance)
         {
             const string Remedy =
                 "A consumer takes part in a rebalance only when its application polls. Check whether it is busy or stopped.";
-            return IsSettled ? Create(rebalance, Remedy) : null;
+            const string TopicRemedy = "Create its source topics, and check the partition counts of topics that it joins.";
+            string remedy = Group.Report.State == "NotReady" ? TopicRemedy : Remedy;
+            return IsSettled && !Group.Report.IsInitialDelay ? findings.Create("slow-rebalance", rebalance, remedy) : null;
         }
 
-        long lag = entry.Topics.Where(reader => maySee(reader.Topic)).Sum(reader => reader.Lag ?? 0);
-        return FindStuckMember(lag) ?? FindMissingTopics() ?? FindUnassignedPartitions() ?? FindGrowingLag(lag);
+        long lag = entry.Topics
+            .Where(reader => Group.Includes(reader.Topic) && !Frameworks.IsRetryTopic(reader.Topic))
+            .Sum(reader => reader.Lag ?? 0);
+        return FindMissingTopics() ?? FindUnassignedPartitions() ?? FindGrowingLag(lag) ?? FindPausedMember(lag);
     }
 
     private static string NamesOf(List<GroupPartition> partitions) =>
@@ -44,65 +69,97 @@ internal sealed class GroupDiagnosis(GroupEntry entry, GroupDetail group, Topics
 
     private Problem? FindBlockedPartitions()
     {
-        if (group.Members.Find(member => member.IsLost) is not { } lost)
+        if (Group.Members.Find(member => member.IsLost) is not { } lost)
         {
             return null;
         }
 
         List<GroupPartition> blocked =
-            group.Partitions.FindAll(each => each.Holders.Contains(lost) && each.Holders.TrueForAll(holder => holder.IsLost));
+            Group.Partitions.FindAll(each => each.Holders.Contains(lost) && each.Holders.TrueForAll(holder => holder.IsLost));
         if (blocked.Count == 0)
         {
             return null;
         }
 
         string verb = blocked.Count == 1 ? "is" : "are";
-        string left = Words.Duration(lost.BlockedUntilMs - group.NowMs);
-        return Create(
+        string left = Words.Duration(lost.BlockedUntilMs - Group.NowMs);
+        Problem problem = findings.Create(
+            "blocked",
             $"{NamesOf(blocked)} {verb} blocked for {left} by {lost.Name}, which is {lost.Status.ToString().ToLowerInvariant()}.",
             "Wait for its session to expire. Close consumers before their process ends, or lower the session timeout.");
+        if (lost.Status == MemberStatus.Away)
+        {
+            const string Remedy = "Start it again with the same group.instance.id, or wait for its session to expire.";
+            return problem with { Remedy = Remedy, Severity = Severity.Hint };
+        }
+
+        bool isClosedStreams = lost.Status == MemberStatus.Disconnected
+            && Group.Report.Type == GroupView.Classic
+            && Frameworks.IsStreams(lost.Report.ClientId);
+        return isClosedStreams ? problem with { Remedy = Frameworks.StreamsRemedy, Severity = Severity.Hint } : problem;
     }
 
-    private Problem? FindStuckMember(long lag)
+    private Problem? FindPausedMember(long lag)
     {
-        if (lag == 0 || group.Members.Find(member => member.Status == MemberStatus.NotFetching) is not { } stuck)
+        if (lag == 0 || Group.Members.Find(IsPaused) is not { } stuck)
         {
             return null;
         }
 
-        return Create(
-            $"{stuck.Name} sends heartbeats, but no fetch for {Words.Duration(group.NowMs - stuck.Activity!.FetchedMs)}.",
+        Problem problem = findings.Create(
+            "not-fetching",
+            $"{stuck.Name} sends heartbeats, but no fetch for {Words.Duration(Group.NowMs - stuck.Activity!.FetchedMs)}.",
             "Check whether it is busy, paused or stopped in a debugger.");
+        return problem with { Severity = Severity.Hint };
+    }
+
+    /// <summary>A slow consumer stops fetching while its buffer is full, but it still commits.</summary>
+    private bool IsPaused(Member member)
+    {
+        if (member.Status != MemberStatus.NotFetching)
+        {
+            return false;
+        }
+
+        OffsetReport? last = findings.Evidence.LastMoved(member.Report.Holds);
+        return last is null || Group.NowMs - last.MovedMs > Stall.PatienceMs(last, Member.NoFetchMs);
     }
 
     private Problem? FindMissingTopics()
     {
-        List<string> missing = group.Report.Topics.FindAll(topic => !topics.ByName.ContainsKey(topic) && maySee(topic));
+        List<string> missing = Group.Report.Topics.FindAll(topic => !topics.ByName.ContainsKey(topic) && Group.Includes(topic));
+        if (StateAgeMs < ClientTroubles.CreationMs && Group.Members is [var first, ..])
+        {
+            missing.RemoveAll(topic => Frameworks.MayCreate(first.Report.ClientId, topic));
+        }
+
         if (missing.Count == 0)
         {
             return null;
         }
 
         string verb = missing.Count == 1 ? "does" : "do";
-        return Create(
+        return findings.Create(
+            "missing-topic",
             $"it subscribes to {Words.List(missing.ConvertAll(Words.Clip))}, which {verb} not exist.",
             "Create the topic, or correct its name in the consumer.");
     }
 
     private Problem? FindUnassignedPartitions()
     {
-        if (!IsSettled || group.Report.Type == GroupView.Streams)
+        if (!IsSettled || Group.Members.Count == 0 || Group.Report.Type == GroupView.Streams)
         {
             return null;
         }
 
-        List<GroupPartition> unheld = group.Partitions.FindAll(each => each.Holders.Count == 0 && group.Subscribed.Contains(each.Topic));
+        List<GroupPartition> unheld = Group.Partitions.FindAll(each => each.Holders.Count == 0 && Group.Subscribed.Contains(each.Topic));
         if (unheld.Count == 0)
         {
             return null;
         }
 
-        return Create(
+        return findings.Create(
+            "unassigned",
             $"nobody holds {NamesOf(unheld)}.",
             "Consumers find new partitions when they refresh their metadata. Restart one to rebalance now.");
     }
@@ -115,11 +172,12 @@ internal sealed class GroupDiagnosis(GroupEntry entry, GroupDetail group, Topics
         }
 
         string behind = $"{Wording.Count(lag, "record")} behind and growing";
-        return group.Members.Count == 0
-            ? Create($"{behind}, and it has no members.", "Start a consumer, or delete the group if it is no longer used.")
-            : Create($"{behind}.", "Check that its consumers commit. Add consumers, or make them faster.");
-    }
+        if (Group.Members.Count == 0)
+        {
+            const string Remedy = "Start a consumer, or delete the group if it is no longer used.";
+            return findings.Create("growing-lag", $"{behind}, and it has no members.", Remedy);
+        }
 
-    private Problem Create(string message, string remedy) =>
-        new($"{Words.Clip(group.Id)}: {message}", remedy, Problem.LinkTo("groups", group.Id));
+        return findings.Create("growing-lag", $"{behind}.", "Check that its consumers commit. Add consumers, or make them faster.");
+    }
 }

@@ -1,4 +1,3 @@
-using Compat.Brokers.Views;
 using static Compat.Wire.Messages.ReportGroupsResponse;
 
 namespace Compat.Web.Console.Groups;
@@ -18,6 +17,8 @@ internal sealed class TopicReader(GroupEntry entry, string topic)
     /// <summary>The sum over the partitions whose lag is known; null if there is none.</summary>
     public long? Lag { get; set; }
 
+    public LagAccuracy Accuracy { get; set; }
+
     /// <summary>The committed offsets or the share group's start offsets, in no order.</summary>
     public List<OffsetReport> Offsets { get; } = [];
 }
@@ -28,11 +29,14 @@ internal sealed class GroupEntry
     /// <summary>Longer than the default interval of automatic commits, between which every group's lag grows.</summary>
     private const long TrendMs = 10_000;
 
+    /// <summary>Members may be Kafka Streams, which commits every 30 s.</summary>
+    private const long MemberTrendMs = 45_000;
+
     private readonly long _markMs;
     private readonly long _markLag;
     private readonly long _markProgress;
 
-    public GroupEntry(GroupReport report, PartitionEnds ends, GroupEntry? before, long nowMs)
+    public GroupEntry(GroupReport report, GroupBacklogs backlogs, GroupEntry? before, long nowMs)
     {
         Report = report;
         Dictionary<string, TopicReader> topics = [];
@@ -42,20 +46,22 @@ internal sealed class GroupEntry
         {
             TopicReader reader = topics.GetValueOrDefault(offset.Topic) ?? (topics[offset.Topic] = new TopicReader(this, offset.Topic));
             reader.Offsets.Add(offset);
-            long? lag = GroupDetail.LagOf(offset, ends);
+            long? lag = backlogs.LagOf(offset);
             (reader.Lag, Lag) = (Sum(reader.Lag, lag), Sum(Lag, lag));
             progress += offset.Offset + offset.Finished;
             ChangedMs = Math.Max(ChangedMs, offset.CommitMs);
         }
 
         Topics = [.. topics.Values.OrderBy(reader => reader.Topic, StringComparer.Ordinal)];
+        Topics.ForEach(reader => reader.Accuracy = backlogs.AccuracyOf(reader.Topic, reader.Offsets));
         bool isSameState = before is not null && before.Report.State == report.State && before.Report.Epoch == report.Epoch;
         bool isNews = before is null ? report.Members.Count > 0 : !isSameState || before.Lag != Lag;
         StateSinceMs = isSameState ? before!.StateSinceMs : nowMs;
         ChangedMs = isNews ? nowMs : Math.Max(ChangedMs, before?.ChangedMs ?? 0);
 
         // A group falls behind if its lag has risen, and it has not even read what was waiting at the last mark.
-        bool isMarkDue = before is null || nowMs - before._markMs >= TrendMs;
+        long trendMs = Stall.PatienceMs(report.Offsets.MaxBy(offset => offset.MovedMs), report.Members.Count > 0 ? MemberTrendMs : TrendMs);
+        bool isMarkDue = before is null || nowMs - before._markMs >= trendMs;
         IsGrowing = before is not null && (isMarkDue ? Lag > before._markLag && progress - before._markProgress < before._markLag : before.IsGrowing && Lag >= before._markLag);
         (_markMs, _markLag, _markProgress) = isMarkDue ? (nowMs, Lag ?? 0, progress) : (before!._markMs, before._markLag, before._markProgress);
     }
@@ -74,6 +80,10 @@ internal sealed class GroupEntry
 
     /// <summary>The first reading with the present state and epoch.</summary>
     public long StateSinceMs { get; }
+
+    /// <summary>The accuracy of the sum of some lags.</summary>
+    public static LagAccuracy AccuracyOf(IEnumerable<TopicReader> readers) =>
+        readers.MaxBy(reader => (int)reader.Accuracy)?.Accuracy ?? LagAccuracy.Exact;
 
     /// <summary>Adds lags, of which each may be unknown.</summary>
     public static long? Sum(long? left, long? right) => left is null ? right : left + (right ?? 0);

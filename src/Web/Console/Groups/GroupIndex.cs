@@ -11,16 +11,17 @@ internal sealed class GroupIndex
     private readonly Dictionary<string, GroupEntry> _byId = [];
     private readonly Dictionary<string, List<TopicReader>> _readers = [];
 
-    public GroupIndex(GroupReports reports, PartitionEnds ends, GroupIndex? before, long nowMs)
+    public GroupIndex(GroupReports reports, GroupBacklogs backlogs, GroupIndex? before, long nowMs)
     {
         Unanswered = reports.Unanswered;
         ReadMs = nowMs;
+        Backlogs = backlogs;
         foreach (GroupReport report in reports.Groups.OrderBy(group => group.Id, StringComparer.Ordinal))
         {
-            var entry = new GroupEntry(report, ends, before?._byId.GetValueOrDefault(report.Id), nowMs);
+            var entry = new GroupEntry(report, backlogs, before?._byId.GetValueOrDefault(report.Id), nowMs);
             Groups.Add(_byId[report.Id] = entry);
             entry.Topics.ForEach(reader => (_readers.GetValueOrDefault(reader.Topic) ?? (_readers[reader.Topic] = [])).Add(reader));
-            Size += 1 + report.Members.Count + report.Offsets.Count + report.Topics.Count;
+            Size += 1 + report.Members.Count + report.Offsets.Count + report.Topics.Count + report.Departures.Count;
         }
     }
 
@@ -29,6 +30,8 @@ internal sealed class GroupIndex
 
     /// <summary>The brokers whose groups are missing.</summary>
     public List<UnansweredBroker> Unanswered { get; }
+
+    public GroupBacklogs Backlogs { get; }
 
     /// <summary>When the groups were read.</summary>
     public long ReadMs { get; }

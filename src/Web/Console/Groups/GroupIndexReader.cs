@@ -1,7 +1,6 @@
 using Compat.Brokers.Hosting;
 using Compat.Brokers.Views;
 using Compat.Web.Console.Api;
-using Compat.Wire;
 
 namespace Compat.Web.Console.Groups;
 
@@ -85,11 +84,9 @@ internal sealed class GroupIndexReader
     private async Task<GroupIndex> ReadNewAsync(ConsoleHost host, GroupIndex? before)
     {
         GroupReports reports = await host.View.ReadGroupsAsync([]);
-        HashSet<TopicPartition> partitions =
-            [.. reports.Groups.SelectMany(group => group.Offsets).Select(offset => new TopicPartition(offset.Topic, offset.Partition))];
-        PartitionEnds ends = await host.View.FindEndsAsync(partitions, prefersLeaders: true);
+        GroupBacklogs backlogs = await GroupBacklogs.ReadAsync(host, reports.Groups);
         long nowMs = host.Time.GetUtcNow().ToUnixTimeMilliseconds();
-        var index = new GroupIndex(reports, ends, before, nowMs);
+        var index = new GroupIndex(reports, backlogs, before, nowMs);
         foreach (GroupEntry group in index.Groups)
         {
             if (group.Lag is { } lag && (lag > 0 || group.Report.Members.Count > 0))

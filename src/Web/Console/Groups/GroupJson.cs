@@ -1,11 +1,13 @@
 using System.Text.Json.Serialization;
 using Compat.Web.Console.Api;
+using Compat.Web.Console.Problems;
 
 namespace Compat.Web.Console.Groups;
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(GroupListReply))]
 [JsonSerializable(typeof(GroupReply))]
+[JsonSerializable(typeof(SkipRequest))]
 internal sealed partial class GroupJson : JsonSerializerContext;
 
 /// <summary>One page of the groups.</summary>
@@ -36,6 +38,8 @@ internal sealed record ListedGroup
     public required int Members { get; init; }
 
     public required long? Lag { get; init; }
+
+    public required LagAccuracy LagAccuracy { get; init; }
 
     public required bool Growing { get; init; }
 
@@ -74,6 +78,17 @@ internal sealed record GroupReply
 
     public required long? Lag { get; init; }
 
+    public required LagAccuracy LagAccuracy { get; init; }
+
+    /// <summary>The most important finding in the group's history.</summary>
+    public required Problem? Problem { get; init; }
+
+    /// <summary>The records that a crash loop does not get past, one for each partition.</summary>
+    public required IReadOnlyList<StuckRecord> StuckAt { get; init; }
+
+    /// <summary>The members that are gone, the newest first.</summary>
+    public required IReadOnlyList<FormerMember> Departures { get; init; }
+
     /// <summary>What a rebalance waits for.</summary>
     public required string? Rebalance { get; init; }
 
@@ -103,6 +118,13 @@ internal sealed record GroupReply
     [TypeScript("[time: number, lag: number][]")]
     public required IReadOnlyList<long[]> History { get; init; }
 }
+
+internal sealed record StuckRecord(string Topic, int Partition, long Offset, ProblemAction? Action);
+
+internal sealed record FormerMember(string ClientId, string Cause, long? Joined, long Left);
+
+/// <summary>The body of <c>POST groups/G/skip</c>.</summary>
+internal sealed record SkipRequest(string? Topic, RequestNumber Partition, RequestNumber Offset);
 
 /// <summary>A member and its client.</summary>
 internal sealed record ListedMember

@@ -130,6 +130,7 @@ internal sealed class GroupList(GroupIndexReader groupIndex)
         State = row.Report.State,
         Members = row.Report.Members.Count,
         Lag = JsonNumbers.Known(row.Lag),
+        LagAccuracy = GroupEntry.AccuracyOf(row.Topics),
         Growing = row.IsGrowing,
         Changed = row.Entry.ChangedMs > 0 ? row.Entry.ChangedMs : null,
         TopicCount = row.Topics.Count,

@@ -1,4 +1,3 @@
-using Compat.Brokers.Views;
 using Compat.Coordination.Groups;
 using Compat.Web.Console.Api;
 using Compat.Wire;
@@ -22,12 +21,13 @@ internal sealed class GroupPage(LagHistory history)
         MemberActivities activities = await MemberActivities.ReadAsync(call, [report]);
         var group = new GroupDetail(report, call.Image.Topics, MaySee, member => activities.Of(report, member), call.NowMs);
         List<GroupPartition> all = group.Partitions;
-        HashSet<TopicPartition> ids = [.. all.Select(partition => partition.Id)];
-        PartitionEnds ends = await call.Host.View.FindEndsAsync(ids, prefersLeaders: true);
+        GroupBacklogs backlogs = await GroupBacklogs.ReadAsync(call.Host, [report]);
+        var findings = GroupFindings.For(call.Caller, new GroupEvidence(group, backlogs, activities));
+        List<TopicReader> readers = new GroupEntry(report, backlogs, before: null, group.NowMs).Topics.FindAll(each => MaySee(each.Topic));
         long? lag = null;
         foreach (GroupPartition partition in all)
         {
-            lag = GroupEntry.Sum(lag, GroupDetail.LagOf(partition.Stored, ends));
+            lag = GroupEntry.Sum(lag, backlogs.LagOf(partition.Stored));
         }
 
         // The history is the lag in all topics, so it is only for callers who may see them all.
@@ -51,6 +51,11 @@ internal sealed class GroupPage(LagHistory history)
             Coordinator = JsonNumbers.Known(call.Host.View.CoordinatorOf(group.Id)),
             Now = group.NowMs,
             Lag = JsonNumbers.Known(lag),
+            LagAccuracy = GroupEntry.AccuracyOf(readers),
+            Problem = findings.FindProblem(),
+            StuckAt = findings.CrashLoops.ConvertAll(
+                loop => new StuckRecord(loop.Partition.Topic, loop.Partition.Partition, loop.Offset, findings.SkipOf(loop))),
+            Departures = [.. report.Departures.Select(ToListed).Reverse()],
             Rebalance = rebalance,
             RebalanceEnds = isRebalancing ? JsonNumbers.Known(group.RebalanceEndsMs) : null,
             Topics = LimitNames(all.Select(partition => partition.Topic).Distinct()),
@@ -61,7 +66,7 @@ internal sealed class GroupPage(LagHistory history)
             Members = LimitMembers(group.Members).ConvertAll(ToListed),
             Offset = first,
             PartitionCount = partitions.Count,
-            Partitions = [.. partitions.Skip(first).Take(limit).Select(partition => ToListed(group, partition, ends, isRebalancing))],
+            Partitions = [.. partitions.Skip(first).Take(limit).Select(partition => ToListed(group, partition, backlogs, isRebalancing))],
             After = (long)first + limit < partitions.Count ? $"{first + limit}" : null,
             History = seesAllTopics ? history.SamplesOf(group.Id) : [],
         };
@@ -75,6 +80,9 @@ internal sealed class GroupPage(LagHistory history)
     /// <summary>A list that is cut keeps the members that need attention.</summary>
     private static List<Member> LimitMembers(List<Member> members) =>
         members.Count <= MaxMembers ? members : [.. members.OrderBy(member => member.Status == MemberStatus.Reading).Take(MaxMembers)];
+
+    private static FormerMember ToListed(DepartureReport departure) =>
+        new(departure.ClientId, departure.Cause, JsonNumbers.Known(departure.JoinedMs), departure.LeftMs);
 
     private static ListedMember ToListed(Member member) => new()
     {
@@ -95,7 +103,7 @@ internal sealed class GroupPage(LagHistory history)
         BlockedUntil = JsonNumbers.Known(member.BlockedUntilMs),
     };
 
-    private static ConsumedPartition ToListed(GroupDetail group, GroupPartition partition, PartitionEnds ends, bool isRebalancing)
+    private static ConsumedPartition ToListed(GroupDetail group, GroupPartition partition, GroupBacklogs backlogs, bool isRebalancing)
     {
         Member? holder = partition.Holder;
         bool awaitsHolder = isRebalancing && group.Subscribed.Contains(partition.Topic);
@@ -106,8 +114,8 @@ internal sealed class GroupPage(LagHistory history)
             Partition = partition.Index,
             Offset = JsonNumbers.Known(partition.Offset),
             Committed = JsonNumbers.Known(partition.Stored?.CommitMs),
-            End = JsonNumbers.Known(ends.EndOf(partition.Id)),
-            Lag = JsonNumbers.Known(GroupDetail.LagOf(partition.Stored, ends)),
+            End = JsonNumbers.Known((backlogs.After(partition.Stored) ?? backlogs.Of(partition.Id))?.End),
+            Lag = JsonNumbers.Known(backlogs.LagOf(partition.Stored)),
             HolderCount = partition.Holders.Count,
             Holders = [.. partition.Holders.OrderBy(member => member.IsLost).Take(MaxHolders).Select(KeyOf)],
 
@@ -115,18 +123,18 @@ internal sealed class GroupPage(LagHistory history)
             Next = partition.Next is { } next && !group.IsShare && next != holder ? KeyOf(next) : null,
             Status = holder?.Status ?? withoutHolder,
             BlockedUntil = JsonNumbers.Known(holder?.BlockedUntilMs),
-            Missing = ExplainMissing(partition, ends),
+            Missing = ExplainMissing(partition, backlogs),
         };
     }
 
-    private static string? ExplainMissing(GroupPartition partition, PartitionEnds ends)
+    private static string? ExplainMissing(GroupPartition partition, GroupBacklogs backlogs)
     {
         if (partition.Offset == GroupCoordinator.UnavailableOffset)
         {
             return "Its share coordinator did not answer.";
         }
 
-        return ends.EndOf(partition.Id) is null ? "Its leader did not answer." : null;
+        return backlogs.Of(partition.Id) is null ? "Its leader did not answer." : null;
     }
 
     /// <summary>A classic member's id is its client id, which may be very long, followed by a unique part.</summary>

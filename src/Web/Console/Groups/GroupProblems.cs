@@ -15,23 +15,24 @@ internal sealed class GroupProblems(GroupIndexReader groupIndex)
     {
         GroupIndex index = await groupIndex.ReadAsync(call);
         List<GroupEntry> groups = index.Groups
-            .Where(group => group.Report.Members.Count > 0 || group.IsGrowing)
+            .Where(group => group.Report.Members.Count > 0 || group.Report.Departures.Count > 0 || group.IsGrowing)
             .Where(group => call.Caller.MayGroup(AclOperation.Describe, group.Report.Id))
             .ToList();
         if (groups.Count > MaxExamined)
         {
-            groups = [.. groups.OrderByDescending(group => GroupDiagnosis.IsSuspect(group, index.ReadMs)).Take(MaxExamined)];
+            groups = [.. groups.OrderByDescending(group => GroupDiagnosis.Suspicion(group, index.ReadMs)).Take(MaxExamined)];
         }
 
         MemberActivities activities = await MemberActivities.ReadAsync(call, groups.ConvertAll(group => group.Report));
         TopicsImage topics = call.Image.Topics;
-        return [.. groups.Select(Examine).OfType<Problem>().Take(Problem.Limit)];
+        return [.. groups.Select(Examine).OfType<Problem>().OrderBy(problem => (int)problem.Severity).Take(Problem.Limit)];
 
         Problem? Examine(GroupEntry entry)
         {
             // The index may be seconds old. Measured from now, every member would seem silent.
             var group = new GroupDetail(entry.Report, topics, MaySee, member => activities.Of(entry.Report, member), index.ReadMs);
-            return new GroupDiagnosis(entry, group, topics, MaySee).FindProblem();
+            var findings = GroupFindings.For(call.Caller, new GroupEvidence(group, index.Backlogs, activities));
+            return new GroupDiagnosis(entry, findings, topics).FindProblem();
         }
 
         bool MaySee(string topic) => call.Caller.MayTopic(AclOperation.Describe, topic);

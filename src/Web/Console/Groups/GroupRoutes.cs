@@ -11,6 +11,7 @@ internal sealed class GroupRoutes(GroupIndexReader groupIndex)
         routes.Get("groups", new GroupList(groupIndex).ReplyAsync);
         routes.Get("groups/{group}", new GroupPage(groupIndex.History).ReplyAsync);
         routes.Post("groups/{group}/offsets", changes.MoveAsync);
+        routes.Post("groups/{group}/skip", new RecordSkip(groupIndex).SkipAsync);
         routes.Delete("groups/{group}", changes.DeleteAsync);
     }
 }

@@ -35,7 +35,7 @@ internal sealed class Member
                 MemberStatus.NotFetching,
                 $"It sends heartbeats, but no fetch for {Words.Duration(nowMs - activity.FetchedMs)}. It is busy, "
                 + "paused or stopped in a debugger."),
-            _ when activity is { WaitsForRecords: true } => (MemberStatus.Reading, "It waits for records."),
+            _ when activity is { WaitsForRecords: true } => (MemberStatus.Reading, "It has fetched everything and waits for records."),
             _ => (MemberStatus.Reading, activity is { FetchedMs: >= 0 } ? "It fetches records." : "It sends heartbeats."),
         };
         BlockedUntilMs = Status is MemberStatus.Away or MemberStatus.Disconnected or MemberStatus.Silent ? removedMs : -1;
@@ -46,10 +46,10 @@ internal sealed class Member
     /// <summary>Null if its connections are unknown, or the caller may not see them.</summary>
     public MemberActivity? Activity { get; }
 
-    public MemberStatus Status { get; }
+    public MemberStatus Status { get; private set; }
 
     /// <summary>The status in sentences whose subject is the member.</summary>
-    public string Note { get; }
+    public string Note { get; private set; }
 
     /// <summary>When the group removes a member that seems to be gone; -1 for a live one. Its partitions are not reassigned before that.</summary>
     public long BlockedUntilMs { get; }
@@ -72,4 +72,14 @@ internal sealed class Member
         MemberSteps.MustHeartbeat => "send its next heartbeat",
         _ => null,
     };
+
+    /// <summary>Corrects the status of a member that only seems to read.</summary>
+    public void MarkStalled(long durationMs)
+    {
+        if (Status == MemberStatus.Reading)
+        {
+            Status = MemberStatus.Stalled;
+            Note = $"It has committed no progress for {Words.Duration(durationMs)}, although records wait. Its application may hang.";
+        }
+    }
 }

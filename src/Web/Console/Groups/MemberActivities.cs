@@ -1,6 +1,7 @@
 using Compat.Brokers.Clients;
 using Compat.Web.Console.Api;
 using Compat.Web.Console.Clients;
+using Compat.Wire;
 using static Compat.Wire.Messages.ReportGroupsResponse;
 
 namespace Compat.Web.Console.Groups;
@@ -11,7 +12,8 @@ internal sealed class MemberActivity(ConnectionReport connection)
 {
     private const long QuietMs = 3000;
 
-    private long _readMs;
+    /// <summary>When it was last sent records; 0 if never.</summary>
+    public long DeliveredMs { get; private set; }
 
     public int Port => connection.Port;
 
@@ -27,7 +29,7 @@ internal sealed class MemberActivity(ConnectionReport connection)
     public long FetchedMs { get; private set; } = -1;
 
     /// <summary>Whether its fetches have found nothing for a while. Whether one waits right now would change with each poll.</summary>
-    public bool WaitsForRecords => FetchedMs - _readMs > QuietMs;
+    public bool WaitsForRecords => FetchedMs - DeliveredMs > QuietMs;
 
     /// <summary>Null if none of its fetches is known.</summary>
     public bool? IsReadCommitted { get; private set; }
@@ -42,7 +44,7 @@ internal sealed class MemberActivity(ConnectionReport connection)
         if (fetching.LastFetchAt > 0)
         {
             FetchedMs = Math.Max(FetchedMs, fetching.LastFetchAt);
-            fetching.Topics.ForEach(topic => _readMs = Math.Max(_readMs, topic.LastReadAt));
+            fetching.Topics.ForEach(topic => DeliveredMs = Math.Max(DeliveredMs, topic.LastReadAt));
             IsReadCommitted = fetching.ReadsCommitted;
         }
     }
@@ -65,6 +67,8 @@ internal sealed class MemberActivities
 
     private readonly Dictionary<string, List<ConnectionReport>> _byMember = [];
     private readonly Dictionary<string, List<Fetcher>> _byPartition = [];
+    private readonly Dictionary<string, List<ConnectionReport>> _openByGroup = [];
+    private readonly Dictionary<string, HashSet<string>> _clientsByName = [];
 
     public MemberActivities(IEnumerable<ConnectionReport> connections)
     {
@@ -75,14 +79,41 @@ internal sealed class MemberActivities
                 Add(_byMember, $"{connection.Group}\n{connection.MemberId}", connection);
             }
 
+            if (connection is { Group: not null, ClosedAt: 0, LastHeartbeatAt: > 0 })
+            {
+                Add(_openByGroup, connection.Group, connection);
+            }
+
+            _clientsByName.TryAdd(connection.ClientId, []);
+            _clientsByName[connection.ClientId].Add(connection.Client.Id);
             connection.Topics.ForEach(topic => topic.Positions.ForEach(position =>
                 Add(_byPartition, $"{connection.Client.Id} {MemberActivity.KeyOf(topic.Name, position.Partition)}", new Fetcher(connection, position))));
         }
     }
 
-    /// <summary>Reads the connections that the caller may see, unless the groups have no members.</summary>
-    public static async Task<MemberActivities> ReadAsync(ConsoleCall call, List<GroupReport> groups) => new(
-        groups.Exists(group => group.Members.Count > 0) ? (await ClusterClients.ReadAsync(call, new ClientQuery { WithPositions = true })).Connections : []);
+    /// <summary>Reads the connections that the caller may see, unless the groups have neither members nor departures.</summary>
+    public static async Task<MemberActivities> ReadAsync(ConsoleCall call, List<GroupReport> groups)
+    {
+        if (!groups.Exists(group => group.Members.Count > 0 || group.Departures.Count > 0))
+        {
+            return new MemberActivities([]);
+        }
+
+        ClusterClients clients = await ClusterClients.ReadAsync(call, new ClientQuery { WithPositions = true });
+        return new MemberActivities(clients.Connections);
+    }
+
+    /// <summary>The open connections that have sent heartbeats to a group.</summary>
+    public List<ConnectionReport> OpenConnectionsOf(string group) => _openByGroup.GetValueOrDefault(group) ?? [];
+
+    /// <summary>A time by which a client of some former members had been sent a record; null if no known connection got it.</summary>
+    public long? FirstDeliveryMs(List<DepartureReport> members, TopicPartition partition, long offset) => members
+        .Select(member => member.ClientId)
+        .Distinct()
+        .SelectMany(name => _clientsByName.GetValueOrDefault(name) ?? [])
+        .SelectMany(id => _byPartition.GetValueOrDefault($"{id} {MemberActivity.KeyOf(partition.Topic, partition.Partition)}") ?? [])
+        .Where(fetcher => fetcher.Position.FirstOffset <= offset && offset < fetcher.Position.Offset)
+        .Min(fetcher => fetcher.Connection.Topics.Find(topic => topic.Name == partition.Topic)?.LastReadAt);
 
     /// <summary>Null if no connection of the member is known.</summary>
     public MemberActivity? Of(GroupReport group, MemberReport member)

@@ -10,6 +10,7 @@ internal enum MemberStatus
     Reading,
     Idle,
     NotFetching,
+    Stalled,
     Rebalancing,
     Silent,
     Disconnected,

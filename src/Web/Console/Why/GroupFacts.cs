@@ -13,6 +13,9 @@ internal sealed class GroupFacts(string id)
     /// <summary>Null if the group does not exist, or its coordinator did not answer.</summary>
     public GroupDetail? Detail { get; init; }
 
+    /// <summary>What its history shows; null without <see cref="Detail"/>.</summary>
+    public GroupFindings? Findings { get; set; }
+
     /// <summary>Why the coordinator's answer is missing.</summary>
     public string? Unavailable { get; init; }
 

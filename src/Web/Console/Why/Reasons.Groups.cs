@@ -4,6 +4,7 @@ using Compat.Coordination.Shares.Delivery;
 using Compat.Web.Console.Api;
 using Compat.Web.Console.Groups;
 using Compat.Web.Console.Problems;
+using Compat.Wire;
 
 namespace Compat.Web.Console.Why;
 
@@ -22,8 +23,25 @@ internal static partial class Reasons
 
         Reason reason = facts.Share is { } share
             ? FindInShareGroup(record, group, partition, holder, share, facts.Delivery, nowMs)
-            : FindInConsumerGroup(record, group, partition, holder, nowMs);
+            : FindInHistory(record, facts.Findings) ?? FindInConsumerGroup(record, group, partition, holder, nowMs);
         return reason with { Link = Problem.LinkTo("groups", group.Id) };
+    }
+
+    private static Reason? FindInHistory(RecordFacts record, GroupFindings? findings)
+    {
+        var partition = new TopicPartition(record.Topic, record.Partition);
+        if (findings?.CrashLoops.Find(each => each.Partition == partition && each.Offset <= record.Offset) is not { } loop)
+        {
+            return null;
+        }
+
+        bool isBehind = loop.Offset < record.Offset;
+        string stuckAt = isBehind ? $"offset {loop.Offset} in front of it" : "it";
+        return new("crash-loop", $"The group does not get past {stuckAt}: {findings.DescribeAttempts(loop)} without committing it.")
+        {
+            Remedy = "Read the consumer's log. Fix the consumer, or skip the record on the group's page.",
+            BehindOffset = isBehind ? loop.Offset : -1,
+        };
     }
 
     private static Reason FindInConsumerGroup(RecordFacts record, GroupDetail group, GroupPartition? partition, Member? holder, long nowMs)
@@ -36,6 +54,15 @@ internal static partial class Reasons
             return new("passed", $"The group has passed it: it committed offset {committed}{age}. It has either read the record or started behind it.")
             {
                 Remedy = MoveBack,
+            };
+        }
+
+        if (holder is { Status: MemberStatus.Stalled } && committed >= 0)
+        {
+            return new("stalled", $"{holder.Name} holds the partition, and the group's offset is {committed}. {holder.Note}")
+            {
+                Remedy = "Take a thread dump of the application, or restart it.",
+                Member = holder,
             };
         }
 

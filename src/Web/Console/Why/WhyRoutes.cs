@@ -110,6 +110,7 @@ internal sealed class WhyRoutes(GroupIndexReader groupIndex)
         BrokerView view = call.Host.View;
         GroupReports reports = await view.ReadGroupsAsync(ids);
         MemberActivities activities = await MemberActivities.ReadAsync(call, reports.Groups);
+        GroupBacklogs backlogs = await GroupBacklogs.ReadAsync(call.Host, reports.Groups);
         long nowMs = call.NowMs;
         List<GroupFacts> groups = [];
         foreach (string id in ids)
@@ -122,6 +123,11 @@ internal sealed class WhyRoutes(GroupIndexReader groupIndex)
                 Unavailable = reports.Unanswered.Find(broker => coordinator < 0 || broker.Id == coordinator) is { } broker ? $"Broker {broker.Id} coordinates the group and did not answer: {broker.Reason}." : null,
             };
             groups.Add(facts);
+            if (facts.Detail is not null)
+            {
+                facts.Findings = GroupFindings.For(call.Caller, new GroupEvidence(facts.Detail, backlogs, activities));
+            }
+
             if (facts.Detail is { IsShare: true })
             {
                 facts.Share = view.ConfigOfGroup(id).Share;

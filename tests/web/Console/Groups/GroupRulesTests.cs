@@ -1,9 +1,7 @@
 using System.Text.Json;
 using Compat.Brokers.Clients;
-using Compat.Brokers.Views;
 using Compat.Coordination.Groups.Common;
 using Compat.Web.Console.Groups;
-using Compat.Wire;
 using static Compat.Wire.Messages.ReportGroupsResponse;
 
 namespace Compat.Web.Tests.Console.Groups;
@@ -51,7 +49,26 @@ public sealed class GroupRulesTests
         {
             // The commits are 7 s apart, so that the lag differs from mark to mark.
             var report = new GroupReport { Offsets = [new() { Topic = "t", Offset = second / 7 * 7 * readPerSecond }] };
-            entry = new GroupEntry(report, new PartitionEnds(new() { [new TopicPartition("t", 0)] = second * 100 }), entry, Start + (second * 1000));
+            entry = new GroupEntry(report, BacklogsOf(report.Offsets[0], second * 100), entry, Start + (second * 1000));
+            hasGrown |= entry.IsGrowing;
+        }
+
+        Assert.Equal(expected, hasGrown);
+    }
+
+    [Theory]
+    [InlineData(30, 0, 100, false)]
+    [InlineData(300, 300_000, 100, false)]
+    [InlineData(30, 30_000, 10, true)]
+    public void Lag_does_not_grow_while_each_rare_commit_catches_up(int seconds, int knownIntervalMs, int readPerSecond, bool expected)
+    {
+        GroupEntry? entry = null;
+        bool hasGrown = false;
+        for (int second = 7; second < 2000; second++)
+        {
+            var stored = new OffsetReport { Topic = "t", Offset = second / seconds * seconds * readPerSecond, IntervalMs = knownIntervalMs };
+            var report = new GroupReport { Members = [Holder(Start)], Offsets = [stored] };
+            entry = new GroupEntry(report, BacklogsOf(stored, second * 100), entry, Start + (second * 1000));
             hasGrown |= entry.IsGrowing;
         }
 
@@ -89,6 +106,9 @@ public sealed class GroupRulesTests
 
         Assert.Equal(samples, history.SamplesOf("g").Count);
     }
+
+    private static GroupBacklogs BacklogsOf(OffsetReport stored, long end) =>
+        new(new() { [stored] = new() { End = end, Records = end - stored.Offset } }, []);
 
     private static MemberReport Holder(long heardMs) =>
         new() { Id = "m", Step = MemberSteps.Settled, HeardMs = heardMs, SessionEndsMs = heardMs + 45_000, Holds = [new() { Topic = "t", Indexes = [0] }] };

@@ -56,6 +56,13 @@ internal sealed class TestMember(ConsoleFixture fixture, string group, string na
         await AssignAsync(topic, partitions);
     }
 
+    /// <summary>Leaves a classic group. The next join is that of a new member.</summary>
+    public async Task LeaveAsync(string? reason = null)
+    {
+        await Client.SendAsync(Coordinator, new LeaveGroupRequest { GroupId = group, Members = [new() { MemberId = Id, Reason = reason }] });
+        Id = "";
+    }
+
     public Task CommitAsync(string topic, int partition, long offset) =>
         Client.CommitOffsetsAsync(group, new Dictionary<TopicPartition, long> { [new(topic, partition)] = offset }, Id, Id is "" ? -1 : _epoch);
 

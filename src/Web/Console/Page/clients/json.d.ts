@@ -56,6 +56,7 @@ export interface ConnectionReport {
     readsCommitted: boolean;
     progress: Progress;
     advertised?: string;
+    succeededAt?: Record<string, number>;
     topics: TopicReport[];
     wait?: WaitReport;
 }

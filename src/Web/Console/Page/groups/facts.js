@@ -1,11 +1,16 @@
 import { formatClock, formatCount, html, Name, path, Status } from '../ui/index.js';
 
-/** @import { ListedMember } from './json.js' */
+/** @import { ListedGroup, ListedMember } from './json.js' */
 
 export const UNKNOWN = html`<span class="quiet">–</span>`;
 
 /** @param {number | null} count */
 export const countOf = count => count === null ? UNKNOWN : formatCount(count);
+
+const LAG_PREFIXES = { exact: '', 'at-least': 'at least ', about: 'about ' };
+
+/** @param {Pick<ListedGroup, 'lag' | 'lagAccuracy'>} group */
+export const lagOf = ({ lag, lagAccuracy }) => lag === null ? UNKNOWN : LAG_PREFIXES[lagAccuracy] + formatCount(lag);
 
 /** The state in plain words. Its title is Kafka's name. @param {string} state */
 export function stateOf(state) {
@@ -39,6 +44,7 @@ export function statusOf(member, now) {
         reading: ['good', member.waitsForRecords ? 'waits for records' : member.lastFetch === null ? 'sends heartbeats' : 'reads'],
         idle: ['quiet', 'holds nothing'],
         'not-fetching': ['wait', `heartbeats, but no fetch for ${roughly(now - (member.lastFetch ?? now))}`],
+        stalled: ['wait', 'no progress'],
         rebalancing: ['wait', 'rebalancing'],
         silent: ['bad', `silent${until}`],
         disconnected: ['bad', `disconnected${until}`],

@@ -1,7 +1,8 @@
 import {
     ActionDialog, Button, Chart, Empty, formatClock, formatCount, go, Header, html, Name, Notice, path, Pending, plural, route, Section, setQuery, Status, Table, usePoll, useWindow,
 } from '../ui/index.js';
-import { ago, clientOf, countOf, nameOf, stateOf, statusOf, UNKNOWN } from './facts.js';
+import { ago, clientOf, countOf, lagOf, nameOf, stateOf, statusOf, UNKNOWN } from './facts.js';
+import { Departures, Finding, SkipDialog } from './findings.js';
 import { MoveDialog } from './move.js';
 
 /** @import { GroupReply, ListedMember, ConsumedPartition } from './json.js' */
@@ -67,7 +68,7 @@ export function Group({ group }) {
     const { query, onRange } = useWindow('Partitions');
     const poll = usePoll(path`groups/${group}`, query);
     const data = /** @type {GroupReply | undefined} */ (poll.data);
-    const close = () => setQuery({ move: null, delete: null });
+    const close = () => setQuery({ move: null, delete: null, skip: null, topic: null, partition: null });
 
     // A row leads to the next record that the group reads, where the page says what keeps the group from it.
     const href = (/** @type {ConsumedPartition} */ { topic, partition, offset, lag }) =>
@@ -77,7 +78,7 @@ export function Group({ group }) {
             stateOf(data.state),
             `${data.type} group${data.type === 'classic' && !['', 'consumer'].includes(data.protocol) ? ` of ${data.protocol}` : ''}`,
             data.memberCount > 0 && plural(data.memberCount, 'member'),
-            data.lag !== null && `${formatCount(data.lag)} behind`,
+            data.lag !== null && `${lagOf(data)} behind`,
             data.memberCount > 0 && data.assignor && `${data.assignor} assignor`,
         ] : []}>
             ${data?.mayMove && html`<${Button} write shortcut="m" onClick=${() => setQuery({ move: true })}>Move offsets…<//>`}
@@ -85,6 +86,7 @@ export function Group({ group }) {
         <//>
         <${Pending} poll=${poll} what="the group's coordinator" />
         ${data && html`
+            <${Finding} group=${data} />
             <${Notices} data=${data} />
             <${Table} main label="Partitions" columns=${partitionColumns(data)} rows=${data.partitions} offset=${data.offset} count=${data.partitionCount} onRange=${onRange}
                 rowKey=${(/** @type {ConsumedPartition} */ row) => `${row.topic} ${row.partition}`} href=${href}
@@ -94,7 +96,9 @@ export function Group({ group }) {
                     <${Table} label="Members" maxRows=${6} columns=${memberColumns(data)} rows=${data.members} rowKey=${(/** @type {ListedMember} */ member) => member.id}
                         onOpen=${(/** @type {ListedMember} */ member) => member.client && go(path`#/clients/${member.client}`)} />
                 <//>`}
+            <${Departures} group=${data} />
             ${data.history.length > 0 && html`<${Chart} label="Records behind" series=${[{ label: 'behind', points: data.history }]} />`}
+            ${route.query.has('skip') && html`<${SkipDialog} group=${group} onClose=${close} />`}
             ${route.query.has('move') && html`<${MoveDialog} group=${data} onClose=${close} />`}
             ${route.query.has('delete') && html`
                 <${ActionDialog} danger title="Delete the group" verb="Delete" request=${{ method: 'DELETE', path: path`groups/${group}` }}

@@ -21,6 +21,13 @@ export interface ConsumedTopic {
     offsets?: StoredOffset[];
 }
 
+export interface FormerMember {
+    clientId: string;
+    cause: string;
+    joined: number | null;
+    left: number;
+}
+
 export interface GroupListReply {
     groups: ListedGroup[];
     offset: number;
@@ -39,6 +46,10 @@ export interface GroupReply {
     coordinator: number | null;
     now: number;
     lag: number | null;
+    lagAccuracy: LagAccuracy;
+    problem: import('../overview/json.js').Problem | null;
+    stuckAt: StuckRecord[];
+    departures: FormerMember[];
     rebalance: string | null;
     rebalanceEnds: number | null;
     topics: string[];
@@ -54,12 +65,15 @@ export interface GroupReply {
     history: [time: number, lag: number][];
 }
 
+export type LagAccuracy = 'exact' | 'at-least' | 'about';
+
 export interface ListedGroup {
     id: string;
     type: string;
     state: string;
     members: number;
     lag: number | null;
+    lagAccuracy: LagAccuracy;
     growing: boolean;
     changed: number | null;
     topicCount: number;
@@ -84,7 +98,7 @@ export interface ListedMember {
     blockedUntil: number | null;
 }
 
-export type MemberStatus = 'reading' | 'idle' | 'not-fetching' | 'rebalancing' | 'silent' | 'disconnected' | 'away' | 'no-holder';
+export type MemberStatus = 'reading' | 'idle' | 'not-fetching' | 'stalled' | 'rebalancing' | 'silent' | 'disconnected' | 'away' | 'no-holder';
 
 export interface MovePlan {
     dryRun: boolean;
@@ -112,7 +126,20 @@ export interface MovedPartition {
     note: string | null;
 }
 
+export interface SkipRequest {
+    topic?: string | null;
+    partition?: number | string | null;
+    offset?: number | string | null;
+}
+
 export interface StoredOffset {
     partition: number;
     offset: number;
+}
+
+export interface StuckRecord {
+    topic: string;
+    partition: number;
+    offset: number;
+    action: import('../overview/json.js').ProblemAction | null;
 }

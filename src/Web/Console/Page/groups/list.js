@@ -1,7 +1,7 @@
 import {
     Button, Empty, Filter, formatCount, Header, html, Name, Notice, path, Pending, plural, route, setQuery, Status, Table, usePoll, useWindow,
 } from '../ui/index.js';
-import { countOf, stateOf } from './facts.js';
+import { lagOf, stateOf } from './facts.js';
 
 /** @import { GroupListReply, ListedGroup } from './json.js' */
 
@@ -14,8 +14,8 @@ const columns = [
     { title: 'State', width: '112px', sort: 'state', cell: group => stateOf(group.state) },
     { title: 'Members', width: '90px', number: true, optional: true, sort: 'members', cell: group => formatCount(group.members) },
     {
-        title: 'Behind', width: 'min(170px, 28%)', number: true, sort: 'lag',
-        cell: group => group.growing ? html`<${Status} tone="wait">${countOf(group.lag)}, growing<//>` : countOf(group.lag),
+        title: 'Behind', width: 'min(210px, 28%)', number: true, sort: 'lag',
+        cell: group => group.growing ? html`<${Status} tone="wait">${lagOf(group)}, growing<//>` : lagOf(group),
     },
     {
         title: 'Reads', width: '3fr', optional: true,

@@ -13,7 +13,7 @@ const titles = {
     'not-due': ['wait', 'Not due'], 'behind-not-due': ['wait', 'Behind a delayed record'],
     passed: ['good', 'Passed'], fetched: ['good', 'Fetched, not committed'], 'not-reached': ['wait', 'Not reached'], 'no-offset': ['wait', 'No offset'],
     'no-holder': ['wait', 'No holder'], 'holder-lost': ['bad', 'Holder lost'], rebalancing: ['wait', 'Rebalancing'], 'not-subscribed': ['quiet', 'Not subscribed'],
-    'no-group': ['quiet', 'No such group'], unavailable: ['bad', 'Unknown'],
+    'crash-loop': ['bad', 'Crash loop'], stalled: ['wait', 'No progress'], 'no-group': ['quiet', 'No such group'], unavailable: ['bad', 'Unknown'],
     locked: ['wait', 'With a worker'], released: ['wait', 'Released'], 'lock-limit': ['wait', 'Too many in flight'], accepted: ['good', 'Accepted'],
     rejected: ['bad', 'Rejected'], 'given-up': ['bad', 'Given up'], finished: ['quiet', 'Finished'], skipped: ['quiet', 'Skipped'],
 };

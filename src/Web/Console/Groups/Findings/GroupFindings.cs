@@ -1,0 +1,183 @@
+using Compat.Brokers.Clients;
+using Compat.Coordination.Groups.Common;
+using Compat.Web.Console.Api;
+using Compat.Web.Console.Problems;
+using Compat.Wire;
+using static Compat.Wire.Messages.ReportGroupsResponse;
+
+namespace Compat.Web.Console.Groups;
+
+/// <summary>The troubles that a group's history shows, and their sentences.</summary>
+internal sealed class GroupFindings
+{
+    private readonly GroupEvidence _evidence;
+    private readonly Func<string, bool> _maySkipIn;
+
+    /// <summary>Applies the rules, and gives stalled members their status.</summary>
+    /// <param name="evidence">The group.</param>
+    /// <param name="maySkipIn">Whether the caller may move the group's offsets in a topic.</param>
+    public GroupFindings(GroupEvidence evidence, Func<string, bool> maySkipIn)
+    {
+        _evidence = evidence;
+        _maySkipIn = maySkipIn;
+        CrashLoops = CrashLoop.FindAll(evidence);
+        Stalls = [.. evidence.Group.Members.Select(member => Stall.Find(evidence, member)).OfType<Stall>()];
+        foreach (Stall stall in Stalls.Where(stall => stall.HasCommit))
+        {
+            stall.Member.MarkStalled(evidence.NowMs - stall.SinceMs);
+        }
+    }
+
+    public GroupEvidence Evidence => _evidence;
+
+    public List<CrashLoop> CrashLoops { get; }
+
+    public List<Stall> Stalls { get; }
+
+    private GroupDetail Group => _evidence.Group;
+
+    /// <summary>The findings, with the actions that a caller may take.</summary>
+    public static GroupFindings For(Caller caller, GroupEvidence evidence) => new(
+        evidence,
+        topic => caller.CanChange && caller.MayGroup(AclOperation.Read, evidence.Group.Id) && caller.MayTopic(AclOperation.Read, topic));
+
+    /// <summary>A problem of this group. The message follows the group's name.</summary>
+    public Problem Create(string code, string message, string remedy, params LinkedName[] names)
+    {
+        string name = Words.Clip(Group.Id);
+        string link = Problem.LinkTo("groups", Group.Id);
+        return new Problem($"{name}: {message}", remedy, link) { Code = code, Id = link, Names = [new(name, link), .. names] };
+    }
+
+    /// <summary>The finding that explains most. A poll timeout can cause a crash loop, and both cause rebalances.</summary>
+    public Problem? FindProblem()
+    {
+        if (PollTimeout.Find(_evidence) is { } timeout)
+        {
+            return Describe(timeout);
+        }
+
+        if (CrashLoops is [var loop, ..])
+        {
+            return Describe(loop);
+        }
+
+        if (RebalanceLoop.Find(_evidence) is { } rebalances)
+        {
+            return Describe(rebalances);
+        }
+
+        return Stalls.MaxBy(stall => stall.HasCommit) is { } first ? Describe(first) : null;
+    }
+
+    /// <summary>Null if the caller may not skip the record.</summary>
+    public ProblemAction? SkipOf(CrashLoop loop)
+    {
+        string query = $"skip={loop.Offset}&topic={Uri.EscapeDataString(loop.Partition.Topic)}&partition={loop.Partition.Partition}";
+        return _maySkipIn(loop.Partition.Topic) ? new("Skip the record…", $"{Problem.LinkTo("groups", Group.Id)}?{query}") : null;
+    }
+
+    /// <summary>Such as "worker stopped 5 times in the last 20 s".</summary>
+    public string DescribeAttempts(CrashLoop loop) =>
+        $"{NameOf(loop.Attempts[^1])} stopped {Times(loop.Attempts.Count)} in the last {Since(loop.Attempts[0].JoinedMs)}";
+
+    private static string NameOf(DepartureReport departure) => departure.ClientId is "" ? "a consumer" : departure.ClientId;
+
+    private string Times(int count)
+    {
+        bool isCut = Group.Report.Departures.Count == GroupHistory.MaxEvents || count == GroupHistory.MaxEvents;
+        return isCut ? $"at least {count} times" : $"{count} times";
+    }
+
+    private string Since(long timeMs) => Words.Duration(Group.NowMs - timeMs);
+
+    private LinkedName NameRecord(TopicPartition partition, long offset) => new(
+        $"offset {offset} of {partition.Topic} {partition.Partition}",
+        $"{Problem.LinkTo("topics", partition.Topic)}/{partition.Partition}/{offset}?group={Uri.EscapeDataString(Group.Id)}");
+
+    private Problem Describe(CrashLoop loop)
+    {
+        LinkedName record = NameRecord(loop.Partition, loop.Offset);
+        string message = $"{DescribeAttempts(loop)} without committing {record.Text}.";
+        string remedy = "It probably fails on this record, or on a later one before its next commit. Fix the consumer, or skip the record.";
+        if (CrashLoops.Count > 1)
+        {
+            message += $" It is also stuck in {Wording.Count(CrashLoops.Count - 1, "other partition")}.";
+            remedy = "The broker cannot tell which record it fails on. Read the consumer's log, then fix it or skip that record.";
+        }
+
+        bool commits = CrashLoops.Exists(each => each.HasCommit);
+        if (!commits)
+        {
+            remedy += " A consumer that never commits looks the same.";
+        }
+
+        return Create("crash-loop", message, remedy, record) with
+        {
+            Severity = commits ? Severity.Outage : Severity.Warning,
+            Action = CrashLoops.Count == 1 ? SkipOf(loop) : null,
+        };
+    }
+
+    private Problem Describe(Stall stall)
+    {
+        LinkedName record = NameRecord(stall.Partition, stall.Offset);
+        LinkedName[] names = [record];
+        if (stall.Member.Activity is { } activity)
+        {
+            names = [new(stall.Member.Name, Problem.LinkTo("clients", activity.Link)), record];
+        }
+
+        string message = $"{stall.Member.Name} has committed no progress for {Since(stall.SinceMs)}, although {record.Text} waits.";
+        string lookAlike = stall.HasCommit ? "a pause or a long batch" : "a consumer that never commits";
+        string remedy = "Its library sends heartbeats, but the application may hang. Take a thread dump, or restart it. "
+            + $"The broker cannot tell a hang from {lookAlike}.";
+        return Create("stalled", message, remedy, names) with { Severity = stall.HasCommit ? Severity.Warning : Severity.Hint };
+    }
+
+    private Problem Describe(PollTimeout timeout)
+    {
+        string setting = $"max.poll.interval.ms={timeout.Last.PollIntervalMs}";
+        string ago = Since(timeout.Last.LeftMs);
+        string message = timeout.IsInferred
+            ? $"{NameOf(timeout.Last)} left the group {ago} ago and is still connected. It has probably exceeded {setting}."
+            : $"{NameOf(timeout.Last)} exceeded {setting} and lost its partitions {ago} ago.";
+        if (timeout.Count > 1)
+        {
+            message += $" That has happened {Times(timeout.Count)}.";
+        }
+
+        const string Code = "poll-timeout";
+        const string Remedy = "Check whether it hangs. Otherwise process fewer records between polls, or raise max.poll.interval.ms.";
+        if (CrashLoops is not [var loop])
+        {
+            return Create(Code, message, Remedy);
+        }
+
+        LinkedName record = NameRecord(loop.Partition, loop.Offset);
+        message += $" It does not get past {record.Text}.";
+        return Create(Code, message, Remedy, record) with { Severity = Severity.Outage, Action = SkipOf(loop) };
+    }
+
+    private Problem Describe(RebalanceLoop loop)
+    {
+        const string Code = "rebalance-loop";
+        string often = $"{Times(loop.Count)} in the last {Since(loop.SinceMs)}";
+        if (loop.Last is null)
+        {
+            return Create(
+                Code,
+                $"it has rebalanced {often} with the same members.",
+                "Check whether a consumer keeps changing its subscription, or topics that match its pattern come and go.");
+        }
+
+        string start = $"it keeps rebalancing, because it lost a member {often}. The last was {NameOf(loop.Last)}";
+        if (loop.Last.Cause == DepartureCauses.Expired)
+        {
+            const string Remedy = "Check whether its process is killed or paused, or raise session.timeout.ms.";
+            return Create(Code, $"{start}, whose heartbeats stopped.", Remedy);
+        }
+
+        return Create(Code, $"{start}.", "Check why it restarts. Keep consumers open, or give them a group.instance.id.");
+    }
+}

@@ -1,0 +1,109 @@
+using Compat.Client.Admin;
+using Compat.Client.Cluster;
+using Compat.Operations.Offsets;
+using Compat.Replication.Metadata;
+using Compat.Web.Console.Api;
+using Compat.Wire;
+using static Compat.Wire.Messages.CountBacklogsRequest;
+using static Compat.Wire.Messages.CountBacklogsResponse;
+using static Compat.Wire.Messages.ReportGroupsResponse;
+
+namespace Compat.Web.Console.Groups;
+
+/// <summary>
+/// <c>POST groups/G/skip</c>: moves a group past its next record in one partition. It first removes the members, because Kafka's reset
+/// needs an empty group, and because a member would commit its old position again.
+/// </summary>
+internal sealed class RecordSkip(GroupIndexReader groupIndex)
+{
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
+
+    public async Task SkipAsync(ConsoleCall call)
+    {
+        GroupReport report = await GroupDetail.RequireAsync(call, AclOperation.Read);
+        SkipRequest request = call.Read(GroupJson.Default.SkipRequest);
+        TopicImage topic = call.Topic(AclOperation.Read, request.Topic ?? throw ConsoleException.Missing("topic"));
+        long index = request.Partition.InRange("partition", 0, topic.Partitions.Length - 1) ?? throw ConsoleException.Missing("partition");
+        long offset = request.Offset.InRange("offset") ?? throw ConsoleException.Missing("offset");
+        var partition = new TopicPartition(topic.Name, (int)index);
+        if (report.Type == GroupView.Share)
+        {
+            throw ConsoleException.BadRequest("A share group gives a record up by itself, after share.delivery.count.limit deliveries.");
+        }
+
+        await DemandNextAsync(call, report, partition, offset);
+        if (!call.DryRun)
+        {
+            await ApplyAsync(call, partition, offset);
+            groupIndex.Invalidate();
+        }
+
+        await call.ReplyPlanAsync(
+            $"Move {Words.Clip(report.Id)} past offset {offset} of {topic.Name} {index}. The record stays in the topic. "
+            + "All members are removed from the group. They join again, and repeat the records that they have not committed. "
+            + "Kafka's tool does the same only while the consumers are stopped.",
+            [
+                .. GroupChanges.CommandOf(call, report),
+                "--reset-offsets", "--topic", $"{topic.Name}:{index}", "--to-offset", $"{offset + 1}", "--execute",
+            ]);
+    }
+
+    /// <summary>An old page or a second click must not skip another record, or move the group back.</summary>
+    private static async Task DemandNextAsync(ConsoleCall call, GroupReport report, TopicPartition partition, long offset)
+    {
+        OffsetReport? stored = report.Offsets.Find(each => each.Topic == partition.Topic && each.Partition == partition.Partition);
+        var position = new BacklogPosition { Topic = partition.Topic, Partition = partition.Partition, Offset = stored?.Offset ?? 0 };
+        Backlog backlog = (await call.Host.View.CountBacklogsAsync([position])).GetValueOrDefault(position)
+            ?? throw ConsoleException.Unavailable($"The leader of {partition} did not answer. No offset was changed.");
+        if (backlog.Next != offset)
+        {
+            string next = backlog.Next < 0 ? "" : $" That is offset {backlog.Next}.";
+            throw ConsoleException.Conflict($"Offset {offset} is not the group's next record in {partition}.{next} No offset was changed.");
+        }
+    }
+
+    private static async Task ApplyAsync(ConsoleCall call, TopicPartition partition, long offset)
+    {
+        using var deadline = new CancellationTokenSource(Timeout, call.Host.Time);
+        try
+        {
+            List<PartitionReset> plan = await OffsetReset.PlanAsync(
+                call.Client, new ResetTarget.Offset(offset + 1), [partition], new Dictionary<TopicPartition, long>(), deadline.Token);
+            while (true)
+            {
+                GroupReport report = await GroupDetail.RequireAsync(call, AclOperation.Read);
+                await DemandNextAsync(call, report, partition, offset);
+
+                // A group does not become empty during its initial delay, and members that return would extend the delay.
+                if (!report.IsInitialDelay && await TryResetAsync(call.Client, report, plan, deadline.Token))
+                {
+                    return;
+                }
+
+                await Task.Delay(RetryDelay, call.Host.Time, deadline.Token);
+            }
+        }
+        catch (OperationCanceledException) when (deadline.IsCancellationRequested)
+        {
+            throw ConsoleException.Unavailable(
+                $"The skip was not confirmed within {Timeout.TotalSeconds} s. Stop the group's consumers, and try again.");
+        }
+    }
+
+    /// <summary>False if a consumer has joined before the commit.</summary>
+    private static async Task<bool> TryResetAsync(KafkaClient client, GroupReport report, List<PartitionReset> plan, CancellationToken end)
+    {
+        var group = GroupView.Named(report.Id, report.Type);
+        await MemberRemoval.RemoveAsync(client, group, report.Members.ConvertAll(member => member.Id), end);
+        try
+        {
+            await OffsetReset.ApplyAsync(client, group, plan, end);
+            return true;
+        }
+        catch (KafkaException e) when (e.Error is ErrorCode.UnknownMemberId or ErrorCode.NonEmptyGroup)
+        {
+            return false;
+        }
+    }
+}

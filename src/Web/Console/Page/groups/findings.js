@@ -1,0 +1,58 @@
+import { ActionDialog, html, Name, Notice, path, route, Section, Table } from '../ui/index.js';
+import { ago } from './facts.js';
+
+/** @import { FormerMember, GroupReply } from './json.js' */
+/** @template Row @typedef {import('../ui/table.js').Column<Row>} Column */
+
+/** @type {Record<string, string>} */
+const CAUSES = {
+    left: 'left the group',
+    closed: 'left the group',
+    'poll-timeout': 'exceeded max.poll.interval.ms',
+    late: 'missed a rebalance',
+    expired: 'its heartbeats stopped',
+    replaced: 'another member took its instance id',
+};
+
+/** The group's problem, with the records that it does not get past. @param {{group: GroupReply}} props */
+export function Finding({ group: { id, problem, stuckAt } }) {
+    if (!problem) return null;
+    return html`
+        <${Notice} tone=${problem.severity === 'outage' ? 'bad' : 'wait'}>
+            <p>${problem.message}</p>
+            <p>${problem.remedy}</p>
+            ${stuckAt.length > 0 && html`
+                <ul class="groups-stuck" aria-label="Records that the group does not get past">
+                    ${stuckAt.map(({ topic, partition, offset, action }) => html`
+                        <li>
+                            <a href=${path`#/topics/${topic}/${partition}/${offset}?group=${id}`}>${topic} ${partition}, offset ${offset}</a>
+                            ${action && html`<a class="button" href=${`#/${action.link}`}>${action.label}</a>`}
+                        </li>`)}
+                </ul>`}
+        <//>`;
+}
+
+/** @param {{group: GroupReply}} props */
+export function Departures({ group: { departures, now } }) {
+    if (departures.length === 0) return null;
+    /** @type {Column<FormerMember>[]} */
+    const columns = [
+        { title: 'Client', width: '2fr', cell: member => html`<${Name} text=${member.clientId} />` },
+        { title: 'Joined', width: '120px', number: true, optional: true, cell: member => ago(member.joined, now) },
+        { title: 'Left', width: '110px', number: true, cell: member => ago(member.left, now) },
+        { title: 'Cause', width: '3fr', cell: member => CAUSES[member.cause] ?? member.cause },
+    ];
+    return html`
+        <${Section} title="Recent departures">
+            <${Table} label="Recent departures" maxRows=${4} columns=${columns} rows=${departures}
+                rowKey=${(/** @type {FormerMember} */ member) => String(departures.indexOf(member))} />
+        <//>`;
+}
+
+/** Skips the record that the address names. @param {{group: string, onClose: () => void}} props */
+export function SkipDialog({ group, onClose }) {
+    const { query } = route;
+    const body = { topic: query.get('topic'), partition: Number(query.get('partition')), offset: Number(query.get('skip')) };
+    const request = { method: 'POST', path: path`groups/${group}/skip`, body };
+    return html`<${ActionDialog} danger title="Skip the record" verb="Skip" request=${request} onClose=${onClose} />`;
+}

@@ -1,0 +1,115 @@
+using System.Net;
+using System.Text.Json;
+using Confluent.Kafka;
+using static Compat.Web.Tests.Console.Groups.ConsumerScene;
+
+namespace Compat.Web.Tests.Console.Groups;
+
+public sealed class CrashLoopTests
+{
+    private const string Skip = Page + "/skip";
+
+    [Theory]
+    [InlineData(1, GroupProtocol.Classic, 7, "outage")]
+    [InlineData(1, GroupProtocol.Classic, 0, "warning")]
+    [InlineData(3, GroupProtocol.Classic, 7, "outage")]
+    [InlineData(3, GroupProtocol.Consumer, 7, "outage")]
+    public async Task A_crash_loop_names_its_record_and_a_skip_ends_it(int brokers, GroupProtocol protocol, long offset, string severity)
+    {
+        await using ConsumerScene scene = await StartAsync(brokers);
+        for (int run = 0; run < 4; run++)
+        {
+            await scene.RunUntilAsync(offset, protocol);
+        }
+
+        for (int broker = 0; broker < brokers; broker++)
+        {
+            JsonElement problem = await scene.ProblemAsync("crash-loop", broker);
+            Assert.Matches($"billing: worker stopped [34] times .* offset {offset} of orders 0", problem.Show("message"));
+            Assert.Equal(severity, problem.Show("severity"));
+            Assert.Equal($"{Page}?skip={offset}&topic=orders&partition=0", problem.GetProperty("action").Show("link"));
+        }
+
+        JsonElement why = await scene.Http.JsonAsync("topics/orders/records/0/9/why?group=billing");
+        Assert.Equal($"crash-loop {offset}", why.Show("reason", "behind"));
+
+        // The next attempt holds the partition, and another broker than the coordinator gets the request.
+        using IConsumer<Ignore, string> attempt = scene.Subscribe(protocol);
+        await BlockAsync(() => Read(attempt));
+        int coordinator = (await scene.Http.JsonAsync(Page)).GetProperty("coordinator").GetInt32();
+        ConsoleHttp http = scene.Fixture.HttpOf(broker: coordinator % brokers);
+        var record = new { topic = "orders", partition = 0, offset };
+        await http.JsonAsync("POST", Skip + "?dryRun=true", record);
+        Assert.Equal($"1 {offset}", $"{(await http.JsonAsync(Page)).Show("memberCount")} {await StuckAtAsync(http)}");
+        await http.JsonAsync("POST", Skip, record);
+
+        Assert.Equal($"{19 - offset} -", (await http.JsonAsync(Page)).Show("lag", "problem"));
+        Assert.Equal(HttpStatusCode.Conflict, (await http.AskAsync("POST", Skip, record)).Status);
+    }
+
+    [Fact]
+    public async Task A_skip_succeeds_while_the_consumer_restarts_without_a_pause()
+    {
+        await using ConsumerScene scene = await StartAsync(initialDelayMs: 300);
+        Task supervisor = Eventually.True(async () =>
+        {
+            await scene.RunUntilAsync(7);
+            return (await scene.Http.JsonAsync(Page)).Show("lag") == "0";
+        });
+        await scene.ProblemAsync("crash-loop");
+
+        await scene.Http.JsonAsync("POST", Skip, new { topic = "orders", partition = 0, offset = 7 });
+
+        await supervisor;
+        await scene.AssertHealthyAsync();
+    }
+
+    [Fact]
+    public async Task A_skip_removes_the_members_of_a_streams_group_and_needs_the_rights_of_a_reset()
+    {
+        await using var fixture = await ConsoleFixture.StartAsync([.. ConsoleFixture.Secure, "group.streams.initial.rebalance.delay.ms=0"]);
+        await fixture.CreateTopicAsync("orders");
+        await fixture.ProduceAsync("orders", 0, "a", "b");
+        await new TestMember(fixture, "billing", "thread").JoinStreamsAsync("orders");
+        await fixture.AllowAsync("alice", Wire.AclOperation.Read, Wire.AclResourceType.Group, "billing");
+        var record = new { topic = "orders", partition = 0, offset = 0 };
+
+        Assert.Equal(HttpStatusCode.Forbidden, (await fixture.HttpOf("alice").AskAsync("POST", Skip, record)).Status);
+        Assert.Equal(HttpStatusCode.BadRequest, (await fixture.Http.AskAsync("POST", Skip, record with { partition = 1 })).Status);
+        Assert.Equal(HttpStatusCode.Conflict, (await fixture.Http.AskAsync("POST", Skip, record with { offset = 1 })).Status);
+        Assert.Equal("1 -", (await fixture.Http.JsonAsync(Page)).Show("memberCount", "lag"));
+        await fixture.Http.JsonAsync("POST", Skip, record);
+        Assert.Equal("0 1", (await fixture.Http.JsonAsync(Page)).Show("memberCount", "lag"));
+    }
+
+    [Theory]
+    [InlineData(7L, 7L)]
+    [InlineData(2L, 4L, 6L, 8L, 10L)]
+    public async Task One_restart_or_restarts_with_progress_are_no_crash_loop(params long[] stops)
+    {
+        await using ConsumerScene scene = await StartAsync();
+        foreach (long offset in stops)
+        {
+            await scene.RunUntilAsync(offset);
+        }
+
+        await scene.AssertHealthyAsync();
+    }
+
+    [Fact]
+    public async Task Runs_that_ended_before_the_record_arrived_are_no_crash_loop()
+    {
+        await using ConsumerScene scene = await StartAsync();
+        await scene.RunUntilAsync(-1);
+        for (int run = 0; run < 4; run++)
+        {
+            await scene.VisitAsync();
+        }
+
+        await scene.Fixture.ProduceAsync("orders", 0, "new");
+
+        await scene.AssertHealthyAsync();
+    }
+
+    private static async Task<string> StuckAtAsync(ConsoleHttp http) => (await http.JsonAsync(Page)).ShowAll("stuckAt", "offset").Single();
+}

@@ -1,0 +1,77 @@
+using Confluent.Kafka;
+using static Compat.Web.Tests.Console.Groups.ConsumerScene;
+
+namespace Compat.Web.Tests.Console.Groups;
+
+public sealed class StallTests
+{
+    [Fact]
+    public async Task A_hung_application_behind_a_fetching_client_is_stalled_until_its_offset_moves()
+    {
+        await using ConsumerScene scene = await StartAsync();
+        using IConsumer<Ignore, string> consumer = scene.Subscribe();
+        await ProcessAsync(consumer, 3);
+        await scene.PassAsync(61);
+
+        // Automatic commits may repeat the offset.
+        await BlockAsync(() => consumer.Commit([new TopicPartitionOffset("orders", 0, 3)]));
+
+        Assert.Contains("although offset 3 of orders 0 waits", (await scene.ProblemAsync("stalled")).Show("message"));
+        Assert.Equal(["stalled"], (await scene.Http.JsonAsync(Page)).ShowAll("members", "status"));
+        Assert.Equal("stalled", (await scene.Http.JsonAsync("topics/orders/records/0/3/why?group=billing")).Show("reason"));
+        await ProcessAsync(consumer, 1);
+        await scene.AssertHealthyAsync();
+    }
+
+    [Theory]
+    [InlineData(20)]
+    [InlineData(120)]
+    public async Task A_consumer_that_is_slow_or_commits_rarely_is_not_stalled(int intervalSeconds)
+    {
+        await using ConsumerScene scene = await StartAsync();
+        using IConsumer<Ignore, string> consumer = scene.Subscribe();
+        await ProcessAsync(consumer, 1);
+        await scene.PassAsync(intervalSeconds);
+        for (int commit = 0; commit < 3; commit++)
+        {
+            await ProcessAsync(consumer, 1);
+            await scene.PassAsync(intervalSeconds);
+            await scene.AssertHealthyAsync();
+        }
+    }
+
+    [Fact]
+    public async Task An_idle_consumer_is_not_stalled_by_a_new_record_with_an_old_timestamp()
+    {
+        await using ConsumerScene scene = await StartAsync();
+        scene.Clock.Advance(TimeSpan.FromSeconds(100));
+        using IConsumer<Ignore, string> consumer = scene.Subscribe();
+        await ProcessAsync(consumer, 20);
+        await scene.PassAsync(200);
+        await scene.AssertHealthyAsync();
+
+        // The producer has the machine's clock.
+        await scene.Fixture.ProduceAsync("orders", 0, "old");
+        await BlockAsync(() => Read(consumer));
+
+        await scene.AssertHealthyAsync();
+    }
+
+    [Fact]
+    public async Task A_consumer_that_pauses_a_retry_topic_has_no_problem()
+    {
+        await using ConsumerScene scene = await StartAsync(topic: "orders-retry-1000");
+        using IConsumer<Ignore, string> consumer = scene.Subscribe();
+        await ProcessAsync(consumer, 1);
+        consumer.Pause(consumer.Assignment);
+
+        await Eventually.True(async () =>
+        {
+            scene.Clock.Advance(TimeSpan.FromSeconds(11));
+            return (await scene.Http.JsonAsync(Page)).ShowAll("members", "status") is ["not-fetching"];
+        });
+        scene.Clock.Advance(TimeSpan.FromSeconds(61));
+
+        await scene.AssertHealthyAsync();
+    }
+}
