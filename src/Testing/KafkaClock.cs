@@ -3,7 +3,7 @@ using Compat.Platform.Processes;
 namespace Compat.Testing;
 
 /// <summary>
-/// The clock of a <see cref="TestKafka"/>. It runs with the machine's clock, and <see cref="Advance"/> moves it forward and fires
+/// The clock of a <c>TestKafka</c>. It runs with the machine's clock, and <see cref="Advance"/> moves it forward and fires
 /// the due timers. It is a <see cref="TimeProvider"/>, so the application under test can use it too.
 /// </summary>
 public sealed class KafkaClock : TimeProvider

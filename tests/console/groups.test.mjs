@@ -30,7 +30,40 @@ test('a killed consumer blocks its partition until a named time, and then anothe
     assert.match(await page.getByRole('alert').innerText(), /worker-2.* blocks 1 partition until .*did not leave the group/s);
 
     await until('the new holder', async () => await rows.filter({ hasText: /worker-1.*waits for records/s }).count() === 2);
-    assert.equal(await page.getByText('worker-2').count(), 0);
+    assert.equal(await page.getByRole('grid', { name: 'Members' }).getByText('worker-2').count(), 0);
+    await page.getByRole('grid', { name: 'Recent departures' }).getByRole('row', { name: /worker-2.*heartbeats stopped/s }).waitFor();
+});
+
+test('a consumer whose process dies on one record goes on after the record is skipped', async t => {
+    const broker = await startBroker(t, { settings: { 'group.min.session.timeout.ms': 1000 } });
+    await broker.kcat(['-P', '-t', 'orders'], 'a\npoison\nc\n');
+    broker.python(t, `
+import os
+from confluent_kafka import Consumer
+supervisor = os.getpid()
+while os.fork():
+    os.wait()
+consumer = Consumer({'bootstrap.servers': BOOTSTRAP, 'client.id': 'worker', 'group.id': 'billing', 'session.timeout.ms': 2000,
+                     'heartbeat.interval.ms': 200, 'auto.offset.reset': 'earliest', 'enable.auto.commit': False})
+consumer.subscribe(['orders'])
+while os.getppid() == supervisor:
+    if record := consumer.poll(0.1):
+        if record.value() == b'poison':
+            break
+        consumer.commit(record, asynchronous=False)
+os._exit(1)
+`);
+    await until('the crash loop', async () => JSON.stringify(await broker.api('GET', 'overview')).includes('crash-loop'));
+    const page = await openPage(t, broker, '#/groups/billing');
+    const finding = page.getByText(/worker stopped .* without committing offset 1 of orders 0/);
+    await finding.waitFor();
+
+    await page.getByRole('link', { name: 'Skip the record' }).click();
+    await page.getByRole('dialog').getByText('Move billing past offset 1 of orders 0').waitFor();
+    await page.getByRole('dialog').getByRole('button', { name: 'Skip', exact: true }).click();
+
+    await finding.waitFor({ state: 'detached' });
+    await until('the last commit', async () => (await broker.api('GET', 'groups/billing')).lag === 0);
 });
 
 test('moving offsets waits for the members to stop, shows old and new, and has a command that does the same', async t => {

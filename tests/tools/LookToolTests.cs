@@ -32,13 +32,38 @@ public sealed class LookToolTests(SharedKafka shared) : IAsyncDisposable
         string member = await _setup.JoinClassicAsync(group, topic);
 
         Assert.Equal(
-            [$"{topic} 0 1 1 1 0 4 4 ok", $"{topic} 1 1 1 1 0 4 4 ok", "GROUP TYPE STATE MEMBERS LAG TOPICS", $"{group} classic Stable 1 4 {topic}"], Rows((await shared.RunAsync("look", topic)).Out)[3..]);
+            [$"{topic} 0 1 1 1 0 4 4 ok", $"{topic} 1 1 1 1 0 4 4 ok", "GROUP TYPE STATE MEMBERS LAG TOPICS", $"{group} classic Stable 1 4 {topic}"], Rows((await shared.RunAsync("look", topic)).Out)[3..7]);
         Assert.Equal(
-            [$"{member} app 127.0.0.1 {topic}:1", "TOPIC PARTITION OFFSET END LAG", $"{topic} 0 1 4 3", $"{topic} 1 3 4 1"], Rows((await shared.RunAsync("look", group)).Succeeded())[3..]);
+            [$"{member} app 127.0.0.1 {topic}:1", "TOPIC PARTITION OFFSET END LAG", $"{topic} 0 1 4 3", $"{topic} 1 3 4 1"], Rows((await shared.RunAsync("look", group)).Succeeded())[3..7]);
         using var json = JsonDocument.Parse((await shared.RunAsync("look", group, "--output", "json")).Succeeded());
-        Assert.Equal(["group", "member", "offset", "offset"], json.RootElement.EnumerateArray().Select(row => row.GetProperty("kind").GetString()));
+        Assert.Equal(["group", "member", "offset", "offset"], json.RootElement.EnumerateArray().Take(4).Select(row => row.GetProperty("kind").GetString()));
         Assert.Equal(4, json.RootElement[0].GetProperty("lag").GetInt32());
         Assert.Equal(new ToolResult(1, "", "compat look: no topic or group is named not-here\n"), await shared.RunAsync("look", "not-here"));
+    }
+
+    [Fact]
+    public async Task A_crash_loop_appears_with_its_group_and_not_with_another()
+    {
+        string topic = await _setup.TopicAsync();
+        string group = await _setup.IdleGroupAsync(topic);
+        string other = await _setup.IdleGroupAsync(topic);
+        await shared.Kafka.Topic(topic).ProduceAsync(null, "v", partition: 1);
+        for (int start = 0; start < 4; start++)
+        {
+            await _setup.JoinClassicAsync(group, topic);
+        }
+
+        string text = "";
+        await shared.Kafka.WaitUntilAsync(async () =>
+        {
+            text = (await shared.RunAsync("look", group)).Succeeded();
+            return text.Contains("OUTAGE", StringComparison.Ordinal);
+        });
+
+        Assert.Matches($"OUTAGE: {group}: app stopped 3 times .* offset 3 of {topic} 1", text);
+        Assert.DoesNotContain("OUTAGE", (await shared.RunAsync("look", other)).Succeeded());
+        using var json = JsonDocument.Parse((await shared.RunAsync("look", topic, "--output", "json")).Succeeded());
+        Assert.Equal("crash-loop", json.RootElement.EnumerateArray().Last().GetProperty("code").GetString());
     }
 
     [Fact]

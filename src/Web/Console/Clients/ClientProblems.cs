@@ -53,6 +53,7 @@ internal static class ClientProblems
     private static Problem? Describe(FaultEntry fault, ClusterClients clients)
     {
         List<string> victims = [];
+        List<LinkedName> names = [new($"fault {fault.Id}", "faults")];
         ClientSummary? first = null;
         int count = 0;
         foreach (ClientSummary client in clients.Clients)
@@ -65,6 +66,7 @@ internal static class ClientProblems
             if (victim is not null && count++ < MaxVictims)
             {
                 victims.Add(victim);
+                names.Add(new(client.Identity.Name, LinkTo(client)));
                 first ??= client;
             }
         }
@@ -75,7 +77,12 @@ internal static class ClientProblems
         return !fault.Active && first is null ? null : new Problem(
             $"Injected fault {fault.Id} {fault.Description}. {hit}",
             fault.Active ? "End it on the Faults page." : "It is used up, and hits no further request.",
-            first is null ? "faults" : LinkTo(first));
+            first is null ? "faults" : LinkTo(first))
+        {
+            Code = "fault",
+            Severity = fault.Active ? Severity.Warning : Severity.Hint,
+            Names = names,
+        };
     }
 
     private static List<LinkedName> NamesIn(ClientSummary client, Trouble trouble)

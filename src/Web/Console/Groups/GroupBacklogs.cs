@@ -39,11 +39,8 @@ internal sealed class GroupBacklogs
             topics.UnionWith(group.Topics);
             topics.UnionWith(group.Offsets.Select(stored => stored.Topic));
             topics.UnionWith(group.Members.SelectMany(member => member.Holds).Select(held => held.Topic));
-            if (mayLoop)
-            {
-                countedTopics.UnionWith(group.Departures.SelectMany(departure => departure.Held).Select(held => held.Topic));
-            }
-
+            HashSet<string> formerTopics = mayLoop ? countedTopics : topics;
+            formerTopics.UnionWith(group.Departures.SelectMany(departure => departure.Held).Select(held => held.Topic));
             foreach (OffsetReport stored in group.Offsets.Where(stored => stored.Offset >= 0))
             {
                 bool mayStall = group.Members.Count > 0 && nowMs - stored.MovedMs >= Stall.MinMs;

@@ -48,9 +48,10 @@ internal sealed class GroupChanges(GroupIndexReader groupIndex)
         }
 
         string verb = report.State is "" ? "Create the group and move" : "Move";
-        var details = new MovePlan(plan.Count, [.. plan.Take(MaxShownPartitions).Select(OffsetMove.ToRow)]);
+        List<CountedReset> counted = await CountedReset.CountAsync(call.Host.View, plan);
+        var details = new MovePlan(plan.Count, [.. counted.Take(MaxShownPartitions).Select(OffsetMove.ToRow)]);
         await call.ReplyPlanAsync(
-            $"{verb} {Words.Clip(id)} {OffsetMove.Describe(target, plan)}", command, details, MoveJson.Default.MovePlan);
+            $"{verb} {Words.Clip(id)} {OffsetMove.Describe(target, counted)}", command, details, MoveJson.Default.MovePlan);
     }
 
     public async Task DeleteAsync(ConsoleCall call)

@@ -93,6 +93,11 @@ internal sealed class GroupDiagnosis(GroupEntry entry, GroupFindings findings, T
             return problem with { Remedy = Remedy, Severity = Severity.Hint };
         }
 
+        if (lost is { Status: MemberStatus.Silent, Activity: not null })
+        {
+            return problem with { Remedy = "Its connection is open. Check whether its process is paused, or no longer polls." };
+        }
+
         bool isClosedStreams = lost.Status == MemberStatus.Disconnected
             && Group.Report.Type == GroupView.Classic
             && Frameworks.IsStreams(lost.Report.ClientId);

@@ -38,18 +38,18 @@ internal static class OffsetMove
     };
 
     /// <summary>What follows "Move GROUP" in the preview.</summary>
-    public static string Describe(ResetTarget target, List<PartitionReset> plan)
+    public static string Describe(ResetTarget target, List<CountedReset> plan)
     {
-        string partitions = Wording.Count(plan.Count(each => each.Offset is not null), "partition");
-        string topics = Words.List([.. plan.Select(each => each.Partition.Topic).Distinct()]);
+        string partitions = Wording.Count(plan.Count(each => each.Reset.Offset is not null), "partition");
+        string topics = Words.List([.. plan.Select(each => each.Reset.Partition.Topic).Distinct()]);
         string text = $"{PhraseOf(target)} in {partitions} of {topics}.";
-        long again = plan.Sum(each => Math.Max(0, -each.Distance));
+        long again = plan.Sum(each => Math.Max(0, -each.Skipped));
         if (again > 0)
         {
             text += $" It reads {Wording.Count(again, "record")} again.";
         }
 
-        long skipped = plan.Sum(each => Math.Max(0, each.Distance));
+        long skipped = plan.Sum(each => Math.Max(0, each.Skipped));
         if (skipped > 0)
         {
             text += $" It skips {Wording.Count(skipped, "record")}.";
@@ -58,8 +58,11 @@ internal static class OffsetMove
         return text;
     }
 
-    public static MovedPartition ToRow(PartitionReset reset) =>
-        new(reset.Partition.Topic, reset.Partition.Partition, reset.Current, reset.Offset, reset.End - reset.Offset, NoteOf(reset));
+    public static MovedPartition ToRow(CountedReset counted)
+    {
+        PartitionReset reset = counted.Reset;
+        return new(reset.Partition.Topic, reset.Partition.Partition, reset.Current, reset.Offset, counted.Lag, NoteOf(reset));
+    }
 
     private static string? NoteOf(PartitionReset reset) => reset switch
     {

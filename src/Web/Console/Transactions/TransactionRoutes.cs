@@ -31,7 +31,7 @@ internal sealed class TransactionRoutes(TransactionParties parties)
         string remedy = transaction.IsOngoing
             ? $"Commit it in its producer, or abort it here. The broker aborts it in {Words.Duration(transaction.LeftMs)}."
             : "It is decided, and ends when all its partitions can be written. Start the brokers that are down.";
-        return new Problem(message, remedy, "transactions");
+        return new Problem(message, remedy, "transactions") { Code = "open-transaction", Names = [new(name, "transactions")] };
     }
 
     private static bool MayAbort(Caller caller, OpenTransaction transaction) =>

@@ -19,7 +19,8 @@ public sealed class ClientTroublesTests
     public void A_failure_lasts_until_a_matching_success(string api, string error, string? group, string succeeded, int laterMs, bool lasts)
     {
         ClientSummary client = ClientOf("app");
-        client.Add(new ConnectionReport(client.Identity) { Listener = "", Group = "g", SucceededAt = new() { [succeeded] = FailedAt + laterMs } });
+        Dictionary<string, long> successes = new() { [succeeded] = FailedAt + laterMs };
+        client.Add(new ConnectionReport(client.Identity) { Listener = "", Group = "g", SucceededAt = successes });
         client.Add(new RequestReport(client.Identity) { Api = api, Error = error, Group = group, IsFailed = true, LastAt = FailedAt });
 
         Assert.Equal(lasts, Find(client) is not null);

@@ -60,13 +60,13 @@ public sealed class GroupRulesTests
     [InlineData(30, 0, 100, false)]
     [InlineData(300, 300_000, 100, false)]
     [InlineData(30, 30_000, 10, true)]
-    public void Lag_does_not_grow_while_each_rare_commit_catches_up(int seconds, int knownIntervalMs, int readPerSecond, bool expected)
+    public void Lag_does_not_grow_while_each_rare_commit_catches_up(int seconds, int intervalMs, int readPerSecond, bool expected)
     {
         GroupEntry? entry = null;
         bool hasGrown = false;
         for (int second = 7; second < 2000; second++)
         {
-            var stored = new OffsetReport { Topic = "t", Offset = second / seconds * seconds * readPerSecond, IntervalMs = knownIntervalMs };
+            var stored = new OffsetReport { Topic = "t", Offset = second / seconds * seconds * readPerSecond, IntervalMs = intervalMs };
             var report = new GroupReport { Members = [Holder(Start)], Offsets = [stored] };
             entry = new GroupEntry(report, BacklogsOf(stored, second * 100), entry, Start + (second * 1000));
             hasGrown |= entry.IsGrowing;

@@ -29,6 +29,8 @@ public sealed class ReadableLagTests
         });
 
         await ExpectAsync(6);
+        var preview = await scene.Http.JsonAsync("POST", $"{Page}/offsets?dryRun=true", new { to = "latest" });
+        Assert.Contains("It skips 6 records.", preview.Show("plan"));
         await scene.Http.JsonAsync("POST", "topics/orders/empty", new { });
         await ExpectAsync(0);
 
@@ -63,7 +65,8 @@ public sealed class ReadableLagTests
     [InlineData("alice", "read", -1, false)]
     public async Task Diagnose_follows_the_ACLs_and_console_access(string user, string access, long lag, bool seesProblem)
     {
-        await using var fixture = await ConsoleFixture.StartAsync([.. ConsoleFixture.Secure, GroupAnswers.NoDelay, $"console.access={access}"]);
+        string[] settings = [.. ConsoleFixture.Secure, GroupAnswers.NoDelay, $"console.access={access}"];
+        await using ConsoleFixture fixture = await ConsoleFixture.StartAsync(settings);
         await fixture.CreateTopicAsync("orders");
         await fixture.ProduceAsync("orders", 0, "a", "b");
         await new TestMember(fixture, "billing", "one").HoldAsync("missing");

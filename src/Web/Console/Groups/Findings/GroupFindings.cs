@@ -139,9 +139,14 @@ internal sealed class GroupFindings
     {
         string setting = $"max.poll.interval.ms={timeout.Last.PollIntervalMs}";
         string ago = Since(timeout.Last.LeftMs);
-        string message = timeout.IsInferred
-            ? $"{NameOf(timeout.Last)} left the group {ago} ago and is still connected. It has probably exceeded {setting}."
-            : $"{NameOf(timeout.Last)} exceeded {setting} and lost its partitions {ago} ago.";
+        string name = NameOf(timeout.Last);
+        string message = timeout.Last.Cause switch
+        {
+            DepartureCauses.Left => $"{name} left the group {ago} ago and is still connected. It has probably exceeded {setting}.",
+            DepartureCauses.Expired =>
+                $"{name} lost its session {ago} ago and is still connected. It has probably exceeded {setting}, or its process is paused.",
+            _ => $"{name} exceeded {setting} and lost its partitions {ago} ago.",
+        };
         if (timeout.Count > 1)
         {
             message += $" That has happened {Times(timeout.Count)}.";

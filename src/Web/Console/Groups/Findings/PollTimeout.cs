@@ -1,4 +1,5 @@
 using Compat.Brokers.Clients;
+using Compat.Client.Admin;
 using Compat.Coordination.Groups.Common;
 using static Compat.Wire.Messages.ReportGroupsResponse;
 
@@ -13,9 +14,6 @@ internal sealed record PollTimeout(DepartureReport Last, int Count)
     private const long ClosingMs = 2000;
 
     private const long MinQuietMs = 120_000;
-
-    /// <summary>librdkafka and the consumer protocol give no reason, so an unsubscribe looks the same.</summary>
-    public bool IsInferred => Last.Cause == DepartureCauses.Left;
 
     public static PollTimeout? Find(GroupEvidence evidence)
     {
@@ -38,12 +36,19 @@ internal sealed record PollTimeout(DepartureReport Last, int Count)
 
         // A killed member is late too, if its session is longer than its rebalance timeout.
         DepartureCauses.Late => StaysConnected(evidence, departure),
-        DepartureCauses.Left => departure.JoinedMs >= 0
-            && departure.LeftMs - departure.JoinedMs >= departure.PollIntervalMs
-            && evidence.NowMs - departure.LeftMs >= ClosingMs
-            && StaysConnected(evidence, departure),
+
+        // librdkafka and the consumer protocol give no reason, so an unsubscribe looks the same.
+        DepartureCauses.Left => IsProbable(evidence, departure),
+
+        // With the consumer protocol, librdkafka may stop its heartbeats instead of leaving.
+        DepartureCauses.Expired => evidence.Report.Type == GroupView.Consumer && IsProbable(evidence, departure),
         _ => false,
     };
+
+    private static bool IsProbable(GroupEvidence evidence, DepartureReport departure) =>
+        departure.LeftMs - departure.JoinedMs >= departure.PollIntervalMs
+        && evidence.NowMs - departure.LeftMs >= ClosingMs
+        && StaysConnected(evidence, departure);
 
     /// <summary>Whether the member's connection is still open, with its old id or with one that it got later.</summary>
     private static bool StaysConnected(GroupEvidence evidence, DepartureReport departure)

@@ -9,7 +9,7 @@ internal sealed class ConsumerScene(ConsoleFixture fixture, KafkaClock clock, st
 {
     public const string Page = "groups/billing";
 
-    /// <summary>No session expires when the clock moves.</summary>
+    /// <summary>No classic session expires when the clock moves.</summary>
     private const int LongMs = 1_800_000;
 
     public ConsoleFixture Fixture => fixture;
@@ -26,7 +26,8 @@ internal sealed class ConsumerScene(ConsoleFixture fixture, KafkaClock clock, st
         string[] settings =
         [
             $"group.initial.rebalance.delay.ms={initialDelayMs}", "group.min.session.timeout.ms=1", "offsets.topic.num.partitions=3",
-            $"broker.session.timeout.ms={LongMs}",
+            $"broker.session.timeout.ms={LongMs}", "group.consumer.session.timeout.ms=6000", "group.consumer.min.session.timeout.ms=6000",
+            "group.consumer.heartbeat.interval.ms=200", "group.consumer.min.heartbeat.interval.ms=200",
         ];
         ConsoleFixture fixture = await ConsoleFixture.StartAsync(brokers, settings, options => options with { Time = clock });
         await fixture.CreateTopicAsync(topic);
@@ -45,7 +46,8 @@ internal sealed class ConsumerScene(ConsoleFixture fixture, KafkaClock clock, st
     public static ConsumeResult<Ignore, string> Read(IConsumer<Ignore, string> consumer) =>
         consumer.Consume(Eventually.Patience) ?? throw new TimeoutException("The consumer got no record.");
 
-    public IConsumer<Ignore, string> Subscribe(GroupProtocol protocol = GroupProtocol.Classic, int pollMs = LongMs, Action? onAssigned = null)
+    public IConsumer<Ignore, string> Subscribe(
+        GroupProtocol protocol = GroupProtocol.Classic, int pollMs = LongMs, Action? onAssigned = null)
     {
         var config = new ConsumerConfig
         {

@@ -16,6 +16,8 @@ public sealed class PollTimeoutTests
 
         Assert.Contains("probably exceeded max.poll.interval.ms=6000", (await scene.ProblemAsync("poll-timeout")).Show("message"));
 
+        var refusal = await Assert.ThrowsAsync<ConsumeException>(() => ProcessAsync(consumer, 17));
+        Assert.Equal(ErrorCode.Local_MaxPollExceeded, refusal.Error.Code);
         await ProcessAsync(consumer, 17);
         await scene.AssertHealthyAsync();
     }
