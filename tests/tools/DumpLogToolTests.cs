@@ -94,7 +94,7 @@ public sealed class DumpLogToolTests : IDisposable
     [InlineData(1e-20, "1.0E-20")]
     [InlineData(double.NaN, "\"NaN\"")]
     public void A_quota_is_printed_as_a_Java_double(double quota, string text) =>
-        Assert.Contains($"\"value\":{text},", Decoding.WireJson.Of(new ClientQuotaRecord { Value = quota }.ListFields(0)));
+        Assert.Contains($"\"value\":{text},", Operations.Values.WireJson.Of(new ClientQuotaRecord { Value = quota }.ListFields(0)));
 
     [Fact]
     public async Task Snapshots_of_a_real_broker_are_printed()

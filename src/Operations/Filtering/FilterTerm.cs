@@ -12,6 +12,7 @@ namespace Compat.Operations.Filtering;
 internal sealed class FilterTerm : IFieldVisitor
 {
     private const int MaxTimeBytes = 40;
+    private const long LeastStoredTime = 1_000_000_000;
 
     private readonly FieldPath? _path;
     private readonly string _sign;
@@ -106,6 +107,10 @@ internal sealed class FilterTerm : IFieldVisitor
     private static bool IsInDetails(TextSearch word, PayloadDecoder decoder) =>
         (decoder.MessageName ?? decoder.Window) is not null && word.IsIn(Encoding.UTF8.GetBytes($"{decoder.MessageName} {decoder.Window}"));
 
+    /// <summary>A long number, as from an application's log, may be the stored count of a timestamp.</summary>
+    private bool IsStoredTime(in Record record, PayloadDecoder decoder) =>
+        _integer >= LeastStoredTime && decoder.HasLogicalValues && _search.IsIn(decoder.Underlying(record));
+
     private bool IsKeyword(ReadOnlySpan<byte> keyword) => !_isQuoted && keyword.SequenceEqual(_operand);
 
     private bool IsEqual(ReadOnlySpan<byte> text, FieldKind kind)
@@ -155,7 +160,7 @@ internal sealed class FilterTerm : IFieldVisitor
     {
         if (_path is null)
         {
-            return IsAnywhere(_search, record, text);
+            return IsAnywhere(_search, record, text) || IsStoredTime(record, text.Key.Decoder) || IsStoredTime(record, text.Value.Decoder);
         }
 
         _hasField = false;

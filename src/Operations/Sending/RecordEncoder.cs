@@ -82,7 +82,9 @@ public sealed class RecordEncoder(RemoteSchemas? registry, string topic)
     }
 
     private static byte[] EncodePlain(LinePart part, ReadOnlySpan<byte> text, PayloadDecoder? original) =>
-        original?.Kind == PayloadKind.Connect ? ConnectEnvelope.Encode(text, part.Stored!.Value.Span) : PlainFormats.Encode(part.Format, text);
+        original?.Kind == PayloadKind.Connect
+            ? ConnectEnvelope.Encode(text, part.Stored!.Value.Span)
+            : PlainFormats.Encode(part.Format, text);
 
     private byte[]? EncodeWithSchema(RecordLine record, LinePart part, PayloadDecoder? original)
     {

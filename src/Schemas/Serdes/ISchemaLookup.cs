@@ -11,7 +11,7 @@ public interface ISchemaLookup
     /// <exception cref="SchemaException">The schema is unknown or invalid.</exception>
     ParsedSchema Find(SchemaId id, string subject);
 
-    /// <summary>Like <see cref="Find"/>, but it may return null with the reason. An exception for each record would slow a search.</summary>
+    /// <summary>Like <see cref="Find"/>, but it may return null with the reason. Exceptions would slow a search.</summary>
     ParsedSchema? TryFind(SchemaId id, string subject, out string? problem)
     {
         problem = null;

@@ -67,7 +67,8 @@ internal sealed class RecordSerializer
     public static RecordSerializer? ForFormats(FormatOptions formats) => formats == default ? null : new() { _formats = formats };
 
     /// <summary>Whether a blank line is a value, which it is not in JSON or as a number.</summary>
-    public bool TakesBlankLines => _key is null && _value is null && _formats.Value is PayloadFormat.Text or PayloadFormat.Hex;
+    public bool TakesBlankLines =>
+        _formats != default && (_key ?? _value) is null && _formats.Value is PayloadFormat.Auto or PayloadFormat.Text or PayloadFormat.Hex;
 
     /// <summary>Removes the byte-order mark that Windows puts before a first line. False for a blank line, which is no JSON value and is skipped.</summary>
     public static bool HasText(ref ReadOnlyMemory<byte> line)

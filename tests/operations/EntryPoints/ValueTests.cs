@@ -19,6 +19,10 @@ public sealed class ValueTests(SharedKafka shared) : IDisposable
         syntax = "proto3"; import "confluent/type/decimal.proto"; message Bill { confluent.type.Decimal sum = 1; }
         """;
 
+    private const string Extended = """
+        syntax = "proto2"; package p; message A { extensions 2 to 9; } extend A { optional int32 rank = 2; }
+        """;
+
     private const string Start = "0000018BCFE56800";
     private const string StartText = "2023-11-14T22:13:20.000Z";
 
@@ -40,6 +44,7 @@ public sealed class ValueTests(SharedKafka shared) : IDisposable
     [InlineData("\"string\"", "027B", "auto", "\"{\"", "")]
     [InlineData("""["null","int"]""", "00", "auto", "null", "")]
     [InlineData(Events, "02020A01611001" + Start, "auto", """{"id":"a","@unknown":"EAE="}""", " @ " + StartText)]
+    [InlineData(Extended, "001007", "schema", """{"[p.rank]":7}""", "")]
     [InlineData(Bill, "000A080A0207CF10041802", "schema", """{"sum":19.99}""", "")]
     [InlineData(null, "61" + Start + Start, "auto", "a", $" @ {StartText}/{StartText}")]
     [InlineData(null, "000000000000002A" + Start + "00000003", "long", "42", $" @ {StartText} #3")]
@@ -64,12 +69,37 @@ public sealed class ValueTests(SharedKafka shared) : IDisposable
     }
 
     [Theory]
+    [InlineData(Bill, """{"sum":19.99}""", "000A080A0207CF10041802")]
+    [InlineData(Extended, """{"[p.rank]":7}""", "001007")]
+    public async Task Send_encodes_Protobuf_decimals_and_extensions(string schema, string value, string hex)
+    {
+        string topic = await CreateWithValueAsync(schema, "00");
+
+        (await shared.RunAsync("send", topic, Registry, value)).Succeeded();
+
+        Assert.EndsWith(hex, await LastValueAsync(topic));
+    }
+
+    [Fact]
+    public async Task A_committed_offset_is_found_by_its_fields_in_the_offsets_topic()
+    {
+        string topic = await CreateWithValueAsync(Order, "020100");
+        await shared.RunAsync("consumer-groups", "--group", topic, "--topic", topic, "--reset-offsets", "--to-latest", "--execute");
+
+        JsonNode value = (await RowsAsync("__consumer_offsets", $"q=key.data.topic={topic}"))[0]!["value"]!;
+
+        Assert.StartsWith("{\"offset\":1,", (string?)value["text"]);
+        Assert.Null(value["problem"]);
+    }
+
+    [Theory]
     [InlineData("price=19.990", 1)]
     [InlineData("price>20", 0)]
     [InlineData("at=2023-11-14T23:13:20+01:00", 1)]
     [InlineData("at>2023-11-14T22:13:20", 0)]
     [InlineData("at=1700000000000", 1)]
     [InlineData("at!=1700000000000", 0)]
+    [InlineData("1700000000000", 1)]
     [InlineData("at.long>5", 1)]
     [InlineData("key=42", 1)]
     [InlineData("key=43", 0)]

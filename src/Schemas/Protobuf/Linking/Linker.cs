@@ -97,6 +97,7 @@ internal static class Linker
         {
             foreach (var field in extend.Fields)
             {
+                field.IsExtension = true;
                 container.Scope.Open(field.Name).Extension = field;
             }
         }

@@ -29,6 +29,11 @@ internal sealed class Field : Element
     /// <summary>Whether the type was written as <c>map&lt;key, value&gt;</c>.</summary>
     public bool IsWrittenAsMap { get; set; }
 
+    public bool IsExtension { get; set; }
+
+    /// <summary>The name of an extension in JSON.</summary>
+    public string ExtensionName => $"[{FullName}]";
+
     public string? Default { get; set; }
 
     public string? DeclaredJsonName { get; set; }

@@ -30,6 +30,14 @@ internal sealed class FieldIndex
         }
     }
 
+    public void AddExtension(Field extension)
+    {
+        if (_byNumber.TryAdd(extension.Number, extension))
+        {
+            _byName[extension.ExtensionName] = extension;
+        }
+    }
+
     /// <summary>All fields, ordered by number.</summary>
     public List<Field> Fields { get; } = [];
 
@@ -39,7 +47,8 @@ internal sealed class FieldIndex
     public List<Field> AlwaysPrinted { get; } = [];
 
     public static bool IsAlwaysPrinted(Field field) =>
-        field.IsRepeated || !(field.IsMessage || field.Oneof != null || (field.Label == Label.Optional && field.Owner.File.IsProto3));
+        !field.IsExtension
+        && (field.IsRepeated || !(field.IsMessage || field.Oneof != null || (field.Label == Label.Optional && field.Owner.File.IsProto3)));
 
     public Field? Find(int number) => _byNumber.TryGetValue(number, out var field) ? (Field)field : null;
 

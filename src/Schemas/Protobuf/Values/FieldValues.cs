@@ -25,9 +25,9 @@ internal sealed class FieldValues
     private readonly FieldIndex _index;
 
     /// <summary>Reads a message. A message that appears in several parts is merged, as the format demands.</summary>
-    public FieldValues(byte[] data, Message type, IReadOnlyList<Occurrence> parts)
+    public FieldValues(byte[] data, Message type, IReadOnlyList<Occurrence> parts, FieldIndex? index = null)
     {
-        _index = type.Index;
+        _index = index ?? type.Index;
         var chosen = type.Oneofs.Count > 0 ? new Dictionary<Element, Element>() : null;
         foreach (var part in parts)
         {

@@ -36,7 +36,7 @@ internal sealed class MessageDecoder(FileSet files, byte[] data, Utf8JsonWriter 
             return;
         }
 
-        var values = new FieldValues(data, type, parts);
+        var values = new FieldValues(data, type, parts, files.FieldsOf(type, form));
         bool isDecimal = WellKnown.IsDecimal(type) && values.Unknown is null;
         _dependsOnForm |= isDecimal;
         if (isDecimal && form != ValueForm.Underlying && Decimals.Print(Bytes(values[1]), (int)values.Integer(3)) is { } number)
@@ -54,7 +54,9 @@ internal sealed class MessageDecoder(FileSet files, byte[] data, Utf8JsonWriter 
     {
         foreach (Field field in values.Printed())
         {
-            json.WritePropertyName(usesJsonNames ? field.JsonName : field.Name);
+            string name = usesJsonNames ? field.JsonName : field.Name;
+            _dependsOnForm |= field.IsExtension;
+            json.WritePropertyName(field.IsExtension ? field.ExtensionName : name);
             WriteField(field, values[field]);
         }
 
@@ -198,7 +200,7 @@ internal sealed class MessageDecoder(FileSet files, byte[] data, Utf8JsonWriter 
             }
             else
             {
-                WriteFields(new FieldValues(data, type, content));
+                WriteFields(new FieldValues(data, type, content, files.FieldsOf(type, form)));
             }
         }
 

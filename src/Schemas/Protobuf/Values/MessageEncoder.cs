@@ -110,7 +110,8 @@ internal sealed class MessageEncoder(FileSet files, ValueForm form)
                 continue;
             }
 
-            var field = type.Index.Find(property.Name) ?? throw new SchemaException($"The message {type.FullName} has no field {Excerpt.Of(property.Name)}.");
+            var field = files.FieldsOf(type, form).Find(property.Name)
+                ?? throw new SchemaException($"The message {type.FullName} has no field {Excerpt.Of(property.Name)}.");
             if (property.Value.ValueKind == JsonValueKind.Null && (field.IsRepeated || !WellKnown.TakesNull(field)))
             {
                 continue;
