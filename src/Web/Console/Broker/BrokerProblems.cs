@@ -22,7 +22,8 @@ internal static class BrokerProblems
             return [];
         }
 
-        UnansweredBroker?[] brokers = await Task.WhenAll(call.Image.Cluster.Brokers.Keys.Select(id => call.Host.PingAsync(id, call.Aborted)));
+        UnansweredBroker?[] brokers =
+            await Task.WhenAll(call.Image.Cluster.Brokers.Keys.Select(id => call.Host.PingAsync(id, call.Aborted)));
         return [.. brokers.OfType<UnansweredBroker>()];
     }
 

@@ -57,7 +57,9 @@ internal static class Disks
             }
 
             IReadOnlyList<Disk> disks = reply.Read(BrokerJson.Default.DiskList).Disks;
-            problems.AddRange(disks.Where(disk => disk.State is Offline or Full or NearlyFull).Select(disk => Describe(disk, reply.BrokerId)));
+            problems.AddRange(disks
+                .Where(disk => disk.State is Offline or Full or NearlyFull)
+                .Select(disk => Describe(disk, reply.BrokerId)));
         }
 
         return problems;

@@ -10,7 +10,7 @@ using Compat.Wire;
 
 namespace Compat.Web.Console.Overview;
 
-/// <summary><c>GET overview/flow</c>: the most notable topics with their producers and groups, as far as the caller may describe them.</summary>
+/// <summary><c>GET overview/flow</c>: notable topics with the producers and groups that the caller may describe.</summary>
 internal sealed class FlowRoute(FigureReader figureReader, GroupIndexReader groupIndex)
 {
     private const int DefaultRows = 8;

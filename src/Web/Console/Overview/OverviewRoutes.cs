@@ -38,7 +38,8 @@ internal sealed class OverviewRoutes(FigureReader figureReader, GroupIndexReader
         var reply = new OverviewReply
         {
             Bootstrap = call.Bootstrap,
-            Brokers = call.Image.Cluster.Brokers.Values.Count(broker => !broker.Fenced && !unreachable.Exists(each => each.Id == broker.Id)),
+            Brokers = call.Image.Cluster.Brokers.Values
+                .Count(broker => !broker.Fenced && !unreachable.Exists(each => each.Id == broker.Id)),
             RegisteredBrokers = call.Image.Cluster.Brokers.Count,
             Topics = TopicList.UserTopicsOf(call).Count,
             Groups = groups.Count,

@@ -3,7 +3,7 @@ namespace Compat.Web.Console.Problems;
 /// <summary>Orders problems for reading: the most severe first, and each cause directly before its effects.</summary>
 internal static class ProblemOrder
 {
-    /// <summary>In the result, a <see cref="Problem.Cause"/> is null or the id of an earlier problem. Equal problems keep their order.</summary>
+    /// <summary>In the result, a <see cref="Problem.Cause"/> is null or the id of an earlier problem. The sort is stable.</summary>
     public static List<Problem> Arrange(IEnumerable<Problem> problems)
     {
         List<Node> nodes = [.. problems.Select(problem => new Node(problem))];

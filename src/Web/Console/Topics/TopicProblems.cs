@@ -7,7 +7,7 @@ using Compat.Wire;
 
 namespace Compat.Web.Console.Topics;
 
-/// <summary>The overview's problems of disks and partitions. A broker that is down affects many topics, so each kind of its effects is one line.</summary>
+/// <summary>The overview's problems of disks and partitions. Each kind of a broker's effects on topics is one line.</summary>
 internal sealed class TopicProblems
 {
     private readonly Troubles _troubles = new();
@@ -64,7 +64,10 @@ internal sealed class TopicProblems
             {
                 Code = "under-min-isr",
             },
-            _ => new($"{subject} {are} under-replicated.", $"{remedy}. Replicas catch up by themselves.", link) { Code = "under-replicated" },
+            _ => new($"{subject} {are} under-replicated.", $"{remedy}. Replicas catch up by themselves.", link)
+            {
+                Code = "under-replicated",
+            },
         };
         return problem with
         {

@@ -71,7 +71,8 @@ public class FlowTests
         Assert.Equal("group-9", Assert.Single((await ReadAsync(console.Http, "?q=group-9&limit=1")).Groups).Id);
     }
 
-    private static (int Producers, int Topics, int Groups) CountsOf(FlowReply flow) => (flow.ProducerCount, flow.TopicCount, flow.GroupCount);
+    private static (int Producers, int Topics, int Groups) CountsOf(FlowReply flow) =>
+        (flow.ProducerCount, flow.TopicCount, flow.GroupCount);
 
     private static async Task<FlowReply> ReadAsync(ConsoleHttp http, string query = "") =>
         (await http.JsonAsync($"overview/flow{query}")).Deserialize(OverviewJson.Default.FlowReply)!;

@@ -52,7 +52,8 @@ function place(parties, rowOf, rows) {
 function rateOf(edges) {
     const rate = edges.reduce((sum, edge) => sum + (edge.rate ?? 0), 0);
     if (rate > 0) return formatRate(Math.max(rate, 0.1));
-    return html`<span class="quiet">${edges.some(edge => edge.rate === null) ? html`<span title="Not measured yet">–</span>` : '0/s'}</span>`;
+    if (edges.some(edge => edge.rate === null)) return html`<span class="quiet" title="Not measured yet">–</span>`;
+    return html`<span class="quiet">0/s</span>`;
 }
 
 /** @param {Edge[]} edges */
@@ -101,7 +102,8 @@ function Diagram({ flow, problems }) {
     const traced = (/** @type {Party} */ party) => party.edges.filter(edge => party.link === pointed || linkOf(edge.topic) === pointed);
     const tracedTopics = new Set([...producers, ...groups].flatMap(traced).map(edge => edge.topic));
     const outages = new Set(problems.filter(problem => problem.severity === 'outage').map(problem => problem.link.split('?')[0]));
-    const outageSign = (/** @type {string} */ link) => outages.has(link) && html`<${Status} tone="bad"><span class="unseen">Outage: </span><//>`;
+    const outageSign = (/** @type {string} */ link) =>
+        outages.has(link) && html`<${Status} tone="bad"><span class="unseen">Outage: </span><//>`;
 
     /** @type {(link: string, row: number, states: (string | false)[]) => object} */
     const nodeProps = (link, row, states) => ({
@@ -146,7 +148,9 @@ function Diagram({ flow, problems }) {
 /** @param {{title: string, total: number, nodes: Children[], empty?: string}} props */
 const Column = ({ title, total, nodes, empty }) => html`
     <div class="overview-${title.toLowerCase()}">
-        <h3 class=${classes(total > nodes.length && 'is-cut')}>${title}${total > nodes.length && `: ${nodes.length} of ${formatCount(total)}`}</h3>
+        <h3 class=${classes(total > nodes.length && 'is-cut')}>
+            ${title}${total > nodes.length && `: ${nodes.length} of ${formatCount(total)}`}
+        </h3>
         ${nodes.length > 0 ? html`<ul aria-label=${title}>${nodes}</ul>` : html`<p class="overview-node is-absent quiet">${empty}</p>`}
     </div>`;
 
@@ -157,11 +161,11 @@ const Column = ({ title, total, nodes, empty }) => html`
 const Lines = ({ parties, rows, rowOf, traced }) => html`
     <svg aria-hidden="true" viewBox="0 -0.5 2 ${rows}" preserveAspectRatio="none">
         ${parties.map(party => {
-            const tracedEdges = traced(party);
+            const lit = traced(party);
             return party.edges.map(edge => html`
                 <path d="M0 ${party.row}C1 ${party.row} 1 ${rowOf(edge.topic)} 2 ${rowOf(edge.topic)}"
                     stroke-width=${Math.min(8, 1.25 + 1.5 * Math.log10(1 + (edge.rate ?? 0))).toFixed(1)}
-                    class=${classes(!!edge.rate && 'is-busy', edge.growing && 'is-growing', tracedEdges.includes(edge) && 'is-traced')} />`);
+                    class=${classes(!!edge.rate && 'is-busy', edge.growing && 'is-growing', lit.includes(edge) && 'is-traced')} />`);
         })}
     </svg>`;
 
@@ -170,4 +174,6 @@ const Lines = ({ parties, rows, rowOf, traced }) => html`
  * @param {{topic: string, word: string, parties: Party[]}} props
  */
 const Neighbours = ({ topic, word, parties }) => parties.map(party => party.edges.filter(edge => edge.topic === topic).map(edge => html`
-    <div class="overview-neighbour"><small>${word}</small> <${Name} text=${party.name} href="#/${party.link}" /> ${figuresOf([edge])}</div>`));
+    <div class="overview-neighbour">
+        <small>${word}</small> <${Name} text=${party.name} href="#/${party.link}" /> ${figuresOf([edge])}
+    </div>`));

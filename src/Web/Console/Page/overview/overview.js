@@ -34,7 +34,8 @@ export function Overview() {
         <//>
         <${Pending} poll=${poll} what="the overview" />
         ${summary.problemCount > 0 && html`
-            <${Problems} summary=${summary} isExpanded=${isExpanded} onExpand=${(/** @type {boolean} */ problems) => setQuery({ problems })} />`}
+            <${Problems} summary=${summary} isExpanded=${isExpanded}
+                onExpand=${(/** @type {boolean} */ problems) => setQuery({ problems })} />`}
         ${!isStart && html`<${Flow} problems=${summary.problems} />`}
         ${isStart ? html`<${FirstSteps} hasTopics=${!isEmpty} />` : html`<${Activity} lag=${summary.lag} />`}`;
 }

@@ -7,7 +7,9 @@ import { readView } from './view.js';
 function Page({ topic, partition, offset }) {
     const place = offset === undefined ? null : { partition, offset };
     const records = (/** @type {import('../topics/json.js').TopicDetails | undefined} */ details) => {
-        if (details && !details.may.read && !details.may.write) return html`<${Notice}>Seeing the records needs the right Read on this topic.<//>`;
+        if (details && !details.may.read && !details.may.write) {
+            return html`<${Notice}>Seeing the records needs the right Read on this topic.<//>`;
+        }
         return html`<${Records} view=${readView(topic)} place=${place} maySend=${details?.may.write ?? may('writeRecords')} />`;
     };
     return html`<${TopicPage} topic=${topic} records=${records} />`;

@@ -114,7 +114,8 @@ function previewText(payload, length) {
 }
 
 /** @param {{text: string, length: number}} props */
-const JsonLine = ({ text, length }) => useMemo(() => [colourJson(startOf(text, length), visible), text.length > length && '…'], [text, length]);
+const JsonLine = ({ text, length }) =>
+    useMemo(() => [colourJson(startOf(text, length), visible), text.length > length && '…'], [text, length]);
 
 /**
  * Indents JSON, or the start of it. Only the white space between tokens changes, so digits, escapes and repeated names stay.

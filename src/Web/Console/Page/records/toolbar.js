@@ -16,7 +16,8 @@ export function Toolbar({ view, partitionCount, maySend, onDialog, onError }) {
     if (scope.partition) partitions.add(scope.partition);
     const fromNowOn = () => view.since ? setQuery({ since: null })
         : get(recordsPath(view.topic), { limit: 1 }).then(page => setQuery({ ...NOWHERE, order: view.isOldest && 'oldest', live: null, since: page.before }), onError);
-    const changed = [scope.partition, scope.latest || scope.committed, view.isOldest, view.isPast || !view.isLive, view.since].filter(Boolean).length;
+    const changed = [scope.partition, scope.latest || scope.committed, view.isOldest, view.isPast || !view.isLive, view.since]
+        .filter(Boolean).length;
     return html`
         <div class="toolbar records-tools">
             <${Filter} label="Search records" placeholder="Search: word, key:42, status=failed, total>10" value=${route.query.get('q') ?? ''}
