@@ -1,0 +1,3 @@
+module compat.example/compattest
+
+go 1.19

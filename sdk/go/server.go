@@ -1,0 +1,131 @@
+package compattest
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"os/exec"
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+const (
+	protocol        = 1
+	startTimeout    = time.Minute
+	responseTimeout = 2 * time.Minute
+	remedy          = "put a compat of this module's version on the PATH, or set COMPAT_BINARY to it"
+)
+
+// server is a `compat test-server` process.
+type server struct {
+	greeting
+	// The process exits when this pipe closes, so it also ends when the tests are killed.
+	input  io.Closer
+	client http.Client
+	exited atomic.Bool
+}
+
+type greeting struct {
+	URL      string
+	Token    string
+	Protocol int
+}
+
+var shared struct {
+	sync.Mutex
+	server *server
+}
+
+// sharedServer starts this process's server at first use, and again if it has exited.
+func sharedServer() (*server, error) {
+	shared.Lock()
+	defer shared.Unlock()
+	var err error
+	if shared.server == nil || shared.server.exited.Load() {
+		shared.server, err = startServer()
+	}
+	return shared.server, err
+}
+
+func startServer() (*server, error) {
+	binary := os.Getenv("COMPAT_BINARY")
+	if binary == "" {
+		binary = "compat"
+	}
+	command := exec.Command(binary, "test-server")
+	command.Stderr = os.Stderr
+	input, err := command.StdinPipe()
+	if err != nil {
+		return nil, err
+	}
+	output, err := command.StdoutPipe()
+	if err != nil {
+		return nil, err
+	}
+	if err := command.Start(); err != nil {
+		return nil, fmt.Errorf("cannot run %s: %w; %s", binary, err, remedy)
+	}
+
+	// Tests often replace the default transport.
+	s := &server{input: input, client: http.Client{Transport: &http.Transport{DisableKeepAlives: true}}}
+	kill := func() { _ = command.Process.Kill() }
+	deadline := time.AfterFunc(startTimeout, kill)
+	err = json.NewDecoder(output).Decode(&s.greeting)
+	deadline.Stop()
+	go func() {
+		_ = command.Wait()
+		s.exited.Store(true)
+	}()
+	if err != nil {
+		kill()
+		return nil, fmt.Errorf("%s did not start a test server (see its standard error); %s", binary, remedy)
+	}
+	if s.Protocol != protocol {
+		kill()
+		return nil, fmt.Errorf("%s uses protocol %d, but this package needs %d; %s", binary, s.Protocol, protocol, remedy)
+	}
+	return s, nil
+}
+
+// request decodes the response into result, unless that is nil. The server may wait for the time within.
+func (s *server) request(method, path string, within time.Duration, body, result any) error {
+	var content bytes.Buffer
+	if body != nil {
+		encoder := json.NewEncoder(&content)
+		encoder.SetEscapeHTML(false)
+		if err := encoder.Encode(body); err != nil {
+			return err
+		}
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), responseTimeout+within)
+	defer cancel()
+	request, err := http.NewRequestWithContext(ctx, method, s.URL+path, &content)
+	if err != nil {
+		return err
+	}
+	request.Header.Set("Authorization", "Bearer "+s.Token)
+	request.Header.Set("Content-Type", "application/json")
+	response, err := s.client.Do(request)
+	if err != nil {
+		return fmt.Errorf("the test server did not answer: %w", err)
+	}
+	defer response.Body.Close()
+
+	if response.StatusCode != http.StatusOK {
+		var failure struct{ Message string }
+		if err := json.NewDecoder(response.Body).Decode(&failure); err != nil {
+			return fmt.Errorf("the test server answered %s: %w", response.Status, err)
+		}
+		return errors.New(failure.Message)
+	}
+	if result == nil {
+		return nil
+	}
+	return json.NewDecoder(response.Body).Decode(result)
+}

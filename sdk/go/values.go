@@ -1,0 +1,174 @@
+package compattest
+
+import (
+	"sort"
+	"time"
+)
+
+// Options describe a cluster. The zero value is one broker on a free port.
+type Options struct {
+	Brokers  int            `json:"brokers,omitempty"`
+	Topics   []Topic        `json:"topics,omitempty"`
+	Settings map[string]any `json:"settings,omitempty"`
+	// Seed names files or folders with seed data or a saved state.
+	Seed  []string `json:"from,omitempty"`
+	Racks []string `json:"racks,omitempty"`
+	// Release limits clients to the requests of a Kafka release, such as "3.7".
+	Release string `json:"release,omitempty"`
+	// Port is the first broker's port.
+	Port int `json:"port,omitempty"`
+}
+
+// Topic has one partition and up to three replicas by default.
+type Topic struct {
+	Name       string         `json:"topic"`
+	Partitions int            `json:"partitions,omitempty"`
+	Replicas   int            `json:"replicas,omitempty"`
+	Settings   map[string]any `json:"settings,omitempty"`
+}
+
+// Message is a record to send. A key, value or header is a string, a []byte, or a value that is written as JSON.
+type Message struct {
+	Key, Value any
+	Headers    map[string]any
+	// Partition is chosen by the key if it is nil.
+	Partition *int
+	Timestamp time.Time
+	// A subject serializes the key or value with its latest schema.
+	KeySubject, ValueSubject string
+	// A message selects a type of a Protobuf schema.
+	KeyMessage, ValueMessage string
+}
+
+// Match selects records. A nil field matches everything, and a map or struct matches JSON that has at least its members.
+type Match struct {
+	Key, Value any
+	Headers    map[string]any
+}
+
+// Position is the place of a record in its topic.
+type Position struct {
+	Partition int
+	Offset    int64
+}
+
+// Record is a stored record. Key and Value are UTF-8 text, or decoded JSON text for data in the schema registry's format.
+type Record struct {
+	Position
+	Topic      string
+	Timestamp  int64 // milliseconds since 1970
+	Key, Value string
+	KeyBytes   []byte `json:"keyBase64"`
+	ValueBytes []byte `json:"valueBase64"` // nil for a tombstone
+	Headers    []Header
+}
+
+// Header is a header of a stored record.
+type Header struct {
+	Key, Value string
+	ValueBytes []byte `json:"valueBase64"`
+}
+
+// Schema is a schema to register. Its Type is "AVRO" (the default), "JSON" or "PROTOBUF".
+type Schema struct {
+	Subject    string      `json:"subject"`
+	Text       string      `json:"schema"`
+	Type       string      `json:"type,omitempty"`
+	References []Reference `json:"references,omitempty"`
+}
+
+// Reference names a schema that another schema imports.
+type Reference struct {
+	Name    string `json:"name"`
+	Subject string `json:"subject"`
+	Version int    `json:"version"`
+}
+
+// Broker is the state of one broker.
+type Broker struct {
+	ID                        int
+	Address                   string
+	Running, Paused, Isolated bool
+}
+
+// Fault disturbs the clients' requests. Set exactly one action, from Answer to Hold.
+type Fault struct {
+	// Answer is Kafka's name of an error, or an HTTP status for the schema registry.
+	Answer     any           `json:"answer,omitempty"`
+	Delay      time.Duration `json:"-"`
+	CutAnswer  int           `json:"cutAnswer,omitempty"`
+	Drop       bool          `json:"drop,omitempty"`
+	Close      bool          `json:"close,omitempty"`
+	LoseAnswer bool          `json:"loseAnswer,omitempty"`
+	Hold       bool          `json:"hold,omitempty"`
+
+	// API is a request's name, such as "Produce", or "SchemaRegistry".
+	API        string `json:"api,omitempty"`
+	Topic      string `json:"topic,omitempty"`
+	Partitions []int  `json:"partitions,omitempty"`
+	Client     string `json:"client,omitempty"`
+	Broker     int    `json:"broker,omitempty"`
+	Subject    string `json:"subject,omitempty"`
+
+	After       int     `json:"after,omitempty"`
+	Times       int     `json:"times,omitempty"`
+	Probability float64 `json:"probability,omitempty"`
+	Seed        int     `json:"seed,omitempty"`
+}
+
+// FaultID identifies an added fault.
+type FaultID int
+
+// SnapshotID identifies a snapshot.
+type SnapshotID int
+
+// Request is a request of a Kafka client.
+type Request struct {
+	API       string
+	Version   int
+	Client    string
+	Broker    int
+	Topics    []string
+	Group     string
+	Errors    []string
+	Answered  bool
+	Fault     string
+	Timestamp int64 // milliseconds since 1970
+}
+
+type object map[string]any
+
+func (m Match) encode(topic string) object {
+	names := make([]string, 0, len(m.Headers))
+	for name := range m.Headers {
+		names = append(names, name)
+	}
+	sort.Strings(names)
+	headers := make([][]any, len(names))
+	for i, name := range names {
+		headers[i] = []any{name, encodeData(m.Headers[name])}
+	}
+	return object{"topic": topic, "key": encodeData(m.Key), "value": encodeData(m.Value), "headers": headers}
+}
+
+func (m Message) encode(topic string) object {
+	body := Match{Key: m.Key, Value: m.Value, Headers: m.Headers}.encode(topic)
+	body["partition"] = m.Partition
+	if !m.Timestamp.IsZero() {
+		body["timestamp"] = m.Timestamp.UnixMilli()
+	}
+	schemas := object{"keySubject": m.KeySubject, "valueSubject": m.ValueSubject, "keyMessage": m.KeyMessage, "valueMessage": m.ValueMessage}
+	for name, value := range schemas {
+		if value != "" {
+			body[name] = value
+		}
+	}
+	return body
+}
+
+func encodeData(data any) any {
+	if bytes, ok := data.([]byte); ok && bytes != nil {
+		return object{"base64": bytes}
+	}
+	return data
+}

@@ -1,0 +1,101 @@
+package compat.kafka;
+
+import java.nio.file.Path;
+import java.util.Optional;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.ParameterContext;
+import org.junit.jupiter.api.extension.ParameterResolver;
+import org.junit.jupiter.api.extension.TestInstanceFactoryContext;
+import org.junit.jupiter.api.extension.TestInstancePreConstructCallback;
+import org.junit.platform.commons.support.AnnotationSupport;
+
+/** The JUnit extension behind {@link CompatKafka}. */
+final class KafkaExtension implements BeforeAllCallback, TestInstancePreConstructCallback, ParameterResolver, AfterEachCallback {
+    private static final ExtensionContext.Namespace NAMESPACE = ExtensionContext.Namespace.create(KafkaExtension.class);
+
+    /** JUnit closes a stored CloseableResource before 5.13, and a stored AutoCloseable since then. */
+    @SuppressWarnings("deprecation")
+    private record Owned(TestKafka kafka) implements ExtensionContext.Store.CloseableResource, AutoCloseable {
+        @Override
+        public void close() {
+            kafka.close();
+        }
+    }
+
+    @Override
+    public void beforeAll(ExtensionContext context) {
+        startIfShared(context);
+    }
+
+    /** With the lifecycle PER_CLASS, Spring starts its context before {@link #beforeAll}. */
+    @Override
+    public void preConstructTestInstance(TestInstanceFactoryContext factory, ExtensionContext context) {
+        startIfShared(context);
+    }
+
+    @Override
+    public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
+        return parameter.getParameter().getType() == TestKafka.class;
+    }
+
+    @Override
+    public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
+        CompatKafka annotation = annotation(context).orElseThrow();
+        if (annotation.shared()) {
+            return SharedCluster.get(options(annotation));
+        }
+        ExtensionContext.Store store = context.getStore(NAMESPACE);
+        Owned owned = store.get(annotation, Owned.class);
+        if (owned == null) {
+            owned = new Owned(TestKafka.create(options(annotation)));
+            store.put(annotation, owned);
+        }
+        return owned.kafka();
+    }
+
+    @Override
+    public void afterEach(ExtensionContext context) {
+        if (context.getExecutionException().isEmpty()) {
+            return;
+        }
+        CompatKafka annotation = annotation(context).orElseThrow();
+        Owned owned = context.getStore(NAMESPACE).get(annotation, Owned.class);
+        if (owned != null) {
+            System.err.println(owned.kafka().report());
+        } else if (annotation.shared()) {
+            System.err.println(SharedCluster.get(options(annotation)).report());
+        }
+    }
+
+    private static void startIfShared(ExtensionContext context) {
+        annotation(context).filter(CompatKafka::shared).map(KafkaExtension::options).ifPresent(SharedCluster::get);
+    }
+
+    private static Optional<CompatKafka> annotation(ExtensionContext context) {
+        return AnnotationSupport.findAnnotation(context.getElement(), CompatKafka.class)
+                .or(() -> context.getParent().flatMap(KafkaExtension::annotation));
+    }
+
+    private static KafkaOptions options(CompatKafka annotation) {
+        KafkaOptions options = KafkaOptions.defaults().brokers(annotation.brokers());
+        for (String topic : annotation.topics()) {
+            options = options.topic(Topic.named(topic).partitions(annotation.partitions()));
+        }
+        for (String setting : annotation.settings()) {
+            String[] parts = setting.split("=", 2);
+            if (parts.length != 2) {
+                throw new CompatException("A setting of @CompatKafka must be NAME=VALUE: " + setting);
+            }
+            options = options.setting(parts[0].strip(), parts[1].strip());
+        }
+        for (String path : annotation.seed()) {
+            options = options.seed(Path.of(path));
+        }
+        if (!annotation.release().isEmpty()) {
+            options = options.release(annotation.release());
+        }
+        return annotation.port() == 0 ? options : options.port(annotation.port());
+    }
+}

@@ -1,0 +1,25 @@
+"""The commands `compat` and `compat-kafka`."""
+
+import os
+import signal
+import subprocess
+import sys
+
+from ._server import cannot_run, find_binary
+
+
+def main() -> None:
+    binary = find_binary()
+    command = [binary, *sys.argv[1:]]
+    try:
+        if sys.platform == "win32":
+            # Windows has no exec. Its console sends Ctrl+C to the child too.
+            signal.signal(signal.SIGINT, signal.SIG_IGN)
+            sys.exit(subprocess.call(command))
+        os.execvp(binary, command)
+    except OSError as error:
+        sys.exit(cannot_run(binary, error))
+
+
+if __name__ == "__main__":
+    main()

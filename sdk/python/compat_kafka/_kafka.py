@@ -1,0 +1,273 @@
+"""A test cluster and its operations."""
+
+from __future__ import annotations
+
+import os
+import sys
+from collections.abc import Mapping, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from datetime import datetime, timezone
+from typing import Any, Literal
+
+from ._server import CompatError, shared_server
+from ._values import Broker, Data, Duration, Headers, Position, Record, Request, Settings, decode_record, encode_record, known_members, milliseconds
+
+# pytest leaves this module's frames out of a failure.
+__tracebackhide__ = True
+
+
+class TestKafka:
+    """A Kafka cluster with a schema registry, and with its data in memory.
+
+    The `expect_` methods wait for at most `within`, 30 seconds by default, and then raise AssertionError.
+    """
+
+    __test__ = False  # Despite its name, pytest must not collect this class.
+
+    def __init__(
+        self, *, brokers: int = 1, topics: Mapping[str, int] | None = None, settings: Settings | None = None,
+        seed: str | os.PathLike[str] | Sequence[str | os.PathLike[str]] = (), racks: Sequence[str] | None = None,
+        release: str | None = None, port: int | None = None,
+    ) -> None:
+        """Starts the cluster. `topics` maps names to partition counts. `seed` names files or folders to load."""
+        if topics is not None and not isinstance(topics, Mapping):
+            raise TypeError('topics must map names to partition counts, such as {"orders": 3}')
+        paths = [seed] if isinstance(seed, (str, os.PathLike)) else seed
+        options = {
+            "brokers": brokers,
+            "topics": [{"topic": name, "partitions": count} for name, count in (topics or {}).items()],
+            "settings": dict(settings or {}),
+            "from": [os.path.abspath(path) for path in paths],
+            "racks": racks,
+            "release": release,
+            "port": port,
+        }
+        self._server = shared_server()
+        cluster = self._server.request("POST", "/clusters", options)
+        self._path = f"/clusters/{cluster['id']}"
+        self._closed = False
+        self.bootstrap_servers: str = cluster["bootstrapServers"]
+        self.schema_registry_url: str = cluster["schemaRegistryUrl"]
+        self.console_url: str | None = cluster["consoleUrl"]
+
+    def __enter__(self) -> TestKafka:
+        return self
+
+    def __exit__(self, kind: object, error: BaseException | None, traceback: object) -> None:
+        if isinstance(error, Exception):
+            print(self.report(), file=sys.stderr)
+        self.close()
+
+    def close(self) -> None:
+        """Discards the cluster and closes its ports."""
+        if not self._closed:
+            self._closed = True
+            self._server.request("DELETE", self._path)
+
+    def _call(self, operation: str, **body: object) -> Any:
+        return self._server.request("POST", f"{self._path}/{operation}", body)
+
+    def _expect(self, subject: str, within: Duration | None, /, **body: object) -> Any:
+        return self._call(f"expect-{subject}", withinMs=milliseconds(within), **body)
+
+    # Topics, records and schemas
+
+    def create_topic(self, topic: str, partitions: int = 1, *, replicas: int | None = None, settings: Settings | None = None) -> None:
+        self._call("create-topic", topic=topic, partitions=partitions, replicas=replicas, settings=dict(settings or {}))
+
+    def compact(self, topic: str) -> None:
+        self._call("compact", topic=topic)
+
+    def send(
+        self, topic: str, value: Data, *, key: Data = None, headers: Headers = (), partition: int | None = None,
+        timestamp: int | None = None, key_subject: str | None = None, value_subject: str | None = None,
+        key_message: str | None = None, value_message: str | None = None,
+    ) -> Position:
+        """Writes a record. A subject serializes it with the latest schema, and a message selects a Protobuf type."""
+        position = self._call(
+            "send", **encode_record(topic, key, value, headers), partition=partition, timestamp=timestamp,
+            keySubject=key_subject, valueSubject=value_subject, keyMessage=key_message, valueMessage=value_message,
+        )
+        return Position(**known_members(Position, position))
+
+    def read(self, topic: str) -> list[Record]:
+        """Returns all committed records."""
+        return [decode_record(record) for record in self._call("read", topic=topic)["records"]]
+
+    def register_schema(
+        self, subject: str, schema: str | dict[str, Any], type: Literal["AVRO", "JSON", "PROTOBUF"] = "AVRO", *,
+        references: Sequence[dict[str, Any]] | None = None,
+    ) -> int:
+        """Returns the schema's id."""
+        return int(self._call("register-schema", subject=subject, schema=schema, type=type, references=references)["id"])
+
+    # Expectations
+
+    def expect_record(self, topic: str, value: Data = None, *, key: Data = None, headers: Headers = (), within: Duration | None = None) -> Record:
+        """Waits until an old or new record matches. A dict matches JSON that has at least its members."""
+        return decode_record(self._expect("record", within, **encode_record(topic, key, value, headers)))
+
+    def expect_no_record(self, topic: str, value: Data = None, *, key: Data = None, headers: Headers = (), within: Duration) -> None:
+        self._expect("no-record", within, **encode_record(topic, key, value, headers))
+
+    def expect_count(self, topic: str, count: int, *, within: Duration | None = None) -> list[Record]:
+        """Waits until the topic has that many records. More records are a failure."""
+        return [decode_record(record) for record in self._expect("count", within, topic=topic, count=count)["records"]]
+
+    def expect_commit(self, group: str, topic: str, offset: int, *, partition: int = 0, within: Duration | None = None) -> None:
+        self._expect("commit", within, group=group, topic=topic, offset=offset, partition=partition)
+
+    def expect_caught_up(self, group: str, topic: str, *, within: Duration | None = None) -> None:
+        """Waits until the group has committed all current records."""
+        self._expect("caught-up", within, group=group, topic=topic)
+
+    def expect_members(self, group: str, count: int, *, within: Duration | None = None) -> None:
+        self._expect("members", within, group=group, count=count)
+
+    def expect_balanced(self, group: str, count: int, *, within: Duration | None = None) -> None:
+        """Waits until the group has that many members, and they have all partitions."""
+        self._expect("balanced", within, group=group, count=count)
+
+    # Brokers
+
+    def brokers(self) -> list[Broker]:
+        cluster = self._server.request("GET", self._path)
+        return [Broker(**known_members(Broker, broker)) for broker in cluster["brokers"]]
+
+    def start(self, *brokers: int) -> None:
+        """Starts stopped brokers concurrently, because each waits for a majority of the controllers."""
+        if not brokers:
+            raise TypeError("start() needs the ids of stopped brokers; the cluster itself is already running")
+        with ThreadPoolExecutor(len(brokers)) as pool:
+            for start in [pool.submit(self._call, "start", broker=broker) for broker in brokers]:
+                start.result()
+
+    def stop(self, broker: int) -> None:
+        """Shuts a broker down cleanly. It keeps its port and data."""
+        self._call("stop", broker=broker)
+
+    def restart(self, broker: int) -> None:
+        """Stops and starts a broker."""
+        self._call("restart", broker=broker)
+
+    def kill(self, broker: int) -> None:
+        """Ends a broker without a shutdown, like kill -9."""
+        self._call("kill", broker=broker)
+
+    def pause(self, broker: int) -> None:
+        """Freezes a broker, like SIGSTOP."""
+        self._call("pause", broker=broker)
+
+    def resume(self, broker: int) -> None:
+        """Continues a paused broker."""
+        self._call("resume", broker=broker)
+
+    def fill_disk(self, broker: int) -> None:
+        """Simulates a full disk."""
+        self._call("fill-disk", broker=broker)
+
+    def break_disk(self, broker: int) -> None:
+        """Simulates a failed disk."""
+        self._call("break-disk", broker=broker)
+
+    def repair_disk(self, broker: int) -> None:
+        """Ends a disk fault."""
+        self._call("repair-disk", broker=broker)
+
+    def rejoin(self, broker: int) -> None:
+        """Ends a broker's isolation."""
+        self._call("rejoin", broker=broker)
+
+    def isolate(self, broker: int, *, from_clients: bool = False) -> None:
+        """Disconnects a broker from the other brokers, and optionally from clients."""
+        self._call("isolate", broker=broker, fromClients=from_clients)
+
+    def move_leader(self, topic: str, partition: int, broker: int) -> None:
+        self._call("move-leader", topic=topic, partition=partition, broker=broker)
+
+    def leader(self, topic: str, partition: int = 0) -> int:
+        return int(self._call("leader", topic=topic, partition=partition)["broker"])
+
+    def coordinator(self, group: str) -> int:
+        return int(self._call("coordinator", group=group)["broker"])
+
+    def controller(self) -> int:
+        return int(self._call("controller")["broker"])
+
+    # Faults, time and snapshots
+
+    def add_fault(
+        self, api: str | None = None, *, answer: str | int | None = None, delay: Duration | None = None, cut_answer: int | None = None,
+        drop: bool = False, close: bool = False, lose_answer: bool = False, hold: bool = False, topic: str | None = None,
+        partitions: Sequence[int] | None = None, client: str | None = None, broker: int | None = None, subject: str | None = None,
+        after: int | None = None, times: int | None = None, probability: float | None = None, seed: int | None = None,
+    ) -> Fault:
+        """Disturbs the clients' requests. Give exactly one action, from `answer` to `hold`."""
+        result = self._call(
+            "add-fault", api=api, answer=answer, delayMs=milliseconds(delay), cutAnswer=cut_answer, drop=drop or None, close=close or None,
+            loseAnswer=lose_answer or None, hold=hold or None, topic=topic, partitions=partitions, client=client, broker=broker, subject=subject,
+            after=after, times=times, probability=probability, seed=seed,
+        )
+        return Fault(self, result["fault"])
+
+    def clear_faults(self) -> None:
+        self._call("clear-faults")
+
+    def advance_clock(self, duration: Duration) -> datetime:
+        """Moves the brokers' clock forward, and returns its new time."""
+        now = self._call("advance-clock", ms=milliseconds(duration))["now"]
+        return datetime.fromtimestamp(now / 1000, timezone.utc)
+
+    def snapshot(self) -> int:
+        """Keeps the current data for `restore`."""
+        return int(self._call("snapshot")["snapshot"])
+
+    def save(self, path: str | os.PathLike[str]) -> None:
+        """Writes a state file, such as failure.tar.zst."""
+        self._call("save", path=os.path.abspath(path))
+
+    def restore(self, source: int | str | os.PathLike[str]) -> None:
+        """Restarts the brokers with the data of a snapshot or a state file."""
+        if isinstance(source, int):
+            self._call("restore", snapshot=source)
+        else:
+            self._call("restore", path=os.path.abspath(source))
+
+    # Inspection
+
+    def committed(self, group: str, topic: str, partition: int = 0) -> int | None:
+        offset: int | None = self._call("committed", group=group, topic=topic, partition=partition)["offset"]
+        return offset
+
+    def traffic(self) -> list[Request]:
+        """Returns the clients' last 10,000 requests."""
+        return [Request(**known_members(Request, request)) for request in self._call("traffic")["requests"]]
+
+    def report(self) -> str:
+        """Describes what the brokers saw. It does not raise, so that it cannot hide a test's failure."""
+        try:
+            return str(self._call("report")["text"])
+        except CompatError as error:
+            return f"No report: {error}"
+
+
+class Fault:
+    """An active fault. A `with` block removes it at its end."""
+
+    def __init__(self, kafka: TestKafka, number: int) -> None:
+        self._kafka = kafka
+        self._number = number
+
+    def __enter__(self) -> Fault:
+        return self
+
+    def __exit__(self, *error: object) -> None:
+        self.remove()
+
+    def expect_hits(self, count: int = 1, *, within: Duration | None = None) -> int:
+        """Waits until the fault has hit that many requests, and returns its hits."""
+        return int(self._kafka._expect("hits", within, fault=self._number, count=count)["hits"])
+
+    def remove(self) -> None:
+        """Ends the fault, and releases the requests that it holds."""
+        self._kafka._call("remove-fault", fault=self._number)

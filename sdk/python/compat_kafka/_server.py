@@ -1,0 +1,107 @@
+"""The `compat test-server` process and its HTTP API."""
+
+from __future__ import annotations
+
+import atexit
+import json
+import os
+import subprocess
+import sys
+import threading
+from collections.abc import Mapping
+from contextlib import closing
+from http.client import HTTPConnection, HTTPException
+from pathlib import Path
+from typing import Any
+from urllib.parse import urlsplit
+
+PROTOCOL = 1
+START_SECONDS = 60
+RESPONSE_SECONDS = 120
+REMEDY = "Install the compat-kafka wheel for this platform, or set COMPAT_BINARY to a compat of the same version."
+
+# pytest leaves this module's frames out of a failure.
+__tracebackhide__ = True
+
+
+class CompatError(Exception):
+    """The server did not start, or an operation failed. An unmet expectation raises AssertionError instead."""
+
+
+def find_binary() -> str:
+    name = "compat.exe" if sys.platform == "win32" else "compat"
+    return os.environ.get("COMPAT_BINARY") or str(Path(__file__).with_name(name))
+
+
+def cannot_run(binary: str, error: OSError) -> str:
+    return f"Cannot run {binary}: {error.strerror}. {REMEDY}"
+
+
+class Server:
+    """The process exits when its standard input closes, so it also ends when this process is killed."""
+
+    def __init__(self) -> None:
+        binary = find_binary()
+        try:
+            self.process = subprocess.Popen([binary, "test-server"], stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+        except OSError as error:
+            raise CompatError(cannot_run(binary, error)) from None
+        try:
+            greeting = self._read_greeting(binary)
+        except BaseException:
+            self.close()
+            raise
+        self._address = urlsplit(greeting["url"]).netloc
+        self._headers = {"Authorization": f"Bearer {greeting['token']}", "Content-Type": "application/json"}
+        atexit.register(self.close)
+
+    def _read_greeting(self, binary: str) -> Any:
+        assert self.process.stdout is not None
+        deadline = threading.Timer(START_SECONDS, self.process.kill)
+        deadline.start()
+        try:
+            greeting = json.loads(self.process.stdout.readline())
+            protocol = greeting["protocol"]
+        except (ValueError, KeyError, TypeError):
+            raise CompatError(f"{binary} did not start a test server; see its standard error. {REMEDY}") from None
+        finally:
+            deadline.cancel()
+        if protocol != PROTOCOL:
+            raise CompatError(f"{binary} uses protocol {protocol}, but this package needs {PROTOCOL}. {REMEDY}")
+        return greeting
+
+    def close(self) -> None:
+        # The clusters are in memory, so the server has nothing to save.
+        with self.process:
+            self.process.kill()
+
+    def request(self, method: str, path: str, body: Mapping[str, Any] | None = None) -> Any:
+        members = {name: value for name, value in (body or {}).items() if value is not None}
+        content = json.dumps(members, separators=(",", ":"), ensure_ascii=False, allow_nan=False).encode()
+        timeout = RESPONSE_SECONDS + max(members.get("withinMs", 0), 0) / 1000
+        try:
+            # Unlike urllib, http.client ignores HTTP_PROXY.
+            with closing(HTTPConnection(self._address, timeout=timeout)) as connection:
+                connection.request(method, path, content if members else None, self._headers)
+                response = connection.getresponse()
+                result = json.load(response)
+        except (OSError, HTTPException, ValueError) as error:
+            raise CompatError(f"The test server did not answer {method} {path}: {error}") from None
+        if response.status == 200:
+            return result
+        if result["error"] == "assertion":
+            raise AssertionError(result["message"])
+        raise CompatError(result["message"])
+
+
+_lock = threading.Lock()
+_server: Server | None = None
+
+
+def shared_server() -> Server:
+    """Returns this process's server. It starts at first use, and again if it has exited."""
+    global _server
+    with _lock:
+        if _server is None or _server.process.poll() is not None:
+            _server = Server()
+        return _server

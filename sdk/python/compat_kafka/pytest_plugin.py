@@ -1,0 +1,38 @@
+"""The fixture `kafka`, its marker, and the brokers' report for a failed test."""
+
+from __future__ import annotations
+
+from collections.abc import Generator, Iterator
+from typing import Any
+
+import pytest
+
+from ._kafka import TestKafka
+
+
+def pytest_configure(config: pytest.Config) -> None:
+    config.addinivalue_line("markers", "kafka(**options): the arguments of TestKafka for the fixture `kafka`")
+
+
+@pytest.fixture
+def kafka(request: pytest.FixtureRequest) -> Iterator[TestKafka]:
+    """A Kafka cluster for this test. `@pytest.mark.kafka(brokers=3)` sets its options."""
+    options: dict[str, Any] = {}
+    # The closest marker comes first, and its options win.
+    for marker in request.node.iter_markers("kafka"):
+        if marker.args:
+            raise TypeError("The marker kafka takes only keyword arguments, such as brokers=3")
+        options = {**marker.kwargs, **options}
+    with TestKafka(**options) as cluster:
+        yield cluster
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, Any, None]:
+    report = (yield).get_result()
+    if not report.failed or report.when == "teardown":
+        return
+    # This also finds the clusters of the project's own fixtures.
+    for name, value in (getattr(item, "funcargs", None) or {}).items():
+        if isinstance(value, TestKafka):
+            report.sections.append((f"Kafka report ({name})", value.report()))
