@@ -232,14 +232,20 @@ void WritePom(XElement pom)
 {
     pom.SetElementValue(maven + "version", version);
     WriteMavenFile(pom, ".pom", Encoding.UTF8.GetBytes(pom.ToString(SaveOptions.OmitDuplicateNamespaces)));
+    string versions = $"<metadata><versioning><versions><version>{version}</version></versions></versioning></metadata>";
+    WriteWithChecksum($"{MavenFolder(pom)}/maven-metadata.xml", Encoding.UTF8.GetBytes(versions));
 }
 
+string Artifact(XElement pom) => pom.Element(maven + "artifactId")!.Value;
+
 // The folder has the layout of a Maven repository.
-void WriteMavenFile(XElement pom, string ending, byte[] content)
+string MavenFolder(XElement pom) => $"maven/{pom.Element(maven + "groupId")!.Value.Replace('.', '/')}/{Artifact(pom)}";
+
+void WriteMavenFile(XElement pom, string ending, byte[] content) =>
+    WriteWithChecksum($"{MavenFolder(pom)}/{version}/{Artifact(pom)}-{version}{ending}", content);
+
+void WriteWithChecksum(string path, byte[] content)
 {
-    string group = pom.Element(maven + "groupId")!.Value.Replace('.', '/');
-    string artifact = pom.Element(maven + "artifactId")!.Value;
-    string path = $"maven/{group}/{artifact}/{version}/{artifact}-{version}{ending}";
     Write(path, content);
     WriteText(path + ".sha1", Convert.ToHexStringLower(SHA1.HashData(content)));
 }

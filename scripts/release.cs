@@ -1,9 +1,11 @@
 // Makes what a release publishes, in artifacts/release: an archive for each platform, the packages of the SDK's tool `compat`, the packages Compat.Testing
-// and Compat.Aspire, and SHA256SUMS.
+// and Compat.Aspire, the packages for Python, Node, Java and Go (release-sdk.cs), and SHA256SUMS.
 //
 //   dotnet run scripts/release.cs                      everything
 //   dotnet run scripts/release.cs -- win-x64 any       the archives and packages of these platforms
 //   dotnet run scripts/release.cs -- --quick ...       for tests only: the code for other platforms than this machine's is not optimized
+//   dotnet run scripts/release.cs -- --published ...   only the packages for other languages, from the binaries in artifacts/publish
+//   dotnet run scripts/release.cs -- --public ...      for the public registries: the npm package depends on its platform packages
 //
 // A binary is native where the SDK can compile it, and that is for its own operating system and C library only. On Linux with glibc those are linux-x64 and
 // linux-arm64 (one of them with Debian's gcc-aarch64-linux-gnu and libc6-dev-arm64-cross, or their x86-64 counterparts); the others contain the runtime and
@@ -22,7 +24,7 @@ string[] packed = Property("ToolPackageRuntimeIdentifiers").Split(';');
 string version = Property("Version");
 
 bool isQuick = args.Contains("--quick");
-string[] wanted = [.. args.Except(["--quick"])];
+string[] wanted = [.. args.Except(["--quick", "--published", "--public"])];
 string[] unknown = [.. wanted.Except(packed)];
 if (unknown.Length > 0)
 {
@@ -35,7 +37,23 @@ string[] platforms = wanted.Length > 0 ? wanted : packed;
 string own = Property("NETCoreSdkPortableRuntimeIdentifier");
 string first = platforms.Contains(own) ? own : platforms[0];
 Directory.CreateDirectory(output);
+if (args.Contains("--published"))
+{
+    string[] missing = [.. platforms.Intersect(archived).Where(platform => !Directory.Exists(Path.Combine(root, "artifacts", "publish", platform)))];
+    if (missing.Length > 0)
+    {
+        Console.Error.WriteLine($"artifacts/publish has no binary for {string.Join(", ", missing)}. Name the built platforms, or omit --published.");
+        return 2;
+    }
+
+    PackLanguages(platforms, "--common");
+    WriteChecksums();
+    return 0;
+}
+
 Release(first);
+PackLanguages([first], "--common");
+Console.WriteLine("finished the packages for other languages");
 
 // The package that is asked for by name; it sends the SDK to the one of its platform.
 Build("Server", ["pack", "--no-build", "--output", output]);
@@ -50,14 +68,28 @@ foreach (string platform in platforms.Except([first]))
     Release(platform);
 }
 
-string[] files = [.. Directory.EnumerateFiles(output).Where(file => Path.GetFileName(file) != "SHA256SUMS").Order(StringComparer.Ordinal)];
-File.WriteAllLines(Path.Combine(output, "SHA256SUMS"), files.Select(file => $"{Checksum(file)}  {Path.GetFileName(file)}"));
-foreach (string file in files)
+PackLanguages(platforms.Except([first]));
+WriteChecksums();
+return 0;
+
+void PackLanguages(IEnumerable<string> targets, params string[] options)
 {
-    Console.WriteLine($"{new FileInfo(file).Length / 1e6,6:0.0} MB  {Path.GetFileName(file)}");
+    string[] work = [.. options, .. targets.Intersect(archived)];
+    if (work.Length > 0)
+    {
+        Dotnet(["run", Path.Combine(root, "scripts", "release-sdk.cs"), "--", version, .. args.Intersect(["--public"]), .. work], capture: false);
+    }
 }
 
-return 0;
+void WriteChecksums()
+{
+    string[] files = [.. Directory.EnumerateFiles(output).Where(file => Path.GetFileName(file) != "SHA256SUMS").Order(StringComparer.Ordinal)];
+    File.WriteAllLines(Path.Combine(output, "SHA256SUMS"), files.Select(file => $"{Checksum(file)}  {Path.GetFileName(file)}"));
+    foreach (string file in files)
+    {
+        Console.WriteLine($"{new FileInfo(file).Length / 1e6,6:0.0} MB  {Path.GetFileName(file)}");
+    }
+}
 
 void Release(string platform)
 {

@@ -10,7 +10,20 @@ from datetime import datetime, timezone
 from typing import Any, Literal
 
 from ._server import CompatError, shared_server
-from ._values import Broker, Data, Duration, Headers, Position, Record, Request, Settings, decode_record, encode_record, known_members, milliseconds
+from ._values import (
+    Broker,
+    Data,
+    Duration,
+    Headers,
+    Position,
+    Record,
+    Request,
+    Settings,
+    decode_record,
+    encode_record,
+    known_members,
+    milliseconds,
+)
 
 # pytest leaves this module's frames out of a failure.
 __tracebackhide__ = True
@@ -25,9 +38,15 @@ class TestKafka:
     __test__ = False  # Despite its name, pytest must not collect this class.
 
     def __init__(
-        self, *, brokers: int = 1, topics: Mapping[str, int] | None = None, settings: Settings | None = None,
-        seed: str | os.PathLike[str] | Sequence[str | os.PathLike[str]] = (), racks: Sequence[str] | None = None,
-        release: str | None = None, port: int | None = None,
+        self,
+        *,
+        brokers: int = 1,
+        topics: Mapping[str, int] | None = None,
+        settings: Settings | None = None,
+        seed: str | os.PathLike[str] | Sequence[str | os.PathLike[str]] = (),
+        racks: Sequence[str] | None = None,
+        release: str | None = None,
+        port: int | None = None,
     ) -> None:
         """Starts the cluster. `topics` maps names to partition counts. `seed` names files or folders to load."""
         if topics is not None and not isinstance(topics, Mapping):
@@ -72,21 +91,38 @@ class TestKafka:
 
     # Topics, records and schemas
 
-    def create_topic(self, topic: str, partitions: int = 1, *, replicas: int | None = None, settings: Settings | None = None) -> None:
+    def create_topic(
+        self, topic: str, partitions: int = 1, *, replicas: int | None = None, settings: Settings | None = None
+    ) -> None:
         self._call("create-topic", topic=topic, partitions=partitions, replicas=replicas, settings=dict(settings or {}))
 
     def compact(self, topic: str) -> None:
         self._call("compact", topic=topic)
 
     def send(
-        self, topic: str, value: Data, *, key: Data = None, headers: Headers = (), partition: int | None = None,
-        timestamp: int | None = None, key_subject: str | None = None, value_subject: str | None = None,
-        key_message: str | None = None, value_message: str | None = None,
+        self,
+        topic: str,
+        value: Data,
+        *,
+        key: Data = None,
+        headers: Headers = (),
+        partition: int | None = None,
+        timestamp: int | None = None,
+        key_subject: str | None = None,
+        value_subject: str | None = None,
+        key_message: str | None = None,
+        value_message: str | None = None,
     ) -> Position:
         """Writes a record. A subject serializes it with the latest schema, and a message selects a Protobuf type."""
         position = self._call(
-            "send", **encode_record(topic, key, value, headers), partition=partition, timestamp=timestamp,
-            keySubject=key_subject, valueSubject=value_subject, keyMessage=key_message, valueMessage=value_message,
+            "send",
+            **encode_record(topic, key, value, headers),
+            partition=partition,
+            timestamp=timestamp,
+            keySubject=key_subject,
+            valueSubject=value_subject,
+            keyMessage=key_message,
+            valueMessage=value_message,
         )
         return Position(**known_members(Position, position))
 
@@ -95,26 +131,38 @@ class TestKafka:
         return [decode_record(record) for record in self._call("read", topic=topic)["records"]]
 
     def register_schema(
-        self, subject: str, schema: str | dict[str, Any], type: Literal["AVRO", "JSON", "PROTOBUF"] = "AVRO", *,
+        self,
+        subject: str,
+        schema: str | dict[str, Any],
+        type: Literal["AVRO", "JSON", "PROTOBUF"] = "AVRO",
+        *,
         references: Sequence[dict[str, Any]] | None = None,
     ) -> int:
         """Returns the schema's id."""
-        return int(self._call("register-schema", subject=subject, schema=schema, type=type, references=references)["id"])
+        return int(
+            self._call("register-schema", subject=subject, schema=schema, type=type, references=references)["id"]
+        )
 
     # Expectations
 
-    def expect_record(self, topic: str, value: Data = None, *, key: Data = None, headers: Headers = (), within: Duration | None = None) -> Record:
+    def expect_record(
+        self, topic: str, value: Data = None, *, key: Data = None, headers: Headers = (), within: Duration | None = None
+    ) -> Record:
         """Waits until an old or new record matches. A dict matches JSON that has at least its members."""
         return decode_record(self._expect("record", within, **encode_record(topic, key, value, headers)))
 
-    def expect_no_record(self, topic: str, value: Data = None, *, key: Data = None, headers: Headers = (), within: Duration) -> None:
+    def expect_no_record(
+        self, topic: str, value: Data = None, *, key: Data = None, headers: Headers = (), within: Duration
+    ) -> None:
         self._expect("no-record", within, **encode_record(topic, key, value, headers))
 
     def expect_count(self, topic: str, count: int, *, within: Duration | None = None) -> list[Record]:
         """Waits until the topic has that many records. More records are a failure."""
         return [decode_record(record) for record in self._expect("count", within, topic=topic, count=count)["records"]]
 
-    def expect_commit(self, group: str, topic: str, offset: int, *, partition: int = 0, within: Duration | None = None) -> None:
+    def expect_commit(
+        self, group: str, topic: str, offset: int, *, partition: int = 0, within: Duration | None = None
+    ) -> None:
         self._expect("commit", within, group=group, topic=topic, offset=offset, partition=partition)
 
     def expect_caught_up(self, group: str, topic: str, *, within: Duration | None = None) -> None:
@@ -197,16 +245,46 @@ class TestKafka:
     # Faults, time and snapshots
 
     def add_fault(
-        self, api: str | None = None, *, answer: str | int | None = None, delay: Duration | None = None, cut_answer: int | None = None,
-        drop: bool = False, close: bool = False, lose_answer: bool = False, hold: bool = False, topic: str | None = None,
-        partitions: Sequence[int] | None = None, client: str | None = None, broker: int | None = None, subject: str | None = None,
-        after: int | None = None, times: int | None = None, probability: float | None = None, seed: int | None = None,
+        self,
+        api: str | None = None,
+        *,
+        answer: str | int | None = None,
+        delay: Duration | None = None,
+        cut_answer: int | None = None,
+        drop: bool = False,
+        close: bool = False,
+        lose_answer: bool = False,
+        hold: bool = False,
+        topic: str | None = None,
+        partitions: Sequence[int] | None = None,
+        client: str | None = None,
+        broker: int | None = None,
+        subject: str | None = None,
+        after: int | None = None,
+        times: int | None = None,
+        probability: float | None = None,
+        seed: int | None = None,
     ) -> Fault:
         """Disturbs the clients' requests. Give exactly one action, from `answer` to `hold`."""
         result = self._call(
-            "add-fault", api=api, answer=answer, delayMs=milliseconds(delay), cutAnswer=cut_answer, drop=drop or None, close=close or None,
-            loseAnswer=lose_answer or None, hold=hold or None, topic=topic, partitions=partitions, client=client, broker=broker, subject=subject,
-            after=after, times=times, probability=probability, seed=seed,
+            "add-fault",
+            api=api,
+            answer=answer,
+            delayMs=milliseconds(delay),
+            cutAnswer=cut_answer,
+            drop=drop or None,
+            close=close or None,
+            loseAnswer=lose_answer or None,
+            hold=hold or None,
+            topic=topic,
+            partitions=partitions,
+            client=client,
+            broker=broker,
+            subject=subject,
+            after=after,
+            times=times,
+            probability=probability,
+            seed=seed,
         )
         return Fault(self, result["fault"])
 

@@ -1,0 +1,7 @@
+import js from '@eslint/js';
+
+export default [
+    js.configs.recommended,
+    { languageOptions: { globals: { console: 'readonly', process: 'readonly' } } },
+    { files: ['**/*.js'], languageOptions: { sourceType: 'commonjs' } },
+];

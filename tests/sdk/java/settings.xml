@@ -1,0 +1,10 @@
+<settings>
+  <localRepository>${env.HOME}/maven</localRepository>
+  <mirrors>
+    <mirror>
+      <id>debian</id>
+      <mirrorOf>*,!compat</mirrorOf>
+      <url>file:///usr/share/maven-repo</url>
+    </mirror>
+  </mirrors>
+</settings>

@@ -1,0 +1,11 @@
+/* global expect, jest, test */
+const { withKafka } = require('compat-kafka');
+
+jest.useFakeTimers();
+
+test('a cluster works under fake timers', () => withKafka(async (kafka) => {
+    await kafka.send('orders', { value: new Uint8Array([104, 105]) });
+
+    expect((await kafka.expectRecord('orders')).value).toBe('hi');
+    await expect(kafka.expectCount('orders', 2, { withinMs: 50 })).rejects.toThrow('orders');
+}), 60_000);

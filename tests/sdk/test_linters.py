@@ -1,0 +1,64 @@
+"""The linters and type checkers of the wrappers, their samples and tests, and the workflow."""
+
+import os
+import subprocess
+import sys
+from pathlib import Path
+
+from workspace import HERE, JUNIT, NODE_MODULES, QUICK_JVM, ROOT, conda_tool
+
+PYTHON = ["sdk/python", "samples/python", *HERE.glob("*.py"), "tests/sdk/python"]
+
+
+def run(*command: object, folder: Path = ROOT) -> str:
+    variables = os.environ | {"JAVA_TOOL_OPTIONS": QUICK_JVM}
+    result = subprocess.run(
+        [str(word) for word in command], cwd=folder, env=variables, stdout=subprocess.PIPE, text=True, timeout=600
+    )
+    print(result.stdout)
+    assert result.returncode == 0
+    return result.stdout
+
+
+def folders(language: str) -> list[Path]:
+    return [ROOT / "sdk" / language, ROOT / "samples" / language, HERE / language]
+
+
+def test_ruff() -> None:
+    options = ["--no-cache", "--config", "sdk/python/ruff.toml"]
+    run(conda_tool("ruff"), "check", *options, *PYTHON)
+    run(conda_tool("ruff"), "format", "--diff", *options, *PYTHON)
+
+
+def test_mypy() -> None:
+    run(sys.executable, "-m", "mypy", "--config-file", "sdk/python/mypy.ini", "--cache-dir", os.devnull, *PYTHON)
+
+
+def test_eslint() -> None:
+    run(NODE_MODULES / ".bin/eslint", "--config", HERE / "eslint.config.mjs", *folders("node"))
+
+
+def test_typescript() -> None:
+    run(NODE_MODULES / ".bin/tsc", "--project", HERE)
+
+
+def test_checkstyle() -> None:
+    run("checkstyle", "-c", "sdk/java/checkstyle.xml", *folders("java"))
+
+
+def test_javac(tmp_path: Path) -> None:
+    sources = [source for folder in folders("java") for source in folder.rglob("*.java")]
+    checks = ["-Xlint:all,-path", "-Xdoclint:all,-missing", "-Werror"]
+    run("javac", *checks, "-encoding", "UTF-8", "-cp", JUNIT, "-d", tmp_path, *sources)
+
+
+def test_gofmt() -> None:
+    assert run("gofmt", "-d", *folders("go")) == ""
+
+
+def test_go_vet() -> None:
+    run("go", "vet", folder=ROOT / "sdk/go")
+
+
+def test_actionlint() -> None:
+    run(conda_tool("actionlint"), *ROOT.glob(".github/workflows/*.yml"))

@@ -1,0 +1,187 @@
+"""Uses the released packages as a developer without .NET would."""
+
+import json
+import re
+import signal
+import subprocess
+import sys
+from collections.abc import Callable, Iterator
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from typing import Any
+
+import pytest
+from projects import RELEASE, VERSION, Go, Java, Node, Project, Python
+from workspace import HERE, JUNIT, NODE_MODULES, Workspace, conda_tool, expect_no_process
+
+SCENARIOS = [line.split()[0] for line in (HERE / "scenarios.txt").read_text().splitlines()]
+
+
+def installed(install: Callable[[Path], Project]) -> Iterator[Project]:
+    with TemporaryDirectory(prefix="compat-sdk-") as folder:
+        yield install(Path(folder).resolve())
+
+
+@pytest.fixture(scope="session")
+def python() -> Iterator[Project]:
+    yield from installed(Python)
+
+
+@pytest.fixture(scope="session")
+def node() -> Iterator[Project]:
+    yield from installed(Node)
+
+
+@pytest.fixture(scope="session")
+def java() -> Iterator[Project]:
+    yield from installed(Java)
+
+
+@pytest.fixture(scope="session")
+def go() -> Iterator[Project]:
+    yield from installed(Go)
+
+
+@pytest.fixture(params=["python", "node", "java", "go"])
+def project(request: Any) -> Any:
+    return request.getfixturevalue(request.param)
+
+
+@pytest.mark.parametrize("scenario", SCENARIOS)
+def test_scenario_passes(project: Project, scenario: str) -> None:
+    passed = [name.replace("_", "").lower() for name in re.findall(project.passed, project.scenario_output)]
+    if scenario.replace("_", "") not in passed:
+        pytest.fail(project.scenario_output, pytrace=False)
+
+
+def test_failed_test_shows_the_requests_of_its_clients(project: Project) -> None:
+    output = project.fail(
+        *project.failing, BEFORE_FAILURE='echo paid | kcat -b "$0" -P -t orders -X client.id=checkout'
+    )
+    assert "on purpose" in output
+    assert any("Produce" in line and "checkout" in line for line in output.splitlines())
+
+
+def test_server_ends_when_the_test_process_is_killed(project: Project) -> None:
+    code, _ = project.attempt(*project.failing, BEFORE_FAILURE="kill -9 $PPID")
+    assert code == -signal.SIGKILL
+    expect_no_process(project.folder)
+
+
+@pytest.mark.parametrize(
+    ("script", "message"),
+    [
+        pytest.param(None, "annot run", id="missing"),
+        pytest.param("exit 2", "did not start a test server", id="older"),
+        pytest.param("""echo '{"protocol":99}'; exec cat""", "uses protocol 99, but this package needs 1", id="newer"),
+    ],
+)
+def test_wrong_binary_is_reported_with_the_remedy(
+    project: Project, tmp_path: Path, script: str | None, message: str
+) -> None:
+    binary = tmp_path / "compat"
+    if script:
+        binary.write_text(f"#!/bin/sh\n{script}\n")
+        binary.chmod(0o755)
+    output = project.fail(*project.failing, BEFORE_FAILURE="true", COMPAT_BINARY=str(binary))
+    assert re.search(f"{message}.*COMPAT_BINARY", output)
+
+
+def test_python_sample_passes_with_confluent_kafka_on_two_workers(python: Python) -> None:
+    assert "2 passed" in python.run(*python.pytest, "-n", "2", "sample")
+
+
+def test_uvx_runs_a_broker_and_a_tool(python: Python) -> None:
+    uvx = [
+        conda_tool("uvx"),
+        "--offline",
+        "--python",
+        sys.executable,
+        "--no-index",
+        "--find-links",
+        str(RELEASE),
+        "compat-kafka",
+    ]
+    assert VERSION in python.run(*uvx, "--version")
+    assert "paid" in python.run(
+        *uvx, "run", "--", "sh", "-c", "compat send orders paid >/dev/null && compat read orders"
+    )
+
+
+def test_node_sample_passes_with_kafkajs(node: Node) -> None:
+    assert "pass 2" in node.run("npm", "--prefix", "sample", "test")
+
+
+def test_jest_passes_and_exits(node: Node) -> None:
+    assert "1 passed" in node.run(NODE_MODULES / ".bin/jest", "--cacheDirectory", node.home / "jest", "jest.spec")
+
+
+def test_vitest_passes_and_exits(node: Node) -> None:
+    assert "1 passed" in node.run(NODE_MODULES / ".bin/vitest", "run", "--globals", "vitest.spec")
+
+
+def test_npx_runs_a_broker_and_a_tool_and_returns_the_exit_code(node: Node) -> None:
+    script = "compat send orders paid >/dev/null && compat read orders && exit 7"
+    code, output = node.attempt("npx", "compat-kafka", "run", "--", "sh", "-c", script)
+    assert code == 7
+    assert "paid" in output
+
+
+def test_node_command_forwards_sigterm(node: Node) -> None:
+    command = ["node_modules/.bin/compat", "test-server"]
+    with subprocess.Popen(
+        command, cwd=node.folder, env=node.variables, stdin=subprocess.PIPE, stdout=subprocess.PIPE
+    ) as process:
+        assert process.stdout is not None
+        assert json.loads(process.stdout.readline())["version"] == VERSION
+        process.terminate()
+        assert process.wait(30) == 0
+
+
+def test_node_names_a_missing_or_mismatched_platform_package(node: Node, tmp_path: Path) -> None:
+    other = Workspace(tmp_path)
+    other.copy(node.folder / "node_modules/compat-kafka")
+    assert "compat-kafka-linux-x64 is not installed" in other.fail("node", "lib/cli.js")
+
+    package = other.folder / "node_modules/compat-kafka-linux-x64"
+    package.mkdir(parents=True)
+    (package / "package.json").write_text('{"version":"0.0.1"}')
+    assert f"has version 0.0.1, but compat-kafka has {VERSION}" in other.fail("node", "lib/cli.js")
+
+
+def test_java_sample_passes_with_one_maven_dependency(java: Java) -> None:
+    offline = [
+        "--offline",
+        "-Daether.offline.protocols=file",
+        "--settings",
+        "settings.xml",
+        "--global-settings",
+        "settings.xml",
+    ]
+    surefire = max(Path("/usr/share/maven-repo/org/apache/maven/surefire/surefire-junit-platform").glob("[0-9]*")).name
+    properties = [f"-Dcompat.repository={(RELEASE / 'maven').as_uri()}", f"-Dsurefire.version={surefire}"]
+    output = java.run(
+        "mvn", "--batch-mode", "--no-transfer-progress", *offline, *properties, "--file", "sample", "test", CLASSPATH=""
+    )
+    assert "Tests run: 1, Failures: 0, Errors: 0, Skipped: 0" in output
+
+
+def test_java_sets_the_addresses_for_spring_before_the_test_instance_exists(java: Java) -> None:
+    assert " 2 tests successful" in java.run("java", *java.junit, "scenarios.SharedTest")
+
+
+def test_java_names_a_missing_or_mismatched_platform_jar(java: Java, tmp_path: Path) -> None:
+    class_path = f".:{java.jar}:{tmp_path}:{JUNIT}"
+    assert "compat-kafka-linux-x64 is not on the class path" in java.fail(*java.failing, CLASSPATH=class_path)
+
+    folder = tmp_path / "compat-kafka/linux-x64"
+    folder.mkdir(parents=True)
+    (folder / "binary.properties").write_text("version=0.0.1")
+    assert f"has version 0.0.1, but compat-kafka has {VERSION}" in java.fail(*java.failing, CLASSPATH=class_path)
+
+
+def test_go_sample_passes_with_sarama(go: Go) -> None:
+    # Debian's sarama is in a GOPATH, so the installed module joins it there.
+    go.copy(go.home / f"go/pkg/mod/{go.module}@v{VERSION}", f"gopath/src/{go.module}")
+    gopath = f"/usr/share/gocode:{go.folder}/gopath"
+    assert "--- PASS" in go.run("go", "test", "-v", "-vet=off", "./sample", GO111MODULE="off", GOPATH=gopath)
