@@ -5,7 +5,7 @@ namespace Compat.Architecture.Tests;
 /// <summary>A reader of the docs can follow every link, and finds every path and file that a page names.</summary>
 public partial class PageTests
 {
-    private static readonly string[] Folders = ["src", "tests", "docs", "docker", "scripts", ".ci"];
+    private static readonly string[] Folders = ["src", "tests", "docs", "docker", "scripts", "sdk", ".ci"];
     private static readonly string[] BuildFolders = ["bin", "obj", "node_modules"];
 
     private static readonly Dictionary<string, Page> Pages =

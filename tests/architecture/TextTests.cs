@@ -6,7 +6,7 @@ namespace Compat.Architecture.Tests;
 public partial class TextTests
 {
     private static readonly string[] TextExtensions =
-        [".cs", ".csproj", ".props", ".targets", ".sln", ".json", ".md", ".kapi", ".py", ".js", ".mjs", ".go", ".sh", ".yml", ".yaml", ".txt", ".editorconfig", ".properties", ".npmrc"];
+        [".cs", ".csproj", ".props", ".targets", ".sln", ".json", ".md", ".kapi", ".py", ".js", ".mjs", ".ts", ".go", ".java", ".xml", ".sh", ".yml", ".yaml", ".txt", ".editorconfig", ".properties", ".npmrc"];
 
     [Fact]
     public void No_file_names_the_host_of_a_package_registry() =>
