@@ -170,6 +170,14 @@ def test_java_sets_the_addresses_for_spring_before_the_test_instance_exists(java
     assert " 2 tests successful" in java.run("java", *java.junit, "scenarios.SharedTest")
 
 
+def test_java_scenarios_pass_on_junit_6_without_a_warning(java: Java) -> None:
+    junit = Path(conda_tool("junit5")).parent.parent / "libexec/junit5/junit-platform-console-standalone.jar"
+    classes = ["-c", "scenarios.ScenariosTest", "-c", "scenarios.SharedTest"]
+    output = java.run("java", "-jar", junit, "execute", "-cp", f".:{java.jar}:{java.platform_jar}", *classes)
+    assert f" {len(SCENARIOS) + 2} tests successful" in output
+    assert "WARNING" not in output
+
+
 def test_java_names_a_missing_or_mismatched_platform_jar(java: Java, tmp_path: Path) -> None:
     class_path = f".:{java.jar}:{tmp_path}:{JUNIT}"
     assert "compat-kafka-linux-x64 is not on the class path" in java.fail(*java.failing, CLASSPATH=class_path)

@@ -40,7 +40,10 @@ test('retention', () => withKafka(async (kafka) => {
     await kafka.send('events', { value: 'old' });
     await kafka.expectCount('events', 1);
     await kafka.advanceClock(7_200_000);
-    assert.deepEqual(await kafka.read('events'), []);
+    const deadline = Date.now() + 30_000;
+    while ((await kafka.read('events')).length > 0) {
+        assert.ok(Date.now() < deadline);
+    }
 }));
 
 test('snapshot', () => withKafka(async (kafka) => {

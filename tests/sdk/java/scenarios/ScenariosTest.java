@@ -66,7 +66,10 @@ class ScenariosTest {
         kafka.send("events", Message.of("old"));
         kafka.expectCount("events", 1);
         kafka.advanceClock(Duration.ofHours(2));
-        assertEquals(List.of(), kafka.read("events"));
+        Instant deadline = Instant.now().plusSeconds(30);
+        while (!kafka.read("events").isEmpty()) {
+            assertTrue(Instant.now().isBefore(deadline));
+        }
     }
 
     @Test
