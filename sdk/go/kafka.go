@@ -136,7 +136,7 @@ func (k *Kafka) ExpectNoRecord(topic string, match Match, duration time.Duration
 	view.call("expect-no-record", view.waiting(match.encode(topic)))
 }
 
-// ExpectCount waits until the topic has that many records. More records are a failure.
+// ExpectCount waits until the topic has that many records. More are a failure, but 0 waits until it is empty.
 func (k *Kafka) ExpectCount(topic string, count int) []Record {
 	k.t.Helper()
 	return k.call("expect-count", k.waiting(object{"topic": topic, "count": count})).Records

@@ -50,7 +50,7 @@ export interface TestKafka extends AsyncDisposable {
     /** Waits until an old or new record matches. An object matches JSON that has at least its members. */
     expectRecord(topic: string, match?: Content & Wait): Promise<KafkaRecord>;
     expectNoRecord(topic: string, match: Content & Required<Wait>): Promise<void>;
-    /** Waits until the topic has that many records. More records are a failure. */
+    /** Waits until the topic has that many records. More are a failure, but 0 waits until it is empty. */
     expectCount(topic: string, count: number, wait?: Wait): Promise<KafkaRecord[]>;
     expectCommit(group: string, topic: string, offset: number, options?: Wait & { partition?: number }): Promise<void>;
     /** Waits until the group has committed all current records. */

@@ -157,7 +157,7 @@ class TestKafka:
         self._expect("no-record", within, **encode_record(topic, key, value, headers))
 
     def expect_count(self, topic: str, count: int, *, within: Duration | None = None) -> list[Record]:
-        """Waits until the topic has that many records. More records are a failure."""
+        """Waits until the topic has that many records. More are a failure, but 0 waits until it is empty."""
         return [decode_record(record) for record in self._expect("count", within, topic=topic, count=count)["records"]]
 
     def expect_commit(

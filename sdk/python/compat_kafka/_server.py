@@ -17,6 +17,7 @@ from urllib.parse import urlsplit
 
 PROTOCOL = 1
 START_SECONDS = 60
+EXIT_SECONDS = 10
 RESPONSE_SECONDS = 120
 REMEDY = "Install the compat-kafka wheel for this platform, or set COMPAT_BINARY to a compat of the same version."
 
@@ -71,9 +72,13 @@ class Server:
         return greeting
 
     def close(self) -> None:
-        # The clusters are in memory, so the server has nothing to save.
+        # Closing the pipe is not enough here, because a forked process may still hold it.
         with self.process:
-            self.process.kill()
+            self.process.terminate()
+            try:
+                self.process.wait(EXIT_SECONDS)
+            except subprocess.TimeoutExpired:
+                self.process.kill()
 
     def request(self, method: str, path: str, body: Mapping[str, Any] | None = None) -> Any:
         members = {name: value for name, value in (body or {}).items() if value is not None}

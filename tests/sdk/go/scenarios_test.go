@@ -88,10 +88,7 @@ func TestRetention(t *testing.T) {
 	kafka.Send("events", Message{Value: "old"})
 	equal(t, len(kafka.Read("events")), 1)
 	kafka.AdvanceClock(2 * time.Hour)
-	deadline := time.Now().Add(30 * time.Second)
-	for len(kafka.Read("events")) > 0 {
-		equal(t, time.Now().Before(deadline), true)
-	}
+	kafka.ExpectCount("events", 0)
 }
 
 func TestSnapshot(t *testing.T) {

@@ -40,10 +40,7 @@ test('retention', () => withKafka(async (kafka) => {
     await kafka.send('events', { value: 'old' });
     await kafka.expectCount('events', 1);
     await kafka.advanceClock(7_200_000);
-    const deadline = Date.now() + 30_000;
-    while ((await kafka.read('events')).length > 0) {
-        assert.ok(Date.now() < deadline);
-    }
+    await kafka.expectCount('events', 0);
 }));
 
 test('snapshot', () => withKafka(async (kafka) => {

@@ -1,7 +1,6 @@
 """The scenarios of scenarios.txt."""
 
 import subprocess
-import time
 from datetime import timedelta
 from pathlib import Path
 
@@ -39,9 +38,7 @@ def test_retention(kafka: TestKafka) -> None:
     kafka.send("events", "old")
     kafka.expect_count("events", 1)
     kafka.advance_clock(timedelta(hours=2))
-    deadline = time.monotonic() + 30
-    while kafka.read("events"):
-        assert time.monotonic() < deadline
+    kafka.expect_count("events", 0)
 
 
 def test_snapshot(kafka: TestKafka, tmp_path: Path) -> None:

@@ -66,10 +66,7 @@ class ScenariosTest {
         kafka.send("events", Message.of("old"));
         kafka.expectCount("events", 1);
         kafka.advanceClock(Duration.ofHours(2));
-        Instant deadline = Instant.now().plusSeconds(30);
-        while (!kafka.read("events").isEmpty()) {
-            assertTrue(Instant.now().isBefore(deadline));
-        }
+        kafka.expectCount("events", 0);
     }
 
     @Test

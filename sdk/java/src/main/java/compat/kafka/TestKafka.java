@@ -104,7 +104,7 @@ public final class TestKafka implements AutoCloseable {
         within(duration).expect("no-record", match.json().with("topic", topic));
     }
 
-    /** Waits until the topic has that many records. More records are a failure. */
+    /** Waits until the topic has that many records. More are a failure, but 0 waits until it is empty. */
     public List<KafkaRecord> expectCount(String topic, int count) {
         return records(expect("count", Json.of("topic", topic).with("count", count)));
     }
