@@ -91,6 +91,7 @@ internal static class ToolProcess
             ResolvesAsync = ResolvesAsync,
             Version = Broker.Version,
             Program = ProgramName.Command,
+            Check = tool => new CheckCommand(tool).RunAsync(),
             StartBroker = StartBroker,
             HostTestClusters = HostTestClusters,
             SaveOrRestore = StateCommand.Run,

@@ -1,3 +1,4 @@
+using Compat.Brokers.Requests;
 using Compat.Testing.Cluster;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -51,6 +52,9 @@ public sealed record TestKafkaOptions
 
     /// <summary>The HTTP servers; null loads them by name.</summary>
     internal WebSites? Web { get; init; }
+
+    /// <summary>Takes over the requests of clients; null lets the brokers handle them directly.</summary>
+    internal Action<HookedRequest>? Hook { get; init; }
 
     /// <summary>The origin of the settings in error messages.</summary>
     internal string OriginOfSettings { get; init; } = $"{nameof(TestKafkaOptions)}.{nameof(Settings)}";

@@ -74,6 +74,9 @@ public static class ToolList
         new("verifiable-share-consumer", VerifiableShareConsumerTool.Declare),
         new("e2e-latency", EndToEndLatencyTool.Declare),
 
+        // Applications
+        new("check", CheckTool.Declare, IsKafkaTool: false),
+
         // Producing
         new("console-producer", ConsoleProducerTool.Declare),
         new("producer-perf-test", ProducerPerfTool.Declare),

@@ -24,7 +24,8 @@ internal static class Layers
         ["Seeding"] = ["Wire", "Text", "Platform", "Security", "Client", "Schemas", "Operations", "Log", "Replication", "Coordination", "Brokers"],
         ["Tools"] = ["Wire", "Text", "Platform", "Security", "Client", "Schemas", "Operations", "Log", "Replication", "Coordination"],
         ["Web"] = ["Wire", "Text", "Platform", "Security", "Client", "Schemas", "Operations", "Log", "Replication", "Coordination", "Brokers"],
-        ["Server"] = ["Wire", "Text", "Platform", "Security", "Client", "Schemas", "Operations", "Log", "Replication", "Coordination", "Brokers", "Images", "Seeding", "Tools", "Web", "Testing"],
+        ["Server"] = ["Wire", "Text", "Platform", "Security", "Client", "Schemas", "Operations", "Log", "Replication", "Coordination", "Brokers", "Images", "Seeding", "Tools", "Web", "Testing", "Checking"],
+        ["Checking"] = ["Wire", "Text", "Platform", "Client", "Schemas", "Operations", "Log", "Replication", "Brokers", "Testing"],
         // It starts the program and knows nothing of what is in it.
         ["Aspire"] = [],
         ["Testing"] = ["Wire", "Text", "Platform", "Security", "Client", "Schemas", "Operations", "Log", "Replication", "Coordination", "Brokers", "Seeding", "Web"],

@@ -1,6 +1,7 @@
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Hosting;
 using Compat.Brokers.Http;
+using Compat.Brokers.Requests;
 using Compat.Platform.Network;
 using Compat.Platform.Processes;
 using Compat.Replication.Metadata;
@@ -43,7 +44,7 @@ internal sealed class BrokerProcess
             CreateRegistry = kafka.Web.CreateRegistry,
             CreateConsole = kafka.Web.CreateConsole,
             Faults = kafka.Faults.List,
-            Intercept = faults => options.Release is { } release ? new ReleaseInterceptor(release, members.Watch(faults)) : members.Watch(faults),
+            Intercept = faults => Intercept(members.Watch(faults), config.Node.NodeId, options),
             ObserveRequests = parts => new TrafficRecorder(
                 kafka.TrafficLog, members, config.Node.NodeId, id => parts.Image.Topics.TryGet(id, out TopicImage? topic) ? topic.Name : null, time),
         });
@@ -118,5 +119,11 @@ internal sealed class BrokerProcess
         {
             // Its disk is gone, and a killed process closes nothing.
         }
+    }
+
+    private static IRequestInterceptor Intercept(IRequestInterceptor faults, int broker, TestKafkaOptions options)
+    {
+        IRequestInterceptor hooked = options.Hook is { } hook ? new HookInterceptor(hook, broker, faults) : faults;
+        return options.Release is { } release ? new ReleaseInterceptor(release, hooked) : hooked;
     }
 }

@@ -54,6 +54,9 @@ public sealed class Command
     /// <summary>The exit code of <c>--help</c>. With 0, the help goes to stdout in either dialect.</summary>
     public int HelpExitCode { get; init; } = 1;
 
+    /// <summary>The exit code after wrong use, in the dialects of Kafka's tools.</summary>
+    public int UsageExitCode { get; init; } = 1;
+
     /// <summary>Whether a call without arguments runs the tool instead of printing its help.</summary>
     public bool RunsWithoutArguments { get; init; }
 
@@ -74,7 +77,11 @@ public sealed class Command
     internal List<Option> OptionsOf(Command? subcommand)
     {
         List<Option> options = subcommand is null ? [.. Options] : [.. subcommand.Options, .. Options.Where(option => option.IsAddition)];
-        options.Add(Option.Strict());
+        if (!options.Exists(option => option.Name == "strict"))
+        {
+            options.Add(Option.Strict());
+        }
+
         Option help = Option.Flag("help", "print this help");
         options.Add(Dialect == Dialect.Argparse || HelpExitCode == 0 ? help.Short('h') : help);
         if (Version is not null && subcommand is null)

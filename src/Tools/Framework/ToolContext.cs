@@ -60,6 +60,9 @@ public sealed record ToolContext
     /// <summary>Hosts test clusters in this process once the tool has ended. They handle signals themselves.</summary>
     public Action<TestClusterArguments>? HostTestClusters { get; init; }
 
+    /// <summary>Runs compat check, which needs the broker's code. Returns the exit code.</summary>
+    public Func<ToolRun, Task<int>>? Check { get; init; }
+
     /// <summary>Saves or restores a broker of this machine, which needs the broker's code. Returns the lines for the user.</summary>
     public Func<StateArguments, (string Summary, IReadOnlyList<string> Warnings)>? SaveOrRestore { get; init; }
 

@@ -177,6 +177,6 @@ public static class ToolRunner
         string name = tool.Name ?? program;
         run.Error.WriteLine(firstLine ?? (tool.Dialect == Dialect.Jopt ? error.Message : $"{HelpText.Usage(name, tool, subcommand)}\n{name}: error: {error.Message}"));
         run.Error.WriteLine(error.Advice ?? $"{program}{(subcommand is null ? "" : $" {subcommand.Name}")} --help lists the options.");
-        return 1;
+        return tool.UsageExitCode;
     }
 }

@@ -1,0 +1,102 @@
+using Compat.Brokers.Transport;
+using Compat.Wire;
+
+namespace Compat.Brokers.Requests;
+
+/// <summary>
+/// A client's request in the hands of a hook, which decides separately whether it takes effect and what the client receives. Later requests
+/// of its connection wait until <see cref="Respond"/> or <see cref="Disconnect"/>. Its byte fields are valid until then.
+/// </summary>
+public sealed class HookedRequest
+{
+    private readonly ApiHandler _handler;
+    private int _isEnded;
+
+    internal HookedRequest(ApiHandler handler, IRequest body, RequestContext context, int broker)
+    {
+        _handler = handler;
+        Body = body;
+        Context = context;
+        Broker = broker;
+    }
+
+    /// <summary>The decoded request. The hook may change it before it is handled.</summary>
+    public IRequest Body { get; }
+
+    /// <summary>The header and the connection.</summary>
+    public RequestContext Context { get; }
+
+    /// <summary>The id of the receiving broker.</summary>
+    public int Broker { get; }
+
+    /// <summary>Why the broker has closed the connection, also long after this request; null if it has not.</summary>
+    public string? CloseReason => Context.Connection.CloseReason;
+
+    /// <summary>The handler's response; null if there is none.</summary>
+    public IResponse? Response { get; private set; }
+
+    /// <summary>Runs the normal handler, without sending its <see cref="Response"/>.</summary>
+    public async Task HandleAsync()
+    {
+        var owner = new Owner(Context);
+        var inner =
+            new RequestContext(Context.Connection, Context.ApiKey, Context.ApiVersion, Context.CorrelationId, Context.ClientId, owner)
+        {
+            Frame = Context.Frame,
+            Kind = _handler,
+            ReceivedAt = Context.ReceivedAt,
+            Observer = owner,
+        };
+        _handler.StartDecoded(Body, inner);
+        await owner.Completion.Task;
+        Context.Request = Body;
+        Context.Resources = inner.Resources;
+        Response = inner.Response as IResponse;
+    }
+
+    /// <summary>Ends the request with a response, or without one. It does nothing if the request has ended.</summary>
+    public void Respond(IResponse? response)
+    {
+        if (Interlocked.Exchange(ref _isEnded, 1) == 0)
+        {
+            Context.Complete(response);
+        }
+    }
+
+    /// <summary>Closes the connection, which discards its later requests. It does nothing if the request has ended.</summary>
+    public void Disconnect()
+    {
+        if (Interlocked.Exchange(ref _isEnded, 1) == 0)
+        {
+            Context.CloseConnection($"a fault was injected at its {Context}");
+            Context.Complete(null);
+        }
+    }
+
+    /// <summary>Takes the connection's place for the handler. As an observer, it keeps the handler from releasing the frame.</summary>
+    private sealed class Owner(RequestContext outer) : IRequestOwner, IRequestObserver
+    {
+        public TaskCompletionSource Completion { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public CancellationToken Closed => outer.ConnectionClosed;
+
+        public bool ReadsFrame => true;
+
+        public void Complete(PendingRequest request) => Completion.TrySetResult();
+
+        public void Fail(PendingRequest request, Exception exception)
+        {
+            Close($"its {outer} failed: {exception.Message}");
+            Complete(request);
+        }
+
+        public void Close(string reason) => outer.CloseConnection(reason);
+
+        public void Mute(TimeSpan duration) => outer.Throttle("a quota", duration);
+
+        public void OnAnswered(RequestContext request)
+        {
+            // The outer request has the real observers.
+        }
+    }
+}

@@ -1,0 +1,190 @@
+using System.Text;
+using Compat.Checking.Applications;
+using Compat.Checking.Histories;
+using Compat.Checking.Inputs;
+using Compat.Checking.Reports;
+using Compat.Checking.Running;
+using Compat.Checking.Scenarios;
+using Compat.Checking.Setup;
+using Compat.Checking.Verdicts;
+using Compat.Platform.Files;
+using Compat.Platform.Processes;
+
+namespace Compat.Checking;
+
+/// <summary>
+/// Runs an application without faults and then in each scenario. The scenarios take turns, because they share ports and
+/// databases.
+/// </summary>
+/// <param name="options">What to check.</param>
+/// <param name="print">Receives each line of the report, not yet escaped.</param>
+/// <param name="status">Receives what the check is waiting for.</param>
+/// <param name="cancellation">Ends the check and all its processes.</param>
+public sealed class Check(CheckOptions options, Action<string> print, Action<string> status, CancellationToken cancellation)
+{
+    private const string BaselineDescription = "none; the other runs are compared with this one";
+    private const int LogLines = 100;
+
+    private readonly List<ScenarioReport> _scenarios = [];
+    private readonly List<string> _observed = [];
+
+    /// <summary>Runs the check once.</summary>
+    public async Task<CheckResult> RunAsync()
+    {
+        try
+        {
+            List<Scenario> scenarios = SelectScenarios();
+            Samples samples = ReadSamples();
+            if (await RunBaselineAsync(samples) is { } baseline)
+            {
+                foreach (Scenario scenario in scenarios)
+                {
+                    string label = $"{scenario.Name} ({_scenarios.Count}/{scenarios.Count})";
+                    Add(await RunAsync(scenario, samples, baseline, text => status($"{label}: {text}")));
+                }
+            }
+        }
+        catch (Exception e) when (Supervisor.IsExpected(e))
+        {
+            _scenarios.Add(NotStarted("setup", "the options, the samples and the broker", e));
+        }
+
+        cancellation.ThrowIfCancellationRequested();
+        var report = new Report(string.Join(' ', options.Command), _observed, _scenarios);
+        bool showsNotes = options.Scenarios.Count > 0;
+        foreach (ScenarioReport scenario in _scenarios.Where(each => each.NeedsAttention || (showsNotes && each.Findings.Count > 0)))
+        {
+            print("");
+            TextReport.DetailsOf(scenario).ForEach(print);
+        }
+
+        print("");
+        print(report.Summary);
+        return new CheckResult(report);
+    }
+
+    private static ScenarioReport NotStarted(string name, string description, Exception cause) => new(name, description, Outcome.NotJudged)
+    {
+        Findings = [FindingReport.Of(Finding.NotJudged(cause.Message), new History { InputTopic = "" }, library: null)],
+    };
+
+    private List<Scenario> SelectScenarios()
+    {
+        List<string> names = [Report.BaselineName, .. Scenario.All.Select(scenario => scenario.Name)];
+        if (options.Scenarios.Except(names).FirstOrDefault() is { } unknown)
+        {
+            throw new CheckException($"There is no scenario {unknown}. The scenarios are {string.Join(", ", names)}.");
+        }
+
+        return [.. Scenario.All.Where(scenario => options.Scenarios.Count == 0 || options.Scenarios.Contains(scenario.Name))];
+    }
+
+    private Samples ReadSamples()
+    {
+        var samples = Samples.Read(options.Input);
+        if (options.Outputs.Concat(options.DeadLetters).Contains(samples.Topic) || options.Outputs.Intersect(options.DeadLetters).Any())
+        {
+            throw new CheckException($"The input topic ({samples.Topic}), --output and --dead-letters must be different topics.");
+        }
+
+        if (options.IsOrdered && !samples.HasAnyFixedKey)
+        {
+            throw new CheckException("--ordered compares records with the same key. Give a sample record a key without a placeholder.");
+        }
+
+        return samples;
+    }
+
+    private async Task<Baseline?> RunBaselineAsync(Samples samples)
+    {
+        await using Stage stage = await Stage.StartAsync(options, samples, brokers: 1, cancellation);
+        History history = await new BaselineRun(stage, text => status($"{Report.BaselineName}: {text}")).RecordAsync();
+        var baseline = new Baseline(history, options);
+        string? problem = history.Problem ?? baseline.FindProblem();
+        Finding? finding = problem is null ? new Judge(history, baseline, new Reading(), options).JudgeOrder() : Finding.NotJudged(problem);
+        Add(await ReportAsync(Report.BaselineName, BaselineDescription, stage, history, finding is null ? [] : [finding]));
+        if (problem is not null)
+        {
+            return null;
+        }
+
+        _observed.AddRange(TextReport.Describe(baseline));
+        int used = history.Inputs.DistinctBy(input => input.Sample).Count();
+        if (samples.HasUnused || used < samples.Count)
+        {
+            _observed.Add($"Only {used} of the sample records are used.");
+        }
+
+        _observed.ForEach(line => print($"  {line}"));
+        return baseline;
+    }
+
+    private async Task<ScenarioReport> RunAsync(Scenario scenario, Samples samples, Baseline baseline, Action<string> show)
+    {
+        if (Array.Find(scenario.Needs, need => !need.IsMet(baseline, options)) is { } unmet)
+        {
+            return new ScenarioReport(scenario.Name, scenario.Description, Outcome.Skipped) { SkipReason = unmet.SkipReason };
+        }
+
+        try
+        {
+            await using Stage stage = await Stage.StartAsync(options, samples, scenario.Brokers, cancellation);
+            History history = await new FaultRun(stage, baseline, show).RecordAsync(scenario.Fault);
+            List<Finding> findings = new Judge(history, baseline, scenario.Reading, options).Decide();
+            return await ReportAsync(scenario.Name, scenario.Description, stage, history, findings);
+        }
+        catch (Exception e) when (Supervisor.IsExpected(e))
+        {
+            return NotStarted(scenario.Name, scenario.Description, e);
+        }
+    }
+
+    private async Task<ScenarioReport> ReportAsync(string name, string description, Stage stage, History history, List<Finding> findings)
+    {
+        var report = new ScenarioReport(name, description, ScenarioReport.OutcomeOf(findings, options.IsStrict))
+        {
+            Seconds = Math.Round(stage.Timeline.Now.TotalSeconds, 3),
+            Findings = findings.ConvertAll(finding => FindingReport.Of(finding, history, history.Client.Library)),
+            Repeat = findings.Count > 0 && name != Report.BaselineName ? options.Repeat(name) : null,
+        };
+        return report.NeedsAttention ? await KeepFilesAsync(report, stage) : report;
+    }
+
+    private async Task<ScenarioReport> KeepFilesAsync(ScenarioReport report, Stage stage)
+    {
+        string log = stage.Application.Log.ToString();
+        if (log.Length == 0)
+        {
+            return report;
+        }
+
+        string stem = Path.Combine(options.Artifacts, report.Name);
+        report = report with { Log = CapturedText.LastLines(log, LogLines) };
+        try
+        {
+            IStorage storage = HostMachine.CreateStorage();
+            storage.CreateDirectory(options.Artifacts);
+            using var file = new PendingFile($"{stem}.log");
+            await file.Stream.WriteAsync(Encoding.UTF8.GetBytes(log), cancellation);
+            file.Complete();
+            report = report with { LogFile = $"{stem}.log" };
+            if (stage.Inputs.Sent.Count == 0)
+            {
+                return report;
+            }
+
+            await stage.Kafka.SaveAsync($"{stem}.tar.zst", cancellationToken: cancellation);
+            return report with { StateFile = $"{stem}.tar.zst" };
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidOperationException)
+        {
+            return report with { FileProblem = e.Message };
+        }
+    }
+
+    private void Add(ScenarioReport scenario)
+    {
+        _scenarios.Add(scenario);
+        print(TextReport.RowOf(scenario));
+    }
+}

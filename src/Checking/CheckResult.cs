@@ -1,0 +1,26 @@
+using Compat.Checking.Reports;
+
+namespace Compat.Checking;
+
+/// <summary>The result of a check, in each format.</summary>
+public sealed class CheckResult
+{
+    internal CheckResult(Report report) => Report = report;
+
+    /// <summary>0 if nothing failed, 1 after a failure, and 2 if the check could not judge.</summary>
+    public int ExitCode => Report.ExitCode;
+
+    /// <summary>Whether files were kept for some scenario.</summary>
+    public bool HasArtifacts => Report.Scenarios.Any(scenario => scenario.LogFile is not null);
+
+    internal Report Report { get; }
+
+    /// <summary>The report for scripts.</summary>
+    public string ToJson() => Report.ToJson();
+
+    /// <summary>The report for CI.</summary>
+    public string ToJUnit() => JUnitReport.Of(Report);
+
+    /// <summary>A self-contained page.</summary>
+    public string ToHtml() => HtmlReport.Of(Report);
+}

@@ -1,0 +1,29 @@
+namespace Compat.Checking.Histories;
+
+/// <summary>What the requests reveal about the application.</summary>
+internal sealed record ClientFacts
+{
+    public ClientLibrary? Library { get; init; }
+
+    /// <summary>The group that commits the input; null if none does.</summary>
+    public string? Group { get; init; }
+
+    /// <summary>The type of the group that it joins, as ListGroups names it; null with manual assignment.</summary>
+    public string? GroupType { get; init; }
+
+    /// <summary>The acks of its outputs; null if it produces none.</summary>
+    public short? Acks { get; init; }
+
+    public bool IsIdempotent { get; init; }
+
+    public bool UsesTransactions { get; init; }
+
+    public bool CommitsInTransactions { get; init; }
+
+    public IReadOnlyList<string> Reads { get; init; } = [];
+
+    public IReadOnlyList<string> Writes { get; init; } = [];
+
+    /// <summary>The topics in any of its requests.</summary>
+    public IReadOnlyList<string> Names { get; init; } = [];
+}

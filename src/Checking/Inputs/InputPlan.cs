@@ -1,0 +1,46 @@
+using Compat.Client.Producing;
+using Compat.Operations.Records;
+
+namespace Compat.Checking.Inputs;
+
+internal sealed record PlannedInput(int Sample, int Partition);
+
+/// <summary>The sample and the partition of each input, the same in every run. Each wave reaches every partition that is in use.</summary>
+internal static class InputPlan
+{
+    public const int Partitions = 3;
+    public const int Wave = Partitions;
+    public const int WarmUp = 2 * Wave;
+    public const int Main = 10 * Wave;
+    public const int ClosingWaves = 3;
+    public const int Total = WarmUp + Main + (ClosingWaves * Wave);
+
+    /// <summary>The partition that all copies of a sample need; null if any will do.</summary>
+    public static int? HomeOf(RecordLine encoded, bool hasFixedKey, int partitions)
+    {
+        if (encoded.Partition is { } given)
+        {
+            return given % partitions;
+        }
+
+        return hasFixedKey && encoded.Key.Bytes is { } key ? Partitioner.PartitionOf(key.Span, partitions) : null;
+    }
+
+    public static List<PlannedInput> Create(IReadOnlyList<int?> homes, int partitions)
+    {
+        IEnumerable<int> free = homes.Contains(null) ? Enumerable.Range(0, partitions) : [];
+        int[] used = [.. homes.OfType<int>().Concat(free).Distinct().Take(Partitions)];
+        int[] copies = new int[homes.Count];
+        List<PlannedInput> plan = [];
+        while (plan.Count < Total)
+        {
+            int partition = used[plan.Count % used.Length];
+            int sample = Enumerable.Range(0, homes.Count).Where(each => (homes[each] ?? partition) == partition)
+                .MinBy(each => copies[each]);
+            copies[sample]++;
+            plan.Add(new PlannedInput(sample, partition));
+        }
+
+        return plan;
+    }
+}

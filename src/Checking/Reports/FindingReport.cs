@@ -1,0 +1,66 @@
+using Compat.Checking.Histories;
+using Compat.Checking.Setup;
+using Compat.Checking.Verdicts;
+
+namespace Compat.Checking.Reports;
+
+internal sealed record RecordReport(string Topic, int Partition, long Offset, string? Key, string? Value)
+{
+    public override string ToString() => $"{Topic}-{Partition} offset {Offset}, key {Key ?? "null"}, value {Value ?? "null"}";
+}
+
+internal sealed record StepReport(double Seconds, StepKind Kind, string Text);
+
+/// <summary>A finding with its fix, and the timeline of its first record.</summary>
+internal sealed record FindingReport(
+    Verdict Verdict,
+    Level Level,
+    string Title,
+    string Evidence,
+    string? LikelyCause,
+    string? Fix,
+    IReadOnlyList<RecordReport> Records,
+    IReadOnlyList<StepReport> Timeline)
+{
+    private const int MaxTextLength = 200;
+    private const int FirstSteps = 12;
+    private const int LastSteps = 4;
+
+    public static FindingReport Of(Finding finding, History history, ClientLibrary? library)
+    {
+        string verdict = finding.Verdict == Verdict.NotJudged ? "not judged" : Report.NameOf(finding.Verdict);
+        int sent = history.Inputs.Count(input => input.Poison is null);
+        return new FindingReport(
+            finding.Verdict,
+            finding.Level,
+            finding.Inputs.Count == 0 ? verdict : $"{finding.Inputs.Count} of {sent} records {verdict}",
+            finding.Evidence,
+            finding.Cause?.Text,
+            finding.Cause?.FixFor(library),
+            [.. finding.Inputs.Select(input => RecordOf(input, history.InputTopic))],
+            finding.Inputs is [var first, ..] ? TimelineOf(first, history) : []);
+    }
+
+    private static RecordReport RecordOf(Input input, string topic) =>
+        new(topic, input.Partition, input.Offset, Cut(input.Key), Cut(input.Value));
+
+    private static string? Cut(string? text) => text is null ? null : Wording.Shorten(text, MaxTextLength);
+
+    private static List<StepReport> TimelineOf(Input input, History history)
+    {
+        List<StepReport> steps =
+        [
+            .. history.Steps.Where(step => step.Concerns(input))
+                .Append(new Step(input.SentAt, StepKind.Fetch, "The record was sent."))
+                .OrderBy(step => step.At)
+                .Select(step => new StepReport(Math.Round(step.At.TotalSeconds, 3), step.Kind, step.Text)),
+        ];
+        int omitted = steps.Count - FirstSteps - LastSteps;
+        if (omitted <= 1)
+        {
+            return steps;
+        }
+
+        return [.. steps.Take(FirstSteps), steps[FirstSteps] with { Text = $"({omitted} more events)" }, .. steps.TakeLast(LastSteps)];
+    }
+}

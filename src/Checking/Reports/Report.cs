@@ -1,0 +1,114 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Compat.Checking.Histories;
+using Compat.Checking.Setup;
+using Compat.Checking.Verdicts;
+
+namespace Compat.Checking.Reports;
+
+internal enum Outcome
+{
+    Passed,
+    Warning,
+    Failed,
+    NotJudged,
+    Skipped,
+}
+
+/// <summary>The result of a check. Every format shows this model, and its members are those of the JSON report.</summary>
+internal sealed record Report(string Command, IReadOnlyList<string> Observed, IReadOnlyList<ScenarioReport> Scenarios)
+{
+    public const string BaselineName = "no-faults";
+
+    public int ExitCode
+    {
+        get
+        {
+            if (CountOf(Outcome.Failed) > 0)
+            {
+                return 1;
+            }
+
+            return CountOf(Outcome.NotJudged) > 0 || FaultRuns == 0 ? 2 : 0;
+        }
+    }
+
+    public string Summary => ExitCode switch
+    {
+        0 => $"No failure found in {Wording.Count(FaultRuns, "scenario")}{Others}. This does not prove that the application is correct.",
+        1 => $"{Wording.Count(CountOf(Outcome.Failed), "scenario")} failed{Others}.",
+        _ => $"The check could not judge the application{Others}.",
+    };
+
+    private int FaultRuns => Scenarios.Count(scenario => scenario is { Name: not BaselineName, Outcome: not Outcome.Skipped });
+
+    private string Others =>
+        Part(Outcome.Warning, "with warnings") + Part(Outcome.NotJudged, "not judged") + Part(Outcome.Skipped, "skipped");
+
+    /// <summary>The name of a value in all formats, such as "not-judged".</summary>
+    public static string NameOf<T>(T value)
+        where T : struct, Enum => JsonNamingPolicy.KebabCaseLower.ConvertName(value.ToString());
+
+    public int CountOf(Outcome outcome) => Scenarios.Count(scenario => scenario.Outcome == outcome);
+
+    public string ToJson() => JsonSerializer.Serialize(this, ReportJson.Default.Report) + "\n";
+
+    private string Part(Outcome outcome, string label) => CountOf(outcome) is > 0 and var count ? $"; {count} {label}" : "";
+}
+
+internal sealed record ScenarioReport(string Name, string Description, Outcome Outcome)
+{
+    public double Seconds { get; init; }
+
+    public string? SkipReason { get; init; }
+
+    public IReadOnlyList<FindingReport> Findings { get; init; } = [];
+
+    public string? Repeat { get; init; }
+
+    public string? LogFile { get; init; }
+
+    public string? StateFile { get; init; }
+
+    /// <summary>Why the log or the state could not be kept.</summary>
+    public string? FileProblem { get; init; }
+
+    /// <summary>The last lines of the application's log.</summary>
+    public IReadOnlyList<string> Log { get; init; } = [];
+
+    [JsonIgnore]
+    public string Headline => SkipReason ?? string.Join(", ", Findings.Where(each => each.Records.Count > 0).Select(each => each.Title));
+
+    [JsonIgnore]
+    public bool NeedsAttention => Outcome is not (Outcome.Passed or Outcome.Skipped);
+
+    public static Outcome OutcomeOf(IEnumerable<Finding> findings, bool isStrict)
+    {
+        List<Level> levels = [.. findings.Select(finding => finding.Level)];
+        if (levels.Contains(Level.Failure) || (isStrict && levels.Contains(Level.Warning)))
+        {
+            return Outcome.Failed;
+        }
+
+        if (levels.Contains(Level.Unknown))
+        {
+            return Outcome.NotJudged;
+        }
+
+        return levels.Contains(Level.Warning) ? Outcome.Warning : Outcome.Passed;
+    }
+}
+
+internal sealed class KebabCaseConverter<T>() : JsonStringEnumConverter<T>(JsonNamingPolicy.KebabCaseLower)
+    where T : struct, Enum;
+
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    WriteIndented = true,
+    Converters =
+    [
+        typeof(KebabCaseConverter<Outcome>), typeof(KebabCaseConverter<Verdict>),
+        typeof(KebabCaseConverter<Level>), typeof(KebabCaseConverter<StepKind>),
+    ])]
+[JsonSerializable(typeof(Report))]
+internal sealed partial class ReportJson : JsonSerializerContext;

@@ -1,0 +1,59 @@
+using Compat.Checking.Histories;
+using Compat.Checking.Inputs;
+using Compat.Checking.Setup;
+using Compat.Checking.Verdicts;
+
+namespace Compat.Checking.Running;
+
+/// <summary>The run without faults. It cannot know how many outputs will come, so it waits longer the less complete they look.</summary>
+internal sealed class BaselineRun(Stage stage, Action<string> status)
+{
+    // Kafka Streams commits every 30 s, and each of its caches may hold an output that long.
+    private static readonly TimeSpan CommitLimit = TimeSpan.FromSeconds(35);
+    private static readonly TimeSpan OutputLimit = TimeSpan.FromSeconds(65);
+    private static readonly TimeSpan AfterAllOutputs = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan AfterSomeOutputs = TimeSpan.FromSeconds(5);
+
+    private readonly Supervisor _supervisor = new(stage, baseline: null, status);
+
+    public Task<History> RecordAsync() => _supervisor.RecordAsync(async () =>
+    {
+        await stage.Inputs.SendAsync(InputPlan.WarmUp);
+
+        // Inputs that directly follow a periodic commit show its whole interval.
+        bool commits = stage.Traffic.Profile.UsesGroup && await _supervisor.WatchAsync("the first commit", CommitLimit, IsCommitted);
+        await stage.Inputs.SendAsync(InputPlan.Total - InputPlan.WarmUp);
+        await _supervisor.WatchAsync(
+            "outputs and commits",
+            Durations.Longest(OutputLimit, stage.Options.Settle ?? default),
+            history => (!commits || IsCommitted(history)) && IsAtRest(history));
+    });
+
+    // An application that commits one too low never commits a partition's last record.
+    private static bool IsCommitted(History history) => history.Inputs.GroupBy(input => input.Partition)
+        .All(partition => partition.Count(input => input.State == InputState.Uncommitted) <= 1);
+
+    private bool IsAtRest(History history) =>
+        _supervisor.Quiet > AfterAllOutputs && !history.Sightings.Any(seen => seen.IsPending) && _supervisor.Quiet > RestTime(history);
+
+    private TimeSpan RestTime(History history)
+    {
+        var baseline = new Baseline(history, stage.Options);
+        bool isUsable = baseline.FindProblem() is null;
+        bool isEven =
+            baseline.Places.All(place => history.Inputs.All(input => baseline.Fewest(input, place) == baseline.Most(input, place)));
+        if (isUsable && isEven && history.Inputs.All(input => baseline.OutputsOf(input) > 0))
+        {
+            return AfterAllOutputs;
+        }
+
+        if (stage.Options.Settle is { } settle)
+        {
+            return settle;
+        }
+
+        bool hasNoOutput = history.Inputs.All(input => baseline.OutputsOf(input) == 0);
+        bool isMisdirected = hasNoOutput && (history.Client.Writes.Count > 0 || stage.Outputs.ResultsProblem is not null);
+        return (isUsable && isEven) || isMisdirected ? Durations.Longest(AfterSomeOutputs, 2 * baseline.OutputDelay) : baseline.Settle;
+    }
+}

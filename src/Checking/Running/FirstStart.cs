@@ -1,0 +1,94 @@
+using System.Text.RegularExpressions;
+using Compat.Checking.Histories;
+using Compat.Checking.Setup;
+using Compat.Checking.Verdicts;
+
+namespace Compat.Checking.Running;
+
+/// <summary>Starts the application, waits until it reads its input, and explains why it does not.</summary>
+internal sealed partial class FirstStart(Stage stage, Baseline? baseline, Action<string> status)
+{
+    private const string SlowAdvice = "If it only starts slowly, set --start-timeout.";
+
+    private static readonly TimeSpan DefaultLimit = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan EvidentAfter = TimeSpan.FromSeconds(8);
+    private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(50);
+
+    private ClientFacts Client => stage.Client;
+
+    private bool IsConnected => stage.Traffic.Requests > 0;
+
+    private bool ReadsOtherTopics =>
+        (stage.Traffic.Profile.UsesGroup || Client.Reads.Count > 0) && Client.Names.Count > 0 && !Client.Names.Contains(stage.Topic);
+
+    public async Task RunAsync()
+    {
+        stage.Application.Start();
+        TimeSpan limit = stage.Options.StartTimeout ?? Durations.Longest(DefaultLimit, 3 * (baseline?.StartTime ?? TimeSpan.Zero));
+        TimeSpan start = stage.Timeline.Now;
+        TimeSpan lastPlausible = start;
+        while (!stage.IsReading)
+        {
+            stage.Traffic.ThrowIfFailed();
+            if (stage.Application.HasExited)
+            {
+                int exitCode = await stage.Application.RemoveExitedAsync();
+                throw new CheckException($"The application exited with {exitCode} before it read {stage.Topic}. "
+                    + "The command must run in the foreground until it is stopped.");
+            }
+
+            TimeSpan now = stage.Timeline.Now;
+            if (!LooksWrong())
+            {
+                lastPlausible = now;
+            }
+
+            if (now - start > limit || now - lastPlausible > EvidentAfter)
+            {
+                throw new CheckException($"{Explain(Wording.Seconds(now - start))} {SlowAdvice}");
+            }
+
+            string awaited = IsConnected ? $"a fetch from {stage.Topic}" : "a connection to KAFKA_BOOTSTRAP_SERVERS";
+            status($"waiting up to {Wording.Seconds(limit)} for {awaited}");
+            await stage.DelayAsync(Poll);
+        }
+    }
+
+    private bool LooksWrong()
+    {
+        if (baseline is not null || stage.Options.StartTimeout is not null)
+        {
+            return false;
+        }
+
+        return IsConnected
+            ? ReadsOtherTopics || stage.Traffic.CloseReason is not null
+            : FailedConnection().IsMatch(stage.Application.Log.ToString());
+    }
+
+    private string Explain(string waited)
+    {
+        if (!IsConnected)
+        {
+            return $"The application did not connect within {waited}. The broker's address is in KAFKA_BOOTSTRAP_SERVERS, and it needs "
+                + "neither TLS nor SASL. For another variable, use --env 'NAME={bootstrap}'. For a fixed address, use --port.";
+        }
+
+        if (stage.Traffic.CloseReason is { } reason)
+        {
+            return $"The application did not read {stage.Topic} within {waited}. The broker closed its connection, because {reason}.";
+        }
+
+        if (stage.Traffic.Fetches.Partitions is > 0 and var partitions)
+        {
+            return $"The application read only {partitions} of the {stage.Kafka.PartitionsOf(stage.Topic)} partitions of {stage.Topic} "
+                + $"within {waited}. With --from, you can declare the topic with fewer partitions.";
+        }
+
+        return $"The application did not read {stage.Topic} within {waited}. It asked for {Wording.List(Client.Names)}. "
+            + "The input topic is the name of the --input file, or the member \"topic\" of its records. --from creates other topics.";
+    }
+
+    [GeneratedRegex("connection refused|ECONNREFUSED|ENOTFOUND|failed to resolve|could not be established", RegexOptions.IgnoreCase)]
+    private static partial Regex FailedConnection();
+}

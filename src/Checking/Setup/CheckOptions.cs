@@ -1,0 +1,58 @@
+using Compat.Testing;
+
+namespace Compat.Checking.Setup;
+
+/// <summary>What to check, and how.</summary>
+public sealed record CheckOptions
+{
+    /// <summary>The application's program and arguments.</summary>
+    public required IReadOnlyList<string> Command { get; init; }
+
+    /// <summary>The file of sample records.</summary>
+    public required string Input { get; init; }
+
+    /// <summary>The variables of all commands, for a scenario's cluster and folder.</summary>
+    public required Func<TestKafka, string, IReadOnlyDictionary<string, string>> Variables { get; init; }
+
+    /// <summary>The folder for the log and the saved state of each failure. It is created when it is needed.</summary>
+    public required string Artifacts { get; init; }
+
+    /// <summary>The command line that repeats a scenario.</summary>
+    public required Func<string, string> Repeat { get; init; }
+
+    /// <summary>The basis of each scenario's cluster.</summary>
+    public TestKafkaOptions Cluster { get; init; } = new();
+
+    /// <summary>The output topics. Without them and <see cref="Results"/>, they are learned from the run without faults.</summary>
+    public IReadOnlyList<string> Outputs { get; init; } = [];
+
+    /// <summary>The topics in which an input does not count as lost.</summary>
+    public IReadOnlyList<string> DeadLetters { get; init; } = [];
+
+    /// <summary>A shell command that prints one line for each output.</summary>
+    public string? Results { get; init; }
+
+    /// <summary>A shell command that keeps the application's database unavailable while it runs.</summary>
+    public string? Outage { get; init; }
+
+    /// <summary>A shell command that runs before each scenario.</summary>
+    public string? Reset { get; init; }
+
+    /// <summary>The scenarios to run; empty for all.</summary>
+    public IReadOnlyList<string> Scenarios { get; init; } = [];
+
+    /// <summary>How late an output may come; null derives it from the run without faults.</summary>
+    public TimeSpan? Settle { get; init; }
+
+    /// <summary>How long the application may take until it reads; null for a minute, or less if the cause is evident.</summary>
+    public TimeSpan? StartTimeout { get; init; }
+
+    /// <summary>Whether every duplicate fails.</summary>
+    public bool IsExactlyOnce { get; init; }
+
+    /// <summary>Whether every change of a key's order fails.</summary>
+    public bool IsOrdered { get; init; }
+
+    /// <summary>Whether warnings fail too.</summary>
+    public bool IsStrict { get; init; }
+}

@@ -1,0 +1,145 @@
+using Compat.Brokers.Requests;
+using Compat.Checking.Histories;
+using Compat.Checking.Setup;
+using Compat.Client.Admin;
+using Compat.Wire;
+using Compat.Wire.Messages;
+
+namespace Compat.Checking.Traffic;
+
+/// <summary>The request with which the application first joined a group. It claims no partitions.</summary>
+internal sealed record Join(string Group, IRequest Request);
+
+/// <summary>Learns the application's library, topics, groups and transactions from its requests. It is thread-safe.</summary>
+internal sealed class ClientProfile(string inputTopic, TopicNames names)
+{
+    private const int MaxNames = 1000;
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<string, Join> _joins = [];
+    private readonly Dictionary<string, int> _assignments = [];
+
+    public ClientFacts Facts { get; private set; } = new();
+
+    public IReadOnlyList<string> TransactionalIds { get; private set; } = [];
+
+    /// <summary>Whether it has looked for a group's coordinator.</summary>
+    public bool UsesGroup { get; private set; }
+
+    /// <summary>The join of the group that commits the input. Group ids may differ between runs.</summary>
+    public Join FirstJoin(string? preferred)
+    {
+        lock (_lock)
+        {
+            if (_joins.Count == 0)
+            {
+                throw new CheckException("The application has joined no group.");
+            }
+
+            return _joins.GetValueOrDefault(Facts.Group ?? preferred ?? "") ?? _joins.Values.First();
+        }
+    }
+
+    /// <summary>How often the application has got a new assignment or epoch in a group.</summary>
+    public int AssignmentsIn(string group)
+    {
+        lock (_lock)
+        {
+            return _assignments.GetValueOrDefault(group);
+        }
+    }
+
+    public void OnRequest(HookedRequest request, List<Commit> commits, List<WrittenBatch> batches)
+    {
+        var named = new RequestNames(request.Body, request.Context.ApiVersion, names.Of);
+        string? assignor = (request.Body as JoinGroupRequest)?.Protocols.FirstOrDefault()?.Name;
+        lock (_lock)
+        {
+            TransactionalIds = Union(TransactionalIds, named.TransactionalIds);
+            UsesGroup |= request.Body is FindCoordinatorRequest { KeyType: 0 };
+            Facts = Facts with { Names = Union(Facts.Names, named.Topics) };
+            if (request.Body is FetchRequest or ShareFetchRequest or JoinGroupRequest)
+            {
+                Facts = Facts with
+                {
+                    Reads = Union(Facts.Reads, named.Topics),
+                    Library = Facts.Library
+                        ?? ClientLibrary.Recognize(request.Context.Connection.SoftwareName, request.Context.ClientId, assignor),
+                };
+            }
+
+            if (commits.Find(commit => commit.Partition.Topic == inputTopic) is { } ofInput)
+            {
+                bool isTransactional = Facts.CommitsInTransactions || request.Body is TxnOffsetCommitRequest;
+                Facts = Facts with { Group = ofInput.Group, CommitsInTransactions = isTransactional };
+            }
+
+            if (request.Body is ProduceRequest produce)
+            {
+                OnProduce(produce, batches, named.Topics);
+            }
+
+            if (TypeJoinedBy(request.Body) is { } type && named.Groups is [var group, ..] && _joins.Count < MaxNames)
+            {
+                Facts = Facts with { GroupType = Facts.GroupType ?? type };
+                _joins.TryAdd(group, new Join(group, Detach(request.Body)));
+            }
+        }
+    }
+
+    public void OnSuccess(IWireMessage request, IWireMessage response)
+    {
+        string? reassigned = (request, response) switch
+        {
+            (SyncGroupRequest sync, _) => sync.GroupId,
+            (ConsumerGroupHeartbeatRequest beat, ConsumerGroupHeartbeatResponse to) when to.MemberEpoch > beat.MemberEpoch => beat.GroupId,
+            (ShareGroupHeartbeatRequest beat, ShareGroupHeartbeatResponse to) when to.MemberEpoch > beat.MemberEpoch => beat.GroupId,
+            (StreamsGroupHeartbeatRequest beat, StreamsGroupHeartbeatResponse to) when to.MemberEpoch > beat.MemberEpoch => beat.GroupId,
+            _ => null,
+        };
+        lock (_lock)
+        {
+            if (reassigned is not null && _joins.ContainsKey(reassigned))
+            {
+                _assignments[reassigned] = AssignmentsIn(reassigned) + 1;
+            }
+        }
+    }
+
+    private void OnProduce(ProduceRequest produce, List<WrittenBatch> batches, List<string> topics)
+    {
+        Facts = Facts with { Writes = Union(Facts.Writes, topics) };
+        if (batches is [var first, ..])
+        {
+            bool isTransactional = !string.IsNullOrEmpty(produce.TransactionalId);
+            Facts = Facts with { Acks = produce.Acks, IsIdempotent = first.IsIdempotent, UsesTransactions = isTransactional };
+        }
+    }
+
+    private static string? TypeJoinedBy(IRequest request) => request switch
+    {
+        JoinGroupRequest => GroupView.Classic,
+        ConsumerGroupHeartbeatRequest { MemberEpoch: 0 } => GroupView.Consumer,
+        ShareGroupHeartbeatRequest { MemberEpoch: 0 } => GroupView.Share,
+        StreamsGroupHeartbeatRequest { MemberEpoch: 0 } => GroupView.Streams,
+        _ => null,
+    };
+
+    // The metadata is a slice of the connection's buffer.
+    private static IRequest Detach(IRequest request)
+    {
+        (request as JoinGroupRequest)?.Protocols.ForEach(protocol => protocol.Metadata = protocol.Metadata.ToArray());
+        return request;
+    }
+
+    private static List<string> Union(IReadOnlyList<string> known, List<string> added)
+    {
+        List<string> all = [.. known.Union(added).Where(name => name.Length > 0)];
+        if (all.Count > MaxNames)
+        {
+            throw new CheckException($"The application uses more than {MaxNames} topics or transactional ids, which is the check's limit.");
+        }
+
+        return all;
+    }
+}

@@ -1,0 +1,118 @@
+using System.Collections.Concurrent;
+using System.Runtime.ExceptionServices;
+using Compat.Brokers.Requests;
+using Compat.Brokers.Transport;
+using Compat.Checking.Histories;
+using Compat.Checking.Inputs;
+using Compat.Wire.Messages;
+
+namespace Compat.Checking.Traffic;
+
+/// <summary>The hook of a run's brokers. It records each request, and passes it on unless a scenario waits for it.</summary>
+internal sealed class ClientTraffic
+{
+    // Some clients neither stop nor send heartbeats during a fetch, which may wait 5 s.
+    private const int MaxFetchWaitMs = 250;
+
+    private readonly TopicNames _names;
+    private readonly RecordCodec _codec;
+    private readonly Timeline _timeline;
+    private readonly ConcurrentDictionary<ConnectionInfo, bool> _connections = new();
+    private Trap? _trap;
+    private ExceptionDispatchInfo? _failure;
+    private long _requests;
+
+    public ClientTraffic(string inputTopic, TopicNames names, RecordCodec codec, Timeline timeline)
+    {
+        _names = names;
+        _codec = codec;
+        _timeline = timeline;
+        Profile = new ClientProfile(inputTopic, names);
+        Commits = new CommitLedger(inputTopic, timeline);
+        Fetches = new FetchLedger(inputTopic, names, Commits, timeline);
+    }
+
+    public ClientProfile Profile { get; }
+
+    public CommitLedger Commits { get; }
+
+    public FetchLedger Fetches { get; }
+
+    public long Requests => Interlocked.Read(ref _requests);
+
+    /// <summary>Why a broker has first closed a connection, such as an unsupported request version.</summary>
+    public string? CloseReason { get; private set; }
+
+    public bool HasConnections => !_connections.IsEmpty;
+
+    /// <summary>It leaves the network thread, because a schema lookup blocks.</summary>
+    public void Accept(HookedRequest request) => _ = Task.Run(() => HandleAsync(request));
+
+    /// <summary>Holds the next request that matches, and returns it; null after <see cref="Disarm"/>.</summary>
+    public Task<ClientRequest?> Arm(Func<ClientRequest, bool> matches)
+    {
+        var trap = new Trap(matches, new(TaskCreationOptions.RunContinuationsAsynchronously));
+        Volatile.Write(ref _trap, trap);
+        return trap.Caught.Task;
+    }
+
+    public void Disarm() => Interlocked.Exchange(ref _trap, null)?.Caught.TrySetResult(null);
+
+    /// <summary>A request that could not be recorded makes the history unreliable.</summary>
+    public void ThrowIfFailed() => _failure?.Throw();
+
+    private async Task HandleAsync(HookedRequest hooked)
+    {
+        try
+        {
+            ClientRequest request = Record(hooked);
+            if (Volatile.Read(ref _trap) is not { } trap || !trap.Matches(request) || !trap.Caught.TrySetResult(request))
+            {
+                await request.PassAsync();
+            }
+        }
+        catch (Exception e)
+        {
+            _failure ??= ExceptionDispatchInfo.Capture(e);
+            hooked.Disconnect();
+        }
+    }
+
+    private ClientRequest Record(HookedRequest hooked)
+    {
+        Interlocked.Increment(ref _requests);
+        ConnectionInfo connection = hooked.Context.Connection;
+        if (_connections.TryAdd(connection, true))
+        {
+            hooked.Context.ConnectionClosed.Register(() => OnClosed(hooked));
+        }
+
+        if (hooked.Body is FetchRequest fetch)
+        {
+            fetch.MaxWaitMs = Math.Min(fetch.MaxWaitMs, MaxFetchWaitMs);
+        }
+
+        var request = new ClientRequest(hooked, this, _timeline)
+        {
+            Batches = WrittenBatch.In(hooked.Body, _names, _codec),
+            Offsets = [.. Commit.In(hooked.Body, _names)],
+        };
+        if (hooked.Body is ShareFetchRequest share && request.Offsets.Count > 0)
+        {
+            // The acknowledgements take effect at once, but only the response confirms them.
+            share.MaxWaitMs = 0;
+        }
+
+        Profile.OnRequest(hooked, request.Offsets, request.Batches);
+        Fetches.OnRequest(hooked.Body);
+        return request;
+    }
+
+    private void OnClosed(HookedRequest first)
+    {
+        _connections.TryRemove(first.Context.Connection, out _);
+        CloseReason ??= first.CloseReason;
+    }
+
+    private sealed record Trap(Func<ClientRequest, bool> Matches, TaskCompletionSource<ClientRequest?> Caught);
+}

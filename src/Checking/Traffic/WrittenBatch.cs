@@ -1,0 +1,44 @@
+using Compat.Checking.Inputs;
+using Compat.Schemas.Remote;
+using Compat.Wire;
+using Compat.Wire.Messages;
+using Compat.Wire.Records;
+
+namespace Compat.Checking.Traffic;
+
+/// <summary>A batch of a Produce request that contains ids of inputs.</summary>
+internal sealed record WrittenBatch(TopicPartition Partition, List<int> Inputs, bool IsIdempotent)
+{
+    public static List<WrittenBatch> In(IRequest request, TopicNames names, RecordCodec codec)
+    {
+        IEnumerable<WrittenBatch?> batches =
+            from topic in (request as ProduceRequest)?.TopicData ?? []
+            from part in topic.PartitionData
+            select Read(new TopicPartition(names.Of(topic.Name, topic.TopicId), part.Index), part.Records.Memory, codec);
+        return [.. batches.OfType<WrittenBatch>()];
+    }
+
+    private static WrittenBatch? Read(TopicPartition partition, ReadOnlyMemory<byte> records, RecordCodec codec)
+    {
+        HashSet<int> inputs = [];
+        bool isIdempotent = false;
+        try
+        {
+            foreach (RecordBatch batch in new RecordBatches(records))
+            {
+                isIdempotent = batch.HasProducerId;
+                foreach (Record record in batch.Records())
+                {
+                    inputs.UnionWith(codec.FindInputs(record, partition.Topic));
+                }
+            }
+        }
+        catch (Exception e) when (e is WireFormatException or InvalidDataException or RegistryClientException)
+        {
+            // Such a batch triggers no fault. Outputs are counted in the topics, not here.
+            return null;
+        }
+
+        return inputs.Count == 0 ? null : new WrittenBatch(partition, [.. inputs], isIdempotent);
+    }
+}

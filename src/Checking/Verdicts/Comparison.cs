@@ -1,0 +1,70 @@
+using Compat.Checking.Histories;
+
+namespace Compat.Checking.Verdicts;
+
+/// <summary>An input whose first output comes after that of a later input with the same key.</summary>
+internal sealed record Overtaking(Input Late, Input Early, string Place);
+
+/// <summary>The differences between a run's outputs and those without faults.</summary>
+internal sealed class Comparison(History history, Baseline baseline)
+{
+    private readonly OutputCounts _counts = new(history);
+    private readonly ILookup<int, Sighting> _sightings = history.Sightings.ToLookup(seen => seen.Input);
+
+    private IEnumerable<Input> Valid => history.Inputs.Where(input => input.Poison is null);
+
+    /// <summary>The inputs that lack an output, and that the application has not set aside.</summary>
+    public List<Input> Missing() => [.. Valid.Where(input => PlaceWithTooFew(input) is not null && !IsSetAside(input))];
+
+    public List<Input> SetAside() => [.. Valid.Where(input => PlaceWithTooFew(input) is not null && IsSetAside(input))];
+
+    public List<Input> Duplicated() => [.. Valid.Where(input => PlaceWithTooMany(input) is not null)];
+
+    public int CountOf(Input input, string place) => _counts.Of(input, place);
+
+    public string? PlaceWithTooFew(Input input) =>
+        baseline.Places.FirstOrDefault(place => CountOf(input, place) < baseline.Fewest(input, place));
+
+    /// <summary>A sample without an output in the baseline may have had a late one, so its outputs prove nothing.</summary>
+    public string? PlaceWithTooMany(Input input) =>
+        baseline.Places.FirstOrDefault(place => baseline.Most(input, place) is > 0 and var most && CountOf(input, place) > most);
+
+    public string? DeadLetterTopicOf(Input input) =>
+        _sightings[input.Number].FirstOrDefault(seen => baseline.IsDeadLetterTopic(seen.Place, history.Client))?.Place;
+
+    /// <summary>The retry or repartition topic from which the application may still read the input.</summary>
+    public string? PendingTopicOf(Input input) => _sightings[input.Number].FirstOrDefault(seen => seen.IsPending)?.Place;
+
+    public List<Overtaking> Overtakings(string place)
+    {
+        List<Overtaking> found = [];
+        Dictionary<string, Input> newest = [];
+        var firstOutputs = Valid.Where(input => input.Key is not null)
+            .Select(input => new { Input = input, Output = FirstOutputOf(input, place) })
+            .Where(pair => pair.Output is not null)
+            .OrderBy(pair => pair.Output!.Offset);
+        foreach (var pair in firstOutputs)
+        {
+            string sequence = $"{pair.Input.Partition} {pair.Output!.Partition} {pair.Input.Key}";
+            if (newest.TryGetValue(sequence, out Input? early) && early.Offset > pair.Input.Offset)
+            {
+                found.Add(new Overtaking(pair.Input, early, place));
+            }
+            else
+            {
+                newest[sequence] = pair.Input;
+            }
+        }
+
+        return found;
+    }
+
+    // Outputs in several partitions have no order, so none of them is the first.
+    private Sighting? FirstOutputOf(Input input, string place)
+    {
+        List<Sighting> outputs = [.. _counts.SightingsOf(input, place)];
+        return outputs.TrueForAll(output => output.Partition == outputs[0].Partition) ? outputs.MinBy(output => output.Offset) : null;
+    }
+
+    private bool IsSetAside(Input input) => input.State == InputState.Rejected || DeadLetterTopicOf(input) is not null;
+}

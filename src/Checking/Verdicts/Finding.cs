@@ -1,0 +1,39 @@
+using Compat.Checking.Histories;
+
+namespace Compat.Checking.Verdicts;
+
+internal enum Verdict
+{
+    Lost,
+    Stuck,
+    Duplicated,
+    Reordered,
+    DeadLettered,
+    NotJudged,
+}
+
+/// <summary>In ascending order of weight.</summary>
+internal enum Level
+{
+    Note,
+    Warning,
+    Unknown,
+    Failure,
+}
+
+/// <summary>A verdict on some inputs. The evidence is about the first of them.</summary>
+internal sealed record Finding(Verdict Verdict, Level Level, IReadOnlyList<Input> Inputs, string Evidence, Cause? Cause = null)
+{
+    public static Finding NotJudged(string reason) => new(Verdict.NotJudged, Level.Unknown, [], reason);
+}
+
+/// <summary>How a scenario's findings are read, unless the evidence points to another cause.</summary>
+internal sealed record Reading
+{
+    public Cause Loss { get; init; } = Cause.EarlyCommit;
+
+    public Cause Duplicate { get; init; } = Cause.Redelivery;
+
+    /// <summary>The verdict that an at-least-once application can avoid in this scenario.</summary>
+    public Verdict? WarnsOf { get; init; }
+}

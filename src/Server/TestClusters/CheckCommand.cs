@@ -1,0 +1,159 @@
+using System.Globalization;
+using Compat.Checking;
+using Compat.Checking.Setup;
+using Compat.Text.Times;
+using Compat.Tools.Framework;
+
+namespace Compat.Server.TestClusters;
+
+/// <summary>compat check: reads its options, shows its progress and writes its reports.</summary>
+internal sealed class CheckCommand(ToolRun run)
+{
+    // A line that wraps cannot be overwritten.
+    private const int MaxStatusLength = 79;
+
+    private readonly Dictionary<string, Func<CheckResult, string>> _formats = new()
+    {
+        ["json"] = result => result.ToJson(),
+        ["junit"] = result => result.ToJUnit(),
+        ["html"] = result => result.ToHtml(),
+    };
+
+    private string _status = "";
+
+    private ParsedArguments Arguments => run.Arguments;
+
+    public async Task<int> RunAsync()
+    {
+        CheckOptions options = ParseOptions();
+        List<string> wanted = [.. _formats.Keys.Where(Arguments.Has)];
+        List<string> files = [.. wanted.Append("input").Select(option => run.Files.FullPath(Arguments.Text(option)!))];
+        UsageException.ThrowIf(files.Distinct().Count() < files.Count, "--input, --json, --junit and --html must name different files");
+
+        // A wrong path fails now, and an interrupted check leaves no report of an earlier one.
+        wanted.ForEach(format => run.Files.WriteText(Arguments.Text(format)!, ""));
+        CheckResult result;
+        try
+        {
+            result = await new Check(options, Print, ShowStatus, run.Interrupted).RunAsync();
+        }
+        finally
+        {
+            ShowStatus("");
+        }
+
+        wanted.ForEach(format => Write(Arguments.Text(format)!, _formats[format](result)));
+        if (result.HasArtifacts && !Arguments.Has("html"))
+        {
+            Write(Path.Combine(options.Artifacts, "report.html"), result.ToHtml());
+        }
+
+        return result.ExitCode;
+    }
+
+    /// <summary>A word for a POSIX shell, or for PowerShell on Windows.</summary>
+    private static string Quote(string word)
+    {
+        if (word.Length > 0 && word.All(each => char.IsAsciiLetterOrDigit(each) || "-_./=:".Contains(each, StringComparison.Ordinal)))
+        {
+            return word;
+        }
+
+        return $"'{word.Replace("'", OperatingSystem.IsWindows() ? "''" : @"'\''", StringComparison.Ordinal)}'";
+    }
+
+    private CheckOptions ParseOptions()
+    {
+        UsageException.ThrowIf(
+            Arguments.Words is [] or ["", ..] || !Arguments.Has("input"),
+            "check needs sample records and a command, as in: compat check --input orders.jsonl -- dotnet run");
+        foreach (string option in Arguments.Sequence)
+        {
+            UsageException.ThrowIf(Arguments.All(option).Contains(""), $"--{option} needs a value");
+        }
+
+        var variables = new CommandVariables(Arguments.All("env"));
+        string artifacts = Arguments.Text("artifacts") ?? Path.Combine(Path.GetTempPath(), $"check-report-{Path.GetRandomFileName()}");
+        return new CheckOptions
+        {
+            Command = Arguments.Words,
+            Input = Arguments.Text("input")!,
+            Variables = (kafka, folder) => variables.For(kafka, new Dictionary<string, string> { ["dir"] = folder }),
+            Artifacts = run.Files.FullPath(artifacts),
+            Repeat = RepeatCommand,
+            Cluster = ProgramCluster.Options with { Port = ParsePort(), From = Arguments.All("from") },
+            Outputs = Arguments.All("output"),
+            DeadLetters = Arguments.All("dead-letters"),
+            Results = Arguments.Text("results"),
+            Outage = Arguments.Text("outage"),
+            Reset = Arguments.Text("reset"),
+            Scenarios = Arguments.All("scenario"),
+            Settle = ParseTime("settle"),
+            StartTimeout = ParseTime("start-timeout"),
+            IsExactlyOnce = Arguments.Has("exactly-once"),
+            IsOrdered = Arguments.Has("ordered"),
+            IsStrict = Arguments.Has("strict"),
+        };
+    }
+
+    private int? ParsePort()
+    {
+        if (Arguments.Text("port") is not { } text)
+        {
+            return null;
+        }
+
+        bool isPort = ushort.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out ushort port);
+        UsageException.ThrowIf(!isPort, $"--port is a number from 0 to {ushort.MaxValue} and not {text}");
+        return port;
+    }
+
+    private TimeSpan? ParseTime(string option)
+    {
+        if (Arguments.Text(option) is not { } text)
+        {
+            return null;
+        }
+
+        string withUnit = char.IsAsciiDigit(text[^1]) ? $"{text}s" : text;
+        long ms = new TimeText(nowMs: 0).Parse($"+{withUnit}") ?? 0;
+        UsageException.ThrowIf(
+            ms is <= 0 or > TimeSpan.MillisecondsPerDay, $"--{option} is a time from 1s to 24h, such as 45s, and not {text}");
+        return TimeSpan.FromMilliseconds(ms);
+    }
+
+    private string RepeatCommand(string scenario)
+    {
+        List<string> words = ["compat", "check", "--scenario", scenario];
+        foreach (string option in Arguments.Sequence.Except([.. _formats.Keys, "scenario", "artifacts"]))
+        {
+            words.AddRange(Arguments.All(option).SelectMany(value => (string[])[$"--{option}", value]).DefaultIfEmpty($"--{option}"));
+        }
+
+        return string.Join(' ', words.Append("--").Concat(Arguments.Words).Select(Quote));
+    }
+
+    private void Write(string path, string report)
+    {
+        run.Files.WriteText(path, report);
+        Print($"Report: {path}");
+    }
+
+    private void Print(string line)
+    {
+        ShowStatus("");
+        run.Out.WriteLine(OutputWriter.Escape(line));
+        run.Out.Flush();
+    }
+
+    private void ShowStatus(string text)
+    {
+        string status = OutputWriter.Escape(text[..Math.Min(text.Length, MaxStatusLength)]);
+        if (run.Error.IsTerminal && status != _status)
+        {
+            run.Error.WriteRaw(System.Text.Encoding.UTF8.GetBytes($"\r{new string(' ', _status.Length)}\r{status}"));
+            run.Error.Flush();
+            _status = status;
+        }
+    }
+}

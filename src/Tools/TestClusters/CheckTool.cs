@@ -1,0 +1,55 @@
+using Compat.Tools.Framework;
+
+namespace Compat.Tools.TestClusters;
+
+/// <summary>The options of compat check. The program runs it, because it needs brokers.</summary>
+internal static class CheckTool
+{
+    // 1 means that the application has failed the check.
+    private const int NotJudgedExitCode = 2;
+
+    public static Command Declare() => new(
+        Dialect.Jopt,
+        "Tests whether an application loses or duplicates records in crashes, rebalances and other faults.\n"
+            + "The command gets the variables of compat run. Exit codes: 0 nothing failed, 1 a failure, 2 could not judge.\n"
+            + "Example: compat check --input orders.jsonl --output invoices -- dotnet run",
+        run => run.Context.Check?.Invoke(run) ?? throw new ToolException("check needs the program compat"))
+    {
+        Words = "-- COMMAND [ARGUMENT...]",
+        StopsAtFirstWord = true,
+        HelpExitCode = 0,
+        UsageExitCode = NotJudgedExitCode,
+        Version = null,
+        RunsWithoutArguments = true,
+        FinishesAfterInterrupt = true,
+        OnFailure = Fail,
+        Options =
+        [
+            Option.Value("input", "FILE", "sample records with {id}, {uuid} or {number}; the file's name is the input topic"),
+            Option.Value("output", "TOPIC", "a topic of outputs; default: those of the run without faults").Repeated(),
+            Option.Value("results", "COMMAND", "prints one line for each output, such as a database query"),
+            Option.Value("dead-letters", "TOPIC", "an input in this topic is reported, but not lost").Repeated(),
+            Option.Flag("exactly-once", "every duplicate fails"),
+            Option.Flag("ordered", "every change in the order of a key's records fails"),
+            Option.Flag("strict", "warnings fail too"),
+            Option.Value("outage", "COMMAND", "keeps the application's database unavailable while it runs"),
+            Option.Value("reset", "COMMAND", "runs before each scenario"),
+            Option.Value("env", "NAME=VALUE", "a variable, as for compat run; {dir} is a new folder for each scenario").Repeated(),
+            Option.Value("port", "PORT", "the first broker's port; default: a free one"),
+            Option.Value("from", "PATH", "load seed data or a saved state before each scenario").Repeated(),
+            Option.Value("settle", "TIME", "how late an output may come; default: 30s, or more for a slow application"),
+            Option.Value("start-timeout", "TIME", "how long the application may take until it reads; default: 1m"),
+            Option.Value("scenario", "NAME", "run only this scenario, and explain its notes too").Repeated(),
+            Option.Value("json", "FILE", "write the report as JSON"),
+            Option.Value("junit", "FILE", "write the report as JUnit XML"),
+            Option.Value("html", "FILE", "write the report as one HTML page"),
+            Option.Value("artifacts", "PATH", "the folder for the logs and states of failures; default: a temporary one"),
+        ],
+    };
+
+    private static int Fail(ToolRun run, ToolException error)
+    {
+        run.Error.WriteLine($"compat: {OutputWriter.Escape(error.Message)}");
+        return NotJudgedExitCode;
+    }
+}

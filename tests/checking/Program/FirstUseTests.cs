@@ -1,0 +1,58 @@
+using static Compat.Checking.Tests.Program.CheckCall;
+
+namespace Compat.Checking.Tests.Program;
+
+public sealed class FirstUseTests
+{
+    [Theory]
+    [InlineData("--settle is a time", "--settle", "soon", "--", "true")]
+    [InlineData("There is no scenario crash", "--scenario", "crash", "--", "true")]
+    [InlineData("no-such-program", "--", "./no-such-program")]
+    [InlineData("did not connect within", "--start-timeout", "1s", "--", "sleep", "600")]
+    public async Task Wrong_call_exits_with_2_and_an_explanation(string explanation, params string[] arguments)
+    {
+        using var check = new CheckCall();
+        await check.RunAsync(2, arguments);
+        Assert.Contains(explanation, check.Output);
+    }
+
+    [Fact]
+    public async Task Application_that_exits_at_once_is_explained_with_its_escaped_log()
+    {
+        using var check = new CheckCall();
+        await check.RunAsync(2, ["--", "sh", "-c", @"printf '\033[2Jno licence\n'; exit 7"]);
+        Assert.Contains("exited with 7 before it read orders", check.Output);
+        Assert.Contains(@"| \x1B[2Jno licence", check.Output);
+    }
+
+    [Fact]
+    [Trait("Needs", "Time")]
+    public async Task Application_that_reads_another_topic_is_explained()
+    {
+        using var check = new CheckCall { Samples = """{"topic": "payments", "value": "{id}"}""" };
+        await check.RunAsync(2, Worker());
+        Assert.Matches("did not read payments within .* It asked for orders", check.Output);
+    }
+
+    [Fact]
+    public async Task Interrupt_ends_the_application_and_its_children()
+    {
+        using var check = new CheckCall();
+        string file = check.PathOf("child");
+        ChildProcess process =
+            check.Start(["--", "sh", "-c", "trap '' TERM INT; sleep 600 & echo $! >\"$0.new\"; mv \"$0.new\" \"$0\"; wait", file]);
+        await Wait.UntilAsync(() => File.Exists(file), "the application's start");
+        string child = File.ReadAllText(file).Trim();
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "The test reads /proc.");
+        Assert.True(IsRunning());
+
+        process.Interrupt();
+
+        Assert.True(await process.ExitsWithinAsync(Wait.Limit));
+        Assert.Equal(130, process.ExitCode);
+        await Wait.UntilAsync(() => !IsRunning(), "the child's end");
+
+        // A zombie has no working directory.
+        bool IsRunning() => Directory.Exists($"/proc/{child}/cwd");
+    }
+}

@@ -1,0 +1,47 @@
+using System.Text.Json.Nodes;
+using System.Xml.Linq;
+using Compat.Checking.Histories;
+using Compat.Checking.Reports;
+using Compat.Checking.Verdicts;
+
+namespace Compat.Checking.Tests.Reports;
+
+public sealed class ReportTests
+{
+    private const string Text = "</pre><script>\"&]]>\0\e[31m";
+
+    [Theory]
+    [InlineData("Passed Warning Skipped", 0)]
+    [InlineData("Failed NotJudged", 1)]
+    [InlineData("Passed NotJudged", 2)]
+    [InlineData("Skipped", 2)]
+    public void Exit_code_is_0_only_if_a_fault_ran_and_all_were_judged(string outcomes, int exitCode)
+    {
+        IEnumerable<ScenarioReport> scenarios = outcomes.Split(' ').Select(name => new ScenarioReport(name, "", Enum.Parse<Outcome>(name)));
+        Assert.Equal(exitCode, new Report("app", [], [new(Report.BaselineName, "", Outcome.Passed), .. scenarios]).ExitCode);
+    }
+
+    [Fact]
+    public void Warning_fails_only_with_strict()
+    {
+        List<Finding> findings = Planted.Outputs(0, 0, 1, 2, 3).Judged("restart");
+        Assert.Equal(Outcome.Warning, ScenarioReport.OutcomeOf(findings, isStrict: false));
+        Assert.Equal(Outcome.Failed, ScenarioReport.OutcomeOf(findings, isStrict: true));
+    }
+
+    [Fact]
+    public void Records_and_logs_stay_text_in_every_format()
+    {
+        History history = Planted.Outputs(1, 2, 3).Change(0, input => input with { Value = Text });
+        FindingReport finding = FindingReport.Of(history.Judged()[0], history with { Steps = [new(default, StepKind.Fault, Text)] }, null);
+        var failed = new ScenarioReport("restart", "", Outcome.Failed) { Findings = [finding], Log = [Text, "\ud800"], Repeat = Text };
+        var report = new Report(Text, [Text], [failed, new("poison", "", Outcome.NotJudged)]);
+
+        Assert.DoesNotContain("<script", HtmlReport.Of(report));
+        Assert.Contains("value &lt;/pre&gt;&lt;script&gt;", HtmlReport.Of(report));
+        var junit = XDocument.Parse(JUnitReport.Of(report));
+        Assert.Contains(@"value </pre><script>""&]]>\u0000\u001B[31m", Assert.Single(junit.Descendants("failure")).Value);
+        Assert.Single(junit.Descendants("error"));
+        Assert.Equal(Text, (string?)JsonNode.Parse(report.ToJson())!["scenarios"]![0]!["findings"]![0]!["records"]![0]!["value"]);
+    }
+}

@@ -1,0 +1,46 @@
+using Compat.Checking.Histories;
+using Compat.Checking.Verdicts;
+using static Compat.Checking.Tests.Planted;
+
+namespace Compat.Checking.Tests.Verdicts;
+
+public sealed class BaselineTests
+{
+    [Fact]
+    public void Learned_outputs_exclude_dead_letters_changelogs_and_topics_that_the_application_reads()
+    {
+        History history = Complete.AlsoIn("orders.DLT", 0).AlsoIn("store-changelog", 0).AlsoIn("by-key", 0).AlsoIn("deadlines", 0);
+        Assert.Equal(
+            ["deadlines", "invoices"], new Baseline(history with { Client = Planted.Client with { Reads = ["by-key"] } }, Options).Places);
+    }
+
+    [Theory]
+    [InlineData(1, 30)]
+    [InlineData(55, 110)]
+    public void Settling_time_is_twice_the_slowest_output_and_at_least_30_seconds(int delay, int settle)
+    {
+        History history = Complete with { Sightings = [new(0, "invoices", 0, 0, TimeSpan.FromSeconds(delay))] };
+        Assert.Equal(settle, new Baseline(history, Options).Settle.TotalSeconds);
+    }
+
+    [Fact]
+    public void Commit_interval_is_the_longest_gap_between_commits()
+    {
+        History history = Complete with { Steps = [Commit(25, 0), Commit(55, 1), Commit(56, 2)] };
+        Assert.Equal(30, new Baseline(history, Options).CommitInterval.TotalSeconds);
+
+        static Step Commit(int second, int offset) => new(TimeSpan.FromSeconds(second), StepKind.Commit, "", new(0, offset, offset + 1));
+    }
+
+    [Fact]
+    public void Sample_whose_copies_only_sometimes_have_an_output_prevents_a_verdict() =>
+        Assert.Contains("sample record 2 had 0 to 1 outputs", new Baseline(Outputs(0, 1, 2), Options).FindProblem());
+
+    [Fact]
+    public void Wrong_output_topic_is_explained_with_the_right_one() =>
+        Assert.Contains("ids appeared in invoices", new Baseline(Complete, Options with { Outputs = ["bills"] }).FindProblem());
+
+    [Fact]
+    public void Outputs_without_ids_are_explained_with_the_topics_in_use() =>
+        Assert.Contains("read orders and wrote invoices", new Baseline(Outputs(), Options).FindProblem());
+}

@@ -1,0 +1,133 @@
+using Compat.Checking.Histories;
+using Compat.Checking.Verdicts;
+using static Compat.Checking.Tests.Planted;
+
+namespace Compat.Checking.Tests.Verdicts;
+
+public sealed class JudgeTests
+{
+    [Fact]
+    public void Same_outputs_as_without_faults_give_no_finding_even_with_lag() => Assert.Empty(Complete.Uncommitted(3).Judged());
+
+    [Fact]
+    public void Committed_input_without_output_is_lost() => Expect("Lost Failure 2", Outputs(0, 1, 3).Judged(), Cause.EarlyCommit);
+
+    [Fact]
+    public void Uncommitted_input_without_output_is_stuck() =>
+        Expect("Stuck Failure 3", Outputs(0, 1, 2).Uncommitted(3).Judged(), Cause.NoRecovery);
+
+    [Fact]
+    public void Committed_input_in_a_crash_loop_is_stuck_and_not_lost() =>
+        Expect("Stuck Failure 3", (Outputs(0, 1, 2) with { FatalExits = 4 }).Judged(), Cause.NoRecovery);
+
+    [Fact]
+    public void Input_behind_a_poison_record_is_stuck_and_names_it()
+    {
+        List<Finding> findings =
+            Outputs(0, 1).Change(2, input => input with { Poison = "a null value" }).Uncommitted(2).Uncommitted(3).Judged();
+        Expect("Stuck Failure 3", findings, Cause.Poison);
+        Assert.Contains("a null value at orders-0 offset 2", findings[0].Evidence);
+    }
+
+    [Fact]
+    public void Fault_that_never_hit_is_not_judged() => Expect("NotJudged Unknown", (Complete with { HasFaultHit = false }).Judged());
+
+    [Fact]
+    public void Unreadable_results_are_not_a_loss() => Expect("NotJudged Unknown", (Outputs() with { Problem = "exited with 1" }).Judged());
+
+    [Fact]
+    public void Missing_output_after_a_forced_stop_is_not_judged() =>
+        Expect("NotJudged Unknown 3", (Outputs(0, 1, 2) with { IsStopForced = true }).Judged());
+
+    [Fact]
+    public void Missing_output_of_an_application_without_commits_is_not_judged() =>
+        Expect("NotJudged Unknown 3", (Outputs(0, 1, 2).Uncommitted(3) with { Client = Planted.Client with { Group = null } }).Judged());
+
+    [Fact]
+    public void Input_in_a_retry_topic_is_lost_only_after_its_commit_there()
+    {
+        History retried = Outputs(0, 1, 2).AlsoIn("retry", 3) with { Client = Planted.Client with { Reads = ["orders", "retry"] } };
+        History waiting =
+            retried with { Sightings = [.. retried.Sightings.Select(seen => seen with { IsPending = seen.Place == "retry" })] };
+        Expect("NotJudged Unknown 3", waiting.Judged());
+        Expect("Lost Failure 3", retried.Judged(), Cause.EarlyCommit);
+    }
+
+    [Theory]
+    [InlineData("orders-dlt")]
+    [InlineData("parking")]
+    public void Input_in_a_topic_that_only_faults_fill_is_dead_lettered(string topic) =>
+        Expect("DeadLettered Note 3", Outputs(0, 1, 2).AlsoIn(topic, 3).Judged());
+
+    [Fact]
+    public void Input_that_a_share_consumer_rejects_is_dead_lettered() =>
+        Expect("DeadLettered Note 3", Outputs(0, 1, 2).Change(3, input => input with { State = InputState.Rejected }).Judged());
+
+    [Fact]
+    public void Audit_topic_does_not_excuse_a_loss() => Expect(
+        "Lost Failure 3",
+        Outputs(0, 1, 2).AlsoIn("audit", 3).Judged(baseline: Complete.AlsoIn("audit", 3), options: Options with { Outputs = ["invoices"] }),
+        Cause.EarlyCommit);
+
+    [Fact]
+    public void Filter_and_fan_out_are_compared_with_the_baseline()
+    {
+        History baseline = Outputs(0, 0, 2, 2);
+        Assert.Empty(baseline.Judged(baseline: baseline));
+        Assert.Empty(Outputs(0, 0, 1, 2, 2).Judged(baseline: baseline));
+        Expect("Lost Failure 2", Outputs(0, 0, 2).Judged(baseline: baseline), Cause.EarlyCommit);
+    }
+
+    [Fact]
+    public void Loss_after_a_jump_to_the_end_names_the_reset_policy() => Expect(
+        "Lost Failure 0",
+        (Outputs(1, 2, 3) with { Steps = [new(default, StepKind.Reset, "", new OffsetRange(0, 0, 1))] }).Judged(),
+        Cause.ResetToLatest);
+
+    [Fact]
+    public void Duplicate_has_the_level_of_its_scenario_and_fails_with_exactly_once()
+    {
+        History history = Outputs(0, 1, 2, 1, 3);
+        Expect("Duplicated Note 1", history.Judged("kill-before-commit"), Cause.Redelivery);
+        Expect("Duplicated Warning 1", history.Judged("restart"), Cause.NoCommitAtStop);
+        Expect("Duplicated Warning 1", history.Judged("restart", Complete.Uncommitted(3)), Cause.CommitTooLow);
+        Expect("Duplicated Warning 1", history.Judged("response-lost"), Cause.NoIdempotence);
+        Expect("Duplicated Failure 1", history.Judged(options: Options with { IsExactlyOnce = true }), Cause.Redelivery);
+    }
+
+    [Fact]
+    public void Duplicate_that_no_setting_cures_is_a_note()
+    {
+        History history = Outputs(0, 1, 1, 2, 3);
+        ClientFacts kafkaGo = Planted.Client with { Library = ClientLibrary.KafkaGo };
+        ClientFacts idempotent = Planted.Client with { IsIdempotent = true };
+        Expect("Duplicated Note 1", (history with { Client = kafkaGo }).Judged("response-lost"), Cause.NoIdempotence);
+        Expect("Duplicated Note 1", (history with { Client = idempotent }).Judged("response-lost"), Cause.Redelivery);
+    }
+
+    [Fact]
+    public void Overtaken_output_is_reordered_and_fails_with_ordered()
+    {
+        History history = Outputs(0, 2, 3, 1);
+        Expect("Reordered Warning 1", history.Judged("output-retried"), Cause.OvertakenRetry);
+        Expect("Reordered Note 1", history.Judged(), Cause.ConcurrentWork);
+        Expect("Reordered Failure 1", history.Judged(options: Options with { IsOrdered = true }), Cause.ConcurrentWork);
+    }
+
+    [Fact]
+    public void Order_does_not_count_across_keys_or_partitions_or_if_the_baseline_has_none()
+    {
+        History history = Outputs(0, 2, 3, 1);
+        Assert.Empty(history.Change(1, input => input with { Key = "b" }).Judged());
+        Assert.Empty((history with { Sightings = [.. history.Sightings.Select(seen => seen with { Partition = seen.Input })] }).Judged());
+        Assert.Empty(history.Judged(baseline: Outputs(1, 0, 2, 3)));
+    }
+
+    private static void Expect(string expected, List<Finding> findings, Cause? cause = null)
+    {
+        Finding finding = Assert.Single(findings);
+        Assert.Equal(
+            expected, $"{finding.Verdict} {finding.Level} {string.Join(',', finding.Inputs.Select(input => input.Number))}".Trim());
+        Assert.Equal(cause?.Text, finding.Cause?.Text);
+    }
+}

@@ -1,0 +1,148 @@
+using System.Text;
+using Compat.Load.Librdkafka;
+using Confluent.Kafka;
+
+namespace Compat.CheckedWorker;
+
+/// <summary>
+/// Copies orders to invoices. Each argument is a consumer setting, a way of working, or a bug. Any error ends the process.
+/// </summary>
+internal sealed class Worker(string[] traits, CancellationToken stopping) : IDisposable
+{
+    private const int PollMs = 50;
+
+    private static readonly string Servers = Environment.GetEnvironmentVariable("KAFKA_BOOTSTRAP_SERVERS")!;
+    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
+
+    private readonly AvroCopier? _avro = traits.Contains("avro") ? new() : null;
+    private readonly IProducer<byte[]?, byte[]> _producer = new ProducerBuilder<byte[]?, byte[]>(new ProducerConfig
+    {
+        BootstrapServers = Servers,
+        EnableIdempotence = true,
+        TransactionalId = traits.Contains("transactions") ? "billing" : null,
+        LingerMs = 0,
+    }).Build();
+
+    public void Run()
+    {
+        var settings = traits.Select(trait => trait.Split('=')).Where(pair => pair.Length == 2)
+            .ToDictionary(pair => pair[0], pair => pair[1]);
+        settings["bootstrap.servers"] = Servers;
+        settings["group.id"] = "billing";
+        if (traits.Contains("share"))
+        {
+            ConsumeShared(settings);
+        }
+        else
+        {
+            Consume(new ConsumerConfig(settings) { EnableAutoCommit = false, AutoOffsetReset = AutoOffsetReset.Earliest });
+        }
+    }
+
+    public void Dispose()
+    {
+        _producer.Dispose();
+        _avro?.Dispose();
+    }
+
+    private void Consume(ConsumerConfig config)
+    {
+        if (traits.Contains("transactions"))
+        {
+            _producer.InitTransactions(Limit);
+        }
+
+        using IConsumer<byte[], byte[]> consumer = new ConsumerBuilder<byte[], byte[]>(config).Build();
+        consumer.Subscribe("orders");
+        while (!stopping.IsCancellationRequested)
+        {
+            try
+            {
+                if (consumer.Consume(PollMs) is { } order)
+                {
+                    Handle(consumer, order);
+                }
+            }
+            catch (ConsumeException e)
+            {
+                Console.Error.WriteLine(e.Message);
+            }
+        }
+
+        consumer.Close();
+    }
+
+    private void Handle(IConsumer<byte[], byte[]> consumer, ConsumeResult<byte[], byte[]> order)
+    {
+        TopicPartitionOffset[] next = [new(order.TopicPartition, order.Offset + (traits.Contains("commits-too-low") ? 0 : 1))];
+        if (traits.Contains("transactions"))
+        {
+            _producer.BeginTransaction();
+            Write(order.Message.Key, order.Message.Value);
+            if (traits.Contains("offsets-outside"))
+            {
+                _producer.CommitTransaction();
+                consumer.Commit(next);
+                return;
+            }
+
+            _producer.SendOffsetsToTransaction(next, consumer.ConsumerGroupMetadata, Limit);
+            _producer.CommitTransaction();
+        }
+        else if (traits.Contains("commits-first"))
+        {
+            consumer.Commit(next);
+            Write(order.Message.Key, order.Message.Value);
+        }
+        else
+        {
+            Write(order.Message.Key, order.Message.Value);
+            consumer.Commit(next);
+        }
+    }
+
+    private void ConsumeShared(Dictionary<string, string> settings)
+    {
+        settings["share.acknowledgement.mode"] = "explicit";
+        using var consumer = new NativeShareConsumer(settings, "orders");
+        while (!stopping.IsCancellationRequested)
+        {
+            consumer.Poll(PollMs, (in NativeSharedRecord order) =>
+            {
+                try
+                {
+                    Write(key: null, order.Value.ToArray());
+                    order.Acknowledge(ShareAnswer.Accept);
+                }
+                catch (KafkaException)
+                {
+                    order.Acknowledge(ShareAnswer.Release);
+                }
+            });
+        }
+    }
+
+    private void Write(byte[]? key, byte[]? value)
+    {
+        if (value is null && traits.Contains("rejects-null"))
+        {
+            throw new InvalidDataException("The order is null.");
+        }
+
+        try
+        {
+            if (Environment.GetEnvironmentVariable("TABLE") is { } table)
+            {
+                File.AppendAllLines(table, [Encoding.UTF8.GetString(value ?? [])]);
+                return;
+            }
+
+            byte[] invoice = _avro?.CopyAsync(value!).GetAwaiter().GetResult() ?? value ?? [];
+            _producer.ProduceAsync("invoices", new() { Key = key, Value = invoice }).GetAwaiter().GetResult();
+        }
+        catch (Exception e) when (traits.Contains("swallows-errors"))
+        {
+            Console.Error.WriteLine(e.Message);
+        }
+    }
+}
