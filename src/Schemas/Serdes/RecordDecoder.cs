@@ -21,7 +21,7 @@ public sealed class RecordDecoder(ISchemaLookup schemas, bool isKey)
     public bool OmitsOuterBranch { get; init; }
 
     /// <summary>The form of logical types.</summary>
-    internal ValueForm Form { get; init; }
+    public ValueForm Form { get; init; }
 
     /// <summary>What the last decoding has found, unless it <see cref="IsCut"/>.</summary>
     internal DecodeResult Result { get; private set; }

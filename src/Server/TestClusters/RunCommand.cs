@@ -44,7 +44,13 @@ internal static class RunCommand
     {
         var settings = new Dictionary<string, string>(arguments.Settings);
         settings.TryAdd("group.disconnected.member.timeout.ms", "1000");
-        return ProgramCluster.Options with { Brokers = arguments.Brokers, Port = arguments.Port, From = arguments.From, Settings = settings };
+        return ProgramCluster.Options with
+        {
+            Brokers = arguments.Brokers,
+            Port = arguments.Port,
+            From = arguments.From,
+            Settings = settings,
+        };
     }
 
     private static void Announce(HostedCluster cluster)

@@ -18,8 +18,8 @@ internal sealed class RecordDecoding
     {
         RemoteSchemas schemas = ClusterRegistry.OpenSchemas(kafka);
         _kafka = kafka;
-        _keys = new RecordDecoder(schemas, isKey: true);
-        _values = new RecordDecoder(schemas, isKey: false);
+        _keys = new RecordDecoder(schemas, isKey: true) { Form = ValueForm.Logical };
+        _values = new RecordDecoder(schemas, isKey: false) { Form = ValueForm.Logical };
     }
 
     /// <exception cref="RegistryClientException">The registry does not answer.</exception>

@@ -86,7 +86,8 @@ internal static class TestClusterTools
         }
 
         bool isNumber = int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int number);
-        UsageException.ThrowIf(!isNumber || number < least || number > most, $"--{option} is a number from {least} to {most} and not {text}");
+        bool isValid = isNumber && number >= least && number <= most;
+        UsageException.ThrowIf(!isValid, $"--{option} is a number from {least} to {most} and not {text}");
         return number;
     }
 }

@@ -55,7 +55,7 @@ internal sealed class ClusterRoutes(ClusterTable clusters, TestKafkaOptions defa
     {
         TestKafka kafka = cluster.Kafka;
         BrokerRow[] brokers =
-            [.. kafka.Brokers.Select(broker => new BrokerRow(broker.Id, broker.Address, broker.IsRunning, broker.IsPaused, broker.IsIsolated))];
+            [.. kafka.Brokers.Select(each => new BrokerRow(each.Id, each.Address, each.IsRunning, each.IsPaused, each.IsIsolated))];
         return new ClusterReply(
             cluster.Id, kafka.ClusterId, kafka.BootstrapServers, kafka.SchemaRegistryUrl, kafka.Brokers[0].ConsoleUrlIfOn, brokers);
     }

@@ -20,9 +20,8 @@ internal static class TopicRoutes
         routes.Command<TopicRequest>("compact", (cluster, request) => TopicOf(cluster, request.Topic).CompactAsync());
         routes.Query<SendRequest>("send", SendAsync);
         routes.Query<SchemaRequest>("register-schema", Register);
-        routes.Query<TopicRequest>("read", ReadAsync);
-        routes.Query<CountExpectation>("expect-count", async (cluster, request) =>
-            RecordJson.ToReply(await TopicOf(cluster, request.Topic).ShouldHaveAsync(request.Count, Within(request.WithinMs))));
+        routes.Query<TopicRequest>("read", async (cluster, request) => RecordJson.ToReply(await ReadAllAsync(cluster, request.Topic)));
+        routes.Query<CountExpectation>("expect-count", ExpectCountAsync);
         routes.Query<RecordExpectation>("expect-record", async (cluster, request) =>
             RecordJson.ToReply(await TopicOf(cluster, request.Topic).ExpectAsync(new RecordPattern(request), Within(request.WithinMs))));
         routes.Command<RecordExpectation>("expect-no-record", ExpectNoneAsync);
@@ -32,7 +31,8 @@ internal static class TopicRoutes
     {
         CheckRange("partitions", request.Partitions, 1);
         CheckRange("replicas", request.Replicas, 1, short.MaxValue);
-        return cluster.Kafka.CreateTopicAsync(request.Topic, request.Partitions ?? 1, request.Replicas, RequestValues.Settings(request.Settings));
+        Dictionary<string, string> settings = RequestValues.Settings(request.Settings);
+        return cluster.Kafka.CreateTopicAsync(request.Topic, request.Partitions ?? 1, request.Replicas, settings);
     }
 
     private static KafkaTopic TopicOf(HostedCluster cluster, string name) => new(cluster.Kafka, name) { DecodesRecords = true };
@@ -65,16 +65,25 @@ internal static class TopicRoutes
         return new SchemaReply(ClusterRegistry.OpenSchemas(cluster.Kafka).Client.Register(request.Subject, schema, normalize: false).Id);
     }
 
-    private static async Task<Reply> ReadAsync(HostedCluster cluster, TopicRequest request)
+    private static async Task<IReadOnlyList<KafkaRecord>> ReadAllAsync(HostedCluster cluster, string topic)
     {
         // A partition without a leader would look empty.
-        TestKafka kafka = cluster.Kafka;
-        await Patience.RetryAsync(() =>
+        string problem = $"A partition of {topic} has no running leader, or too few replicas in sync.";
+        await Patience.RetryAsync(() => Task.FromResult(cluster.Kafka.IsReadable(topic) ? null : problem));
+        return await TopicOf(cluster, topic).ReadAsync();
+    }
+
+    private static async Task<Reply> ExpectCountAsync(HostedCluster cluster, CountExpectation request)
+    {
+        CheckRange("count", request.Count, 0);
+        TimeSpan? within = Within(request.WithinMs);
+        if (request.Count == 0)
         {
-            bool isReadable = kafka.PartitionsOf(request.Topic) == 0 || kafka.LogsOf(request.Topic) is not null;
-            return Task.FromResult(isReadable ? null : $"A partition of {request.Topic} has no running leader.");
-        });
-        return RecordJson.ToReply(await TopicOf(cluster, request.Topic).ReadAsync());
+            // Retention runs shortly after a jump of the clock.
+            await new Patience(within).UntilAsync(async () => (await ReadAllAsync(cluster, request.Topic)).Count == 0);
+        }
+
+        return RecordJson.ToReply(await TopicOf(cluster, request.Topic).ShouldHaveAsync(request.Count, within));
     }
 
     private static Task ExpectNoneAsync(HostedCluster cluster, RecordExpectation request)

@@ -1,0 +1,92 @@
+using Compat.Server.Tests.Hosting;
+
+namespace Compat.Server.Tests.TestClusters;
+
+public class RunTests
+{
+    public RunTests() => Assert.SkipUnless(OperatingSystem.IsLinux(), "The tests use bash, script and /proc.");
+
+    [Theory]
+    [InlineData("-- sh -c 'exit 7'", 7, "no Kafka client connected")]
+    [InlineData("sh -c 'kill -PIPE $$'", 141, "schema registry http://localhost:")]
+    [InlineData("-- no-such-program", 127, "no-such-program cannot be started")]
+    [InlineData("-- /", 126, "cannot be started")]
+    [InlineData("--brokers 3", 1, "run needs a command")]
+    [InlineData("--env A -- true", 1, "NAME=VALUE")]
+    [InlineData("--from missing.yaml -- true", 1, "missing.yaml")]
+    public async Task The_exit_code_is_the_commands_or_says_why_it_did_not_start(string arguments, int exitCode, string error)
+    {
+        using var run = ServerProcess.StartInShell($"exec \"$@\" run {arguments}");
+
+        Assert.Equal(exitCode, await run.ExitAsync());
+        Assert.Contains(error, string.Join('\n', run.Errors));
+        Assert.Empty(run.Output);
+    }
+
+    [Fact]
+    public async Task The_command_gets_the_input_and_the_addresses_which_the_tools_use()
+    {
+        const string Script = """
+            [ "$OWN" = "{x}$KAFKA_BROKERS" ] && [ "$COMPAT_BOOTSTRAP_SERVERS" = "$KAFKA_BROKERS" ] && "$@" send t hello >&2 || exit 9
+            echo $COMPAT_CONTROL_URL $COMPAT_CONTROL_TOKEN $COMPAT_CLUSTER; read code; exit $code
+            """;
+        using var run = ServerProcess.StartInShell($$"""exec "$@" run --env 'OWN={x}{host}:{port}' -- sh -c '{{Script}}' sh "$@" """);
+        await run.UntilAsync(() => run.Output.Count > 0, "the variables");
+        string[] control = run.Output[0].Split(' ');
+        using var client = new ControlClient(control[0], control[1]);
+
+        await client.PostAsync($"/clusters/{control[2]}/expect-record", "{'topic':'t','value':'hello'}");
+        run.Type("4\n");
+
+        Assert.Equal(4, await run.ExitAsync());
+        Assert.DoesNotContain("no Kafka client", string.Join('\n', run.Errors));
+    }
+
+    [Theory]
+    [InlineData("TERM")]
+    [InlineData("INT")]
+    [InlineData("HUP")]
+    public async Task A_signal_reaches_the_command_which_chooses_the_exit_code(string signal)
+    {
+        using var run = ServerProcess.Start(["run", "sh", "-c", $"trap 'exit 5' {signal}; echo ready; while :; do sleep 0.1; done"]);
+        await run.UntilAsync(() => run.Output.Count > 0, "the command's start");
+
+        await run.SignalAsync(signal);
+
+        Assert.Equal(5, await run.ExitAsync());
+    }
+
+    [Theory]
+    [InlineData("sleep 600 & echo $!; read line", 0)]
+    [InlineData("sleep 600 & echo $!; read line; kill -9 $PPID; wait", 137)]
+    public async Task The_commands_children_end_with_the_run_also_after_SIGKILL(string script, int exitCode)
+    {
+        using var run = ServerProcess.Start(["run", "sh", "-c", script]);
+        await run.UntilAsync(() => run.Output.Count > 0, "the child's id");
+        run.Type("\n");
+
+        Assert.Equal(exitCode, await run.ExitAsync());
+
+        // A zombie has no open files.
+        await Wait.UntilAsync(() => !Path.Exists($"/proc/{int.Parse(run.Output[0])}/fd/0"), "the end of the child");
+    }
+
+    [Fact]
+    public async Task A_command_reads_the_terminal_and_gets_one_SIGINT_for_Ctrl_C()
+    {
+        // The last read gives a second signal the time to arrive.
+        const string Script = """
+            trap "n=\$((n+1))" INT; read word; echo got $word; until [ $n ]; do sleep 0.1; done; echo interrupted; read word; exit $((10+n))
+            """;
+        using var run = ServerProcess.StartInShell(
+            $"""SHELL=/bin/sh APP='{Script}' DLL="$2" exec script -qec 'exec dotnet "$DLL" run sh -c "$APP"' /dev/null""");
+        run.Type("hello\n");
+        await run.UntilAsync(() => run.Output.Any(line => line.Contains("got hello")), "the typed word");
+
+        run.Type("\u0003");
+        await run.UntilAsync(() => run.Output.Any(line => line.Contains("interrupted")), "the signal");
+        run.Type("\n");
+
+        Assert.Equal(11, await run.ExitAsync());
+    }
+}

@@ -1,0 +1,71 @@
+using System.Net;
+using System.Net.NetworkInformation;
+using System.Text.Json.Nodes;
+using Compat.Server.Tests.Hosting;
+
+namespace Compat.Server.Tests.TestClusters;
+
+public class TestServerTests
+{
+    [Fact]
+    public async Task The_server_needs_its_token_ignores_Kafka_variables_and_listens_on_loopback()
+    {
+        var variables = new Dictionary<string, string> { ["KAFKA_COMPRESSION_TYPE"] = "none", ["KAFKA_NODE_ID"] = "77" };
+        using var server = ServerProcess.Start(["test-server"], variables);
+        using ControlClient client = await ControlClient.ConnectAsync(server);
+        using var anonymous = new ControlClient(client.Url, "");
+        using var stranger = new ControlClient(client.Url, "wrong");
+        await anonymous.FailAsync(401, "/clusters");
+        await stranger.FailAsync(401, "/clusters");
+
+        JsonNode cluster = await client.PostAsync("/clusters");
+
+        Assert.Equal("1", (string?)cluster["id"]);
+        Assert.Equal(1, (int)cluster["brokers"]![0]!["id"]!);
+        ILookup<int, IPEndPoint> listeners = ListListeners();
+        foreach (int port in PortsOf(cluster).Append(client.Port))
+        {
+            Assert.NotEmpty(listeners[port]);
+            Assert.All(listeners[port], listener => Assert.True(IPAddress.IsLoopback(listener.Address)));
+        }
+    }
+
+    [Fact]
+    public async Task The_cluster_limit_counts_neither_failed_nor_deleted_clusters()
+    {
+        using var server = ServerProcess.Start(["test-server", "--max-clusters", "1"]);
+        using ControlClient client = await ControlClient.ConnectAsync(server);
+        await client.FailAsync(409, "/clusters", $"{{'port':{client.Port}}}");
+        await client.FailAsync(400, "/clusters", "{'topics':[{'topic':'a b'}]}");
+        JsonNode cluster = await client.PostAsync("/clusters");
+        Assert.Contains("--max-clusters", await client.FailAsync(409, "/clusters"));
+        Task<string> waiting = client.FailAsync(404, $"/clusters/{cluster["id"]}/expect-record", "{'topic':'t','withinMs':3600000}");
+
+        await client.SendAsync(HttpMethod.Delete, $"/clusters/{cluster["id"]}");
+
+        await waiting;
+        Assert.DoesNotContain(PortsOf(cluster), ListListeners().Contains);
+        await client.CreateAsync();
+    }
+
+    [Fact]
+    public async Task The_server_exits_when_the_holder_of_its_input_is_killed_and_not_at_SIGINT()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "The test uses bash and signals.");
+        using var server = ServerProcess.StartInShell("exec \"$@\" test-server < <(echo $BASHPID >&2; exec sleep 600)");
+        using ControlClient client = await ControlClient.ConnectAsync(server);
+        await server.SignalAsync("INT");
+        await client.PostAsync($"{await client.CreateAsync()}/pause", "{'broker':1}");
+        await server.UntilAsync(() => server.Errors.Count > 0, "the holder's id");
+
+        await ChildProcess.RunAsync("sh", ["-c", $"kill -9 {int.Parse(server.Errors[0])}"]);
+
+        Assert.Equal(0, await server.ExitAsync());
+    }
+
+    private static ILookup<int, IPEndPoint> ListListeners() =>
+        IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().ToLookup(listener => listener.Port);
+
+    private static int[] PortsOf(JsonNode cluster) =>
+        [new Uri((string)cluster["consoleUrl"]!).Port, new Uri((string)cluster["schemaRegistryUrl"]!).Port];
+}
