@@ -1,4 +1,4 @@
-import { formatCount, formatWhen, Header, html, mayWrite, Name, Notice, path, Pending, plural, Section, session, Status, Table, usePoll, withQuery } from '../ui/index.js';
+import { formatCount, formatWhen, Header, html, may, Name, Notice, path, Pending, plural, Section, session, Status, Table, usePoll, withQuery } from '../ui/index.js';
 import { byFirstTime, Missing, nameOf, RequestList, Setting, userOf, WaitNotice } from './parts.js';
 
 /** @import { ClientReply, ConnectionReport, RequestReport, TopicReport } from './json.js' */
@@ -44,7 +44,7 @@ export function Client({ client: id }) {
     ];
     return html`
         <${Header} title=${nameOf(client)} parent=${parent} facts=${facts}>
-            ${session.info?.faults && mayWrite() && client.clientId && html`
+            ${session.info?.faults && may('alterCluster') && client.clientId && html`
                 <a class="button" href=${withQuery('#/faults', { new: true, client: client.clientId })}>Inject a fault…</a>`}
         <//>
         <${Pending} poll=${poll} what="the client" />
