@@ -27,6 +27,7 @@ public sealed class Check(CheckOptions options, Action<string> print, Action<str
 
     private readonly List<ScenarioReport> _scenarios = [];
     private readonly List<string> _observed = [];
+    private bool _hasSurvivor;
 
     /// <summary>Runs the check once.</summary>
     public async Task<CheckResult> RunAsync()
@@ -121,15 +122,19 @@ public sealed class Check(CheckOptions options, Action<string> print, Action<str
 
     private async Task<ScenarioReport> RunAsync(Scenario scenario, Samples samples, Baseline baseline, Action<string> show)
     {
-        if (Array.Find(scenario.Needs, need => !need.IsMet(baseline, options)) is { } unmet)
+        string? skipReason = _hasSurvivor
+            ? "an earlier instance still runs"
+            : Array.Find(scenario.Needs, need => !need.IsMet(baseline, options))?.SkipReason;
+        if (skipReason is not null)
         {
-            return new ScenarioReport(scenario.Name, scenario.Description, Outcome.Skipped) { SkipReason = unmet.SkipReason };
+            return new ScenarioReport(scenario.Name, scenario.Description, Outcome.Skipped) { SkipReason = skipReason };
         }
 
         try
         {
             await using Stage stage = await Stage.StartAsync(options, samples, scenario.Brokers, cancellation);
             History history = await new FaultRun(stage, baseline, show).RecordAsync(scenario.Fault);
+            _hasSurvivor = stage.HasSurvivor;
             List<Finding> findings = new Judge(history, baseline, scenario.Reading, options).Decide();
             return await ReportAsync(scenario.Name, scenario.Description, stage, history, findings);
         }

@@ -3,6 +3,7 @@ namespace Compat.Checking.Histories;
 internal enum StepKind
 {
     Process,
+    Input,
     Fetch,
     Output,
     Commit,

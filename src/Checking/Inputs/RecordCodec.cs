@@ -16,6 +16,8 @@ namespace Compat.Checking.Inputs;
 internal sealed class RecordCodec : IDisposable
 {
     private readonly Lock _lock = new();
+    private readonly string _inputTopic;
+    private readonly Dictionary<string, bool> _hasSubject = [];
     private readonly RegistryClient _registry;
     private readonly RecordEncoder _encoder;
     private readonly RecordDecoder[] _decoders;
@@ -24,6 +26,7 @@ internal sealed class RecordCodec : IDisposable
     {
         var settings =
             new RegistrySettings(new Dictionary<string, string> { [RegistrySettings.UrlSetting] = registryUrl }, HostMachine.Time);
+        _inputTopic = inputTopic;
         _registry = new RegistryClient(settings, HostMachine.Time, cancellation);
         var schemas = new RemoteSchemas(_registry, HostMachine.Time);
         _encoder = new RecordEncoder(schemas, inputTopic);
@@ -38,6 +41,12 @@ internal sealed class RecordCodec : IDisposable
         {
             lock (_lock)
             {
+                if (record.IsEvent)
+                {
+                    record.Key.Subject ??= FindTopicSubject(isKey: true);
+                    record.Value.Subject ??= FindTopicSubject(isKey: false);
+                }
+
                 _encoder.Encode(record);
                 return record;
             }
@@ -68,6 +77,32 @@ internal sealed class RecordCodec : IDisposable
     }
 
     public void Dispose() => _registry.Dispose();
+
+    // As in seed data, a plain event gets its topic's schema if there is one.
+    private string? FindTopicSubject(bool isKey)
+    {
+        string subject = WireFormat.SubjectOf(_inputTopic, isKey);
+        if (!_hasSubject.TryGetValue(subject, out bool exists))
+        {
+            exists = IsRegistered(subject);
+            _hasSubject[subject] = exists;
+        }
+
+        return exists ? subject : null;
+    }
+
+    private bool IsRegistered(string subject)
+    {
+        try
+        {
+            _registry.Get(subject, RegistryClient.Latest);
+            return true;
+        }
+        catch (RegistryClientException e) when (e.IsNotFound)
+        {
+            return false;
+        }
+    }
 
     private string? Decode(RecordDecoder decoder, in Record record, string topic)
     {

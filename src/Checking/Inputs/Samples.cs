@@ -75,9 +75,13 @@ internal sealed class Samples
     {
         using var text = new MemoryStream(Encoding.UTF8.GetBytes(values.Fill(_text)));
         var times = new TimeText(HostMachine.Time.GetUtcNow().ToUnixTimeMilliseconds());
+
+        // The check has no options for the format, and whole records are never ambiguous.
+        var options =
+            new RecordFileOptions(RecordFiles.FormatOfFile(_path)) { Spell = (_, _) => """lines like {"key": ..., "value": ...}""" };
         try
         {
-            return [.. RecordFiles.Read(text, RecordFiles.FormatOfFile(_path), times).Where(record => !record.IsVoid).Take(count)];
+            return [.. RecordFiles.Read(text, options, times).Where(record => !record.IsVoid).Take(count)];
         }
         catch (LineException e)
         {

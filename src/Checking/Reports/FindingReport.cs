@@ -51,7 +51,7 @@ internal sealed record FindingReport(
         List<StepReport> steps =
         [
             .. history.Steps.Where(step => step.Concerns(input))
-                .Append(new Step(input.SentAt, StepKind.Fetch, "The record was sent."))
+                .Append(new Step(input.SentAt, StepKind.Input, "The record was sent."))
                 .OrderBy(step => step.At)
                 .Select(step => new StepReport(Math.Round(step.At.TotalSeconds, 3), step.Kind, step.Text)),
         ];

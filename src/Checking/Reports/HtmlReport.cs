@@ -24,7 +24,7 @@ internal static class HtmlReport
         .failed, .failure, .fault, .reset { --tone: light-dark(#b3261e, #ff8a80); }
         .warning, .not-judged, .unknown { --tone: light-dark(#8a5a00, #f0c060); }
         .passed, .output { --tone: light-dark(#1a7f37, #6fdd8b); }
-        .commit { --tone: light-dark(#6f42c1, #c9a7ff); } .fetch { --tone: light-dark(#0b62c4, #79b8ff); }
+        .commit { --tone: light-dark(#6f42c1, #c9a7ff); } .input, .fetch { --tone: light-dark(#0b62c4, #79b8ff); }
         .skipped, .note, .process { --tone: var(--muted); }
         b { color: var(--tone); } .muted, time { color: var(--muted); } summary { cursor: pointer; }
         section > details { border: 1px solid var(--line); border-radius: 6px; padding: .6rem 1rem; margin: .8rem 0; }

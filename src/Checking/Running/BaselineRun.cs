@@ -11,7 +11,7 @@ internal sealed class BaselineRun(Stage stage, Action<string> status)
     // Kafka Streams commits every 30 s, and each of its caches may hold an output that long.
     private static readonly TimeSpan CommitLimit = TimeSpan.FromSeconds(35);
     private static readonly TimeSpan OutputLimit = TimeSpan.FromSeconds(65);
-    private static readonly TimeSpan AfterAllOutputs = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan AfterAllOutputs = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan AfterSomeOutputs = TimeSpan.FromSeconds(5);
 
     private readonly Supervisor _supervisor = new(stage, baseline: null, status);
@@ -38,6 +38,12 @@ internal sealed class BaselineRun(Stage stage, Action<string> status)
 
     private TimeSpan RestTime(History history)
     {
+        // Outputs that look complete may still be followed by a second one for each input.
+        if (stage.Options.Settle is { } settle)
+        {
+            return settle;
+        }
+
         var baseline = new Baseline(history, stage.Options);
         bool isUsable = baseline.FindProblem() is null;
         bool isEven =
@@ -45,11 +51,6 @@ internal sealed class BaselineRun(Stage stage, Action<string> status)
         if (isUsable && isEven && history.Inputs.All(input => baseline.OutputsOf(input) > 0))
         {
             return AfterAllOutputs;
-        }
-
-        if (stage.Options.Settle is { } settle)
-        {
-            return settle;
         }
 
         bool hasNoOutput = history.Inputs.All(input => baseline.OutputsOf(input) == 0);

@@ -66,6 +66,9 @@ internal sealed class Stage : IAsyncDisposable
 
     public GroupMembers Members { get; }
 
+    /// <summary>Whether a client has outlived the application's processes.</summary>
+    public bool HasSurvivor { get; private set; }
+
     public ClientFacts Client => Traffic.Profile.Facts;
 
     /// <summary>Whether the application has a position in every input partition. Many consumers start at the end.</summary>
@@ -218,6 +221,7 @@ internal sealed class Stage : IAsyncDisposable
         await WaitForCloseAsync();
         if (Traffic.HasConnections && Traffic.Requests > requests)
         {
+            HasSurvivor = true;
             throw new CheckException("A client still sends requests after the application has ended, so the check cannot stop or kill it. "
                 + "Stop that client. Run the application itself in the foreground, not through docker run or a service manager.");
         }

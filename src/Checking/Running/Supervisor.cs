@@ -3,6 +3,8 @@ using Compat.Checking.Setup;
 using Compat.Checking.Verdicts;
 using Compat.Client.Admin;
 using Compat.Client.Cluster;
+using Compat.Schemas.Remote;
+using Compat.Text.Settings;
 
 namespace Compat.Checking.Running;
 
@@ -35,7 +37,7 @@ internal sealed class Supervisor(Stage stage, Baseline? baseline, Action<string>
 
     /// <summary>Whether an exception means that a run cannot be judged, and not that this program has a bug.</summary>
     public static bool IsExpected(Exception e) => e is CheckException or KafkaException or IOException or UnauthorizedAccessException
-        or TimeoutException or BrokerStartException or Schemas.Remote.RegistryClientException or Text.Settings.ConfigException;
+        or TimeoutException or BrokerStartException or RegistryClientException or ConfigException;
 
     /// <summary>Starts the application, runs the steps, stops the application and reads its outputs.</summary>
     public async Task<History> RecordAsync(Func<Task> steps)
@@ -43,7 +45,7 @@ internal sealed class Supervisor(Stage stage, Baseline? baseline, Action<string>
         try
         {
             await stage.PrepareAsync();
-            await new FirstStart(stage, baseline, status).RunAsync();
+            await new ApplicationStart(stage, baseline, status).RunAsync();
             await steps();
             status("stopping the application");
             bool isClean = await StopAsync();

@@ -3,6 +3,7 @@ using Compat.Checking.Inputs;
 using Compat.Checking.Running;
 using Compat.Checking.Setup;
 using Compat.Checking.Traffic;
+using Compat.Platform.Processes;
 using Compat.Testing;
 using Compat.Testing.Cluster;
 using Compat.Wire;
@@ -154,7 +155,7 @@ internal static class Faults
         }
 
         // It may be the only address that the application knows.
-        await broker.StartAsync(run.Stage.Cancellation).WaitAsync(run.StepLimit, Platform.Processes.HostMachine.Time);
+        await broker.StartAsync(run.Stage.Cancellation).WaitAsync(run.StepLimit, HostMachine.Time);
         run.Stage.Timeline.Add(StepKind.Fault, $"Other brokers took over, and broker {broker.Id} came back.");
 
         bool HasLeaders(string topic) => kafka.PartitionsOf(topic) == 0 || kafka.LogsOf(topic) is not null;

@@ -6,7 +6,7 @@ using Compat.Checking.Verdicts;
 namespace Compat.Checking.Running;
 
 /// <summary>Starts the application, waits until it reads its input, and explains why it does not.</summary>
-internal sealed partial class FirstStart(Stage stage, Baseline? baseline, Action<string> status)
+internal sealed partial class ApplicationStart(Stage stage, Baseline? baseline, Action<string> status)
 {
     private const string SlowAdvice = "If it only starts slowly, set --start-timeout.";
 
