@@ -81,11 +81,16 @@ internal sealed class FaultRun(Stage stage, Baseline baseline, Action<string> st
             await stage.Inputs.SendAsync(inputs);
             await Supervisor.WaitAsync("the request that the fault hits", StepLimit, () => caught.IsCompleted);
         }
-        finally
+        catch
         {
+            // A request that stayed held would delay the broker's shutdown.
             stage.Traffic.Disarm();
+            ClientRequest? held = await caught;
+            held?.Dispose();
+            throw;
         }
 
+        stage.Traffic.Disarm();
         return await caught;
     }
 
@@ -147,8 +152,15 @@ internal sealed class FaultRun(Stage stage, Baseline baseline, Action<string> st
         // A stop before the next commit would make a loss look like a stall.
         if (!await Supervisor.WatchAsync("missing outputs", baseline.Settle, IsFinished))
         {
+            bool hadPending = HasPending(stage.Observe());
             await Supervisor.WatchAsync("a commit", 2 * baseline.CommitInterval, history => !HasUncommitted(history));
             await Supervisor.WatchAsync("records in retry topics", PendingFactor * baseline.Settle, history => !HasPending(history));
+            if (hadPending && !HasPending(stage.Observe()))
+            {
+                // The commit in a retry topic may come before the output, so the settling time starts again.
+                Supervisor.Forgive();
+                await Supervisor.WatchAsync("outputs of retried records", baseline.Settle, IsComplete);
+            }
         }
     }
 
