@@ -44,8 +44,8 @@ public class ConsoleTests
         await Browsers.WaitAsync();
         try
         {
-            // The time-out ends a file that hangs.
-            string[] arguments = ["--test", "--test-reporter=spec", "--test-timeout=600000", Path.Combine(Folder, file)];
+            // The time-out only ends a file that hangs. On a busy machine, the longest file takes several minutes.
+            string[] arguments = ["--test", "--test-reporter=spec", "--test-timeout=1800000", Path.Combine(Folder, file)];
             return await ChildProcess.RunAsync("node", arguments, new Dictionary<string, string> { ["COMPAT_BINARY"] = binary });
         }
         finally

@@ -43,14 +43,25 @@ function findFlaws() {
     return flaws;
 }
 
+/**
+ * A full run of axe-core is slow, so later forms repeat only rules that depend on the theme or the width.
+ * `findFlaws` checks the contrast in every form.
+ * @type {{colorScheme: 'light' | 'dark', width: number, rules?: string[]}[]}
+ */
+const FORMS = [
+    { colorScheme: 'light', width: 1280 },
+    { colorScheme: 'dark', width: 390, rules: ['button-name', 'link-name', 'scrollable-region-focusable'] },
+    { colorScheme: 'dark', width: 1280, rules: ['link-in-text-block'] },
+];
+
 /** @param {import('./harness.mjs').Page} page */
 async function flawsInEveryForm(page) {
     const flaws = [];
-    for (const [colorScheme, width] of /** @type {const} */ ([['light', 1280], ['dark', 390], ['dark', 1280]])) {
+    for (const { colorScheme, width, rules } of FORMS) {
         await page.emulateMedia({ colorScheme });
         await page.setViewportSize({ width, height: 720 });
         await page.evaluate(() => new Promise(drawn => requestAnimationFrame(() => requestAnimationFrame(drawn))));
-        const found = [...await page.evaluate(findFlaws), ...await findViolations(page)];
+        const found = [...await page.evaluate(findFlaws), ...await findViolations(page, rules)];
         flaws.push(...new Set(found.map(flaw => `${colorScheme}, ${width} px: ${flaw}`)));
     }
     return flaws;

@@ -76,9 +76,17 @@ internal sealed class RecordSkip(GroupIndexReader groupIndex)
                 await DemandNextAsync(call, report, partition, offset);
 
                 // A group does not become empty during its initial delay, and members that return would extend the delay.
-                if (!report.IsInitialDelay && await TryResetAsync(call.Client, report, plan, deadline.Token))
+                if (!report.IsInitialDelay)
                 {
-                    return;
+                    var group = GroupView.Named(report.Id, report.Type);
+                    await MemberRemoval.RemoveAsync(call.Client, group, report.Members.ConvertAll(member => member.Id), deadline.Token);
+
+                    // A member may have committed just before its removal.
+                    await DemandNextAsync(call, await GroupDetail.FindAsync(call, report.Id) ?? report, partition, offset);
+                    if (await TryResetAsync(call.Client, group, plan, deadline.Token))
+                    {
+                        return;
+                    }
                 }
 
                 await Task.Delay(RetryDelay, call.Host.Time, deadline.Token);
@@ -92,10 +100,8 @@ internal sealed class RecordSkip(GroupIndexReader groupIndex)
     }
 
     /// <summary>False if a consumer has joined before the commit.</summary>
-    private static async Task<bool> TryResetAsync(KafkaClient client, GroupReport report, List<PartitionReset> plan, CancellationToken end)
+    private static async Task<bool> TryResetAsync(KafkaClient client, GroupView group, List<PartitionReset> plan, CancellationToken end)
     {
-        var group = GroupView.Named(report.Id, report.Type);
-        await MemberRemoval.RemoveAsync(client, group, report.Members.ConvertAll(member => member.Id), end);
         try
         {
             await OffsetReset.ApplyAsync(client, group, plan, end);

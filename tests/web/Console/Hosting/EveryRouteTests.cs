@@ -29,6 +29,7 @@ public class EveryRouteTests
         ["PATCH topics/{topic}"] = """{"settings":{"retention.ms":"1000"}}""",
         ["POST topics/{topic}/records"] = """{"value":"new"}""",
         ["POST groups/{group}/offsets"] = """{"to":"earliest"}""",
+        ["POST groups/{group}/skip"] = """{"topic":"covert-topic","partition":0,"offset":1}""",
         ["POST faults"] = """{"api":"Fetch","drop":true}""",
     };
 

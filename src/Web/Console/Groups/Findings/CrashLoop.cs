@@ -19,6 +19,12 @@ internal sealed record CrashLoop(TopicPartition Partition, long Offset, List<Dep
     /// <summary>The loops in the topics that the caller may see, the longest first.</summary>
     public static List<CrashLoop> FindAll(GroupEvidence evidence)
     {
+        // A share group has no commit times, and gives a record up by itself.
+        if (evidence.Group.IsShare)
+        {
+            return [];
+        }
+
         Dictionary<TopicPartition, List<DepartureReport>> holders = [];
         foreach (DepartureReport departure in evidence.Report.Departures)
         {

@@ -29,10 +29,12 @@ internal sealed class GroupEvidence(GroupDetail group, GroupBacklogs backlogs, M
     public OffsetReport? LastMoved(List<ReportedPartitions> partitions) =>
         Flatten(partitions).Select(OffsetOf).OfType<OffsetReport>().MaxBy(stored => stored.MovedMs);
 
-    /// <summary>Whether one of some partitions has records that the group has not committed.</summary>
-    public bool HasWork(List<ReportedPartitions> partitions) => Flatten(partitions).Any(partition => OffsetOf(partition) is { } stored
-        ? backlogs.LagOf(stored) > 0
-        : backlogs.Of(partition) is { } log && log.End > log.Start);
+    /// <summary>Whether one of some partitions has records that the group has not committed. Hidden topics do not count.</summary>
+    public bool HasWork(List<ReportedPartitions> partitions) => Flatten(partitions)
+        .Where(partition => group.Includes(partition.Topic))
+        .Any(partition => OffsetOf(partition) is { } stored
+            ? backlogs.LagOf(stored) > 0
+            : backlogs.Of(partition) is { } log && log.End > log.Start);
 
     /// <summary>Whether a series of events may go on. Supervisors double their back-off, so the next gap may be twice the last.</summary>
     public bool Continues(long previousMs, long lastMs, long minQuietMs) =>
