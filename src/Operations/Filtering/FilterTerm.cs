@@ -12,6 +12,7 @@ namespace Compat.Operations.Filtering;
 internal sealed class FilterTerm : IFieldVisitor
 {
     private const int MaxTimeBytes = 40;
+    private const int LastYear = 9999;
     private const long LeastStoredTime = 1_000_000_000;
 
     private readonly FieldPath? _path;
@@ -25,7 +26,7 @@ internal sealed class FilterTerm : IFieldVisitor
     private readonly long? _integer;
     private readonly Moment? _moment;
     private bool _hasField;
-    private bool _hasTime;
+    private bool _meansStoredForm;
 
     /// <param name="name">What it compares; null for a word, which may be anywhere.</param>
     /// <param name="sign">The operator.</param>
@@ -66,7 +67,7 @@ internal sealed class FilterTerm : IFieldVisitor
     public bool Visit(ReadOnlySpan<byte> text, FieldKind kind)
     {
         _hasField = true;
-        _hasTime |= _isNumber && _sign != ":" && MayBeTime(text, kind);
+        _meansStoredForm |= MeansStoredForm(text, kind);
         return _sign switch
         {
             ":" => kind != FieldKind.Null && (IsKeyword("*"u8) || _search.IsIn(text)),
@@ -141,6 +142,19 @@ internal sealed class FilterTerm : IFieldVisitor
         return kind == FieldKind.Text ? CompareTimes(text, kind) ?? text.SequenceCompareTo(_operand) : null;
     }
 
+    /// <summary>Whether the operand is a count for a time, or bytes for a decimal.</summary>
+    private bool MeansStoredForm(ReadOnlySpan<byte> text, FieldKind kind)
+    {
+        if (_isNumber)
+        {
+            // In at:2026, the number is a part of the time's text.
+            return MayBeTime(text, kind) && (_sign != ":" || (_integer > LastYear && !_search.IsIn(text)));
+        }
+
+        bool isNumberField = kind == FieldKind.Json && text is [(byte)'-' or (>= (byte)'0' and <= (byte)'9'), ..];
+        return isNumberField && _sign is "=" or "!=" && !IsKeyword("null"u8);
+    }
+
     private bool MayBeTime(ReadOnlySpan<byte> text, FieldKind kind) =>
         _path is { HasSchema: true } && kind == FieldKind.Text && text.Length <= MaxTimeBytes
         && text is [_, _, _, _, (byte)'-', ..] or [_, _, (byte)':', ..];
@@ -164,11 +178,11 @@ internal sealed class FilterTerm : IFieldVisitor
         }
 
         _hasField = false;
-        _hasTime = false;
+        _meansStoredForm = false;
         bool holds = _path.Visit(record, text, this);
 
-        // A number is compared with the stored count of a time, and a path may name the branch of a union.
-        if ((_hasTime || !_hasField) && _path.HasLogicalValues(text))
+        // An operand may have the stored form, and a path may name the branch of a union.
+        if ((_meansStoredForm || !_hasField) && _path.HasLogicalValues(text))
         {
             holds = _path.Visit(record, text, this, ValueForm.Underlying);
         }

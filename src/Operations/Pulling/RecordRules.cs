@@ -7,7 +7,12 @@ namespace Compat.Operations.Pulling;
 /// <summary>What happens to each record of one topic: it is selected, then masked, and its schemas are noted.</summary>
 internal sealed class RecordRules(string topic, Selection selection, RecordMask? mask, PulledSchemas schemas)
 {
-    private readonly RecordText _text = new(schemas, topic);
+    // A record that stayed undecoded for lack of evidence would pass a filter that excludes it, such as -key.id=7.
+    private readonly RecordText _text = new(schemas, topic)
+    {
+        Key = { Decoder = { TrustsSchemaIds = true } },
+        Value = { Decoder = { TrustsSchemaIds = true } },
+    };
 
     public bool Masks => mask is not null;
 

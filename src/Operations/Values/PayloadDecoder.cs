@@ -82,6 +82,9 @@ public sealed class PayloadDecoder(ISchemaLookup? schemas, string topic, bool is
     /// <summary>Larger payloads are not decoded.</summary>
     internal int MaxBytes { get; init; } = int.MaxValue;
 
+    /// <summary>Whether a payload that fits the schema of its id needs no other evidence.</summary>
+    internal bool TrustsSchemaIds { get; set; }
+
     internal int CutAfterBytes { get; set; } = int.MaxValue;
 
     internal bool IsCut => Kind == PayloadKind.Schema && _decoder!.IsCut;
@@ -241,7 +244,7 @@ public sealed class PayloadDecoder(ISchemaLookup? schemas, string topic, bool is
 
         ReadPayload(schema, payload);
         bool isIdInHeader = payload.Length >= bytes.Length;
-        if (format == PayloadFormat.Auto && !isIdInHeader)
+        if (format == PayloadFormat.Auto && !isIdInHeader && !TrustsSchemaIds)
         {
             DemandEvidence(id, bytes.Length);
         }

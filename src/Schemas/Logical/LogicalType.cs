@@ -33,6 +33,9 @@ internal sealed record LogicalType(LogicalKind Kind, int Scale = 0, int Precisio
     public const int Micros = 6;
     public const int Nanos = 9;
 
+    /// <summary>An envelope's parameters are parsed for each item of an array, so leading zeros would take quadratic time.</summary>
+    private const int MaxParameterLength = 11;
+
     public static readonly LogicalType None = new(LogicalKind.None);
 
     /// <summary>Whether a local timestamp may end with Z. Debezium defines its timestamps without a zone as if they were UTC.</summary>
@@ -64,5 +67,7 @@ internal sealed record LogicalType(LogicalKind Kind, int Scale = 0, int Precisio
     }
 
     private static int? NumberOf(JsonValue? parameter) =>
-        int.TryParse(parameter?.Text, CultureInfo.InvariantCulture, out int number) ? number : null;
+        parameter?.Text is { Length: <= MaxParameterLength } text && int.TryParse(text, CultureInfo.InvariantCulture, out int number)
+            ? number
+            : null;
 }

@@ -100,6 +100,9 @@ public sealed class ValueTests(SharedKafka shared) : IDisposable
     [InlineData("at=1700000000000", 1)]
     [InlineData("at!=1700000000000", 0)]
     [InlineData("1700000000000", 1)]
+    [InlineData("-at:1700000000000", 0)]
+    [InlineData("at:2023", 1)]
+    [InlineData("at:1700", 0)]
     [InlineData("at.long>5", 1)]
     [InlineData("key=42", 1)]
     [InlineData("key=43", 0)]
@@ -152,6 +155,20 @@ public sealed class ValueTests(SharedKafka shared) : IDisposable
         Assert.Equal("avro", (string?)(await RowsAsync(topic, "keyFormat=schema"))[0]!["key"]!["format"]);
     }
 
+    [Theory]
+    [InlineData("key.age=8192", "1 record")]
+    [InlineData("-key.age=8192", "0 record")]
+    public async Task Pull_filters_a_key_of_eight_bytes_by_the_schema_of_another_topic(string filter, string count)
+    {
+        string topic = await shared.CreateTopicAsync();
+        int id = await RegisterAsync("ages-value", """{"type":"record","name":"Age","fields":[{"name":"age","type":"int"}]}""");
+        await shared.Kafka.Topic(topic).ProduceBytesAsync(Convert.FromHexString($"00{id:X8}808001"), null);
+
+        ToolResult pull = await shared.RunAsync("pull", topic, Registry, $"--where={filter}", "--to", PulledFile.Name);
+
+        Assert.Contains(count, pull.Succeeded());
+    }
+
     [Fact]
     public async Task A_quoted_null_is_a_string_and_a_number_is_not()
     {
@@ -179,6 +196,8 @@ public sealed class ValueTests(SharedKafka shared) : IDisposable
         (await shared.RunAsync("send", topic, "--value-format=connect", shown)).Succeeded();
 
         Assert.StartsWith("""{"payload":{"price":19.99,"days":["1970-01-02",null]}""", shown);
+        Assert.Empty(await RowsAsync(topic, "q=-payload.price=B88="));
+        Assert.Empty(await RowsAsync(topic, "q=payload.price!=B88="));
         Assert.Equal(envelope + envelope, (await shared.RunAsync("read", topic, "--format=%s")).Succeeded());
     }
 
