@@ -149,6 +149,7 @@ public sealed class Check(CheckOptions options, Action<string> print, Action<str
         var report = new ScenarioReport(name, description, ScenarioReport.OutcomeOf(findings, options.IsStrict))
         {
             Seconds = Math.Round(stage.Timeline.Now.TotalSeconds, 3),
+            Kills = history.Kills,
             Findings = findings.ConvertAll(finding => FindingReport.Of(finding, history, history.Client.Library)),
             Repeat = findings.Count > 0 && name != Report.BaselineName ? options.Repeat(name) : null,
         };

@@ -19,6 +19,9 @@ internal sealed record History
 
     public bool HasFaultHit { get; init; }
 
+    /// <summary>Null unless the scenario plans a series of kills.</summary>
+    public KillCount? Kills { get; init; }
+
     /// <summary>Why the run is incomplete; null if it is not.</summary>
     public string? Problem { get; init; }
 
@@ -30,6 +33,12 @@ internal sealed record History
 
     /// <summary>Whether the final stop needed a kill, so that the application could not write what it still held.</summary>
     public bool IsStopForced { get; init; }
+}
+
+/// <summary>How many of a scenario's planned kills have happened.</summary>
+internal sealed record KillCount(int Hit, int Planned)
+{
+    public override string ToString() => $"{Hit} of {Planned} kills hit";
 }
 
 /// <summary>A record that the check has sent. Numbers ascend in the order of sending.</summary>

@@ -29,21 +29,29 @@ internal sealed record Report(string Command, IReadOnlyList<string> Observed, IR
                 return 1;
             }
 
-            return CountOf(Outcome.NotJudged) > 0 || FaultRuns == 0 ? 2 : 0;
+            return CountOf(Outcome.NotJudged) > 0 || (FaultRuns == 0 && !IsBaselineOnly) ? 2 : 0;
         }
     }
 
     public string Summary => ExitCode switch
     {
+        0 when IsBaselineOnly => "The run without faults passed. No fault was tested.",
         0 => $"No failure found in {Wording.Count(FaultRuns, "scenario")}{Others}. This does not prove that the application is correct.",
         1 => $"{Wording.Count(CountOf(Outcome.Failed), "scenario")} failed{Others}.",
         _ => $"The check could not judge the application{Others}.",
     };
 
+    // A scenario that was selected but skipped has an entry too.
+    private bool IsBaselineOnly => Scenarios is [{ Name: BaselineName }];
+
     private int FaultRuns => Scenarios.Count(scenario => scenario is { Name: not BaselineName, Outcome: not Outcome.Skipped });
 
     private string Others =>
-        Part(Outcome.Warning, "with warnings") + Part(Outcome.NotJudged, "not judged") + Part(Outcome.Skipped, "skipped");
+        Part(Outcome.Warning, "with warnings") + Part(Outcome.NotJudged, "not judged") + Part(Outcome.Skipped, "skipped") + MissedKills;
+
+    private string MissedKills => string.Concat(Scenarios
+        .Where(scenario => scenario.Kills is { } kills && kills.Hit < kills.Planned)
+        .Select(scenario => $"; only {scenario.Kills} in {scenario.Name}"));
 
     /// <summary>The name of a value in all formats, such as "not-judged".</summary>
     public static string NameOf<T>(T value)
@@ -62,6 +70,8 @@ internal sealed record ScenarioReport(string Name, string Description, Outcome O
 
     public string? SkipReason { get; init; }
 
+    public KillCount? Kills { get; init; }
+
     public IReadOnlyList<FindingReport> Findings { get; init; } = [];
 
     public string? Repeat { get; init; }
@@ -77,7 +87,19 @@ internal sealed record ScenarioReport(string Name, string Description, Outcome O
     public IReadOnlyList<string> Log { get; init; } = [];
 
     [JsonIgnore]
-    public string Headline => SkipReason ?? string.Join(", ", Findings.Where(each => each.Records.Count > 0).Select(each => each.Title));
+    public string Headline
+    {
+        get
+        {
+            List<string> parts = [.. Findings.Where(each => each.Records.Count > 0).Select(each => each.Title)];
+            if (Kills is not null)
+            {
+                parts.Add(Kills.ToString());
+            }
+
+            return SkipReason ?? string.Join(", ", parts);
+        }
+    }
 
     [JsonIgnore]
     public bool NeedsAttention => Outcome is not (Outcome.Passed or Outcome.Skipped);

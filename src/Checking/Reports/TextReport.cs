@@ -50,6 +50,7 @@ internal static class TextReport
             lines.AddRange(scenario.Log.TakeLast(LogLines).Select(line => $"    | {line}"));
         }
 
+        Add("Fault", scenario.Kills?.ToString());
         Add("Repeat", scenario.Repeat);
         Add("Log", scenario.LogFile);
         Add("State for compat --ephemeral --from", scenario.StateFile);

@@ -29,6 +29,9 @@ internal sealed class FaultRun(Stage stage, Baseline baseline, Action<string> st
 
     public Supervisor Supervisor { get; } = new(stage, baseline, status);
 
+    /// <summary>A fault with a series of kills counts them here, because the application may not reach them all.</summary>
+    public KillCount? Kills { get; set; }
+
     /// <summary>The limit for a step that the application has to take. A short <c>--settle</c> does not shorten it.</summary>
     public TimeSpan StepLimit => Durations.Longest(Baseline.DefaultSettle, baseline.Settle, 2 * baseline.CommitInterval);
 
@@ -42,7 +45,7 @@ internal sealed class FaultRun(Stage stage, Baseline baseline, Action<string> st
             await stage.Inputs.SendAsync(stage.Inputs.MainLeft);
             await CloseAsync();
         });
-        return history with { HasFaultHit = _hasHit, Settle = baseline.Settle };
+        return history with { HasFaultHit = _hasHit, Kills = Kills, Settle = baseline.Settle };
     }
 
     /// <summary>Records that the fault has taken effect. A run without this is not judged.</summary>

@@ -45,6 +45,7 @@ internal static class Faults
     {
         // Small waves give several commits also if the application commits a whole poll at once.
         int[] fatal = run.Baseline.CommitInterval > SlowCommits ? [1] : [1, 3, 7];
+        run.Kills = new KillCount(Hit: 0, Planned: fatal.Length);
         for (int commit = 1; commit <= fatal[^1] && await run.WaitForReadingAsync(); commit++)
         {
             using ClientRequest? held = await run.TryCatchAsync(run.IsCommit, InputPlan.Main / fatal[^1]);
@@ -57,6 +58,7 @@ internal static class Faults
             {
                 await run.Stage.Application.KillAsync();
                 run.Hit($"The application was killed directly after its {held.Api}.");
+                run.Kills = run.Kills with { Hit = run.Kills.Hit + 1 };
             }
 
             held.Respond();

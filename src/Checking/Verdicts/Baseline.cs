@@ -59,8 +59,11 @@ internal sealed partial class Baseline
     /// <summary>The most outputs that a copy of the input's sample had.</summary>
     public int Most(Input input, string place) => CountsOf(input, place).Max();
 
-    /// <summary>A topic that gets records only after a fault holds dead letters too, unless the application reads it.</summary>
-    public bool IsDeadLetterTopic(string place, ClientFacts client) =>
+    /// <summary>Only the user can tell a dead-letter topic from an error log.</summary>
+    public bool IsDeadLetterTopic(string place) => _options.DeadLetters.Contains(place);
+
+    /// <summary>Whether a topic has such a name, or gets records only after a fault and is not read by the application.</summary>
+    public bool MayHoldDeadLetters(string place, ClientFacts client) =>
         !Places.Contains(place) && (IsNamedDeadLetterTopic(place) || !(_seenPlaces.Contains(place) || IsInternal(place, client)));
 
     /// <summary>Why no other run can be compared with this one; null if they can.</summary>
@@ -127,7 +130,7 @@ internal sealed partial class Baseline
         return [.. _seenPlaces.Where(place => !IsInternal(place, Client) && !IsNamedDeadLetterTopic(place)).Order(StringComparer.Ordinal)];
     }
 
-    private bool IsNamedDeadLetterTopic(string place) => _options.DeadLetters.Contains(place) || DeadLetterName().IsMatch(place);
+    private bool IsNamedDeadLetterTopic(string place) => IsDeadLetterTopic(place) || DeadLetterName().IsMatch(place);
 
     private static bool IsInternal(string topic, ClientFacts client) =>
         client.Reads.Contains(topic) || topic.EndsWith("-changelog", StringComparison.Ordinal);

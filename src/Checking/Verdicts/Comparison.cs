@@ -30,7 +30,11 @@ internal sealed class Comparison(History history, Baseline baseline)
         baseline.Places.FirstOrDefault(place => baseline.Most(input, place) is > 0 and var most && CountOf(input, place) > most);
 
     public string? DeadLetterTopicOf(Input input) =>
-        _sightings[input.Number].FirstOrDefault(seen => baseline.IsDeadLetterTopic(seen.Place, history.Client))?.Place;
+        _sightings[input.Number].FirstOrDefault(seen => baseline.IsDeadLetterTopic(seen.Place))?.Place;
+
+    /// <summary>Such an input still counts as missing, because the application may have logged an error before a retry.</summary>
+    public string? PossibleDeadLetterTopicOf(Input input) =>
+        _sightings[input.Number].FirstOrDefault(seen => baseline.MayHoldDeadLetters(seen.Place, history.Client))?.Place;
 
     /// <summary>The retry or repartition topic from which the application may still read the input.</summary>
     public string? PendingTopicOf(Input input) => _sightings[input.Number].FirstOrDefault(seen => seen.IsPending)?.Place;

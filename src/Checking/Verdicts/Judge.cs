@@ -63,12 +63,19 @@ internal sealed class Judge(History history, Baseline baseline, Reading reading,
 
         string waited = Wording.Seconds(history.Settle);
         List<Input> certain = missing.FindAll(input => DoubtAbout(input) is null);
-        if (certain.FindAll(input => input.State == InputState.Committed) is [var first, ..] lost)
+        List<Input> committed = certain.FindAll(input => input.State == InputState.Committed);
+        if (committed.FindAll(input => _comparison.PossibleDeadLetterTopicOf(input) is null) is [var first, ..] lost)
         {
             string place = _comparison.PlaceWithTooFew(first)!;
             string evidence = $"{Counts(first, place, baseline.Fewest(first, place))} Nothing more came within {waited} or at the stop, "
                 + "and Kafka will not deliver the record again.";
             yield return new Finding(Verdict.Lost, Level.Failure, lost, evidence, CauseOfLoss(first));
+        }
+
+        if (committed.FindAll(input => _comparison.PossibleDeadLetterTopicOf(input) is not null) is [var example, ..] diverted)
+        {
+            string evidence = $"It is committed, and its output is missing.{DeadLetterAdvice(example)} Otherwise, the record is lost.";
+            yield return new Finding(Verdict.DeadLettered, Level.Warning, diverted, evidence);
         }
 
         if (certain.FindAll(input => input.State == InputState.Uncommitted) is [_, ..] stuck)
@@ -78,9 +85,14 @@ internal sealed class Judge(History history, Baseline baseline, Reading reading,
 
         if (missing.FindAll(input => DoubtAbout(input) is not null) is [var doubtful, ..] open)
         {
-            yield return Finding.NotJudged($"Its output is missing, but {DoubtAbout(doubtful)}") with { Inputs = open };
+            string reason = $"Its output is missing, but {DoubtAbout(doubtful)}{DeadLetterAdvice(doubtful)}";
+            yield return Finding.NotJudged(reason) with { Inputs = open };
         }
     }
+
+    private string DeadLetterAdvice(Input input) => _comparison.PossibleDeadLetterTopicOf(input) is { } topic
+        ? $" Its id appeared in {topic}. If that is a dead-letter topic, add --dead-letters {topic}."
+        : "";
 
     private string? DoubtAbout(Input input)
     {
@@ -111,7 +123,7 @@ internal sealed class Judge(History history, Baseline baseline, Reading reading,
         ];
         string poison = suspects.Count == 0 ? "" : $" Uncommitted poison records: {string.Join("; ", suspects)}.";
         Cause cause = history.Inputs.Any(input => input.Poison is not null) ? Cause.Poison : Cause.NoRecovery;
-        return new Finding(Verdict.Stuck, Level.Failure, inputs, evidence + poison, cause);
+        return new Finding(Verdict.Stuck, Level.Failure, inputs, evidence + poison + DeadLetterAdvice(inputs[0]), cause);
     }
 
     private Cause CauseOfLoss(Input input)

@@ -21,6 +21,27 @@ public sealed class ReportTests
         Assert.Equal(exitCode, new Report("app", [], [new(Report.BaselineName, "", Outcome.Passed), .. scenarios]).ExitCode);
     }
 
+    [Theory]
+    [InlineData("Passed", 0, "No fault was tested")]
+    [InlineData("Failed", 1, "failed")]
+    [InlineData("NotJudged", 2, "could not judge")]
+    public void Run_without_faults_alone_decides_the_exit_code(string outcome, int exitCode, string summary)
+    {
+        var report = new Report("app", [], [new(Report.BaselineName, "", Enum.Parse<Outcome>(outcome))]);
+        Assert.Equal(exitCode, report.ExitCode);
+        Assert.Contains(summary, report.Summary);
+    }
+
+    [Fact]
+    public void Missed_kills_appear_in_every_format()
+    {
+        var scenario = new ScenarioReport("kill-after-commit", "", Outcome.Passed) { Kills = new KillCount(Hit: 1, Planned: 3) };
+        var report = new Report("app", [], [scenario]);
+        string[] texts = [TextReport.RowOf(scenario), report.Summary, HtmlReport.Of(report), JUnitReport.Of(report)];
+        Assert.All(texts, text => Assert.Contains("1 of 3 kills hit", text));
+        Assert.Equal(1, (int)JsonNode.Parse(report.ToJson())!["scenarios"]![0]!["kills"]!["hit"]!);
+    }
+
     [Fact]
     public void Warning_fails_only_with_strict()
     {

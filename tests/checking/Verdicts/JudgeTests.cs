@@ -56,8 +56,17 @@ public sealed class JudgeTests
     [Theory]
     [InlineData("orders-dlt")]
     [InlineData("parking")]
-    public void Input_in_a_topic_that_only_faults_fill_is_dead_lettered(string topic) =>
-        Expect("DeadLettered Note 3", Outputs(0, 1, 2).AlsoIn(topic, 3).Judged());
+    public void Input_in_a_topic_that_only_faults_fill_is_a_warning_unless_the_option_names_it(string topic)
+    {
+        History history = Outputs(0, 1, 2).AlsoIn(topic, 3);
+        Expect("DeadLettered Warning 3", history.Judged());
+        Assert.Contains($"--dead-letters {topic}", history.Judged()[0].Evidence);
+        Expect("DeadLettered Note 3", history.AlsoIn("errors", 3).Judged(options: Options with { DeadLetters = [topic] }));
+    }
+
+    [Fact]
+    public void Uncommitted_input_in_an_error_log_is_stuck() =>
+        Expect("Stuck Failure 3", Outputs(0, 1, 2).AlsoIn("errors", 3).Uncommitted(3).Judged(), Cause.NoRecovery);
 
     [Fact]
     public void Input_that_a_share_consumer_rejects_is_dead_lettered() =>
