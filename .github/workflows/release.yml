@@ -116,6 +116,9 @@ jobs:
     environment: release
     permissions:
       contents: write
+    env:
+      # A tag such as v1.0.0-rc.1 must not become the latest release.
+      PRERELEASE: ${{ contains(github.ref_name, '-') }}
     steps:
       - uses: actions/checkout@v4
       - uses: actions/download-artifact@v4
@@ -124,7 +127,9 @@ jobs:
         if: matrix.target == 'github'
         env:
           GH_TOKEN: ${{ github.token }}
-        run: gh release create "$GITHUB_REF_NAME" --generate-notes artifacts/release/{*.tar.gz,*.zip,*.nupkg,*.whl,SHA256SUMS}
+        run: |
+          gh release create "$GITHUB_REF_NAME" --generate-notes --prerelease="$PRERELEASE" \
+            artifacts/release/{*.tar.gz,*.zip,*.nupkg,*.whl,SHA256SUMS}
       - name: NuGet
         if: matrix.target == 'nuget'
         env:
@@ -148,8 +153,12 @@ jobs:
         run: |
           registry=$(npm config get registry)
           npm config set "${registry#https:}:_authToken" "$TOKEN"
+          tag=latest
+          if [ "$PRERELEASE" = true ]; then
+            tag=next
+          fi
           for package in ./artifacts/release/compat-kafka-{[a-z],[0-9]}*.tgz; do
-            npm publish "$package"
+            npm publish --tag "$tag" "$package"
           done
       - name: Maven Central
         if: matrix.target == 'maven'
@@ -190,4 +199,8 @@ jobs:
           TOKEN: ${{ secrets.IMAGE_TOKEN }}
         run: |
           docker login "${IMAGE%%/*}" --username "$IMAGE_USER" --password-stdin <<<"$TOKEN"
-          docker buildx build --platform linux/amd64,linux/arm64 --tag "$IMAGE:${GITHUB_REF_NAME#v}" --tag "$IMAGE:latest" --push .
+          tags=(--tag "$IMAGE:${GITHUB_REF_NAME#v}")
+          if [ "$PRERELEASE" = false ]; then
+            tags+=(--tag "$IMAGE:latest")
+          fi
+          docker buildx build --platform linux/amd64,linux/arm64 "${tags[@]}" --push .

@@ -11,7 +11,8 @@ from xml.etree import ElementTree
 from workspace import HERE, JUNIT, NODE_MODULES, QUICK_JVM, ROOT, Workspace
 
 RELEASE = Path(os.environ.get("COMPAT_PACKAGES", ROOT / "artifacts/release"))
-VERSION = ElementTree.parse(ROOT / "Directory.Build.props").findtext(".//VersionPrefix", "")
+PROPERTIES = ElementTree.parse(ROOT / "Directory.Build.props")
+VERSION = "-".join(filter(None, [PROPERTIES.findtext(".//VersionPrefix"), PROPERTIES.findtext(".//VersionSuffix")]))
 
 
 class Project(Workspace):
