@@ -114,7 +114,7 @@ export interface Wait {
 export interface Content {
     key?: Data;
     value?: Data;
-    headers?: Record<string, Data> | [string, Data][];
+    headers?: Record<string, Data> | Iterable<[string, Data]>;
 }
 
 export interface Message extends Content {

@@ -136,7 +136,7 @@ function encodeRecord(topic, record) {
     }
 
     const { key, value, headers = [] } = record;
-    const pairs = Array.isArray(headers) ? headers : Object.entries(headers);
+    const pairs = Symbol.iterator in headers ? [...headers] : Object.entries(headers);
     return { ...record, topic, key: encode(key), value: encode(value), headers: pairs.map(([name, data]) => [name, encode(data)]) };
 }
 

@@ -73,8 +73,9 @@ test('failing_assertion', () => withKafka(async (kafka) => {
 test('record_content', () => withKafka(async (kafka) => {
     const key = 'é"\\\n😀';
     const trace = Buffer.from([0, 255]);
+    const headers = new Map([['trace', trace]]);
     await kafka.createTopic('prices', { partitions: 2, settings: { 'cleanup.policy': 'compact' } });
-    const position = await kafka.send('prices', { key, value: null, headers: { trace }, partition: 1, timestamp: 1234 });
+    const position = await kafka.send('prices', { key, value: null, headers, partition: 1, timestamp: 1234 });
     const record = await kafka.expectRecord('prices', { headers: { trace } });
     assert.deepEqual(position, { partition: 1, offset: 0 });
     assert.deepEqual([record.key, record.valueBytes, record.timestamp, record.headers[0].valueBytes], [key, null, 1234, trace]);
