@@ -1,7 +1,6 @@
 using Compat.Brokers.Peers;
 using Compat.Brokers.Requests;
 using Compat.Brokers.Transport;
-using Compat.Brokers.Views;
 using Compat.Wire;
 using Compat.Wire.Messages;
 
@@ -14,7 +13,7 @@ internal static class PeerApis
     private const int MaxClientText = 255;
 
     /// <summary>Creates the handlers, in the order of their keys.</summary>
-    public static ApiHandler[] Create(PeerDirectory peers, PeerServices services, BrokerView view) =>
+    public static ApiHandler[] Create(PeerDirectory peers, PeerServices services) =>
     [
         // The proof itself. It tells only whether the caller already has the token.
         ConfirmPeerRequest.UpToV0.Serve((request, context) =>
@@ -26,7 +25,7 @@ internal static class PeerApis
         DescribeClientsRequest.UpToV0.ServeTo(peers, (_, _) => Task.FromResult(services.DescribeClients())),
         ReportGroupsRequest.UpToV0.ServeTo(peers, (request, _) => services.ReportGroups(request.Ids)),
         CountBacklogsRequest.UpToV0.ServeTo(peers, async (request, _) =>
-            new CountBacklogsResponse { Backlogs = await view.CountLocalBacklogsAsync(request.Positions) }),
+            new CountBacklogsResponse { Backlogs = await services.CountBacklogs(request.Positions) }),
     ];
 
     /// <summary>The most recently active connections. Clients choose their ids and software names, so those are cut.</summary>

@@ -89,10 +89,11 @@ internal static class ApiHandlerList
             parts.Console.AnswerPeerAsync,
             parts.Console.RunForUserAsync,
             () => PeerApis.DescribeClients(parts.Views.Clients.Connections),
-            parts.Groups.ReportAsync);
+            parts.Groups.ReportAsync,
+            parts.Views.View.CountLocalBacklogsAsync);
         var former = new FormerRequests(parts.Peers, services, HasClusterAction);
         return handlers.Select(former.Wrap)
-            .Concat(PeerApis.Create(parts.Peers, services, parts.Console.View))
+            .Concat(PeerApis.Create(parts.Peers, services))
             .Append(DiagnoseRequest.UpToV0.Serve(async (request, context) => await parts.Console.DiagnoseAsync(request, context)));
 
         bool HasClusterAction(ConnectionInfo sender) => parts.Console.Allows(

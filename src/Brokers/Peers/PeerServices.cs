@@ -17,7 +17,8 @@ internal sealed record PeerServices(
     Func<ForwardHttpRequest, CancellationToken, Task<ForwardHttpResponse>> Console,
     Func<ForwardKafkaRequest, RequestContext, Task<ForwardKafkaResponse>> RunKafka,
     Func<DescribeClientsResponse> DescribeClients,
-    Func<List<string>, Task<ReportGroupsResponse>> ReportGroups)
+    Func<List<string>, Task<ReportGroupsResponse>> ReportGroups,
+    Func<List<CountBacklogsRequest.BacklogPosition>, Task<List<CountBacklogsResponse.Backlog>>> CountBacklogs)
 {
     public async Task<ForwardHttpResponse> RunHttpAsync(ForwardHttpRequest request, RequestContext context)
     {
