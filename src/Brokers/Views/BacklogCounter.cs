@@ -61,6 +61,12 @@ internal sealed class BacklogCounter(PartitionRegistry partitions)
             {
                 backlog.ArrivedMs = FindArrival(log, backlog.Next, position.SinceMs);
             }
+
+            if (backlog.ArrivedMs >= 0 && !IsDense(log))
+            {
+                long? stableMs = FindStableTime(log, from, backlog);
+                backlog.ArrivedMs = stableMs is null ? -1 : Math.Max(backlog.ArrivedMs, stableMs.Value);
+            }
         }
         catch (Exception e) when (e is IOException or ObjectDisposedException or WireFormatException)
         {
@@ -205,6 +211,38 @@ internal sealed class BacklogCounter(PartitionRegistry partitions)
             backlog.Records += backlog.End - from;
             backlog.IsEstimate = true;
         }
+    }
+
+    /// <summary>When the transactions that hid the next record ended; 0 if none did, and null if a marker is too far away.</summary>
+    private long? FindStableTime(PartitionLog log, long from, Backlog backlog)
+    {
+        HashSet<long> openProducers = [];
+        long stableMs = 0;
+        int limit = Math.Clamp(_headersLeft, MinHeadersEach, MaxHeadersEach);
+        while (from < backlog.End && limit > 0 && ReadHeaders(log, from, MinHeadersEach) is { Count: > 0 } batches)
+        {
+            limit -= batches.Count;
+            _headersLeft -= batches.Count;
+            foreach (RecordBatchHeader batch in batches)
+            {
+                if (batch.IsControl && openProducers.Remove(batch.ProducerId))
+                {
+                    stableMs = Math.Max(stableMs, batch.MaxTimestamp);
+                }
+                else if (!batch.IsControl && batch.IsTransactional && batch.BaseOffset <= backlog.Next)
+                {
+                    openProducers.Add(batch.ProducerId);
+                }
+            }
+
+            from = batches[^1].NextOffset;
+            if (from > backlog.Next && openProducers.Count == 0)
+            {
+                return stableMs;
+            }
+        }
+
+        return null;
     }
 
     private static bool IsAborted(RecordBatchHeader batch, List<AbortedTransaction> aborted) => batch.IsTransactional && aborted.Exists(

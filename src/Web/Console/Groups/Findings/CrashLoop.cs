@@ -1,3 +1,4 @@
+using Compat.Coordination.Groups.Common;
 using Compat.Web.Console.Clients;
 using Compat.Wire;
 using static Compat.Wire.Messages.CountBacklogsResponse;
@@ -13,6 +14,9 @@ namespace Compat.Web.Console.Groups;
 internal sealed record CrashLoop(TopicPartition Partition, long Offset, List<DepartureReport> Attempts, bool HasCommit)
 {
     public const int MinAttempts = 3;
+
+    /// <summary>On a busy topic, a failing consumer also commits other partitions in each run. So that only delays the finding.</summary>
+    private const int MinAttemptsWithProgress = 10;
 
     private const long MinQuietMs = 120_000;
 
@@ -66,7 +70,16 @@ internal sealed record CrashLoop(TopicPartition Partition, long Offset, List<Dep
             return null;
         }
 
+        if (attempts.Count < MinAttemptsWithProgress && attempts.Count(each => !MayBeHealthy(evidence, each)) < MinAttempts)
+        {
+            return null;
+        }
+
         bool continues = evidence.Continues(attempts[^2].LeftMs, attempts[^1].LeftMs, MinQuietMs);
         return continues ? new CrashLoop(partition, backlog.Next, attempts, HasCommit: stored is not null) : null;
     }
+
+    /// <summary>A short run may commit other partitions and close before it reaches this one.</summary>
+    private static bool MayBeHealthy(GroupEvidence evidence, DepartureReport run) =>
+        run.Cause is DepartureCauses.Left or DepartureCauses.Closed && evidence.LastMoved(run.Held)?.MovedMs > run.JoinedMs;
 }

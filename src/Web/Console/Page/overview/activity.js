@@ -1,3 +1,4 @@
+import { lagOf } from '../groups/facts.js';
 import { rateOf, recordsOf } from '../topics/facts.js';
 import {
     Chart, Empty, formatCount, formatRate, formatWhen, html, Name, path, Pending, Section, Status, Table, usePoll, useRepeat, useState,
@@ -23,12 +24,16 @@ const topicColumns = [
 const groupColumns = [
     { title: 'Group', cell: group => html`<${Name} text=${group.id} />` },
     { title: 'Members', width: '80px', number: true, cell: group => formatCount(group.members) },
-    {
-        title: 'Lag', width: 'min(190px, 38%)', number: true,
-        cell: ({ lag, growing }) => lag === null ? '–' : lag === 0 ? html`<span class="quiet">up to date</span>`
-            : growing ? html`<${Status} tone="wait">${formatCount(lag)} behind, growing<//>` : `${formatCount(lag)} behind`,
-    },
+    { title: 'Lag', width: 'min(240px, 38%)', number: true, cell: describeLag },
 ];
+
+/** @param {Group} group */
+function describeLag(group) {
+    if (group.lag === null) return '–';
+    if (group.lag === 0) return html`<span class="quiet">${group.lagAccuracy === 'exact' ? 'up to date' : 'lag unknown'}</span>`;
+    const words = `${lagOf(group)} behind`;
+    return group.growing ? html`<${Status} tone="wait">${words}, growing<//>` : words;
+}
 
 /** @type {[time: number, value: number][]} The total lag while this tab has shown the overview. */
 let lagSamples = [];

@@ -6,6 +6,7 @@ import { Bar, useLog } from './bar.js';
 import { ColumnsDialog, ExportDialog, FormatsDialog, GoToDialog, ImportDialog } from './dialogs.js';
 import { isGap, keyOf, mayChange } from './feed.js';
 import { useFeed } from './follow.js';
+import { formatsOf } from './formats.js';
 import { Pane, useRecord } from './pane.js';
 import { copyPart } from './payload.js';
 import { NoRows, Progress } from './progress.js';
@@ -74,7 +75,7 @@ export function Records({ view, place, maySend }) {
     };
     const target = place ?? row, full = place ? record.data ?? row : row;
     const fail = (/** @type {Error} */ error) => setOutcome({ error });
-    const copy = (/** @type {'key' | 'value'} */ part) => full && !full.marker && copyPart({ payload: full[part], path: `${recordsPath(topic, full)}/${part}`, formats: view.scope }, `the ${part}`).then(() => setOutcome({}), fail);
+    const copy = (/** @type {'key' | 'value'} */ part) => full && !full.marker && copyPart({ payload: full[part], path: `${recordsPath(topic, full)}/${part}`, formats: formatsOf(topic) }, `the ${part}`).then(() => setOutcome({}), fail);
     const resend = () => setDialog({ name: 'resend', place: target });
     useCommands([
         { key: 'c', label: 'Copy the record\'s value', run: () => copy('value') },

@@ -96,6 +96,34 @@ public sealed class CrashLoopTests
         await scene.AssertHealthyAsync();
     }
 
+    [Theory]
+    [InlineData(3, 3, false)]
+    [InlineData(4, 1, true)]
+    [InlineData(10, 10, true)]
+    public async Task Commits_in_another_partition_delay_the_finding_of_a_crash_loop(int runs, int runsWithCommit, bool isLoop)
+    {
+        await using ConsumerScene scene = await StartAsync();
+        await scene.Fixture.CreateTopicAsync("jobs", partitions: 2);
+        var member = new TestMember(scene.Fixture, "billing", "job");
+        await member.CommitAsync("jobs", 0, 0);
+        await scene.Fixture.ProduceAsync("jobs", 1, [.. Enumerable.Repeat("x", runsWithCommit)]);
+        await scene.Fixture.ProduceAsync("jobs", 0, "waits");
+        for (int run = 1; run <= runs; run++)
+        {
+            await member.HoldAsync("jobs", 0, 1);
+            scene.Clock.Advance(TimeSpan.FromSeconds(1));
+            if (run <= runsWithCommit)
+            {
+                await member.CommitAsync("jobs", 1, run);
+            }
+
+            await member.LeaveAsync();
+        }
+
+        string[] expected = isLoop ? ["0 0"] : [];
+        Assert.Equal(expected, (await scene.Http.JsonAsync(Page)).ShowAll("stuckAt", "partition", "offset"));
+    }
+
     [Fact]
     public async Task Runs_that_ended_before_the_record_arrived_are_no_crash_loop()
     {

@@ -58,6 +58,27 @@ public sealed class StallTests
     }
 
     [Fact]
+    public async Task A_record_of_a_long_transaction_waits_only_from_the_commit_on()
+    {
+        await using ConsumerScene scene = await StartAsync();
+        using IConsumer<Ignore, string> consumer = scene.Subscribe();
+        await ProcessAsync(consumer, 20);
+        var config = new ProducerConfig { BootstrapServers = scene.Address, TransactionalId = "shop", TransactionTimeoutMs = 600_000 };
+        using IProducer<Null, string> producer = new ProducerBuilder<Null, string>(config).Build();
+        await BlockAsync(() => producer.InitTransactions(Eventually.Patience));
+        producer.BeginTransaction();
+        await producer.ProduceAsync("orders", new Message<Null, string> { Value = "late" }, TestContext.Current.CancellationToken);
+        await scene.PassAsync(100);
+
+        await BlockAsync(() => producer.CommitTransaction(Eventually.Patience));
+        await BlockAsync(() => Read(consumer));
+
+        Assert.Equal("-", (await scene.Http.JsonAsync(Page)).Show("problem"));
+        await scene.PassAsync(61);
+        Assert.Contains("although offset 20 of orders 0 waits", (await scene.ProblemAsync("stalled")).Show("message"));
+    }
+
+    [Fact]
     public async Task A_consumer_that_pauses_a_retry_topic_has_no_problem()
     {
         await using ConsumerScene scene = await StartAsync(topic: "orders-retry-1000");
