@@ -76,11 +76,6 @@ public sealed partial class TestKafka
         return logs.Length == image.Partitions.Length ? logs : null;
     }
 
-    /// <summary>Whether a reader would see all of a topic's records. A new leader's high watermark lags until its followers fetch.</summary>
-    internal bool IsReadable(string topic) => !Client.Image.Topics.TryGet(topic, out TopicImage? image)
-        || Enumerable.Range(0, image.Partitions.Length)
-            .All(partition => LeaderReplicaOf(image, partition) is { IsLeader: true, IsHighWatermarkStale: false });
-
     /// <summary>The leader's replica of a partition; null while it has no leader that runs.</summary>
     internal Partition? LeaderReplicaOf(TopicImage topic, int partition) =>
         topic.Partition(partition) is { Leader: not PartitionRegistration.NoLeader and var leader } && Broker(leader).Awake is { } broker

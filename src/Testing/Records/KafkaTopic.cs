@@ -31,12 +31,8 @@ public sealed partial class KafkaTopic
 
     /// <summary>All records that a consumer with <c>isolation.level=read_committed</c> can read now, each partition from its beginning.</summary>
     /// <exception cref="InvalidOperationException">No broker is running.</exception>
-    public async Task<IReadOnlyList<KafkaRecord>> ReadAsync()
-    {
-        // This throws if no broker is running, which would otherwise look like an empty topic.
-        _ = _kafka.Client.Image;
-        return await CreateReader().ReadAsync();
-    }
+    /// <exception cref="TimeoutException">A partition is still unreadable after a wait of 30 seconds for its leader.</exception>
+    public async Task<IReadOnlyList<KafkaRecord>> ReadAsync() => await CreateReader().ReadToEndAsync();
 
     /// <inheritdoc cref="ProduceAsync(string?, string?, IEnumerable{KeyValuePair{string, string?}}?, DateTimeOffset?, int)"/>
     [EditorBrowsable(EditorBrowsableState.Never)]
@@ -89,13 +85,24 @@ public sealed partial class KafkaTopic
     /// <summary>Waits until the topic has this many readable records, and fails if it has more.</summary>
     /// <param name="records">The number of records.</param>
     /// <param name="within">How long to wait; 30 seconds by default.</param>
-    /// <exception cref="KafkaAssertionException">It has fewer or more.</exception>
+    /// <exception cref="KafkaAssertionException">It has fewer or more, or a partition cannot be read.</exception>
     public async Task<IReadOnlyList<KafkaRecord>> ShouldHaveAsync(int records, TimeSpan? within = null)
     {
         List<KafkaRecord> seen = [];
-        await WaitAsync(seen, () => seen.Count >= records, within);
-        return seen.Count == records ? seen
-            : throw Failure($"{Name} should have {Report.Count(records, "record")} and has {seen.Count}{(seen.Count < records ? $" {new Patience(within)}" : "")}", seen, seen.Count);
+        TopicReader reader = CreateReader();
+        await WaitAsync(reader, seen, () => seen.Count > records || (seen.Count == records && reader.Problem is null), within);
+        string wish = $"{Name} should have {Report.Count(records, "record")}";
+        if (seen.Count != records)
+        {
+            throw Failure($"{wish} and has {seen.Count}{(seen.Count < records ? $" {new Patience(within)}" : "")}", seen, seen.Count);
+        }
+
+        if (reader.Problem is { } problem)
+        {
+            throw Failure($"{wish}, but {problem}", seen, seen.Count);
+        }
+
+        return seen;
     }
 
     /// <inheritdoc cref="ShouldNotReceiveAsync(TimeSpan, string?, string?, Func{KafkaRecord, bool}?, IEnumerable{KeyValuePair{string, string?}}?)"/>
@@ -110,6 +117,8 @@ public sealed partial class KafkaTopic
     /// <param name="where">An additional condition.</param>
     /// <param name="headers">Headers that it has. It may have others.</param>
     /// <exception cref="KafkaAssertionException">A matching record exists.</exception>
+    /// <exception cref="InvalidOperationException">No broker is running at the end.</exception>
+    /// <exception cref="TimeoutException">A partition is still unreadable after a wait of 30 seconds for its leader.</exception>
     public Task ShouldNotReceiveAsync(
         TimeSpan during, string? key = null, string? value = null, Func<KafkaRecord, bool>? where = null, IEnumerable<KeyValuePair<string, string?>>? headers = null) =>
         ExpectNoneAsync(new WantedRecord(key, value, where, headers), during);
@@ -120,7 +129,7 @@ public sealed partial class KafkaTopic
     internal async Task<KafkaRecord> ExpectAsync(IWantedRecord wanted, TimeSpan? within)
     {
         List<KafkaRecord> seen = [];
-        if (!await WaitAsync(seen, () => seen.Any(wanted.IsMetBy), within))
+        if (!await WaitAsync(CreateReader(), seen, () => seen.Any(wanted.IsMetBy), within))
         {
             throw Failure($"No record{wanted} has come to {Name} {new Patience(within)}", wanted.Nearest(seen), seen.Count);
         }
@@ -131,9 +140,15 @@ public sealed partial class KafkaTopic
     internal async Task ExpectNoneAsync(IWantedRecord unwanted, TimeSpan during)
     {
         List<KafkaRecord> seen = [];
-        if (await WaitAsync(seen, () => seen.Any(unwanted.IsMetBy), during))
+        TopicReader reader = CreateReader();
+        if (!await WaitAsync(reader, seen, () => seen.Any(unwanted.IsMetBy), during) && reader.Problem is not null)
         {
-            KafkaRecord found = seen.First(unwanted.IsMetBy);
+            // An unreadable partition may have the record.
+            seen.AddRange(await reader.ReadToEndAsync());
+        }
+
+        if (seen.Find(unwanted.IsMetBy) is { } found)
+        {
             throw new KafkaAssertionException($"A record{unwanted} has come to {Name}, which it should not:\n  {found}");
         }
     }
@@ -208,15 +223,12 @@ public sealed partial class KafkaTopic
     private string OpenTransactions => _kafka.LogsOf(Name) is { } logs && logs.Any(log => log.LastStableOffset < log.HighWatermark)
         ? "It has records of a transaction that has neither been committed nor aborted.\n" : "";
 
-    private Task<bool> WaitAsync(List<KafkaRecord> seen, Func<bool> isOver, TimeSpan? within)
-    {
-        TopicReader reader = CreateReader();
-        return new Patience(within).UntilAsync(async () =>
+    private static Task<bool> WaitAsync(TopicReader reader, List<KafkaRecord> seen, Func<bool> isOver, TimeSpan? within) =>
+        new Patience(within).UntilAsync(async () =>
         {
             seen.AddRange(await reader.ReadAsync());
             return isOver();
         });
-    }
 
     private KafkaAssertionException Failure(string problem, IEnumerable<KafkaRecord> nearest, int count) => new(
         $"{problem}.\n{Report.Topic(_kafka.Client.LatestImage?.Topics, Name, nearest, count)}{OpenTransactions}{Report.Requests(_kafka.Traffic, request => request.Topics.Contains(Name))}");

@@ -1,6 +1,7 @@
 using Compat.Client.Peers;
 using Compat.Client.Reading;
 using Compat.Replication.Metadata;
+using Compat.Testing.Cluster;
 using Compat.Wire;
 using Compat.Wire.Messages;
 using Compat.Wire.Records;
@@ -18,11 +19,38 @@ internal sealed class TopicReader(TestKafka kafka, string topic, RecordDecoding?
 
     private readonly Dictionary<(Uuid Topic, int Partition), long> _positions = [];
 
+    /// <summary>Why the last read may have missed records; null if it reached the end of every partition.</summary>
+    public string? Problem { get; private set; }
+
+    /// <summary>The new records since the last call. It waits for partitions that cannot be read, as during an election.</summary>
+    /// <exception cref="InvalidOperationException">No broker is running.</exception>
+    /// <exception cref="TimeoutException">A partition stays unreadable.</exception>
+    public async Task<List<KafkaRecord>> ReadToEndAsync()
+    {
+        List<KafkaRecord> records = [];
+        await Patience.RetryAsync(async () =>
+        {
+            // This throws at once if no broker is running.
+            _ = kafka.Client.Image;
+            await ReadIntoAsync(records);
+            return Problem;
+        });
+        return [.. records.OrderBy(record => record.Partition)];
+    }
+
     /// <summary>The new records since the last call; none if the topic does not exist or no broker is running.</summary>
     public async Task<List<KafkaRecord>> ReadAsync()
     {
         List<KafkaRecord> records = [];
-        if (kafka.Client.LatestImage is { } metadata && metadata.Topics.TryGet(topic, out TopicImage? image))
+        await ReadIntoAsync(records);
+        return records;
+    }
+
+    private async Task ReadIntoAsync(List<KafkaRecord> records)
+    {
+        MetadataImage? metadata = kafka.Client.LatestImage;
+        Problem = metadata is null ? $"{topic} cannot be read: no broker is running" : null;
+        if (metadata is not null && metadata.Topics.TryGet(topic, out TopicImage? image))
         {
             for (int partition = 0; partition < image.Partitions.Length; partition++)
             {
@@ -31,16 +59,21 @@ internal sealed class TopicReader(TestKafka kafka, string topic, RecordDecoding?
                 }
             }
         }
-
-        return records;
     }
 
-    /// <summary>Reads more of a partition; false at its end, or if it has no leader.</summary>
+    /// <summary>Reads more of a partition; false at its end, or if it cannot be read.</summary>
     private async Task<bool> ReadAsync(TopicImage image, int partition, List<KafkaRecord> records)
     {
-        if (kafka.LeaderReplicaOf(image, partition) is not { } replica)
+        if (kafka.LeaderReplicaOf(image, partition) is not { IsLeader: true } replica)
         {
+            Problem = $"{topic}-{partition} cannot be read: it has no running leader";
             return false;
+        }
+
+        // A new leader's high watermark lags until its followers fetch.
+        if (replica.IsHighWatermarkStale)
+        {
+            Problem = $"{topic}-{partition} cannot be read to its end: its new leader has too few replicas in sync";
         }
 
         long position = Math.Max(_positions.GetValueOrDefault((image.Id, partition)), replica.Log.LogStartOffset);
@@ -55,6 +88,7 @@ internal sealed class TopicReader(TestKafka kafka, string topic, RecordDecoding?
         if (!answer.IsAnswered || answer.Response.Responses is not [{ Partitions: [{ ErrorCode: ErrorCode.None } data] }])
         {
             // The broker was stopped or has lost the leadership meanwhile.
+            Problem = $"{topic}-{partition} cannot be read: a fetch from broker {leader} has failed";
             return false;
         }
 

@@ -20,7 +20,8 @@ internal static class TopicRoutes
         routes.Command<TopicRequest>("compact", (cluster, request) => TopicOf(cluster, request.Topic).CompactAsync());
         routes.Query<SendRequest>("send", SendAsync);
         routes.Query<SchemaRequest>("register-schema", Register);
-        routes.Query<TopicRequest>("read", async (cluster, request) => RecordJson.ToReply(await ReadAllAsync(cluster, request.Topic)));
+        routes.Query<TopicRequest>("read", async (cluster, request) =>
+            RecordJson.ToReply(await TopicOf(cluster, request.Topic).ReadAsync()));
         routes.Query<CountExpectation>("expect-count", ExpectCountAsync);
         routes.Query<RecordExpectation>("expect-record", async (cluster, request) =>
             RecordJson.ToReply(await TopicOf(cluster, request.Topic).ExpectAsync(new RecordPattern(request), Within(request.WithinMs))));
@@ -65,14 +66,6 @@ internal static class TopicRoutes
         return new SchemaReply(ClusterRegistry.OpenSchemas(cluster.Kafka).Client.Register(request.Subject, schema, normalize: false).Id);
     }
 
-    private static async Task<IReadOnlyList<KafkaRecord>> ReadAllAsync(HostedCluster cluster, string topic)
-    {
-        // A partition without a leader would look empty.
-        string problem = $"A partition of {topic} has no running leader, or too few replicas in sync.";
-        await Patience.RetryAsync(() => Task.FromResult(cluster.Kafka.IsReadable(topic) ? null : problem));
-        return await TopicOf(cluster, topic).ReadAsync();
-    }
-
     private static async Task<Reply> ExpectCountAsync(HostedCluster cluster, CountExpectation request)
     {
         CheckRange("count", request.Count, 0);
@@ -80,7 +73,7 @@ internal static class TopicRoutes
         if (request.Count == 0)
         {
             // Retention runs shortly after a jump of the clock.
-            await new Patience(within).UntilAsync(async () => (await ReadAllAsync(cluster, request.Topic)).Count == 0);
+            await new Patience(within).UntilAsync(async () => (await TopicOf(cluster, request.Topic).ReadAsync()).Count == 0);
         }
 
         return RecordJson.ToReply(await TopicOf(cluster, request.Topic).ShouldHaveAsync(request.Count, within));
