@@ -15,6 +15,7 @@ namespace Compat.Operations.Records;
 public sealed class CsvLineReader(Stream input, TimeText times) : RecordLineReader(input, times)
 {
     private const int MaxColumns = 2000;
+    private const int MaxNamedColumns = 5;
     private const string QuoteAdvice = "Put quotes around a cell that contains the separator.";
 
     private static readonly string[] KnownColumns =
@@ -27,6 +28,9 @@ public sealed class CsvLineReader(Stream input, TimeText times) : RecordLineRead
     private readonly List<string> _columns = [];
     private byte _separator;
     private ItemKind _items;
+
+    // The line of the names, until the first event has been compared with them.
+    private long? _namesLine;
 
     // Whether the names of events have a blank after each separator, so that the cells have one too.
     private bool _isPadded;
@@ -183,6 +187,7 @@ public sealed class CsvLineReader(Stream input, TimeText times) : RecordLineRead
         _items = StatedItems ?? ItemNames.KindOf(lowered, IsRecordColumn);
         _columns.AddRange(_items == ItemKind.Events ? names : lowered);
         _isPadded = _items == ItemKind.Events && _cells.Count > 1 && _cells.Skip(1).All(cell => cell is [(byte)' ', ..]);
+        _namesLine = Line;
         HashSet<string> seen = [];
         foreach (string name in _columns.Where(name => name != ""))
         {
@@ -218,12 +223,30 @@ public sealed class CsvLineReader(Stream input, TimeText times) : RecordLineRead
             throw Error("The first row has several kinds of separator. Put quotes around a name that contains one.");
         }
 
-        bool isNumberOrTime = name.TrimStart('-') is [>= '0' and <= '9', ..] && name.Where(char.IsLetter).All(sign => sign is 'T' or 'Z');
-        if ((isNumberOrTime || name[0] == '{') && Options.Items is null)
+        if (LooksLikeData(name) && Options.Items is null)
         {
             throw Error($"The first row must name the columns, but {Quote(name)} looks like data. Add a row of names. "
                 + $"If it is a name, use {Options.Spell(RecordFileOptions.ItemsName, "events")}.");
         }
+    }
+
+    /// <summary>Whether a cell is a number, a time or a JSON object.</summary>
+    private static bool LooksLikeData(string cell) => cell is ['{', ..]
+        || (cell.TrimStart('-') is [>= '0' and <= '9', ..] && cell.Where(char.IsLetter).All(sign => sign is 'T' or 'Z'));
+
+    /// <summary>Only a number below a name, or an option, shows that the first row is no event.</summary>
+    private void WarnOfUncertainNames(long line)
+    {
+        bool isConfirmed = Options.Items is not null || Options.KeyField is not null;
+        if (isConfirmed || _cells.Exists(cell => LooksLikeData(Encoding.UTF8.GetString(cell ?? []))))
+        {
+            return;
+        }
+
+        string names = string.Join(", ", _columns.Take(MaxNamedColumns).Select(name => Quote(name)));
+        string more = _columns.Count > MaxNamedColumns ? " and more" : "";
+        Options.Warn?.Invoke(line, $"The first row is taken as the column names: {names}{more}. If it is data, add a row of names. "
+            + $"Otherwise {Options.Spell(RecordFileOptions.ItemsName, "events")} turns off this warning.");
     }
 
     private void CheckWidth()
@@ -273,6 +296,12 @@ public sealed class CsvLineReader(Stream input, TimeText times) : RecordLineRead
         if (repeatsNames)
         {
             throw Error("The row repeats the names of the columns. Remove it.");
+        }
+
+        if (_namesLine is { } namesLine)
+        {
+            _namesLine = null;
+            WarnOfUncertainNames(namesLine);
         }
 
         var record = RecordLine.OfEvent(Line, json.Close('}').Written);

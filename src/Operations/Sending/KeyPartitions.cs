@@ -24,6 +24,7 @@ public sealed class KeyPartitions
     private readonly Dictionary<UInt128, Place> _places = [];
     private byte[]? _firstWanted;
     private string? _problem;
+    private int _partitionCount;
 
     /// <summary>Limits the search to this key and the others that are named so. By default it remembers every key.</summary>
     public void Want(ReadOnlySpan<byte> key)
@@ -45,6 +46,7 @@ public sealed class KeyPartitions
                 return;
             }
 
+            _partitionCount = found.Partitions.Count;
             ILookup<bool, TopicPartition> byChance = found.TopicPartitions().ToLookup(each => IsLikely(each, found.Partitions.Count));
             await ScanAsync(client, [.. byChance[true]], stop.Token);
             await ScanAsync(client, [.. byChance[false]], stop.Token);
@@ -65,6 +67,15 @@ public sealed class KeyPartitions
         { WithValue: [_, ..] partitions } => partitions.Min(),
         var place => place?.Last,
     };
+
+    /// <summary>Adds a record that is sent after the search, if the search has found its key.</summary>
+    public void NoteSent(in ProducerRecord record)
+    {
+        if (record.Key is { } key && _places.GetValueOrDefault(XxHash128.HashToUInt128(key.Span)) is { Last: not null } place)
+        {
+            place.Note(record.Partition ?? Partitioner.PartitionOf(key.Span, _partitionCount), hasValue: record.Value is not null);
+        }
+    }
 
     /// <summary>Why one tombstone may not delete a key; null if it does.</summary>
     public string? Warning(ReadOnlySpan<byte> key)

@@ -37,7 +37,6 @@ public sealed class RecordImport(string topic, Func<IEnumerable<RecordLine>> rea
     private const int ManyTimeoutSeconds = 30;
 
     private readonly KeyPartitions _keys = new();
-    private bool _hasValues;
     private bool _hasTombstonesToPlace;
     private bool _hasSearched;
 
@@ -74,12 +73,12 @@ public sealed class RecordImport(string topic, Func<IEnumerable<RecordLine>> rea
     }
 
     /// <summary>
-    /// After <see cref="Plan"/>, finds the partitions of the tombstones' keys, and returns the first warning. An import that also has
-    /// values is left to the partitioner, which keeps its values and tombstones together.
+    /// After <see cref="Plan"/>, finds the partitions of the tombstones' keys, and returns the first warning. The import's values
+    /// for those keys go there too, so that they stay in order with their tombstones.
     /// </summary>
     public string? PlaceTombstones(KafkaClient client, TimeProvider time, CancellationToken cancellation)
     {
-        if (_hasValues || !_hasTombstonesToPlace)
+        if (!_hasTombstonesToPlace)
         {
             return null;
         }
@@ -89,7 +88,7 @@ public sealed class RecordImport(string topic, Func<IEnumerable<RecordLine>> rea
         foreach (RecordLine record in read().Where(record => !record.IsVoid))
         {
             Prepare(record);
-            if (record is { Partition: null, Key.Bytes: { } key })
+            if (record is { Partition: null, Value.Bytes: null, Key.Bytes: { } key })
             {
                 warning ??= _keys.Warning(key.Span);
             }
@@ -157,8 +156,7 @@ public sealed class RecordImport(string topic, Func<IEnumerable<RecordLine>> rea
 
     private void NoteTombstone(RecordLine record)
     {
-        _hasValues |= record.Value.Bytes is not null;
-        if (!_hasValues && record is { Partition: null, Key.Bytes: { } key })
+        if (record is { Partition: null, Value.Bytes: null, Key.Bytes: { } key })
         {
             _keys.Want(key.Span);
             _hasTombstonesToPlace = true;

@@ -20,6 +20,24 @@ public sealed class SchemaFiles(RegistryClient registry, SettingFiles files, Fun
     private readonly Dictionary<string, ILookup<string, string>> _avroTypes = [];
     private readonly Dictionary<(string Subject, string Path), int> _versions = [];
 
+    /// <summary>Whether it adds schemas to the registry. Otherwise the registry must have them.</summary>
+    public bool Registers { get; init; } = true;
+
+    /// <summary>Whether the registry normalizes the schemas.</summary>
+    public bool Normalizes { get; init; }
+
+    /// <summary>A further folder in which the paths of imports may begin.</summary>
+    public string? ImportRoot { get; init; }
+
+    /// <summary>Registers only the imports of a file that the caller has read, and returns the references to them.</summary>
+    /// <exception cref="SchemaException">A file is invalid, or the registry refuses it.</exception>
+    public List<RemoteReference> RegisterImports(string path, SchemaType type, string text)
+    {
+        string fullPath = Path.GetFullPath(path);
+        _outlines[fullPath] = new SchemaOutline(fullPath, text, type);
+        return [.. ImportsOf(fullPath).Select(import => RegisterImport(import.Name, import.Path, [fullPath]))];
+    }
+
     /// <summary>Registers a file, after its imports. A schema that the subject has gets no new version.</summary>
     /// <exception cref="SchemaException">A file is missing or invalid, or the registry refuses it.</exception>
     public void Register(string subject, string path) => Register(subject, Path.GetFullPath(path), []);
@@ -56,14 +74,18 @@ public sealed class SchemaFiles(RegistryClient registry, SettingFiles files, Fun
         };
         try
         {
-            registry.Register(subject, schema, normalize: false);
+            if (Registers)
+            {
+                registry.Register(subject, schema, Normalizes);
+            }
 
             // Older registries answer a registration with the id alone.
-            version = registry.LookUp(subject, schema, normalize: false).Version;
+            version = registry.LookUp(subject, schema, Normalizes).Version;
         }
         catch (RegistryClientException e)
         {
-            throw new SchemaException($"The schema cannot be registered as {SchemaJson.Quote(subject)}. {e.Message}");
+            string action = Registers ? "registered" : "found";
+            throw new SchemaException($"The schema cannot be {action} as {SchemaJson.Quote(subject)}. {e.Message}");
         }
 
         _versions[(subject, path)] = version;
@@ -108,10 +130,21 @@ public sealed class SchemaFiles(RegistryClient registry, SettingFiles files, Fun
             return null;
         }
 
+        // As in protoc, an import cannot leave its source root.
+        if (name.EndsWith(".proto", StringComparison.OrdinalIgnoreCase) && name.Split('/').Contains(".."))
+        {
+            return null;
+        }
+
         List<string> candidates = [];
         for (string? root = folder; root is not null; root = Path.GetDirectoryName(root))
         {
             candidates.Add(Path.GetFullPath(Path.Join(root, name)));
+        }
+
+        if (ImportRoot is not null)
+        {
+            candidates.Add(Path.GetFullPath(Path.Join(ImportRoot, name)));
         }
 
         candidates.Add(Path.Join(folder, Path.GetFileName(name)));

@@ -9,19 +9,20 @@ namespace Compat.Operations.Sending;
 internal sealed class SchemaOutline
 {
     /// <exception cref="SchemaException">The syntax is invalid.</exception>
-    public SchemaOutline(string path, string text)
+    public SchemaOutline(string path, string text, SchemaType? stated = null)
     {
         Text = text;
         string ending = Path.GetExtension(path).ToLowerInvariant();
-        if (ending == ".proto")
+        if (stated == SchemaType.Protobuf || (stated is null && ending == ".proto"))
         {
             Type = SchemaType.Protobuf;
             Needed = ProtobufSchema.ImportsOf(text);
             return;
         }
 
-        JsonElement root = SchemaJson.Parse(text, allowComments: true);
-        Type = ending == ".avsc" || TextOf(root, "type") == "record" ? SchemaType.Avro : SchemaType.Json;
+        JsonElement root = SchemaJson.Parse(text, allowComments: true, allowTrailingText: true);
+        bool looksLikeAvro = ending == ".avsc" || TextOf(root, "type") == "record";
+        Type = stated ?? (looksLikeAvro ? SchemaType.Avro : SchemaType.Json);
         if (Type == SchemaType.Avro)
         {
             VisitAvro(root, space: "");

@@ -22,6 +22,9 @@ public sealed class ToolFiles(string workingDirectory = "")
     /// <summary>Whether a directory exists.</summary>
     public bool DirectoryExists(string path) => Directory.Exists(FullPath(path));
 
+    /// <summary>The absolute paths of a directory's files, in order.</summary>
+    public IEnumerable<string> List(string path) => Directory.GetFiles(FullPath(path)).Order(StringComparer.Ordinal);
+
     /// <summary>Opens a file or a pipe, even while a broker writes it.</summary>
     public Stream OpenRead(string path)
     {

@@ -78,14 +78,15 @@ internal sealed class SentFile
     /// <exception cref="ToolException">The file or a record is invalid.</exception>
     public void Send(RecordSender sender, Action<ProducerRecord> send, CancellationToken cancellation)
     {
+        var tombstones = new FileTombstones(sender, _run.Time, (line, text) => Warn(line, OutputWriter.Escape(text)));
         Stream input = _path == StandardInput ? _run.Context.Input : _run.Files.OpenRead(_path);
         if (_path != StandardInput && input.CanSeek)
         {
-            Check(input, sender, cancellation);
+            Check(input, sender, tombstones, cancellation);
             input = _run.Files.OpenRead(_path);
         }
 
-        Read(input, (record, _) => send(record), cancellation);
+        Read(input, (record, line) => send(tombstones.Place(record, line, cancellation)), cancellation);
     }
 
     private static string OptionOf(string name) => name switch
@@ -105,7 +106,7 @@ internal sealed class SentFile
         }
     }
 
-    private void Check(Stream input, RecordSender sender, CancellationToken cancellation)
+    private void Check(Stream input, RecordSender sender, FileTombstones tombstones, CancellationToken cancellation)
     {
         var partitions = new Lazy<int?>(
             () => sender.Client.FindTopicAsync(_template.Topic, cancellation).GetAwaiter().GetResult()?.Partitions.Count);
@@ -119,6 +120,7 @@ internal sealed class SentFile
                 throw new LineException(line, $"The topic {record.Topic} has no partition {record.Partition}.{advice}");
             }
 
+            tombstones.Expect(record);
             long size = RecordSender.SizeOf(record);
             if (size > sender.MaxLineBytes)
             {

@@ -125,7 +125,7 @@ internal sealed class RecordSerializer
     {
         try
         {
-            return new SchemaSerializer(settings, settings.ReadSchema(type, run.Files, schemas.Client, topic), schemas, topic);
+            return new SchemaSerializer(settings, settings.ReadSchema(type, run.Files, schemas, topic), schemas, topic);
         }
         catch (RegistryClientException e) when (e.IsNotFound && isOptional && !settings.HasSchema)
         {

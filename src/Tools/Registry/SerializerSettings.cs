@@ -1,6 +1,10 @@
 using System.Text.Json;
 using Compat.Client.Cluster;
+using Compat.Operations.Sending;
+using Compat.Platform.Files;
 using Compat.Schemas.Formats;
+using Compat.Schemas.Parsing;
+using Compat.Schemas.Protobuf;
 using Compat.Schemas.Remote;
 using Compat.Schemas.Serdes;
 using Compat.Tools.Framework;
@@ -45,11 +49,11 @@ internal sealed class SerializerSettings(Dictionary<string, string> properties, 
     public bool UsesHeader => _settings.Choice($"{Part}.schema.id.serializer", IdSerializers + "PrefixSchemaIdSerializer", IdSerializers + "HeaderSchemaIdSerializer") == 1;
 
     /// <summary>The schema that the properties give; null if they give none.</summary>
-    public RemoteSchema? ReadSchema(SchemaType type, ToolFiles files, RegistryClient client, string topic)
+    public RemoteSchema? ReadSchema(SchemaType type, ToolFiles files, RemoteSchemas schemas, string topic)
     {
         if (Own("schema.id") is not null)
         {
-            return client.Get(new SchemaId((int)_settings.Number($"{Part}.schema.id", 0)), WireFormat.SubjectOf(topic, isKey));
+            return schemas.Client.Get(new SchemaId((int)_settings.Number($"{Part}.schema.id", 0)), WireFormat.SubjectOf(topic, isKey));
         }
 
         if ((Own("schema") ?? (Own("schema.file") is { } file ? files.ReadText(file) : null)) is not { } text)
@@ -60,9 +64,9 @@ internal sealed class SerializerSettings(Dictionary<string, string> properties, 
         // A shell's $(cat FILE) keeps the byte-order mark.
         text = text.TrimStart('\uFEFF');
         List<RemoteReference> references = ReadReferences();
-        if (type == SchemaType.Protobuf && Own("refs") is null && Own("schema") is null && Own("schema.file") is { } path)
+        if (Own("refs") is null && Own("schema") is null && Own("schema.file") is { } path)
         {
-            references = new ProtoImports(files, path, this).Resolve(text, client);
+            references = ResolveImports(new RemoteSchema(type, text), path, files, schemas);
         }
 
         return new RemoteSchema(type, text) { References = references, Metadata = ObjectOf("metadata"), RuleSet = ObjectOf("rule.set") };
@@ -81,6 +85,46 @@ internal sealed class SerializerSettings(Dictionary<string, string> properties, 
             _ => (strategy == 3 ? $"{topic}-" : "") + (MessageName ?? schema?.Name
                 ?? throw new FormatException($"This {setting} needs a {Part} schema with a name: an Avro record, a Protobuf message, or a JSON Schema with a title.")),
         };
+    }
+
+    private static string? FindError(Func<ParsedSchema> parse)
+    {
+        try
+        {
+            parse();
+            return null;
+        }
+        catch (SchemaException invalid)
+        {
+            return invalid.Message;
+        }
+    }
+
+    private List<RemoteReference> ResolveImports(RemoteSchema schema, string path, ToolFiles files, RemoteSchemas schemas)
+    {
+        // References change a schema's id, so a file that is valid alone gets none. It may import only options.
+        if (FindError(() => SchemaParser.Parse(schema.Type, new SchemaSource(schema.Text, []))) is not { } errorAlone)
+        {
+            return [];
+        }
+
+        var imports = new SchemaFiles(schemas.Client, new SettingFiles(), files.List)
+        {
+            Registers = Registers,
+            Normalizes = Normalizes,
+            ImportRoot = files.FullPath("."),
+        };
+        List<RemoteReference> references = imports.RegisterImports(files.FullPath(path), schema.Type, schema.Text);
+
+        // The client's lenient parser accepts unknown Protobuf types.
+        bool lacksImports = schema.Type == SchemaType.Protobuf && references.Count == 0 && ProtobufSchema.ImportsOf(schema.Text).Count > 0;
+        string? error = lacksImports ? errorAlone : FindError(() => schemas.Parse(schema with { References = references }));
+        if (error is not null)
+        {
+            throw new SchemaException($"{error} If it needs another file, put that beside it, or name a registered one in {Part}.refs.");
+        }
+
+        return references;
     }
 
     private string? Own(string name) => _settings.Text($"{Part}.{name}");

@@ -1,4 +1,5 @@
 using System.Text;
+using Compat.Client.Producing;
 using Compat.Operations.Records;
 using Compat.Server.Hosting;
 using Compat.Testing;
@@ -105,6 +106,87 @@ public sealed class RecordFileTests(SharedKafka shared) : IDisposable
 
         KafkaRecord[] records = [.. await shared.Kafka.Topic(topic).ReadAsync(), .. await seeded.Topic("t").ReadAsync()];
         Assert.Equal([payload, payload, payload], records.Select(record => Encoding.UTF8.GetString(record.ValueBytes!.Value.Span[5..])));
+    }
+
+    [Theory]
+    [InlineData("t.csv", "price,day\n19.99,1970-01-03")]
+    [InlineData("t.json", """{"price":19.99,"day":"1970-01-03"}""")]
+    public async Task A_decimal_and_a_date_keep_their_meaning_through_every_entry_point(string name, string text)
+    {
+        string file = Write(name, Encoding.UTF8.GetBytes(text));
+        string schema = Write("t.avsc", """
+            {"type":"record","name":"A","fields":[
+              {"name":"price","type":{"type":"bytes","logicalType":"decimal","precision":12,"scale":2}},
+              {"name":"day","type":{"type":"int","logicalType":"date"}}]}
+            """u8.ToArray());
+        string topic = await shared.CreateTopicAsync();
+
+        (await shared.RunAsync("send", topic, "-f", file, "--schema", schema, $"--registry={shared.Kafka.SchemaRegistryUrl}")).Succeeded();
+        Assert.Null(await ImportAsync(topic, file, $"valueSubject={topic}-value"));
+        await using TestKafka seeded = await TestKafka.StartAsync(new() { From = [_folder.Directory] }, Cancellation);
+
+        KafkaRecord[] records = [.. await shared.Kafka.Topic(topic).ReadAsync(), .. await seeded.Topic("t").ReadAsync()];
+        Assert.Equal(Enumerable.Repeat("0407CF04", 3), records.Select(record => Convert.ToHexString(record.ValueBytes!.Value.Span[5..])));
+    }
+
+    [Theory]
+    [InlineData("file")]
+    [InlineData("pipe")]
+    [InlineData("import")]
+    public async Task A_tombstone_among_values_goes_to_the_partition_of_its_key(string entryPoint)
+    {
+        const string Text = """{"key":"b","value":1} {"key":"a","value":null}""";
+        string topic = $"tombstone-in-{entryPoint}";
+        int other = 1 - Partitioner.PartitionOf("a"u8, 2);
+        await shared.Kafka.CreateTopicAsync(topic, partitions: 2);
+        await shared.Kafka.Topic(topic).ProduceAsync("a", "old", partition: other);
+        string file = Write("t.jsonl", Encoding.UTF8.GetBytes(Text.Replace(' ', '\n')));
+        using var send = new ToolCall { Input = Text.Replace(' ', '\n') };
+
+        if (entryPoint == "import")
+        {
+            Assert.Null(await ImportAsync(topic, file, ""));
+        }
+        else
+        {
+            (await send.StartAsync("send", "-b", shared.Address, topic, "--file", entryPoint == "pipe" ? "-" : file)).Succeeded();
+        }
+
+        Assert.Equal(other, Assert.Single(await shared.Kafka.Topic(topic).ReadAsync(), record => record.ValueBytes is null).Partition);
+    }
+
+    [Theory]
+    [InlineData("Ann,Paris\nBob,Rome\nEve,Oslo", "^1: [^|]*Ann[^|]*Paris[^|]*$")]
+    [InlineData("name,age\nBob,7", "^$")]
+    public void A_first_row_of_CSV_is_named_in_a_warning_only_if_it_could_be_data(string text, string pattern)
+    {
+        List<string> warnings = [];
+        var options = new RecordFileOptions(RecordFormat.Csv) { Warn = (line, warning) => warnings.Add($"{line}: {warning}") };
+        using var file = new MemoryStream(Encoding.UTF8.GetBytes(text));
+
+        Assert.NotEmpty(RecordFiles.Read(file, options, new TimeText(0)).ToList());
+        Assert.Matches(pattern, string.Join('|', warnings));
+    }
+
+    [Theory]
+    [InlineData(
+        "a.avsc", """{"type":"record","name":"A","fields":[{"name":"part","type":"SentPart"}]}""",
+        "b.avsc", """{"type":"record","name":"SentPart","fields":[{"name":"n","type":"int"}]}""", "SentPart")]
+    [InlineData(
+        "a.proto", """syntax = "proto3"; import "sent.proto"; message A { Part part = 1; }""",
+        "sent.proto", """syntax = "proto3"; message Part { int32 n = 1; }""", "sent.proto")]
+    [InlineData("a.json", """{"properties":{"part":{"$ref":"sent.json"}}}""", "sent.json", """{"type":"object"}""", "sent.json")]
+    public async Task Send_registers_the_imports_of_its_schema(string name, string schema, string importName, string import, string subject)
+    {
+        string file = Write(name, Encoding.UTF8.GetBytes(schema));
+        string topic = await shared.CreateTopicAsync();
+        string[] arguments = [topic, """{"part":{"n":7}}""", "--schema", file, $"--registry={shared.Kafka.SchemaRegistryUrl}"];
+        Assert.Matches(@"value\.refs|sent\.json", (await shared.RunAsync("send", arguments)).Error);
+        Write(importName, Encoding.UTF8.GetBytes(import));
+
+        (await shared.RunAsync("send", arguments)).Succeeded();
+
+        Assert.Equal("[1]", await _http.GetStringAsync($"{shared.Kafka.SchemaRegistryUrl}/subjects/{subject}/versions", Cancellation));
     }
 
     [Fact]
