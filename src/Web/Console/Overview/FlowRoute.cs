@@ -91,6 +91,10 @@ internal sealed class FlowRoute(FigureReader figureReader, GroupIndexReader grou
     /// <summary>Similar figures rank equally, so that the selection does not change with each poll.</summary>
     private static long Magnitude(double value) => value > 0 ? 1 + (BitOperations.Log2((ulong)value) / 2) : 0;
 
+    // A group is not up to date while a partition has records but no committed offset.
+    private static long? LagOf(TopicReader reader) =>
+        reader is { Lag: 0, Accuracy: LagAccuracy.AtLeast } ? null : JsonNumbers.Known(reader.Lag);
+
     private static bool IsGrowing(TopicReader reader) => reader.Entry.IsGrowing && reader.Lag > 0;
 
     private static double? Round(double? rate) => rate is { } known ? Math.Round(known, 2) : null;
@@ -160,7 +164,7 @@ internal sealed class FlowRoute(FigureReader figureReader, GroupIndexReader grou
             // A client can commit any offset, and Sum would throw at an overflow.
             long progress = reader.Offsets.Aggregate(0L, (sum, offset) => sum + offset.Offset + offset.Finished);
             double? rate = reader.Offsets.Count > 0 ? _commits.Measure(counter, progress, readMs) : null;
-            reads.Add(new FlowRead(reader.Topic, Round(rate), JsonNumbers.Known(reader.Lag), IsGrowing(reader)));
+            reads.Add(new FlowRead(reader.Topic, Round(rate), LagOf(reader), IsGrowing(reader)));
         }
 
         return new FlowGroup(readers.Key, readers.First().Members, reads);
