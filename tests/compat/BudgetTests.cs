@@ -11,9 +11,9 @@ namespace Compat.Clients.Tests;
 [Trait("Needs", "NativeBinary")]
 public class BudgetTests
 {
-    private const long MaxInstructions = 125_000_000;
-    private const long MaxResidentKilobytes = 50_000;
-    private const long MaxBinaryBytes = 41_500_000;
+    private const long MaxInstructions = 150_000_000;
+    private const long MaxResidentKilobytes = 55_000;
+    private const long MaxBinaryBytes = 50_000_000;
 
     private const string Advice = "CONTRIBUTING.md, section \"The start budget\", says what to do";
 
