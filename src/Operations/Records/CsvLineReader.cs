@@ -185,8 +185,13 @@ public sealed class CsvLineReader(Stream input, TimeText times) : RecordLineRead
 
         List<string> lowered = names.ConvertAll(name => name.ToLowerInvariant());
         _items = StatedItems ?? ItemNames.KindOf(lowered, IsRecordColumn);
-        _columns.AddRange(_items == ItemKind.Events ? names : lowered);
         _isPadded = _items == ItemKind.Events && _cells.Count > 1 && _cells.Skip(1).All(cell => cell is [(byte)' ', ..]);
+        if (_isPadded)
+        {
+            names = names.ConvertAll(WithoutQuotes);
+        }
+
+        _columns.AddRange(_items == ItemKind.Events ? names : lowered);
         _namesLine = Line;
         HashSet<string> seen = [];
         foreach (string name in _columns.Where(name => name != ""))
@@ -213,6 +218,10 @@ public sealed class CsvLineReader(Stream input, TimeText times) : RecordLineRead
             _separator = LineEnd;
         }
     }
+
+    /// <summary>The first row is split before its padding is known, so a name after a blank still has its quotes.</summary>
+    private static string WithoutQuotes(string name) =>
+        name is ['"', .., '"'] ? name[1..^1].Replace("\"\"", "\"", StringComparison.Ordinal) : name;
 
     private static bool IsRecordColumn(string name) => name == "" || KnownColumns.Contains(name);
 

@@ -48,6 +48,7 @@ public sealed class RecordFileTests(SharedKafka shared) : IDisposable
     [InlineData("csv", "keyField=Id", "Id,note\n007,\"a,\"\"\"\n8,\n", """007>{"Id":"007","note":"a,\""} 8>{"Id":"8","note":null}""")]
     [InlineData("csv", "", "sep=;\nid;total;\n1;2,5;\n;;\n", """>{"id":"1","total":"2,5"}""")]
     [InlineData("csv", "", "id, name\r1, \"A, B\"\r", """>{"id":"1","name":"A, B"}""")]
+    [InlineData("csv", "", "\"id\", \"name\"\n1, \"A\"\n", """>{"id":"1","name":"A"}""")]
     [InlineData("json", "keySeparator=|", "1|in\n1|out", "1>in 1>out")]
     [InlineData("tsv", "", "id\tvalue\n1\té", """>{"id":"1","value":"é"}""")]
     [InlineData("csv", "", "key,value,timestamp\na,b, -2h,\n", "a>b")]
