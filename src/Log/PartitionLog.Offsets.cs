@@ -1,6 +1,5 @@
 using Compat.Log.Epochs;
 using Compat.Log.Segments;
-using Compat.Platform.Files;
 using Compat.Wire.Records;
 
 namespace Compat.Log;

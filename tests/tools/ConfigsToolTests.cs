@@ -4,7 +4,6 @@ using Compat.Client.Peers;
 using Compat.Replication.Metadata;
 using Compat.Tools.Configs;
 using Compat.Tools.Framework;
-using Compat.Wire;
 
 namespace Compat.Tools.Tests;
 

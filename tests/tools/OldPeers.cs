@@ -1,5 +1,4 @@
 using Compat.Client.Peers;
-using Compat.Replication.Metadata;
 using Compat.Wire;
 
 namespace Compat.Tools.Tests;

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Compat.Client.Peers;
-using Compat.Platform;
 using Compat.Platform.Network;
 using Compat.Wire;
 

@@ -1,4 +1,3 @@
-using Compat.Platform;
 using Compat.Platform.Network;
 using Compat.Wire;
 

@@ -1,6 +1,5 @@
 using Compat.Client.Peers;
 using Compat.Platform;
-using Compat.Platform.Network;
 using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
 using Compat.Wire;

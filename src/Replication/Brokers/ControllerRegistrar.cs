@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Compat.Client.Peers;
 using Compat.Platform;
-using Compat.Platform.Network;
 using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
 using Compat.Wire;

@@ -1,7 +1,6 @@
 using System.Runtime.InteropServices;
 using System.Text;
 using Compat.Platform;
-using Compat.Platform.Network;
 
 namespace Compat.Security.Kerberos;
 

@@ -1,5 +1,4 @@
 using Compat.Operations.Records;
-using Compat.Platform.Files;
 using Compat.Seeding.Declarations;
 using Compat.Seeding.Sources;
 

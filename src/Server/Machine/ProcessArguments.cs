@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Text;
 using Compat.Brokers.Configuration.Sources;
 using Compat.Platform.Processes;
-using Compat.Server.Commands;
 
 namespace Compat.Server.Machine;
 

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Compat.Client.Admin;
 using Compat.Client.Cluster;
 using Compat.Client.Consuming;

@@ -7,7 +7,6 @@ using Compat.Brokers.Tests.Data;
 using Compat.Brokers.Tests.Hosting;
 using Compat.Brokers.Tests.Transport;
 using Compat.Platform.Files;
-using Compat.Platform.Network;
 using Compat.Security.Configuration;
 using Compat.Security.Tests;
 using Compat.Security.Tls;

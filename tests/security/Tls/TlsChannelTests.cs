@@ -1,6 +1,5 @@
 using System.Net;
 using Compat.Brokers.Tests.Configuration;
-using Compat.Brokers.Tests.Security;
 using Compat.Platform.Files;
 using Compat.Platform.Network;
 using Compat.Security.Configuration;

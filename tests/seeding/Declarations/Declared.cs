@@ -2,7 +2,6 @@ using System.Text;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Sources;
 using Compat.Platform.Files;
-using Compat.Platform.Network;
 using Compat.Platform.Processes;
 using Compat.Seeding.Declarations;
 using Compat.Seeding.Sources;

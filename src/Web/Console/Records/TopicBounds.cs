@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Compat.Log;
 using Compat.Log.Segments;
 using Compat.Replication.Metadata;

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Compat.Replication.Metadata;
 using Compat.Web.Console.Api;
 using Compat.Web.Console.Records.Scanning;
