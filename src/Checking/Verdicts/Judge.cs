@@ -62,7 +62,9 @@ internal sealed class Judge(History history, Baseline baseline, Reading reading,
         }
 
         string waited = Wording.Seconds(history.Settle);
-        List<Input> certain = missing.FindAll(input => DoubtAbout(input) is null);
+
+        // The report explains the first record, and one whose output reached the broker has the clearest timeline.
+        List<Input> certain = [.. missing.Where(input => DoubtAbout(input) is null).OrderByDescending(WasProduced)];
         List<Input> committed = certain.FindAll(input => input.State == InputState.Committed);
         if (committed.FindAll(input => _comparison.PossibleDeadLetterTopicOf(input) is null) is [var first, ..] lost)
         {
@@ -93,6 +95,8 @@ internal sealed class Judge(History history, Baseline baseline, Reading reading,
     private string DeadLetterAdvice(Input input) => _comparison.PossibleDeadLetterTopicOf(input) is { } topic
         ? $" Its id appeared in {topic}. If that is a dead-letter topic, add --dead-letters {topic}."
         : "";
+
+    private bool WasProduced(Input input) => history.Steps.Any(step => step.Kind == StepKind.Output && step.Concerns(input));
 
     private string? DoubtAbout(Input input)
     {
@@ -139,7 +143,8 @@ internal sealed class Judge(History history, Baseline baseline, Reading reading,
             return isAccepted ? Cause.EarlyAcceptance : Cause.DeliveryLimit;
         }
 
-        if (Client.Acks == 0 && history.Steps.Any(step => step.Kind == StepKind.Output && step.Concerns(input)))
+        // With acks=0, a closed connection also drops requests that the broker has never read.
+        if (Client.Acks == 0 && (WasProduced(input) || reading.Loss == Cause.UncheckedDelivery))
         {
             return Cause.WeakAcks;
         }

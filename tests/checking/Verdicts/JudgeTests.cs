@@ -94,6 +94,14 @@ public sealed class JudgeTests
         Cause.ResetToLatest);
 
     [Fact]
+    public void Refused_output_with_acks_0_names_the_acks_and_not_the_delivery_report() => Expect(
+        "Lost Failure 0", (Outputs(1, 2, 3) with { Client = Planted.Client with { Acks = 0 } }).Judged("output-refused"), Cause.WeakAcks);
+
+    [Fact]
+    public void Lost_input_whose_output_reached_the_broker_is_explained_first() => Expect(
+        "Lost Failure 1,0", (Outputs(2, 3) with { Steps = [new(default, StepKind.Output, "", null, [1])] }).Judged(), Cause.EarlyCommit);
+
+    [Fact]
     public void Duplicate_has_the_level_of_its_scenario_and_fails_with_exactly_once()
     {
         History history = Outputs(0, 1, 2, 1, 3);
