@@ -15,8 +15,8 @@ internal sealed partial record ManualExample(string Text, string? Output)
 
     public Tool? Tool => Words switch
     {
-        // These need the program, and tests/compat and tests/server run them.
-        ["compat", "save" or "restore" or "run" or "test-server", ..] => null,
+        // These need the program, and tests/compat, tests/server and tests/checking run them.
+        ["compat", "save" or "restore" or "run" or "check" or "test-server", ..] => null,
         ["compat", var name, ..] => ToolList.Find(name),
         [var program, ..] when ToolList.NameOfLink(program) is { } name => ToolList.Find(name) ?? throw new InvalidOperationException($"{program} is not a tool"),
         _ => null,

@@ -39,8 +39,8 @@ public sealed class HookedRequest
     public async Task HandleAsync()
     {
         var owner = new Owner(Context);
-        var inner =
-            new RequestContext(Context.Connection, Context.ApiKey, Context.ApiVersion, Context.CorrelationId, Context.ClientId, owner)
+        var inner = new RequestContext(
+            Context.Connection, Context.ApiKey, Context.ApiVersion, Context.CorrelationId, Context.ClientId, owner)
         {
             Frame = Context.Frame,
             Kind = _handler,

@@ -58,8 +58,8 @@ internal sealed class InputSender(TestKafka kafka, Samples samples, RecordCodec 
         foreach (PoisonKind kind in PoisonKinds)
         {
             PlannedInput planned = Plan[poison.Count];
-            ProducerRecord record = kind.Spoil(UntrackedCopy(planned.Sample).ToRecord(samples.Topic))
-                with { Partition = planned.Partition };
+            ProducerRecord spoiled = kind.Spoil(UntrackedCopy(planned.Sample).ToRecord(samples.Topic));
+            ProducerRecord record = spoiled with { Partition = planned.Partition };
             var input = new Input(InputPlan.Total + poison.Count, planned.Sample, planned.Partition, Offset: -1) { Poison = kind.Name };
             poison.Add(new Prepared(input, IsCompacted() ? record with { Key = record.Key ?? record.Value } : record));
         }

@@ -48,7 +48,7 @@ public partial class ConfigurationDocumentTests
     [Fact]
     public void Every_implemented_setting_has_a_member_that_is_used()
     {
-        string source = Path.Combine(Path.GetDirectoryName(ConfigurationDocument.Path())!, "..", "src");
+        string source = Path.Combine(Paths.Repository, "src");
         string[] files = [.. Directory.GetFiles(source, "*.cs", SearchOption.AllDirectories)
             .Where(path => !path.Contains($"{Path.DirectorySeparatorChar}obj{Path.DirectorySeparatorChar}", StringComparison.Ordinal)).Select(File.ReadAllText)];
         Dictionary<string, int> mentions = files.SelectMany(file => Word().Matches(file)).CountBy(word => word.Value).ToDictionary();
