@@ -27,7 +27,7 @@ internal static class ConfigurationDocument
         Names are case-insensitive, and an unknown name causes a warning. An invalid or conflicting value stops the start with a
         non-zero exit code. The error names the setting, the value and its source.
 
-        A listener can override `max.connections` and the [TLS and SASL](SECURITY.md) settings with
+        A listener can override `max.connections` and the [TLS and SASL](../guides/SECURITY.md) settings with
         `listener.name.{listener}.{setting}`.
 
         The page covers [broker](#broker-settings), [topic](#topic-settings), [group](#group-settings) and
