@@ -149,8 +149,9 @@ public class FailoverTests
         foreach (string file in cluster.Nodes.SelectMany(node => Directory.GetFiles(node.DataDirectory, "*.log", SearchOption.AllDirectories))
             .Where(file => file.Contains($"{Topic}-", StringComparison.Ordinal)))
         {
+            // On a slow machine, any shorter tail could consist of unacknowledged records.
             using FileStream stream = new(file, FileMode.Open);
-            stream.SetLength(Math.Max(0, stream.Length - 2_000));
+            stream.SetLength(0);
         }
     }
 }

@@ -59,7 +59,8 @@ public sealed class PullTests(SecurityTests.SecuredBroker source) : IClassFixtur
     [Fact]
     public async Task A_missing_topic_is_not_created()
     {
-        Assert.Equal($"compat pull: topic {_topic} does not exist", await RunAsync(1, "pull", _topic, "--to", State));
+        // On a slow machine, a progress line comes first.
+        Assert.EndsWith($"compat pull: topic {_topic} does not exist", await RunAsync(1, "pull", _topic, "--to", State));
 
         Assert.DoesNotContain(_topic, await RunAsync(0, "topics", "--list"));
         Assert.Empty(Directory.GetFileSystemEntries(_folder.Path));
