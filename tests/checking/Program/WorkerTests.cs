@@ -34,7 +34,7 @@ public sealed class GroupTypeTests
     }
 
     [Fact]
-    public async Task Share_consumer_that_releases_failed_records_passes()
+    public async Task Share_consumer_that_retries_failed_records_passes()
     {
         using var check = new CheckCall();
         await check.RunAsync(0, [.. Only("kill-before-commit", "output-refused", "rebalance"), .. Worker("share")]);

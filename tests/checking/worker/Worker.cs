@@ -10,6 +10,7 @@ namespace Compat.CheckedWorker;
 internal sealed class Worker(string[] traits, CancellationToken stopping) : IDisposable
 {
     private const int PollMs = 50;
+    private const int WriteAttempts = 200;
 
     private static readonly string Servers = Environment.GetEnvironmentVariable("KAFKA_BOOTSTRAP_SERVERS")!;
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
@@ -109,17 +110,29 @@ internal sealed class Worker(string[] traits, CancellationToken stopping) : IDis
         {
             consumer.Poll(PollMs, (in NativeSharedRecord order) =>
             {
-                try
-                {
-                    Write(key: null, order.Value.ToArray());
-                    order.Acknowledge(ShareAnswer.Accept);
-                }
-                catch (KafkaException)
-                {
-                    order.Acknowledge(ShareAnswer.Release);
-                }
+                bool isWritten = TryWrite(order.Value.ToArray());
+                order.Acknowledge(isWritten ? ShareAnswer.Accept : ShareAnswer.Release);
             });
         }
+    }
+
+    // After a refusal, librdkafka fails at once until it has new metadata. Releasing meanwhile would use up the delivery limit.
+    private bool TryWrite(byte[] value)
+    {
+        for (int attempt = 0; attempt < WriteAttempts; attempt++)
+        {
+            try
+            {
+                Write(key: null, value);
+                return true;
+            }
+            catch (KafkaException)
+            {
+                stopping.WaitHandle.WaitOne(PollMs);
+            }
+        }
+
+        return false;
     }
 
     private void Write(byte[]? key, byte[]? value)
