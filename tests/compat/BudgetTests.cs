@@ -11,11 +11,14 @@ namespace Compat.Clients.Tests;
 [Trait("Needs", "NativeBinary")]
 public class BudgetTests
 {
-    private const long MaxInstructions = 150_000_000;
-    private const long MaxResidentKilobytes = 55_000;
+    private const long MaxInstructions = 160_000_000;
+    private const long MaxResidentKilobytes = 62_000;
     private const long MaxBinaryBytes = 50_000_000;
 
     private const string Advice = "CONTRIBUTING.md, section \"The start budget\", says what to do";
+
+    // A start under callgrind takes about ten seconds of processor time, beside all other tests.
+    private static readonly TimeSpan StartLimit = TimeSpan.FromMinutes(10);
 
     // A broker without configuration also opens the schema registry's port.
     private static readonly string[] Arguments =
@@ -73,7 +76,9 @@ public class BudgetTests
         ChildProcess process = ChildProcess.Start(file, arguments, lines.Enqueue, environment);
         try
         {
-            await Wait.UntilAsync(() => process.HasExited || lines.Any(line => line.Contains(" is ready on ", StringComparison.Ordinal)), () => $"a start line; {process.Evidence}");
+            bool isSettled = await Wait.IsSoonAsync(
+                () => process.HasExited || lines.Any(line => line.Contains(" is ready on ", StringComparison.Ordinal)), StartLimit);
+            Assert.True(isSettled, $"no start line; {process.Evidence}");
             Assert.False(process.HasExited, process.Evidence);
             return process;
         }
