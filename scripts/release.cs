@@ -53,7 +53,6 @@ if (args.Contains("--published"))
 
 Release(first);
 PackLanguages([first], "--common");
-Console.WriteLine("finished the packages for other languages");
 
 // The package that is asked for by name; it sends the SDK to the one of its platform.
 Build("Server", ["pack", "--no-build", "--output", output]);

@@ -121,10 +121,19 @@ internal sealed class WaitExplanations(ClientSources sources, RequestContext req
             }
         }
 
-        return only is null ? Wait(Reasons.UnknownTopic, "Waits for partitions that do not exist.", "fetch.max.wait.ms", leftMs)
-            : hasRecords && plan.MinBytes > 1
-            ? Wait(Reasons.MinBytes, $"There are records, but the consumer waits for {Wording.Count(plan.MinBytes, "byte")}.", "fetch.min.bytes", leftMs, hasOneTopic ? only : null)
-            : Wait(Reasons.Records, "Has fetched everything and waits for new records.", "fetch.max.wait.ms", leftMs, hasOneTopic ? only : null);
+        if (only is null)
+        {
+            return Wait(Reasons.UnknownTopic, "Waits for partitions that do not exist.", "fetch.max.wait.ms", leftMs);
+        }
+
+        Partition? named = hasOneTopic ? only : null;
+        if (hasRecords && plan.MinBytes > 1)
+        {
+            string sentence = $"There are records, but the consumer waits for {Wording.Count(plan.MinBytes, "byte")}.";
+            return Wait(Reasons.MinBytes, sentence, "fetch.min.bytes", leftMs, named);
+        }
+
+        return Wait(Reasons.Records, "Has fetched everything and waits for new records.", "fetch.max.wait.ms", leftMs, named);
     }
 
     /// <summary>Why a consumer does not get the record at an offset; null if the log has none, or is about to commit it.</summary>

@@ -4,7 +4,7 @@ using Compat.Checking.Verdicts;
 
 namespace Compat.Checking.Reports;
 
-/// <summary>The report as lines. They contain the user's text, so whoever prints them escapes them.</summary>
+/// <summary>The report as lines. They contain the user's text, so the caller must escape them.</summary>
 internal static class TextReport
 {
     private const int LogLines = 10;

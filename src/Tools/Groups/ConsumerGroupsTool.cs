@@ -41,12 +41,22 @@ internal static class ConsumerGroupsTool
         {
             GroupDeletion.Print(session, await GroupDeletion.DeleteAsync(session));
         }
+        else if (arguments.Has("list"))
+        {
+            await ListAsync(session);
+        }
+        else if (arguments.Has("describe"))
+        {
+            await DescribeAsync(session);
+        }
+        else if (arguments.Has("reset-offsets"))
+        {
+            await GroupReset.RunAsync(session);
+        }
         else
         {
-            await (arguments.Has("list") ? ListAsync(session)
-                : arguments.Has("describe") ? DescribeAsync(session)
-                : arguments.Has("reset-offsets") ? GroupReset.RunAsync(session)
-                : OffsetDeletion.DeleteCommitsAsync(session, arguments.Text("group")!, await TopicSelection.ReadAsync(session.Client, arguments.All("topic"))));
+            var topics = await TopicSelection.ReadAsync(session.Client, arguments.All("topic"));
+            await OffsetDeletion.DeleteCommitsAsync(session, arguments.Text("group")!, topics);
         }
 
         return session.ExitCode;

@@ -23,12 +23,21 @@ internal static class ShareGroupsTool
         {
             GroupDeletion.Print(session, await GroupDeletion.DeleteAsync(session));
         }
+        else if (arguments.Has("list"))
+        {
+            await session.PrintListAsync();
+        }
+        else if (arguments.Has("describe"))
+        {
+            await DescribeAsync(session);
+        }
+        else if (arguments.Has("reset-offsets"))
+        {
+            await GroupReset.RunAsync(session);
+        }
         else
         {
-            await (arguments.Has("list") ? session.PrintListAsync()
-                : arguments.Has("describe") ? DescribeAsync(session)
-                : arguments.Has("reset-offsets") ? GroupReset.RunAsync(session)
-                : OffsetDeletion.DeleteShareStateAsync(session));
+            await OffsetDeletion.DeleteShareStateAsync(session);
         }
 
         return session.ExitCode;

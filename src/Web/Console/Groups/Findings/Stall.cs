@@ -6,7 +6,7 @@ using static Compat.Wire.Messages.ReportGroupsResponse;
 namespace Compat.Web.Console.Groups;
 
 /// <summary>
-/// A live member whose offsets stand still while records wait. Libraries fetch and send heartbeats in their own threads, so only a commit
+/// A live member whose offsets stall while records wait. Libraries fetch and send heartbeats in their own threads, so only a commit
 /// shows that the application works. A commit in any of its partitions counts, because a slow application takes them in turn.
 /// </summary>
 /// <param name="Member">The member.</param>
@@ -21,7 +21,7 @@ internal sealed record Stall(Member Member, TopicPartition Partition, long Offse
 
     private const long MaxMs = 30 * 60_000;
 
-    /// <summary>How long an offset may stand still: twice its usual interval, within limits.</summary>
+    /// <summary>How long an offset may stay unchanged: twice its usual interval, within limits.</summary>
     public static long PatienceMs(OffsetReport? stored, long minMs) => Math.Clamp(2L * (stored?.IntervalMs ?? 0), minMs, MaxMs);
 
     public static Stall? Find(GroupEvidence evidence, Member member)
