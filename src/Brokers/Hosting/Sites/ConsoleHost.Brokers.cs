@@ -59,7 +59,13 @@ public sealed partial class ConsoleHost
         PeerRequest<MetadataResponse> request = PeerRequest.Of(new MetadataRequest { Topics = [] }, PollTimeout);
         using PeerResult<MetadataResponse> answer =
             await UsePeersAsync(async peers => await peers.Channels.SendAsync(brokerId, request, cancellation));
-        return answer.IsAnswered ? null : new UnansweredBroker(brokerId, answer.Reason ?? "it does not answer");
+        if (!answer.IsAnswered)
+        {
+            return new UnansweredBroker(brokerId, answer.Reason ?? "it does not answer");
+        }
+
+        // The port of a stopped broker is free for other processes.
+        return answer.Response.ClusterId == ClusterId ? null : new UnansweredBroker(brokerId, "another cluster uses its address");
     }
 
     /// <summary>The partitions that a broker leads; null unless it is known to be foreign.</summary>

@@ -29,7 +29,11 @@ public class OverviewTests
         await using ConsoleFixture console = await ConsoleFixture.StartAsync(3);
         Assert.False((await console.Http.JsonAsync("")).GetProperty("isolated").GetBoolean());
 
+        int freedPort = console.Brokers[2].Listeners[0].Port;
         await Task.WhenAll(console.Brokers.Skip(1).Select(broker => broker.EndAsync(isWholeCluster: true).AsTask()));
+
+        // A broker of another cluster responds at one of the two addresses, and must not count either.
+        await using ConsoleFixture other = await ConsoleFixture.StartAsync($"listeners=PLAINTEXT://localhost:{freedPort}");
         await Eventually.True(async () => (await console.Http.JsonAsync("")).GetProperty("isolated").GetBoolean());
 
         JsonElement overview = await console.Http.JsonAsync("overview");
