@@ -112,10 +112,15 @@ internal sealed class PatternTranslation
     }
 
     /// <summary>Reads one character of a class; empty if it is above U+FFFF.</summary>
-    private string ReadClassCharacter() =>
-        ReadCodePoint() is >= 0 and var code ? (code > char.MaxValue ? "" : Escaped(code))
-        : Rest[0] is '[' or ']' or '-' or '^' ? Escaped(_text[_position++])
-        : ReadVerbatim();
+    private string ReadClassCharacter()
+    {
+        if (ReadCodePoint() is >= 0 and var code)
+        {
+            return code > char.MaxValue ? "" : Escaped(code);
+        }
+
+        return Rest[0] is '[' or ']' or '-' or '^' ? Escaped(_text[_position++]) : ReadVerbatim();
+    }
 
     private string ReadVerbatim()
     {

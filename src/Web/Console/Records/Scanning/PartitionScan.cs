@@ -31,22 +31,42 @@ internal sealed class PartitionScan(Scan scan, IRecordLog log, ScanRange range, 
     {
         long start = log.LogStartOffset;
         long end = Math.Max(start, query.IsCommitted || query.IsLatest ? log.CommittedEndOffset : log.LogEndOffset);
-        long position = range.Position != ScanRange.Unknown ? range.Position
-            : query.StartMs == long.MaxValue ? end
-            : query.StartMs == long.MinValue ? start
-            : log.OffsetForTimestamp(Math.Max(0, query.StartMs + (query.IsBackward ? 1 : 0))) ?? end;
+        long position = range.Position == ScanRange.Unknown ? FirstPositionOf(query, log, start, end) : range.Position;
 
         // A position may lie above the committed end, but after a truncation it also lies above the log.
-        position = Math.Clamp(position, start, Math.Max(start, query.IsBackward ? end : log.LogEndOffset));
-        long bound = range.Bound == ScanRange.Unknown ? (query.IsBackward ? start : end) : Math.Clamp(range.Bound, start, Math.Max(start, query.IsBackward ? log.LogEndOffset : end));
-        bound = query.IsBackward || range.Top == ScanRange.Unknown ? bound : Math.Min(bound, range.Top);
-        (range.Position, range.Bound) = query.IsBackward ? (Math.Max(position, bound), bound) : (position, Math.Max(position, bound));
-        if (!range.IsResolved)
+        long logEnd = Math.Max(start, log.LogEndOffset);
+        if (query.IsBackward)
         {
-            (range.IsResolved, range.Start) = (true, range.Position);
-            range.Top = query.IsLatest && range.Top == ScanRange.Unknown ? Math.Max(range.Position, range.Bound) : range.Top;
+            range.Bound = range.Bound == ScanRange.Unknown ? start : Math.Clamp(range.Bound, start, logEnd);
+            range.Position = Math.Max(Math.Clamp(position, start, end), range.Bound);
+        }
+        else
+        {
+            long bound = range.Bound == ScanRange.Unknown ? end : Math.Clamp(range.Bound, start, end);
+            long top = range.Top == ScanRange.Unknown ? long.MaxValue : range.Top;
+            range.Position = Math.Clamp(position, start, logEnd);
+            range.Bound = Math.Max(range.Position, Math.Min(bound, top));
+        }
+
+        if (range.IsResolved)
+        {
+            return;
+        }
+
+        range.IsResolved = true;
+        range.Start = range.Position;
+        if (query.IsLatest && range.Top == ScanRange.Unknown)
+        {
+            range.Top = Math.Max(range.Position, range.Bound);
         }
     }
+
+    private static long FirstPositionOf(ScanQuery query, IRecordLog log, long start, long end) => query.StartMs switch
+    {
+        long.MaxValue => end,
+        long.MinValue => start,
+        _ => log.OffsetForTimestamp(Math.Max(0, query.IsBackward ? query.StartMs + 1 : query.StartMs)) ?? end,
+    };
 
     /// <summary>Sets the frontier from the next batch's header.</summary>
     public void Peek()
