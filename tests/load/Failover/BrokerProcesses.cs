@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using System.Globalization;
+using Compat.Load.Measure;
 using Compat.Platform.Network;
 
 namespace Compat.Load.Failover;
@@ -50,11 +50,7 @@ internal sealed class BrokerProcesses : IDisposable
     }
 
     /// <summary>Sends a signal, and does not wait for what it does.</summary>
-    public void Signal(int id, string signal)
-    {
-        using var kill = Process.Start("kill", [signal, ProcessIdOf(id).ToString(CultureInfo.InvariantCulture)]);
-        kill.WaitForExit();
-    }
+    public void Signal(int id, string signal) => Signals.Send(ProcessIdOf(id), signal);
 
     public Task EndedAsync(int id) => _processes[id - 1]!.WaitForExitAsync();
 

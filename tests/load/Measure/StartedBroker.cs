@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Globalization;
 using Compat.Load.Model;
 using Compat.Load.Protocol;
 
@@ -73,7 +72,7 @@ internal sealed class StartedBroker : IAsyncDisposable
     public async Task<double> EndAsync(string signal)
     {
         var stopping = Stopwatch.GetTimestamp();
-        using var kill = Process.Start("kill", [signal, _process.Id.ToString(CultureInfo.InvariantCulture)]);
+        Signals.Send(_process.Id, signal);
         await _process.WaitForExitAsync();
         return Stopwatch.GetElapsedTime(stopping).TotalSeconds;
     }
