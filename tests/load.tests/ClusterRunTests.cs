@@ -7,6 +7,10 @@ namespace Compat.Load.Tests;
 [Trait("Needs", "Time")]
 public class ClusterRunTests
 {
+    // On a busy machine, a rate can be below one per second.
+    private const string PositiveRate = "│ +[0.]*[1-9]";
+    private const string Acknowledged = "│ acknowledged +" + PositiveRate;
+
     private static readonly string Command = $"dotnet {Path.Combine(AppContext.BaseDirectory, "compat.dll")}";
 
     [Fact]
@@ -14,7 +18,9 @@ public class ClusterRunTests
     {
         var output = await RunAsync((options, output) => new ReplicatedRun(options) { Output = output }, "--rounds 1 --seconds 0.3 --warmup 0.1 --rate 100 --partitions 3");
 
-        Assert.Matches(@"as fast as it goes:(.|\n)*1 replica +│ acknowledged +│ +[1-9](.|\n)*3 replicas +│ acknowledged +│ +[1-9](.|\n)*100 records/s:(.|\n)*3 replicas +│ acknowledged +│ +[1-9]", output);
+        Assert.Matches(
+            $"(?s)as fast as it goes:.*1 replica +{Acknowledged}.*3 replicas +{Acknowledged}.*100 records/s:.*3 replicas +{Acknowledged}",
+            output);
     }
 
     [Theory]
@@ -25,7 +31,7 @@ public class ClusterRunTests
         var output = await RunAsync(
             (options, output) => new TransactionsRun(options) { Output = output }, $"--brokers {brokers} --rounds 1 --seconds 0.3 --warmup 0.1 --transaction 10");
 
-        Assert.Matches(@"idempotent +│ acknowledged +│ +[1-9](.|\n)*transactional +│ acknowledged +│ +[1-9](.|\n)*one record +│ committed +│ +[1-9]", output);
+        Assert.Matches($"(?s)idempotent +{Acknowledged}.*transactional +{Acknowledged}.*one record +│ committed +{PositiveRate}", output);
     }
 
     [Fact]

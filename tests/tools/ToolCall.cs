@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.RegularExpressions;
 using Compat.Platform.Network;
 using Compat.Tools.Framework;
 
@@ -20,6 +21,8 @@ public sealed record ToolResult(int ExitCode, string Out, string Error = "")
 /// <summary>One call of a tool in this process, with its own streams, variables and working directory. No host name resolves except localhost.</summary>
 public sealed class ToolCall : IDisposable
 {
+    private static readonly Regex PullProgress = new(@"^compat pull: \d+ s, .* read, \d+ records kept, .*\n", RegexOptions.Multiline);
+
     private readonly Capture _out = new();
     private readonly Capture _error = new();
     private readonly CancellationTokenSource _interruption = new();
@@ -86,7 +89,9 @@ public sealed class ToolCall : IDisposable
             Program = Program,
             Interrupted = _interruption.Token,
         }).WaitAsync(Eventually.Patience);
-        return new ToolResult(exitCode, Out, Error);
+
+        // Any pull prints progress if the machine stalls for two seconds. A test of those lines reads them from Error.
+        return new ToolResult(exitCode, Out, PullProgress.Replace(Error, ""));
     }
 
     /// <summary>Presses Ctrl+C.</summary>

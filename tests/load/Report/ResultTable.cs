@@ -34,9 +34,12 @@ internal static class ResultTable
         var firstRate = Median.Of(first.Select(round => round.RatePerSecond(round.Scenario.Steps[index])));
         var failures = rounds.Sum(round => round.Scenario.Steps[index].Failures);
         string Latency(double percentile) => Number(Of(round => round.Scenario.Steps[index].Milliseconds(percentile)), "0.000");
+
+        // One operation in several seconds must not look like none.
+        var rateFormat = rate < 1 ? "0.###" : "N0";
         return
         [
-            label, rounds[0].Scenario.Steps[index].Name, Number(rate, "N0"),
+            label, rounds[0].Scenario.Steps[index].Name, Number(rate, rateFormat),
             Number(Of(round => round.MegabytesPerSecond(round.Scenario.Steps[index])), "N1"),
             firstRate > 0 ? Number(rate / firstRate, "0.00") : "-",
             Number(Of(round => round.Scenario.Steps[index].MeanMilliseconds), "0.000"),

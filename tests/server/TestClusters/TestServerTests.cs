@@ -39,12 +39,14 @@ public class TestServerTests
         await client.FailAsync(400, "/clusters", "{'topics':[{'topic':'a b'}]}");
         JsonNode cluster = await client.PostAsync("/clusters");
         Assert.Contains("--max-clusters", await client.FailAsync(409, "/clusters"));
+        string[] sockets = ListeningSocketsOn(PortsOf(cluster));
+        Assert.NotEmpty(sockets);
         Task<string> waiting = client.FailAsync(404, $"/clusters/{cluster["id"]}/expect-record", "{'topic':'t','withinMs':3600000}");
 
         await client.SendAsync(HttpMethod.Delete, $"/clusters/{cluster["id"]}");
 
         await waiting;
-        Assert.DoesNotContain(PortsOf(cluster), ListListeners().Contains);
+        Assert.Empty(ListeningSocketsOn(PortsOf(cluster)).Intersect(sockets));
         await client.CreateAsync();
     }
 
@@ -65,6 +67,26 @@ public class TestServerTests
 
     private static ILookup<int, IPEndPoint> ListListeners() =>
         IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().ToLookup(listener => listener.Port);
+
+    /// <summary>Identifies sockets by their inodes on Linux, because another test's broker may take a port as soon as it is free.</summary>
+    private static string[] ListeningSocketsOn(int[] ports)
+    {
+        if (!OperatingSystem.IsLinux())
+        {
+            return [.. ports.Where(ListListeners().Contains).Select(port => $"{port}")];
+        }
+
+        const int AddressColumn = 1;
+        const int StateColumn = 3;
+        const int InodeColumn = 9;
+        const string Listening = "0A";
+        string[] tables = ["/proc/net/tcp", "/proc/net/tcp6"];
+        return [.. tables.Where(File.Exists)
+            .SelectMany(table => File.ReadLines(table).Skip(1))
+            .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
+            .Where(row => row[StateColumn] == Listening && ports.Contains(Convert.ToInt32(row[AddressColumn].Split(':')[1], 16)))
+            .Select(row => row[InodeColumn])];
+    }
 
     private static int[] PortsOf(JsonNode cluster) =>
         [new Uri((string)cluster["consoleUrl"]!).Port, new Uri((string)cluster["schemaRegistryUrl"]!).Port];
