@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
-import { createServer } from 'node:net';
+import { connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -136,14 +136,30 @@ export async function startBroker(scope, { settings = {}, args = [] } = {}) {
 }
 
 /**
+ * Reserves a port until the scope ends. An accepted connection keeps the system from giving the port to another test,
+ * and a broker that names the port can still listen on it.
+ * @param {Scope} scope
+ */
+async function holdPort(scope) {
+    const server = createServer().listen(0, '127.0.0.1');
+    await once(server, 'listening');
+    const { port } = /** @type {import('node:net').AddressInfo} */ (server.address());
+    const client = connect(port, '127.0.0.1');
+    const [accepted] = await once(server, 'connection');
+    server.close();
+    scope.after(() => {
+        client.destroy();
+        accepted.destroy();
+    });
+    return port;
+}
+
+/**
  * Starts three nodes as separate processes, so that a test can stop some of them.
  * @param {Scope} scope
  */
 export async function startCluster(scope) {
-    const reserved = [1, 2, 3].map(() => createServer().listen(0, '127.0.0.1'));
-    await Promise.all(reserved.map(server => once(server, 'listening')));
-    const ports = reserved.map(server => /** @type {import('node:net').AddressInfo} */ (server.address()).port);
-    await Promise.all(reserved.map(server => once(server.close(), 'close')));
+    const ports = await Promise.all([1, 2, 3].map(() => holdPort(scope)));
     const brokers = await Promise.all(ports.map((port, index) => startBroker(scope, {
         settings: {
             'node.id': index + 1,

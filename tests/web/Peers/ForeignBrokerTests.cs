@@ -68,6 +68,9 @@ public sealed class ForeignBrokerTests
         JsonElement list = await cluster.Http.JsonAsync("topics/t/partitions");
 
         Assert.Contains("Broker 2 did not answer", list.Show("missing"), StringComparison.Ordinal);
+
+        // The page may stop waiting before the probe arrives.
+        await Eventually.True(() => _kafka.FailedProbes > before);
         Assert.Equal(before + 1, _kafka.FailedProbes);
     }
 
@@ -185,11 +188,14 @@ public sealed class ForeignBrokerTests
             await cluster.ProduceAsync("t", partition, "a");
         }
 
+        // The first page also probes the leader and logs in. If that is slow, the page gives up before any Fetch.
+        await cluster.Http.UntilAsync("topics/t/records", json => json.GetProperty("records").GetArrayLength() == 4);
         int fetches = 0;
         _kafka.Ignores = request => request is FetchRequest { Topics: [{ Topic: "t" }] } && Interlocked.Increment(ref fetches) > 0;
 
         JsonElement page = await cluster.Http.PageAsync();
 
+        await Eventually.True(() => Volatile.Read(ref fetches) > 0);
         Assert.Equal(1, fetches);
         Assert.Single(page.Rows());
         Assert.Equal(["[0,1,2]"], page.ShowAll("missing", "partitions"));

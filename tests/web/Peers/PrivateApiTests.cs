@@ -122,7 +122,8 @@ public sealed class PrivateApiTests
         string group = await cluster.CreateGroupAsync(coordinator: 2);
         former.Denied = ApiKey.DescribeGroups;
 
-        JsonElement shown = await cluster.Http.JsonAsync("GET", $"groups/{group}");
+        // The status is 503 if the first probe and the report together take more than 2 s.
+        JsonElement shown = await cluster.Http.UntilAsync($"groups/{group}", _ => true);
 
         JsonElement member = Assert.Single(shown.GetProperty("members").EnumerateArray());
         Assert.Equal(1, member.GetProperty("partitions").GetInt32());

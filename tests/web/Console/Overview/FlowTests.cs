@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Compat.Client.Admin;
 using Compat.Web.Console.Overview;
+using Compat.Web.Tests.Console.Groups;
 using Compat.Wire;
 
 namespace Compat.Web.Tests.Console.Overview;
@@ -44,6 +45,7 @@ public class FlowTests
 
         await console.AllowAsync("alice", AclOperation.Describe, AclResourceType.Topic, "open");
         await console.AllowAsync("alice", AclOperation.Describe, AclResourceType.Group, "billing");
+        await WaitForCoordinatorAsync(console);
         Assert.Equal((1, 2, 2), CountsOf(await ReadAsync(console.Http, "?q=audit")));
 
         FlowReply flow = await ReadAsync(console.HttpOf("alice"));
@@ -65,11 +67,16 @@ public class FlowTests
             await CommitAsync(console, $"group-{index}", "written", 0);
         }
 
+        await WaitForCoordinatorAsync(console);
         FlowReply flow = await ReadAsync(console.Http);
         Assert.Equal((1, 13, 12), CountsOf(flow));
         Assert.Equal((8, 8, "written"), (flow.Topics.Count, flow.Groups.Count, flow.Topics[0].Name));
         Assert.Equal("group-9", Assert.Single((await ReadAsync(console.Http, "?q=group-9&limit=1")).Groups).Id);
     }
+
+    /// <summary>A commit waits only for its own partition of the offsets topic. The others may still be loading.</summary>
+    private static async Task WaitForCoordinatorAsync(ConsoleFixture console) =>
+        await console.Http.UntilAsync("overview/flow", flow => flow.GetProperty("missing").GetArrayLength() == 0);
 
     private static (int Producers, int Topics, int Groups) CountsOf(FlowReply flow) =>
         (flow.ProducerCount, flow.TopicCount, flow.GroupCount);

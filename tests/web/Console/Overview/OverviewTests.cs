@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Compat.Client.Admin;
+using Compat.Web.Tests.Console.Groups;
 using Compat.Wire;
 
 namespace Compat.Web.Tests.Console.Overview;
@@ -11,12 +12,15 @@ public class OverviewTests
     {
         await using ConsoleFixture console = await ConsoleFixture.StartAsync(3, "default.replication.factor=3");
         await console.CreateTopicAsync("orders", 3);
-        Assert.Equal(0, (await console.Http.JsonAsync("overview")).GetProperty("problemCount").GetInt32());
+        await console.Http.UntilAsync("overview", json => json.GetProperty("problemCount").GetInt32() == 0);
 
         int stopped = console.Brokers[2].Parts.Options.Config.Node.NodeId;
         await console.Brokers[2].EndAsync(isWholeCluster: false);
         await Eventually.True(() => console.Brokers[0].Parts.Image.Cluster.Brokers.Values.Any(broker => broker.Fenced));
-        JsonElement problems = (await console.Http.JsonAsync("overview")).GetProperty("problems");
+
+        // If the stopped broker was the controller, a slow election shows as a lost quorum.
+        JsonElement overview = await console.Http.UntilAsync("overview", json => !json.ShowAll("problems", "code").Contains("no-quorum"));
+        JsonElement problems = overview.GetProperty("problems");
         Assert.StartsWith($"Broker {stopped} is down", problems[0].GetProperty("message").GetString(), StringComparison.Ordinal);
         Assert.Contains("3 partitions of orders", problems[1].GetProperty("message").GetString(), StringComparison.Ordinal);
         Assert.Equal($"outage broker/{stopped}", $"{problems[0].GetProperty("severity")} {problems[0].GetProperty("id")}");

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Compat.Brokers.Clients;
 using Compat.Testing;
 using Confluent.Kafka;
 
@@ -20,13 +21,15 @@ internal sealed class ConsumerScene(ConsoleFixture fixture, KafkaClock clock, st
 
     public string Address => $"localhost:{fixture.Brokers[0].Listeners[0].Port}";
 
-    public static async Task<ConsumerScene> StartAsync(int brokers = 1, string topic = "orders", int initialDelayMs = 0)
+    public static async Task<ConsumerScene> StartAsync(
+        int brokers = 1, string topic = "orders", int initialDelayMs = 0, int consumerSessionMs = 20_000)
     {
         var clock = new KafkaClock();
         string[] settings =
         [
             $"group.initial.rebalance.delay.ms={initialDelayMs}", "group.min.session.timeout.ms=1", "offsets.topic.num.partitions=3",
-            $"broker.session.timeout.ms={LongMs}", "group.consumer.session.timeout.ms=6000", "group.consumer.min.session.timeout.ms=6000",
+            $"broker.session.timeout.ms={LongMs}", $"group.consumer.session.timeout.ms={consumerSessionMs}",
+            "group.consumer.min.session.timeout.ms=6000",
             "group.consumer.heartbeat.interval.ms=200", "group.consumer.min.heartbeat.interval.ms=200",
         ];
         ConsoleFixture fixture = await ConsoleFixture.StartAsync(brokers, settings, options => options with { Time = clock });
@@ -103,6 +106,19 @@ internal sealed class ConsumerScene(ConsoleFixture fixture, KafkaClock clock, st
     public async Task PassAsync(int seconds)
     {
         clock.Advance(TimeSpan.FromSeconds(seconds));
+        long movedMs = clock.GetUtcNow().ToUnixTimeMilliseconds();
+
+        // A Fetch from before the jump counts as current while it waits, but its response is recorded with the old time.
+        await Eventually.True(async () =>
+        {
+            List<ConnectionReport> connections = await fixture.Brokers[0].Parts.Console.Clients.ReadConnectionsAsync(new ClientQuery());
+            List<TopicReport> fetched = connections
+                .Where(connection => connection.ClosedAt == 0)
+                .SelectMany(connection => connection.Topics)
+                .Where(use => use.LastFetchAt > 0)
+                .ToList();
+            return fetched.Count == 0 || fetched.Exists(use => use.LastFetchAt >= movedMs);
+        });
         await Http.UntilAsync(Page, group => !group.ShowAll("members", "status").Contains("not-fetching"));
     }
 
@@ -113,10 +129,13 @@ internal sealed class ConsumerScene(ConsoleFixture fixture, KafkaClock clock, st
         return overview.GetProperty("problems").EnumerateArray().First(problem => problem.Show("code") == code);
     }
 
+    /// <summary>The first page that the coordinator answers. The console gives it 2 s, and then replies with status 503.</summary>
+    public Task<JsonElement> ReadPageAsync() => Http.UntilAsync(Page, _ => true);
+
     /// <summary>The group's page is always current, and the overview follows it.</summary>
     public async Task AssertHealthyAsync()
     {
-        Assert.Equal("-", (await Http.JsonAsync(Page)).Show("problem"));
+        Assert.Equal("-", (await ReadPageAsync()).Show("problem"));
         await Http.UntilAsync("overview", json => json.ShowAll("problems", "message") is []);
     }
 

@@ -30,20 +30,25 @@ public sealed class CrashLoopTests
             Assert.Equal($"{Page}?skip={offset}&topic=orders&partition=0", problem.GetProperty("action").Show("link"));
         }
 
-        JsonElement why = await scene.Http.JsonAsync("topics/orders/records/0/9/why?group=billing");
-        Assert.Equal($"crash-loop {offset}", why.Show("reason", "behind"));
+        const string WhyPath = "topics/orders/records/0/9/why?group=billing";
+        JsonElement why = await scene.Http.UntilAsync(WhyPath, json => json.Show("reason") == "crash-loop");
+        Assert.Equal($"{offset}", why.Show("behind"));
 
         // The next attempt holds the partition, and another broker than the coordinator gets the request.
         using IConsumer<Ignore, string> attempt = scene.Subscribe(protocol);
         await BlockAsync(() => Read(attempt));
-        int coordinator = (await scene.Http.JsonAsync(Page)).GetProperty("coordinator").GetInt32();
+        int coordinator = (await scene.ReadPageAsync()).GetProperty("coordinator").GetInt32();
         ConsoleHttp http = scene.Fixture.HttpOf(broker: coordinator % brokers);
         var record = new { topic = "orders", partition = 0, offset };
         await http.JsonAsync("POST", Skip + "?dryRun=true", record);
-        Assert.Equal($"1 {offset}", $"{(await http.JsonAsync(Page)).Show("memberCount")} {await StuckAtAsync(http)}");
+
+        // The page lacks the record or the lag if another broker's part is late.
+        JsonElement before = await http.UntilAsync(Page, group => group.GetProperty("stuckAt").GetArrayLength() > 0);
+        Assert.Equal($"1 {offset}", $"{before.Show("memberCount")} {before.ShowAll("stuckAt", "offset").Single()}");
         await http.JsonAsync("POST", Skip, record);
 
-        Assert.Equal($"{19 - offset} -", (await http.JsonAsync(Page)).Show("lag", "problem"));
+        JsonElement after = await http.UntilAsync(Page, group => group.Show("lag") != "-");
+        Assert.Equal($"{19 - offset} -", after.Show("lag", "problem"));
         Assert.Equal(HttpStatusCode.Conflict, (await http.AskAsync("POST", Skip, record)).Status);
     }
 
@@ -53,8 +58,17 @@ public sealed class CrashLoopTests
         await using ConsumerScene scene = await StartAsync(initialDelayMs: 300);
         Task supervisor = Eventually.True(async () =>
         {
-            await scene.RunUntilAsync(7);
-            return (await scene.Http.JsonAsync(Page)).Show("lag") == "0";
+            try
+            {
+                await scene.RunUntilAsync(7);
+            }
+            catch (KafkaException e) when (e.Error.Code == ErrorCode.UnknownMemberId)
+            {
+                // The skip removed this member after its assignment, so its commit fails and the application restarts.
+                return false;
+            }
+
+            return (await scene.ReadPageAsync()).Show("lag") == "0";
         });
         await scene.ProblemAsync("crash-loop");
 
@@ -121,7 +135,7 @@ public sealed class CrashLoopTests
         }
 
         string[] expected = isLoop ? ["0 0"] : [];
-        Assert.Equal(expected, (await scene.Http.JsonAsync(Page)).ShowAll("stuckAt", "partition", "offset"));
+        Assert.Equal(expected, (await scene.ReadPageAsync()).ShowAll("stuckAt", "partition", "offset"));
     }
 
     [Fact]
@@ -138,6 +152,4 @@ public sealed class CrashLoopTests
 
         await scene.AssertHealthyAsync();
     }
-
-    private static async Task<string> StuckAtAsync(ConsoleHttp http) => (await http.JsonAsync(Page)).ShowAll("stuckAt", "offset").Single();
 }

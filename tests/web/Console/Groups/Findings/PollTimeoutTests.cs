@@ -10,7 +10,7 @@ public sealed class PollTimeoutTests
     [InlineData(GroupProtocol.Consumer)]
     public async Task A_consumer_that_stops_polling_has_a_poll_timeout_until_it_commits_again(GroupProtocol protocol)
     {
-        await using ConsumerScene scene = await StartAsync();
+        await using ConsumerScene scene = await StartAsync(consumerSessionMs: 6000);
         using IConsumer<Ignore, string> consumer = scene.Subscribe(protocol, pollMs: 6000);
         await ProcessAsync(consumer, 3);
 

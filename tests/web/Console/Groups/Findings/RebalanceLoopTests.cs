@@ -27,7 +27,7 @@ public sealed class RebalanceLoopTests
             {
                 Task visit = scene.VisitAsync();
                 await Eventually.True(async () => steady.Consume(0) is null && visit.IsCompleted && steady.Assignment.Count == 1
-                    && (await scene.Http.JsonAsync(Page)).Show("state", "memberCount") == "Stable 1");
+                    && (await scene.ReadPageAsync()).Show("state", "memberCount") == "Stable 1");
                 await visit;
             }
         }
@@ -55,7 +55,7 @@ public sealed class RebalanceLoopTests
         }
 
         Task SettleAsync() => Eventually.True(async () => members.TrueForAll(member => member.Consume(0) is null)
-            && (await scene.Http.JsonAsync(Page)).Show("state", "memberCount") == $"Stable {members.Count}");
+            && (await scene.ReadPageAsync()).Show("state", "memberCount") == $"Stable {members.Count}");
     }
 
     [Fact]
@@ -84,7 +84,7 @@ public sealed class RebalanceLoopTests
             await member.LeaveAsync();
         }
 
-        Assert.Equal(GroupHistory.MaxEvents, (await scene.Http.JsonAsync(Page)).GetProperty("departures").GetArrayLength());
+        Assert.Equal(GroupHistory.MaxEvents, (await scene.ReadPageAsync()).GetProperty("departures").GetArrayLength());
         scene.Clock.Advance(TimeSpan.FromMilliseconds(GroupHistory.SpanMs));
         await scene.Fixture.HttpOf().UntilAsync(Page, group => group.Show("departures") == "[]");
     }

@@ -17,7 +17,7 @@ public sealed class StallTests
         await BlockAsync(() => consumer.Commit([new TopicPartitionOffset("orders", 0, 3)]));
 
         Assert.Contains("although offset 3 of orders 0 waits", (await scene.ProblemAsync("stalled")).Show("message"));
-        Assert.Equal(["stalled"], (await scene.Http.JsonAsync(Page)).ShowAll("members", "status"));
+        Assert.Equal(["stalled"], (await scene.ReadPageAsync()).ShowAll("members", "status"));
         Assert.Equal("stalled", (await scene.Http.JsonAsync("topics/orders/records/0/3/why?group=billing")).Show("reason"));
         await ProcessAsync(consumer, 1);
         await scene.AssertHealthyAsync();
@@ -73,7 +73,7 @@ public sealed class StallTests
         await BlockAsync(() => producer.CommitTransaction(Eventually.Patience));
         await BlockAsync(() => Read(consumer));
 
-        Assert.Equal("-", (await scene.Http.JsonAsync(Page)).Show("problem"));
+        Assert.Equal("-", (await scene.ReadPageAsync()).Show("problem"));
         await scene.PassAsync(61);
         Assert.Contains("although offset 20 of orders 0 waits", (await scene.ProblemAsync("stalled")).Show("message"));
     }
@@ -89,7 +89,7 @@ public sealed class StallTests
         await Eventually.True(async () =>
         {
             scene.Clock.Advance(TimeSpan.FromSeconds(11));
-            return (await scene.Http.JsonAsync(Page)).ShowAll("members", "status") is ["not-fetching"];
+            return (await scene.ReadPageAsync()).ShowAll("members", "status") is ["not-fetching"];
         });
         scene.Clock.Advance(TimeSpan.FromSeconds(61));
 
