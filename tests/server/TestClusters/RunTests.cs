@@ -61,7 +61,9 @@ public class RunTests
     [InlineData("sleep 600 & echo $!; read line; kill -9 $PPID; wait", 137)]
     public async Task The_commands_children_end_with_the_run_also_after_SIGKILL(string script, int exitCode)
     {
-        using var run = ServerProcess.Start(["run", "sh", "-c", script]);
+        // The watchdog needs the command's id, so it starts a moment later. The brackets keep grep from finding itself.
+        const string AwaitWatchdog = """while [ -d /proc ] && ! grep -qsE "kil[l] -9 -?$$" /proc/[0-9]*/cmdline; do sleep 0.01; done""";
+        using var run = ServerProcess.Start(["run", "sh", "-c", $"{AwaitWatchdog}; {script}"]);
         await run.UntilAsync(() => run.Output.Count > 0, "the child's id");
         run.Type("\n");
 
