@@ -10,6 +10,9 @@ internal enum StepKind
 
     /// <summary>A consumer without a committed offset has jumped to the end of a partition.</summary>
     Reset,
+
+    /// <summary>The broker has acknowledged an output without appending it, because it had the sequence number of another.</summary>
+    Dropped,
     Fault,
 }
 

@@ -21,7 +21,7 @@ internal static class HtmlReport
         .scroll { overflow-x: auto; } table { border-collapse: collapse; width: 100%; }
         th, td { text-align: left; vertical-align: top; padding: .3rem 1rem .3rem 0; border-bottom: 1px solid var(--line); }
         td:nth-child(-n+3) { white-space: nowrap; }
-        .failed, .failure, .fault, .reset { --tone: light-dark(#b3261e, #ff8a80); }
+        .failed, .failure, .fault, .reset, .dropped { --tone: light-dark(#b3261e, #ff8a80); }
         .warning, .not-judged, .unknown { --tone: light-dark(#8a5a00, #f0c060); }
         .passed, .output { --tone: light-dark(#1a7f37, #6fdd8b); }
         .commit { --tone: light-dark(#6f42c1, #c9a7ff); } .input, .fetch { --tone: light-dark(#0b62c4, #79b8ff); }

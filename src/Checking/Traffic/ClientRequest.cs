@@ -39,6 +39,7 @@ internal sealed class ClientRequest(HookedRequest hooked, ClientTraffic traffic,
         }
 
         NoteBatches("was accepted");
+        Batches.ForEach(traffic.Sequences.OnAcknowledged);
         traffic.Commits.OnSuccess(Body, Offsets);
         traffic.Profile.OnSuccess(Body, Response);
         return true;

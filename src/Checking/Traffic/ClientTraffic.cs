@@ -30,6 +30,7 @@ internal sealed class ClientTraffic
         Profile = new ClientProfile(inputTopic, names);
         Commits = new CommitLedger(inputTopic, timeline);
         Fetches = new FetchLedger(inputTopic, names, Commits, timeline);
+        Sequences = new SequenceLedger(timeline);
     }
 
     public ClientProfile Profile { get; }
@@ -37,6 +38,8 @@ internal sealed class ClientTraffic
     public CommitLedger Commits { get; }
 
     public FetchLedger Fetches { get; }
+
+    public SequenceLedger Sequences { get; }
 
     public long Requests => Interlocked.Read(ref _requests);
 

@@ -6,9 +6,14 @@ using Compat.Wire.Records;
 
 namespace Compat.Checking.Traffic;
 
+/// <summary>The numbers by which a partition recognizes the retry of an idempotent producer's batch.</summary>
+internal sealed record BatchSequence(TopicPartition Partition, long ProducerId, short Epoch, int First);
+
 /// <summary>A batch of a Produce request that contains ids of inputs.</summary>
-internal sealed record WrittenBatch(TopicPartition Partition, List<int> Inputs, bool IsIdempotent)
+internal sealed record WrittenBatch(TopicPartition Partition, List<int> Inputs, BatchSequence? Sequence)
 {
+    public bool IsIdempotent => Sequence is not null;
+
     public static List<WrittenBatch> In(IRequest request, TopicNames names, RecordCodec codec)
     {
         IEnumerable<WrittenBatch?> batches =
@@ -21,12 +26,12 @@ internal sealed record WrittenBatch(TopicPartition Partition, List<int> Inputs, 
     private static WrittenBatch? Read(TopicPartition partition, ReadOnlyMemory<byte> records, RecordCodec codec)
     {
         HashSet<int> inputs = [];
-        bool isIdempotent = false;
+        BatchSequence? sequence = null;
         try
         {
             foreach (RecordBatch batch in new RecordBatches(records))
             {
-                isIdempotent = batch.HasProducerId;
+                sequence = batch.HasProducerId ? new(partition, batch.ProducerId, batch.ProducerEpoch, batch.BaseSequence) : null;
                 foreach (Record record in batch.Records())
                 {
                     inputs.UnionWith(codec.FindInputs(record, partition.Topic));
@@ -39,6 +44,6 @@ internal sealed record WrittenBatch(TopicPartition Partition, List<int> Inputs, 
             return null;
         }
 
-        return inputs.Count == 0 ? null : new WrittenBatch(partition, [.. inputs], isIdempotent);
+        return inputs.Count == 0 ? null : new WrittenBatch(partition, [.. inputs], sequence);
     }
 }

@@ -49,6 +49,11 @@ internal sealed class Cause(string text, string generalFix, Dictionary<ClientLib
             [KafkaGo] = "Set RequiredAcks: RequireAll, and call CommitMessages only after WriteMessages has succeeded.",
         });
 
+    public static readonly Cause ReusedSequence = new(
+        "The idempotent producer gave a new record the sequence number of an earlier one.",
+        "Update the client library. After a failed send, create a new producer.",
+        new() { [KafkaJs] = "Give each record a key or a partition, because a retry chooses the partition again." });
+
     public static readonly Cause ResetToLatest = new(
         "The group had no committed offset yet, so the consumer started again at the end of the partition.",
         "Set auto.offset.reset=earliest.",
@@ -61,6 +66,7 @@ internal sealed class Cause(string text, string generalFix, Dictionary<ClientLib
             [Aiokafka] = "Set auto_offset_reset='earliest'.",
             [Sarama] = "Set Consumer.Offsets.Initial = OffsetOldest.",
             [KafkaGo] = "Set StartOffset: FirstOffset.",
+            [FranzGo] = "Set ConsumeResetOffset(NewOffset().AtStart()).",
         });
 
     public static readonly Cause CommitAtStop = new(
@@ -100,7 +106,7 @@ internal sealed class Cause(string text, string generalFix, Dictionary<ClientLib
         new()
         {
             [Dotnet] = "Set EnableIdempotence = true.",
-            [KafkaJs] = "Create the producer with idempotent: true.",
+            [KafkaJs] = "Create the producer with idempotent: true, and give each record a key or a partition.",
             [KafkaPython] = "Set enable_idempotence=True, which needs kafka-python 2.2 or later.",
             [Aiokafka] = "Set enable_idempotence=True.",
             [Sarama] = "Set Producer.Idempotent = true, Producer.RequiredAcks = WaitForAll and Net.MaxOpenRequests = 1.",
@@ -134,6 +140,7 @@ internal sealed class Cause(string text, string generalFix, Dictionary<ClientLib
             [KafkaPython] = "Set isolation_level='read_committed', which needs kafka-python 2.2 or later.",
             [Aiokafka] = "Set isolation_level='read_committed'.",
             [Sarama] = "Set Consumer.IsolationLevel = ReadCommitted.",
+            [KafkaGo] = "Its reader returns aborted records even with ReadCommitted. Use another library for transactional inputs.",
             [FranzGo] = "Add FetchIsolationLevel(ReadCommitted()).",
         });
 

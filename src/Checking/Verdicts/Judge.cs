@@ -96,7 +96,9 @@ internal sealed class Judge(History history, Baseline baseline, Reading reading,
         ? $" Its id appeared in {topic}. If that is a dead-letter topic, add --dead-letters {topic}."
         : "";
 
-    private bool WasProduced(Input input) => history.Steps.Any(step => step.Kind == StepKind.Output && step.Concerns(input));
+    private bool WasProduced(Input input) => HasStep(StepKind.Output, input);
+
+    private bool HasStep(StepKind kind, Input input) => history.Steps.Any(step => step.Kind == kind && step.Concerns(input));
 
     private string? DoubtAbout(Input input)
     {
@@ -132,14 +134,19 @@ internal sealed class Judge(History history, Baseline baseline, Reading reading,
 
     private Cause CauseOfLoss(Input input)
     {
-        if (history.Steps.Any(step => step.Kind == StepKind.Reset && step.Concerns(input)))
+        if (HasStep(StepKind.Dropped, input))
+        {
+            return Cause.ReusedSequence;
+        }
+
+        if (HasStep(StepKind.Reset, input))
         {
             return Cause.ResetToLatest;
         }
 
         if (Client.GroupType == GroupView.Share)
         {
-            bool isAccepted = history.Steps.Any(step => step.Kind == StepKind.Commit && step.Concerns(input));
+            bool isAccepted = HasStep(StepKind.Commit, input);
             return isAccepted ? Cause.EarlyAcceptance : Cause.DeliveryLimit;
         }
 

@@ -1,4 +1,5 @@
 using Compat.Checking.Histories;
+using Compat.Checking.Traffic;
 using Compat.Checking.Verdicts;
 using static Compat.Checking.Tests.Planted;
 
@@ -92,6 +93,23 @@ public sealed class JudgeTests
         "Lost Failure 0",
         (Outputs(1, 2, 3) with { Steps = [new(default, StepKind.Reset, "", new OffsetRange(0, 0, 1))] }).Judged(),
         Cause.ResetToLatest);
+
+    [Theory]
+    [InlineData(0, 1, true)]
+    [InlineData(0, 0, false)]
+    [InlineData(1, 1, false)]
+    public void Loss_names_the_sequence_number_only_if_another_record_had_it(int earlierSequence, int earlierInput, bool isReused)
+    {
+        var timeline = new Timeline(TimeProvider.System);
+        var ledger = new SequenceLedger(timeline);
+        var sequence = new BatchSequence(new("invoices", 0), ProducerId: 7, Epoch: 0, First: 0);
+        ledger.OnAcknowledged(new WrittenBatch(sequence.Partition, [earlierInput], sequence with { First = earlierSequence }));
+        ledger.OnAcknowledged(new WrittenBatch(sequence.Partition, [0], sequence));
+
+        History history = Outputs(1, 2, 3) with { Steps = timeline.Copy() };
+
+        Expect("Lost Failure 0", history.Judged("response-lost"), isReused ? Cause.ReusedSequence : Cause.UncheckedDelivery);
+    }
 
     [Fact]
     public void Refused_output_with_acks_0_names_the_acks_and_not_the_delivery_report() => Expect(
