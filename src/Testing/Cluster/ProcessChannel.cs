@@ -9,8 +9,9 @@ namespace Compat.Testing.Cluster;
 /// <param name="isOfClient">Whether a client opened it.</param>
 /// <param name="isOfTest">Whether the test itself opened it.</param>
 /// <param name="gate">Pauses the process.</param>
-/// <param name="onClosed">Called when the connection is closed.</param>
-internal sealed class ProcessChannel(IByteChannel channel, Machine? peer, bool isOfClient, bool isOfTest, ProcessGate gate, Action<ProcessChannel> onClosed) : IByteChannel
+/// <param name="network">The network of the process.</param>
+internal sealed class ProcessChannel(
+    IByteChannel channel, Machine? peer, bool isOfClient, bool isOfTest, ProcessGate gate, ProcessNetwork network) : IByteChannel
 {
     /// <summary>The remote machine of an outgoing connection; null for an accepted one.</summary>
     public Machine? Peer => peer;
@@ -35,15 +36,23 @@ internal sealed class ProcessChannel(IByteChannel channel, Machine? peer, bool i
     {
         int received = await channel.ReceiveAsync(buffer);
         await gate.PassAsync();
-        return received;
+        return network.IsBroken(this) ? IByteChannel.Failed : received;
     }
 
-    public int TrySend(ReadOnlySpan<byte> bytes) => gate.IsHeld ? 0 : channel.TrySend(bytes);
+    public int TrySend(ReadOnlySpan<byte> bytes)
+    {
+        if (gate.IsHeld)
+        {
+            return 0;
+        }
+
+        return network.IsBroken(this) ? IByteChannel.Failed : channel.TrySend(bytes);
+    }
 
     public async ValueTask<bool> SendAsync(IReadOnlyList<ReadOnlyMemory<byte>> segments)
     {
         await gate.PassAsync();
-        return await channel.SendAsync(segments);
+        return !network.IsBroken(this) && await channel.SendAsync(segments);
     }
 
     public void Abort() => channel.Abort();
@@ -51,6 +60,6 @@ internal sealed class ProcessChannel(IByteChannel channel, Machine? peer, bool i
     public void Dispose()
     {
         channel.Dispose();
-        onClosed(this);
+        network.Forget(this);
     }
 }

@@ -60,15 +60,24 @@ internal sealed class ProcessNetwork : INetwork, IChannelDialer
     /// <summary>Registers a channel with the process.</summary>
     public ProcessChannel Track(IByteChannel channel, Machine? peer, bool isOfClient = false, bool isOfTest = false)
     {
-        var tracked = new ProcessChannel(channel, peer, isOfClient, isOfTest, _gate, closed => _channels.TryRemove(closed, out _));
+        var tracked = new ProcessChannel(channel, peer, isOfClient, isOfTest, _gate, this);
         _channels[tracked] = 0;
-        if (_isEnded || IsCut(tracked))
+        if (IsBroken(tracked))
         {
             tracked.Abort();
         }
 
         return tracked;
     }
+
+    /// <summary>Unregisters a closed channel.</summary>
+    public void Forget(ProcessChannel channel) => _channels.TryRemove(channel, out _);
+
+    /// <summary>
+    /// Whether a kill or an isolation has hit a channel. Channels are aborted one by one, but all stop carrying data at once. Otherwise a
+    /// controller could see its heartbeat connections break, and still replicate the fencing of the healthy brokers.
+    /// </summary>
+    public bool IsBroken(ProcessChannel channel) => _isEnded || IsCut(channel);
 
     /// <summary>Lets others connect to a listener.</summary>
     public void Open(ProcessListener listener)
