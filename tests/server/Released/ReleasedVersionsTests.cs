@@ -10,6 +10,7 @@ using Compat.Log.Configuration;
 using Compat.Platform.Files;
 using Compat.Platform.Network;
 using Compat.Server.Startup;
+using Compat.Testing;
 using Compat.Wire;
 
 namespace Compat.Server.Tests.Released;
@@ -36,13 +37,11 @@ public class ReleasedVersionsTests
     [Theory]
     [InlineData("3c01917")]
     [InlineData("392a4c1")]
+    [InlineData("11e5b05")]
     public async Task A_released_version_s_data_is_served_with_the_released_metrics(string release)
     {
         using var directory = new TemporaryDirectory();
-        using (var archive = new GZipStream(File.OpenRead(PathOf($"{release}.tar.gz")), CompressionMode.Decompress))
-        {
-            TarFile.ExtractToDirectory(archive, directory.Path, overwriteFiles: false);
-        }
+        Extract(release, directory.Path);
 
         // The topics have no retention limit. The committed offsets must not expire either as the archive ages.
         string[] settings = [$"log.dirs={directory.Path}", "metrics.port=0", "metrics.host=127.0.0.1", "offsets.retention.minutes=100000000"];
@@ -63,6 +62,32 @@ public class ReleasedVersionsTests
         using var http = new HttpClient();
         string metrics = await http.GetStringAsync($"http://127.0.0.1:{broker.Broker.MetricsPort}/metrics");
         Assert.Empty(File.ReadLines(PathOf("Metrics.txt")).Select(family => $"# TYPE {family}").Except(metrics.Split('\n')));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Released_data_directories_and_saved_states_keep_schemas_and_their_ids(bool isSavedState)
+    {
+        using var directory = new TemporaryDirectory();
+        Extract("11e5b05", directory.Path);
+        TestKafkaOptions options = isSavedState ? new() { From = [PathOf("11e5b05-state.tar.zst")] } : new() { DataDirectory = directory.Path };
+
+        await using TestKafka kafka = await TestKafka.StartAsync(options);
+
+        // Schema 1, and 1999 cents in Avro.
+        KafkaRecord payment = Assert.Single(await kafka.Topic("payments").ReadAsync());
+        Assert.Equal("00000000019E1F", Convert.ToHexString(payment.ValueBytes!.Value.Span));
+        Assert.Equal(80, (await kafka.Topic("zipped").ReadAsync()).Count);
+        using var http = new HttpClient { BaseAddress = new Uri(kafka.SchemaRegistryUrl) };
+        Assert.Contains("cents", await http.GetStringAsync("/schemas/ids/1"));
+        Assert.Equal("[1]", await http.GetStringAsync("/subjects/payments-value/versions"));
+    }
+
+    private static void Extract(string release, string directory)
+    {
+        using var archive = new GZipStream(File.OpenRead(PathOf($"{release}.tar.gz")), CompressionMode.Decompress);
+        TarFile.ExtractToDirectory(archive, directory, overwriteFiles: false);
     }
 
     private static string PathOf(string name) => Path.Combine(Paths.SourceFolder(), name);
