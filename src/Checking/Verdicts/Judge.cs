@@ -39,7 +39,8 @@ internal sealed class Judge(History history, Baseline baseline, Reading reading,
             return null;
         }
 
-        bool isFromRetry = reading.WarnsOf == Verdict.Reordered && !Client.IsIdempotent && HadOrder(first.Place);
+        bool causesRetries = reading.WarnsOf == Verdict.Reordered || reading.Duplicate == Cause.NoIdempotence;
+        bool isFromRetry = causesRetries && !Client.IsIdempotent && HadOrder(first.Place);
         return new Finding(
             Verdict.Reordered,
             options.IsOrdered ? Level.Failure : LevelOf(Verdict.Reordered),

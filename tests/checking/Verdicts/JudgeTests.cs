@@ -112,6 +112,10 @@ public sealed class JudgeTests
     }
 
     [Fact]
+    public void Reordering_after_a_lost_response_names_the_retry() =>
+        Expect("Reordered Note 0", Outputs(1, 0, 2, 3).Judged("response-lost"), Cause.OvertakenRetry);
+
+    [Fact]
     public void Refused_output_with_acks_0_names_the_acks_and_not_the_delivery_report() => Expect(
         "Lost Failure 0", (Outputs(1, 2, 3) with { Client = Planted.Client with { Acks = 0 } }).Judged("output-refused"), Cause.WeakAcks);
 
