@@ -47,7 +47,8 @@ public sealed class GroupPageTests
         await member.FetchAsync("orders", 0);
         for (int broker = 0; broker < brokers; broker++)
         {
-            await fixture.HttpOf(broker: broker).UntilAsync("groups/billing", json => json.ShowAll("members", "lastFetch") is [not "-"]);
+            await fixture.HttpOf(broker: broker)
+                .UntilAsync("groups/billing", json => json.ShowAll("members", "lastFetch") is [not "-"], isNew: true);
         }
 
         await member.Client.DisposeAsync();
@@ -121,7 +122,7 @@ public sealed class GroupPageTests
         await using ConsoleFixture fixture = await ConsoleFixture.StartAsync(3, "offsets.topic.replication.factor=1", "offsets.topic.num.partitions=3");
         await fixture.CreateTopicAsync("orders");
         await new TestMember(fixture, "billing", "one").CommitAsync("orders", 0, 0);
-        int coordinator = (await fixture.Http.UntilAsync("groups/billing", _ => true)).GetProperty("coordinator").GetInt32();
+        int coordinator = (await fixture.Http.UntilAsync("groups/billing", _ => true, isNew: true)).GetProperty("coordinator").GetInt32();
         int stopped = fixture.Brokers.FindIndex(broker => broker.Config.Node.NodeId == coordinator);
         ConsoleHttp http = fixture.HttpOf(broker: (stopped + 1) % 3);
 

@@ -39,7 +39,7 @@ public sealed class ReadableLagTests
             for (int broker = 0; broker < brokers; broker++)
             {
                 ConsoleHttp http = scene.Fixture.HttpOf(broker: broker);
-                await http.UntilAsync(Page, group => group.ShowAll("partitions", "end", "lag")[0] == $"24 {lag}");
+                await http.UntilAsync(Page, group => group.ShowAll("partitions", "end", "lag")[0] == $"24 {lag}", isNew: true);
                 await http.UntilAsync("groups", list => list.ShowAll("groups", "lag", "lagAccuracy").Contains($"{lag} exact"));
             }
         }

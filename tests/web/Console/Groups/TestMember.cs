@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Net;
 using System.Text.Json;
 using Compat.Client.Admin;
 using Compat.Client.Cluster;
@@ -174,12 +175,25 @@ internal static class GroupAnswers
     public static string[] ShowAll(this JsonElement json, string array, params string[] names) => [.. json.GetProperty(array).EnumerateArray().Select(item => item.Show(names))];
 
     /// <summary>Polls until the answer passes, and returns it.</summary>
-    public static async Task<JsonElement> UntilAsync(this ConsoleHttp http, string path, Func<JsonElement, bool> passes)
+    public static async Task<JsonElement> UntilAsync(
+        this ConsoleHttp http, string path, Func<JsonElement, bool> passes, bool isNew = false)
     {
         JsonElement last = default;
-        await Eventually.True(
-            async () => await http.AskAsync("GET", path) is var (status, json) && (last = json).ValueKind == JsonValueKind.Object && (int)status == 200 && passes(json),
-            () => Task.FromResult($"{path}: {last}"), Eventually.Patience, TimeSpan.FromMilliseconds(20));
+        await Eventually.True(PassesAsync, () => Task.FromResult($"{path}: {last}"), Eventually.Patience, TimeSpan.FromMilliseconds(20));
         return last;
+
+        async Task<bool> PassesAsync()
+        {
+            (HttpStatusCode status, last) = await http.AskAsync("GET", path);
+
+            // A late broker causes 503, and a broker with older metadata does not know a new group. Any other error fails the test.
+            if (status == HttpStatusCode.ServiceUnavailable || (isNew && status == HttpStatusCode.NotFound))
+            {
+                return false;
+            }
+
+            Assert.True(status == HttpStatusCode.OK, $"{path}: {status} {last}");
+            return last.ValueKind == JsonValueKind.Object && passes(last);
+        }
     }
 }
