@@ -34,6 +34,15 @@ if (args.Length == 0)
     return 2;
 }
 
+// npm compares this address with the publishing workflow's repository, and Maven Central requires it.
+string repository = Environment.GetEnvironmentVariable("COMPAT_REPOSITORY_URL") ?? "";
+bool isPublic = args.Contains("--public");
+if (isPublic && !repository.StartsWith("https://", StringComparison.Ordinal))
+{
+    Console.Error.WriteLine("--public needs the repository's https:// address in COMPAT_REPOSITORY_URL.");
+    return 2;
+}
+
 string root = Path.GetDirectoryName(Path.GetDirectoryName(ThisFile()))!;
 string output = Path.Combine(root, "artifacts", "release");
 string version = args[0];
@@ -73,6 +82,11 @@ void PackWheel(Platform platform, Entry binary)
     string info = $"{distribution}.dist-info";
     string tag = $"py3-none-{platform.WheelTag}";
     string metadata = File.ReadAllText(Source("sdk/python/dist-info/METADATA")).Replace("Version: 0.0.0", $"Version: {wheelVersion}");
+    if (isPublic)
+    {
+        metadata = metadata.Replace("Requires-Python:", $"Project-URL: Source, {repository}\nRequires-Python:");
+    }
+
     Entry[] package = [.. Entry.ReadAll(Source("sdk/python/compat_kafka"), "*.py", "py.typed"), binary];
     Entry[] entries =
     [
@@ -105,7 +119,8 @@ void PackNodeBinary(Platform platform, Entry binary)
         manifest["libc"] = new JsonArray(libc);
     }
 
-    WriteNodePackage(manifest, [binary, .. notices]);
+    Entry readme = Entry.Text("README.md", $"This package contains the {platform.Id} binary of `{Name}`. Install `{Name}` to use it.\n");
+    WriteNodePackage(manifest, [binary, readme, .. notices]);
 }
 
 void PackNodeWrapper()
@@ -113,19 +128,24 @@ void PackNodeWrapper()
     JsonNode manifest = JsonNode.Parse(File.ReadAllText(Source("sdk/node/package.json")))!;
 
     // npm looks these names up in the public registry, where anyone could have taken them. Only their owner may depend on them.
-    if (args.Contains("--public"))
+    if (isPublic)
     {
         manifest["optionalDependencies"] = new JsonObject(
             platforms.Select(platform => KeyValuePair.Create<string, JsonNode?>($"{Name}-{platform.Id}", version)));
     }
 
     IEnumerable<Entry> code = Entry.ReadAll(Source("sdk/node/lib"), "*.js").Select(entry => entry.Under("lib"));
-    WriteNodePackage(manifest, [.. code, Entry.Read(Source("sdk/node/index.d.ts")), license]);
+    WriteNodePackage(manifest, [.. code, Entry.Read(Source("sdk/node/index.d.ts")), Entry.Read(Source("sdk/node/README.md")), license]);
 }
 
 void WriteNodePackage(JsonNode manifest, Entry[] files)
 {
     manifest["version"] = version;
+    if (isPublic)
+    {
+        manifest["repository"] = new JsonObject { ["type"] = "git", ["url"] = $"git+{repository}.git" };
+    }
+
     JsonSerializerOptions readable = new() { WriteIndented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
     Entry[] entries = [Entry.Text("package.json", manifest.ToJsonString(readable)), .. files];
     Write($"{manifest["name"]}-{version}.tgz", Archives.TarGz(entries.Select(entry => entry.Under("package"))));
@@ -201,7 +221,7 @@ int PackJavaWrapper()
 int SkipJavaWrapper(string remedy)
 {
     Console.Error.WriteLine($"The JUnit extension was NOT built. {remedy}");
-    return args.Contains("--public") ? 1 : 0;
+    return isPublic ? 1 : 0;
 }
 
 // Maven activates the profile of its own platform, so one dependency is enough. It cannot tell musl from glibc.
@@ -231,6 +251,13 @@ XElement? MavenProfile(Platform platform)
 void WritePom(XElement pom)
 {
     pom.SetElementValue(maven + "version", version);
+    if (isPublic)
+    {
+        XElement url = new(maven + "url", repository);
+        XElement connection = new(maven + "connection", $"scm:git:{repository}.git");
+        pom.Add(url, new XElement(maven + "scm", connection, new XElement(url)));
+    }
+
     WriteMavenFile(pom, ".pom", Encoding.UTF8.GetBytes(pom.ToString(SaveOptions.OmitDuplicateNamespaces)));
     string versions = $"<metadata><versioning><versions><version>{version}</version></versions></versioning></metadata>";
     WriteWithChecksum($"{MavenFolder(pom)}/maven-metadata.xml", Encoding.UTF8.GetBytes(versions));

@@ -5,7 +5,8 @@
 //   dotnet run scripts/release.cs -- win-x64 any       the archives and packages of these platforms
 //   dotnet run scripts/release.cs -- --quick ...       for tests only: the code for other platforms than this machine's is not optimized
 //   dotnet run scripts/release.cs -- --published ...   only the packages for other languages, from the binaries in artifacts/publish
-//   dotnet run scripts/release.cs -- --public ...      for the public registries: the npm package depends on its platform packages
+//   dotnet run scripts/release.cs -- --public ...      for the public registries: the npm package depends on its platform packages,
+//                                                      and the packages link to COMPAT_REPOSITORY_URL
 //
 // A binary is native where the SDK can compile it, and that is for its own operating system and C library only. On Linux with glibc those are linux-x64 and
 // linux-arm64 (one of them with Debian's gcc-aarch64-linux-gnu and libc6-dev-arm64-cross, or their x86-64 counterparts); the others contain the runtime and
@@ -82,12 +83,26 @@ void PackLanguages(IEnumerable<string> targets, params string[] options)
 
 void WriteChecksums()
 {
+    if (args.Contains("--public"))
+    {
+        ArchiveRepository("maven");
+        ArchiveRepository("go");
+    }
+
     string[] files = [.. Directory.EnumerateFiles(output).Where(file => Path.GetFileName(file) != "SHA256SUMS").Order(StringComparer.Ordinal)];
     File.WriteAllLines(Path.Combine(output, "SHA256SUMS"), files.Select(file => $"{Checksum(file)}  {Path.GetFileName(file)}"));
     foreach (string file in files)
     {
         Console.WriteLine($"{new FileInfo(file).Length / 1e6,6:0.0} MB  {Path.GetFileName(file)}");
     }
+}
+
+// A GitHub release cannot contain folders.
+void ArchiveRepository(string name)
+{
+    string archive = Path.Combine(output, $"compat-kafka-{name}-{version}.zip");
+    File.Delete(archive);
+    ZipFile.CreateFromDirectory(Path.Combine(output, name), archive);
 }
 
 void Release(string platform)
