@@ -1,4 +1,4 @@
-# Builds and tests native binaries. A tag vVERSION also publishes them; docs/guides/PLATFORMS.md lists what that needs.
+# Builds and tests native binaries. A tag vVERSION also publishes them; docs/internals/RELEASING.md lists what that needs.
 name: release
 
 on:
@@ -13,39 +13,67 @@ defaults:
   run:
     shell: bash
 
+concurrency: release-${{ github.ref }}
+
+env:
+  COMPAT_REPOSITORY_URL: ${{ github.server_url }}/${{ github.repository }}
+
 jobs:
+  tests:
+    uses: ./.github/workflows/tests.yml
+
+  gate:
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: [change, release]
+    uses: ./.github/workflows/gate.yml
+    with:
+      stage: ${{ matrix.stage }}
+
   build:
     strategy:
       fail-fast: false
       matrix:
         include:
-          # Ubuntu 22.04 keeps the binaries usable with glibc 2.34.
-          - { runner: ubuntu-22.04, platform: linux-x64, others: linux-musl-x64 linux-musl-arm64 any }
-          - { runner: ubuntu-22.04-arm, platform: linux-arm64 }
+          # Binaries linked on Debian 12 run with glibc 2.34. The runner's own glibc would raise that minimum.
+          - { runner: ubuntu-24.04, container: "node:22-bookworm", platform: linux-x64, others: linux-musl-x64 linux-musl-arm64 any }
+          - { runner: ubuntu-24.04-arm, container: "node:22-bookworm", platform: linux-arm64 }
           - { runner: macos-15, platform: osx-arm64, others: osx-x64 }
           - { runner: windows-2025, platform: win-x64, others: win-arm64 }
     runs-on: ${{ matrix.runner }}
-    timeout-minutes: 60
+    container: ${{ matrix.container }}
+    timeout-minutes: 90
     env:
       # MSBuild would read a variable named PLATFORM.
       COMPAT_PLATFORM: ${{ matrix.platform }}
     steps:
-      - run: git config --global core.autocrlf false
-      - uses: actions/checkout@v4
-      - uses: actions/setup-dotnet@v4
+      - name: Install Debian's build tools
+        if: matrix.container
+        run: |
+          apt-get update
+          apt-get install --yes --no-install-recommends clang maven python3-venv
+          python3 -m venv /opt/python
+          echo /opt/python/bin >>"$GITHUB_PATH"
+      - uses: actions/checkout@v6
+      - uses: actions/setup-dotnet@v5
         with: { global-json-file: global.json }
-      - uses: actions/setup-python@v5
+      - uses: actions/setup-python@v6
+        if: ${{ !matrix.container }}
         with: { python-version: "3.12" }
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v6
         with: { node-version: 22 }
-      - uses: actions/setup-java@v4
+      - uses: actions/setup-java@v5
         with: { distribution: temurin, java-version: 17 }
-      - uses: actions/setup-go@v5
+      - uses: actions/setup-go@v6
         with: { go-version: stable, cache: false }
       - name: Build
         run: |
           mvn --batch-mode --file sdk/java dependency:build-classpath "-Dmdep.outputFile=$RUNNER_TEMP/junit"
           COMPAT_JUNIT_CLASSPATH=$(cat "$RUNNER_TEMP/junit") dotnet run scripts/release.cs -- "$COMPAT_PLATFORM" ${{ matrix.others }}
+      - name: Check the required glibc
+        if: matrix.container
+        run: scripts/check-glibc.sh 2.34 "artifacts/publish/$COMPAT_PLATFORM/compat"
       - name: Test Python, and the scenarios that need no kcat
         working-directory: tests/sdk
         run: |
@@ -67,10 +95,11 @@ jobs:
       - name: Keep only one job's copy of the common .NET packages
         if: matrix.platform != 'linux-x64'
         run: rm artifacts/release/{compat.[0-9],Compat.Testing.,Compat.Aspire.}*nupkg
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: ${{ matrix.platform }}
           if-no-files-found: error
+          overwrite: true
           path: |
             artifacts/publish
             artifacts/release/*.nupkg
@@ -81,15 +110,15 @@ jobs:
     needs: build
     runs-on: ubuntu-24.04
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-dotnet@v4
+      - uses: actions/checkout@v6
+      - uses: actions/setup-dotnet@v5
         with: { global-json-file: global.json }
-      - uses: actions/setup-java@v4
+      - uses: actions/setup-java@v5
         with: { distribution: temurin, java-version: 17 }
       - name: Compare the tag with the version
         if: github.ref_type == 'tag'
         run: test "$GITHUB_REF_NAME" = "v$(dotnet msbuild src/Server -getProperty:Version)"
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with: { path: artifacts, pattern: "*64", merge-multiple: true }
       - name: Pack
         run: |
@@ -97,99 +126,89 @@ jobs:
           COMPAT_JUNIT_CLASSPATH=$(cat "$RUNNER_TEMP/junit") dotnet run scripts/release.cs -- --published --public
           javadoc -quiet -Xdoclint:none -cp "$(cat "$RUNNER_TEMP/junit")" -sourcepath sdk/java/src/main/java -d javadoc compat.kafka
           jar --create --file artifacts/javadoc.jar -C javadoc .
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: release
+          if-no-files-found: error
+          overwrite: true
           path: |
             artifacts/release
             artifacts/javadoc.jar
 
   # Each target is a job of its own, so that a failed one can be repeated alone.
   publish:
-    needs: pack
+    needs: [tests, gate, pack]
     if: github.ref_type == 'tag'
     strategy:
       fail-fast: false
       matrix:
         target: ${{ fromJSON(vars.PUBLISH_TARGETS || '["github"]') }}
     runs-on: ubuntu-24.04
+    timeout-minutes: 120
     environment: release
     permissions:
       contents: write
-    env:
-      # A tag such as v1.0.0-rc.1 must not become the latest release.
-      PRERELEASE: ${{ contains(github.ref_name, '-') }}
+      id-token: write
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/download-artifact@v4
+      - uses: actions/checkout@v6
+      - uses: actions/download-artifact@v8
         with: { name: release, path: artifacts }
+      - name: Refuse an unknown target
+        if: ${{ !contains(fromJSON('["github", "nuget", "pypi", "npm", "maven", "go", "image"]'), matrix.target) }}
+        run: |
+          echo "::error::PUBLISH_TARGETS has an unknown target. docs/internals/RELEASING.md lists the valid ones."
+          exit 1
       - name: GitHub release
         if: matrix.target == 'github'
         env:
           GH_TOKEN: ${{ github.token }}
-        run: |
-          gh release create "$GITHUB_REF_NAME" --generate-notes --prerelease="$PRERELEASE" \
-            artifacts/release/{*.tar.gz,*.zip,*.nupkg,*.whl,SHA256SUMS}
+        run: python3 scripts/publish.py github "$GITHUB_REF_NAME"
+      - uses: actions/setup-dotnet@v5
+        if: matrix.target == 'nuget'
+        with: { global-json-file: global.json }
+      - uses: NuGet/login@v1
+        if: matrix.target == 'nuget'
+        id: nuget
+        with:
+          user: ${{ vars.NUGET_USER }}
       - name: NuGet
         if: matrix.target == 'nuget'
         env:
-          SOURCE: ${{ vars.NUGET_SOURCE }}
-          KEY: ${{ secrets.NUGET_KEY }}
-        run: |
-          # The tool's main package comes last, because it refers to those of the platforms.
-          for package in artifacts/release/{[Cc]ompat.[A-Za-z],compat.[0-9]}*.nupkg; do
-            dotnet nuget push "$package" --source "$SOURCE" --api-key "$KEY" --skip-duplicate
-          done
-      - name: PyPI
+          NUGET_SOURCE: ${{ vars.NUGET_SOURCE }}
+          NUGET_API_KEY: ${{ steps.nuget.outputs.NUGET_API_KEY }}
+        run: python3 scripts/publish.py nuget "$GITHUB_REF_NAME"
+      - name: Collect the wheels
         if: matrix.target == 'pypi'
-        env:
-          TWINE_USERNAME: __token__
-          TWINE_PASSWORD: ${{ secrets.PYPI_TOKEN }}
-        run: pipx run twine upload --skip-existing artifacts/release/*.whl
+        working-directory: artifacts/release
+        run: |
+          sha256sum --check --quiet SHA256SUMS
+          mkdir ../wheels
+          cp ./*.whl ../wheels
+      - uses: pypa/gh-action-pypi-publish@release/v1
+        if: matrix.target == 'pypi'
+        with: { packages-dir: artifacts/wheels, skip-existing: true }
+      # Trusted publishing needs npm 11.5.1, which Node 22 lacks.
+      - uses: actions/setup-node@v6
+        if: matrix.target == 'npm'
+        with: { node-version: ^24.5 }
       - name: npm
         if: matrix.target == 'npm'
-        env:
-          TOKEN: ${{ secrets.NPM_TOKEN }}
-        run: |
-          registry=$(npm config get registry)
-          npm config set "${registry#https:}:_authToken" "$TOKEN"
-          tag=latest
-          if [ "$PRERELEASE" = true ]; then
-            tag=next
-          fi
-          for package in ./artifacts/release/compat-kafka-{[a-z],[0-9]}*.tgz; do
-            npm publish --tag "$tag" "$package"
-          done
+        run: python3 scripts/publish.py npm "$GITHUB_REF_NAME"
       - name: Maven Central
         if: matrix.target == 'maven'
-        working-directory: artifacts/release/maven
         env:
-          UPLOAD_URL: ${{ vars.MAVEN_UPLOAD_URL }}
-          TOKEN: ${{ secrets.MAVEN_TOKEN }}
+          MAVEN_API_URL: ${{ vars.MAVEN_API_URL }}
+          MAVEN_TOKEN: ${{ secrets.MAVEN_TOKEN }}
           SIGNING_KEY: ${{ secrets.MAVEN_SIGNING_KEY }}
         run: |
-          shopt -s globstar
           gpg --batch --import <<<"$SIGNING_KEY"
-          rm ./**/maven-metadata.xml*
-          # Every jar needs sources and Javadoc, also one that has only a binary.
-          mv ./**/*-sources.jar ../../sources.jar
-          for pom in ./**/*.pom; do
-            cp ../../sources.jar "${pom%.pom}-sources.jar"
-            cp ../../javadoc.jar "${pom%.pom}-javadoc.jar"
-          done
-          for file in ./**/*.{jar,pom}; do
-            gpg --batch --armor --detach-sign "$file"
-            md5sum "$file" | cut -d ' ' -f 1 >"$file.md5"
-            sha1sum "$file" | cut -d ' ' -f 1 >"$file.sha1"
-          done
-          zip --recurse-paths ../../bundle.zip .
-          curl --fail-with-body --header "Authorization: Bearer $TOKEN" --form bundle=@../../bundle.zip "$UPLOAD_URL"
+          python3 scripts/publish.py maven "$GITHUB_REF_NAME"
       - name: Go
         if: matrix.target == 'go'
-        run: git push origin "HEAD:refs/tags/sdk/go/$GITHUB_REF_NAME"
-      - uses: docker/setup-qemu-action@v3
+        run: python3 scripts/publish.py go "$GITHUB_REF_NAME"
+      - uses: docker/setup-qemu-action@v4
         if: matrix.target == 'image'
-      - uses: docker/setup-buildx-action@v3
+      - uses: docker/setup-buildx-action@v4
         if: matrix.target == 'image'
       - name: Image
         if: matrix.target == 'image'
@@ -200,7 +219,8 @@ jobs:
         run: |
           docker login "${IMAGE%%/*}" --username "$IMAGE_USER" --password-stdin <<<"$TOKEN"
           tags=(--tag "$IMAGE:${GITHUB_REF_NAME#v}")
-          if [ "$PRERELEASE" = false ]; then
+          # A tag such as v1.0.0-rc.1 must not become the latest image.
+          if [[ $GITHUB_REF_NAME != *-* ]]; then
             tags+=(--tag "$IMAGE:latest")
           fi
           docker buildx build --platform linux/amd64,linux/arm64 "${tags[@]}" --push .

@@ -1,4 +1,4 @@
-"""The linters and type checkers of the wrappers, their samples and tests, and the workflow."""
+"""The linters and type checkers of the wrappers, their samples and tests, and the workflows."""
 
 import os
 import subprocess
@@ -7,7 +7,7 @@ from pathlib import Path
 
 from workspace import HERE, JUNIT, NODE_MODULES, QUICK_JVM, ROOT, conda_tool
 
-PYTHON = ["sdk/python", "samples/python", *HERE.glob("*.py"), "tests/sdk/python"]
+PYTHON = ["sdk/python", "samples/python", *HERE.glob("*.py"), "tests/sdk/python", *ROOT.glob("scripts/*.py")]
 
 
 def run(*command: object, folder: Path = ROOT) -> str:
@@ -61,4 +61,4 @@ def test_go_vet() -> None:
 
 
 def test_actionlint() -> None:
-    run(conda_tool("actionlint"), *ROOT.glob(".github/workflows/*.yml"))
+    run(conda_tool("actionlint"), *ROOT.glob(".github/workflows/*.y*ml"))

@@ -1,0 +1,44 @@
+# Runs one stage of .ci/run for another workflow. Without a caller, it runs the tests with new seeds.
+name: gate
+
+on:
+  schedule:
+    - cron: "23 3 * * 1"
+  workflow_dispatch:
+  workflow_call:
+    inputs:
+      stage: { type: string, required: true }
+
+permissions:
+  contents: read
+
+jobs:
+  stage:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    container:
+      image: node:22-bookworm
+      # The image tests start their own Docker engine. --init reaps the orphaned processes that tests wait for.
+      options: --privileged --cgroupns=host --init --shm-size=1g
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-dotnet@v5
+        with: { global-json-file: global.json }
+      - uses: mamba-org/setup-micromamba@v3
+        with: { micromamba-binary-path: /usr/local/bin/micromamba, init-shell: none, post-cleanup: none }
+      - name: Trust the checkout, whose folder belongs to the runner's user
+        run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
+      - name: Check the prerequisites, without which the gate would skip tests
+        run: micromamba --version && unshare --net --mount --pid --fork true
+      - run: .ci/run "$GATE_STAGE"
+        if: inputs.stage
+        env:
+          GATE_STAGE: ${{ inputs.stage }}
+      - run: COMPAT_SEEDS=new .ci/run tests
+        if: ${{ !inputs.stage }}
+      - uses: actions/upload-artifact@v7
+        if: failure()
+        with:
+          name: logs-${{ inputs.stage || 'tests' }}
+          path: artifacts/ci
+          overwrite: true
