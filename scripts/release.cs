@@ -4,6 +4,7 @@
 //   dotnet run scripts/release.cs                      everything
 //   dotnet run scripts/release.cs -- win-x64 any       the archives and packages of these platforms
 //   dotnet run scripts/release.cs -- --quick ...       for tests only: the code for other platforms than this machine's is not optimized
+//   dotnet run scripts/release.cs -- --binaries ...    only the binaries, in artifacts/publish
 //   dotnet run scripts/release.cs -- --published ...   only the packages for other languages, from the binaries in artifacts/publish
 //   dotnet run scripts/release.cs -- --public ...      for the public registries: the npm package depends on its platform packages,
 //                                                      and the packages link to COMPAT_REPOSITORY_URL
@@ -25,7 +26,7 @@ string[] packed = Property("ToolPackageRuntimeIdentifiers").Split(';');
 string version = Property("Version");
 
 bool isQuick = args.Contains("--quick");
-string[] wanted = [.. args.Except(["--quick", "--published", "--public"])];
+string[] wanted = [.. args.Except(["--quick", "--binaries", "--published", "--public"])];
 string[] unknown = [.. wanted.Except(packed)];
 if (unknown.Length > 0)
 {
@@ -49,6 +50,16 @@ if (args.Contains("--published"))
 
     PackLanguages(platforms, "--common");
     WriteChecksums();
+    return 0;
+}
+
+if (args.Contains("--binaries"))
+{
+    foreach (string platform in platforms.Intersect(archived))
+    {
+        Publish(platform);
+    }
+
     return 0;
 }
 
@@ -105,25 +116,33 @@ void ArchiveRepository(string name)
     ZipFile.CreateFromDirectory(Path.Combine(output, name), archive);
 }
 
-void Release(string platform)
-{
-    // A release contains no native debug symbols, so the compiler need not write them. Stack traces keep their method names.
-    bool isUnoptimized = isQuick && platform != own;
-    string[] options = ["--runtime", platform, "--property:NativeDebugSymbols=false", $"--property:Unoptimized={isUnoptimized}"];
-    if (archived.Contains(platform))
-    {
-        string published = Path.Combine(root, "artifacts", "publish", platform);
-        if (Directory.Exists(published))
-        {
-            Directory.Delete(published, recursive: true);
-        }
+bool IsUnoptimized(string platform) => isQuick && platform != own;
 
-        Build("Server", ["publish", .. options, "--output", published]);
-        Console.WriteLine($"finished the binary for {platform}");
-        Archive(published, platform, isUnoptimized ? CompressionLevel.Fastest : CompressionLevel.SmallestSize);
+// A release contains no native debug symbols, so the compiler need not write them. Stack traces keep their method names.
+string[] OptionsFor(string platform) => ["--runtime", platform, "--property:NativeDebugSymbols=false", $"--property:Unoptimized={IsUnoptimized(platform)}"];
+
+string Publish(string platform)
+{
+    string published = Path.Combine(root, "artifacts", "publish", platform);
+    if (Directory.Exists(published))
+    {
+        Directory.Delete(published, recursive: true);
     }
 
-    Build("Server", ["pack", .. options, "--output", output]);
+    Build("Server", ["publish", .. OptionsFor(platform), "--output", published]);
+    Console.WriteLine($"finished the binary for {platform}");
+    return published;
+}
+
+void Release(string platform)
+{
+    if (archived.Contains(platform))
+    {
+        string published = Publish(platform);
+        Archive(published, platform, IsUnoptimized(platform) ? CompressionLevel.Fastest : CompressionLevel.SmallestSize);
+    }
+
+    Build("Server", ["pack", .. OptionsFor(platform), "--output", output]);
 }
 
 static string Checksum(string file)

@@ -1,0 +1,72 @@
+# Installs the programs that the gate needs. Each function does nothing when its programs are installed.
+# shellcheck shell=bash
+
+readonly packages=(
+    kcat python3-confluent-kafka python3-kafka python3-crc32c python3-lz4 python3-snappy python3-zstandard
+    golang-go golang-github-shopify-sarama-dev gcc libc6-dev libzstd-dev clang
+    gcc-aarch64-linux-gnu libc6-dev-arm64-cross qemu-user wine
+    buildah debootstrap dnsmasq-base iproute2 iptables shellcheck
+    zookeeper krb5-kdc krb5-admin-server libsasl2-modules-gssapi-mit
+    valgrind chromium-headless-shell
+    g++ librdkafka++1 golang-github-xdg-go-scram-dev
+    python3-pip python3-pytest python3-pytest-xdist python3-mypy
+    default-jdk-headless junit5 checkstyle maven libmaven-compiler-plugin-java libmaven-resources-plugin-java libsurefire-java
+)
+readonly sdk_tools=artifacts/sdk-tools conda_packages=(actionlint=1.7.12 junit5=6.0.1 ruff=0.16.9 uv=0.12.21)
+readonly image_store=artifacts/image
+
+is_installed() { dpkg-query --show --showformat='${db:Status-Status}' "$1" 2>/dev/null | grep --quiet '^installed$'; }
+
+install_packages() {
+    local missing=() package as_root=()
+    for package in "${packages[@]}"; do
+        is_installed "$package" || missing+=("$package")
+    done
+    [ ${#missing[@]} -gt 0 ] || return 0
+    printf 'installing %s\n' "${missing[*]}"
+    [ "$(id -u)" -eq 0 ] || as_root=(sudo)
+    local apt=("${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get --quiet --quiet --option DPkg::Lock::Timeout=120)
+    # The lists may be there and be good enough; they are fetched only when they are not.
+    "${apt[@]}" install --yes --no-install-recommends "${missing[@]}" >"$output/apt.log" 2>&1 && return 0
+    "${apt[@]}" update >>"$output/apt.log" 2>&1
+    "${apt[@]}" install --yes --no-install-recommends "${missing[@]}" >>"$output/apt.log" 2>&1 && return 0
+    tail -n 20 "$output/apt.log"
+    return 1
+}
+
+install_node_modules() {
+    local folder=$1
+    cmp --silent "$folder/package.json" "$folder/node_modules/.installed.json" && return 0
+    npm --prefix "$folder" install --include=dev --no-package-lock --no-progress --ignore-scripts >"$output/npm.log" 2>&1 \
+        && cp "$folder/package.json" "$folder/node_modules/.installed.json" && return 0
+    tail -n 20 "$output/npm.log"
+    return 1
+}
+
+# Debian lacks these programs and JUnit 6. They need only the system's libraries. Without micromamba, their tests are skipped.
+install_sdk_tools() {
+    command -v micromamba >/dev/null || return 0
+    [ "$(cat "$sdk_tools/installed" 2>/dev/null)" != "${conda_packages[*]}" ] || return 0
+    rm -rf "$sdk_tools"
+    quietly sdk-tools micromamba create --yes --no-deps --prefix "$PWD/$sdk_tools" --channel conda-forge "${conda_packages[@]}" \
+        && echo "${conda_packages[*]}" >"$sdk_tools/installed"
+}
+
+install_tools() {
+    local folder
+    install_packages || return 1
+    for folder in tests/compat/clients/js tests/console tests/images/node tests/sdk; do
+        install_node_modules "$folder" || return 1
+    done
+    install_sdk_tools
+}
+
+can_run_engine() { [ "$(id -u)" -eq 0 ] && command -v micromamba >/dev/null && unshare --net --mount --pid --fork true 2>/dev/null; }
+
+prepare_image() {
+    if ! can_run_engine; then
+        echo 'The tests of the image are skipped: they need root, namespaces and micromamba.'
+        return 0
+    fi
+    quietly image nice scripts/image-base.sh "$image_store" && quietly engine nice scripts/image-engine.sh install "$image_store"
+}
