@@ -27,6 +27,7 @@ public sealed class InflatingBatchTests : IDisposable
     [InlineData(CompressionType.Lz4)]
     [InlineData(CompressionType.Zstd)]
     [InlineData(CompressionType.Snappy)]
+    [Trait("Needs", "Time")]
     public async Task Decompression_bombs_are_refused_in_bounded_memory(CompressionType type)
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "the memory of another process is read from /proc");

@@ -235,6 +235,7 @@ public sealed class RegistryClientTests
     }
 
     [Fact]
+    [Trait("Needs", "Time")]
     public void An_endless_chain_of_references_is_refused()
     {
         int count = 0;

@@ -72,6 +72,7 @@ public sealed class RestoreSafetyTests : IDisposable
     }
 
     [Fact]
+    [Trait("Needs", "Time")]
     public async Task A_present_state_beyond_the_load_limits_is_replaced_only_if_the_user_allows_it()
     {
         CancellationToken cancellation = TestContext.Current.CancellationToken;
