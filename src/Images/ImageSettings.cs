@@ -3,6 +3,7 @@ using Compat.Brokers.Hosting;
 using Compat.Images.Commands;
 using Compat.Images.Containers;
 using Compat.Images.Dialects;
+using Compat.Platform;
 using Microsoft.Extensions.Logging;
 
 namespace Compat.Images;
@@ -99,7 +100,7 @@ public sealed partial class ImageSettings
             LogLine(logger, LogLevel.Warning, warning);
         }
 
-        if (_kerberosConfig is not null && OperatingSystem.IsLinux())
+        if (_kerberosConfig is not null && Capabilities.CanConfigureKerberos)
         {
             ContainerSystem.Export("KRB5_CONFIG", _kerberosConfig);
         }

@@ -3,6 +3,7 @@ using Compat.Brokers.Hosting;
 using Compat.Images;
 using Compat.Images.Containers;
 using Compat.Images.Dialects;
+using Compat.Platform;
 using Compat.Platform.Processes;
 using Compat.Seeding.Saving;
 using Compat.Server.Logging;
@@ -180,7 +181,7 @@ internal sealed partial class BrokerService : IHostedService
                 Path.GetFullPath(_brokers[0].Config.Storage.LogDirs[0]),
                 _brokers.SelectMany(broker => broker.Listeners).Select(listener => listener.Port),
                 channel => new StateService(this, channel, _lifetime.ApplicationStopping).Serve(),
-                usesPort: !OperatingSystem.IsLinux());
+                usesPort: !Capabilities.HasAbstractSockets);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or SocketException)
         {

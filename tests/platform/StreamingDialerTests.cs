@@ -15,7 +15,7 @@ public sealed class StreamingDialerTests : IDisposable
 
     public StreamingDialerTests()
     {
-        Assert.SkipUnless(SocketPoller.IsSupported, "there is no epoll here");
+        Assert.SkipUnless(Capabilities.HasEpoll, "there is no epoll here");
         _listener.Start(backlog: 1);
     }
 

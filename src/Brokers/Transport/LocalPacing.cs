@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Compat.Platform;
 
 namespace Compat.Brokers.Transport;
 
@@ -21,7 +22,7 @@ internal sealed class LocalPacing
     /// <summary>Call it before the socket listens. Returns null, and changes nothing, if the socket does not use BBR.</summary>
     public static LocalPacing? TryDisable(Socket listener)
     {
-        if (!OperatingSystem.IsLinux())
+        if (!Capabilities.CanChooseCongestionControl)
         {
             return null;
         }

@@ -1,13 +1,14 @@
 using System.Net;
 using System.Net.Sockets;
+using Compat.Platform;
 using Compat.Platform.Network;
 using Compat.Platform.Processes;
 
 namespace Compat.Brokers.Transport;
 
 /// <summary>
-/// A bound TCP socket. Bound to "any" address it serves IPv4 and IPv6. A client that connects before <see cref="Listen"/> is refused by the
-/// operating system, on Linux, macOS and Windows, so it tries its next broker at once.
+/// A bound TCP socket. Bound to "any" address it serves IPv4 and IPv6. A client that connects before <see cref="Listen"/> is refused at once on
+/// Linux. On Windows and macOS it repeats its SYN. Listening earlier would avoid that delay, but scripts take an open port for a ready broker.
 /// </summary>
 internal sealed class SocketChannelListener : IChannelListener
 {
@@ -29,7 +30,7 @@ internal sealed class SocketChannelListener : IChannelListener
     private const int ReuseAddress = 2;
 
     // On other systems the runtime fails in another way.
-    private static readonly int HandleLimit = OperatingSystem.IsLinux() && OpenFiles.Limit is > 2 * ReservedHandles and var limit ? limit : int.MaxValue;
+    private static readonly int HandleLimit = Capabilities.NeedsSpareHandles && OpenFiles.Limit is > 2 * ReservedHandles and var limit ? limit : int.MaxValue;
 
     private readonly Socket _socket;
     private readonly SocketOptions _options;
@@ -77,7 +78,7 @@ internal sealed class SocketChannelListener : IChannelListener
     /// is turned off. The runtime sets that option only if the protocol is named, and a stream socket uses TCP by default.
     /// </summary>
     public static Socket BindExclusively(IPEndPoint endPoint) =>
-        BindSocket(endPoint, OperatingSystem.IsLinux() ? ProtocolType.Unspecified : ProtocolType.Tcp);
+        BindSocket(endPoint, Capabilities.AllowsDuplicateBinds ? ProtocolType.Unspecified : ProtocolType.Tcp);
 
     private static Socket BindSocket(IPEndPoint endPoint, ProtocolType protocol)
     {
@@ -86,7 +87,7 @@ internal sealed class SocketChannelListener : IChannelListener
             endPoint = new IPEndPoint(IPAddress.Any, endPoint.Port);
         }
 
-        if (!OperatingSystem.IsLinux() && IPAddress.IsLoopback(endPoint.Address) && endPoint.Port > 0)
+        if (!Capabilities.DetectsWildcardListeners && IPAddress.IsLoopback(endPoint.Address) && endPoint.Port > 0)
         {
             ThrowIfTakenOnAllAddresses(endPoint);
         }
@@ -176,7 +177,7 @@ internal sealed class SocketChannelListener : IChannelListener
     /// </summary>
     private static void ShareAddress(Socket socket, bool isShared)
     {
-        if (OperatingSystem.IsLinux())
+        if (Capabilities.AllowsDuplicateBinds)
         {
             socket.SetRawSocketOption(SocketLevel, ReuseAddress, BitConverter.GetBytes(isShared ? 1 : 0));
         }

@@ -1,6 +1,7 @@
 using System.Net;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Sources;
+using Compat.Platform;
 using Compat.Platform.Files;
 using Compat.Platform.Processes;
 
@@ -25,7 +26,7 @@ public sealed class ContainerStart : IDisposable
 
     /// <summary>Null outside the default image, which sets <c>COMPAT_IMAGE</c>.</summary>
     public static ContainerStart? Detect(IReadOnlyDictionary<string, string> environment) =>
-        environment.GetValueOrDefault("COMPAT_IMAGE") is { Length: > 0 } && OperatingSystem.IsLinux() ? new ContainerStart(environment.ContainsKey("KUBERNETES_SERVICE_HOST")) : null;
+        environment.GetValueOrDefault("COMPAT_IMAGE") is { Length: > 0 } && Capabilities.CanRunInImage ? new ContainerStart(environment.ContainsKey("KUBERNETES_SERVICE_HOST")) : null;
 
     /// <summary>One line with the words that Testcontainers and scripts wait for in the log of the replaced images.</summary>
     public static string DescribeReady(int nodeId) =>

@@ -1,4 +1,5 @@
 using Compat.Brokers.Configuration.Sources;
+using Compat.Platform;
 using Compat.Security.Configuration;
 using Compat.Text;
 
@@ -65,7 +66,7 @@ internal static class SettingVariables
     /// <summary>Java removes one level of backslashes when it reads the line. The reader of login modules does that itself, and Windows has no images.</summary>
     private static string ValueOf(string setting, string value)
     {
-        if (OperatingSystem.IsWindows() || setting.EndsWith("sasl.jaas.config", StringComparison.Ordinal) || !IsEscaped(value))
+        if (Capabilities.HasBackslashPaths || setting.EndsWith("sasl.jaas.config", StringComparison.Ordinal) || !IsEscaped(value))
         {
             return value;
         }

@@ -17,7 +17,7 @@ internal static partial class FileStatus
     private const int FromTheCache = 0x4000;
     private const uint LinksAndNumber = 0x104;
 
-    private static readonly bool IsSupported = OperatingSystem.IsLinux() && HasCall();
+    private static readonly bool IsSupported = Capabilities.HasFileIdentities && HasCall();
 
     /// <summary>The device and inode of the file at a path, which are unique while the file is open; null if they are unknown.</summary>
     public static string? IdentityOf(string path)

@@ -170,7 +170,7 @@ public sealed partial class FileSystemStorage : IStorage
     }
 
     /// <inheritdoc/>
-    public bool CanFlushVolume => OperatingSystem.IsLinux();
+    public bool CanFlushVolume => Capabilities.HasVolumeFlush;
 
     /// <inheritdoc/>
     public void FlushVolume(string directory)
@@ -213,7 +213,7 @@ public sealed partial class FileSystemStorage : IStorage
     {
         const int ReadWrite = 0x2, Create = 0x40, CloseOnExec = 0x80000;
         const int ReadWriteForAll = 0b110_110_110;
-        if (OperatingSystem.IsLinux() && reserve == 0
+        if (Capabilities.HasDirectOpen && reserve == 0
             && OpenDescriptor(path, ReadWrite | CloseOnExec | (mode == FileMode.Open ? 0 : Create), ReadWriteForAll) is >= 0 and int descriptor)
         {
             return new SafeFileHandle(descriptor, ownsHandle: true);
@@ -291,7 +291,7 @@ public sealed partial class FileSystemStorage : IStorage
     internal static void StartFlush(SafeFileHandle handle, long position, long length)
     {
         const uint Write = 2;
-        if (OperatingSystem.IsLinux())
+        if (Capabilities.HasRangeFlush)
         {
             _ = SynchronizeRange(handle, position, length, Write);
         }

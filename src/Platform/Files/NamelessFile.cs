@@ -22,7 +22,7 @@ internal static partial class NamelessFile
     /// <summary>Creates a file; null if that fails, as on other systems and on NFS.</summary>
     public static SafeFileHandle? TryCreate(string directory, UnixFileMode mode)
     {
-        if (!OperatingSystem.IsLinux() || TemporaryFlag is not { } temporary)
+        if (!Capabilities.HasNamelessFiles || TemporaryFlag is not { } temporary)
         {
             return null;
         }

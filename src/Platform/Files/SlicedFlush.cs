@@ -17,7 +17,7 @@ internal static partial class SlicedFlush
     /// <exception cref="IOException">The device fails. Linux reports that only once, so the <c>fsync</c> would succeed.</exception>
     public static long Run(SafeFileHandle file, string path, long from, long to)
     {
-        if (!OperatingSystem.IsLinux() || !Environment.Is64BitProcess || to - from <= SliceBytes)
+        if (!Capabilities.HasRangeFlush || to - from <= SliceBytes)
         {
             return from;
         }

@@ -19,7 +19,7 @@ public sealed class SocketChannel(Socket socket, SocketOptions options, SocketTr
     public IPEndPoint RemoteEndPoint { get; private set; } = Unknown;
 
     /// <inheritdoc/>
-    public IFileSender? FileSender => SocketFileSender.IsSupported ? new SocketFileSender(socket.SafeHandle) : null;
+    public IFileSender? FileSender => Capabilities.HasSendFile ? new SocketFileSender(socket.SafeHandle) : null;
 
     private static IPEndPoint Unknown => new(IPAddress.None, 0);
 

@@ -15,7 +15,7 @@ public sealed class SocketChannelDialer(SocketOptions options) : IChannelDialer,
     private readonly SocketTransferPool _senders = new();
 
     /// <inheritdoc/>
-    public IChannelDialer Streaming => SocketPoller.IsSupported ? new StreamDialer(this) : this;
+    public IChannelDialer Streaming => Capabilities.HasEpoll ? new StreamDialer(this) : this;
 
     internal HostLookups Lookups { get; init; } = new(Dns.GetHostAddresses);
 
@@ -91,6 +91,7 @@ public sealed class SocketChannelDialer(SocketOptions options) : IChannelDialer,
 
             // Even this can fail, if no file handle is free.
             socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+            LoopbackRefusal.MakeImmediate(socket, address);
             await (hasOwnThread ? ConnectBlockingAsync(socket, target, cancellation) : socket.ConnectAsync(target, cancellation));
             if (IsConnectedToItself(socket))
             {

@@ -12,9 +12,6 @@ internal sealed partial class SocketFileSender(SafeSocketHandle socket) : IFileS
     private const int More = 0x8000;
     private const int WouldBlock = 11;
 
-    /// <summary>The file position of the system call has 64 bits only in a 64-bit process.</summary>
-    public static bool IsSupported => OperatingSystem.IsLinux() && Environment.Is64BitProcess;
-
     public int TrySendPrefix(ReadOnlySpan<byte> bytes)
     {
         try

@@ -57,17 +57,14 @@ public sealed unsafe partial class SocketPoller : IDisposable
         }
     }
 
-    /// <summary>Whether the system has epoll.</summary>
-    public static bool IsSupported => OperatingSystem.IsLinux();
-
     /// <summary>How many threads a broker serves its connections with.</summary>
     public static int DefaultThreads => Math.Max(MinThreads, 2 * Environment.ProcessorCount);
 
     /// <summary>Starts the threads; null on systems without epoll, which use the runtime's own sockets.</summary>
-    public static SocketPoller? TryStart(int threads) => IsSupported ? new SocketPoller(threads, ThreadName, startsAtOnce: true) : null;
+    public static SocketPoller? TryStart(int threads) => Capabilities.HasEpoll ? new SocketPoller(threads, ThreadName, startsAtOnce: true) : null;
 
     /// <summary>Like <see cref="TryStart"/>, but the threads have another name and start with the first receiver.</summary>
-    public static SocketPoller? TryPrepare(int threads, string name) => IsSupported ? new SocketPoller(threads, name, startsAtOnce: false) : null;
+    public static SocketPoller? TryPrepare(int threads, string name) => Capabilities.HasEpoll ? new SocketPoller(threads, name, startsAtOnce: false) : null;
 
     /// <summary>Counts a receiver that may be armed from now on.</summary>
     public void AddUser()

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using System.Text;
+using Compat.Platform;
 
 namespace Compat.Security.Kerberos;
 
@@ -21,7 +22,7 @@ public static partial class KerberosEnvironment
     /// <exception cref="IOException">The system refuses.</exception>
     public static void Apply(IReadOnlyDictionary<string, string> systemProperties)
     {
-        if (!OperatingSystem.IsLinux() || systemProperties.GetValueOrDefault(RealmProperty) is not { Length: > 0 } realm)
+        if (!Capabilities.CanConfigureKerberos || systemProperties.GetValueOrDefault(RealmProperty) is not { Length: > 0 } realm)
         {
             return;
         }

@@ -1,5 +1,6 @@
 using System.Net.Security;
 using System.Security.Authentication;
+using Compat.Platform;
 using Compat.Security.Configuration;
 
 namespace Compat.Security.Tls;
@@ -16,7 +17,7 @@ internal static class CipherSuites
             return null;
         }
 
-        if (OperatingSystem.IsWindows() || OperatingSystem.IsMacOS() || OperatingSystem.IsAndroid() || OperatingSystem.IsIOS() || OperatingSystem.IsTvOS())
+        if (!Capabilities.HasOpenSsl)
         {
             throw new StoreException("ssl.cipher.suites works on Linux only; elsewhere the operating system chooses");
         }

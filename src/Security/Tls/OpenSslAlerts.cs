@@ -3,6 +3,7 @@ using System.Reflection;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Compat.Platform;
 
 namespace Compat.Security.Tls;
 
@@ -47,7 +48,7 @@ internal sealed partial class OpenSslAlerts
     public static OpenSslAlerts? TryAttach(SslStream stream, TrustAnchors anchors, bool isCertificateRequired)
     {
         const int MajorVersionShift = 28;
-        if (!OperatingSystem.IsLinux() || SafeEvpPKeyHandle.OpenSslVersion >> MajorVersionShift != 3
+        if (!Capabilities.HasOpenSsl || SafeEvpPKeyHandle.OpenSslVersion >> MajorVersionShift != 3
             || typeof(SslStream).GetField("_securityContext", BindingFlags.Instance | BindingFlags.NonPublic)?.GetValue(stream) is not SafeHandle handle
             || handle.GetType().Name != "SafeSslHandle")
         {

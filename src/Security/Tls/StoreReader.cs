@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.Pkcs;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.RegularExpressions;
+using Compat.Platform;
 using Compat.Platform.Files;
 using Compat.Security.Configuration;
 using Compat.Text;
@@ -39,7 +40,7 @@ internal static partial class StoreReader
             : KeyAmong(ReadPkcs12(bytes, store.Password, X509KeyStorageFlags.Exportable));
 
         // Windows cannot use an in-memory key for TLS.
-        return OperatingSystem.IsWindows()
+        return Capabilities.NeedsStoredTlsKeys
             ? found with { Certificate = X509CertificateLoader.LoadPkcs12(found.Certificate.Export(X509ContentType.Pfx), null) }
             : found;
     });

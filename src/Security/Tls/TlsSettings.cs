@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
+using Compat.Platform;
 using Compat.Platform.Files;
 using Compat.Platform.Network;
 using Compat.Security.Configuration;
@@ -225,7 +226,7 @@ public sealed partial class TlsSettings
             : null;
         var anchors = new TrustAnchors(config.TrustStore.IsSet ? StoreReader.ReadTrusted(config.TrustStore, _files) : null);
         bool asksForCertificate = config.ClientCertificates != ClientCertificates.None;
-        SslCertificateTrust? named = OperatingSystem.IsLinux() && asksForCertificate && anchors.Advertised is { } advertised
+        SslCertificateTrust? named = Capabilities.HasOpenSsl && asksForCertificate && anchors.Advertised is { } advertised
             ? SslCertificateTrust.CreateForX509Collection(advertised, sendTrustInHandshake: true) : null;
         var server = new SslServerAuthenticationOptions
         {

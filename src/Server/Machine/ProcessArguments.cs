@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using Compat.Brokers.Configuration.Sources;
+using Compat.Platform;
 using Compat.Platform.Processes;
 
 namespace Compat.Server.Machine;
@@ -15,7 +16,7 @@ internal static class ProcessArguments
     /// <summary>Overwrites the passwords of <c>--user</c> and the values of secret settings in <c>--override</c> with asterisks.</summary>
     public static void HideSecrets()
     {
-        Span<byte> memory = OperatingSystem.IsLinux() ? FindArguments() : default;
+        Span<byte> memory = Capabilities.CanRewriteArguments ? FindArguments() : default;
         string previous = "";
         foreach (Range range in ((ReadOnlySpan<byte>)memory).Split((byte)0))
         {

@@ -1,5 +1,6 @@
 using System.Runtime;
 using System.Runtime.InteropServices;
+using Compat.Platform;
 
 namespace Compat.Server.Machine;
 
@@ -15,7 +16,7 @@ internal static partial class ProcessMemory
         // Without its background thread, the collector ignores the older generations until they are large, and a busy broker
         // accumulates megabytes of garbage over hours. In this mode it also collects them periodically.
         GCSettings.LatencyMode = GCLatencyMode.Interactive;
-        if (OperatingSystem.IsLinux())
+        if (Capabilities.CanLimitNativeArenas)
         {
             ShareNativeHeap();
         }

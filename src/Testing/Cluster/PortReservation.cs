@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Compat.Platform;
 using Compat.Platform.Network;
 
 namespace Compat.Testing.Cluster;
@@ -26,7 +27,7 @@ internal sealed class PortReservation : IDisposable
     {
         IReadOnlyList<IPAddress> addresses = IPAddress.IsLoopback(address) ? [IPAddress.Loopback, IPAddress.IPv6Loopback] : [address];
         var reservation = new PortReservation(SharedPort.Bind(addresses, 0, Bind, PortOf));
-        if (!OperatingSystem.IsLinux())
+        if (!Capabilities.CanHoldPorts)
         {
             reservation.Dispose();
         }

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using Compat.Brokers.Transport;
+using Compat.Platform;
 
 namespace Compat.Brokers.Tests.Transport;
 
@@ -44,7 +45,7 @@ public sealed class LocalPacingTests
 
     private static Socket Bound(string algorithm)
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux(), "only Linux has the option");
+        Assert.SkipUnless(Capabilities.CanChooseCongestionControl, "only Linux has the option");
         var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         try
         {

@@ -21,7 +21,7 @@ public sealed class SlicedFlushTests : IDisposable
 
         long left = SlicedFlush.Run(file.Handle!, _path, from, to);
 
-        Assert.Equal(OperatingSystem.IsLinux() ? rest : from, left);
+        Assert.Equal(Capabilities.HasRangeFlush ? rest : from, left);
     }
 
     [Fact]

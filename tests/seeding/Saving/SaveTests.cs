@@ -1,5 +1,6 @@
 using Compat.Brokers.Clients;
 using Compat.Operations.States;
+using Compat.Platform;
 using Compat.Platform.Files;
 using Compat.Platform.Processes;
 using Compat.Seeding.Saving;
@@ -52,7 +53,7 @@ public class SaveTests
     [Fact]
     public void PendingFile_has_no_name_that_a_kill_could_leave_behind()
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux(), "Only Linux has O_TMPFILE.");
+        Assert.SkipUnless(Capabilities.HasNamelessFiles, "Only Linux has O_TMPFILE.");
         using var folder = new TemporaryDirectory();
         string path = Path.Combine(folder.Path, "state.tar");
         File.WriteAllText(path, "old");

@@ -1,3 +1,4 @@
+using Compat.Platform;
 using Compat.Platform.Files;
 using Compat.Platform.Processes;
 using Compat.Server.States;
@@ -11,7 +12,7 @@ public class ControlSocketTests
     [InlineData(false)]
     public void Only_the_file_in_the_brokers_own_directory_leads_to_it(bool usesPort)
     {
-        Assert.SkipUnless(usesPort || OperatingSystem.IsLinux(), "Only Linux has abstract sockets.");
+        Assert.SkipUnless(usesPort || Capabilities.HasAbstractSockets, "Only Linux has abstract sockets.");
         using var directory = new TemporaryDirectory();
         using var copy = new TemporaryDirectory();
         IStorage storage = HostMachine.CreateStorage();

@@ -4,6 +4,7 @@ using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Sources;
 using Compat.Brokers.Hosting;
 using Compat.Brokers.Tests.Transport;
+using Compat.Platform;
 using Compat.Platform.Files;
 using Compat.Platform.Processes;
 using Compat.Wire;
@@ -121,7 +122,7 @@ public sealed class LocalClusterTests : IDisposable
     [Fact]
     public async Task Each_follower_receives_from_its_leader_on_its_own_thread()
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux(), "other systems use the runtime's threads");
+        Assert.SkipUnless(Capabilities.HasEpoll, "other systems use the runtime's threads");
         using ServerProcess process = await StartAsync(
             ["--brokers", "3", "--override", "listeners=PLAINTEXT://127.0.0.1:0", "--override", $"log.dirs={_directory.Path}/data"]);
         using SocketClient client = await ConnectAsync(process.Port);

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Compat.Brokers.Configuration.Listeners;
 using Compat.Brokers.Transport;
+using Compat.Platform;
 using Compat.Platform.Network;
 
 namespace Compat.Brokers.Hosting;
@@ -78,7 +79,7 @@ internal sealed record BoundListener(ListenerEndpoint Endpoint, IReadOnlyList<IC
     {
         SocketError.AddressAlreadyInUse => $"port {endpoint.Port} is in use",
         // Hyper-V, which Docker Desktop and WSL 2 use, reserves whole port ranges at each boot.
-        SocketError.AccessDenied when OperatingSystem.IsWindows() =>
+        SocketError.AccessDenied when Capabilities.HasExcludedPortRanges =>
             $"Windows has reserved port {endpoint.Port}: see netsh interface ipv4 show excludedportrange protocol=tcp",
         SocketError.AccessDenied => $"port {endpoint.Port} needs privileges that this process does not have",
         SocketError.AddressNotAvailable => "the address does not belong to this machine",
