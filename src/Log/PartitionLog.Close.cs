@@ -1,5 +1,6 @@
 using Compat.Log.Checkpoints;
 using Compat.Log.Segments;
+using Compat.Platform.Files;
 
 namespace Compat.Log;
 
@@ -11,6 +12,8 @@ public sealed partial class PartitionLog
     /// <summary>Whether the log was deleted. Work that is still running then misses its files, which is no failure.</summary>
     internal bool IsDeleted => _isDeleted;
 
+    private bool HasUnflushedChanges => _segments.Active.HasUnwrittenIndexes || RecoveryPoint < LogEndOffset;
+
     /// <summary>
     /// Writes the in-memory state (indexes, producers, leader epochs) and closes the files. After a flush, the next open needs no recovery.
     /// </summary>
@@ -18,31 +21,36 @@ public sealed partial class PartitionLog
     /// Whether to make everything durable. False if the caller flushes all logs at once and then calls <see cref="PutInPlace"/>.
     /// </param>
     /// <exception cref="IOException">The device fails; the files are closed nevertheless.</exception>
-    public void Close(bool flush = true)
+    public void Close(bool flush = true) => CloseAfter(() =>
     {
-        if (IsClosed)
+        bool isChanged = HasUnflushedChanges;
+        Persist(flush);
+        if (flush && isChanged)
         {
-            return;
+            Flush();
+            _context.Storage.FlushDirectory(_folder.Path);
+        }
+    });
+
+    /// <summary>Closes the log with a batch. The caller completes the batch and then calls <see cref="PutInPlace"/>.</summary>
+    /// <param name="batch">The batch of the log directory.</param>
+    /// <param name="flushRecords">Whether the whole log becomes durable. Otherwise it stays durable up to its recovery point.</param>
+    /// <exception cref="IOException">The device fails; the files are closed nevertheless.</exception>
+    internal void Close(FlushBatch batch, bool flushRecords) => CloseAfter(() =>
+    {
+        bool addsRecords = flushRecords && HasUnflushedChanges;
+        Persist(flush: false);
+        if (addsRecords)
+        {
+            _flusher.AddRecordsTo(batch, withTopicId: true);
         }
 
-        try
+        bool addsEpochs = _epochs.AddTo(batch, onlyReplacement: !flushRecords);
+        if (addsRecords || addsEpochs)
         {
-            if (!IsFailed)
-            {
-                bool isChanged = _segments.Active.HasUnwrittenIndexes || RecoveryPoint < LogEndOffset;
-                Persist(flush);
-                if (flush && isChanged)
-                {
-                    Flush();
-                    _context.Storage.FlushDirectory(_folder.Path);
-                }
-            }
+            batch.AddDirectory(_folder.Path);
         }
-        finally
-        {
-            CloseFiles();
-        }
-    }
+    });
 
     /// <summary>Closes the files and writes nothing, because the device has failed.</summary>
     public void Abandon()
@@ -81,7 +89,7 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>
-    /// Renames the replacement files that <see cref="Close"/> wrote, once they are durable. Until then the log looks as after a crash.
+    /// Renames the replacement files that closing wrote, once they are durable. Until then the log looks as after a crash.
     /// </summary>
     /// <returns>Whether a file was renamed, so that the directory has to be flushed.</returns>
     /// <exception cref="IOException">The device fails.</exception>
@@ -93,8 +101,28 @@ public sealed partial class PartitionLog
         }
     }
 
-    /// <summary>Marks the closed log as durable, because its whole volume was flushed or needs no flush.</summary>
+    /// <summary>Marks the closed log as durable, because its batch or volume was flushed, or it needs no flush.</summary>
     internal void MarkFlushed() => _flusher.RecoveryPoint = LogEndOffset;
+
+    private void CloseAfter(Action write)
+    {
+        if (IsClosed)
+        {
+            return;
+        }
+
+        try
+        {
+            if (!IsFailed)
+            {
+                write();
+            }
+        }
+        finally
+        {
+            CloseFiles();
+        }
+    }
 
     // Indexes and snapshots are not flushed. After a power failure they are detected as invalid and rebuilt.
     private void Persist(bool flush)

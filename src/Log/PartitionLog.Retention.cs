@@ -17,12 +17,25 @@ public sealed partial class PartitionLog
         }
     }
 
-    /// <summary>Returns when the records and their loading time are durable.</summary>
+    /// <summary>
+    /// Returns when the records of some logs and their loading times are durable. The recovery points stay, so a start after a power loss
+    /// rebuilds the other files.
+    /// </summary>
     /// <exception cref="IOException">The device fails.</exception>
-    public void FlushLoaded()
+    public static void FlushLoaded(IEnumerable<PartitionLog> logs)
     {
-        Flush();
-        _retention.FlushLoaded();
+        foreach (IGrouping<(IStorage Storage, string Path), PartitionLog> directory in logs.GroupBy(log => (log._context.Storage, log._flusher.DeviceDirectory)))
+        {
+            var batch = new FlushBatch(directory.Key.Storage, directory.Key.Path);
+            foreach (PartitionLog log in directory)
+            {
+                log._flusher.AddRecordsTo(batch, withTopicId: false);
+                log._retention.AddLoadedTo(batch);
+                batch.AddDirectory(log._folder.Path);
+            }
+
+            batch.Complete();
+        }
     }
 
     /// <summary>

@@ -1,4 +1,5 @@
 using Compat.Log.Configuration;
+using Compat.Platform;
 using Compat.Platform.Files;
 using Compat.Wire;
 using Microsoft.Extensions.Logging;
@@ -28,6 +29,7 @@ public sealed class DirectoryWatchTests : IDisposable
     [MemberData(nameof(Kinds))]
     public void A_removed_directory_acknowledges_nothing_more_and_is_offline_at_the_second_look(string kind)
     {
+        SkipWithoutIdentities(kind);
         using LogManager manager = Start(kind);
         PartitionLog log = manager.GetOrCreate(First, Id, LogConfig.Default);
         Assert.Equal(ErrorCode.None, log.AppendAsLeader(Batches.Of(1, "kept"), 0).ErrorCode);
@@ -44,6 +46,7 @@ public sealed class DirectoryWatchTests : IDisposable
     [MemberData(nameof(Kinds))]
     public void A_log_that_is_removed_alone_acknowledges_nothing_more(string kind)
     {
+        SkipWithoutIdentities(kind);
         using LogManager manager = Start(kind);
         PartitionLog log = manager.GetOrCreate(First, Id, LogConfig.Default);
         Assert.Equal(ErrorCode.None, log.AppendAsLeader(Batches.Of(1, "kept"), 0).ErrorCode);
@@ -124,6 +127,7 @@ public sealed class DirectoryWatchTests : IDisposable
     [Fact]
     public void A_directory_that_another_broker_has_put_in_its_place_is_left_to_it()
     {
+        SkipWithoutIdentities("files");
         using LogManager manager = Start("files");
         manager.GetOrCreate(First, Id, LogConfig.Default);
         Directory.Move(A, Path.Combine(_root, "moved"));
@@ -145,6 +149,9 @@ public sealed class DirectoryWatchTests : IDisposable
             Directory.Delete(_root, recursive: true);
         }
     }
+
+    private static void SkipWithoutIdentities(string kind) =>
+        Assert.SkipWhen(kind == "files" && !Capabilities.HasFileIdentities, "This system cannot tell that a file was deleted or replaced.");
 
     private LogManager Start(string kind)
     {

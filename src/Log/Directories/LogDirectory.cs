@@ -15,6 +15,7 @@ public sealed partial class LogDirectory : IDisposable
     private readonly Lock _checkpointLock = new();
     private readonly HashSet<TopicPartition> _forgotten = [];
     private IDisposable? _lock;
+    private RestartMarker? _restart;
     private volatile Exception? _failure;
 
     private LogDirectory(LogContext context, string path)
@@ -56,6 +57,9 @@ public sealed partial class LogDirectory : IDisposable
 
     /// <summary>The broker epoch of the last clean shutdown, or null.</summary>
     public long? CleanShutdownEpoch { get; private set; }
+
+    /// <summary>Whether the last shutdown was clean but left the logs unflushed.</summary>
+    internal bool WasLeftUnflushed => _restart is not null;
 
     /// <summary>Whether a log was moved aside and the directory not yet flushed, so that a power loss could bring the log back.</summary>
     internal bool HasUnflushedRemoval { get; set; }
@@ -176,7 +180,14 @@ public sealed partial class LogDirectory : IDisposable
 
         try
         {
-            WriteCleanShutdown(CleanShutdownEpoch ?? -1, flush);
+            if (_restart is null)
+            {
+                WriteCleanShutdown(CleanShutdownEpoch ?? -1, flush);
+            }
+            else
+            {
+                _restart.Write(Storage, Path);
+            }
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
@@ -212,7 +223,24 @@ public sealed partial class LogDirectory : IDisposable
             }
         }
 
+        TakeRestartMarker();
         Array.ForEach(Checkpoints, checkpoint => checkpoint.Load());
+    }
+
+    private void TakeRestartMarker()
+    {
+        if (!Storage.FileExists(PathOf(RestartMarker.FileName)))
+        {
+            return;
+        }
+
+        _restart = RestartMarker.Read(Storage, Path);
+        Storage.DeleteFile(PathOf(RestartMarker.FileName));
+        if (_restart is not null)
+        {
+            WasCleanlyShutDown = true;
+            CleanShutdownEpoch = _restart.BrokerEpoch;
+        }
     }
 
     // Losing the directory's entry would lose all its content. The entry cannot be flushed without read permission on the parent.

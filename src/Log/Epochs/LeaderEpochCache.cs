@@ -169,6 +169,28 @@ internal sealed class LeaderEpochCache(IStorage storage, LogFolder folder)
         }
     }
 
+    /// <summary>Adds what <see cref="Persist"/> has left unflushed to a batch.</summary>
+    /// <param name="batch">The batch of the log directory.</param>
+    /// <param name="onlyReplacement">Whether to add only what must be durable before <see cref="PutInPlace"/>.</param>
+    /// <returns>Whether a file was added.</returns>
+    public bool AddTo(FlushBatch batch, bool onlyReplacement)
+    {
+        using Lock.Scope file = FileLock.EnterScope();
+        if (_hasReplacement)
+        {
+            batch.AddFile(folder.File(FileName) + StorageText.TemporarySuffix);
+            return true;
+        }
+
+        if (onlyReplacement || _isDurable || _written is null or [])
+        {
+            return false;
+        }
+
+        batch.AddFile(folder.File(FileName));
+        return true;
+    }
+
     /// <summary>Replaces the file with the version that was written without a flush and is now durable.</summary>
     /// <returns>Whether there was such a version.</returns>
     public bool PutInPlace()

@@ -109,6 +109,37 @@ internal sealed class LogFlusher(
         }
     }
 
+    /// <summary>Adds the unflushed records to a batch. The recovery point stays, and the caller adds the log's directory.</summary>
+    /// <param name="batch">The batch of the log directory.</param>
+    /// <param name="withTopicId">Whether to add the file with the topic id, which a start can also write again.</param>
+    public void AddRecordsTo(FlushBatch batch, bool withTopicId)
+    {
+        using Lock.Scope flush = FlushLock.EnterScope();
+        (long from, long end, int cuts) = Extent();
+        if (from >= end)
+        {
+            return;
+        }
+
+        try
+        {
+            long newest = FlushRecords(log.Segments, from, end, batch);
+            if (withTopicId && (newest > _namesFlushedUpTo || cuts != _cutsOfNames))
+            {
+                batch.AddFile(folder.File(PartitionMetadataFile.FileName));
+            }
+        }
+        catch (Exception exception) when (exception is (IOException and not StorageFullException) or UnauthorizedAccessException)
+        {
+            log.Fail(exception);
+            throw new IOException($"Flushing {log.TopicPartition} failed.", exception);
+        }
+        catch (ObjectDisposedException exception)
+        {
+            throw new IOException($"{log.TopicPartition} was closed before its flush.", exception);
+        }
+    }
+
     /// <summary>Starts a background flush of everything appended so far.</summary>
     public void RequestFlush()
     {
@@ -167,7 +198,8 @@ internal sealed class LogFlusher(
         context.OnSegmentFlushed?.Invoke(log);
     });
 
-    private void FlushSegments(SegmentList segments, long from, long to)
+    // Returns the base offset of the newest segment that was flushed, or -1.
+    private long FlushRecords(SegmentList segments, long from, long to, FlushBatch? batch)
     {
         long newest = -1;
         int first = Math.Max(0, segments.FloorIndex(from));
@@ -183,7 +215,7 @@ internal sealed class LogFlusher(
             if (segment.Size > 0 && segment.BaseOffset < to)
             {
                 bool isActive = ReferenceEquals(segment, segments.Active);
-                FlushSegment(segment, withIndexes: !isActive);
+                FlushSegment(segment, withIndexes: !isActive, batch);
                 newest = segment.BaseOffset;
                 if (!isActive)
                 {
@@ -192,6 +224,12 @@ internal sealed class LogFlusher(
             }
         }
 
+        return newest;
+    }
+
+    private void FlushSegments(SegmentList segments, long from, long to)
+    {
+        long newest = FlushRecords(segments, from, to, batch: null);
         if (!isReadWhole)
         {
             epochs.Flush(log, logLock);
@@ -211,11 +249,11 @@ internal sealed class LogFlusher(
         }
     }
 
-    private void FlushSegment(Segment segment, bool withIndexes)
+    private void FlushSegment(Segment segment, bool withIndexes, FlushBatch? batch)
     {
         try
         {
-            segment.Flush(withIndexes);
+            segment.Flush(withIndexes, batch);
         }
         catch (ObjectDisposedException) when (!log.IsClosed)
         {

@@ -36,6 +36,9 @@ public sealed record LogLoadOptions
     /// <summary>Whether the log was closed cleanly, so that it needs no recovery.</summary>
     public bool IsClean { get; init; }
 
+    /// <summary>Whether the clean close made no flush, so that <see cref="RecoveryPoint"/> still applies.</summary>
+    public bool IsLeftUnflushed { get; init; }
+
     /// <summary>
     /// Whether corruption that is followed by valid records fails the load, because other nodes have the correct content.
     /// Otherwise those records are moved aside.

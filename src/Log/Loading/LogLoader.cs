@@ -37,9 +37,11 @@ internal sealed class LogLoader(LogContext context, LogFolder folder, LogLoadOpt
 
     public long LogStartOffset => Math.Max(options.LogStartOffset, _segments[0].BaseOffset);
 
-    public long RecoveryPoint => options.IsClean ? NextOffset : Math.Min(Math.Min(options.RecoveryPoint, NextOffset), _flushedTo);
+    public long RecoveryPoint => IsDurable ? NextOffset : Math.Min(Math.Min(options.RecoveryPoint, NextOffset), _flushedTo);
 
     private LogConfig Config => options.Config;
+
+    private bool IsDurable => options.IsClean && !options.IsLeftUnflushed;
 
     /// <summary>Loads the log, or creates one when the directory is missing or empty. The properties have the result.</summary>
     /// <exception cref="IOException">The device fails, or the directory has unreadable content.</exception>
@@ -102,7 +104,7 @@ internal sealed class LogLoader(LogContext context, LogFolder folder, LogLoadOpt
 
         if (content.Has(LeaderEpochCache.FileName))
         {
-            Epochs.Load(isDurable: options.IsClean);
+            Epochs.Load(isDurable: IsDurable);
         }
 
         if (options.IsTopicIdRead && options.TopicId != Uuid.Zero)

@@ -1,4 +1,6 @@
 using Compat.Log.Checkpoints;
+using Compat.Platform.Files;
+using Compat.Wire;
 
 namespace Compat.Log;
 
@@ -105,17 +107,19 @@ public sealed partial class LogManager
             return;
         }
 
-        bool flushEach = _options.FlushOnClose && (logs.Count(log => log.RecoveryPoint < log.LogEndOffset) <= MaxLogsFlushedSeparately
-            || !_context.Storage.CanFlushVolume);
-        bool isAllWritten = TryAll(logs, log => log.Close(flushEach));
+        bool byVolume = _options.FlushOnClose && _context.Storage.CanFlushVolume
+            && logs.Count(log => log.RecoveryPoint < log.LogEndOffset) > MaxLogsFlushedSeparately;
+        FlushBatch? batch = _options.FlushOnClose && !byVolume ? new FlushBatch(_context.Storage, directory.Path) : null;
+        bool leavesUnflushed = batch is not null && _expectsRestart;
+        bool isAllWritten = batch is null
+            ? TryAll(logs, log => log.Close(flush: false))
+            : TryAll(logs, log => log.Close(batch, flushRecords: !leavesUnflushed));
         try
         {
-            MaybeFlushVolume();
+            CompleteFlushes();
             if (isAllWritten && _hasStartedLoading == _hasLoaded && !UnopenedIn(directory).Any() && TryPutAllInPlace())
             {
-                logs.ForEach(log => log.MarkFlushed());
-                WriteAllCheckpoints(directory);
-                directory.WriteCleanShutdown(brokerEpoch, _options.FlushOnClose);
+                MarkClosed(directory, logs, brokerEpoch, leavesUnflushed);
             }
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
@@ -126,27 +130,46 @@ public sealed partial class LogManager
         // The order is: flush the files, rename them, flush the renames, write the clean shutdown marker.
         bool TryPutAllInPlace()
         {
-            int put = 0;
-            if (!TryAll(logs, log => Interlocked.Add(ref put, log.PutInPlace() ? 1 : 0)))
+            bool hasRenamed = false;
+            bool isAllInPlace = TryAll(logs, log =>
             {
-                return false;
+                if (log.PutInPlace())
+                {
+                    hasRenamed = true;
+                    batch?.AddDirectory(log.DirectoryPath);
+                }
+            });
+            if (isAllInPlace && hasRenamed)
+            {
+                CompleteFlushes();
             }
 
-            if (put > 0)
-            {
-                MaybeFlushVolume();
-            }
-
-            return true;
+            return isAllInPlace;
         }
 
-        void MaybeFlushVolume()
+        void CompleteFlushes()
         {
-            if (_options.FlushOnClose && !flushEach)
+            batch?.Complete();
+            if (byVolume)
             {
                 _context.Storage.FlushVolume(directory.Path);
             }
         }
+    }
+
+    private void MarkClosed(LogDirectory directory, List<PartitionLog> logs, long brokerEpoch, bool isUnflushed)
+    {
+        if (isUnflushed)
+        {
+            WriteAllCheckpoints(directory);
+            Dictionary<TopicPartition, long> ends = logs.Where(log => log.LogEndOffset > 0).ToDictionary(log => log.TopicPartition, log => log.LogEndOffset);
+            new RestartMarker(brokerEpoch, ends).Write(_context.Storage, directory.Path);
+            return;
+        }
+
+        logs.ForEach(log => log.MarkFlushed());
+        WriteAllCheckpoints(directory);
+        directory.WriteCleanShutdown(brokerEpoch, _options.FlushOnClose);
     }
 
     private bool TryAll(List<PartitionLog> logs, Action<PartitionLog> action)

@@ -309,6 +309,7 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
                 HighWatermark = directory.HighWatermarks.Loaded.GetValueOrDefault(partition),
                 CleanedOffset = directory.CleanedOffsets.Loaded.TryGetValue(partition, out long cleanedOffset) ? cleanedOffset : null,
                 IsClean = directory.WasCleanlyShutDown,
+                IsLeftUnflushed = directory.WasLeftUnflushed,
             });
             SetDirectory(partition, directory);
             _logs[partition] = log;

@@ -21,12 +21,8 @@ internal sealed class LogRetention(LogContext context, LogFolder folder)
         context.Storage.ReplaceAllText(folder.File(LoadedFile), _loadedMs.ToString(CultureInfo.InvariantCulture), flush: false);
     }
 
-    /// <summary>Makes the time of loading durable. It needs no lock.</summary>
-    public void FlushLoaded()
-    {
-        context.Storage.FlushFile(folder.File(LoadedFile));
-        context.Storage.FlushDirectory(folder.Path);
-    }
+    /// <summary>Adds the time of loading to a batch. It needs no lock.</summary>
+    public void AddLoadedTo(FlushBatch batch) => batch.AddFile(folder.File(LoadedFile));
 
     /// <summary>The number of segments to delete from the start of the log. It may include the active segment.</summary>
     /// <param name="segments">The segments.</param>

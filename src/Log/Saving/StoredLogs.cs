@@ -60,7 +60,7 @@ public static class StoredLogs
     public static Dictionary<TopicPartition, long> ReadEndOffsets(IStorage storage, string directory) =>
         storage.FileExists(Path.Combine(directory, CleanShutdownFile.FileName))
             ? ReadOffsets(storage, Path.Combine(directory, LogDirectory.RecoveryPointsName))
-            : [];
+            : RestartMarker.Read(storage, directory)?.EndOffsets ?? [];
 
     /// <summary>Removes the files of deleted logs. The caller holds the directory's lock.</summary>
     public static void PurgeDeleted(IStorage storage, string directory)

@@ -103,11 +103,18 @@ internal sealed class RecordFile(LogContext context, SegmentFiles files, int siz
         }
     }
 
-    /// <summary>Makes the records durable.</summary>
-    public void Flush()
+    /// <summary>Makes the records durable, at once or with a batch.</summary>
+    public void Flush(FlushBatch? batch = null)
     {
         using SharedFile file = Acquire();
-        file.File.Flush();
+        if (batch is null)
+        {
+            file.File.Flush();
+        }
+        else
+        {
+            batch.Add(file.File);
+        }
     }
 
     /// <summary>Starts the writeback of the records that were appended since the last call, once there are enough of them.</summary>

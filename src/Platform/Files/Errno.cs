@@ -7,10 +7,12 @@ public static class Errno
 {
     internal const int NotPermitted = 1;
     internal const int Interrupted = 4;
+    internal const int InputOutput = 5;
     internal const int WouldBlock = 11;
     internal const int AccessDenied = 13;
     internal const int Busy = 16;
     internal const int InvalidArgument = 22;
+    internal const int NoSpace = 28;
     internal const int NotImplemented = 38;
     internal const int NotEmpty = 39;
     internal const int NotSupported = 95;

@@ -61,6 +61,18 @@ internal sealed class FileSystemFile(SafeFileHandle handle, string path) : IStor
         FileSystemStorage.Flush(handle, path);
     }
 
+    public void WriteBack()
+    {
+        if (OperatingSystem.IsMacOS())
+        {
+            FileSystemStorage.Synchronize(handle, path);
+        }
+        else
+        {
+            Flush();
+        }
+    }
+
     public void StartFlush(long position, long length) => FileSystemStorage.StartFlush(handle, position, length);
 
     public void Dispose() => handle.Dispose();

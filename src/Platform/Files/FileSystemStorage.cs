@@ -165,7 +165,24 @@ public sealed partial class FileSystemStorage : IStorage
         }
         else
         {
-            Synchronize(path, static descriptor => OperatingSystem.IsMacOS() && Control(descriptor, MacFullFlush) == 0 ? 0 : SynchronizeFile(descriptor));
+            Synchronize(path, SynchronizeFully);
+        }
+    }
+
+    /// <inheritdoc/>
+    public void WriteBackDirectory(string path)
+    {
+        if (new DirectoryInfo(path).LinkTarget is not null)
+        {
+            // A link may lead to another device than the one that the batch flushes.
+            FlushDirectory(path);
+            return;
+        }
+
+        // On Windows, the batch's one flush of the journal covers all directories.
+        if (!OperatingSystem.IsWindows())
+        {
+            Synchronize(path, SynchronizeFile);
         }
     }
 
@@ -227,11 +244,10 @@ public sealed partial class FileSystemStorage : IStorage
     {
         const int WindowsDiskFull = unchecked((int)0x80070070);
         const int WindowsHandleDiskFull = unchecked((int)0x80070027);
-        const int NoSpace = 28;
         const int LinuxQuotaExceeded = 122;
         const int MacQuotaExceeded = 69;
         return exception.HResult is WindowsDiskFull or WindowsHandleDiskFull
-            || (!OperatingSystem.IsWindows() && exception.HResult == NoSpace)
+            || (!OperatingSystem.IsWindows() && exception.HResult == Errno.NoSpace)
             || (OperatingSystem.IsMacOS() ? exception.HResult == MacQuotaExceeded : OperatingSystem.IsLinux() && exception.HResult == LinuxQuotaExceeded)
             || AreTooManyOpen(exception);
     }
@@ -259,8 +275,11 @@ public sealed partial class FileSystemStorage : IStorage
         }
 
         // The runtime's own call passes over EROFS, which is how a file system says that it has given up.
-        RunFlush(path, () => Errno.Of(SynchronizeFile(handle)));
+        Synchronize(handle, path);
     }
+
+    /// <summary>Calls <c>fsync</c>. On macOS, that leaves the data in the device's cache.</summary>
+    internal static void Synchronize(SafeFileHandle handle, string path) => RunFlush(path, () => Errno.Of(SynchronizeFile(handle)));
 
     /// <summary>Makes a flush call, which returns its error number, and repeats it after an interruption.</summary>
     /// <returns>False if the file system lacks the call. Many shared folders cannot flush a directory.</returns>
@@ -307,6 +326,18 @@ public sealed partial class FileSystemStorage : IStorage
         RandomAccess.FlushToDisk(file);
     }
 
+    private static int SynchronizeFully(int descriptor)
+    {
+        if (!OperatingSystem.IsMacOS())
+        {
+            return SynchronizeFile(descriptor);
+        }
+
+        // A whole batch depends on this call, so fsync must not hide its failure. Other errors mean that the file system lacks the call.
+        int result = Control(descriptor, MacFullFlush);
+        return Errno.Of(result) is 0 or Errno.Interrupted or Errno.InputOutput or Errno.NoSpace ? result : SynchronizeFile(descriptor);
+    }
+
     private static bool Synchronize(string path, Func<int, int> call)
     {
         int descriptor = OpenDescriptor(path, 0, 0);
@@ -333,7 +364,7 @@ public sealed partial class FileSystemStorage : IStorage
     [LibraryImport("libc", EntryPoint = "fsync", SetLastError = true)]
     private static partial int SynchronizeFile(int descriptor);
 
-    [LibraryImport("libc", EntryPoint = "fcntl")]
+    [LibraryImport("libc", EntryPoint = "fcntl", SetLastError = true)]
     private static partial int Control(int descriptor, int command);
 
     [LibraryImport("libc", EntryPoint = "fsync", SetLastError = true)]

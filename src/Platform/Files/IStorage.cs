@@ -50,6 +50,12 @@ public interface IStorage
     /// <summary>Makes created, renamed and deleted names of a directory durable.</summary>
     void FlushDirectory(string path);
 
+    /// <summary>A directory flush for <see cref="FlushBatch"/>, which may take effect only at <see cref="FlushDevice"/>.</summary>
+    void WriteBackDirectory(string path) => FlushDirectory(path);
+
+    /// <summary>Flushes a directory even if it is unchanged. That also makes all earlier writebacks on its volume durable.</summary>
+    void FlushDevice(string directory) => FlushDirectory(directory);
+
     /// <summary>Whether <see cref="FlushVolume"/> can be used.</summary>
     bool CanFlushVolume { get; }
 

@@ -25,6 +25,9 @@ public interface IStorageFile : IDisposable
     /// <summary>Returns when everything written is on the device.</summary>
     void Flush();
 
+    /// <summary>A flush for <see cref="FlushBatch"/>, which may leave the data in the device's cache.</summary>
+    void WriteBack() => Flush();
+
     /// <summary>Whether the file has been deleted, so that writes to it are lost; false if the platform cannot tell.</summary>
     bool IsDeleted => false;
 

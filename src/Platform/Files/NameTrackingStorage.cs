@@ -119,6 +119,12 @@ public sealed class NameTrackingStorage(IStorage files) : IStorage
     }
 
     /// <inheritdoc/>
+    public void WriteBackDirectory(string path) => files.WriteBackDirectory(path);
+
+    /// <inheritdoc/>
+    public void FlushDevice(string directory) => files.FlushDevice(directory);
+
+    /// <inheritdoc/>
     public void FlushVolume(string directory) => files.FlushVolume(directory);
 
     /// <inheritdoc/>

@@ -110,6 +110,12 @@ public sealed class WindowsStorage(IStorage files, Action<TimeSpan> wait) : ISto
     public void FlushDirectory(string path) => files.FlushDirectory(WindowsPath.Of(path));
 
     /// <inheritdoc/>
+    public void WriteBackDirectory(string path) => files.WriteBackDirectory(WindowsPath.Of(path));
+
+    /// <inheritdoc/>
+    public void FlushDevice(string directory) => files.FlushDevice(WindowsPath.Of(directory));
+
+    /// <inheritdoc/>
     public void FlushVolume(string directory) => files.FlushVolume(WindowsPath.Of(directory));
 
     /// <inheritdoc/>

@@ -71,6 +71,12 @@ public sealed class RunningRestore
         bool isCommitted = false;
         try
         {
+            // Flushing the logs would be wasted, because a restore usually deletes them. The undo file is their durable copy.
+            foreach (Broker broker in _process.Brokers)
+            {
+                new SeedHost(broker).Logs.ExpectRestart();
+            }
+
             await _process.EndAsync();
             using (StoppedCluster cluster = StoppedCluster.Lock(_storage, _configs))
             {

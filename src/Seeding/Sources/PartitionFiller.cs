@@ -131,7 +131,9 @@ public sealed class PartitionFiller
         }
     }
 
-    internal void Flush() => Array.ForEach(_replicas, replica => replica.Log.FlushLoaded());
+    /// <summary>Makes the records of all replicas durable, with one batch for each log directory.</summary>
+    internal static void Flush(IEnumerable<PartitionFiller> fillers) =>
+        PartitionLog.FlushLoaded(fillers.SelectMany(filler => filler._replicas).Select(replica => replica.Log));
 
     private SeedException Failure(string reason) => new($"The partition {_leader.TopicPartition} cannot be filled: {reason}");
 }

@@ -213,9 +213,6 @@ public sealed class SeedTarget : IAsyncDisposable
             return;
         }
 
-        foreach (PartitionFiller filler in _fillers.Values)
-        {
-            filler.Flush();
-        }
+        PartitionFiller.Flush(_fillers.Values);
     }
 }

@@ -49,7 +49,7 @@ internal static class SchemasLog
         await filler.CommitAsync(SeedTarget.Patience, cancellation);
         if (!target.Brokers[0].Options.IsEphemeral)
         {
-            filler.Flush();
+            PartitionFiller.Flush([filler]);
         }
     }
 

@@ -62,6 +62,10 @@ internal sealed class ProcessDisk(IStorage device, DiskCondition condition) : IS
 
     public void FlushDirectory(string path) => Change(() => device.FlushDirectory(path));
 
+    public void WriteBackDirectory(string path) => Change(() => device.WriteBackDirectory(path));
+
+    public void FlushDevice(string directory) => Change(() => device.FlushDevice(directory));
+
     public void FlushVolume(string directory) => Change(() => device.FlushVolume(directory));
 
     public long LastModifiedMs(string path) => device.LastModifiedMs(path);
@@ -159,6 +163,8 @@ internal sealed class ProcessDisk(IStorage device, DiskCondition condition) : IS
         public void Truncate(long length) => disk.Change(() => file.Truncate(length));
 
         public void Flush() => disk.Change(file.Flush);
+
+        public void WriteBack() => disk.Change(file.WriteBack);
 
         public void StartFlush(long position, long length) => file.StartFlush(position, length);
 

@@ -31,6 +31,7 @@ internal sealed class FaultyStorage(IStorage inner) : IStorage
 {
     private readonly Lock _lock = new();
     private long _changes;
+    private long _fullFlushes;
     private volatile bool _isKilled;
 
     /// <summary>Decides on an operation on a path: an exception fails it.</summary>
@@ -60,7 +61,10 @@ internal sealed class FaultyStorage(IStorage inner) : IStorage
     /// <summary>The number of the change at which the process is killed; a write is torn there after <see cref="TornBytes"/>.</summary>
     public long KilledAtChange { get; set; } = long.MaxValue;
 
-    public bool CanFlushVolume => inner.CanFlushVolume;
+    /// <summary>How many flushes have emptied the device's cache, which the writebacks of a batch do not.</summary>
+    public long FullFlushes => Interlocked.Read(ref _fullFlushes);
+
+    public bool CanFlushVolume { get; set; } = inner.CanFlushVolume;
 
     /// <summary>Fails each read, write and flush with an input/output error by chance, the same for the same seed.</summary>
     public void FailFromSeed(int seed, double readRate, double writeRate, double flushRate)
@@ -147,29 +151,34 @@ internal sealed class FaultyStorage(IStorage inner) : IStorage
         inner.DeleteDirectory(path);
     }
 
-    public void FlushDirectory(string path)
-    {
-        CheckChange(StorageOperation.FlushDirectory, path);
-        if (!LiesAbout(path))
-        {
-            inner.FlushDirectory(path);
-        }
-    }
+    public void FlushDirectory(string path) => FlushFully(StorageOperation.FlushDirectory, path, () => inner.FlushDirectory(path));
 
-    public void FlushVolume(string directory)
-    {
-        CheckChange(StorageOperation.Flush, directory);
-        if (!LiesAbout(directory))
-        {
-            inner.FlushVolume(directory);
-        }
-    }
+    public void WriteBackDirectory(string path) => Flush(StorageOperation.FlushDirectory, path, () => inner.WriteBackDirectory(path));
+
+    public void FlushDevice(string directory) => FlushFully(StorageOperation.FlushDirectory, directory, () => inner.FlushDevice(directory));
+
+    public void FlushVolume(string directory) => FlushFully(StorageOperation.Flush, directory, () => inner.FlushVolume(directory));
 
     public long LastModifiedMs(string path) => inner.LastModifiedMs(path);
 
     public IDisposable? TryLock(string path) => inner.TryLock(path);
 
     public StorageVolume Volume(string directory) => inner.Volume(directory);
+
+    private void FlushFully(StorageOperation operation, string path, Action flush)
+    {
+        Interlocked.Increment(ref _fullFlushes);
+        Flush(operation, path, flush);
+    }
+
+    private void Flush(StorageOperation operation, string path, Action flush)
+    {
+        CheckChange(operation, path);
+        if (!LiesAbout(path))
+        {
+            flush();
+        }
+    }
 
     private void CheckChange(StorageOperation operation, string path)
     {
@@ -261,14 +270,9 @@ internal sealed class FaultyStorage(IStorage inner) : IStorage
             file.StartFlush(position, length);
         }
 
-        public void Flush()
-        {
-            storage.CheckChange(StorageOperation.Flush, path);
-            if (!storage.LiesAbout(path))
-            {
-                file.Flush();
-            }
-        }
+        public void Flush() => storage.FlushFully(StorageOperation.Flush, path, file.Flush);
+
+        public void WriteBack() => storage.Flush(StorageOperation.Flush, path, file.WriteBack);
 
         public void Dispose() => file.Dispose();
     }

@@ -14,6 +14,9 @@ internal sealed class SimulatedDisk : IStorage
     private readonly DiskDirectory _root;
     private readonly HashSet<string> _locks = new(StringComparer.Ordinal);
 
+    // The writebacks that wait in the device's cache.
+    private readonly List<Action> _cached = [];
+
     public SimulatedDisk(TimeProvider time)
         : this(time, new DiskDirectory())
     {
@@ -155,6 +158,22 @@ internal sealed class SimulatedDisk : IStorage
         return true;
     });
 
+    public void WriteBackDirectory(string path)
+    {
+        DiskDirectory directory = Locked(() => FindDirectory(path)) ?? throw new DirectoryNotFoundException(path);
+        Cache(() => directory.Flush());
+    }
+
+    public void FlushDevice(string directory)
+    {
+        lock (_lock)
+        {
+            _cached.ForEach(flush => flush());
+            _cached.Clear();
+            FlushDirectory(directory);
+        }
+    }
+
     public void FlushVolume(string directory) => Locked(() =>
     {
         _root.FlushAll();
@@ -179,6 +198,14 @@ internal sealed class SimulatedDisk : IStorage
         lock (_lock)
         {
             return operation();
+        }
+    }
+
+    private void Cache(Action flush)
+    {
+        lock (_lock)
+        {
+            _cached.Add(flush);
         }
     }
 
@@ -244,6 +271,12 @@ internal sealed class SimulatedDisk : IStorage
         public void Truncate(long length) => disk.Locked(() => Open.Truncate((int)length));
 
         public void Flush() => disk.Locked(() => Open.Flush());
+
+        public void WriteBack()
+        {
+            DiskFile open = Open;
+            disk.Cache(() => open.Flush());
+        }
 
         public void Dispose() => _isDisposed = true;
     }

@@ -146,18 +146,21 @@ internal sealed class SavingMachine(string root, int count = 1) : IRunningBroker
         };
     }
 
-    public async Task ProduceAsync(string topic, string value)
+    public async Task ProduceAsync(string topic, string value, int partitions = 1)
     {
         var context = new SeedContext(Brokers[0].Config, count, IsWholeCluster: true, new(), HostMachine.Time, NullLogger.Instance);
         await using var target = new SeedTarget(context, Brokers, []);
         short replicas = (short)(topic == Replicated ? count : 1);
-        var request = new CreateTopicsRequest { Topics = [new() { Name = topic, NumPartitions = 1, ReplicationFactor = replicas }] };
+        var request = new CreateTopicsRequest { Topics = [new() { Name = topic, NumPartitions = partitions, ReplicationFactor = replicas }] };
         await target.AskControllerAsync(request, response => response.Topics[0].ErrorCode == ErrorCode.NotController, _alive.Token);
         await target.WaitUntilAsync(image => image.Topics.ByName.ContainsKey(topic), _alive.Token);
 
         await using var producer = new Producer(target.Client, new ProducerOptions { Linger = TimeSpan.Zero });
         var record = new ProducerRecord(topic, null, Encoding.UTF8.GetBytes(value.PadRight(RecordBytes)));
-        Assert.Null((await producer.ProduceAsync(record, _alive.Token)).Error);
+        for (int partition = 0; partition < partitions; partition++)
+        {
+            Assert.Null((await producer.ProduceAsync(record with { Partition = partition }, _alive.Token)).Error);
+        }
     }
 
     /// <summary>Reads the leaders' logs, without the code that saves them.</summary>
