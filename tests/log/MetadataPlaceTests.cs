@@ -1,4 +1,5 @@
 using Compat.Log.Configuration;
+using Compat.Platform;
 using Compat.Platform.Files;
 using Compat.Wire;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -167,6 +168,7 @@ public class MetadataPlaceTests
         DirectoryInfo root = Directory.CreateTempSubdirectory("compat-links-");
         try
         {
+            Assert.SkipUnless(Capabilities.HasFileIdentities, "This system cannot tell that two paths lead to one file.");
             string directory = root.CreateSubdirectory("a").FullName;
             string link = Path.Combine(root.FullName, "link");
             Directory.CreateSymbolicLink(link, directory);
