@@ -10,21 +10,13 @@ internal static partial class ProgramCheck
     /// <summary>Logs an error on the console of the app host and in the resource's log if the program does not exist.</summary>
     public static void Run(CompatKafkaResource kafka, IServiceProvider services)
     {
-        if (!Candidates(kafka).Any(Path.Exists))
+        ProgramSearch search = ProgramSearch.OnThisMachine;
+        if ((search.Find(kafka.Command, kafka.WorkingDirectory) ?? search.Find(kafka.Command, Environment.CurrentDirectory)) is null)
         {
             LogMissing(services.GetRequiredService<ILogger<CompatKafkaResource>>(), kafka.Name, kafka.Command);
             LogMissing(services.GetRequiredService<ResourceLoggerService>().GetLogger(kafka), kafka.Name, kafka.Command);
         }
     }
-
-    private static IEnumerable<string> Candidates(CompatKafkaResource kafka)
-    {
-        string[] directories = Path.GetFileName(kafka.Command) == kafka.Command ? ListOf("PATH") : [kafka.WorkingDirectory, Environment.CurrentDirectory];
-        string[] extensions = OperatingSystem.IsWindows() ? ["", .. ListOf("PATHEXT")] : [""];
-        return directories.SelectMany(directory => extensions.Select(extension => Path.Combine(directory.Trim('"'), kafka.Command + extension)));
-    }
-
-    private static string[] ListOf(string variable) => (Environment.GetEnvironmentVariable(variable) ?? "").Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries);
 
     [LoggerMessage(1, LogLevel.Error,
         "The resource {Resource} cannot start, because the program {Command} was not found. Install it with `dotnet tool install --global compat` and put "

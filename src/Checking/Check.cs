@@ -133,9 +133,15 @@ public sealed class Check(CheckOptions options, Action<string> print, Action<str
         try
         {
             await using Stage stage = await Stage.StartAsync(options, samples, scenario.Brokers, cancellation);
-            History history = await new FaultRun(stage, baseline, show).RecordAsync(scenario.Fault);
+            var run = new FaultRun(stage, baseline, show);
+            History history = await run.RecordAsync(scenario.Fault);
             _hasSurvivor = stage.HasSurvivor;
             List<Finding> findings = new Judge(history, baseline, scenario.Reading, options).Decide();
+            if (run.Untested is { } untested)
+            {
+                findings.Add(Finding.NotJudged(untested) with { Level = options.IsStrict ? Level.Unknown : Level.Warning });
+            }
+
             return await ReportAsync(scenario.Name, scenario.Description, stage, history, findings);
         }
         catch (Exception e) when (Supervisor.IsExpected(e))

@@ -81,8 +81,6 @@ internal static class BrokerProcess
     private static async Task<bool> RunBrokerAsync(CommandLine line, TextWriter output, Func<BrokerOptions, BrokerOptions>? onMachine)
     {
         ProcessMemory.KeepFlat();
-        // This must run before any code reads the limit.
-        OpenFiles.RaiseLimit();
         using var idleMemory = new IdleMemory(HostMachine.Time);
         using EphemeralDirectory? temporary = line.IsEphemeral ? EphemeralDirectory.Create(HostMachine.CreateStorage(), HostMachine.NewTemporaryDirectory) : null;
 
@@ -94,6 +92,11 @@ internal static class BrokerProcess
         IReadOnlyList<BrokerConfig> configs = LoadConfigs(line, inputs, temporary?.Path, secure, reserved);
         bool isDefaultDirectory = (image.Inputs.Find("log.dirs") ?? image.Inputs.Find("log.dir")) is null;
         string? layoutWarning = temporary is null ? DataLayout.Check(configs, HostMachine.CreateStorage(), isDefaultDirectory) : null;
+        if (temporary is null && isDefaultDirectory)
+        {
+            layoutWarning ??= HostMachine.DescribeUnusedData();
+        }
+
         var seed = SeedStart.Find(configs, line.From, image, container);
         container?.LeaveRoot(configs, [.. seed?.Paths ?? [], .. image.Keytabs]);
         await (secure?.PrepareAsync(configs) ?? Task.CompletedTask);

@@ -1,7 +1,20 @@
+using Compat.Platform.Processes;
+using Compat.Platform.Shells;
 using Compat.Server;
 using Compat.Server.Commands;
 
-string name = ProgramName.Read();
+if (ProcessSetup.Run(args) is { } exitCode)
+{
+    return exitCode;
+}
+
+// Only send takes JSON values. In Kafka's tools, quotation marks inside brackets belong to the shell.
+if (args is ["send", ..])
+{
+    args = WindowsCommandLine.RestoreJson(args);
+}
+
+string name = ThisProgram.ReadName();
 return await (ToolProcess.StartByName(name, args) ?? RunCommandAsync(ProgramName.WithCommand(name, args)));
 
 static async Task<int> RunCommandAsync(string[] typed)

@@ -5,8 +5,6 @@ using Compat.Brokers.Hosting;
 using Compat.Images.LegacyTools;
 using Compat.Platform.Network;
 using Compat.Platform.Processes;
-using Compat.Server.Commands;
-using Compat.Server.Machine;
 using Compat.Server.Settings;
 using Compat.Server.States;
 using Compat.Server.TestClusters;
@@ -81,6 +79,7 @@ internal static class ToolProcess
             InputIsTerminal = !Console.IsInputRedirected,
             OutputIsTerminal = !Console.IsOutputRedirected,
             ErrorIsTerminal = !Console.IsErrorRedirected,
+            InterpretsEscapes = StandardStream.InterpretsEscapes,
             Time = HostMachine.Time,
             CreateRandom = HostMachine.CreateRandom,
             Files = new ToolFiles(),
@@ -90,7 +89,7 @@ internal static class ToolProcess
             Dialer = new SocketChannelDialer(new SocketOptions(-1, -1, 0)),
             ResolvesAsync = ResolvesAsync,
             Version = Broker.Version,
-            Program = ProgramName.Command,
+            Program = ThisProgram.Command,
             Check = tool => new CheckCommand(tool).RunAsync(),
             StartBroker = StartBroker,
             HostTestClusters = HostTestClusters,
@@ -117,7 +116,7 @@ internal static class ToolProcess
             }
 
             // The shell detaches the broker from this terminal and its signals.
-            using var shell = Process.Start("/bin/sh", ["-c", "nohup \"$@\" >\"$0\" 2>&1 </dev/null &", log, .. ProgramName.Command, .. arguments]);
+            using var shell = Process.Start("/bin/sh", ["-c", "nohup \"$@\" >\"$0\" 2>&1 </dev/null &", log, .. ThisProgram.Command, .. arguments]);
             shell.WaitForExit();
         }
 

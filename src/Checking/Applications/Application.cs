@@ -15,6 +15,7 @@ internal sealed class Application(ChildCommand command, Timeline timeline, Cance
 
     private ProcessTree? _process;
     private Task _reading = Task.CompletedTask;
+    private bool _isStopForced;
 
     public CapturedText Log { get; } = new();
 
@@ -23,8 +24,13 @@ internal sealed class Application(ChildCommand command, Timeline timeline, Cance
 
     public bool HasExited => _process is { Exited.IsCompleted: true };
 
+    /// <summary>Why the last stop did not run the shutdown code as SIGTERM would; null if it did.</summary>
+    public string? StopProblem { get; private set; }
+
     public void Start()
     {
+        StopProblem = null;
+        _isStopForced = false;
         _process = ProcessTree.Start(command with { Streams = ChildStreams.Captured });
         Note("The application was started.");
         _reading = Task.WhenAll(Log.ReadAsync(_process.Output), Log.ReadAsync(_process.Error));
@@ -32,8 +38,16 @@ internal sealed class Application(ChildCommand command, Timeline timeline, Cance
 
     public void Terminate()
     {
-        _process?.Signal(ChildSignal.Terminate);
-        Note("The application was sent SIGTERM.");
+        _isStopForced = _process?.TryRequestStop() == false;
+        if (_isStopForced)
+        {
+            _process?.Signal(ChildSignal.Kill);
+            StopProblem = $"The application could not be sent {ProcessTree.StopRequestName}, and was killed.";
+            Note(StopProblem);
+            return;
+        }
+
+        Note($"The application was sent {ProcessTree.StopRequestName}.");
     }
 
     /// <summary>Waits for the end after <see cref="Terminate"/>. Returns false if it needed a kill.</summary>
@@ -64,8 +78,13 @@ internal sealed class Application(ChildCommand command, Timeline timeline, Cance
             await Task.Delay(Poll, HostMachine.Time, cancellation);
         }
 
+        if (_process is { HasDiedOfControlC: true })
+        {
+            StopProblem = "The application did not handle Ctrl+C, which replaces SIGTERM on Windows. Handle SIGINT like SIGTERM.";
+        }
+
         await RemoveExitedAsync();
-        return true;
+        return !_isStopForced;
     }
 
     /// <summary>Records the exit, and kills the processes that the instance has left. Returns the exit code.</summary>

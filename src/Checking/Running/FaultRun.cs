@@ -32,6 +32,9 @@ internal sealed class FaultRun(Stage stage, Baseline baseline, Action<string> st
     /// <summary>A fault with a series of kills counts them here, because the application may not reach them all.</summary>
     public KillCount? Kills { get; set; }
 
+    /// <summary>What the fault could not test on this system. Such a run never passes.</summary>
+    public string? Untested { get; set; }
+
     /// <summary>The limit for a step that the application has to take. A short <c>--settle</c> does not shorten it.</summary>
     public TimeSpan StepLimit => Durations.Longest(Baseline.DefaultSettle, baseline.Settle, 2 * baseline.CommitInterval);
 

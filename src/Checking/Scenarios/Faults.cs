@@ -28,6 +28,10 @@ internal static class Faults
         await run.Stage.DelayAsync(Hold);
         await held.PassAsync();
         await run.Supervisor.WaitForStopAsync();
+        if (run.Stage.Application.StopProblem is { } problem)
+        {
+            run.Untested = $"A clean shutdown was not tested. {problem}";
+        }
     }
 
     public static async Task KillBeforeOutputAsync(FaultRun run)

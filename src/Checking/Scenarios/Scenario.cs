@@ -2,6 +2,7 @@ using Compat.Checking.Running;
 using Compat.Checking.Setup;
 using Compat.Checking.Verdicts;
 using Compat.Client.Admin;
+using Compat.Platform.Processes;
 
 namespace Compat.Checking.Scenarios;
 
@@ -10,7 +11,7 @@ internal sealed record Scenario(string Name, string Description, Func<FaultRun, 
 {
     public static IReadOnlyList<Scenario> All { get; } =
     [
-        new("restart", "SIGTERM during the work", Faults.RestartAsync, Need.Work, Need.Signals)
+        new("restart", $"{ProcessTree.StopRequestName} during the work", Faults.RestartAsync, Need.Work)
         {
             Reading = new() { Loss = Cause.CommitAtStop, Duplicate = Cause.NoCommitAtStop, WarnsOf = Verdict.Duplicated },
         },
@@ -62,7 +63,6 @@ internal sealed record Need(string SkipReason, Func<Baseline, CheckOptions, bool
     public static readonly Need Commits = new("the application commits no offsets", (baseline, _) => baseline.Client.Group is not null);
     public static readonly Need Membership = new("the application joins no group", (baseline, _) => baseline.Client.GroupType is not null);
     public static readonly Need OutageCommand = new("it needs --outage", (_, options) => options.Outage is not null);
-    public static readonly Need Signals = new("Windows has no SIGTERM", (_, _) => !OperatingSystem.IsWindows());
 
     public static readonly Need Work = new(
         "the application neither produces nor commits", (baseline, _) => baseline.HasOutputTopic || baseline.Client.Group is not null);

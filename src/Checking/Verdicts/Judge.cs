@@ -1,6 +1,7 @@
 using Compat.Checking.Histories;
 using Compat.Checking.Setup;
 using Compat.Client.Admin;
+using Compat.Platform.Processes;
 
 namespace Compat.Checking.Verdicts;
 
@@ -115,7 +116,7 @@ internal sealed class Judge(History history, Baseline baseline, Reading reading,
 
         if (history.IsStopForced && input.State == InputState.Committed)
         {
-            return "the application did not stop after SIGTERM, so it may still have held the record.";
+            return $"the application did not stop after {ProcessTree.StopRequestName}, so it may still have held the record.";
         }
 
         return null;

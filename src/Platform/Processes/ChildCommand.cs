@@ -23,8 +23,11 @@ public sealed record ChildCommand(IReadOnlyList<string> Words)
     /// <summary>Arguments that must not be quoted, because cmd.exe has rules of its own.</summary>
     internal string? WindowsArguments { get; private init; }
 
+    /// <summary>The whole path, because a search would start in the current folder.</summary>
+    internal static string WindowsShell => Path.Combine(Environment.SystemDirectory, "cmd.exe");
+
     /// <summary>A line for /bin/sh, or for cmd.exe on Windows.</summary>
     public static ChildCommand InShell(string line) => OperatingSystem.IsWindows()
-        ? new ChildCommand(["cmd.exe"]) { WindowsArguments = $"/d /s /c \"{line}\"" }
+        ? new ChildCommand([WindowsShell]) { WindowsArguments = $"/d /s /c \"{line}\"" }
         : new ChildCommand(["/bin/sh", "-c", line]);
 }

@@ -31,11 +31,11 @@ public static class HostMachine
     /// <summary>The content of a small file or pipe that an option names.</summary>
     /// <exception cref="IOException">It cannot be read; the message is one line for the user.</exception>
     public static byte[] ReadFile(string option, string path) =>
-        SettingFiles.Read($"{option} {path}", path, () => File.OpenRead(Paths.Exists(path) ? path : Paths.Expand(path)), MaxConfigBytes);
+        SettingFiles.Read($"{option} {path}", path, () => File.OpenRead(Paths.Resolve(path)), MaxConfigBytes);
 
     /// <summary>Standard input up to its end, for an option that names <c>-</c> as its file.</summary>
     /// <exception cref="IOException">It cannot be read; the message is one line for the user.</exception>
-    public static byte[] ReadStandardInput(string option) => SettingFiles.Read($"{option} -", "-", Console.OpenStandardInput, MaxConfigBytes);
+    public static byte[] ReadStandardInput(string option) => SettingFiles.Read($"{option} -", "-", () => StandardStream.Open(0), MaxConfigBytes);
 
     /// <summary>The home directory and the files of this machine, for paths that users type.</summary>
     public static UserPaths Paths => new(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile, Environment.SpecialFolderOption.DoNotVerify), Path.Exists);
@@ -51,10 +51,23 @@ public static class HostMachine
     };
 
     /// <summary>The facts about this machine that defaults depend on.</summary>
-    public static HostProfile DetectProfile(IReadOnlyDictionary<string, string> environment) => HostProfile.Detect(
-        environment,
-        File.Exists,
-        Environment.GetFolderPath(Environment.SpecialFolder.LocalApplicationData, Environment.SpecialFolderOption.DoNotVerify));
+    public static HostProfile DetectProfile(IReadOnlyDictionary<string, string> environment) =>
+        HostProfile.Detect(environment, File.Exists, DataHomeOf(environment).Folder);
+
+    /// <summary>The warning of <see cref="DataHome.DescribeUnusedData"/> for this process.</summary>
+    public static string? DescribeUnusedData() => DataHomeOf(ReadEnvironment()).DescribeUnusedData(Directory.Exists);
+
+    private static DataHome DataHomeOf(IReadOnlyDictionary<string, string> environment) => new(
+        environment, Environment.GetFolderPath(Environment.SpecialFolder.LocalApplicationData, Environment.SpecialFolderOption.DoNotVerify));
+
+    /// <summary>Makes a file executable for all users. Windows has no such permission.</summary>
+    public static void MakeExecutable(string path)
+    {
+        if (!OperatingSystem.IsWindows())
+        {
+            File.SetUnixFileMode(path, File.GetUnixFileMode(path) | UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute);
+        }
+    }
 
     /// <summary>The name prefix of temporary directories.</summary>
     public const string TemporaryPrefix = "compat-";

@@ -22,6 +22,6 @@ public sealed record HostProfile(bool IsContainer, string DataDirectory)
             || (variables.TryGetValue("DOTNET_RUNNING_IN_CONTAINER", out string? flag) && flag.Equals("true", StringComparison.OrdinalIgnoreCase))
             || fileExists(DockerMarkerFile);
         string root = localData.Length > 0 ? localData : Path.GetFullPath(".");
-        return new HostProfile(isContainer, Path.Combine(root, "compat", "data"));
+        return new HostProfile(isContainer, Path.Combine(root, DataHome.ProgramFolder, "data"));
     }
 }

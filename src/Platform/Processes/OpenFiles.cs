@@ -8,7 +8,7 @@ namespace Compat.Platform.Processes;
 /// </summary>
 public static unsafe partial class OpenFiles
 {
-    /// <summary>OPEN_MAX of macOS: the real maximum when the hard limit is reported as unlimited.</summary>
+    /// <summary>OPEN_MAX of macOS, which every version accepts.</summary>
     private const uint MaxOnMac = 10_240;
 
     private const int RuntimeHandles = 16;
@@ -26,17 +26,27 @@ public static unsafe partial class OpenFiles
     /// <summary>Raises the limit as far as the system allows, and returns it.</summary>
     public static int RaiseLimit()
     {
-        if (TryRead(out ResourceLimit limit) && limit.Soft < limit.Hard)
+        if (!TryRead(out ResourceLimit limit))
         {
-            ResourceLimit raised = limit with { Soft = limit.Hard };
-            if (Write(Resource, &raised) != 0 && limit.Soft < MaxOnMac)
-            {
-                raised.Soft = MaxOnMac;
-                _ = Write(Resource, &raised);
-            }
+            return Limit;
+        }
+
+        ResourceLimit raised = limit with { Soft = OperatingSystem.IsMacOS() ? Math.Min(limit.Hard, ReadMacMaximum()) : limit.Hard };
+        if (limit.Soft < raised.Soft && Write(Resource, &raised) != 0 && limit.Soft < MaxOnMac)
+        {
+            raised.Soft = MaxOnMac;
+            _ = Write(Resource, &raised);
         }
 
         return Limit;
+    }
+
+    /// <summary>macOS reports an unlimited hard limit, but enforces this one.</summary>
+    private static nuint ReadMacMaximum()
+    {
+        uint maximum = 0;
+        nuint size = sizeof(uint);
+        return ReadKernelValue("kern.maxfilesperproc", &maximum, &size, null, 0) == 0 ? maximum : MaxOnMac;
     }
 
     private static bool TryRead(out ResourceLimit limit)
@@ -53,6 +63,9 @@ public static unsafe partial class OpenFiles
 
     [LibraryImport("libc", EntryPoint = "setrlimit")]
     private static partial int Write(int resource, ResourceLimit* limit);
+
+    [LibraryImport("libc", EntryPoint = "sysctlbyname", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int ReadKernelValue(string name, void* value, nuint* size, void* newValue, nuint newSize);
 
     // struct rlimit. Its fields are pointer-sized on every system that .NET supports, except 32-bit musl.
     private struct ResourceLimit

@@ -49,6 +49,12 @@ public abstract class ProcessTree : IAsyncDisposable
     /// <summary>Whether Ctrl+C reaches it directly, so that a forwarded signal would be a second one.</summary>
     public abstract bool GetsKeyboardSignals { get; }
 
+    /// <summary>What <see cref="TryRequestStop"/> sends on this system.</summary>
+    public static string StopRequestName => OperatingSystem.IsWindows() ? "Ctrl+C" : "SIGTERM";
+
+    /// <summary>Whether Windows ended the first process because it did not handle Ctrl+C. It may still have a handler for SIGTERM.</summary>
+    public virtual bool HasDiedOfControlC => false;
+
     /// <summary>Starts a command.</summary>
     /// <exception cref="ChildStartException">The program is missing or not executable.</exception>
     public static ProcessTree Start(ChildCommand command) =>
@@ -56,6 +62,13 @@ public abstract class ProcessTree : IAsyncDisposable
 
     /// <summary>Signals all its processes. Windows has no such signals, and ends the processes.</summary>
     public abstract void Signal(ChildSignal signal);
+
+    /// <summary>Asks its processes to shut down. False if the request could not be sent.</summary>
+    public virtual bool TryRequestStop()
+    {
+        Signal(ChildSignal.Terminate);
+        return true;
+    }
 
     /// <summary>Kills all its processes, waits for the first one and closes the streams.</summary>
     public async ValueTask DisposeAsync()

@@ -13,6 +13,9 @@ public sealed record UserPaths(string Home, Func<string, bool> Exists)
         return Home.Length > 0 && bare[..end] is "~" or "$HOME" or "${HOME}" ? Home + bare[end..] : bare;
     }
 
+    /// <summary>The path itself if it exists, and otherwise its expansion. cmd.exe and PowerShell 5.1 do not expand <c>~</c>.</summary>
+    public string Resolve(string path) => Exists(path) ? path : Expand(path);
+
     /// <summary>The text inside a pair of quotes that surrounds all of it, or else the text itself.</summary>
     public static string Unquote(string text) => text is ['"' or '\'', _, ..] && text.IndexOf(text[0], 1) == text.Length - 1 ? text[1..^1] : text;
 }

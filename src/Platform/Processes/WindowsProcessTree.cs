@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using System.Runtime.InteropServices;
+using Compat.Platform.Shells;
 using Microsoft.Win32.SafeHandles;
 
 namespace Compat.Platform.Processes;
@@ -17,19 +18,31 @@ internal sealed partial class WindowsProcessTree : ProcessTree
     private const int LimitFlagsWord = 4;
     private const int KillOnClose = 0x2000;
 
+    // ERROR_BAD_ARGUMENTS and STATUS_CONTROL_C_EXIT.
+    private const int BadArguments = 160;
+    private const int ControlCExit = unchecked((int)0xC000013A);
+
     private readonly Process _process;
     private readonly SafeFileHandle _job;
     private readonly bool _isInJob;
+    private readonly bool _hasOwnConsole;
 
     public WindowsProcessTree(ChildCommand command)
     {
+        ProcessStartInfo start = Describe(command);
+        _hasOwnConsole = start.CreateNoWindow;
+        if (_hasOwnConsole)
+        {
+            ConsoleInterrupt.EnableForChildren();
+        }
+
         _job = CreateJob(attributes: 0, name: 0);
         int[] limits = new int[LimitsWords];
         limits[LimitFlagsWord] = KillOnClose;
         bool hasJob = SetInformation(_job, LimitsClass, limits, LimitsWords * sizeof(int)) != 0;
         try
         {
-            _process = Process.Start(Describe(command))!;
+            _process = Process.Start(start)!;
         }
         catch (Win32Exception e)
         {
@@ -62,7 +75,12 @@ internal sealed partial class WindowsProcessTree : ProcessTree
     }
 
     /// <summary>Every process of a console gets its Ctrl+C.</summary>
-    public override bool GetsKeyboardSignals => true;
+    public override bool GetsKeyboardSignals => !_hasOwnConsole;
+
+    public override bool HasDiedOfControlC => Exited is { IsCompletedSuccessfully: true, Result: ControlCExit };
+
+    /// <summary>On a shared console, Ctrl+C would also interrupt the user's shell or script.</summary>
+    public override bool TryRequestStop() => (_hasOwnConsole && ConsoleInterrupt.TrySend(Id)) || !HasProcesses;
 
     public override void Signal(ChildSignal signal)
     {
@@ -86,13 +104,13 @@ internal sealed partial class WindowsProcessTree : ProcessTree
     private static ProcessStartInfo Describe(ChildCommand command)
     {
         bool isCaptured = command.Streams == ChildStreams.Captured;
-        var start = new ProcessStartInfo(FindProgram(command.Words[0]), command.Words.Skip(1))
-        {
-            Arguments = command.WindowsArguments ?? "",
-            RedirectStandardInput = isCaptured,
-            RedirectStandardOutput = isCaptured,
-            RedirectStandardError = isCaptured,
-        };
+        ProcessStartInfo start = DescribeProgram(command);
+        start.RedirectStandardInput = isCaptured;
+        start.RedirectStandardOutput = isCaptured;
+        start.RedirectStandardError = isCaptured;
+
+        // This gives it a hidden console of its own, where Ctrl+C reaches no other program.
+        start.CreateNoWindow = isCaptured;
         foreach ((string name, string value) in command.Variables)
         {
             start.Environment[name] = value;
@@ -101,15 +119,30 @@ internal sealed partial class WindowsProcessTree : ProcessTree
         return start;
     }
 
-    /// <summary>Windows itself adds only .exe to a name, but npm and mvn are .cmd files.</summary>
-    private static string FindProgram(string name)
+    private static ProcessStartInfo DescribeProgram(ChildCommand command)
     {
-        string[] endings = [".exe", ".cmd", ".bat"];
-        string[] folders = Path.GetFileName(name) == name ? (Environment.GetEnvironmentVariable("PATH") ?? "").Split(';') : ["."];
-        string? found = folders.Where(folder => folder.Length > 0)
-            .SelectMany(folder => endings.Select(ending => Path.Combine(folder.Trim('"'), name + ending)))
-            .FirstOrDefault(Path.Exists);
-        return found is null ? name : Path.GetFullPath(found);
+        string name = command.Words[0];
+        if (command.WindowsArguments is { } line)
+        {
+            return new ProcessStartInfo(name, line);
+        }
+
+        // Windows itself also searches the folder of this program.
+        string? found = ProgramSearch.OnThisMachine.Find(name, Environment.CurrentDirectory);
+        string program = found is null ? name : Path.GetFullPath(found);
+        if (!BatchFile.HasExtension(program))
+        {
+            return new ProcessStartInfo(program, command.Words.Skip(1));
+        }
+
+        if (found is null)
+        {
+            throw new ChildStartException(name, ChildStartException.NotFound);
+        }
+
+        string arguments = BatchFile.InterpreterArguments(program, command.Words.Skip(1))
+            ?? throw new ChildStartException(name, BadArguments, "a batch file cannot receive a line break. Remove it from the arguments.");
+        return new ProcessStartInfo(ChildCommand.WindowsShell, arguments);
     }
 
     private async Task<int> WaitForExitAsync()

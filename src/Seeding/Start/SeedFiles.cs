@@ -1,4 +1,5 @@
 using Compat.Operations.Records;
+using Compat.Platform.Processes;
 using Compat.Seeding.Declarations;
 using Compat.Seeding.Sources;
 
@@ -24,7 +25,7 @@ internal sealed class SeedFiles
     {
         _scriptFolder = scriptFolder;
         HashSet<string> named = [];
-        foreach (string path in paths)
+        foreach (string path in paths.Select(HostMachine.Paths.Resolve))
         {
             if (Directory.Exists(path))
             {
@@ -115,8 +116,10 @@ internal sealed class SeedFiles
         Array.Sort(entries, StringComparer.Ordinal);
 
         // Hidden entries belong to editors, to macOS (._topics.yaml) or to Kubernetes, which keeps a second copy of a ConfigMap in ..data.
-        return entries.Where(entry => !Path.GetFileName(entry).StartsWith('.'));
+        return entries.Where(entry => !Path.GetFileName(entry).StartsWith('.') && !IsOfWindowsExplorer(entry));
     }
+
+    private static bool IsOfWindowsExplorer(string path) => Path.GetFileName(path).ToLowerInvariant() is "thumbs.db" or "desktop.ini";
 
     private static SeedFile FileOf(string path, SeedKind kind) =>
         new(path, kind, Path.GetFileNameWithoutExtension(RecordFiles.WithoutCompression(path)), () => Open(path));

@@ -10,7 +10,8 @@ internal sealed record CommandLine
 {
     private const string Description = """
         Without a command, compat runs the broker.
-        It keeps its data in $XDG_DATA_HOME/compat/data, or in ~/.local/share/compat/data if that variable is not set.
+        It keeps its data in $XDG_DATA_HOME/compat/data. The default for that variable is
+        ~/.local/share on Linux, ~/Library/Application Support on macOS, and %LOCALAPPDATA% on Windows.
         """;
 
     public int? Port { get; private init; }

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Compat.Platform.Processes;
 using Microsoft.Extensions.Hosting;
 
 namespace Compat.Server.Machine;
@@ -44,7 +45,7 @@ internal sealed class SignalLifetime(IHostApplicationLifetime application) : IHo
     {
         // Otherwise the runtime ends the process when the handler returns.
         context.Cancel = true;
-        _isAwaitedByWindows |= OperatingSystem.IsWindows() && signal is PosixSignal.SIGHUP or PosixSignal.SIGTERM;
+        _isAwaitedByWindows |= ThisProgram.EndsAfterHandlerOf(signal);
         action();
         if (_isAwaitedByWindows)
         {

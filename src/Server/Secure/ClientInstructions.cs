@@ -12,8 +12,8 @@ namespace Compat.Server.Secure;
 /// <param name="bootstrapServers">The broker's addresses.</param>
 /// <param name="authority">The file with the certificate to trust.</param>
 /// <param name="user">The user name.</param>
-/// <param name="isWindows">Whether to quote commands for a Windows shell.</param>
-internal sealed class ClientInstructions(string bootstrapServers, string authority, string user, bool isWindows)
+/// <param name="forShell">Quotes a word for the user's shell.</param>
+internal sealed class ClientInstructions(string bootstrapServers, string authority, string user, Func<string, string> forShell)
 {
     private const string Password = "PASSWORD";
 
@@ -31,8 +31,8 @@ internal sealed class ClientInstructions(string bootstrapServers, string authori
     ]);
 
     private string Librdkafka =>
-        $"librdkafka: kcat -L -b {ForShell(bootstrapServers, isWindows)}"
-        + string.Concat(Access.Librdkafka.Select(setting => $" -X {ForShell($"{setting.Name}={(setting.IsVariable ? Password : setting.Value)}", isWindows)}"));
+        $"librdkafka: kcat -L -b {forShell(bootstrapServers)}"
+        + string.Concat(Access.Librdkafka.Select(setting => $" -X {forShell($"{setting.Name}={(setting.IsVariable ? Password : setting.Value)}")}"));
 
     private string Python =>
         $"Python: KafkaProducer(bootstrap_servers='{bootstrapServers}', security_protocol='SASL_SSL', sasl_mechanism='PLAIN', "

@@ -4,6 +4,7 @@ using Compat.Brokers.Configuration.Listeners;
 using Compat.Brokers.Configuration.Sources;
 using Compat.Platform.Files;
 using Compat.Platform.Processes;
+using Compat.Platform.Shells;
 using Compat.Security.Tls;
 using Compat.Text.Settings;
 
@@ -97,7 +98,7 @@ internal sealed class SecureStart
 
     /// <summary>Client settings that are ready to paste, except for the password, which must not be logged.</summary>
     public IEnumerable<string> Describe(string bootstrapServers) =>
-        new ClientInstructions(bootstrapServers, Authority.AuthorityFile, _users[0].Name, OperatingSystem.IsWindows()).All;
+        new ClientInstructions(bootstrapServers, Authority.AuthorityFile, _users[0].Name, HostShell.Quote).All;
 
     /// <summary>
     /// The certificates are next to this user's data directories. A container keeps only its volumes, so there they are in the

@@ -4,7 +4,6 @@ using Compat.Platform.Processes;
 using Compat.Seeding.Saving;
 using Compat.Seeding.Sources;
 using Compat.Server.Commands;
-using Compat.Server.Machine;
 using Compat.Tools.Framework;
 using Compat.Wire;
 
@@ -55,10 +54,11 @@ internal static class StateCommand
         DataDirectory? directory = broker.Stopped is null ? null : Open(broker);
         if (broker.Stopped is { IsUnused: true } && !directory!.HasPendingRestore)
         {
-            throw new IOException($"{broker.Directory} has no broker's data. Give the same --port, --config, --override or --ephemeral as to the broker.");
+            string unused = HostMachine.DescribeUnusedData() is { } warning ? $" {warning}" : "";
+            throw new IOException($"{broker.Directory} has no broker's data. Give the same --port, --config, --override or --ephemeral as to the broker.{unused}");
         }
 
-        using PendingFile? file = arguments.File is null ? null : new PendingFile(arguments.File);
+        using PendingFile? file = arguments.File is null ? null : new PendingFile(HostMachine.Paths.Resolve(arguments.File));
         using PosixSignalRegistration interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, _ => file?.Dispose());
         using PosixSignalRegistration terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, _ => file?.Dispose());
         using PosixSignalRegistration hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, _ => file?.Dispose());

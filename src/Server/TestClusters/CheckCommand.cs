@@ -1,6 +1,7 @@
 using System.Globalization;
 using Compat.Checking;
 using Compat.Checking.Setup;
+using Compat.Platform.Shells;
 using Compat.Text.Times;
 using Compat.Tools.Framework;
 
@@ -49,17 +50,6 @@ internal sealed class CheckCommand(ToolRun run)
         }
 
         return result.ExitCode;
-    }
-
-    /// <summary>A word for a POSIX shell, or for PowerShell on Windows.</summary>
-    private static string Quote(string word)
-    {
-        if (word.Length > 0 && word.All(each => char.IsAsciiLetterOrDigit(each) || "-_./=:".Contains(each, StringComparison.Ordinal)))
-        {
-            return word;
-        }
-
-        return $"'{word.Replace("'", OperatingSystem.IsWindows() ? "''" : @"'\''", StringComparison.Ordinal)}'";
     }
 
     private CheckOptions ParseOptions()
@@ -130,7 +120,7 @@ internal sealed class CheckCommand(ToolRun run)
             words.AddRange(Arguments.All(option).SelectMany(value => (string[])[$"--{option}", value]).DefaultIfEmpty($"--{option}"));
         }
 
-        return string.Join(' ', words.Append("--").Concat(Arguments.Words).Select(Quote));
+        return string.Join(' ', words.Append("--").Concat(Arguments.Words).Select(HostShell.Quote));
     }
 
     private void Write(string path, string report)

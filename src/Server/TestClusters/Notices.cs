@@ -1,6 +1,6 @@
 using System.Text;
 using Compat.Brokers.Logging;
-using Compat.Server.Machine;
+using Compat.Platform.Processes;
 
 namespace Compat.Server.TestClusters;
 

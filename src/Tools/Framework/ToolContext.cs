@@ -24,6 +24,9 @@ public sealed record ToolContext
     /// <summary>Whether standard error is a terminal.</summary>
     public bool ErrorIsTerminal { get; init; }
 
+    /// <summary>Whether the terminal can show colours.</summary>
+    public bool InterpretsEscapes { get; init; } = true;
+
     /// <summary>The clock.</summary>
     public required TimeProvider Time { get; init; }
 

@@ -3,6 +3,7 @@
 
 using System.Text;
 using Compat.Platform.Files;
+using Compat.Platform.Processes;
 using Compat.Text;
 
 namespace Compat.Tools.Framework;
@@ -13,8 +14,13 @@ public sealed class ToolFiles(string workingDirectory = "")
 {
     private const int MaxTextBytes = 256 * 1024 * 1024;
 
-    /// <summary>The absolute path.</summary>
-    public string FullPath(string path) => Path.GetFullPath(Path.Combine(workingDirectory, path.Length == 0 ? "." : path));
+    /// <summary>The absolute path, with the home directory for a leading <c>~</c>.</summary>
+    public string FullPath(string path)
+    {
+        UserPaths paths = HostMachine.Paths with { Exists = typed => Path.Exists(Path.Combine(workingDirectory, typed)) };
+        string resolved = paths.Resolve(path);
+        return Path.GetFullPath(Path.Combine(workingDirectory, resolved.Length == 0 ? "." : resolved));
+    }
 
     /// <summary>Whether a file exists.</summary>
     public bool Exists(string path) => File.Exists(FullPath(path));
@@ -62,13 +68,7 @@ public sealed class ToolFiles(string workingDirectory = "")
     public void WriteText(string path, string text) => File.WriteAllBytes(WithDirectory(path), Encoding.UTF8.GetBytes(text));
 
     /// <summary>Makes a file executable for all users. It does nothing on Windows.</summary>
-    public void MakeExecutable(string path)
-    {
-        if (!OperatingSystem.IsWindows())
-        {
-            File.SetUnixFileMode(FullPath(path), File.GetUnixFileMode(FullPath(path)) | UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute);
-        }
-    }
+    public void MakeExecutable(string path) => HostMachine.MakeExecutable(FullPath(path));
 
     /// <summary>The target of a symbolic link; null for anything else.</summary>
     public string? LinkTarget(string path) => new FileInfo(FullPath(path)).LinkTarget;

@@ -41,7 +41,8 @@ public sealed class ToolRun
     public bool IsJson { get; internal set; }
 
     /// <summary>Whether stdout may be coloured.</summary>
-    public bool UsesColor => !IsJson && Out.IsTerminal && string.IsNullOrEmpty(Context.Variable("NO_COLOR")) && Context.Variable("TERM") != "dumb";
+    public bool UsesColor => !IsJson && Out.IsTerminal && Context.InterpretsEscapes
+        && string.IsNullOrEmpty(Context.Variable("NO_COLOR")) && Context.Variable("TERM") != "dumb";
 
     /// <summary>The exit code after an error for which Kafka's tool exits with 0: 1 in strict mode.</summary>
     public int LenientExitCode => Arguments.Has("strict") || Context.Variable("COMPAT_STRICT") is not (null or "" or "0" or "false") ? 1 : 0;

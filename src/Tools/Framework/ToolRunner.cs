@@ -1,4 +1,5 @@
 using Compat.Client.Cluster;
+using Compat.Platform.Processes;
 
 namespace Compat.Tools.Framework;
 
@@ -150,7 +151,7 @@ public static class ToolRunner
 
         // A reader such as head leaves on purpose, but a full disk must not go unnoticed.
         string cause = run.StandardOutput.Failure!.Message;
-        bool hasReaderLeft = cause == "Broken pipe";
+        bool hasReaderLeft = cause == StandardStream.BrokenPipe;
         if (!hasReaderLeft)
         {
             run.Error.WriteLine($"The output is incomplete: {cause}");

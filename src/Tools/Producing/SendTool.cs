@@ -2,6 +2,7 @@ using System.Text;
 using Compat.Client.Producing;
 using Compat.Operations.Records;
 using Compat.Operations.Sending;
+using Compat.Platform.Shells;
 using Compat.Schemas.Formats;
 using Compat.Schemas.Serdes;
 using Compat.Tools.Framework;
@@ -249,7 +250,7 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
         await FindKeysAsync([]);
         if (_isTyped)
         {
-            run.Error.WriteLine($"Type one {(isTombstone ? "key" : "value")} per line. {(OperatingSystem.IsWindows() ? "Ctrl+Z" : "Ctrl+D")} ends the input.");
+            run.Error.WriteLine($"Type one {(isTombstone ? "key" : "value")} per line. {HostShell.EndOfInputKeys} ends the input.");
         }
 
         await new LineReader(new MarkedTextStream(run.Context.Input), sender.MaxLineBytes, SendLine, Refuse).ReadAsync(stop.Token);

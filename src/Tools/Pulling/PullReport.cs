@@ -1,6 +1,6 @@
 using Compat.Client.Cluster;
 using Compat.Operations.Pulling;
-using Compat.Text;
+using Compat.Platform.Shells;
 using Compat.Tools.Framework;
 
 namespace Compat.Tools.Pulling;
@@ -58,9 +58,8 @@ internal sealed class PullReport(ToolRun run)
             run.Out.WriteLine($"These partitions were cut short by --max-bytes {run.Arguments.Text("max-bytes")}: {cut}");
         }
 
-        string argument = OperatingSystem.IsWindows() ? $"\"{path}\"" : ShellQuoting.Quote(path);
         run.Out.WriteLine($"Wrote {result.Partitions.Sum(each => each.Records)} record(s) to {path} ({Size(result.FileBytes)}). "
-            + $"Start a broker with: compat --from {argument}");
+            + $"Start a broker with: compat --from {HostShell.Quote(path)}");
     }
 
     private static Table NewTable(string lastColumn) =>

@@ -1,3 +1,4 @@
+using Compat.Platform.Shells;
 using Compat.Tools.Framework;
 
 namespace Compat.Tools.Shell;
@@ -22,15 +23,18 @@ internal static class CompletionTool
         }
 
         string[] names = ["compat", .. ToolList.All().Where(tool => tool.IsKafkaTool).SelectMany(tool => new[] { tool.Program, $"{tool.Program}.sh" })];
-        string program = string.Join(' ', run.Context.Program.Select(LinksTool.Quote));
-        run.Out.WriteLine(run.Arguments.Words switch
+        string program = string.Join(' ', run.Context.Program.Select(ShellQuoting.ForShScript));
+        string script = run.Arguments.Words switch
         {
             ["bash"] => Bash(program, string.Join(' ', names)),
             ["zsh"] => Zsh(program, string.Join(' ', names)),
-            ["fish"] => Fish(program, string.Join(' ', names)),
+            ["fish"] => Fish(string.Join(' ', run.Context.Program.Select(ShellQuoting.ForFish)), string.Join(' ', names)),
             ["powershell"] => PowerShell(run.Context.Program, names.Select(name => name.Replace(".sh", ".bat", StringComparison.Ordinal))),
             _ => throw new UsageException("compat completion needs one of bash, zsh, fish and powershell."),
-        });
+        };
+
+        // The scripts have the line endings of this source file, and bash cannot parse CRLF.
+        run.Out.WriteLine(script.Replace("\r\n", "\n", StringComparison.Ordinal));
         return 0;
     }
 
@@ -74,7 +78,7 @@ internal static class CompletionTool
             param($word, $ast, $position)
             $length = $position - $ast.Extent.StartOffset
             $line = $ast.Extent.Text.PadRight($length).Substring(0, $length)
-            & {{string.Join(' ', program.Select(word => $"'{word.Replace("'", "''", StringComparison.Ordinal)}'"))}} completion --line $line 2>$null
+            & {{string.Join(' ', program.Select(ShellQuoting.ForPowerShellScript))}} completion --line $line 2>$null
         }
         """;
 }

@@ -1,3 +1,5 @@
+using System.Text;
+using Compat.Platform.Shells;
 using Compat.Tools.Framework;
 
 namespace Compat.Tools.Shell;
@@ -16,14 +18,16 @@ internal static class LinksTool
         Options = [Option.Value("target", "FILE", "the program that the links point to; default: this one")],
     };
 
-    /// <summary>A word for sh, bash, zsh or fish.</summary>
-    public static string Quote(string word) => $"'{word.Replace("'", "'\\''", StringComparison.Ordinal)}'";
-
     private static Task<int> RunAsync(ToolRun run)
     {
         string directory = run.Arguments.Words is [{ Length: > 0 } only] ? only : throw new UsageException("compat links needs one directory, such as ~/.local/bin.");
         IReadOnlyList<string> program = run.Arguments.Text("target") is { } target ? [target] : run.Context.Program;
-        string[] suffixes = OperatingSystem.IsWindows() ? [".bat"] : ["", ".sh"];
+        string[] suffixes = HostShell.IsPosix ? ["", ".sh"] : [".bat"];
+        if (!HostShell.IsPosix && !Ascii.IsValid(BatchFile.ForwardingLine(program, run.Files.FullPath(directory))))
+        {
+            run.Error.WriteLine("The program's path is not ASCII, so the commands need chcp 65001. A directory beside the program avoids that.");
+        }
+
         int created = 0, kept = 0;
         foreach (Tool tool in ToolList.All().Where(tool => tool.IsKafkaTool))
         {
@@ -53,9 +57,10 @@ internal static class LinksTool
     {
         // Writing through an old link would overwrite its target.
         files.Delete(path);
-        if (OperatingSystem.IsWindows())
+        if (!HostShell.IsPosix)
         {
-            files.WriteText(path, $"@rem {Mark}\r\n@{string.Join(' ', program.Select(word => $"\"{word.Replace("%", "%%", StringComparison.Ordinal)}\""))} {tool} %*\r\n");
+            string line = BatchFile.ForwardingLine([.. program, tool], Path.GetDirectoryName(files.FullPath(path))!);
+            files.WriteText(path, $"@rem {Mark}\r\n{line}\r\n");
         }
         else if (program is [var file])
         {
@@ -64,7 +69,7 @@ internal static class LinksTool
         else
         {
             // A link to dotnet would not name the assembly.
-            files.WriteText(path, $"#!/bin/sh\n# {Mark}\nexec {string.Join(' ', program.Select(Quote))} {tool} \"$@\"\n");
+            files.WriteText(path, $"#!/bin/sh\n# {Mark}\nexec {string.Join(' ', program.Select(ShellQuoting.ForShScript))} {tool} \"$@\"\n");
             files.MakeExecutable(path);
         }
     }

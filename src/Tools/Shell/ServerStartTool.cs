@@ -1,3 +1,4 @@
+using Compat.Platform.Shells;
 using Compat.Tools.Framework;
 
 namespace Compat.Tools.Shell;
@@ -26,7 +27,7 @@ internal static class ServerStartTool
         string? log = null;
         if (run.Arguments.Has("daemon"))
         {
-            if (OperatingSystem.IsWindows())
+            if (!HostShell.IsPosix)
             {
                 throw new UsageException("-daemon is not available on Windows. Use: start /b kafka-server-start FILE");
             }

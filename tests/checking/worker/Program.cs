@@ -2,11 +2,8 @@ using System.Runtime.InteropServices;
 using Compat.CheckedWorker;
 
 using var stopping = new CancellationTokenSource();
-using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, signal =>
-{
-    signal.Cancel = true;
-    stopping.Cancel();
-});
+using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
+using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
 
 try
 {
@@ -18,4 +15,10 @@ catch (Exception e)
 {
     Console.Error.WriteLine(e);
     return 1;
+}
+
+void Stop(PosixSignalContext signal)
+{
+    signal.Cancel = true;
+    stopping.Cancel();
 }

@@ -40,7 +40,7 @@ public sealed class SeedFilesTests : IDisposable
     [Fact]
     public void Scripts_unknown_endings_and_subfolders_are_one_warning_and_hidden_files_none()
     {
-        Array.ForEach(["init.sh", "topics.yaml.gz", "._topics.yaml", "..data/topics.yaml", "more/topics.yaml"], name => Create(name));
+        Array.ForEach(["init.sh", "topics.yaml.gz", "._topics.yaml", "Thumbs.db", "Desktop.ini", "..data/topics.yaml", "more/topics.yaml"], name => Create(name));
         var files = new SeedFiles([_folder.Path]);
         Assert.Empty(files.Found);
         Assert.StartsWith("Not loaded: /init.sh, /more/, /topics.yaml.gz. ", files.Warning!.Replace(_folder.Path, "", StringComparison.Ordinal), StringComparison.Ordinal);

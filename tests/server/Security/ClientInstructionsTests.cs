@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Compat.Platform.Shells;
 using Compat.Server.Secure;
 using Compat.Text;
 
@@ -39,13 +40,13 @@ public class ClientInstructionsTests
 
     [Fact]
     public void The_kcat_command_quotes_an_IPv6_address() => Assert.Contains(
-        new ClientInstructions("[::1]:9092", "ca.pem", "alice", isWindows: false).All,
+        new ClientInstructions("[::1]:9092", "ca.pem", "alice", ShellQuoting.ForSh).All,
         text => text.Contains("kcat -L -b '[::1]:9092' -X", StringComparison.Ordinal));
 
     [Fact]
     public void Windows_has_backslashes_in_its_paths()
     {
-        string[] all = [.. new ClientInstructions("localhost:9092", @"C:\Users\Ann Lee\ca.pem", "alice", isWindows: true).All];
+        string[] all = [.. new ClientInstructions("localhost:9092", @"C:\Users\Ann Lee\ca.pem", "alice", ShellQuoting.ForWindows).All];
 
         Assert.Contains(all, text => text.EndsWith(@"ssl.truststore.location=C:\\Users\\Ann Lee\\ca.pem", StringComparison.Ordinal));
         Assert.Contains(all, text => text.Contains(@" -X ""ssl.ca.location=C:\Users\Ann Lee\ca.pem"" ", StringComparison.Ordinal));
@@ -56,5 +57,5 @@ public class ClientInstructionsTests
     }
 
     private static string Find(string beginning, string user) =>
-        new ClientInstructions("localhost:9092", Authority, user, isWindows: false).All.Single(text => text.StartsWith(beginning, StringComparison.Ordinal))[beginning.Length..];
+        new ClientInstructions("localhost:9092", Authority, user, ShellQuoting.ForSh).All.Single(text => text.StartsWith(beginning, StringComparison.Ordinal))[beginning.Length..];
 }

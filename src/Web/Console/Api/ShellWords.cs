@@ -1,4 +1,4 @@
-using Compat.Text;
+using Compat.Platform.Shells;
 
 namespace Compat.Web.Console.Api;
 
@@ -7,7 +7,7 @@ internal static class ShellWords
 {
     public static string Join(IEnumerable<string> words) => string.Join(' ', words.Select(Quote));
 
-    public static string Quote(string word) => ShellQuoting.Quote(word);
+    public static string Quote(string word) => ShellQuoting.ForSh(word);
 
     /// <summary>False for a line with a NUL. A shell drops that character, so the command would act on another name.</summary>
     public static bool CanRun(string? line) => line is not null && !line.Contains('\0');

@@ -1,3 +1,5 @@
+using Compat.Platform.Shells;
+
 namespace Compat.Web.Console.Connect;
 
 /// <summary>The examples whose libraries take librdkafka's settings.</summary>
@@ -121,7 +123,7 @@ internal sealed class LibrdkafkaExamples(ClientSetup access, string topic)
 
     public Example Shell() => new("shell", "Shell", "app.sh", "sudo apt-get install kcat", "sh app.sh", $$"""
         kafka() {
-            kcat -b {{SourceText.ForShell(access.BootstrapServers)}} -X client.id=shell-app{{string.Concat(access.Librdkafka.ConvertAll(Option))}} "$@"
+            kcat -b {{ShellQuoting.ForSh(access.BootstrapServers)}} -X client.id=shell-app{{string.Concat(access.Librdkafka.ConvertAll(Option))}} "$@"
         }
 
         echo "hello from the shell" | kafka -P -t {{topic}}
@@ -135,7 +137,7 @@ internal sealed class LibrdkafkaExamples(ClientSetup access, string topic)
         : "";
 
     private static string Option(ClientSetting setting) =>
-        " \\\n        -X " + (setting.IsVariable ? $"\"{setting.Name}=${setting.Value}\"" : SourceText.ForShell($"{setting.Name}={setting.Value}"));
+        " \\\n        -X " + (setting.IsVariable ? $"\"{setting.Name}=${setting.Value}\"" : ShellQuoting.ForSh($"{setting.Name}={setting.Value}"));
 
     private string Lines(string id, string variable, Func<string, string, string> format) => Example.Lines(access, id, access.Librdkafka, variable, format);
 }

@@ -1,5 +1,3 @@
-using Compat.Text;
-
 namespace Compat.Web.Console.Connect;
 
 /// <summary>Puts a text into a program so that it arrives as it is.</summary>
@@ -11,16 +9,4 @@ public static class SourceText
     /// <summary>Escapes backslashes and one kind of quotation mark.</summary>
     public static string WithBackslashes(string text, char quote) =>
         text.Replace("\\", "\\\\", StringComparison.Ordinal).Replace($"{quote}", $"\\{quote}", StringComparison.Ordinal);
-
-    /// <summary>One word of a command.</summary>
-    public static string ForShell(string text, bool isWindows = false)
-    {
-        if (!isWindows)
-        {
-            return ShellQuoting.Quote(text);
-        }
-
-        bool isPlain = text.Length > 0 && text.All(letter => char.IsLetterOrDigit(letter) || @"_-+=:,./@%\".Contains(letter));
-        return isPlain ? text : $"\"{text}\"";
-    }
 }

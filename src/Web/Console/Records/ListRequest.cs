@@ -89,7 +89,12 @@ internal sealed class ListRequest
     public static TimeText TimesOf(ConsoleCall call) => new(
         call.NowMs,
         call.Query("zone") is not { } zone ? null : TimeText.FindZone(zone)
-            ?? throw new ConsoleException(400, "UNKNOWN_TIME_ZONE", $"This broker does not know the time zone {ConsoleException.Quote(zone)}. Use a name such as Europe/Berlin, or an offset such as +02:00."));
+            ?? throw new ConsoleException(400, "UNKNOWN_TIME_ZONE", $"This broker does not know the time zone {ConsoleException.Quote(zone)}. {ZoneAdvice}"));
+
+    // Windows and small images have no database of these names.
+    private static string ZoneAdvice => TimeText.FindZone("Europe/Berlin") is null
+        ? "Its machine has no IANA time zone data. Use an offset such as +02:00."
+        : "Use a name such as Europe/Berlin, or an offset such as +02:00.";
 
     public static string FieldsOf(ConsoleCall call) => call.Query("fields") is not { } fields ? ""
         : fields.AsSpan().Count(',') < RowWriter.MaxFields ? fields

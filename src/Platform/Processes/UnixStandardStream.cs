@@ -1,26 +1,19 @@
 using System.Runtime.InteropServices;
 using Compat.Wire;
 
-namespace Compat.Server.Machine;
+namespace Compat.Platform.Processes;
 
 /// <summary>
 /// A standard stream of a Unix process, through plain system calls. .NET's console stream hides a broken pipe and changes the terminal's mode, and its file
 /// stream keeps a position of its own, which overwrites output in a shared file.
 /// </summary>
-internal sealed unsafe partial class StandardStream(int descriptor) : ForwardStream(isForWriting: descriptor != 0)
+internal sealed unsafe partial class UnixStandardStream(int descriptor) : ForwardStream(isForWriting: descriptor != 0)
 {
     private const int Interrupted = 4;
     private const short Readable = 1;
     private const short Writable = 4;
 
     private static int WouldBlock => OperatingSystem.IsLinux() ? 11 : 35;
-
-    public static Stream Open(int descriptor) => !OperatingSystem.IsWindows() ? new StandardStream(descriptor) : descriptor switch
-    {
-        0 => Console.OpenStandardInput(),
-        1 => Console.OpenStandardOutput(),
-        _ => Console.OpenStandardError(),
-    };
 
     public override int Read(Span<byte> buffer)
     {
