@@ -40,13 +40,14 @@ public sealed class WindowsShellTests : IDisposable
     [Fact]
     public async Task A_console_passes_text_in_both_directions()
     {
-        Write("copy.cmd", $"@{Exe} send cities", $"@{Exe} read cities --output json > read.json", $"@{Exe} read cities");
+        Write("copy.cmd", $"@{Exe} send cities -K :", $"@{Exe} read cities --output json > read.json", $"@{Exe} read cities");
         string line = string.Join(' ', Wine("run", "--", "./copy").Select(ShellQuoting.ForSh));
         ConcurrentQueue<string> screen = [];
         using ChildProcess terminal = ChildProcess.Start("script", ["-qec", $"stty cols 200 rows 40; {line}", "/dev/null"], screen.Enqueue);
         await Wait.UntilAsync(() => screen.Any(text => text.Contains("Ctrl+Z", StringComparison.Ordinal)), () => string.Join('\n', screen));
 
-        await terminal.Input.WriteAsync("Köln,Москва\r\u001a\r");
+        // Wine does not pass Ctrl+Z on, so a line without a key ends the command.
+        await terminal.Input.WriteAsync("1:Köln,Москва\rend\r");
 
         Assert.True(await terminal.ExitsWithinAsync(Wait.Limit), string.Join('\n', screen));
         Assert.Contains("Köln,Москва", File.ReadAllText(Path.Combine(_folder.Path, "read.json")), StringComparison.Ordinal);
@@ -75,18 +76,19 @@ public sealed class WindowsShellTests : IDisposable
     [Fact]
     public async Task A_check_restarts_the_application_with_Ctrl_C()
     {
-        Write("orders.jsonl", """{"value": "{id}"}""");
-        Write("app.cmd", $"@{Exe} console-consumer --topic orders --group g --from-beginning --command-property auto.commit.interval.ms=200 "
-            + @">> %OUT%\seen.txt 2>> stops.txt");
-
-        string output = await RunAsync(0, Wine(
-            "check", "--input", "orders.jsonl", "--scenario", "restart", "--artifacts", "report", "--env", "OUT={dir}",
-            "--results", @"type %OUT%\seen.txt", "--", "app"));
+        string output = await CheckRestartAsync(applicationExitCode: 0, checkExitCode: 0);
 
         // The consumer prints its total only at a clean shutdown: once without faults, and twice in the scenario.
         string[] stops = File.ReadAllLines(Path.Combine(_folder.Path, "stops.txt"));
         Assert.Equal(3, stops.Count(line => line.StartsWith("Processed a total", StringComparison.Ordinal)));
-        Assert.DoesNotMatch("skipped|SIGTERM during", output);
+        Assert.Matches("restart +passed", output);
+    }
+
+    [Fact]
+    public async Task An_unhandled_Ctrl_C_does_not_pass_a_strict_check()
+    {
+        const int ControlCExit = unchecked((int)0xC000013A);
+        Assert.Contains("did not handle Ctrl+C", await CheckRestartAsync(ControlCExit, checkExitCode: 2), StringComparison.Ordinal);
     }
 
     private static string OnDrive(string path) => $"Z:{path.Replace('/', '\\')}";
@@ -100,6 +102,18 @@ public sealed class WindowsShellTests : IDisposable
         string output = string.Join('\n', lines.Concat(process.ErrorLines));
         Assert.True(hasEnded && process.ExitCode == exitCode, $"{process.Evidence}\n{output}");
         return output;
+    }
+
+    private Task<string> CheckRestartAsync(int applicationExitCode, int checkExitCode)
+    {
+        const string Options = "-b %KAFKA_BROKERS% --topic orders --group g --from-beginning --command-property auto.commit.interval.ms=200";
+        Write("orders.jsonl", """{"value": "{id}"}""");
+        Write("app.cmd", $"@{Exe} console-consumer {Options} > nul 2>> stops.txt", $"@exit {applicationExitCode}");
+
+        // Only the stop is under test, so the inputs serve as the results.
+        return RunAsync(checkExitCode, Wine(
+            "check", "--strict", "--input", "orders.jsonl", "--scenario", "restart", "--artifacts", "report",
+            "--results", $"{Exe} read orders", "--", "app"));
     }
 
     private string[] Wine(params string[] arguments)
