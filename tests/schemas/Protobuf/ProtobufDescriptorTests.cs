@@ -103,6 +103,27 @@ public class ProtobufDescriptorTests
         Assert.Equal("A.G.In", file.MessageTypes[0].Fields[2].MessageType.FullName);
     }
 
+    [Theory]
+    [InlineData("message A { repeated group te = 4 {} }", "capital letter")]
+    [InlineData("message A { oneof o { group _1 = 4 {} } }", "capital letter")]
+    [InlineData("message A { extensions 4; } extend A { optional group te = 4 {} }", "capital letter")]
+    [InlineData("message A { repeated group G = 1 { option map_entry = true; optional bool key = 1; optional bool value = 2; } }", "map_entry")]
+    public void A_group_without_a_valid_descriptor_is_refused_unless_it_is_stored(string text, string advice)
+    {
+        Assert.Contains(advice, Refusal(() => Parse(text)));
+        Assert.Equal("A", Stored(text).Name);
+        Assert.Equal("A", Stored(Stored(text).TextAs("serialized")).Name);
+    }
+
+    [Fact]
+    public void The_entry_of_a_map_does_not_take_the_name_of_a_group()
+    {
+        var schema = Parse("message A { map<string, bool> tag = 1; optional group TagEntry = 2 {} }");
+
+        Assert.Equal(["TagEntry", "XTagEntry"], Load(schema).MessageTypes[0].NestedTypes.Select(type => type.Name).Order());
+        Assert.Equal("A", Parse(schema.TextAs("serialized")).Name);
+    }
+
     [Fact]
     public void The_zero_of_a_normalized_proto3_enum_is_serialized_first() =>
         Assert.Equal([0, -1], Serialized(Parse(Three("enum E { Z = 0; N = -1; }").NormalizedText)).EnumType[0].Value.Select(value => value.Number));

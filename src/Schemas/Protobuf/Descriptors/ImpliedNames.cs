@@ -26,7 +26,9 @@ internal sealed class ImpliedNames
     {
         if (!_taken.TryGetValue(owner, out HashSet<string>? taken))
         {
-            Element[] members = [.. owner.Messages, .. owner.Enums, .. Linker.DeclaredFields(owner), .. (owner as Message)?.Oneofs ?? []];
+            List<Field> fields = Linker.DeclaredFields(owner);
+            IEnumerable<Declaration> groups = fields.Where(field => field.Kind == FieldKind.Group).Select(field => field.Type!);
+            Element[] members = [.. owner.Messages, .. owner.Enums, .. fields, .. groups, .. (owner as Message)?.Oneofs ?? []];
             taken = [.. members.Select(member => member.Name)];
             _taken.Add(owner, taken);
         }

@@ -48,6 +48,20 @@ internal sealed class ProtoValidator
         }
     }
 
+    private static void CheckGroup(Field field, Declaration group)
+    {
+        if (group.Name == field.Name)
+        {
+            throw new SchemaException(
+                $"The group {Excerpt.Of(field.FullName)} declares a type and a field with the same name. Start its name with a capital letter.");
+        }
+
+        if (field.MapEntry != null)
+        {
+            throw new SchemaException($"The group {Excerpt.Of(group.FullName)} has the option map_entry. Write the field as map<key, value> instead.");
+        }
+    }
+
     private static void CheckNumbers(Message message)
     {
         var numbers = new Dictionary<int, Element>();
@@ -84,8 +98,9 @@ internal sealed class ProtoValidator
         foreach (var field in Linker.DeclaredFields(container))
         {
             Unique(names, field.Name, container);
-            if (field is { Kind: FieldKind.Group, Type: { } group } && group.Name != field.Name)
+            if (field is { Kind: FieldKind.Group, Type: { } group })
             {
+                CheckGroup(field, group);
                 Unique(names, group.Name, container);
             }
 
