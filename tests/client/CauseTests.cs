@@ -7,6 +7,7 @@ using Compat.Security.Tls;
 using Compat.Testing;
 using Compat.Wire;
 using Compat.Wire.Messages;
+using Microsoft.Extensions.Time.Testing;
 using static Compat.Client.Tests.Clients;
 
 namespace Compat.Client.Tests;
@@ -26,12 +27,24 @@ public sealed class CauseTests : IDisposable
     {
         using var dead = new ClosedPort();
         List<string> warnings = [];
-        await using KafkaClient client = Connect(dead.Address, ["default.api.timeout.ms=30", "request.timeout.ms=60000"], onRetry: error => warnings.Add(error.Message));
+        var time = new FakeTimeProvider();
+
+        // The pause is longer than the backoff of a connection, so no attempt waits.
+        TimeSpan pause = TimeSpan.FromSeconds(1);
+        void OnRetry(KafkaException error)
+        {
+            warnings.Add(error.Message);
+            time.Advance(pause);
+        }
+
+        string[] settings = ["default.api.timeout.ms=3000", "request.timeout.ms=60000", "retry.backoff.ms=0"];
+        await using KafkaClient client = Connect(dead.Address, settings, onRetry: OnRetry, time: time);
         string cause = $"nothing listens on {dead.Address}";
         Assert.Equal(cause, (await Assert.ThrowsAsync<KafkaException>(() => client.ConnectAsync())).Message);
+        time.Advance(pause);
         KafkaException timeout = await Assert.ThrowsAsync<KafkaException>(() => client.DescribeTopicsAsync(null));
-        Assert.Equal((ErrorCode.RequestTimedOut, $"timed out after 30 ms: {cause}"), (timeout.Error, timeout.Message));
-        Assert.All(warnings, warning => Assert.Equal(cause, warning));
+        Assert.Equal((ErrorCode.RequestTimedOut, $"timed out after 3000 ms: {cause}"), (timeout.Error, timeout.Message));
+        Assert.Equal([cause, cause, cause], warnings);
     }
 
     [Fact]

@@ -24,15 +24,16 @@ internal static class Clients
 
     public static KafkaClient Connect(this TestKafka kafka, params string[] lines) => Connect(kafka.BootstrapServers, lines);
 
-    public static KafkaClient Connect(string servers, string[] lines, IChannelDialer? dialer = null, Action<KafkaException>? onRetry = null)
+    public static KafkaClient Connect(
+        string servers, string[] lines, IChannelDialer? dialer = null, Action<KafkaException>? onRetry = null, TimeProvider? time = null)
     {
         ClientSettings settings = Settings([$"bootstrap.servers={servers}", "retry.backoff.max.ms=50", .. lines]);
-        return KafkaClient.Create(settings, ClientOptions.From(settings) with { OnRetry = onRetry }, dialer ?? Dialer, "1", TimeProvider.System, new Random(1));
+        return KafkaClient.Create(settings, ClientOptions.From(settings) with { OnRetry = onRetry }, dialer ?? Dialer, "1", time ?? SteadyClock.Shared, new Random(1));
     }
 
     public static async Task<TestKafka> StartAsync(int brokers = 1, int partitions = 1, KafkaRelease? release = null, params string[] topicSettings)
     {
-        TestKafka kafka = await TestKafka.StartAsync(new TestKafkaOptions { Brokers = brokers, Release = release });
+        TestKafka kafka = await TestKafka.StartAsync(new TestKafkaOptions { Brokers = brokers, Release = release, Time = SteadyClock.Shared });
         await kafka.CreateTopicAsync(Topic, partitions, settings: Pairs(topicSettings));
         return kafka;
     }

@@ -11,6 +11,7 @@ public class CutOffLeaderTests
         await using TestKafka kafka = await TestKafka.StartAsync(new TestKafkaOptions
         {
             Brokers = 3,
+            Time = SteadyClock.Shared,
             Settings = new Dictionary<string, string>
             {
                 ["broker.session.timeout.ms"] = "3000",

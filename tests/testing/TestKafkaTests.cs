@@ -164,8 +164,12 @@ public class TestKafkaTests
     [Fact]
     public async Task The_others_go_on_without_a_broker_that_is_held_for_too_long()
     {
-        await using TestKafka kafka = await TestKafka.StartAsync(
-            new TestKafkaOptions { Brokers = 3, Settings = new Dictionary<string, string> { ["broker.session.timeout.ms"] = "1000", ["broker.heartbeat.interval.ms"] = "100" } });
+        await using TestKafka kafka = await TestKafka.StartAsync(new TestKafkaOptions
+        {
+            Brokers = 3,
+            Time = SteadyClock.Shared,
+            Settings = new Dictionary<string, string> { ["broker.session.timeout.ms"] = "1000", ["broker.heartbeat.interval.ms"] = "100" },
+        });
         await kafka.CreateTopicAsync("orders");
         KafkaBroker leader = kafka.LeaderOf("orders");
 

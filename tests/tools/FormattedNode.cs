@@ -61,7 +61,7 @@ internal sealed class FormattedNode : IDisposable
         {
             Config = BrokerConfig.Load(new ConfigInputs { Host = HostMachine.DetectProfile(new Dictionary<string, string>()), File = PropertiesText.Parse(Settings, "server.properties") }),
             Storage = HostMachine.CreateStorage(),
-            Time = TimeProvider.System,
+            Time = SteadyClock.Shared,
             CreateRandom = HostMachine.CreateRandom,
             Loggers = NullLoggerFactory.Instance,
         });

@@ -36,7 +36,7 @@ public sealed class ToolCall : IDisposable
 
     public bool IsTerminal { get; init; }
 
-    public TimeProvider Time { get; init; } = TimeProvider.System;
+    public TimeProvider Time { get; init; } = SteadyClock.Shared;
 
     public IReadOnlyList<string> Program { get; init; } = ["compat"];
 

@@ -123,7 +123,7 @@ public class ForwardingTests
         await using ControllerFixture fixture = await ControllerFixture.StartAsync();
         await using Broker2 broker = new(fixture, port: null);
         QuorumController controller = fixture.Node.Broker.Parts.Controller;
-        var forwarder = new Forwarder(controller, broker.Channel, fixture.Node.Broker.Parts.Loader, TimeSpan.FromSeconds(30), TimeProvider.System);
+        var forwarder = new Forwarder(controller, broker.Channel, fixture.Node.Broker.Parts.Loader, TimeSpan.FromSeconds(30), SteadyClock.Shared);
         CreateTopicsResponse? response = await forwarder.CarryOutAsync(
             OneTopic(), TestMetadata.Request(ApiKey.CreateTopics, 7), new LosesOffice(new ControllerApis(controller, fixture.Node.Broker.Parts.Quotas).Decided(CreateTopicsRequest.UpToV7, 6), times: 2));
         Assert.Equal(ErrorCode.None, response!.Topics[0].ErrorCode);
@@ -206,8 +206,8 @@ public class ForwardingTests
         {
             BrokerParts parts = fixture.Node.Broker.Parts;
             _inactive = new QuorumController(
-                new ControllerOptions { NodeId = 2, ClusterId = parts.ClusterId }, parts.Quorum, parts.Loader, new ConfigValidator(parts.Config), TimeProvider.System, new Random(1));
-            var peers = new PeerNetwork(_dialer, new PeerOptions { ClientId = "2", SoftwareVersion = "1.0" }, TimeProvider.System);
+                new ControllerOptions { NodeId = 2, ClusterId = parts.ClusterId }, parts.Quorum, parts.Loader, new ConfigValidator(parts.Config), SteadyClock.Shared, new Random(1));
+            var peers = new PeerNetwork(_dialer, new PeerOptions { ClientId = "2", SoftwareVersion = "1.0" }, SteadyClock.Shared);
             Channel = new ControllerChannel(
                 _inactive,
                 () => new LeaderAndEpoch(1, 1),
@@ -215,7 +215,7 @@ public class ForwardingTests
                 peers);
             TimeSpan patience = port is null ? TimeSpan.FromMilliseconds(1) : TimeSpan.FromSeconds(30);
             CreateTopics = new ForwardingHandler<CreateTopicsRequest, CreateTopicsResponse>(
-                new ControllerApis(_inactive, parts.Quotas).Decided(CreateTopicsRequest.UpToV7, 6), new Forwarder(_inactive, Channel, parts.Loader, patience, TimeProvider.System));
+                new ControllerApis(_inactive, parts.Quotas).Decided(CreateTopicsRequest.UpToV7, 6), new Forwarder(_inactive, Channel, parts.Loader, patience, SteadyClock.Shared));
         }
 
         public ControllerChannel Channel { get; }

@@ -62,7 +62,7 @@ public class ConnectionMemoryTests
         byte[] start = new byte[Announced - 1024];
         BinaryPrimitives.WriteInt32BigEndian(start, Announced);
         long before = SettledMemory();
-        long sent = TimeProvider.System.GetTimestamp();
+        long sent = SteadyClock.Shared.GetTimestamp();
         foreach (SslStream client in clients)
         {
             await client.WriteAsync(start);

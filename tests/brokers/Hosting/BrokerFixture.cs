@@ -45,7 +45,7 @@ internal sealed class BrokerFixture : IAsyncDisposable
             Overrides = OverrideSource.Parse(["listeners=PLAINTEXT://localhost:0", "log.dirs=/data", .. settings]),
         }),
         Storage = storage,
-        Time = TimeProvider.System,
+        Time = SteadyClock.Shared,
         CreateRandom = () => new Random(1),
         Loggers = loggers,
         CreateHttpServer = MetricsSite.Create,

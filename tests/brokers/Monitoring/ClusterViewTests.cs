@@ -41,7 +41,7 @@ public sealed class ClusterViewTests : IAsyncLifetime
         await _cluster.StartAllAsync();
         await Eventually.True(() => _cluster.Running.Values.All(broker => broker.Parts.Image.Cluster.Brokers.Values.Count(each => !each.Fenced) == 3), "three brokers");
         var options = new ClientOptions { ClientId = "app", BootstrapServers = [("localhost", _cluster.Running[1].Listeners[0].Port)] };
-        _client = KafkaClient.Create(new ClientSettings(new Dictionary<string, string>()), options, _dialer, "1", TimeProvider.System, new Random(1));
+        _client = KafkaClient.Create(new ClientSettings(new Dictionary<string, string>()), options, _dialer, "1", SteadyClock.Shared, new Random(1));
         await _client.SendAsync(Destination.Controller, new CreateTopicsRequest
         {
             TimeoutMs = 30_000,

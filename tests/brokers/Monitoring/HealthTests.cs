@@ -108,12 +108,12 @@ public class HealthTests
     private static async Task<(bool IsReady, string Text)> CommandAsync(params string[] settings)
     {
         using StringWriter output = new();
-        bool isReady = await HealthCommand.RunAsync(Configuration.TestConfig.Load(settings), output, TimeProvider.System);
+        bool isReady = await HealthCommand.RunAsync(Configuration.TestConfig.Load(settings), output, SteadyClock.Shared);
         return (isReady, output.ToString().Trim());
     }
 
     private static Task<HealthReport> ReportAsync(params HealthCheck[] checks) =>
-        HealthReport.MakeAsync(checks, TimeSpan.FromSeconds(5), TimeProvider.System, CancellationToken.None);
+        HealthReport.MakeAsync(checks, TimeSpan.FromSeconds(5), SteadyClock.Shared, CancellationToken.None);
 
     private static HealthCheck Check(string name, string? problem) => new(name, _ => new(problem));
 

@@ -49,7 +49,7 @@ internal sealed class MonitoredBroker : IAsyncDisposable
                 Overrides = OverrideSource.Parse(["listeners=PLAINTEXT://localhost:0", "metrics.port=0", .. overrides]),
             }),
             Storage = storage,
-            Time = TimeProvider.System,
+            Time = SteadyClock.Shared,
             CreateRandom = () => new Random(1),
             Loggers = NullLoggerFactory.Instance,
             CreateRequestMeter = () => new PrometheusMeter(),

@@ -166,7 +166,7 @@ internal sealed class ReplicaBroker : IIsrChanges, IAsyncDisposable
     private readonly LogManager _logs;
     private readonly PartitionRegistry _registry;
     private readonly FollowerFetchers _fetchers;
-    private readonly DeadlineQueue _deadlines = new(TimeProvider.System);
+    private readonly DeadlineQueue _deadlines = new(SteadyClock.Shared);
     private readonly ConnectionServer _server;
     private MetadataImage _image = MetadataImage.Empty;
     private int _followed;
@@ -178,7 +178,7 @@ internal sealed class ReplicaBroker : IIsrChanges, IAsyncDisposable
         Disk = disk;
         var random = new Random();
         IncarnationId = Uuid.Create(random);
-        TimeProvider time = TimeProvider.System;
+        TimeProvider time = SteadyClock.Shared;
         var context = new LogContext(disk, time, random, NullLogger.Instance);
         _logs = LogManager.Open(context, new LogManagerOptions { LogDirs = ["/data"], ClusterId = "cluster", NodeId = id });
         _registry = new PartitionRegistry(
@@ -238,7 +238,7 @@ internal sealed class ReplicaBroker : IIsrChanges, IAsyncDisposable
 
     private ConnectionServer Serve(BrokerEndpoint endpoint, MemoryDialer dialer)
     {
-        TimeProvider time = TimeProvider.System;
+        TimeProvider time = SteadyClock.Shared;
         var lookup = new PartitionLookup(_registry, () => _image, (_, _) => null);
         ApiHandlers? all = null;
         all = new ApiHandlers(
@@ -255,7 +255,7 @@ internal sealed class ReplicaBroker : IIsrChanges, IAsyncDisposable
 
     private static ReplicationQuota NewQuota(bool isUsedUp)
     {
-        var quota = new ReplicationQuota(TimeProvider.System, samples: 11, sample: TimeSpan.FromHours(1)) { BytesPerSecond = isUsedUp ? 0 : ReplicationQuota.Unlimited };
+        var quota = new ReplicationQuota(SteadyClock.Shared, samples: 11, sample: TimeSpan.FromHours(1)) { BytesPerSecond = isUsedUp ? 0 : ReplicationQuota.Unlimited };
         quota.Record(1);
         return quota;
     }

@@ -32,7 +32,7 @@ public class ClusterTests
             var broker = new Broker(OptionsOf(service, new MemoryStorage(TimeProvider.System), logger));
             await broker.StartAsync(stopping.Token).WaitAsync(Eventually.Patience, stopping.Token);
             var plan = new SeedPlan([broker.Config], [], service.Image.Topics);
-            plan.Check(TimeProvider.System, logger, stopping.Token);
+            plan.Check(SteadyClock.Shared, logger, stopping.Token);
             await plan.ApplyAsync([broker], stopping.Token);
             return broker;
         }
@@ -55,7 +55,7 @@ public class ClusterTests
         Config = service.Config,
         NewClusterId = service.Image.NewClusterId,
         Storage = storage,
-        Time = TimeProvider.System,
+        Time = SteadyClock.Shared,
         CreateRandom = HostMachine.CreateRandom,
         Loggers = logger,
     };

@@ -66,7 +66,7 @@ internal sealed class SavingMachine(string root, int count = 1) : IRunningBroker
         {
             Config = config,
             Storage = Disk,
-            Time = HostMachine.Time,
+            Time = SteadyClock.Shared,
             CreateRandom = HostMachine.CreateRandom,
             Loggers = NullLoggerFactory.Instance,
             Gate = gate,

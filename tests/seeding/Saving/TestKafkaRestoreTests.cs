@@ -24,7 +24,7 @@ public sealed class TestKafkaRestoreTests : IDisposable
     public async Task A_file_restore_that_is_cancelled_after_the_removal_rolls_back_and_can_be_repeated(int brokers, bool isOnDisk)
     {
         string file = WriteState();
-        var options = new TestKafkaOptions { Brokers = brokers, DataDirectory = isOnDisk ? Root : null, Log = CancelAtText };
+        var options = new TestKafkaOptions { Brokers = brokers, DataDirectory = isOnDisk ? Root : null, Log = CancelAtText, Time = SteadyClock.Shared };
         await using TestKafka kafka = await TestKafka.StartAsync(options, Cancellation);
         await kafka.Topic("orders").ProduceAsync("a", "1");
 
@@ -39,7 +39,8 @@ public sealed class TestKafkaRestoreTests : IDisposable
     [Fact]
     public async Task A_snapshot_restore_that_is_cancelled_during_the_start_rolls_back_and_can_be_repeated()
     {
-        await using TestKafka kafka = await TestKafka.StartAsync(new() { Brokers = 3, Log = CancelAtText }, Cancellation);
+        var clock = new ObservedClock();
+        await using TestKafka kafka = await TestKafka.StartAsync(new() { Brokers = 3, Time = clock }, Cancellation);
         KafkaMoment empty = await kafka.SnapshotAsync();
         await kafka.Topic("orders").ProduceAsync("a", "1");
 
@@ -47,12 +48,16 @@ public sealed class TestKafkaRestoreTests : IDisposable
         using var http = new HttpClient { BaseAddress = new Uri(kafka.SchemaRegistryUrl) };
         (await http.PostAsJsonAsync("/subjects/a/versions", new { schema = "\"int\"" }, Cancellation)).EnsureSuccessStatusCode();
 
-        // A start does not always log, so the test also cancels when the restore first waits.
-        _cancellingText = "";
-        Task restore = kafka.RestoreAsync(empty, _restoring.Token);
-        await _restoring.CancelAsync();
-        _cancellingText = null;
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => restore);
+        // A starting broker creates timers, so the restore cannot finish before it is cancelled.
+        clock.TimerCreated = () =>
+        {
+            if (kafka.Brokers.Any(broker => !broker.IsRunning))
+            {
+                _ = _restoring.CancelAsync();
+            }
+        };
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => kafka.RestoreAsync(empty, _restoring.Token));
+        clock.TimerCreated = null;
 
         await kafka.Topic("orders").ShouldHaveAsync(1);
         await kafka.RestoreAsync(empty, Cancellation);
@@ -103,5 +108,20 @@ public sealed class TestKafkaRestoreTests : IDisposable
         string path = Path.Combine(_folder.Path, "state.tar");
         StateWriter.WriteFile(state, path, 0, Cancellation);
         return path;
+    }
+
+    private sealed class ObservedClock : TimeProvider
+    {
+        public Action? TimerCreated { get; set; }
+
+        public override long TimestampFrequency => SteadyClock.Shared.TimestampFrequency;
+
+        public override long GetTimestamp() => SteadyClock.Shared.GetTimestamp();
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            TimerCreated?.Invoke();
+            return SteadyClock.Shared.CreateTimer(callback, state, dueTime, period);
+        }
     }
 }

@@ -44,7 +44,7 @@ internal sealed class GatedCluster(Broker[] brokers) : IAsyncDisposable
         {
             Config = config,
             Storage = storage,
-            Time = HostMachine.Time,
+            Time = SteadyClock.Shared,
             CreateRandom = HostMachine.CreateRandom,
             Loggers = NullLoggerFactory.Instance,
             Gate = gate,

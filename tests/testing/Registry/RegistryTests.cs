@@ -184,6 +184,7 @@ public class RegistryTests
         await using TestKafka kafka = await TestKafka.StartAsync(new TestKafkaOptions
         {
             Brokers = 3,
+            Time = SteadyClock.Shared,
             Settings = new Dictionary<string, string> { ["broker.session.timeout.ms"] = "3000", ["broker.heartbeat.interval.ms"] = "300" },
         });
         using var any = new RegistryHttp(kafka.SchemaRegistryUrl);

@@ -72,7 +72,7 @@ internal sealed class ConsoleFixture : IAsyncDisposable
                 Config = config,
                 ReservedPorts = reserved,
                 Storage = storage,
-                Time = TimeProvider.System,
+                Time = SteadyClock.Shared,
                 CreateRandom = () => new Random(),
                 Loggers = fixture.Log,
                 CreateHttpServer = MetricsSite.Create,
@@ -105,7 +105,7 @@ internal sealed class ConsoleFixture : IAsyncDisposable
         }
 
         var settings = new ClientSettings(values);
-        _clients.Add(KafkaClient.Create(settings, ClientOptions.From(settings), _dialer, "1.0", TimeProvider.System, new Random(1)));
+        _clients.Add(KafkaClient.Create(settings, ClientOptions.From(settings), _dialer, "1.0", SteadyClock.Shared, new Random(1)));
         return _clients[^1];
     }
 

@@ -24,7 +24,7 @@ internal sealed class ConsumerScene(ConsoleFixture fixture, KafkaClock clock, st
     public static async Task<ConsumerScene> StartAsync(
         int brokers = 1, string topic = "orders", int initialDelayMs = 0, int consumerSessionMs = 20_000)
     {
-        var clock = new KafkaClock();
+        var clock = new KafkaClock(SteadyClock.Shared);
         string[] settings =
         [
             $"group.initial.rebalance.delay.ms={initialDelayMs}", "group.min.session.timeout.ms=1", "offsets.topic.num.partitions=3",
