@@ -71,7 +71,9 @@ public class ReplicaPlacerTests
         var given = new Given(InRack(1, "a"), InRack(2, "b"), InRack(3, "b"));
         given.Create("t", 1, 2);
         given.Then(CreatePartitions.Decide(given.Turn, new CreatePartitionsRequest { Topics = [new() { Name = "t", Count = 9, Assignments = null }] }));
-        Assert.All(given.Image.Topics.ByName.GetValueOrDefault("t")!.Partitions, partition => Assert.Contains(1, partition.Replicas));
+        var partitions = given.Image.Topics.ByName.GetValueOrDefault("t")!.Partitions.ToList();
+        Assert.Equal(9, partitions.Count);
+        Assert.All(partitions, partition => Assert.Contains(1, partition.Replicas));
     }
 
     [Fact]
