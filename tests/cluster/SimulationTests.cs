@@ -14,7 +14,10 @@ public class SimulationTests
     [InlineData("--brokers", "3", "--flush")]
     public async Task Nothing_is_lost_doubled_or_reordered(params string[] arguments)
     {
-        (int exitCode, string text) = await RunAsync([.. arguments, "--seeds", $"{FaultScale.Rounds(SeedsOfEach)}"]);
+        int count = FaultScale.Rounds(SeedsOfEach);
+        int[] seeds = TestSeeds.Select(quick: count, all: count, first: 1);
+
+        (int exitCode, string text) = await RunAsync([.. arguments, "--seed", $"{seeds[0]}", "--seeds", $"{seeds.Length}"]);
 
         Assert.True(exitCode == 0, text);
         Assert.Contains(" seeds, 0 failed", text, StringComparison.Ordinal);

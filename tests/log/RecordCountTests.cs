@@ -9,7 +9,7 @@ public class RecordCountTests
     public void The_count_equals_the_readable_records_through_markers_compaction_deletion_truncation_and_restarts()
     {
         int exact = 0;
-        for (int seed = 0; seed < 40; seed++)
+        int seeds = TestSeeds.Run(quick: 10, all: 40, seed =>
         {
             Random random = new(seed);
             CleaningFixture fixture = new();
@@ -24,9 +24,9 @@ public class RecordCountTests
                 Assert.True(count.IsEstimate ? splitsCompactedBatch : count.Records == expected, $"seed {seed}, step {step}: {count.Records} for {expected}");
                 exact += count.IsEstimate ? 0 : 1;
             }
-        }
+        });
 
-        Assert.InRange(exact, 1_800, 2_400);
+        Assert.InRange(exact, 45 * seeds, 60 * seeds);
     }
 
     [Fact]

@@ -72,7 +72,7 @@ public class TimestampTests
     public void Any_time_is_answered_as_by_looking_at_every_record()
     {
         Gen<long[][]> batches = Gen.Long[0, 50].Array[1, 5].Array[1, 30];
-        Gen.Select(batches, Gen.Int[0, 2]).Sample((timestamps, ending) =>
+        Gen.Select(batches, Gen.Int[0, 2]).ForAll((timestamps, ending) =>
         {
             LogFixture fixture = new(config: LogConfig.Default with { IndexIntervalBytes = 100, SegmentBytes = 800, SegmentMs = long.MaxValue });
             foreach (long[] each in timestamps)

@@ -193,7 +193,7 @@ public class ValidationTests
     public void Mutated_batches_are_taken_whole_or_refused_and_never_break_the_log()
     {
         byte[] good = Batches.FromProducer(1, 0, 0, count: 3);
-        Gen.Select(Gen.Int[0, good.Length - 1], Gen.Byte, Gen.Bool).Array[1, 4].Sample(changes =>
+        Gen.Select(Gen.Int[0, good.Length - 1], Gen.Byte, Gen.Bool).Array[1, 4].ForAll(changes =>
         {
             byte[] batch = [.. good];
             foreach ((int at, byte value, bool _) in changes)

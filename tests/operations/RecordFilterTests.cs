@@ -44,24 +44,22 @@ public class RecordFilterTests
     public void Numbers_compare_as_decimals()
     {
         Gen<string> numbers = Gen.Select(Gen.Int[-120, 120], Gen.OneOf("", ".0", ".05", ".50", ".5"), Gen.OneOf("", "e1", "E-2", "e+0"), (whole, part, power) => $"{whole}{part}{power}");
-        Gen.Select(numbers, numbers).Sample(
+        Gen.Select(numbers, numbers).ForAll(
             (left, right) =>
             {
                 int order = decimal.Parse(left, NumberStyles.Float, CultureInfo.InvariantCulture).CompareTo(decimal.Parse(right, NumberStyles.Float, CultureInfo.InvariantCulture));
                 return Matches($"n{(order < 0 ? "<" : order > 0 ? ">" : "=")}{right} -n{(order < 0 ? ">=" : order > 0 ? "<=" : "!=")}{right}", $$"""{"n":{{left}}}""");
             },
-            iter: 3000,
-            threads: 1);
+            iter: 3000);
     }
 
     [Fact]
     public void No_filter_or_value_breaks_it()
     {
         Gen<string> texts = Gen.OneOf("a", ".", "0", "{", "}", "[", "]", "\"", "\\", "\\u", "d83d", ":", "=", "!", "<", "-", ",", " ", "\t", "e", "key", "\"a\":").Array[0, 12].Select(string.Concat);
-        Gen.Select(texts, texts).Sample(
+        Gen.Select(texts, texts).ForAll(
             (filter, value) => Xunit.Record.Exception(() => Matches("a.0>1", value) | Matches("a:e", value) | Matches(filter, value)) is null or FormatException,
-            iter: 10_000,
-            threads: 1);
+            iter: 10_000);
         Assert.False(Matches("a=1", new string('[', 100_000)));
         Assert.Throws<FormatException>(() => new RecordFilter(string.Join(' ', Enumerable.Repeat("a", RecordFilter.MaxTerms + 1))));
     }

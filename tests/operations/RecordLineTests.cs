@@ -62,9 +62,10 @@ public class RecordLineTests
     [InlineData(false)]
     [InlineData(true)]
     public void Written_records_are_read_back_exactly_and_damaged_text_is_only_refused(bool isCsv) =>
-        Gen.Select(Payloads, Payloads, Texts, Payloads, Gen.OneOf(Gen.Long[-1, 2], Gen.Long[0, long.MaxValue], Gen.Long[0, 1L << 42]), Gen.Int[0, 1000], Gen.Byte).Sample(
-            (key, value, name, header, timestamp, position, damage) =>
+        Gen.Select(Payloads, Payloads, Texts, Payloads, Gen.OneOf(Gen.Long[-1, 2], Gen.Long[0, long.MaxValue], Gen.Long[0, 1L << 42]), Gen.Int[0, 1000], Gen.Byte).ForAll(
+            sample =>
             {
+                var (key, value, name, header, timestamp, position, damage) = sample;
                 byte[] batch = BatchOf(timestamp, key, value, new RecordHeader(name, Client.Producing.ProducerRecord.BytesOf(header)));
                 byte[] text = Write(batch, isCsv);
 
@@ -79,8 +80,7 @@ public class RecordLineTests
                 text[position % text.Length] = damage;
                 Assert.True(Xunit.Record.Exception(() => ReadAll(text, isCsv)) is null or LineException);
             },
-            iter: 2000,
-            threads: 1);
+            iter: 2000);
 
     [Theory]
     [InlineData(false)]

@@ -83,7 +83,8 @@ public sealed class Re2PatternTests
     {
         string[] pieces = ["a", "b", "A", ".", "[ab]", "[^a]", "\\w", "\\d", "(", ")", "(?:", "|", "*", "+", "?", "{2}", "{1,3}", "^", "$", "\\b", "-", "(?i)"];
         int compared = 0;
-        for (int seed = 0; seed < 1500; seed++)
+        int first = TestSeeds.One(0);
+        for (int seed = first; seed < first + 1500; seed++)
         {
             var random = new Random(seed);
             string text = string.Concat(random.GetItems(pieces, random.Next(1, 9)));

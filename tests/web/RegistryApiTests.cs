@@ -137,7 +137,7 @@ public sealed class RegistryApiTests : IRegistryStore
     [Fact]
     public async Task No_mixture_of_paths_and_members_gets_anything_but_an_answer()
     {
-        var random = new Random(1);
+        var random = new Random(TestSeeds.One(1));
         string Pick(params string[] choices) => choices[random.Next(choices.Length)];
         string Subject() => Pick("s", "s", "t", ":.e:s", ":.e", ":.:", ":.", ":*:", ":", "%ff", ":.__GLOBAL:", ":.::.e");
         string Value(int depth) => random.Next(depth > 2 ? 2 : 4) switch

@@ -7,8 +7,7 @@ using Microsoft.Extensions.Logging;
 namespace Compat.Brokers.Tests.Hostile;
 
 /// <summary>
-/// Requests with bytes changed, cut off, repeated and added, as many as the budget allows. COMPAT_FUZZ_FRAMES is the budget,
-/// COMPAT_FUZZ_SEED begins elsewhere; a failure says how to run it again.
+/// Requests with bytes changed, cut off, repeated and added, as many as the budget allows. COMPAT_FUZZ_FRAMES is the budget.
 /// </summary>
 [Trait("Needs", "Time")]
 public class FuzzTests
@@ -21,13 +20,14 @@ public class FuzzTests
 
     private static int Frames => Setting("COMPAT_FUZZ_FRAMES", DefaultFrames);
 
-    private static int Seed => Setting("COMPAT_FUZZ_SEED", DefaultSeed);
-
     [Fact]
-    public async Task Mutated_frames_break_nothing_hang_nothing_and_leave_nothing_behind()
+    public Task Mutated_frames_break_nothing_hang_nothing_and_leave_nothing_behind() =>
+        TestSeeds.RunAsync(quick: 1, all: 1, FuzzAsync, first: DefaultSeed);
+
+    private static async Task FuzzAsync(int seed)
     {
         await using MemoryBroker broker = await MemoryBroker.StartAsync();
-        var random = new Random(Seed);
+        var random = new Random(seed);
         var mutator = new FrameMutator(random, [.. broker.Handlers.All.Select(handler => (handler.Key, handler.MinVersion, handler.MaxVersion))]);
         for (int sent = 0; sent < Frames;)
         {
@@ -59,7 +59,7 @@ public class FuzzTests
 
     private static async Task AssertHealthyAsync(MemoryBroker broker, int sent)
     {
-        string again = $"after {sent} frames; again with COMPAT_FUZZ_SEED={Seed} COMPAT_FUZZ_FRAMES={sent} dotnet test -c Release tests/brokers --filter FullyQualifiedName~FuzzTests";
+        string progress = $"with COMPAT_FUZZ_FRAMES={sent}";
         Exception? failure = await Xunit.Record.ExceptionAsync(async () =>
         {
             await broker.DrainAsync();
@@ -69,10 +69,10 @@ public class FuzzTests
             // They hear of it when the connection has ended.
             await Eventually.True(() => broker.Parts.Requests.Deadlines.Count == 0, "requests wait whose clients are gone");
         });
-        Assert.True(failure is null, $"the broker is stuck {again}: {failure?.Message}");
-        Assert.True(!broker.Parts.Fatal.IsCompleted, $"the broker has ended {again}");
+        Assert.True(failure is null, $"the broker is stuck {progress}: {failure?.Message}");
+        Assert.True(!broker.Parts.Fatal.IsCompleted, $"the broker has ended {progress}");
         (LogLevel Level, string Text)[] errors = [.. broker.Loggers.Lines.Where(line => line.Level >= LogLevel.Error)];
-        Assert.True(errors.Length == 0, $"{again}: {errors.FirstOrDefault().Text}");
+        Assert.True(errors.Length == 0, $"{progress}: {errors.FirstOrDefault().Text}");
     }
 
     private static int Setting(string name, int otherwise) =>

@@ -36,7 +36,7 @@ public class OtlpReaderTests
     public void Mutated_messages_are_read_or_refused()
     {
         byte[] message = OtlpMessage.Of(OtlpMessage.Gauge("a.b", 1.5, ("topic", "t"), ("partition", "1")), OtlpMessage.Sum("c", 7));
-        var random = new Random(714);
+        var random = new Random(TestSeeds.One(714));
         int refused = 0;
         for (int i = 0; i < 50_000; i++)
         {

@@ -37,7 +37,7 @@ public class ProtocolTests
     [Fact]
     public async Task Damaged_responses_fail_with_a_ZooKeeper_error_and_nothing_else()
     {
-        int first = int.TryParse(Environment.GetEnvironmentVariable("COMPAT_FUZZ_SEED"), out int given) ? given : 0;
+        int first = TestSeeds.One(0);
         int[] extremes = [-1, -2, 0, 1, int.MinValue, int.MaxValue, 1 << 20, -101];
         int refused = 0;
         for (int seed = first; seed < first + 1000; seed++)

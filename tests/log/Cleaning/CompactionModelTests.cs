@@ -32,19 +32,18 @@ public class CompactionModelTests
     }
 
     [Fact]
-    public void No_crash_at_any_step_of_a_cleaning_loses_or_moves_anything() => Sample(isLyingDevice: false);
+    public void No_crash_at_any_step_of_a_cleaning_loses_or_moves_anything() => Sample(isLyingDevice: false, quick: 4, all: 15);
 
-    /// <summary>A sample is random and can miss the fault, so samples repeat until one finds it.</summary>
+    /// <summary>A seed can miss the fault, so this test has more seeds. It ends at the first that finds it.</summary>
     [Fact]
-    public void The_model_finds_a_cleaning_that_was_put_in_place_before_it_was_on_the_device() => Assert.ThrowsAny<CsCheckException>(() =>
+    public void The_model_finds_a_cleaning_that_was_put_in_place_before_it_was_on_the_device()
     {
-        for (int sample = 0; sample < 10; sample++)
-        {
-            Sample(isLyingDevice: true);
-        }
-    });
+        Exception failure = Assert.ThrowsAny<Exception>(() => Sample(isLyingDevice: true, quick: 150, all: 150));
 
-    private static void Sample(bool isLyingDevice)
+        Assert.IsType<CsCheckException>(failure.InnerException);
+    }
+
+    private static void Sample(bool isLyingDevice, int quick, int all)
     {
         Gen<(Kind, int)> step = Gen.Select(
             Gen.Frequency(
@@ -52,7 +51,7 @@ public class CompactionModelTests
                 (2, Gen.Const(Kind.Commit)), (2, Gen.Const(Kind.Abort)), (4, Gen.Const(Kind.Roll)), (3, Gen.Const(Kind.Wait)),
                 (1, Gen.Const(Kind.DeleteRecords)), (3, Gen.Const(Kind.Clean))),
             Gen.Int[0, 9999]);
-        Check.Sample(step.Array[5, 60], steps => new Run(isLyingDevice).Of(steps), iter: 15);
+        step.Array[5, 60].ForAll(steps => new Run(isLyingDevice).Of(steps), all, quick);
     }
 
     private sealed class Run

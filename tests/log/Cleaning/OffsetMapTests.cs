@@ -69,7 +69,7 @@ public class OffsetMapTests
     }
 
     [Fact]
-    public void Any_keys_are_found_at_any_load() => Check.Sample(
+    public void Any_keys_are_found_at_any_load() => SeededProperties.ForAll(
         Gen.Select(Gen.Int[1, 300].Array[1, 400], Gen.Int[1, 200], Gen.Double[0.01, 1.0], Gen.Long),
         (keys, slots, loadFactor, seed) =>
         {

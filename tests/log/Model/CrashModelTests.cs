@@ -1,15 +1,8 @@
-using System.Globalization;
-
 namespace Compat.Log.Tests.Model;
 
-/// <summary>
-/// Thousands of seeds of <see cref="CrashRun"/>. <c>COMPAT_MODEL_SECONDS</c> is how long each test goes on (3 where it is
-/// not set), <c>COMPAT_MODEL_SEED</c> a single seed to be run again.
-/// </summary>
+/// <summary>Seeds of <see cref="CrashRun"/>.</summary>
 public class CrashModelTests
 {
-    private const string SecondsVariable = "COMPAT_MODEL_SECONDS";
-    internal const string SeedVariable = "COMPAT_MODEL_SEED";
     private const int SeedsUntilMutantIsFound = 2000;
 
     [Theory]
@@ -24,13 +17,13 @@ public class CrashModelTests
             TestPlatform.Windows();
         }
 
-        foreach (int seed in Seeds(seconds: 3))
+        TestSeeds.Run(quick: 40, all: 1000, seed =>
         {
             if (Failure(seed, ending, LogMutant.None) is { } failure)
             {
-                Assert.Fail($"Seed {seed} fails{(isOnWindows ? " on Windows" : "")}. Again: {SeedVariable}={seed} dotnet test -c Release tests/log --filter FullyQualifiedName~{nameof(CrashModelTests)}\n{failure}");
+                Assert.Fail(failure);
             }
-        }
+        });
     }
 
     // This seed deletes the records of an unflushed segment, flushes the next segment and loses power.
@@ -43,24 +36,6 @@ public class CrashModelTests
     [InlineData(Ending.Kill, LogMutant.AnswerBeforeWrite)]
     internal void The_model_finds_a_mutant(Ending ending, LogMutant mutant) =>
         Assert.Contains(Enumerable.Range(1, SeedsUntilMutantIsFound), seed => Failure(seed, ending, mutant) is not null);
-
-    /// <summary>The seeds that a model test runs.</summary>
-    /// <param name="seconds">How long it goes on if nobody asks for more.</param>
-    internal static IEnumerable<int> Seeds(double seconds)
-    {
-        if (int.TryParse(Environment.GetEnvironmentVariable(SeedVariable), CultureInfo.InvariantCulture, out int only))
-        {
-            yield return only;
-            yield break;
-        }
-
-        seconds = double.TryParse(Environment.GetEnvironmentVariable(SecondsVariable), CultureInfo.InvariantCulture, out double asked) ? asked : seconds;
-        long start = TimeProvider.System.GetTimestamp();
-        for (int seed = 1; TimeProvider.System.GetElapsedTime(start).TotalSeconds < seconds; seed++)
-        {
-            yield return seed;
-        }
-    }
 
     private static string? Failure(int seed, Ending ending, LogMutant mutant)
     {

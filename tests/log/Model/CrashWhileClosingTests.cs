@@ -41,16 +41,8 @@ public class CrashWhileClosingTests
     }
 
     [Fact]
-    public void Whatever_is_left_of_a_stop_that_was_cut_short_has_its_records_and_their_epochs()
-    {
-        foreach (int seed in Enumerable.Range(1, Seeds))
-        {
-            if (Record.Exception(() => Run(seed, isFlushed: true)) is { } failure)
-            {
-                Assert.Fail($"Seed {seed} fails.\n{failure}");
-            }
-        }
-    }
+    public void Whatever_is_left_of_a_stop_that_was_cut_short_has_its_records_and_their_epochs() =>
+        TestSeeds.Run(quick: 8, all: Seeds, seed => Run(seed, isFlushed: true), first: 1);
 
     [Fact]
     public void A_stop_that_does_not_flush_is_found() =>

@@ -42,7 +42,7 @@ public class ModelTests
                 (2, Gen.Const(Kind.Restart)), (2, Gen.Const(Kind.Crash)), (2, Gen.Const(Kind.TornCrash)), (4, Gen.Const(Kind.Truncate)),
                 (1, Gen.Const(Kind.DeleteRecords)), (1, Gen.Const(Kind.Retain)), (2, Gen.Const(Kind.Flush)), (1, Gen.Const(Kind.StartAt))),
             Gen.Int[0, 999]);
-        Check.Sample(step.Array[1, 60], steps => new Run().Of(steps), iter: 200);
+        step.Array[1, 60].ForAll(steps => new Run().Of(steps), iter: 200, quick: 30);
     }
 
     private sealed class Run

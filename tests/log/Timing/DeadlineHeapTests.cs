@@ -36,7 +36,7 @@ public class DeadlineHeapTests
 
     [Fact]
     public void The_heap_agrees_with_a_sorted_list_whatever_is_set_moved_and_taken_away() =>
-        Gen.Select(Gen.Int[0, 19], Gen.Int[0, 2], Gen.Int[0, 50]).List[0, 200].Sample(steps =>
+        Gen.Select(Gen.Int[0, 19], Gen.Int[0, 2], Gen.Int[0, 50]).List[0, 200].ForAll(steps =>
         {
             var heap = new DeadlineHeap<Item>();
             var items = Enumerable.Range(0, 20).Select(_ => new Item()).ToArray();

@@ -58,7 +58,7 @@ public class DeadlineQueueTests
 
     [Fact]
     public void Whatever_is_scheduled_and_cancelled_the_rest_passes_in_order() =>
-        Gen.Select(Gen.Int[1, 1000], Gen.Bool).List[0, 200].Sample(plan =>
+        Gen.Select(Gen.Int[1, 1000], Gen.Bool).List[0, 200].ForAll(plan =>
         {
             var time = new FakeTimeProvider();
             using var queue = new DeadlineQueue(time);

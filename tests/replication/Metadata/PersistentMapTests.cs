@@ -43,7 +43,7 @@ public class PersistentMapTests
 
     [Fact]
     public void It_behaves_like_a_dictionary_through_any_changes_in_any_number_of_versions() =>
-        Gen.Select(Gen.Int[0, 300], Gen.Bool, Gen.Bool).List[0, 1_500].Sample(steps =>
+        Gen.Select(Gen.Int[0, 300], Gen.Bool, Gen.Bool).List[0, 1_500].ForAll(steps =>
         {
             var model = new Dictionary<int, int>();
             PersistentMap<int, int> map = PersistentMap<int, int>.Empty;

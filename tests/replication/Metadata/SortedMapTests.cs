@@ -35,7 +35,7 @@ public class SortedMapTests
     [Fact]
     public void It_does_what_a_dictionary_does()
     {
-        var random = new Random(1);
+        var random = new Random(TestSeeds.One(1));
         var expected = new Dictionary<int, int>();
         SortedMap<int, int> map = SortedMap<int, int>.Empty;
         for (int i = 0; i < 1_000; i++)

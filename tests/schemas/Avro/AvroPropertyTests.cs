@@ -3,7 +3,6 @@ using Avro;
 using Avro.Generic;
 using Avro.IO;
 using Compat.Schemas.Formats;
-using CsCheck;
 using static Compat.Schemas.Tests.Avro.AvroText;
 
 namespace Compat.Schemas.Tests.Avro;
@@ -53,7 +52,7 @@ public class AvroPropertyTests
         });
     });
 
-    private static void ForSeeds(int count, Action<Random> check) => Gen.Int.Sample(seed => check(new Random(seed)), iter: count, threads: 1);
+    private static void ForSeeds(int count, Action<Random> check) => TestSeeds.Run(quick: count / 5, all: count, seed => check(new Random(seed)));
 
     private static void UnlessRefused<T>(Func<T> attempt, Action<T> check)
     {

@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Text.Json;
 using Compat.Schemas.Formats;
 using Compat.Schemas.Values;
-using CsCheck;
 using static Compat.Schemas.Tests.Json.JsonText;
 
 namespace Compat.Schemas.Tests.Json;
@@ -95,7 +94,7 @@ public class JsonPropertyTests
         Assert.True(Exact(b) == 0 || (Exact(a) % Exact(b) == 0) == new JsonNumber(a).IsMultipleOf(new JsonNumber(b)), $"{a} {b}");
     });
 
-    private static void Sample(Action<Random> check) => Gen.Int.Sample(seed => check(new Random(seed)), iter: 1000, threads: 1);
+    private static void Sample(Action<Random> check) => TestSeeds.Run(quick: 200, all: 1000, seed => check(new Random(seed)));
 
     private static string Pick(Random random, string[] choices) => choices[random.Next(choices.Length)];
 

@@ -109,16 +109,16 @@ public class ProtobufLimitTests
     {
         string[] words = Library.Split(' ');
 
-        Damaged(words, Gen.OneOf(words)).Sample(damaged => CheckForms(string.Join(' ', damaged)), iter: 1000, threads: 1);
+        Damaged(words, Gen.OneOf(words)).ForAll(damaged => CheckForms(string.Join(' ', damaged)), iter: 1000);
     }
 
     [Fact]
     public void A_text_with_damaged_characters_is_refused_or_usable() =>
-        Damaged(Library.ToCharArray(), Gen.Char["{}[]()<>;,.=-+'\"\\/*09aé\0 \n"]).Sample(damaged => CheckForms(new string(damaged)), iter: 1000, threads: 1);
+        Damaged(Library.ToCharArray(), Gen.Char["{}[]()<>;,.=-+'\"\\/*09aé\0 \n"]).ForAll(damaged => CheckForms(new string(damaged)), iter: 1000);
 
     [Fact]
     public void A_damaged_descriptor_is_refused_or_usable() =>
-        Damaged(Convert.FromBase64String(Parse(Library).TextAs("serialized")), Gen.Byte).Sample(damaged => CheckForms(Convert.ToBase64String(damaged)), iter: 2000, threads: 1);
+        Damaged(Convert.FromBase64String(Parse(Library).TextAs("serialized")), Gen.Byte).ForAll(damaged => CheckForms(Convert.ToBase64String(damaged)), iter: 2000);
 
     [Fact]
     public void The_name_of_a_oneof_is_limited()
@@ -142,7 +142,7 @@ public class ProtobufLimitTests
             {"list":[1,-300],"more":{"k":{"f":1.5,"b":"AA=="}},"any":{"@type":"/A","at":"2020-01-01T00:00:00.1Z"},"doc":{"a":[null,true,{"n":2}]}}
             """);
 
-        Damaged(payload, Gen.Byte).Sample(
+        Damaged(payload, Gen.Byte).ForAll(
             damaged =>
             {
                 if (OrRefused(() => schema.ToJson(damaged)) is { } json)
@@ -150,6 +150,6 @@ public class ProtobufLimitTests
                     Assert.Equal(json, schema.ToJson(schema.ToPayload(json)));
                 }
             },
-            iter: 3000, threads: 1);
+            iter: 3000);
     }
 }

@@ -181,7 +181,7 @@ public class ProtobufValueTests
         var formatter = new JsonFormatter(JsonFormatter.Settings.Default.WithTypeRegistry(types));
         var parser = new JsonParser(JsonParser.Settings.Default.WithTypeRegistry(types));
 
-        Gen.OneOf(plain, plain.Select(IMessage (message) => Any.Pack(message))).Sample(
+        Gen.OneOf(plain, plain.Select(IMessage (message) => Any.Pack(message))).ForAll(
             message =>
             {
                 var schema = Three($"import public '{message.Descriptor.File.Name}';");
@@ -191,7 +191,7 @@ public class ProtobufValueTests
                 Assert.Equal(message.ToByteArray(), payload[(payload[0] == 0 ? 1 : 2)..]);
                 Assert.Equal(json, formatter.Format(parser.Parse(schema.ToJson(payload), message.Descriptor)));
             },
-            iter: 500, threads: 1);
+            iter: 500);
     }
 
     [Fact]

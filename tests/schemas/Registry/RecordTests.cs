@@ -101,7 +101,7 @@ public class RecordTests
         source.Configure("a", new { alias = "b", normalize = true, compatibility = "FULL", defaultMetadata = new { } });
         source.Delete(":.east:b");
         source.SetMode(":.east:b", "IMPORT");
-        var random = new Random(1);
+        var random = new Random(TestSeeds.One(1));
         string[] pieces = ["", "\"", "\\", "null", "[", "{", "}", "-", "1e9", "99999999999", "\\ud800", ":.", ":", "\u0080", "[]", "{}"];
         byte[] Damage(byte[] bytes)
         {
@@ -159,7 +159,7 @@ public class RecordTests
     [Fact]
     public void Any_text_survives_writing_and_replay()
     {
-        var random = new Random(1);
+        var random = new Random(TestSeeds.One(1));
         string[] pieces = ["a", "\"", "\\", "\n", "\0", "\u001f", "é", "東", "😀", new('x', 4094)];
         for (int i = 0; i < 500; i++)
         {

@@ -15,9 +15,10 @@ public class RegistryModelTests
     public void The_state_replayed_from_the_full_and_from_the_compacted_log_equals_the_live_state()
     {
         int accepted = 0;
-        for (int seed = 0; seed < 60; seed++)
+        int seeds = TestSeeds.Run(quick: 6, all: 60, seed =>
         {
             var random = new Random(seed);
+            int acceptedBefore = accepted;
             var live = new MemoryRegistry();
             Dictionary<string, string> givenOut = [];
             for (int step = 0; step < 250; step++)
@@ -32,7 +33,7 @@ public class RegistryModelTests
                     Assert.Equal(records, live.Log.Count);
                 }
 
-                if (live.Log.Count > records && ++accepted % 4 == 0)
+                if (live.Log.Count > records && (++accepted - acceptedBefore) % 4 == 0)
                 {
                     string expected = $"seed {seed}, step {step}\n{Describe(live)}";
                     int cleaned = random.Next(live.Log.Count);
@@ -42,9 +43,9 @@ public class RegistryModelTests
                     live = random.Next(4) == 0 ? compacted : live;
                 }
             }
-        }
+        });
 
-        Assert.InRange(accepted, 4000, 15_000);
+        Assert.InRange(accepted, 67 * seeds, 250 * seeds);
     }
 
     private static void Step(MemoryRegistry registry, Random random, Dictionary<string, string> givenOut)

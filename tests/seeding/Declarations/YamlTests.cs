@@ -92,7 +92,7 @@ public sealed class YamlTests
     public void A_damaged_file_is_read_or_refused_with_a_line()
     {
         string[] pieces = ["", "", "\n", " ", "\t", ": ", "- ", "? ", ",", "[", "]", "{", "}", "&a ", "*a", "<<: ", "!", "!!str ", "!<%zz> ", "%YAML 9", "%TAG ", "\"", "'", "\\U", "\\ud800", "|9", ">", "#", "\n---\n", "\n...\n", "~", "\u0085", "😀"];
-        Gen.Select(Gen.OneOf(GitOpsTests.State, ResourceTests.User + ResourceTests.Secret, Clean), Gen.Select(Gen.Int[0, 5000], Gen.Int[0, 12], Gen.OneOf(pieces)).Array[1, 4]).Sample(
+        Gen.Select(Gen.OneOf(GitOpsTests.State, ResourceTests.User + ResourceTests.Secret, Clean), Gen.Select(Gen.Int[0, 5000], Gen.Int[0, 12], Gen.OneOf(pieces)).Array[1, 4]).ForAll(
             (text, edits) =>
             {
                 foreach ((int position, int length, string piece) in edits)
@@ -106,7 +106,6 @@ public sealed class YamlTests
                     Assert.Matches(@"^a\.yaml:\d+: ", error is SeedException ? error.Message : error.ToString());
                 }
             },
-            iter: 3000,
-            threads: 1);
+            iter: 3000);
     }
 }

@@ -98,7 +98,7 @@ public sealed class RecordSourceTests : IDisposable
     }
 
     [Fact]
-    public void The_size_of_a_record_is_that_of_its_batch() => Gen.Select(Gen.Int[0, 200], Gen.Int[0, 20_000], Gen.Int[0, 70]).Sample((key, value, headers) =>
+    public void The_size_of_a_record_is_that_of_its_batch() => Gen.Select(Gen.Int[0, 200], Gen.Int[0, 20_000], Gen.Int[0, 70]).ForAll((key, value, headers) =>
     {
         var record = new RecordLine { Key = { Bytes = new byte[key] }, Value = { Bytes = new byte[value] }, Headers = [.. Enumerable.Repeat(new RecordHeader("é", null), headers)] };
         using var batch = new RecordBatchBuilder();

@@ -1,12 +1,11 @@
-using System.Globalization;
 using Compat.Seeding.Saving;
 using Xunit.Sdk;
 
 namespace Compat.Seeding.Tests.Saving;
 
 /// <summary>
-/// Every record is in the brokers or in the undo file, or the user has replaced it knowingly. <c>COMPAT_MODEL_SEED</c> selects a seed or a
-/// range such as 1-200. A seed determines the steps and faults, but not the order of the brokers' threads.
+/// Every record is in the brokers or in the undo file, or the user has replaced it knowingly.
+/// A seed determines the steps and faults, but not the order of the brokers' threads.
 /// </summary>
 public class RestoreModelTests
 {
@@ -16,16 +15,11 @@ public class RestoreModelTests
     private static readonly RestoreMode[] Modes =
         [RestoreMode.Replace, RestoreMode.Replace, RestoreMode.Undo, RestoreMode.Undo, RestoreMode.Add];
 
-    public static TheoryData<int> Seeds()
-    {
-        string range = Environment.GetEnvironmentVariable("COMPAT_MODEL_SEED") ?? "1-3";
-        int[] ends = Array.ConvertAll(range.Split('-'), end => int.Parse(end, CultureInfo.InvariantCulture));
-        return [.. Enumerable.Range(ends[0], ends[^1] - ends[0] + 1)];
-    }
+    [Fact]
+    public Task Random_steps_of_one_and_three_brokers_in_one_directory_lose_no_record() =>
+        TestSeeds.RunAsync(quick: 1, all: 3, RunRandomStepsAsync, first: 1);
 
-    [Theory]
-    [MemberData(nameof(Seeds))]
-    public async Task Random_steps_of_one_and_three_brokers_in_one_directory_lose_no_record(int seed)
+    private static async Task RunRandomStepsAsync(int seed)
     {
         using var folder = new TemporaryDirectory();
         await using var one = new SavingMachine(Path.Combine(folder.Path, "data"));

@@ -116,7 +116,7 @@ public class HostileBytesTests
     {
         MessageSchema message = SchemaPages.Message(name);
         MessageCodec codec = MessageCodec.Of(message);
-        Random random = new(Seed);
+        Random random = new(TestSeeds.One(Seed));
         for (int version = message.Versions.Low; version <= message.Versions.High; version++)
         {
             byte[] frame = MessageCodec.Encode(new MessageValues(message, (short)version).Create(random), (short)version);

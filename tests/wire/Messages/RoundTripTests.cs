@@ -16,7 +16,7 @@ public class RoundTripTests
     {
         MessageSchema message = SchemaPages.Message(name);
         MessageCodec codec = MessageCodec.Of(message);
-        Gen.Select(Gen.Int[message.Versions.Low, message.Versions.High], Gen.Int).Sample(
+        Gen.Select(Gen.Int[message.Versions.Low, message.Versions.High], Gen.Int).ForAll(
             (version, seed) =>
             {
                 MessageValues values = new(message, (short)version);
@@ -27,8 +27,7 @@ public class RoundTripTests
                 Assert.Equal(0, remaining);
                 Assert.Equal(frame, MessageCodec.Encode(actual, (short)version));
             },
-            iter: Rounds * (message.Versions.High - message.Versions.Low + 1),
-            threads: 1);
+            iter: Rounds * (message.Versions.High - message.Versions.Low + 1));
     }
 
     [Theory]

@@ -16,7 +16,7 @@ public class UuidTests
 
     [Fact]
     public void Any_id_is_read_as_it_was_written() =>
-        Gen.Select(Gen.ULong, Gen.ULong, (high, low) => new Uuid(high, low)).Sample(id =>
+        Gen.Select(Gen.ULong, Gen.ULong, (high, low) => new Uuid(high, low)).ForAll(id =>
         {
             Span<byte> bytes = stackalloc byte[Uuid.Size];
             id.Write(bytes);

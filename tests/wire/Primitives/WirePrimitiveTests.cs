@@ -12,14 +12,14 @@ public class WirePrimitiveTests
     [Fact]
     public void Numbers_are_read_as_they_were_written()
     {
-        Gen.SByte.Sample(value => Survives(value, (ref WireWriter w) => w.WriteInt8(value), (ref WireReader r) => r.ReadInt8()));
-        Gen.Short.Sample(value => Survives(value, (ref WireWriter w) => w.WriteInt16(value), (ref WireReader r) => r.ReadInt16()));
-        Gen.UShort.Sample(value => Survives(value, (ref WireWriter w) => w.WriteUInt16(value), (ref WireReader r) => r.ReadUInt16()));
-        Gen.Int.Sample(value => Survives(value, (ref WireWriter w) => w.WriteInt32(value), (ref WireReader r) => r.ReadInt32()));
-        Gen.UInt.Sample(value => Survives(value, (ref WireWriter w) => w.WriteUInt32(value), (ref WireReader r) => r.ReadUInt32()));
-        Gen.Long.Sample(value => Survives(value, (ref WireWriter w) => w.WriteInt64(value), (ref WireReader r) => r.ReadInt64()));
-        Gen.Double.Sample(value => Survives(value, (ref WireWriter w) => w.WriteFloat64(value), (ref WireReader r) => r.ReadFloat64()));
-        Gen.UInt.Sample(value => Survives(value, (ref WireWriter w) => w.WriteUnsignedVarint(value), (ref WireReader r) => r.ReadUnsignedVarint()));
+        Gen.SByte.ForAll(value => Survives(value, (ref WireWriter w) => w.WriteInt8(value), (ref WireReader r) => r.ReadInt8()));
+        Gen.Short.ForAll(value => Survives(value, (ref WireWriter w) => w.WriteInt16(value), (ref WireReader r) => r.ReadInt16()));
+        Gen.UShort.ForAll(value => Survives(value, (ref WireWriter w) => w.WriteUInt16(value), (ref WireReader r) => r.ReadUInt16()));
+        Gen.Int.ForAll(value => Survives(value, (ref WireWriter w) => w.WriteInt32(value), (ref WireReader r) => r.ReadInt32()));
+        Gen.UInt.ForAll(value => Survives(value, (ref WireWriter w) => w.WriteUInt32(value), (ref WireReader r) => r.ReadUInt32()));
+        Gen.Long.ForAll(value => Survives(value, (ref WireWriter w) => w.WriteInt64(value), (ref WireReader r) => r.ReadInt64()));
+        Gen.Double.ForAll(value => Survives(value, (ref WireWriter w) => w.WriteFloat64(value), (ref WireReader r) => r.ReadFloat64()));
+        Gen.UInt.ForAll(value => Survives(value, (ref WireWriter w) => w.WriteUnsignedVarint(value), (ref WireReader r) => r.ReadUnsignedVarint()));
     }
 
     [Theory]

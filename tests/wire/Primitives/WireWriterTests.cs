@@ -7,7 +7,7 @@ public class WireWriterTests
 {
     [Fact]
     public void What_is_written_does_not_depend_on_the_size_of_the_output_s_chunks() =>
-        Gen.Select(Gen.Int[1, 700], Gen.Int[0, 40].Array[0, 30], Gen.Int[0, 3]).Sample((chunk, sizes, depth) =>
+        Gen.Select(Gen.Int[1, 700], Gen.Int[0, 40].Array[0, 30], Gen.Int[0, 3]).ForAll((chunk, sizes, depth) =>
         {
             ArrayBufferWriter<byte> whole = new();
             ChunkedOutput chunked = new(chunk);

@@ -19,7 +19,7 @@ public class CodecTests
 
     [Theory]
     [MemberData(nameof(RecordBatchBuilderTests.Codecs), MemberType = typeof(RecordBatchBuilderTests))]
-    public void What_is_compressed_comes_out_again(CompressionType type, int level) => Content.Sample(
+    public void What_is_compressed_comes_out_again(CompressionType type, int level) => Content.ForAll(
         content => content.AsSpan().SequenceEqual(Decompress(type, Compress(Compression.Of(type, level), content))), iter: 25);
 
     [Theory]
@@ -120,7 +120,7 @@ public class CodecTests
     public void Damaged_streams_give_something_or_the_one_exception(CompressionType type) => Gen.Select(
         Gen.Int[1, 2000].Select(length => Noise(length, length, 8)),
         Gen.Select(Gen.Int, Gen.Byte).Array[1, 6],
-        Gen.Int[0, 30]).Sample((content, damages, cut) =>
+        Gen.Int[0, 30]).ForAll((content, damages, cut) =>
         {
             byte[] bytes = Compress(Compression.Of(type), content);
             foreach ((int position, byte value) in damages)
@@ -141,7 +141,7 @@ public class CodecTests
     [Theory]
     [MemberData(nameof(Codecs))]
     public void Bytes_that_never_were_a_stream_give_the_one_exception_or_nothing_much(CompressionType type) =>
-        Gen.Byte.Array[0, 300].Sample(bytes =>
+        Gen.Byte.Array[0, 300].ForAll(bytes =>
         {
             try
             {

@@ -47,7 +47,7 @@ public class Crc32CTests
 
     [Fact]
     public void A_checksum_in_pieces_is_the_checksum_of_the_whole() =>
-        Gen.Select(Gen.Byte.Array[0, 5000], Gen.Byte.Array[0, 5000]).Sample((head, tail) =>
+        Gen.Select(Gen.Byte.Array[0, 5000], Gen.Byte.Array[0, 5000]).ForAll((head, tail) =>
             Crc32C.Append(Crc32C.Compute(head), tail) == ByDefinition([.. head, .. tail]));
 
     private static uint ByDefinition(ReadOnlySpan<byte> data)

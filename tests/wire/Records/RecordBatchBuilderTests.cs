@@ -24,7 +24,7 @@ public class RecordBatchBuilderTests
     [Theory]
     [MemberData(nameof(Codecs))]
     public void Records_read_back_as_they_were_appended(CompressionType type, int level) =>
-        RecordData.Generator.Array[1, 12].Sample(
+        RecordData.Generator.Array[1, 12].ForAll(
             records =>
             {
                 using var builder = new RecordBatchBuilder { BaseOffset = 1L << 33, Compression = Compression.Of(type, level) };
@@ -107,7 +107,7 @@ public class RecordBatchBuilderTests
     }
 
     [Fact]
-    public void A_copied_record_is_the_same_record() => RecordData.Generator.Array[1, 5].Sample(records =>
+    public void A_copied_record_is_the_same_record() => RecordData.Generator.Array[1, 5].ForAll(records =>
     {
         using var builder = new RecordBatchBuilder { BaseOffset = 5 };
         var batch = new RecordBatch(RecordData.Build(builder, records));

@@ -33,7 +33,7 @@ public class RecordBatchHeaderTests
         };
 
     [Fact]
-    public void A_header_reads_back_as_it_was_written() => Headers.Sample(header =>
+    public void A_header_reads_back_as_it_was_written() => Headers.ForAll(header =>
     {
         byte[] bytes = new byte[RecordBatch.HeaderSize];
         header.Write(bytes);

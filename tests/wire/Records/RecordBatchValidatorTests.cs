@@ -268,7 +268,7 @@ public class RecordBatchValidatorTests
             Gen.Enum<CompressionType>(),
             Gen.Enum<CompressionType>(),
             Gen.Enum<TimestampType>(),
-            RecordData.Generator.Array[1, 6]).Sample(
+            RecordData.Generator.Array[1, 6]).ForAll(
             (source, target, timestamps, records) =>
             {
                 using var builder = new RecordBatchBuilder { Compression = Compression.Of(source), ProducerId = 5, BaseSequence = 9 };
@@ -328,7 +328,7 @@ public class RecordBatchValidatorTests
         Gen.Enum<CompressionType>(),
         RecordData.Generator.Array[1, 4],
         Gen.Select(Gen.Int[0, 1000], Gen.Byte).Array[1, 4],
-        Gen.Bool).Sample(
+        Gen.Bool).ForAll(
         (type, records, damages, headerToo) =>
         {
             using var builder = new RecordBatchBuilder { Compression = Compression.Of(type) };

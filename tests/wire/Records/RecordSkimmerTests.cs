@@ -12,7 +12,7 @@ public class RecordSkimmerTests
 
     [Fact]
     public void Skimming_sees_what_reading_sees_however_the_records_are_cut_into_pieces() =>
-        Gen.Select(RecordData.Generator.Array[1, 8], PieceSizes).Sample((records, pieceSize) =>
+        Gen.Select(RecordData.Generator.Array[1, 8], PieceSizes).ForAll((records, pieceSize) =>
         {
             RecordBatch batch = Build(records);
             Assert.Equal(Read(batch), Skim(batch, pieceSize));
@@ -23,7 +23,7 @@ public class RecordSkimmerTests
         RecordData.Generator.Array[1, 8],
         PieceSizes,
         Gen.Select(Gen.Int[0, 400], Gen.Byte).Array[0, 4],
-        Gen.Int[-3, 3]).Sample(
+        Gen.Int[-3, 3]).ForAll(
         (records, pieceSize, damages, countChange) =>
         {
             byte[] bytes = Build(records).Memory.ToArray();

@@ -27,7 +27,7 @@ public class RecordVarintTests
     }
 
     [Fact]
-    public void Every_value_reads_back_and_has_the_size_it_is_said_to_have() => Gen.Long.Sample(value =>
+    public void Every_value_reads_back_and_has_the_size_it_is_said_to_have() => Gen.Long.ForAll(value =>
     {
         byte[] bytes = new byte[10];
         int size = RecordVarint.Write(bytes, value);

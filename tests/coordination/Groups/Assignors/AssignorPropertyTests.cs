@@ -105,7 +105,7 @@ public sealed class AssignorPropertyTests
 
     private static void ForEachSeed(string assignor, bool equal, bool racks, Action<RandomGroup, Dictionary<string, PartitionSet<Uuid>>> check)
     {
-        for (int seed = 0; seed < Seeds; seed++)
+        TestSeeds.Run(quick: 8, all: Seeds, seed =>
         {
             var group = new RandomGroup(new Random(seed), assignor == "range" ? new RangeAssignor() : new UniformAssignor(), equal, racks);
             for (int change = 0; change < Changes; change++)
@@ -122,6 +122,6 @@ public sealed class AssignorPropertyTests
                     throw new InvalidOperationException($"seed {seed}, change {change}: {error.Message}", error);
                 }
             }
-        }
+        });
     }
 }

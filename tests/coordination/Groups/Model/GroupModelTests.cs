@@ -32,7 +32,7 @@ public class GroupModelTests
     private static void RunAll(bool isCooperative)
     {
         int generations = 0;
-        for (int seed = 0; seed < Seeds; seed++)
+        int seeds = TestSeeds.Run(quick: 20, all: Seeds, seed =>
         {
             var model = new GroupModel(seed, isCooperative);
             try
@@ -46,9 +46,9 @@ public class GroupModelTests
             }
 
             generations += model.Generations;
-        }
+        });
 
         // Nothing was tested if nothing happened.
-        Assert.True(generations > Seeds * 5, $"Only {generations} generations in {Seeds} runs.");
+        Assert.True(generations > seeds * 5, $"Only {generations} generations in {seeds} runs.");
     }
 }

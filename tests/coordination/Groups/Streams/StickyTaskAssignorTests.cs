@@ -90,7 +90,7 @@ public sealed class StickyTaskAssignorTests
 
     private static void ForEachSeed(int standbys, Action<IReadOnlyList<TaskMember>, IReadOnlyList<ConfiguredSubtopology>, Dictionary<string, PartitionSet<TaskKey>>> check)
     {
-        for (int seed = 0; seed < Seeds; seed++)
+        TestSeeds.Run(quick: 10, all: Seeds, seed =>
         {
             var random = new Random(seed);
             ConfiguredSubtopology[] parts =
@@ -124,7 +124,7 @@ public sealed class StickyTaskAssignorTests
                     throw new InvalidOperationException($"seed {seed}, change {change}: {error.Message}", error);
                 }
             }
-        }
+        });
     }
 
     private static void Assign(Dictionary<string, TaskMember> members, ConfiguredSubtopology[] parts, int standbys)

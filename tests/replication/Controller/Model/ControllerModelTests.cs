@@ -14,7 +14,7 @@ public class ControllerModelTests
     public void No_course_of_events_breaks_an_invariant(bool hasEligible, bool allowsUnclean)
     {
         int acknowledged = 0;
-        for (int seed = 0; seed < Seeds; seed++)
+        int seeds = TestSeeds.Run(quick: 8, all: Seeds, seed =>
         {
             var world = new ControllerWorld(seed, hasEligible, allowsUnclean);
             for (int step = 0; step < Steps; step++)
@@ -24,9 +24,9 @@ public class ControllerModelTests
             }
 
             acknowledged += world.AcknowledgedCount;
-        }
+        });
 
         // A world in which nothing is ever acknowledged would prove nothing.
-        Assert.True(acknowledged > Seeds * 5, $"only {acknowledged} records were acknowledged");
+        Assert.True(acknowledged > seeds * 5, $"only {acknowledged} records were acknowledged");
     }
 }

@@ -1,33 +1,28 @@
-using System.Globalization;
 using Compat.Replication.Quorum.Core;
 using Compat.Replication.Tests.Quorum.Core;
 
 namespace Compat.Replication.Tests.Quorum.Simulation;
 
-/// <summary>
-/// Runs seeds within a budget, and prints how many. SIMULATION_SEED runs one seed, SIMULATION_SEEDS another number of them, and both together
-/// that many from there on.
-/// </summary>
+/// <summary>Seeds of <see cref="QuorumSimulation"/>. A single seed also prints its events.</summary>
 public sealed class QuorumSimulationTests(ITestOutputHelper output)
 {
     private const int SeedsForMutants = 500;
-    private const int DefaultSeeds = 2 * SeedsForMutants;
+    private const int AllSeeds = 2 * SeedsForMutants;
     private const int SeedsForSlowDisks = 40;
 
     [Fact]
     [Trait("Needs", "Time")]
     public void No_seed_breaks_an_invariant()
     {
-        int? several = Setting("SIMULATION_SEEDS");
-        if (Setting("SIMULATION_SEED") is { } seed && several is null)
+        int[] seeds = TestSeeds.Select(quick: 50, all: AllSeeds);
+        if (seeds is [int seed])
         {
             new QuorumSimulation(seed) { Trace = output.WriteLine }.Run();
             return;
         }
-        int first = Setting("SIMULATION_SEED") ?? 0;
-        int seeds = several ?? DefaultSeeds;
+
         long committed = 0;
-        Parallel.For(first, first + seeds, each =>
+        Parallel.ForEach(seeds, each =>
         {
             var simulation = new QuorumSimulation(each);
             try
@@ -36,12 +31,11 @@ public sealed class QuorumSimulationTests(ITestOutputHelper output)
             }
             catch (Exception e)
             {
-                throw new InvalidOperationException(
-                    $"Seed {each} at {simulation.NowMs} ms: {e.Message} Replay: SIMULATION_SEED={each} dotnet test -c Release tests/replication --filter No_seed_breaks_an_invariant", e);
+                throw TestSeeds.Failure(each, new InvalidOperationException($"At {simulation.NowMs} ms: {e.Message}", e));
             }
             Interlocked.Add(ref committed, simulation.Committed.History.Count);
         });
-        output.WriteLine($"{seeds} seeds of the quorum, {committed} batches committed, no invariant broken");
+        output.WriteLine($"{seeds.Length} seeds of the quorum, {committed} batches committed, no invariant broken");
     }
 
     [Theory]
@@ -72,7 +66,4 @@ public sealed class QuorumSimulationTests(ITestOutputHelper output)
             output.WriteLine($"{mutant.GetType().Name} is noticed by seed {noticed}");
         }
     }
-
-    private static int? Setting(string name) =>
-        int.TryParse(Environment.GetEnvironmentVariable(name), NumberStyles.None, CultureInfo.InvariantCulture, out int value) ? value : null;
 }

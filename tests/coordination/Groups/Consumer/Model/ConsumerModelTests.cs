@@ -1,29 +1,15 @@
 namespace Compat.Coordination.Tests.Groups.Consumer.Model;
 
 /// <summary>
-/// One owner a partition, no offset that goes back, nobody stuck, and a log that says what was in memory, whatever happens. COMPAT_MODEL_SEED repeats a seed,
-/// COMPAT_MODEL_SECONDS sets how long new ones are tried.
+/// One owner a partition, no offset that goes back, nobody stuck, and a log that says what was in memory, whatever happens.
 /// </summary>
 public class ConsumerModelTests
 {
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Whatever_happens_to_its_members_and_coordinator_each_partition_has_one_owner_and_gets_one(bool mixesProtocols)
-    {
-        if (int.TryParse(Environment.GetEnvironmentVariable("COMPAT_MODEL_SEED"), out int wanted))
-        {
-            Run(wanted, mixesProtocols);
-            return;
-        }
-
-        long start = TimeProvider.System.GetTimestamp();
-        int seconds = int.TryParse(Environment.GetEnvironmentVariable("COMPAT_MODEL_SECONDS"), out int set) ? set : 2;
-        for (int seed = 1; seed <= 20 || TimeProvider.System.GetElapsedTime(start).TotalSeconds < seconds; seed++)
-        {
-            Run(seed, mixesProtocols);
-        }
-    }
+    public void Whatever_happens_to_its_members_and_coordinator_each_partition_has_one_owner_and_gets_one(bool mixesProtocols) =>
+        TestSeeds.Run(quick: 3, all: 20, seed => Run(seed, mixesProtocols), first: 1);
 
     private static void Run(int seed, bool mixesProtocols)
     {
