@@ -38,6 +38,8 @@ internal sealed class ConsoleFixture : IAsyncDisposable
 
     public List<KafkaBroker> Brokers { get; } = [];
 
+    public TimeProvider Time { get; } = new ConsoleClock();
+
     public ListLogger Log { get; } = new();
 
     /// <summary>The first broker's console, as admin if the listener has logins.</summary>
@@ -72,7 +74,7 @@ internal sealed class ConsoleFixture : IAsyncDisposable
                 Config = config,
                 ReservedPorts = reserved,
                 Storage = storage,
-                Time = SteadyClock.Shared,
+                Time = fixture.Time,
                 CreateRandom = () => new Random(),
                 Loggers = fixture.Log,
                 CreateHttpServer = MetricsSite.Create,
@@ -105,7 +107,7 @@ internal sealed class ConsoleFixture : IAsyncDisposable
         }
 
         var settings = new ClientSettings(values);
-        _clients.Add(KafkaClient.Create(settings, ClientOptions.From(settings), _dialer, "1.0", SteadyClock.Shared, new Random(1)));
+        _clients.Add(KafkaClient.Create(settings, ClientOptions.From(settings), _dialer, "1.0", Time, new Random(1)));
         return _clients[^1];
     }
 

@@ -73,7 +73,7 @@ public class TopicListTests
     {
         await using ConsoleFixture fixture = await ConsoleFixture.StartAsync();
         await fixture.CreateTopicAsync("orders");
-        long now = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
+        long now = fixture.Time.GetUtcNow().ToUnixTimeMilliseconds();
         await using var producer = new Producer(fixture.Client, new ProducerOptions());
         foreach (int secondsAgo in new[] { 900, 120, 120, 60, -1000 })
         {

@@ -65,7 +65,7 @@ public sealed class WhyTests
     {
         await using ConsoleFixture fixture = await ConsoleFixture.StartAsync();
         await fixture.Client.CreateTopicAsync("t", settings: new Dictionary<string, string> { ["delivery.delay.ms"] = "600000" });
-        long now = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
+        long now = fixture.Time.GetUtcNow().ToUnixTimeMilliseconds();
         await using var producer = new Producer(fixture.Client, new ProducerOptions());
         foreach (long timestamp in (long[])[now - 700_000, now, now - 700_000, now - 100_000])
         {
@@ -88,7 +88,7 @@ public sealed class WhyTests
             ["segment.ms"] = "1000",
             ["min.cleanable.dirty.ratio"] = "0",
         });
-        long now = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
+        long now = fixture.Time.GetUtcNow().ToUnixTimeMilliseconds();
         await using var producer = new Producer(fixture.Client, new ProducerOptions { Linger = TimeSpan.FromMinutes(1) });
 
         // Compaction removes a whole batch and the middle of another. The last batch starts a new segment.

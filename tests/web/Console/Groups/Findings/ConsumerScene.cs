@@ -24,7 +24,7 @@ internal sealed class ConsumerScene(ConsoleFixture fixture, KafkaClock clock, st
     public static async Task<ConsumerScene> StartAsync(
         int brokers = 1, string topic = "orders", int initialDelayMs = 0, int consumerSessionMs = 20_000)
     {
-        var clock = new KafkaClock(SteadyClock.Shared);
+        KafkaClock? clock = null;
         string[] settings =
         [
             $"group.initial.rebalance.delay.ms={initialDelayMs}", "group.min.session.timeout.ms=1", "offsets.topic.num.partitions=3",
@@ -32,10 +32,11 @@ internal sealed class ConsumerScene(ConsoleFixture fixture, KafkaClock clock, st
             "group.consumer.min.session.timeout.ms=6000",
             "group.consumer.heartbeat.interval.ms=200", "group.consumer.min.heartbeat.interval.ms=200",
         ];
-        ConsoleFixture fixture = await ConsoleFixture.StartAsync(brokers, settings, options => options with { Time = clock });
+        ConsoleFixture fixture = await ConsoleFixture.StartAsync(
+            brokers, settings, options => options with { Time = clock ??= new KafkaClock(options.Time) });
         await fixture.CreateTopicAsync(topic);
         await fixture.ProduceAsync(topic, 0, [.. Enumerable.Repeat("x", 20)]);
-        return new ConsumerScene(fixture, clock, topic);
+        return new ConsumerScene(fixture, clock!, topic);
     }
 
     /// <summary>librdkafka's calls block, and the brokers need the thread pool.</summary>
