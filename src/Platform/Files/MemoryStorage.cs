@@ -184,10 +184,16 @@ public sealed class MemoryStorage(TimeProvider time) : IStorage
         }
     }
 
-    private static string Normalize(string path) => Path.TrimEndingDirectorySeparator(path);
+    // On Windows, /data/a, \data\a and C:\data\a name the same directory.
+    private static string Normalize(string path)
+    {
+        bool lacksDrive = Path.IsPathRooted(path) && !Path.IsPathFullyQualified(path);
+        string complete = lacksDrive ? Path.GetFullPath(path) : path;
+        return Path.TrimEndingDirectorySeparator(complete.Replace(Path.AltDirectorySeparatorChar, Path.DirectorySeparatorChar));
+    }
 
     private static (string Directory, string Name) Split(string path) =>
-        (Path.GetDirectoryName(path) ?? "", Path.GetFileName(path));
+        (Normalize(Path.GetDirectoryName(path) ?? ""), Path.GetFileName(path));
 
     private MemoryFile? Find(string path)
     {
