@@ -42,7 +42,7 @@ internal static class Repository
     /// <summary>Null if this is no clone, git is not installed, or git refuses a clone that belongs to another user.</summary>
     private static string[]? GitFiles()
     {
-        if (!Path.Exists(PathOf(".git")))
+        if (!Path.Exists(PathOf(".git")) || !Programs.IsInstalled("git"))
         {
             return null;
         }

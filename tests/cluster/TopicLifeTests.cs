@@ -20,6 +20,7 @@ public class TopicLifeTests
     [InlineData(3)]
     public async Task Nothing_of_a_deleted_topic_is_seen_or_kept(int brokers)
     {
+        SystemFeatures.RequireProcFiles();
         await using ProcessCluster cluster = await StartAsync(deleteDelayMs: 500, brokers);
         await using TopicLoad load = new(cluster.Bootstrap, Topic);
         await RecreateAsync(cluster, load, rounds: 1);

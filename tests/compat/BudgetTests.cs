@@ -45,10 +45,12 @@ public class BudgetTests
     [Fact]
     public async Task A_start_runs_few_instructions()
     {
+        string binary = RequireBinary();
+        Programs.Require("valgrind");
         using TemporaryDirectory directory = new();
         string profile = Path.Combine(directory.Path, "profile");
         string[] callgrind = ["--tool=callgrind", "--vgdb=no", $"--callgrind-out-file={profile}"];
-        using ChildProcess broker = await StartAsync("valgrind", [.. callgrind, RequireBinary(), .. Arguments], directory);
+        using ChildProcess broker = await StartAsync("valgrind", [.. callgrind, binary, .. Arguments], directory);
 
         broker.EndWithoutShutdown();
         Assert.True(await broker.ExitsWithinAsync(Wait.Limit), "valgrind ends");

@@ -24,13 +24,17 @@ public class ConsoleTests
         string binary = BrokerBinary.Require(BrokerBinary.Native)!;
         if (Environment.GetEnvironmentVariable("COMPAT_CHROMIUM") is null && !File.Exists("/usr/bin/chromium-headless-shell") && !File.Exists("/usr/bin/chromium"))
         {
-            Installed.Missing("Chromium", "install chromium-headless-shell or chromium, or name another program in COMPAT_CHROMIUM");
+            Programs.Missing("Chromium", "install chromium-headless-shell or chromium, or name another program in COMPAT_CHROMIUM");
         }
 
         if (!Directory.Exists(Path.Combine(Folder, "node_modules", "playwright-core")))
         {
-            Installed.Missing("playwright-core", "run npm install in tests/console");
+            Programs.Missing("playwright-core", "run npm install in tests/console");
         }
+
+        Programs.Require("node");
+        await Installed.RequireAsync(ClientKinds.Kcat);
+        await Installed.RequireAsync(ClientKinds.ConfluentPython);
 
         _runs ??= Names.ToDictionary(name => name, name => RunAsync(name, binary));
         (int exitCode, string output, string error) = await _runs[file] ?? (1, "", "node cannot be started");

@@ -36,7 +36,7 @@ public partial class ProcessTests
     public async Task An_ephemeral_broker_leaves_nothing_behind(string binary)
     {
         ConcurrentQueue<string> lines = [];
-        using ChildProcess process = Start(binary, [.. AnyPort, "--ephemeral"], lines);
+        using ChildProcess process = Start(binary, [.. AnyPort, "--ephemeral"], lines).Watch(lines);
         await Wait.UntilAsync(() => !lines.IsEmpty, () => $"a start line\n{process.ErrorText}");
         string directory = AbsolutePath().Match(lines.First()).Value;
         Assert.True(Directory.Exists(directory), lines.First());
@@ -91,8 +91,8 @@ public partial class ProcessTests
         ConcurrentQueue<string> lines = [];
         using ChildProcess process = Start(
             BrokerBinary.FromBuild, ["--ephemeral", "--config", file, "--override", "log.roll.hours=7"], lines,
-            new Dictionary<string, string> { ["KAFKA_NUM_PARTITIONS"] = "3", ["KAFKA_LOG_ROLL_HOURS"] = "6" });
-        await Wait.UntilAsync(() => !lines.IsEmpty || process.HasExited, "a start line");
+            new Dictionary<string, string> { ["KAFKA_NUM_PARTITIONS"] = "3", ["KAFKA_LOG_ROLL_HOURS"] = "6" }).Watch(lines);
+        await Wait.UntilAsync(() => !lines.IsEmpty, "a start line");
         string bootstrap = Address().Match(Assert.Single(lines)).Groups[1].Value;
         using Confluent.Kafka.IAdminClient admin = Reference.Admin(bootstrap);
         string id = admin.GetMetadata(Wait.Limit).Brokers[0].BrokerId.ToString(System.Globalization.CultureInfo.InvariantCulture);

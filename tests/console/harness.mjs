@@ -27,6 +27,14 @@ const CHROMIUMS = ['/usr/bin/chromium-headless-shell', '/usr/bin/chromium'];
 /** Only a failing test waits this long. */
 const PATIENCE_MS = 60_000;
 
+// The user's own settings must not reach the brokers and tools. `dotnet test` removes more; this covers `node --test`.
+for (const name of Object.keys(process.env)) {
+    if (/^KAFKA_|^COMPAT_(BOOTSTRAP_SERVERS|REGISTRY_URL|STRICT|USERS)$/.test(name)) delete process.env[name];
+}
+const dataHome = mkdtempSync(join(tmpdir(), 'compat-test-home-'));
+process.env.XDG_DATA_HOME = dataHome;
+process.on('exit', () => rmSync(dataHome, { recursive: true, force: true }));
+
 /**
  * Waits until the condition returns a true value, and returns it. An exception counts as "not yet".
  * @template T
@@ -64,7 +72,12 @@ export function start(scope, file, args, options) {
     const exited = new Promise(resolve => child.on('close', resolve));
     const kill = (/** @type {NodeJS.Signals} */ signal = 'SIGKILL') => (child.kill(signal), exited);
     scope.after(() => kill());
-    const printed = (/** @type {RegExp} */ pattern) => until(`${pattern} from ${file}`, () => pattern.exec(output) ?? assert.fail(output));
+    let hasExited = false;
+    child.on('close', () => hasExited = true);
+    const printed = async (/** @type {RegExp} */ pattern) => {
+        await until(`${pattern} from ${file}`, () => hasExited || output.search(pattern) >= 0 || assert.fail(output));
+        return pattern.exec(output) ?? assert.fail(`${file} exited before it printed ${pattern}\n${output}`);
+    };
     return { child, exited, kill, printed, output: () => output };
 }
 

@@ -165,6 +165,7 @@ public class MetadataPlaceTests
     [Fact]
     public void A_symbolic_link_to_a_log_directory_is_that_directory()
     {
+        SystemFeatures.RequireSymbolicLinks();
         DirectoryInfo root = Directory.CreateTempSubdirectory("compat-links-");
         try
         {

@@ -11,6 +11,7 @@ public class OpenFilesTests
     public async Task A_lowered_limit_is_raised_to_what_is_allowed()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "prlimit(1) is Linux's");
+        Programs.Require("prlimit");
         int allowed = OpenFiles.RaiseLimit();
         Assert.SkipUnless(allowed > 4000, $"only {allowed} files are allowed here");
         int lowered = allowed - 1000;

@@ -12,7 +12,7 @@ public sealed class SettingFilesTests : IDisposable
     [Fact]
     public void A_secret_that_Kubernetes_renews_has_another_age()
     {
-        Assert.SkipWhen(OperatingSystem.IsWindows(), "Links need a right there.");
+        SystemFeatures.RequireSymbolicLinks();
         Write("..first", "one", day: 1);
         Write("..second", "two", day: 2);
         string current = Path.Combine(_directory.FullName, "..data");

@@ -16,12 +16,12 @@ internal static class TestStores
 
     public static string PathOf(string name) => Path.Combine(Directory(), name);
 
-    public static X509Certificate2 Alice => X509Certificate2.CreateFromPemFile(PathOf("alice.pem"));
+    public static X509Certificate2 Alice => X509Certificate2.CreateFromPemFile(PathOf("alice.pem")).ForTls();
 
     public static X509Certificate2 Authority => X509CertificateLoader.LoadCertificateFromFile(PathOf("ca.pem"));
 
     /// <summary>A certificate that nobody knows the issuer of.</summary>
-    public static X509Certificate2 Stranger => X509Certificate2.CreateFromPemFile(PathOf("server.pem"));
+    public static X509Certificate2 Stranger => X509Certificate2.CreateFromPemFile(PathOf("server.pem")).ForTls();
 
     /// <summary>A certificate of an unknown issuer, which says where the issuer's own certificate is.</summary>
     public static X509Certificate2 WithIssuerAt(string url)
@@ -35,7 +35,7 @@ internal static class TestStores
         var request = new CertificateRequest("CN=mallory", key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(new X509AuthorityInformationAccessExtension(null, [url]));
         using X509Certificate2 bare = request.Create(authority, from, to, [1]);
-        return bare.CopyWithPrivateKey(key);
+        return bare.CopyWithPrivateKey(key).ForTls();
     }
 
     /// <summary>The settings of a key store for all listeners.</summary>

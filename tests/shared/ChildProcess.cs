@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using System.Runtime.InteropServices;
+using System.Text;
 
 namespace Compat.Tests;
 
@@ -10,12 +11,20 @@ internal sealed class ChildProcess : IDisposable
     private const int Sigint = 2;
     private const int Sigalrm = 14;
     private const int Sigterm = 15;
-    private const int Sigcont = 18;
-    private const int Sigstop = 19;
     private const int MostErrorLines = 200;
+
+    private static readonly int Sigcont = OperatingSystem.IsLinux() ? 18 : 19;
+    private static readonly int Sigstop = OperatingSystem.IsLinux() ? 19 : 17;
+
+    // The default on Windows is the console's code page.
+    private static readonly UTF8Encoding Utf8 = new(encoderShouldEmitUTF8Identifier: false);
+
+    // A surviving child of the process can keep its streams open.
+    private static readonly TimeSpan LastOutputLimit = TimeSpan.FromSeconds(5);
 
     private readonly Process _process;
     private readonly Queue<string> _errorLines = [];
+    private IEnumerable<string> _watchedOutput = [];
 
     private ChildProcess(Process process) => _process = process;
 
@@ -88,9 +97,26 @@ internal sealed class ChildProcess : IDisposable
         return output;
     }
 
+    /// <summary>Makes every wait of the current test or fixture fail at once if the process exits, until the test ends it or awaits its exit.</summary>
+    /// <param name="output">The collection that receives its standard output, for the failure's message.</param>
+    public ChildProcess Watch(IEnumerable<string>? output = null)
+    {
+        _watchedOutput = output ?? [];
+        WatchedProcesses.Add(this);
+        return this;
+    }
+
+    /// <summary>Reads the remaining output of a process that has exited, and returns its exit code and log as text.</summary>
+    public async Task<string> DescribeExitAsync()
+    {
+        await WaitForExitAsync(LastOutputLimit);
+        return $"{Evidence}\n{string.Join('\n', _watchedOutput.TakeLast(MostErrorLines))}";
+    }
+
     /// <summary>kill -9: nothing of the process runs again.</summary>
     public void Kill()
     {
+        WatchedProcesses.Remove(this);
         if (!_process.HasExited)
         {
             _process.Kill();
@@ -99,32 +125,24 @@ internal sealed class ChildProcess : IDisposable
         _process.WaitForExit();
     }
 
-    public void Terminate() => Assert.Equal(0, SendSignal(_process.Id, Sigterm));
+    public void Terminate() => EndWith(Sigterm);
 
     /// <summary>Ctrl+C. To a program of Windows wine passes no other signal on.</summary>
-    public void Interrupt() => Assert.Equal(0, SendSignal(_process.Id, Sigint));
+    public void Interrupt() => EndWith(Sigint);
 
     /// <summary>SIGALRM: the broker does not handle it and ends at once. Unlike after kill -9, valgrind still writes its results.</summary>
-    public void EndWithoutShutdown() => Assert.Equal(0, SendSignal(_process.Id, Sigalrm));
+    public void EndWithoutShutdown() => EndWith(Sigalrm);
 
     /// <summary>SIGSTOP: it runs no more, and its connections stay as they are.</summary>
-    public void Suspend() => Assert.Equal(0, SendSignal(_process.Id, Sigstop));
+    public void Suspend() => Signal(Sigstop);
 
     /// <summary>SIGCONT.</summary>
-    public void Resume() => Assert.Equal(0, SendSignal(_process.Id, Sigcont));
+    public void Resume() => Signal(Sigcont);
 
-    public async Task<bool> ExitsWithinAsync(TimeSpan limit)
+    public Task<bool> ExitsWithinAsync(TimeSpan limit)
     {
-        using CancellationTokenSource timeout = new(limit);
-        try
-        {
-            await _process.WaitForExitAsync(timeout.Token);
-            return true;
-        }
-        catch (OperationCanceledException)
-        {
-            return false;
-        }
+        WatchedProcesses.Remove(this);
+        return WaitForExitAsync(limit);
     }
 
     public void Dispose()
@@ -140,6 +158,9 @@ internal sealed class ChildProcess : IDisposable
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
+            StandardInputEncoding = Utf8,
+            StandardOutputEncoding = Utf8,
+            StandardErrorEncoding = Utf8,
         };
         foreach ((string name, string value) in environment ?? new Dictionary<string, string>())
         {
@@ -173,6 +194,32 @@ internal sealed class ChildProcess : IDisposable
         child.Input.Close();
         await child._process.WaitForExitAsync(TestContext.Current.CancellationToken);
         return (child.ExitCode, string.Join('\n', lines), child.ErrorText);
+    }
+
+    private async Task<bool> WaitForExitAsync(TimeSpan limit)
+    {
+        using CancellationTokenSource timeout = new(limit);
+        try
+        {
+            await _process.WaitForExitAsync(timeout.Token);
+            return true;
+        }
+        catch (OperationCanceledException)
+        {
+            return false;
+        }
+    }
+
+    private void EndWith(int signal)
+    {
+        WatchedProcesses.Remove(this);
+        Signal(signal);
+    }
+
+    private void Signal(int signal)
+    {
+        SystemFeatures.RequireSignals();
+        Assert.Equal(0, SendSignal(_process.Id, signal));
     }
 
     private void KeepErrorLine(string? line)

@@ -44,6 +44,18 @@ internal static class Eventually
         long start = TimeProvider.System.GetTimestamp();
         while (!await condition())
         {
+            if (WatchedProcesses.FindExited() is { } exited)
+            {
+                // Its last output may still meet the condition.
+                string log = await exited.DescribeExitAsync();
+                if (await condition())
+                {
+                    return;
+                }
+
+                Assert.Fail($"The test waits for a process that has ended: {log}");
+            }
+
             if (TimeProvider.System.GetElapsedTime(start) > limit)
             {
                 Assert.Fail($"not within {limit.TotalSeconds:0} s: {await what()}");

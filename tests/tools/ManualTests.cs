@@ -57,7 +57,7 @@ public sealed class ManualTests
         using var directory = new TemporaryDirectory();
         Dictionary<string, string> files = Enumerable.Range(1, 4).Select(node => $"docs/three/{node}.properties").ToDictionary(path => path, path => Regex
             .Replace(File.ReadAllText(Path.Combine(Paths.Repository, path)), @"(?<=localhost:)\d+", port => $"{ports[int.Parse(port.Value) - FirstPort]}")
-            .Replace("log.dirs=", $"log.dirs={directory.Path}/"));
+            .Replace("log.dirs=", $"log.dirs={Paths.WithSlashes(directory.Path)}/"));
         List<ChildProcess> nodes = [];
         int ready = 0;
         try
@@ -68,7 +68,7 @@ public sealed class ManualTests
                 {
                     string copy = Path.Combine(directory.Path, Path.GetFileName(path));
                     File.WriteAllText(copy, files[path]);
-                    nodes.Add(ChildProcess.Start(ToolProcessTests.Built, ["--config", copy], line => Interlocked.Add(ref ready, line.Contains(" is ready on ") ? 1 : 0)));
+                    nodes.Add(ChildProcess.Start(ToolProcessTests.Built, ["--config", copy], line => Interlocked.Add(ref ready, line.Contains(" is ready on ") ? 1 : 0)).Watch());
                 }
                 else if (example.Tool is not null)
                 {

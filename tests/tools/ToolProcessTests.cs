@@ -16,7 +16,7 @@ public sealed class ToolProcessTests(SharedKafka shared) : IDisposable
     public async Task A_link_selects_its_tool_and_bash_completes_it() => Assert.Equal("4.4.0\nmax-timestamp", await BashAsync(Built, """
         "$0" links bin >/dev/null
         bin/kafka-topics.sh --version
-        source <("$0" completion bash)
+        eval "$("$0" completion bash)"
         COMP_LINE='kafka-get-offsets --time=max' COMP_POINT=28
         _compat kafka-get-offsets max
         echo "${COMPREPLY[@]}"
@@ -34,12 +34,11 @@ public sealed class ToolProcessTests(SharedKafka shared) : IDisposable
     [Fact]
     public async Task Ctrl_C_ends_a_waiting_tool_with_130()
     {
-        Assert.SkipWhen(OperatingSystem.IsWindows(), "it sends a Unix signal");
+        SystemFeatures.RequireSignals();
         using var ports = new HeldPorts(1);
 
-        // A test runner in the background ignores SIGINT, and its children would inherit that.
-        string[] command = [Built, "topics", "--list", "--bootstrap-server", $"127.0.0.1:{ports[0]}"];
-        using ChildProcess tool = OperatingSystem.IsLinux() ? ChildProcess.Start("env", ["--default-signal=INT", .. command]) : ChildProcess.Start(Built, command[1..]);
+        string[] command = [.. Programs.WithDefaultSignals, Built, "topics", "--list", "--bootstrap-server", $"127.0.0.1:{ports[0]}"];
+        using ChildProcess tool = ChildProcess.Start(command[0], command[1..]).Watch();
         await Wait.UntilAsync(() => tool.ErrorText.Contains("nothing listens"), () => tool.Evidence);
 
         tool.Interrupt();
@@ -51,10 +50,10 @@ public sealed class ToolProcessTests(SharedKafka shared) : IDisposable
     [Fact]
     public async Task Server_start_runs_a_broker_until_it_is_terminated()
     {
-        Assert.SkipWhen(OperatingSystem.IsWindows(), "it sends a Unix signal");
+        SystemFeatures.RequireSignals();
         string file = Path.Combine(_directory.Path, "server.properties"), startLine = "";
         File.WriteAllText(file, "listeners=PLAINTEXT://127.0.0.1:0\n");
-        using ChildProcess broker = ChildProcess.Start(Built, ["server-start", file, "--override", $"log.dirs={_directory.Path}/data"], line => startLine += line);
+        using ChildProcess broker = ChildProcess.Start(Built, ["server-start", file, "--override", $"log.dirs={_directory.Path}/data"], line => startLine += line).Watch();
         await Wait.UntilAsync(() => startLine.Contains($"data in {_directory.Path}/data"), () => broker.Evidence);
 
         broker.Terminate();
@@ -93,7 +92,8 @@ public sealed class ToolProcessTests(SharedKafka shared) : IDisposable
     [Fact]
     public async Task A_start_on_a_terminal_prints_each_address_on_its_own_line()
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux() && File.Exists("/usr/bin/script"), "it needs script of util-linux");
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "it needs script of util-linux");
+        Programs.Require("script");
 
         string output = await BashAsync(Built, """
             export COMPAT="$0" SHELL=/bin/sh
@@ -111,8 +111,8 @@ public sealed class ToolProcessTests(SharedKafka shared) : IDisposable
 
     private async Task<string> BashAsync(string program, string script)
     {
-        Assert.SkipWhen(OperatingSystem.IsWindows(), "it needs bash");
-        (int exitCode, string output, string error) = (await ChildProcess.RunAsync("bash", ["-ec", $"cd '{_directory.Path}'\n{script}", program]))!.Value;
+        Programs.RequireShell("bash");
+        (int exitCode, string output, string error) = (await ChildProcess.RunAsync("bash", ["-ec", $"cd \"$1\"\n{script}", program, _directory.Path]))!.Value;
         Assert.True(exitCode == 0, error);
         return output;
     }

@@ -16,7 +16,7 @@ public class BrokerConfigTests
         Assert.Equal(1, config.Node.NodeId);
         Assert.Equal("PLAINTEXT://localhost:9092", Assert.Single(config.Listeners.Listeners).ToString());
         Assert.Empty(config.Listeners.Advertised);
-        Assert.Equal(["/home/me/data"], config.Storage.LogDirs);
+        Assert.Equal(["/home/me/data"], config.Storage.LogDirs.Select(Paths.AsUnix));
         Assert.Equal(0, config.Groups.InitialRebalanceDelayMs);
         Assert.True(config.Topics.AutoCreateEnable);
         Assert.Null(config.Metrics.Port);
@@ -180,7 +180,7 @@ public class BrokerConfigTests
         Assert.True(HostProfile.Detect(none, path => path == "/.dockerenv", "/home/me").IsContainer);
         Assert.True(HostProfile.Detect(new Dictionary<string, string> { ["DOTNET_RUNNING_IN_CONTAINER"] = "true" }, _ => false, "").IsContainer);
         Assert.True(HostProfile.Detect(new Dictionary<string, string> { ["KUBERNETES_SERVICE_HOST"] = "10.0.0.1" }, _ => false, "").IsContainer);
-        Assert.Equal("/home/me/compat/data", HostProfile.Detect(none, _ => false, "/home/me").DataDirectory);
+        Assert.Equal("/home/me/compat/data", Paths.AsUnix(HostProfile.Detect(none, _ => false, "/home/me").DataDirectory));
     }
 
     [Fact]
@@ -230,7 +230,7 @@ public class BrokerConfigTests
             """);
         Assert.Empty(config.Warnings);
         Assert.Equal((false, false), (config.Quorum.HasUnknownVoters, config.Quorum.HasOthers));
-        Assert.Equal(["/tmp/kraft-combined-logs"], config.Storage.LogDirs);
+        Assert.Equal(["/tmp/kraft-combined-logs"], config.Storage.LogDirs.Select(Paths.AsUnix));
         Assert.Equal(["PLAINTEXT"], config.Listeners.Listeners.Select(endpoint => endpoint.Name));
         Assert.Equal(["CONTROLLER"], config.Listeners.ControllerListeners.Select(endpoint => endpoint.Name));
         Assert.Equal(["PLAINTEXT"], config.Listeners.Advertised.Keys);

@@ -103,7 +103,7 @@ public class DamageTests
         }
 
         Assert.Equal([7, -1, 7], committed);
-        Assert.Contains(again.Loggers.Lines, line => line.Text.Contains("segment 1 of /data/__consumer_offsets-0", StringComparison.Ordinal) && line.Text.Contains("offsets from 1 ", StringComparison.Ordinal));
+        Assert.Contains(again.Loggers.Lines, line => Paths.AsUnix(line.Text).Contains("segment 1 of /data/__consumer_offsets-0", StringComparison.Ordinal) && line.Text.Contains("offsets from 1 ", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -175,7 +175,7 @@ public class ClusterTests
 
         List<DescribeLogDirsResponse.DescribeLogDirsResult> all = await LogDirsAsync(client, version, null);
 
-        Assert.Equal(["/one", "/two"], all.Select(directory => directory.LogDir));
+        Assert.Equal(["/one", "/two"], all.Select(directory => Paths.AsUnix(directory.LogDir)));
         Assert.All(all, directory =>
         {
             Assert.Equal((ErrorCode.None, false), (directory.ErrorCode, directory.IsCordoned));

@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using System.Net.Security;
 using System.Net.Sockets;
-using System.Security.Authentication;
 using Compat.Brokers.Tests.Hosting;
 using Compat.Brokers.Tests.Security;
 using Compat.Brokers.Tests.Transport;
@@ -54,7 +53,7 @@ public class ConnectionMemoryTests
         var clients = new List<SslStream>();
         for (int i = 0; i < Clients; i++)
         {
-            SslStream client = await TlsTests.ConnectAsync(fixture, SslProtocols.Tls13, certificate: null);
+            SslStream client = await TlsTests.ConnectAsync(fixture, SystemFeatures.NewestTls, certificate: null);
             await TlsTests.AskAsync<ApiVersionsRequest, ApiVersionsResponse>(client, new(), 0);
             clients.Add(client);
         }

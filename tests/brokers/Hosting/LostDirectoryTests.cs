@@ -64,7 +64,7 @@ public class LostDirectoryTests
 
         _storage.DeleteDirectory("/data/__cluster_metadata-0");
         BrokerStartException refusal = await Assert.ThrowsAsync<BrokerStartException>(() => StartAsync("log.dirs=/data"));
-        Assert.StartsWith("There is no metadata log (__cluster_metadata-0) in /data", refusal.Message, StringComparison.Ordinal);
+        Assert.StartsWith("There is no metadata log (__cluster_metadata-0) in /data", Paths.AsUnix(refusal.Message), StringComparison.Ordinal);
 
         _storage.DeleteDirectory("/data");
         await using BrokerFixture anew = await StartAsync("log.dirs=/data");

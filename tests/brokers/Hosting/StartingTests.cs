@@ -14,6 +14,8 @@ namespace Compat.Brokers.Tests.Hosting;
 /// </summary>
 public sealed class StartingTests : IAsyncDisposable
 {
+    private static readonly string Refused = new SocketException((int)SocketError.ConnectionRefused).Message;
+
     private readonly HeldPorts _others = new(2);
     private readonly FakeTimeProvider _time = new();
     private readonly LevelLoggers _loggers = new();
@@ -34,11 +36,12 @@ public sealed class StartingTests : IAsyncDisposable
         _start = _broker.StartAsync(_stop.Token);
     }
 
-    private string Missing => $"2 at 127.0.0.1:{_others[0]} (Connection refused), 3 at 127.0.0.1:{_others[1]} (Connection refused)";
+    private string Missing => $"2 at 127.0.0.1:{_others[0]} ({Refused}), 3 at 127.0.0.1:{_others[1]} ({Refused})";
 
     [Fact]
     public async Task Clients_are_refused_and_other_controllers_are_heard()
     {
+        SkipWithoutRefusals();
         Assert.Equal(SocketError.ConnectionRefused, await ConnectAsync(_broker.Listeners[0].Port));
         Assert.Equal(SocketError.Success, await ConnectAsync(_broker.ControllerListeners[0].Port));
         Assert.False(_start.IsCompleted);
@@ -67,7 +70,8 @@ public sealed class StartingTests : IAsyncDisposable
     [Fact]
     public async Task The_health_command_finds_neither_the_broker_nor_the_controller_ready()
     {
-        Assert.Contains("Connection refused", await CommandAsync($"listeners={_broker.Listeners[0]}"), StringComparison.Ordinal);
+        SkipWithoutRefusals();
+        Assert.Contains(Refused, await CommandAsync($"listeners={_broker.Listeners[0]}"), StringComparison.Ordinal);
         string controller = await CommandAsync(
             "process.roles=controller", $"listeners={_broker.ControllerListeners[0]}", $"controller.quorum.voters=1@127.0.0.1:{_broker.ControllerListeners[0].Port}");
         Assert.Contains("knows no active controller", controller, StringComparison.Ordinal);
@@ -96,6 +100,9 @@ public sealed class StartingTests : IAsyncDisposable
         _stop.Dispose();
         _others.Dispose();
     }
+
+    private static void SkipWithoutRefusals() =>
+        Assert.SkipWhen(OperatingSystem.IsMacOS(), "macOS does not answer on a bound port that does not listen.");
 
     private static async Task<SocketError> ConnectAsync(int port)
     {

@@ -24,14 +24,14 @@ public class TlsTests
     {
         { "JKS", SslProtocols.Tls12 },
         { "JKS", SslProtocols.Tls13 },
-        { "PKCS12", SslProtocols.Tls13 },
-        { "PKCS12 called JKS", SslProtocols.Tls13 },
+        { "PKCS12", SystemFeatures.NewestTls },
+        { "PKCS12 called JKS", SystemFeatures.NewestTls },
         { "PEM", SslProtocols.Tls12 },
-        { "encrypted PEM", SslProtocols.Tls13 },
-        { "PEM in settings", SslProtocols.Tls13 },
-        { "PEM without its type", SslProtocols.Tls13 },
-        { "PEM of Windows, in UTF-16", SslProtocols.Tls13 },
-        { "PEM with its chain before it", SslProtocols.Tls13 },
+        { "encrypted PEM", SystemFeatures.NewestTls },
+        { "PEM in settings", SystemFeatures.NewestTls },
+        { "PEM without its type", SystemFeatures.NewestTls },
+        { "PEM of Windows, in UTF-16", SystemFeatures.NewestTls },
+        { "PEM with its chain before it", SystemFeatures.NewestTls },
     };
 
     [Theory]
@@ -50,7 +50,7 @@ public class TlsTests
     public async Task Large_requests_and_answers_arrive_whole()
     {
         await using BrokerFixture broker = await BrokerFixture.StartAsync([.. Listener, .. TestStores.KeyStore("PEM"), "message.max.bytes=20000000", "socket.send.buffer.bytes=20000"]);
-        using SslStream client = await ConnectAsync(broker, SslProtocols.Tls13, certificate: null);
+        using SslStream client = await ConnectAsync(broker, SystemFeatures.NewestTls, certificate: null);
         byte[] batch = DataFixture.BatchAt(1, new string('x', 8_000_000));
         await AskAsync<MetadataRequest, MetadataResponse>(client, new() { Topics = [new() { Name = "t" }], AllowAutoTopicCreation = true }, 9);
         ProduceResponse produced = await AskAsync<ProduceRequest, ProduceResponse>(
@@ -112,7 +112,7 @@ public class TlsTests
     public async Task A_client_is_who_its_certificate_says(string trustStore)
     {
         await using BrokerFixture broker = await BrokerFixture.StartAsync([.. Listener, .. TestStores.KeyStore("JKS"), .. TestStores.TrustStore(trustStore), "ssl.client.auth=required"]);
-        using (SslStream alice = await ConnectAsync(broker, SslProtocols.Tls13, TestStores.Alice))
+        using (SslStream alice = await ConnectAsync(broker, SystemFeatures.NewestTls, TestStores.Alice))
         {
             await AskAsync<ApiVersionsRequest, ApiVersionsResponse>(alice, new(), 0);
             Assert.Equal("User:CN=alice,OU=Dev,O=Test", Assert.Single(broker.Broker.Server.Connections.Connections).Info.Principal.ToString());
@@ -279,6 +279,7 @@ public class TlsTests
 
     internal static async Task<SslStream> ConnectAsync(BrokerFixture broker, SslProtocols version, X509Certificate2? certificate)
     {
+        SystemFeatures.RequireTls(version);
         TcpClient socket = await broker.ConnectAsync();
         var client = new SslStream(socket.GetStream());
         var policy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
@@ -318,7 +319,7 @@ public class TlsTests
         // With TLS 1.3 the client has finished before the broker looks at what it showed.
         await Assert.ThrowsAnyAsync<Exception>(async () =>
         {
-            using SslStream client = await ConnectAsync(broker, SslProtocols.Tls13, certificate);
+            using SslStream client = await ConnectAsync(broker, SystemFeatures.NewestTls, certificate);
             await AskAsync<ApiVersionsRequest, ApiVersionsResponse>(client, new(), 0);
         });
         await Eventually.True(() => broker.Loggers.Lines.Any(line => line.Text.Contains(expected, StringComparison.Ordinal)));

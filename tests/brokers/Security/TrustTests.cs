@@ -38,7 +38,7 @@ public sealed class TrustTests : IDisposable
         await File.WriteAllBytesAsync(file, new X509Certificate2Collection(Array.ConvertAll(authorities, WithoutKey)).Export(X509ContentType.Pkcs12, "pw")!);
         await using BrokerFixture broker = await BrokerFixture.StartAsync([.. Listener, $"ssl.truststore.location={file}", "ssl.truststore.password=pw"]);
 
-        await AskAsync(broker, SslProtocols.Tls13, Context(Issue("alice", authorities[^1])));
+        await AskAsync(broker, SystemFeatures.NewestTls, Context(Issue("alice", authorities[^1])));
     }
 
     [Theory]
@@ -46,6 +46,8 @@ public sealed class TrustTests : IDisposable
     [InlineData(SslProtocols.Tls13)]
     public async Task A_client_of_an_intermediate_authority_connects_again(SslProtocols version)
     {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "The client would add its intermediate authority to the user's certificate store.");
+        SystemFeatures.RequireTls(version);
         X509Certificate2 root = Issue("root", isAuthority: true);
         X509Certificate2 intermediate = Issue("intermediate", root, isAuthority: true);
         await using BrokerFixture broker = await StartAsync(root);
@@ -65,9 +67,9 @@ public sealed class TrustTests : IDisposable
         X509Certificate2 intermediate = Issue("intermediate", Issue("unknown", isAuthority: true), isAuthority: true, isExpired: true);
         await using BrokerFixture broker = await StartAsync(root, pinned, intermediate);
 
-        await AskAsync(broker, SslProtocols.Tls13, Context(pinned));
-        await AskAsync(broker, SslProtocols.Tls13, Context(Issue("alice", root)));
-        await AskAsync(broker, SslProtocols.Tls13, Context(Issue("bob", intermediate)));
+        await AskAsync(broker, SystemFeatures.NewestTls, Context(pinned));
+        await AskAsync(broker, SystemFeatures.NewestTls, Context(Issue("alice", root)));
+        await AskAsync(broker, SystemFeatures.NewestTls, Context(Issue("bob", intermediate)));
     }
 
     [Fact]
@@ -133,7 +135,7 @@ public sealed class TrustTests : IDisposable
     private static X509Certificate2 WithoutKey(X509Certificate2 certificate) => X509CertificateLoader.LoadCertificate(certificate.RawData);
 
     private static SslStreamCertificateContext Context(X509Certificate2 certificate, params X509Certificate2[] issuers) =>
-        SslStreamCertificateContext.Create(certificate, [.. issuers], offline: true);
+        SslStreamCertificateContext.Create(certificate.ForTls(), [.. issuers], offline: true);
 
     private static Task<BrokerFixture> StartAsync(params X509Certificate2[] trusted) =>
         BrokerFixture.StartAsync([.. Listener, $"ssl.truststore.certificates={string.Concat(trusted.Select(certificate => certificate.ExportCertificatePem()))}"]);

@@ -33,11 +33,8 @@ internal sealed class CheckCall : IDisposable
     {
         File.WriteAllText(PathOf("orders.jsonl"), Samples);
         string[] files = ["--input", PathOf("orders.jsonl"), "--json", PathOf("report.json"), "--artifacts", _folder.Path];
-
-        // A test run in the background of a shell passes an ignored SIGINT on to its children.
-        string[] signals = OperatingSystem.IsLinux() ? ["env", "--default-signal=INT"] : [];
-        string[] command = [.. signals, Binary, "check", "--strict", .. files, .. arguments];
-        _process = ChildProcess.Start(command[0], command[1..], _lines.Enqueue);
+        string[] command = [.. Programs.WithDefaultSignals, Binary, "check", "--strict", .. files, .. arguments];
+        _process = ChildProcess.Start(command[0], command[1..], _lines.Enqueue).Watch(_lines);
         return _process;
     }
 

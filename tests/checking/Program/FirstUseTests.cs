@@ -37,13 +37,13 @@ public sealed class FirstUseTests
     [Fact]
     public async Task Interrupt_ends_the_application_and_its_children()
     {
+        SystemFeatures.RequireProcFiles();
         using var check = new CheckCall();
         string file = check.PathOf("child");
         ChildProcess process =
             check.Start(["--", "sh", "-c", "trap '' TERM INT; sleep 600 & echo $! >\"$0.new\"; mv \"$0.new\" \"$0\"; wait", file]);
         await Wait.UntilAsync(() => File.Exists(file), "the application's start");
         string child = File.ReadAllText(file).Trim();
-        Assert.SkipUnless(OperatingSystem.IsLinux(), "The test reads /proc.");
         Assert.True(IsRunning());
 
         process.Interrupt();

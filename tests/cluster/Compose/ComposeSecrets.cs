@@ -58,9 +58,11 @@ internal sealed class ComposeSecrets : IDisposable
     /// <summary>Makes the stores with openssl, and with Java's keytool if it is there.</summary>
     public static async Task<ComposeSecrets> CreateAsync()
     {
+        Programs.Require("openssl");
         ComposeSecrets secrets = new();
-        Assert.SkipUnless(await secrets.RunAsync("openssl", "req -x509 -newkey rsa:2048 -nodes -keyout ca.key -out ca.pem -days 3650 -subj /O=apache/OU=kafka/CN=localhost"), "openssl is not installed");
-        bool hasKeytool = await secrets.RunAsync("keytool", $"-importcert -noprompt -alias caroot -file ca.pem -keystore kafka.truststore.jks -storepass {Password}");
+        Assert.True(await secrets.RunAsync("openssl", "req -x509 -newkey rsa:2048 -nodes -keyout ca.key -out ca.pem -days 3650 -subj /O=apache/OU=kafka/CN=localhost"));
+        bool hasKeytool = Programs.IsInstalled("keytool")
+            && await secrets.RunAsync("keytool", $"-importcert -noprompt -alias caroot -file ca.pem -keystore kafka.truststore.jks -storepass {Password}");
         if (!hasKeytool)
         {
             Assert.True(await secrets.RunAsync("openssl", $"pkcs12 -export -nokeys -in ca.pem -out kafka.truststore.jks -passout pass:{Password}"));

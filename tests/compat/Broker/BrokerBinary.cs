@@ -43,6 +43,7 @@ internal static class BrokerBinary
         }
 
         Assert.True(File.Exists(path), $"{variable} names {path}, which is not there");
+        Programs.Require(IsForWindows(path) ? "wine" : Command(Path.GetFullPath(path)).File);
         return path;
     }
 

@@ -50,7 +50,16 @@ internal abstract class RestartableBroker(string name, Dictionary<string, string
     public async Task ReadyAsync()
     {
         await Wait.UntilAsync(() => _startLine is not null || !IsRunning, () => $"{name} is ready\n{Output}");
-        Assert.True(_startLine is not null, $"{name} has exited\n{Output}");
+        if (_startLine is null)
+        {
+            Assert.Fail($"{name} has exited: {await Process.DescribeExitAsync()}\n{string.Join('\n', Lines)}");
+        }
+
+        // Another command injects faults, which may end the broker.
+        if (Command is null)
+        {
+            Process.Watch(_lines);
+        }
     }
 
     /// <summary>Starts the process and waits until it is ready.</summary>

@@ -3,7 +3,7 @@ namespace Compat.Clients.Tests.Drivers;
 /// <summary>A client library and what it can do; what is not said here, a test demands of it.</summary>
 internal sealed record ClientKind(string Name, string VersionPrefix)
 {
-    public required Func<Task<(string File, string[] Arguments)?>> CommandAsync { get; init; }
+    public required Func<Task<(string File, string[] Arguments)>> CommandAsync { get; init; }
 
     public IReadOnlyList<string> Codecs { get; init; } = ["none", "gzip", "snappy", "lz4", "zstd"];
 

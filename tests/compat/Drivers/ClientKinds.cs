@@ -107,8 +107,8 @@ internal static class ClientKinds
     private static TheoryData<string> Rows(IEnumerable<ClientKind> kinds) =>
         [.. kinds.Select(kind => new TheoryDataRow<string>(kind.Name) { Traits = { ["client"] = [kind.Name] } })];
 
-    private static Task<(string File, string[] Arguments)?> Command(string file, params string[] arguments) =>
-        Task.FromResult<(string, string[])?>((file, arguments));
+    private static Task<(string File, string[] Arguments)> Command(string file, params string[] arguments) =>
+        Task.FromResult((file, arguments));
 
     private static Dictionary<string, string> AdminTable(params string[] rows) =>
         rows.Select(row => row.Split(' ')).ToDictionary(words => words[0], words => words[1]);

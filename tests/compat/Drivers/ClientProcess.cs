@@ -40,14 +40,8 @@ internal sealed class ClientProcess : IAsyncDisposable
         + $"troubles: {string.Join(" / ", Troubles)}; {_process.Evidence}";
 
     /// <summary>Starts a client that must be there: a missing one skips the test, or fails it where clients are required.</summary>
-    public static async Task<ClientProcess> StartAsync(ClientKind kind, string bootstrap, IReadOnlyDictionary<string, string>? security = null)
-    {
-        ClientProcess client = await Installed.RequireAsync(kind) is { } command
-            ? await StartAsync(kind, command, bootstrap, security)
-            : throw new InvalidOperationException($"{kind} is not installed");
-        Assert.StartsWith(kind.VersionPrefix, client.Version, StringComparison.Ordinal);
-        return client;
-    }
+    public static async Task<ClientProcess> StartAsync(ClientKind kind, string bootstrap, IReadOnlyDictionary<string, string>? security = null) =>
+        await StartAsync(kind, await Installed.RequireAsync(kind), bootstrap, security);
 
     public static async Task<ClientProcess> StartAsync(
         ClientKind kind, (string File, string[] Arguments) command, string bootstrap, IReadOnlyDictionary<string, string>? security = null)
@@ -60,11 +54,12 @@ internal sealed class ClientProcess : IAsyncDisposable
             () => $"{kind} says it is ready; {client._process.Evidence}");
         if (!client._ready.Task.IsCompleted)
         {
-            string error = client._process.ErrorText;
+            string error = await client._process.DescribeExitAsync();
             client._process.Dispose();
-            throw new InvalidOperationException($"{kind} exited: {error}");
+            throw new InvalidOperationException($"{kind} did not start: {error}");
         }
 
+        client._process.Watch();
         return client;
     }
 
@@ -79,11 +74,7 @@ internal sealed class ClientProcess : IAsyncDisposable
         _waiting[id] = answer;
         await _process.Input.WriteLineAsync(command.ToJsonString());
         await _process.Input.FlushAsync(TestContext.Current.CancellationToken);
-        await Wait.UntilAsync(
-            () => answer.Task.IsCompleted || _process.HasExited,
-            () => $"{Kind} answers {operation}; {Evidence}");
-        // The answer may have come in the same moment in which the process ended.
-        Assert.True(answer.Task.IsCompleted, $"{Kind} exited with {(_process.HasExited ? _process.ExitCode : 0)} during {operation}\n{_process.ErrorText}");
+        await Wait.UntilAsync(() => answer.Task.IsCompleted, () => $"{Kind} answers {operation}; {Evidence}");
         JsonObject line = await answer.Task;
         return line["error"] is JsonObject error
             ? throw new ClientException(Kind, operation, error["code"]?.GetValue<int>(), error["message"]?.GetValue<string>() ?? "")

@@ -1,53 +1,46 @@
 using System.Collections.Concurrent;
+using System.ComponentModel;
 
 namespace Compat.Clients.Tests.Drivers;
 
-/// <summary>
-/// Finds out once a run whether a client is installed, by starting its driver. Where COMPAT_REQUIRE_CLIENTS is 1, as in
-/// continuous integration, a missing client fails the test; elsewhere it skips it.
-/// </summary>
+/// <summary>Finds out once a run whether a client is installed, by starting its driver.</summary>
 internal static class Installed
 {
     /// <summary>Nobody listens there; a driver connects only when it is told to do something.</summary>
     private const string Nowhere = "127.0.0.1:1";
 
-    private static readonly ConcurrentDictionary<string, Lazy<Task<((string File, string[] Arguments)? Command, string Problem)>>> Found = [];
+    private static readonly ConcurrentDictionary<string, Lazy<Task<string?>>> Problems = [];
 
-    private static bool AreRequired => Environment.GetEnvironmentVariable("COMPAT_REQUIRE_CLIENTS") == "1";
-
-    public static async Task<(string File, string[] Arguments)?> RequireAsync(ClientKind kind)
+    /// <summary>Returns the driver's command, or ends the test as <see cref="Programs.Missing"/> does.</summary>
+    public static async Task<(string File, string[] Arguments)> RequireAsync(ClientKind kind)
     {
-        ((string File, string[] Arguments)? command, string problem) = await Found.GetOrAdd(kind.Name, _ => new(() => FindAsync(kind))).Value;
-        if (command is null)
+        (string File, string[] Arguments) command = await kind.CommandAsync();
+        if (await Problems.GetOrAdd(kind.Name, _ => new(() => FindProblemAsync(kind, command))).Value is { } problem)
         {
-            Missing(kind.ToString(), problem);
+            // The build provides this client, so it is never optional.
+            Assert.False(kind == ClientKinds.Dotnet, problem);
+            Programs.Missing(kind.Name, problem);
         }
 
         return command;
     }
 
-    /// <summary>Fails or skips a test whose client is not installed.</summary>
-    public static void Missing(string client, string problem)
+    private static async Task<string?> FindProblemAsync(ClientKind kind, (string File, string[] Arguments) command)
     {
-        Assert.False(AreRequired, $"{client} is required: {problem}");
-        Assert.Skip($"{client} is not installed: {problem}");
-    }
-
-    private static async Task<((string File, string[] Arguments)? Command, string Problem)> FindAsync(ClientKind kind)
-    {
-        if (await kind.CommandAsync() is not { } command)
+        if (!Programs.IsInstalled(command.File))
         {
-            return (null, "its driver cannot be built");
+            return $"{command.File} is not installed";
         }
 
         try
         {
             await using ClientProcess client = await ClientProcess.StartAsync(kind, command, Nowhere);
-            return (command, "");
+            bool isExpected = client.Version.StartsWith(kind.VersionPrefix, StringComparison.Ordinal);
+            return isExpected ? null : $"the tests are for {kind.VersionPrefix}, but {client.Version} is installed";
         }
-        catch (Exception exception) when (exception is InvalidOperationException or System.ComponentModel.Win32Exception)
+        catch (Exception exception) when (exception is InvalidOperationException or Win32Exception)
         {
-            return (null, exception.Message);
+            return exception.Message;
         }
     }
 }

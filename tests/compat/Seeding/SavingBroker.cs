@@ -17,16 +17,17 @@ internal sealed partial class SavingBroker : IDisposable
 
     public string PathOf(string name) => Path.Combine(_folder.Path, name);
 
-    private Dictionary<string, string> Variables => new() { ["XDG_DATA_HOME"] = _folder.Path, ["TMPDIR"] = _folder.Path, ["KAFKA_LISTENERS"] = "PLAINTEXT://127.0.0.1:0" };
+    private Dictionary<string, string> Variables =>
+        new(TestEnvironment.TemporaryFilesIn(_folder.Path)) { ["XDG_DATA_HOME"] = _folder.Path, ["KAFKA_LISTENERS"] = "PLAINTEXT://127.0.0.1:0" };
 
     public async Task StartAsync(params string[] options)
     {
         ConcurrentQueue<string> lines = [];
         (string file, string[] before) = BrokerBinary.Command(null);
-        ChildProcess process = _process = ChildProcess.Start(
+        _process = ChildProcess.Start(
             file, [.. before, "--override", "schema.registry.listeners=", "--override", "group.initial.rebalance.delay.ms=0", .. options], lines.Enqueue, Variables);
-        await Wait.UntilAsync(() => process.HasExited || lines.Any(Ready().IsMatch), () => $"the broker is ready\n{string.Join('\n', lines)}");
-        Assert.False(process.HasExited, process.ErrorText);
+        _process.Watch(lines);
+        await Wait.UntilAsync(() => lines.Any(Ready().IsMatch), () => $"the broker is ready\n{string.Join('\n', lines)}");
         Bootstrap = Ready().Match(lines.First(Ready().IsMatch)).Groups[1].Value;
     }
 

@@ -41,6 +41,7 @@ public class KeytoolTests
     private static async Task<(int ExitCode, string Output, string Error)> ListAsync(string store, string options)
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "the script needs GNU's tools");
+        Programs.Require("bash", "openssl");
         return (await ChildProcess.RunAsync("bash", [Path.Combine(Paths.Repository, "docker", "keytool"), "-list", "-keystore", store, .. options.Split(' ')]))!.Value;
     }
 }

@@ -19,11 +19,12 @@ public sealed class ZooKeeperServer : IDisposable
     {
         if (!File.Exists(Jar))
         {
-            Assert.False(Environment.GetEnvironmentVariable("COMPAT_REQUIRE_CLIENTS") == "1", "the package zookeeper is required");
-            Assert.Skip("the package zookeeper is not installed");
+            Programs.Missing("ZooKeeper", $"{Jar} does not exist");
         }
 
+        Programs.Require("java");
         _process ??= Start();
+        _process.Watch();
         using var dialer = new SocketChannelDialer(new SocketOptions(-1, -1, 0));
         await using var client = new ZooKeeperClient(new ConnectString([("127.0.0.1", Port)], ""), 60_000, dialer, TimeProvider.System);
         await Wait.UntilAsync(

@@ -101,6 +101,9 @@ internal sealed class FaultyStorage(IStorage inner) : IStorage
     /// <summary>Every operation succeeds from now on.</summary>
     public void Heal() => Fault = (_, _) => null;
 
+    /// <summary>A path as the callbacks receive it on every system: with slashes and without a drive.</summary>
+    public static string AsUnix(string path) => OperatingSystem.IsWindows() ? path[(path.IndexOf(':') + 1)..].Replace('\\', '/') : path;
+
     public IStorageFile Open(string path, StorageOpenMode mode, long preallocationBytes = 0)
     {
         Check(StorageOperation.Open, path);
@@ -109,7 +112,7 @@ internal sealed class FaultyStorage(IStorage inner) : IStorage
             Count();
         }
 
-        return new FaultyFile(this, inner.Open(path, mode, preallocationBytes), path);
+        return new FaultyFile(this, inner.Open(path, mode, preallocationBytes), AsUnix(path));
     }
 
     public bool FileExists(string path) => inner.FileExists(path);
@@ -174,7 +177,7 @@ internal sealed class FaultyStorage(IStorage inner) : IStorage
     private void Flush(StorageOperation operation, string path, Action flush)
     {
         CheckChange(operation, path);
-        if (!LiesAbout(path))
+        if (!LiesAbout(AsUnix(path)))
         {
             flush();
         }
@@ -189,8 +192,8 @@ internal sealed class FaultyStorage(IStorage inner) : IStorage
     private void Check(StorageOperation operation, string path)
     {
         ThrowIfKilled();
-        Before(operation, path);
-        if (Fault(operation, path) is { } exception)
+        Before(operation, AsUnix(path));
+        if (Fault(operation, AsUnix(path)) is { } exception)
         {
             throw exception;
         }

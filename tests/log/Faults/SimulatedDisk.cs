@@ -191,7 +191,7 @@ internal sealed class SimulatedDisk : IStorage
 
     private static string Parent(string path) => Path.GetDirectoryName(path) ?? "";
 
-    private static string[] Parts(string path) => path.Split(Path.DirectorySeparatorChar, StringSplitOptions.RemoveEmptyEntries);
+    private static string[] Parts(string path) => FaultyStorage.AsUnix(path).Split('/', StringSplitOptions.RemoveEmptyEntries);
 
     private T Locked<T>(Func<T> operation)
     {

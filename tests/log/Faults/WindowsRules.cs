@@ -249,6 +249,7 @@ internal sealed partial class WindowsRules(IStorage files) : IStorage
     {
         bool isVerbatim = path.StartsWith(Verbatim, StringComparison.Ordinal);
         path = Path.TrimEndingDirectorySeparator(isVerbatim ? path[Verbatim.Length..] : path);
+        path = path.Replace(Path.AltDirectorySeparatorChar, Path.DirectorySeparatorChar);
         if (files.FileExists(path) || files.DirectoryExists(path))
         {
             ThrowIfImpossible(path, isVerbatim);
@@ -270,7 +271,7 @@ internal sealed partial class WindowsRules(IStorage files) : IStorage
 
     private static void ThrowIfImpossible(string path, bool isVerbatim)
     {
-        foreach (string name in path.Split(Path.DirectorySeparatorChar, StringSplitOptions.RemoveEmptyEntries))
+        foreach (string name in FaultyStorage.AsUnix(path).Split('/', StringSplitOptions.RemoveEmptyEntries))
         {
             if (name.Length > LongestName || name.AsSpan().IndexOfAny("<>:\"|?*\\") >= 0
                 || (!isVerbatim && (name[^1] is '.' or ' ' || Device().IsMatch(name))))

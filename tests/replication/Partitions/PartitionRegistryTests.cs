@@ -28,7 +28,7 @@ public class PartitionRegistryTests
         using PartitionFixture both = new(storage, directories: ["/a", "/b"]);
         both.Apply([Broker(1), .. TopicOf("t", Id(1), 1, 1), Of(new PartitionChangeRecord { TopicId = Id(1), PartitionId = 0, Directories = [known] }, 2)]);
 
-        Assert.Equal("/b/t-0", both["t", 0].Log.DirectoryPath);
+        Assert.Equal("/b/t-0", Paths.AsUnix(both["t", 0].Log.DirectoryPath));
         Assert.Contains(storage.List("/a"), entry => entry.Name.StartsWith("t-0.", StringComparison.Ordinal) && entry.Name.EndsWith("-stray", StringComparison.Ordinal));
     }
 

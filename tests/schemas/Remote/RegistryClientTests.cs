@@ -111,7 +111,7 @@ public sealed class RegistryClientTests
         names.AddIpAddress(IPAddress.Loopback);
         request.CertificateExtensions.Add(names.Build());
         using X509Certificate2 certificate = request.CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1));
-        using var registry = new ScriptedRegistry(_ => Found, certificate);
+        using var registry = new ScriptedRegistry(_ => Found, certificate.ForTls());
         string trust = $"schema.registry.ssl.truststore.type=PEM|schema.registry.ssl.truststore.certificates={certificate.ExportCertificatePem()}|ssl.keystore.location=absent";
         using RegistryClient trusting = Connect(registry.Url, trust);
         using RegistryClient distrusting = Connect(registry.Url, "max.retries=0");

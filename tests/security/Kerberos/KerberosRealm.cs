@@ -20,13 +20,12 @@ public sealed class KerberosRealm : IDisposable
     /// <summary>Without the packages the test is skipped, unless COMPAT_REQUIRE_CLIENTS is 1.</summary>
     public async Task RequireAsync()
     {
-        if (!File.Exists("/usr/sbin/kadmin.local") || !File.Exists("/usr/bin/kcat"))
-        {
-            Assert.False(Environment.GetEnvironmentVariable("COMPAT_REQUIRE_CLIENTS") == "1", "the packages krb5-admin-server and kcat are required");
-            Assert.Skip("the packages krb5-admin-server and kcat are not installed");
-        }
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "The test needs MIT Kerberos on Linux.");
+        Programs.Require("/usr/sbin/kadmin.local", "/usr/sbin/kdb5_util", "/usr/sbin/krb5kdc", "kinit", "kcat");
+        RequireSaslPlugin();
 
         _kdc ??= await StartAsync();
+        _kdc.Watch();
         await Wait.UntilAsync(
             async () => (await ChildProcess.RunAsync("kinit", ["-k", "-t", PathOf("alice.keytab"), "-c", "MEMORY:probe", "alice"], Variables))?.ExitCode == 0,
             () => Task.FromResult($"the KDC serves; {_kdc.Evidence}"));
@@ -42,7 +41,7 @@ public sealed class KerberosRealm : IDisposable
     /// <summary>Waits until kcat reports a refused login. It would go on trying until its time-out.</summary>
     public async Task AssertRefusedAsync(string user, int port, params string[] arguments)
     {
-        using ChildProcess kcat = ChildProcess.Start("kcat", KcatArguments(port, ["-C", "-t", "a", .. arguments]), environment: KcatVariables(user));
+        using ChildProcess kcat = ChildProcess.Start("kcat", KcatArguments(port, ["-C", "-t", "a", .. arguments]), environment: KcatVariables(user)).Watch();
         await Wait.UntilAsync(
             () => kcat.ErrorText.Contains("invalid credentials with SASL mechanism GSSAPI", StringComparison.Ordinal), () => $"the login is refused; {kcat.Evidence}");
     }
@@ -52,6 +51,16 @@ public sealed class KerberosRealm : IDisposable
         _kdc?.Dispose();
         _directory.Dispose();
         _port.Dispose();
+    }
+
+    // kcat starts without the plugin, and fails only at the login.
+    private static void RequireSaslPlugin()
+    {
+        string[] folders = ["/usr/lib", "/usr/lib64", .. Directory.GetDirectories("/usr/lib", "*-linux-*")];
+        if (!folders.Any(folder => File.Exists(Path.Combine(folder, "sasl2", "libgssapiv2.so"))))
+        {
+            Programs.Missing("The GSSAPI plugin of libsasl2", "install libsasl2-modules-gssapi-mit");
+        }
     }
 
     private static string[] KcatArguments(int port, string[] arguments)

@@ -53,7 +53,6 @@ public sealed class CommandTests : IDisposable
     [InlineData("--config=", "--config needs a value")]
     [InlineData("--config=/no/such.properties", "--config /no/such.properties: there is no such file")]
     [InlineData("--config=/", "--config /: it is a directory and not a file")]
-    [InlineData("--config=/dev/zero", "--config /dev/zero: it has more than 1048576 bytes")]
     public Task An_argument_that_is_wrong_is_named(string argument, string expected) => AssertRefusedAsync(expected, argument);
 
     [Theory]
@@ -108,10 +107,23 @@ public sealed class CommandTests : IDisposable
     [InlineData("listeners=PLAINTEXT://192.0.2.1:0", "listeners")]
     [InlineData("advertised.listeners=OTHER://localhost:9092", "advertised.listeners")]
     [InlineData("metrics.port=70000", "metrics.port")]
-    [InlineData("log.dirs=/proc/nothing", "/proc/nothing")]
-    [InlineData("log.dirs=/dev/null", "/dev/null")]
     public Task A_setting_that_is_wrong_is_named(string setting, string expected) =>
         AssertRefusedAsync(expected, "--override", "listeners=PLAINTEXT://127.0.0.1:0", "--override", $"log.dirs={_directory.Path}", "--override", setting);
+
+    [Fact]
+    public async Task A_device_is_neither_a_config_file_nor_a_data_directory()
+    {
+        SystemFeatures.RequireDeviceFiles();
+        await AssertRefusedAsync("--config /dev/zero: it has more than 1048576 bytes", "--config=/dev/zero");
+        await AssertRefusedAsync("/dev/null", "--override", "listeners=PLAINTEXT://127.0.0.1:0", "--override", "log.dirs=/dev/null");
+    }
+
+    [Fact]
+    public async Task A_data_directory_that_cannot_be_created_is_named()
+    {
+        SystemFeatures.RequireProcFiles();
+        await AssertRefusedAsync("/proc/nothing", "--override", "listeners=PLAINTEXT://127.0.0.1:0", "--override", "log.dirs=/proc/nothing");
+    }
 
     [Fact]
     public async Task A_wrong_line_of_a_file_is_named_with_its_number()

@@ -27,7 +27,7 @@ public sealed class LocalClusterTests : IDisposable
         Assert.Equal([1, 2, 3], brokers.Select(broker => broker.Node.NodeId));
         Assert.Equal([9092, 9093, 9094], brokers.Select(broker => broker.Listeners.Listeners.Single().Port));
         Assert.Equal([9095, 9096, 9097], brokers.Select(broker => broker.Listeners.ControllerListeners.Single().Port));
-        Assert.Equal(["/data/1", "/data/2", "/data/3"], brokers.Select(broker => broker.Storage.LogDirs.Single()));
+        Assert.Equal(["/data/1", "/data/2", "/data/3"], brokers.Select(broker => Paths.AsUnix(broker.Storage.LogDirs.Single())));
         Assert.All(brokers, broker => Assert.Equal([(1, "localhost", 9095), (2, "localhost", 9096), (3, "localhost", 9097)], broker.Quorum.Voters));
         Assert.Single(brokers.Select(broker => broker.Node.ClusterId).Distinct());
         Assert.All(brokers, broker => Assert.Equal((3, 3), ((int)broker.Groups.OffsetsTopicReplicationFactor!, (int)broker.Topics.DefaultReplicationFactor)));

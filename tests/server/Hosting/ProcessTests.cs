@@ -17,7 +17,9 @@ public sealed partial class ProcessTests : IDisposable
 
     private readonly TemporaryDirectory _directory = new();
 
-    private string[] OnDirectory => [.. AnyPort, "--override", $"log.dirs={_directory.Path}/data"];
+    private string Data => Path.Combine(_directory.Path, "data");
+
+    private string[] OnDirectory => [.. AnyPort, "--override", $"log.dirs={Data}"];
 
     [Theory]
     [InlineData("TERM")]
@@ -70,7 +72,7 @@ public sealed partial class ProcessTests : IDisposable
         string line = Assert.Single(broker.Output);
         Assert.Matches(
             @"compat [0-9.]+ is ready on PLAINTEXT://127\.0\.0\.1:[1-9][0-9]* after [0-9]+ ms; metrics and health on port [1-9][0-9]*; cluster [\w-]{22}, data in "
-                + Regex.Escape($"{_directory.Path}/data") + "; an acknowledged record outlives the process, ",
+                + Regex.Escape(Data) + "; an acknowledged record outlives the process, ",
             line);
         await broker.SignalAsync("TERM");
         Assert.Equal(0, await broker.ExitAsync(StopLimit));
@@ -91,7 +93,7 @@ public sealed partial class ProcessTests : IDisposable
     public async Task An_ephemeral_directory_is_gone_when_the_start_fails_too()
     {
         using ServerProcess broker = ServerProcess.Start(
-            ["--ephemeral", "--override", "listeners=PLAINTEXT://192.0.2.1:0"], new Dictionary<string, string> { ["TMPDIR"] = _directory.Path });
+            ["--ephemeral", "--override", "listeners=PLAINTEXT://192.0.2.1:0"], TestEnvironment.TemporaryFilesIn(_directory.Path));
         Assert.Equal(1, await broker.ExitAsync());
         Assert.Single(broker.Errors);
         Assert.Empty(Directory.GetFileSystemEntries(_directory.Path));
@@ -100,7 +102,7 @@ public sealed partial class ProcessTests : IDisposable
     [Fact]
     public async Task An_ephemeral_directory_that_a_kill_has_left_goes_with_the_next_start_and_one_in_use_stays()
     {
-        var environment = new Dictionary<string, string> { ["TMPDIR"] = _directory.Path };
+        Dictionary<string, string> environment = TestEnvironment.TemporaryFilesIn(_directory.Path);
         Directory.CreateDirectory(Path.Combine(_directory.Path, "compat-somebody-s"));
         using ServerProcess living = await StartEphemeralAsync("1");
         using (ServerProcess killed = await StartEphemeralAsync("3"))
@@ -131,7 +133,7 @@ public sealed partial class ProcessTests : IDisposable
         using ServerProcess first = await ServerProcess.StartReadyAsync(OnDirectory);
         using ServerProcess second = ServerProcess.Start(OnDirectory);
         Assert.Equal(1, await second.ExitAsync());
-        Assert.Contains($"{_directory.Path}/data", Assert.Single(second.Errors), StringComparison.Ordinal);
+        Assert.Contains(Data, Assert.Single(second.Errors), StringComparison.Ordinal);
         Assert.Contains("is in use by another broker", second.Errors[0], StringComparison.Ordinal);
         Assert.Empty(second.Output);
         using SocketClient client = await ConnectAsync(first);
@@ -179,7 +181,7 @@ public sealed partial class ProcessTests : IDisposable
         int metricsPort = FreePorts.Take(1, Random.Shared)[0];
         var environment = new Dictionary<string, string>
         {
-            ["KAFKA_LOG_DIRS"] = $"{_directory.Path}/data",
+            ["KAFKA_LOG_DIRS"] = Data,
             ["KAFKA_METRICS_PORT"] = $"{metricsPort}",
             ["KAFKA_LISTENERS"] = "PLAINTEXT://:0",
             ["KAFKA_NUM_PARTITIONS"] = "3",
@@ -200,6 +202,7 @@ public sealed partial class ProcessTests : IDisposable
     [Fact]
     public async Task When_files_are_short_clients_wait_and_logs_do_not()
     {
+        Assert.SkipWhen(OperatingSystem.IsMacOS(), "macOS queues at most 128 connections for a listener, and this test needs more.");
         using ServerProcess broker = ServerProcess.Start(OnDirectory, maxOpenFiles: 512);
         await broker.UntilAsync(() => broker.Output.Any(line => line.Contains(" is ready on ", StringComparison.Ordinal)), "a start-up line");
         Assert.Contains(broker.Output, line => line.Contains("may open only 512 files", StringComparison.Ordinal));

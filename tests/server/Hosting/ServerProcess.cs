@@ -32,15 +32,17 @@ internal sealed partial class ServerProcess : IDisposable
 
     public static ServerProcess Start(IEnumerable<string> arguments, IReadOnlyDictionary<string, string>? environment = null, int? maxOpenFiles = null)
     {
+        Assert.SkipWhen(maxOpenFiles is not null && OperatingSystem.IsWindows(), "Windows has no limit of open files.");
         string[] limit = maxOpenFiles is null ? [] : ["sh", "-c", $"ulimit -n {maxOpenFiles} && exec \"$@\"", "sh"];
-        // A background job ignores interrupts and nohup ignores hangups. The server would inherit that from the test command.
-        string[] signals = OperatingSystem.IsLinux() ? ["env", "--default-signal=INT,HUP,QUIT"] : [];
-        return new ServerProcess([.. limit, .. signals, "dotnet", Path.Combine(Paths.Output, "compat.dll"), .. arguments], environment);
+        return new ServerProcess([.. limit, .. Programs.WithDefaultSignals, "dotnet", Path.Combine(Paths.Output, "compat.dll"), .. arguments], environment);
     }
 
     /// <summary>Runs a line of bash on Linux, in which "$@" is the program.</summary>
-    public static ServerProcess StartInShell(string line) =>
-        new(["env", "--default-signal=INT,HUP,QUIT", "bash", "-c", line, "bash", "dotnet", Path.Combine(Paths.Output, "compat.dll")], null);
+    public static ServerProcess StartInShell(string line)
+    {
+        Programs.RequireShell("bash");
+        return new([.. Programs.WithDefaultSignals, "bash", "-c", line, "bash", "dotnet", Path.Combine(Paths.Output, "compat.dll")], null);
+    }
 
     /// <summary>Writes to its standard input.</summary>
     public void Type(string text)
@@ -70,8 +72,11 @@ internal sealed partial class ServerProcess : IDisposable
     }
 
     /// <summary>Sends a signal, such as TERM. It uses the shell's kill, because minimal systems lack the program.</summary>
-    public async Task SignalAsync(string name) =>
+    public async Task SignalAsync(string name)
+    {
+        SystemFeatures.RequireSignals();
         Assert.Equal(0, (await ChildProcess.RunAsync("sh", ["-c", $"kill -{name} {Id}"]))?.ExitCode);
+    }
 
     /// <summary>Waits for the end of the process and returns its exit code.</summary>
     public async Task<int> ExitAsync(TimeSpan? limit = null)

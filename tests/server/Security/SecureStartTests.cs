@@ -1,6 +1,5 @@
 using System.Net.Security;
 using System.Net.Sockets;
-using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Compat.Platform.Files;
@@ -30,7 +29,7 @@ public sealed class SecureStartTests : IDisposable
         Assert.Contains(process.Output, line => line.Contains(authority, StringComparison.Ordinal) && line.Contains("sasl.username=alice", StringComparison.Ordinal));
         Assert.DoesNotContain(process.Output.Concat(process.Errors), line => line.Contains("s:ecret", StringComparison.Ordinal));
         using SslStream client = await ConnectAsync(process.Port, authority);
-        Assert.Equal(SslProtocols.Tls13, client.SslProtocol);
+        Assert.Equal(SystemFeatures.NewestTls, client.SslProtocol);
         await AssertRedriveAsync("there is no topic nowhere", process.Port, authority, "s:ecret");
         await AssertRedriveAsync("login", process.Port, authority, "other");
         foreach (string file in Directory.GetFiles(Path.GetDirectoryName(authority)!))
@@ -184,7 +183,7 @@ public sealed class SecureStartTests : IDisposable
         await File.WriteAllTextAsync(file, $"""
             security.protocol=SASL_SSL
             ssl.truststore.type=PEM
-            ssl.truststore.location={authority}
+            ssl.truststore.location={Paths.WithSlashes(authority)}
             sasl.mechanism=PLAIN
             sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required username="{user}" password="{password}";
             """);

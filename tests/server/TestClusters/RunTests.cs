@@ -76,6 +76,8 @@ public class RunTests
     [Fact]
     public async Task A_command_reads_the_terminal_and_gets_one_SIGINT_for_Ctrl_C()
     {
+        Programs.Require("script");
+
         // The last read gives a second signal the time to arrive.
         const string Script = """
             trap "n=\$((n+1))" INT; read word; echo got $word; until [ $n ]; do sleep 0.1; done; echo interrupted; read word; exit $((10+n))

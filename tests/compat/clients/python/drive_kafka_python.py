@@ -6,6 +6,7 @@ import kafka
 from kafka import ConsumerRebalanceListener, KafkaAdminClient, KafkaConsumer, KafkaProducer, OffsetAndMetadata, TopicPartition
 from kafka.admin import ACL, ACLFilter, ACLOperation, ACLPermissionType, ConfigResource, ConfigResourceType, NewPartitions
 from kafka.admin import NewTopic, ResourcePattern, ResourcePatternFilter, ResourceType
+from kafka.codec import has_lz4, has_snappy, has_zstd
 from kafka.coordinator.assignors.range import RangePartitionAssignor
 from kafka.coordinator.assignors.roundrobin import RoundRobinPartitionAssignor
 from kafka.coordinator.assignors.sticky.sticky_assignor import StickyPartitionAssignor
@@ -251,5 +252,14 @@ def _code(error):
     return getattr(error, "errno", None)
 
 
+def _require_codecs():
+    """kafka-python imports without these libraries, and fails only at the first compressed batch."""
+    libraries = {"lz4": has_lz4(), "python-snappy": has_snappy(), "zstandard": has_zstd()}
+    missing = [name for name, is_installed in libraries.items() if not is_installed]
+    if missing:
+        sys.exit(f"kafka-python lacks these compression libraries: {', '.join(missing)}")
+
+
 if __name__ == "__main__":
+    _require_codecs()
     protocol.run(Driver(sys.argv[1]), f"kafka-python {kafka.__version__}")

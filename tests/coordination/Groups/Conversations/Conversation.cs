@@ -30,12 +30,12 @@ internal sealed partial class Conversation
         {
             if (line.StartsWith('>'))
             {
-                conversation._output.AppendLine(line);
+                conversation._output.Append(line).Append('\n');
                 conversation.Do(line[1..].Split(' ', StringSplitOptions.RemoveEmptyEntries));
             }
             else if (line.StartsWith('#') || line.Length == 0)
             {
-                conversation._output.AppendLine(line);
+                conversation._output.Append(line).Append('\n');
             }
         }
 
@@ -174,7 +174,7 @@ internal sealed partial class Conversation
     private static int Number(Dictionary<string, string> options, string name, int otherwise) =>
         options.TryGetValue(name, out string? text) ? int.Parse(text, CultureInfo.InvariantCulture) : otherwise;
 
-    private void Say(string line) => _output.AppendLine("    " + MemberIds().Replace(line, match => NameOf(match.Value)));
+    private void Say(string line) => _output.Append("    " + MemberIds().Replace(line, match => NameOf(match.Value))).Append('\n');
 
     private string NameOf(string memberId)
     {

@@ -104,6 +104,7 @@ public class BrowserRulesTests
     [InlineData("bash")]
     public async Task A_shell_reads_each_quoted_word_as_it_was(string program)
     {
+        Programs.RequireShell(program);
         string[] words = ["plain", "", "it's", "$(id) `id` * ~ !", "a\nb\u001b[31m'\\", "\u009bé😀", "-%s\t1\"\u202e\n\n", "\n"];
         string line = ShellWords.Join(["printf", @"%s\0", .. words]);
         var start = new System.Diagnostics.ProcessStartInfo(program, ["-c", line]) { RedirectStandardOutput = true, StandardOutputEncoding = Encoding.UTF8 };

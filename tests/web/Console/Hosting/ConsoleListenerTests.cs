@@ -33,7 +33,7 @@ public class ConsoleListenerTests
         using var http = new ConsoleHttp(url, new SocketsHttpHandler
         {
             UseProxy = false,
-            SslOptions = { ClientCertificates = [carol], RemoteCertificateValidationCallback = (_, shown, _, _) => server.Equals(shown) },
+            SslOptions = { ClientCertificates = [carol.ForTls()], RemoteCertificateValidationCallback = (_, shown, _, _) => server.Equals(shown) },
         });
 
         HttpStatusCode withoutLogin = user == "alice" ? HttpStatusCode.Unauthorized : HttpStatusCode.OK;
