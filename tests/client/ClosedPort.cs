@@ -1,16 +1,11 @@
-using System.Net;
-using System.Net.Sockets;
-
 namespace Compat.Client.Tests;
 
-/// <summary>A loopback port that this test holds and that refuses connections.</summary>
+/// <summary>A loopback port that refuses connections.</summary>
 internal sealed class ClosedPort : IDisposable
 {
-    private readonly Socket _socket = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+    private readonly HeldPorts _ports = new(1);
 
-    public ClosedPort() => _socket.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+    public string Address => $"127.0.0.1:{_ports[0]}";
 
-    public string Address => $"{_socket.LocalEndPoint}";
-
-    public void Dispose() => _socket.Dispose();
+    public void Dispose() => _ports.Dispose();
 }

@@ -123,7 +123,7 @@ public partial class ProcessTests
     /// <summary>On a busy machine a start may take seconds, and the broker says then what it waits for.</summary>
     private static bool IsNoDelay(string line) => !line.Contains("Not ready yet", StringComparison.Ordinal);
 
-    [GeneratedRegex(@"(?<![\w.:/])/[\w./\-]+")]
+    [GeneratedRegex("(?<=data in )[^;]+")]
     private static partial Regex AbsolutePath();
 
     [GeneratedRegex(@"[A-Z]+://([\w.\-]+:[0-9]+)")]

@@ -60,13 +60,22 @@ public sealed class ShellToolsTests(SharedKafka shared)
     [InlineData("run-class com.example.TopicCommand", "Error: Could not find or load main class com.example.TopicCommand")]
     [InlineData("run-class -daemon kafka.admin.TopicCommand", "-daemon works only with kafka.Kafka. End the command with & instead.")]
     [InlineData("server-start a b", "Found non argument parameters: b")]
-    [InlineData("server-start -daemon absent.properties", "absent.properties")]
     [InlineData("completion csh", "compat completion needs one of bash, zsh, fish and powershell.")]
     public async Task Wrong_use_is_refused(string line, string message)
     {
         ToolResult result = await ToolCall.RunAsync(line.Split(' ')[0], line.Split(' ')[1..]);
 
         Assert.Equal((1, message), (result.ExitCode, result.FirstErrorLine));
+    }
+
+    [Fact]
+    public async Task A_daemon_without_its_file_is_refused()
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows has no -daemon.");
+
+        ToolResult result = await ToolCall.RunAsync("server-start", "-daemon", "absent.properties");
+
+        Assert.Equal((1, "absent.properties"), (result.ExitCode, result.FirstErrorLine));
     }
 
     [Fact]

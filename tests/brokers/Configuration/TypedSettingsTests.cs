@@ -43,7 +43,7 @@ public class TypedSettingsTests
     [InlineData("$HOME/kafka", "/home/me/kafka")]
     [InlineData("/bob's/~/\"x\"", "/bob's/~/\"x\"")]
     public void Paths_are_read_as_a_shell_reads_them(string value, params string[] expected) =>
-        Assert.Equal(expected, LoadPaths(_ => false, $"log.dirs={value}").Storage.LogDirs);
+        Assert.Equal(expected, LoadPaths(_ => false, $"log.dirs={value}").Storage.LogDirs.Select(Paths.AsUnix));
 
     [Theory]
     [InlineData("~/kafka")]
@@ -52,7 +52,7 @@ public class TypedSettingsTests
     {
         BrokerConfig config = LoadPaths(path => path == value, $"log.dirs={value}", "metadata.log.dir=~/metadata");
 
-        Assert.Equal((Path.GetFullPath(value), "/home/me/metadata"), (Assert.Single(config.Storage.LogDirs), config.Storage.MetadataLogDir));
+        Assert.Equal((Path.GetFullPath(value), Path.GetFullPath("/home/me/metadata")), (Assert.Single(config.Storage.LogDirs), config.Storage.MetadataLogDir));
         Assert.Contains("is taken literally", Assert.Single(config.Warnings), StringComparison.Ordinal);
     }
 
@@ -81,7 +81,7 @@ public class TypedSettingsTests
     {
         BrokerConfig config = LoadOnPort(port, overrides);
 
-        Assert.Equal(($"PLAINTEXT://localhost:{port}", directory), (config.Listeners.Listeners.Single().ToString(), config.Storage.LogDirs.Single()));
+        Assert.Equal(($"PLAINTEXT://localhost:{port}", Path.GetFullPath(directory)), (config.Listeners.Listeners.Single().ToString(), config.Storage.LogDirs.Single()));
     }
 
     [Fact]

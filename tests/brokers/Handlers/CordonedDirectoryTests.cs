@@ -21,7 +21,7 @@ public sealed class CordonedDirectoryTests
 
         DescribeLogDirsResponse described = await client.AskAsync<DescribeLogDirsRequest, DescribeLogDirsResponse>(new() { Topics = null }, 5);
         AlterReplicaLogDirsResponse moved = await client.AskAsync<AlterReplicaLogDirsRequest, AlterReplicaLogDirsResponse>(
-            new() { Dirs = [new() { Path = "/one", Topics = [new() { Name = MemoryBroker.Topic, Partitions = [0] }] }] }, 2);
+            new() { Dirs = [new() { Path = Path.GetFullPath("/one"), Topics = [new() { Name = MemoryBroker.Topic, Partitions = [0] }] }] }, 2);
 
         Assert.Equal([(true, 0), (false, 2)], described.Results.Select(each => (each.IsCordoned, each.Topics.Sum(topic => topic.Partitions.Count))));
         Assert.Equal(ErrorCode.InvalidReplicaAssignment, moved.Results[0].Partitions[0].ErrorCode);

@@ -27,7 +27,7 @@ public class LostDirectoryTests
 
         int[] found = await UntilLeadersAsync(fixture, "t", leaders => leaders.All(leader => leader == 1));
         Assert.Equal(4, found.Length);
-        Assert.Contains(fixture.Loggers.Lines, line => line.Text.StartsWith($"{file} was missing beside existing logs", StringComparison.Ordinal));
+        Assert.Contains(fixture.Loggers.Lines, line => Paths.AsUnix(line.Text).StartsWith($"{file} was missing beside existing logs", StringComparison.Ordinal));
     }
 
     [Fact]

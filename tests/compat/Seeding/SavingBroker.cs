@@ -13,12 +13,12 @@ internal sealed partial class SavingBroker : IDisposable
 
     public string Bootstrap { get; private set; } = "";
 
-    public string DataDirectory => PathOf("compat/data");
+    public string DataDirectory => Path.Combine(_folder.Path, "compat", "data");
 
     public string PathOf(string name) => Path.Combine(_folder.Path, name);
 
     private Dictionary<string, string> Variables =>
-        new(TestEnvironment.TemporaryFilesIn(_folder.Path)) { ["XDG_DATA_HOME"] = _folder.Path, ["KAFKA_LISTENERS"] = "PLAINTEXT://127.0.0.1:0" };
+        new(TestEnvironment.TemporaryFilesIn(_folder.Path)) { ["COMPAT_DATA_HOME"] = _folder.Path, ["KAFKA_LISTENERS"] = "PLAINTEXT://127.0.0.1:0" };
 
     public async Task StartAsync(params string[] options)
     {

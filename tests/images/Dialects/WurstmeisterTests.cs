@@ -75,6 +75,7 @@ public class WurstmeisterTests
     [Fact]
     public void The_shell_returns_output_and_limits_a_command()
     {
+        Programs.RequireShell("sh");
         var shell = new ImageShell(Eventually.Patience);
         Assert.Equal("a-1", shell.Read("echo a-$((0 + 1))"));
         Assert.Equal("its exit code was 3", Assert.Throws<IOException>(() => shell.Run("exit 3")).Message);

@@ -101,7 +101,7 @@ internal sealed class FaultyStorage(IStorage inner) : IStorage
     /// <summary>Every operation succeeds from now on.</summary>
     public void Heal() => Fault = (_, _) => null;
 
-    /// <summary>A path as the callbacks receive it on every system: with slashes and without a drive.</summary>
+    /// <summary>A path as <see cref="Fault"/> and <see cref="Before"/> receive it on every system: with slashes and without a drive.</summary>
     public static string AsUnix(string path) => OperatingSystem.IsWindows() ? path[(path.IndexOf(':') + 1)..].Replace('\\', '/') : path;
 
     public IStorageFile Open(string path, StorageOpenMode mode, long preallocationBytes = 0)
@@ -177,7 +177,7 @@ internal sealed class FaultyStorage(IStorage inner) : IStorage
     private void Flush(StorageOperation operation, string path, Action flush)
     {
         CheckChange(operation, path);
-        if (!LiesAbout(AsUnix(path)))
+        if (!LiesAbout(path))
         {
             flush();
         }

@@ -102,7 +102,7 @@ public class CrashWhileMovingTests
             },
             TimeSpan.FromSeconds(30));
 
-        Assert.True(storage.IsKilled || log.DirectoryPath == "/b/t-0", $"The log is in {log.DirectoryPath}, and {manager.Mover.Moves.Count()} moves remain.");
+        Assert.True(storage.IsKilled || Paths.AsUnix(log.DirectoryPath) == "/b/t-0", $"The log is in {log.DirectoryPath}, and {manager.Mover.Moves.Count()} moves remain.");
     }
 
     private LogManager Open(FaultyStorage storage, QueuedFlushes flushes, int seed) => LogManager.Open(

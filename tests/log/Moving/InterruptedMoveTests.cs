@@ -41,7 +41,7 @@ public class InterruptedMoveTests
             Assert.Equal("/b", Assert.Single(next.Mover.Moves).Target.Path);
             _fixture.UntilIn(next, "/b");
             Assert.True(next.TryGet(Partition, out PartitionLog? log));
-            Assert.Equal(("/b/t-0", 1), (log.DirectoryPath, log.LogEndOffset));
+            Assert.Equal(("/b/t-0", 1), (Paths.AsUnix(log.DirectoryPath), log.LogEndOffset));
             _fixture.Pass(1);
             Assert.Equal("t-0", Assert.Single(left.List("/b"), entry => entry.IsDirectory).Name);
         }
@@ -82,7 +82,7 @@ public class InterruptedMoveTests
         {
             target = next.Directories[1].DirectoryId;
             IOException refused = Assert.Throws<IOException>(() => next.GetOrCreate(Partition, TopicId, SmallSegments, target));
-            Assert.Contains($"/b/{copy}", refused.Message, StringComparison.Ordinal);
+            Assert.Contains($"/b/{copy}", Paths.AsUnix(refused.Message), StringComparison.Ordinal);
 
             // Another topic of that name has nothing to do with it, and neither has a replica whose leader has the records.
             next.GetOrCreate(Partition, new Uuid(5, 6), SmallSegments, target);
@@ -119,7 +119,7 @@ public class InterruptedMoveTests
         Assert.Equal(["t-0"], _fixture.Logs("/a"));
         using LogManager next = _fixture.Start(configOf: found => found.DirectoryId == Uuid.Zero || found.DirectoryId == target ? SmallSegments : null);
         Assert.True(next.TryGet(Partition, out PartitionLog? again));
-        Assert.Equal(("/b/t-0", 2), (again.DirectoryPath, again.LogEndOffset));
+        Assert.Equal(("/b/t-0", 2), (Paths.AsUnix(again.DirectoryPath), again.LogEndOffset));
         Assert.EndsWith("-stray", Assert.Single(_fixture.Logs("/a")), StringComparison.Ordinal);
     }
 }

@@ -26,7 +26,7 @@ public class MoveTests
         Assert.Equal("/b", Assert.Single(manager.Mover.Moves).Target.Path);
         _fixture.UntilIn(manager, "/b");
 
-        Assert.Equal("/b/t-0", log.DirectoryPath);
+        Assert.Equal("/b/t-0", Paths.AsUnix(log.DirectoryPath));
         Assert.True(log.AppendAsLeader(idempotent.ToArray(), 0).IsDuplicate);
         Append(log, "after");
         Assert.Equal((1, 41), (log.LogStartOffset, log.LogEndOffset));
@@ -36,7 +36,7 @@ public class MoveTests
         // As a killed process leaves it.
         using LogManager next = _fixture.Start(_fixture.Memory.Copy());
         Assert.True(next.TryGet(Partition, out PartitionLog? again));
-        Assert.Equal(("/b/t-0", 1, 41), (again.DirectoryPath, again.LogStartOffset, again.LogEndOffset));
+        Assert.Equal(("/b/t-0", 1, 41), (Paths.AsUnix(again.DirectoryPath), again.LogStartOffset, again.LogEndOffset));
         Assert.True(again.AppendAsLeader(idempotent.ToArray(), 0).IsDuplicate);
     }
 
@@ -78,7 +78,7 @@ public class MoveTests
         Assert.Equal(ErrorCode.None, manager.Mover.Move(Partition, "/a"));
         _fixture.Pass(1);
         Assert.Empty(manager.Mover.Moves);
-        Assert.Equal("/a/t-0", log.DirectoryPath);
+        Assert.Equal("/a/t-0", Paths.AsUnix(log.DirectoryPath));
         Assert.Empty(_fixture.Logs("/b"));
 
         manager.Mover.Move(Partition, "/b");
@@ -103,12 +103,12 @@ public class MoveTests
         _fixture.Pass(3);
         Append(log, "y");
         _fixture.Pass(1);
-        Assert.Equal(("/a/t-0", 0), (log.DirectoryPath, Assert.Single(manager.Mover.Moves).OffsetLag));
+        Assert.Equal(("/a/t-0", 0), (Paths.AsUnix(log.DirectoryPath), Assert.Single(manager.Mover.Moves).OffsetLag));
         Assert.Equal(["/b"], assigned);
 
         manager.Mover.ConfirmMove(Partition, manager.Directories[2].DirectoryId);
         _fixture.Pass(1);
-        Assert.Equal("/a/t-0", log.DirectoryPath);
+        Assert.Equal("/a/t-0", Paths.AsUnix(log.DirectoryPath));
         manager.Mover.ConfirmMove(Partition, manager.Directories[1].DirectoryId);
         _fixture.UntilIn(manager, "/b");
         Assert.Equal(["/b"], assigned);
@@ -132,7 +132,7 @@ public class MoveTests
         Assert.Empty(manager.Mover.Moves);
         Assert.Equal(["/b", "/a"], assigned);
         Append(log, "z");
-        Assert.Equal(("/a/t-0", 3), (log.DirectoryPath, log.LogEndOffset));
+        Assert.Equal(("/a/t-0", 3), (Paths.AsUnix(log.DirectoryPath), log.LogEndOffset));
         Assert.Contains(_fixture.Logger.Lines, line => line.Contains("Moving t-0 to log directory /b failed", StringComparison.Ordinal));
     }
 
@@ -240,7 +240,7 @@ public class MoveTests
         Assert.Empty(manager.Mover.Moves);
         Assert.False(_fixture.Memory.DirectoryExists("/b"));
         Append(log, "y");
-        Assert.Equal("/a/t-0", log.DirectoryPath);
+        Assert.Equal("/a/t-0", Paths.AsUnix(log.DirectoryPath));
     }
 
     [Fact]
@@ -268,7 +268,7 @@ public class MoveTests
         using LogManager manager = _fixture.Start();
         Assert.Equal(ErrorCode.ReplicaNotAvailable, manager.Mover.Move(Partition, "/c"));
 
-        Assert.Equal("/c/t-0", manager.GetOrCreate(Partition, TopicId, SmallSegments).DirectoryPath);
+        Assert.Equal("/c/t-0", Paths.AsUnix(manager.GetOrCreate(Partition, TopicId, SmallSegments).DirectoryPath));
     }
 
     [Fact]

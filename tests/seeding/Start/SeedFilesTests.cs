@@ -43,7 +43,7 @@ public sealed class SeedFilesTests : IDisposable
         Array.ForEach(["init.sh", "topics.yaml.gz", "._topics.yaml", "Thumbs.db", "Desktop.ini", "..data/topics.yaml", "more/topics.yaml"], name => Create(name));
         var files = new SeedFiles([_folder.Path]);
         Assert.Empty(files.Found);
-        Assert.StartsWith("Not loaded: /init.sh, /more/, /topics.yaml.gz. ", files.Warning!.Replace(_folder.Path, "", StringComparison.Ordinal), StringComparison.Ordinal);
+        Assert.StartsWith("Not loaded: /init.sh, /more/, /topics.yaml.gz. ", Paths.WithSlashes(files.Warning!.Replace(_folder.Path, "", StringComparison.Ordinal)), StringComparison.Ordinal);
     }
 
     [Fact]

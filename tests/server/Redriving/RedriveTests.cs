@@ -282,7 +282,7 @@ public class RedriveTests
 
     private static async Task<(bool IsWhole, string Said)> SendAsync(MemoryBroker broker, RedriveOptions options)
     {
-        var output = new StringWriter();
+        var output = new StringWriter { NewLine = "\n" };
         return (await RunAsync(options, new MortalDialer(broker), output), output.ToString());
     }
 

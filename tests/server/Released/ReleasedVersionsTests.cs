@@ -61,7 +61,11 @@ public class ReleasedVersionsTests
 
         using var http = new HttpClient();
         string metrics = await http.GetStringAsync($"http://127.0.0.1:{broker.Broker.MetricsPort}/metrics");
-        Assert.Empty(File.ReadLines(PathOf("Metrics.txt")).Select(family => $"# TYPE {family}").Except(metrics.Split('\n')));
+
+        // The idle shares and the disk counters come from /proc.
+        IEnumerable<string> families = File.ReadLines(PathOf("Metrics.txt"))
+            .Where(family => OperatingSystem.IsLinux() || !(family.Contains("avgidle_percent") || family.Contains("_linux_")));
+        Assert.Empty(families.Select(family => $"# TYPE {family}").Except(metrics.Split('\n')));
     }
 
     [Theory]
