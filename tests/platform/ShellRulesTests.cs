@@ -25,7 +25,7 @@ public sealed class ShellRulesTests
     public void A_batch_file_gets_no_line_break(string word) => Assert.Null(BatchFile.InterpreterArguments("t.cmd", [word]));
 
     [Fact]
-    public void Any_arguments_reach_the_program_behind_a_batch_file() => HostileWord.Array[1, 4].Sample(words =>
+    public void Any_arguments_reach_the_program_behind_a_batch_file() => HostileWord.Array[1, 4].ForAll(words =>
     {
         string line = BatchFile.InterpreterArguments("t.cmd", words)![BatchStart.Length..^1];
         AssertIsOneCommand(line);
@@ -56,7 +56,7 @@ public sealed class ShellRulesTests
 
     [Fact]
     public void A_suggestion_is_one_command_in_cmd() =>
-        HostileWord.Array[1, 4].Sample(words => AssertIsOneCommand(string.Join(' ', words.Select(ShellQuoting.ForWindows))));
+        HostileWord.Array[1, 4].ForAll(words => AssertIsOneCommand(string.Join(' ', words.Select(ShellQuoting.ForWindows))));
 
     [Fact]
     public void Scripts_use_the_escapes_of_their_shell()
