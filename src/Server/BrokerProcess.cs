@@ -92,11 +92,6 @@ internal static class BrokerProcess
         IReadOnlyList<BrokerConfig> configs = LoadConfigs(line, inputs, temporary?.Path, secure, reserved);
         bool isDefaultDirectory = (image.Inputs.Find("log.dirs") ?? image.Inputs.Find("log.dir")) is null;
         string? layoutWarning = temporary is null ? DataLayout.Check(configs, HostMachine.CreateStorage(), isDefaultDirectory) : null;
-        if (temporary is null && isDefaultDirectory)
-        {
-            layoutWarning ??= HostMachine.DescribeUnusedData();
-        }
-
         var seed = SeedStart.Find(configs, line.From, image, container);
         container?.LeaveRoot(configs, [.. seed?.Paths ?? [], .. image.Keytabs]);
         await (secure?.PrepareAsync(configs) ?? Task.CompletedTask);

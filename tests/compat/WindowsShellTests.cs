@@ -66,11 +66,11 @@ public sealed class WindowsShellTests : IDisposable
     }
 
     [Fact]
-    public async Task XDG_DATA_HOME_moves_the_data_directory()
+    public async Task COMPAT_DATA_HOME_moves_the_data_directory()
     {
         string home = OnDrive(_folder.Path);
         string[] save = Wine("save", "state.tar", "--override", "listeners=PLAINTEXT://127.0.0.1:0");
-        Assert.Contains($@"{home}\compat\data", await RunAsync(1, ["env", $"XDG_DATA_HOME={home}", .. save]), StringComparison.Ordinal);
+        Assert.Contains($@"{home}\compat\data", await RunAsync(1, ["env", $"COMPAT_DATA_HOME={home}", .. save]), StringComparison.Ordinal);
     }
 
     [Fact]

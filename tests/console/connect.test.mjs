@@ -9,7 +9,7 @@ import { openPage, startBroker } from './harness.mjs';
 const USER = 'o\'brien"\\$HOME', PASSWORD = 'se"cr\\et$1';
 
 // The brokers keep their certificates there.
-const home = process.env.XDG_DATA_HOME = mkdtempSync(join(tmpdir(), 'compat home '));
+const home = process.env.COMPAT_DATA_HOME = mkdtempSync(join(tmpdir(), 'compat home '));
 after(() => rmSync(home, { recursive: true, force: true }));
 
 // The others pass the mechanism's name to librdkafka.

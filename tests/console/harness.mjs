@@ -32,7 +32,7 @@ for (const name of Object.keys(process.env)) {
     if (/^KAFKA_|^COMPAT_(BOOTSTRAP_SERVERS|REGISTRY_URL|STRICT|USERS)$/.test(name)) delete process.env[name];
 }
 const dataHome = mkdtempSync(join(tmpdir(), 'compat-test-home-'));
-process.env.XDG_DATA_HOME = dataHome;
+process.env.COMPAT_DATA_HOME = dataHome;
 process.on('exit', () => rmSync(dataHome, { recursive: true, force: true }));
 
 /**

@@ -7,7 +7,7 @@ import test, { after } from 'node:test';
 import { openPage, startBroker, until } from './harness.mjs';
 
 // A secure broker keeps its certificates there.
-const home = process.env.XDG_DATA_HOME = mkdtempSync(join(tmpdir(), 'compat-home-'));
+const home = process.env.COMPAT_DATA_HOME = mkdtempSync(join(tmpdir(), 'compat-home-'));
 after(() => rmSync(home, { recursive: true, force: true }));
 
 const FAULTS = /** @type {const} */ ([

@@ -31,7 +31,7 @@ internal sealed class TestEnvironment : ITestPipelineStartup
             Environment.SetEnvironmentVariable(name, null);
         }
 
-        Environment.SetEnvironmentVariable("XDG_DATA_HOME", _dataHome.FullName);
+        Environment.SetEnvironmentVariable("COMPAT_DATA_HOME", _dataHome.FullName);
         Environment.SetEnvironmentVariable("LC_ALL", OperatingSystem.IsMacOS() ? "en_US.UTF-8" : "C.UTF-8");
 
         // kcat would otherwise read the user's kcat.conf.

@@ -51,14 +51,10 @@ public static class HostMachine
     };
 
     /// <summary>The facts about this machine that defaults depend on.</summary>
-    public static HostProfile DetectProfile(IReadOnlyDictionary<string, string> environment) =>
-        HostProfile.Detect(environment, File.Exists, DataHomeOf(environment).Folder);
-
-    /// <summary>The warning of <see cref="DataHome.DescribeUnusedData"/> for this process.</summary>
-    public static string? DescribeUnusedData() => DataHomeOf(ReadEnvironment()).DescribeUnusedData(Directory.Exists);
-
-    private static DataHome DataHomeOf(IReadOnlyDictionary<string, string> environment) => new(
-        environment, Environment.GetFolderPath(Environment.SpecialFolder.LocalApplicationData, Environment.SpecialFolderOption.DoNotVerify));
+    public static HostProfile DetectProfile(IReadOnlyDictionary<string, string> environment) => HostProfile.Detect(
+        environment,
+        File.Exists,
+        Environment.GetFolderPath(Environment.SpecialFolder.LocalApplicationData, Environment.SpecialFolderOption.DoNotVerify));
 
     /// <summary>Makes a file executable for all users. Windows has no such permission.</summary>
     public static void MakeExecutable(string path)

@@ -7,6 +7,9 @@ namespace Compat.Platform.Processes;
 /// <param name="DataDirectory">The default data directory.</param>
 public sealed record HostProfile(bool IsContainer, string DataDirectory)
 {
+    // XDG_DATA_HOME applies only on Linux. On other systems it would hide the existing data of users who have set it.
+    private const string DataHomeVariable = "COMPAT_DATA_HOME";
+
     private const string DockerMarkerFile = "/.dockerenv";
 
     /// <summary>Resolves the hosts that the settings name.</summary>
@@ -22,6 +25,11 @@ public sealed record HostProfile(bool IsContainer, string DataDirectory)
             || (variables.TryGetValue("DOTNET_RUNNING_IN_CONTAINER", out string? flag) && flag.Equals("true", StringComparison.OrdinalIgnoreCase))
             || fileExists(DockerMarkerFile);
         string root = localData.Length > 0 ? localData : Path.GetFullPath(".");
-        return new HostProfile(isContainer, Path.Combine(root, DataHome.ProgramFolder, "data"));
+        if (variables.GetValueOrDefault(DataHomeVariable) is { Length: > 0 } named)
+        {
+            root = Path.GetFullPath(named);
+        }
+
+        return new HostProfile(isContainer, Path.Combine(root, "compat", "data"));
     }
 }

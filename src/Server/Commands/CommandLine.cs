@@ -10,7 +10,7 @@ internal sealed record CommandLine
 {
     private const string Description = """
         Without a command, compat runs the broker.
-        It keeps its data in $XDG_DATA_HOME/compat/data. The default for that variable is
+        It keeps its data in $COMPAT_DATA_HOME/compat/data. The default for that variable is $XDG_DATA_HOME or
         ~/.local/share on Linux, ~/Library/Application Support on macOS, and %LOCALAPPDATA% on Windows.
         """;
 

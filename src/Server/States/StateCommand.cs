@@ -54,8 +54,7 @@ internal static class StateCommand
         DataDirectory? directory = broker.Stopped is null ? null : Open(broker);
         if (broker.Stopped is { IsUnused: true } && !directory!.HasPendingRestore)
         {
-            string unused = HostMachine.DescribeUnusedData() is { } warning ? $" {warning}" : "";
-            throw new IOException($"{broker.Directory} has no broker's data. Give the same --port, --config, --override or --ephemeral as to the broker.{unused}");
+            throw new IOException($"{broker.Directory} has no broker's data. Give the same --port, --config, --override or --ephemeral as to the broker.");
         }
 
         using PendingFile? file = arguments.File is null ? null : new PendingFile(HostMachine.Paths.Resolve(arguments.File));

@@ -47,7 +47,7 @@ public class StartTests
                 file,
                 [.. arguments, "--override", "listeners=PLAINTEXT://127.0.0.1:0", .. options],
                 lines.Enqueue,
-                new Dictionary<string, string> { ["XDG_DATA_HOME"] = home.Path }).Watch(lines);
+                new Dictionary<string, string> { ["COMPAT_DATA_HOME"] = home.Path }).Watch(lines);
             await Wait.UntilAsync(() => lines.Any(line => line.Contains(" is ready on ", StringComparison.Ordinal)), () => $"the start\n{broker.ErrorText}");
             broker.Terminate();
             Assert.True(await broker.ExitsWithinAsync(Wait.Limit));

@@ -11,7 +11,7 @@ public class HarnessTests
     [Fact]
     public async Task A_child_has_a_temporary_data_home()
     {
-        (_, string home, _) = (await ChildProcess.RunAsync("sh", ["-c", "echo \"$XDG_DATA_HOME\""]))!.Value;
+        (_, string home, _) = (await ChildProcess.RunAsync("sh", ["-c", "echo \"$COMPAT_DATA_HOME\""]))!.Value;
 
         Assert.StartsWith(Path.Combine(Path.GetTempPath(), "compat-test-home-"), home, StringComparison.Ordinal);
     }

@@ -21,7 +21,7 @@ public sealed class SecureStartTests : IDisposable
     [Fact]
     public async Task One_line_starts_a_broker_that_encrypts_and_lets_in_only_its_users()
     {
-        Dictionary<string, string> environment = new() { ["XDG_DATA_HOME"] = _directory.FullName };
+        Dictionary<string, string> environment = new() { ["COMPAT_DATA_HOME"] = _directory.FullName };
         using ServerProcess process = ServerProcess.Start(["--secure", "--user", "alice:s:ecret", "--ephemeral", "--override", "listeners=SASL_SSL://localhost:0"], environment);
         await process.UntilAsync(() => process.Output.Any(line => line.Contains("librdkafka: ", StringComparison.Ordinal)), "a line for librdkafka");
 
@@ -47,7 +47,7 @@ public sealed class SecureStartTests : IDisposable
         await File.WriteAllTextAsync(file, "# users\r\n\r\nalice:from-file \r\n", Encoding.Unicode, TestContext.Current.CancellationToken);
         Dictionary<string, string> environment = new()
         {
-            ["XDG_DATA_HOME"] = _directory.FullName,
+            ["COMPAT_DATA_HOME"] = _directory.FullName,
             ["COMPAT_USERS"] = "bob:from-variable",
             ["KAFKA_LISTENERS"] = "PLAINTEXT://localhost:1",
         };
@@ -83,7 +83,7 @@ public sealed class SecureStartTests : IDisposable
         string volume = Path.Combine(_directory.FullName, "volume");
         Dictionary<string, string> environment = new()
         {
-            ["XDG_DATA_HOME"] = Path.Combine(_directory.FullName, "home"),
+            ["COMPAT_DATA_HOME"] = Path.Combine(_directory.FullName, "home"),
             ["DOTNET_RUNNING_IN_CONTAINER"] = "true",
             ["KAFKA_LOG_DIRS"] = volume,
             ["KAFKA_LISTENERS"] = "SASL_SSL://localhost:0",
@@ -94,7 +94,7 @@ public sealed class SecureStartTests : IDisposable
 
         using SslStream client = await ConnectAsync(process.Port, Path.Combine(volume, "ca.pem"), "kafka.example");
         Assert.True(client.IsAuthenticated);
-        Assert.False(Directory.Exists(environment["XDG_DATA_HOME"]));
+        Assert.False(Directory.Exists(environment["COMPAT_DATA_HOME"]));
     }
 
     /// <summary>Nobody knows the user by which the brokers log in at each other, and nobody has to name it.</summary>
@@ -104,7 +104,7 @@ public sealed class SecureStartTests : IDisposable
         string[] settings = ["authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer", "super.users=User:alice", "listeners=SASL_SSL://localhost:0"];
         using ServerProcess process = ServerProcess.Start(
             ["--secure", "--user", "alice:secret", "--ephemeral", "--brokers", "3", .. settings.SelectMany(setting => new[] { "--override", setting })],
-            new Dictionary<string, string> { ["XDG_DATA_HOME"] = _directory.FullName });
+            new Dictionary<string, string> { ["COMPAT_DATA_HOME"] = _directory.FullName });
 
         await process.UntilAsync(() => process.Output.Any(line => line.Contains("librdkafka: ", StringComparison.Ordinal)), "a line for librdkafka");
     }
@@ -146,7 +146,7 @@ public sealed class SecureStartTests : IDisposable
     [InlineData("PLAINTEXT", "--secure", "--user", "alice:secret", "--ephemeral", "--override", "listeners=PLAINTEXT://localhost:0", "--override", "inter.broker.listener.name=PLAINTEXT")]
     public async Task A_secure_start_refuses_settings_that_admit_everybody_or_nobody(string expected, params string[] arguments)
     {
-        using ServerProcess process = ServerProcess.Start(arguments, new Dictionary<string, string> { ["XDG_DATA_HOME"] = _directory.FullName });
+        using ServerProcess process = ServerProcess.Start(arguments, new Dictionary<string, string> { ["COMPAT_DATA_HOME"] = _directory.FullName });
         Assert.NotEqual(0, await process.ExitAsync());
         await process.UntilAsync(() => process.Errors.Concat(process.Output).Any(line => line.Contains(expected, StringComparison.Ordinal)), expected);
         Assert.DoesNotContain(process.Output.Concat(process.Errors), line => line.Contains("secret", StringComparison.Ordinal));
