@@ -187,8 +187,9 @@ public sealed class MemoryStorage(TimeProvider time) : IStorage
     // On Windows, /data/a, \data\a and C:\data\a name the same directory.
     private static string Normalize(string path)
     {
-        bool lacksDrive = Path.IsPathRooted(path) && !Path.IsPathFullyQualified(path);
-        string complete = lacksDrive ? Path.GetFullPath(path) : path;
+        // Only the root passes through GetFullPath, which would resolve a name such as con.events to a device.
+        bool lacksDrive = Path.GetPathRoot(path.AsSpan()).Length == 1 && !Path.IsPathFullyQualified(path);
+        string complete = lacksDrive ? Path.GetFullPath("/") + path[1..] : path;
         return Path.TrimEndingDirectorySeparator(complete.Replace(Path.AltDirectorySeparatorChar, Path.DirectorySeparatorChar));
     }
 

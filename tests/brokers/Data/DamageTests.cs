@@ -184,7 +184,7 @@ public class DamageTests
         return (partition.ErrorCode, string.Join(' ', DataFixture.Values(partition.Records.Memory).Select(record => record.Value)));
     }
 
-    private static PartitionLog Log(MemoryBroker broker, string directory) => broker.Parts.Logs.Logs.Single(log => log.DirectoryPath == directory);
+    private static PartitionLog Log(MemoryBroker broker, string directory) => broker.Parts.Logs.Logs.Single(log => Paths.AsUnix(log.DirectoryPath) == directory);
 
     private static string SegmentOf(string directory, long baseOffset) => $"{directory}/{baseOffset:D20}.log";
 

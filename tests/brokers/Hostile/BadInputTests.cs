@@ -83,7 +83,7 @@ public class BadInputTests
             foreach (StorageEntry entry in storage.List(directory).Where(entry => entry.IsDirectory))
             {
                 string path = Path.Combine(directory, entry.Name);
-                found.Add(path);
+                found.Add(Paths.WithSlashes(path));
                 waiting.Enqueue(path);
             }
         }

@@ -44,7 +44,7 @@ public class LostDirectoryTests
             int[] left = await UntilLeadersAsync(without, "t", leaders => leaders.Contains(1));
             Assert.Equal([-1, -1, 1, 1], left.Order());
             Assert.DoesNotContain(_storage.List("/more"), entry => entry.IsDirectory);
-            Assert.Contains(without.Loggers.Lines, line => line.Text.Contains("/more is empty", StringComparison.Ordinal));
+            Assert.Contains(without.Loggers.Lines, line => Paths.AsUnix(line.Text).Contains("/more is empty", StringComparison.Ordinal));
         }
 
         _storage.DeleteDirectory("/more");
@@ -82,7 +82,7 @@ public class LostDirectoryTests
         _storage.DeleteDirectory(removed);
 
         Exception reason = await fixture.Broker.Fatal.WaitAsync(TimeSpan.FromSeconds(30), TestContext.Current.CancellationToken);
-        Assert.Contains($"{removed}", reason.Message, StringComparison.Ordinal);
+        Assert.Contains($"{removed}", Paths.AsUnix(reason.Message), StringComparison.Ordinal);
     }
 
     private Task<BrokerFixture> StartAsync(string directories) => BrokerFixture.StartAsync(

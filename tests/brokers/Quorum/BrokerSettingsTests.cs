@@ -62,17 +62,17 @@ public sealed class BrokerSettingsTests : IAsyncDisposable
         await Eventually.True(() => parts.Partitions.All.Count(partition => partition.IsLeader) == 3, () => "the broker leads");
 
         Fail("/told");
-        Uuid told = parts.Logs.Directories.Single(directory => directory.Path == "/told").DirectoryId;
+        Uuid told = parts.Logs.Directories.Single(directory => Paths.AsUnix(directory.Path) == "/told").DirectoryId;
         await Eventually.True(() => parts.Lifecycle.HasReported(told), () => "the controller knows");
         await _cluster.StopAsync(1);
         Fail("/untold");
 
         Exception reason = await parts.Fatal.WaitAsync(Patience, TestContext.Current.CancellationToken);
-        Assert.Contains("/untold could not be reported to a controller within 0.2 s (log.dir.failure.timeout.ms)", reason.Message, StringComparison.Ordinal);
+        Assert.Contains("/untold could not be reported to a controller within 0.2 s (log.dir.failure.timeout.ms)", Paths.AsUnix(reason.Message), StringComparison.Ordinal);
 
         void Fail(string directory)
         {
-            Partition partition = parts.Partitions.All.Single(partition => parts.Logs.DirectoryOf(partition.TopicPartition)?.Path == directory);
+            Partition partition = parts.Partitions.All.Single(partition => parts.Logs.DirectoryOf(partition.TopicPartition)?.Path == Path.GetFullPath(directory));
             storage.Fault = (operation, path) => operation == StorageOperation.Write && path.StartsWith(directory + "/", StringComparison.Ordinal) ? new IOException("EIO") : null;
             Assert.Equal(ErrorCode.KafkaStorageError, partition.AppendAsLeader(Data.DataFixture.BatchAt(1_700_000_000_000, ["a"]), 1, AppendOrigin.Client).ErrorCode);
         }

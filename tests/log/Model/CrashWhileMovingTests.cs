@@ -82,7 +82,7 @@ public class CrashWhileMovingTests
 
     private void Move(LogManager manager, PartitionLog log, FaultyStorage storage)
     {
-        manager.Mover.Move(Partition, "/b");
+        manager.Mover.Move(Partition, Path.GetFullPath("/b"));
         bool IsOver() => storage.IsKilled || !manager.Mover.Moves.Any();
         for (int step = 0; step < 5 && !IsOver(); step++)
         {

@@ -14,7 +14,7 @@ public class InterruptedMoveTests
     {
         using LogManager manager = _fixture.Start();
         Append(Make(manager), "x");
-        manager.Mover.Move(Partition, "/b");
+        manager.Mover.Move(Partition, Path.GetFullPath("/b"));
 
         using LogManager next = _fixture.Start(_fixture.Memory.Copy());
         Assert.Equal("/b", Assert.Single(next.Mover.Moves).Target.Path);
@@ -28,7 +28,7 @@ public class InterruptedMoveTests
         {
             Append(Make(manager), "x");
             manager.Mover.MoveBytesPerSecond = 4;
-            manager.Mover.Move(Partition, "/b");
+            manager.Mover.Move(Partition, Path.GetFullPath("/b"));
             manager.Mover.OnAssignment = (_, _) => { };
             _fixture.Pass(1);
             killed = _fixture.Memory.Copy();
@@ -55,7 +55,7 @@ public class InterruptedMoveTests
             PartitionLog log = Make(manager);
             Append(log, "x");
             manager.Mover.OnAssignment = (_, _) => { };
-            manager.Mover.Move(Partition, "/b");
+            manager.Mover.Move(Partition, Path.GetFullPath("/b"));
             _fixture.Pass(1);
             Append(log, "y");
         }
@@ -71,7 +71,7 @@ public class InterruptedMoveTests
         {
             Append(Make(manager), Numbers(0, 40));
             manager.Mover.OnAssignment = (_, _) => { };
-            manager.Mover.Move(Partition, "/b");
+            manager.Mover.Move(Partition, Path.GetFullPath("/b"));
             _fixture.Pass(1);
         }
 
@@ -110,7 +110,7 @@ public class InterruptedMoveTests
             // The former directory cannot be put aside.
             _fixture.Storage.Fault = (operation, path) =>
                 operation == Faults.StorageOperation.Rename && path.StartsWith("/a/t-0", StringComparison.Ordinal) ? new IOException("EIO") : null;
-            manager.Mover.Move(Partition, "/b");
+            manager.Mover.Move(Partition, Path.GetFullPath("/b"));
             _fixture.UntilIn(manager, "/b");
             Append(log, "y");
         }

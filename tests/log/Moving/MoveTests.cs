@@ -22,7 +22,7 @@ public class MoveTests
         Append(log, Numbers(2, 40));
         log.DeleteRecordsBefore(1);
 
-        Assert.Equal(ErrorCode.None, manager.Mover.Move(Partition, "/b"));
+        Assert.Equal(ErrorCode.None, manager.Mover.Move(Partition, Path.GetFullPath("/b")));
         Assert.Equal("/b", Assert.Single(manager.Mover.Moves).Target.Path);
         _fixture.UntilIn(manager, "/b");
 
@@ -58,7 +58,7 @@ public class MoveTests
         Assert.Contains("00000000000000000000.txnindex", before.Keys);
         Assert.Contains("leader-epoch-checkpoint", before.Keys);
 
-        manager.Mover.Move(Partition, "/b");
+        manager.Mover.Move(Partition, Path.GetFullPath("/b"));
         _fixture.UntilIn(manager, "/b");
 
         Assert.Equal(before.OrderBy(file => file.Key), _fixture.Files("/b/t-0").OrderBy(file => file.Key));
@@ -71,20 +71,20 @@ public class MoveTests
         PartitionLog log = Make(manager);
         Append(log, "x");
         manager.Mover.OnAssignment = (_, _) => { };
-        Assert.Equal(ErrorCode.None, manager.Mover.Move(Partition, "/b"));
+        Assert.Equal(ErrorCode.None, manager.Mover.Move(Partition, Path.GetFullPath("/b")));
         _fixture.Pass(1);
         Assert.EndsWith("-future", Assert.Single(_fixture.Logs("/b")), StringComparison.Ordinal);
 
-        Assert.Equal(ErrorCode.None, manager.Mover.Move(Partition, "/a"));
+        Assert.Equal(ErrorCode.None, manager.Mover.Move(Partition, Path.GetFullPath("/a")));
         _fixture.Pass(1);
         Assert.Empty(manager.Mover.Moves);
         Assert.Equal("/a/t-0", Paths.AsUnix(log.DirectoryPath));
         Assert.Empty(_fixture.Logs("/b"));
 
-        manager.Mover.Move(Partition, "/b");
+        manager.Mover.Move(Partition, Path.GetFullPath("/b"));
         _fixture.Pass(1);
         manager.Mover.OnAssignment = null;
-        manager.Mover.Move(Partition, "/c");
+        manager.Mover.Move(Partition, Path.GetFullPath("/c"));
         _fixture.UntilIn(manager, "/c");
         _fixture.Pass(1);
         Assert.Equal((0, 0), (_fixture.Logs("/a").Length, _fixture.Logs("/b").Length));
@@ -99,7 +99,7 @@ public class MoveTests
         List<string> assigned = [];
         manager.Mover.OnAssignment = (_, directory) => assigned.Add(directory.Path);
 
-        manager.Mover.Move(Partition, "/b");
+        manager.Mover.Move(Partition, Path.GetFullPath("/b"));
         _fixture.Pass(3);
         Append(log, "y");
         _fixture.Pass(1);
@@ -122,7 +122,7 @@ public class MoveTests
         Append(log, "x");
         List<string> assigned = [];
         manager.Mover.OnAssignment = (_, directory) => assigned.Add(directory.Path);
-        manager.Mover.Move(Partition, "/b");
+        manager.Mover.Move(Partition, Path.GetFullPath("/b"));
         _fixture.Pass(1);
 
         _fixture.Storage.Fault = (operation, path) => operation == StorageOperation.Write && path.StartsWith("/b", StringComparison.Ordinal) ? new IOException("EROFS") : null;
@@ -144,7 +144,7 @@ public class MoveTests
         Append(log, "x");
         List<string> assigned = [];
         manager.Mover.OnAssignment = (_, directory) => assigned.Add(directory.Path);
-        manager.Mover.Move(Partition, "/b");
+        manager.Mover.Move(Partition, Path.GetFullPath("/b"));
 
         // Another directory is named while a piece is being copied.
         _fixture.Storage.Before = (operation, path) =>
@@ -152,7 +152,7 @@ public class MoveTests
             if (operation == StorageOperation.Write && path.StartsWith("/b", StringComparison.Ordinal) && path.EndsWith(".log", StringComparison.Ordinal))
             {
                 _fixture.Storage.Before = (_, _) => { };
-                manager.Mover.Move(Partition, "/c");
+                manager.Mover.Move(Partition, Path.GetFullPath("/c"));
             }
         };
         _fixture.Pass(1);
@@ -175,7 +175,7 @@ public class MoveTests
 
         // Three megabytes, of which the last one is copied at once.
         manager.Mover.MoveBytesPerSecond = 1_000_000;
-        manager.Mover.Move(Partition, "/b");
+        manager.Mover.Move(Partition, Path.GetFullPath("/b"));
         _fixture.Pass(1.5);
         Assert.InRange(Assert.Single(manager.Mover.Moves).Size, 1_000_000, 2_000_000);
         _fixture.Pass(1.5);
@@ -190,7 +190,7 @@ public class MoveTests
         Append(log, Numbers(0, 40));
         _fixture.Memory.Room = new StorageVolume(1_000_000, log.Size - 1);
 
-        manager.Mover.Move(Partition, "/b");
+        manager.Mover.Move(Partition, Path.GetFullPath("/b"));
         _fixture.Pass(5);
         Assert.Equal(["partition.metadata"], _fixture.Files($"/b/{Assert.Single(_fixture.Logs("/b"))}").Keys);
         Assert.Single(_fixture.Logger.Lines, line => line.Contains("which is full", StringComparison.Ordinal));
@@ -216,8 +216,8 @@ public class MoveTests
         Append(manager.GetOrCreate(other, new Uuid(3, 4), SmallSegments, manager.Directories[0].DirectoryId), "y");
         _fixture.Storage.Fault = (operation, path) => operation == StorageOperation.Write && path.StartsWith("/b", StringComparison.Ordinal) ? new StorageFullException("ENOSPC") : null;
 
-        manager.Mover.Move(Partition, "/b");
-        manager.Mover.Move(other, "/c");
+        manager.Mover.Move(Partition, Path.GetFullPath("/b"));
+        manager.Mover.Move(other, Path.GetFullPath("/c"));
         _fixture.Pass(0.5);
 
         Assert.Equal("/c", manager.DirectoryOf(other)!.Path);
@@ -231,7 +231,7 @@ public class MoveTests
         PartitionLog log = Make(manager);
         Append(log, "x");
         manager.Mover.OnAssignment = (_, _) => { };
-        manager.Mover.Move(Partition, "/b");
+        manager.Mover.Move(Partition, Path.GetFullPath("/b"));
         _fixture.Pass(0.5);
 
         _fixture.Memory.DeleteDirectory("/b");
@@ -249,24 +249,24 @@ public class MoveTests
         using LogManager manager = _fixture.Start();
         Make(manager);
 
-        Assert.Equal(ErrorCode.LogDirNotFound, manager.Mover.Move(Partition, "/d"));
+        Assert.Equal(ErrorCode.LogDirNotFound, manager.Mover.Move(Partition, Path.GetFullPath("/d")));
         Assert.Equal(ErrorCode.LogDirNotFound, manager.Mover.Move(Partition, "b"));
         Assert.Equal(ErrorCode.LogDirNotFound, manager.Mover.Move(Partition, ""));
-        Assert.Equal(ErrorCode.ReplicaNotAvailable, manager.Mover.Move(new TopicPartition("other", 0), "/b"));
-        Assert.Equal(ErrorCode.InvalidTopicException, manager.Mover.Move(new TopicPartition(new string('x', 249), 0), "/b"));
+        Assert.Equal(ErrorCode.ReplicaNotAvailable, manager.Mover.Move(new TopicPartition("other", 0), Path.GetFullPath("/b")));
+        Assert.Equal(ErrorCode.InvalidTopicException, manager.Mover.Move(new TopicPartition(new string('x', 249), 0), Path.GetFullPath("/b")));
 
         _fixture.Memory.DeleteDirectory("/b");
         _fixture.Pass(3);
-        Assert.Equal(ErrorCode.KafkaStorageError, manager.Mover.Move(Partition, "/b"));
-        Assert.Equal(ErrorCode.KafkaStorageError, manager.Mover.Move(Partition, "/c"));
-        Assert.Equal(ErrorCode.None, manager.Mover.Move(Partition, "/a"));
+        Assert.Equal(ErrorCode.KafkaStorageError, manager.Mover.Move(Partition, Path.GetFullPath("/b")));
+        Assert.Equal(ErrorCode.KafkaStorageError, manager.Mover.Move(Partition, Path.GetFullPath("/c")));
+        Assert.Equal(ErrorCode.None, manager.Mover.Move(Partition, Path.GetFullPath("/a")));
     }
 
     [Fact]
     public void A_partition_that_is_not_here_yet_is_made_where_it_was_asked_for()
     {
         using LogManager manager = _fixture.Start();
-        Assert.Equal(ErrorCode.ReplicaNotAvailable, manager.Mover.Move(Partition, "/c"));
+        Assert.Equal(ErrorCode.ReplicaNotAvailable, manager.Mover.Move(Partition, Path.GetFullPath("/c")));
 
         Assert.Equal("/c/t-0", Paths.AsUnix(manager.GetOrCreate(Partition, TopicId, SmallSegments).DirectoryPath));
     }
@@ -278,7 +278,7 @@ public class MoveTests
         PartitionLog log = Make(manager);
         Append(log, Numbers(0, 10));
         manager.Mover.MoveBytesPerSecond = 0;
-        manager.Mover.Move(Partition, "/b");
+        manager.Mover.Move(Partition, Path.GetFullPath("/b"));
         _fixture.Pass(1);
 
         LogMove move = Assert.Single(manager.Mover.Moves);

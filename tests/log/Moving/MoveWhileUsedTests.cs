@@ -28,7 +28,7 @@ public class MoveWhileUsedTests
 
         log.AdvanceHighWatermark(30);
         manager.Mover.OnAssignment = (_, _) => { };
-        manager.Mover.Move(Partition, "/b");
+        manager.Mover.Move(Partition, Path.GetFullPath("/b"));
         _fixture.Pass(1);
         Assert.Equal(0, Assert.Single(manager.Mover.Moves).OffsetLag);
 
@@ -53,7 +53,7 @@ public class MoveWhileUsedTests
         using LogManager manager = _fixture.Start();
         Append(Make(manager), "x");
         manager.Mover.OnAssignment = (_, _) => { };
-        manager.Mover.Move(Partition, "/b");
+        manager.Mover.Move(Partition, Path.GetFullPath("/b"));
         _fixture.Pass(1);
         Assert.Single(_fixture.Logs("/b"));
 
@@ -71,7 +71,7 @@ public class MoveWhileUsedTests
         PartitionLog log = Make(manager);
         Append(log, Numbers(0, 40));
         manager.Mover.OnAssignment = (_, _) => { };
-        manager.Mover.Move(Partition, "/b");
+        manager.Mover.Move(Partition, Path.GetFullPath("/b"));
         _fixture.Pass(1);
         _fixture.Storage.Before = (operation, path) =>
         {

@@ -129,7 +129,7 @@ internal sealed class SimulatedBroker
     }
 
     /// <summary>Whether the disk of a path works.</summary>
-    public bool CanRead(string path) => !HasBrokenDisk || !path.StartsWith(SecondDisk, StringComparison.Ordinal);
+    public bool CanRead(string path) => !HasBrokenDisk || !FaultyStorage.AsUnix(path).StartsWith(SecondDisk, StringComparison.Ordinal);
 
     /// <summary>SIGTERM.</summary>
     public void Stop()
