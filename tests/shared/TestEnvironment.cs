@@ -39,6 +39,10 @@ internal sealed class TestEnvironment : ITestPipelineStartup
         File.WriteAllText(kcatConfig, "");
         Environment.SetEnvironmentVariable("KCAT_CONFIG", kcatConfig);
 
+        // After su, the PATH may have a folder that this user cannot search. A missing program would then count as a forbidden one.
+        string[] folders = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator);
+        Environment.SetEnvironmentVariable("PATH", string.Join(Path.PathSeparator, folders.Where(Directory.Exists)));
+
         ConnectLocallyWithoutProxy();
         return ValueTask.CompletedTask;
     }

@@ -144,6 +144,7 @@ public sealed class KerberosTests(KerberosRealm realm) : IClassFixture<KerberosR
 
     private async Task<ServerProcess> StartAsync(int brokers, string keytab, params string[] settings)
     {
+        Assert.SkipWhen(_directory.Path.Contains(' '), "As in Kafka, KAFKA_OPTS cannot name a path with a space. Set TMPDIR to another.");
         string jaas = Path.Combine(_directory.Path, "jaas.conf");
         await File.WriteAllTextAsync(jaas, $"KafkaServer {{ {ModuleWith(keytab)} }};");
         settings =

@@ -62,7 +62,7 @@ public class QuorumStateFileTests
         {
             Write(FilePath, text[..length]);
             MetadataException told = Assert.Throws<MetadataException>(_file.Read);
-            Assert.Contains(FilePath, told.Message, StringComparison.Ordinal);
+            Assert.Contains(FilePath, Paths.WithSlashes(told.Message), StringComparison.Ordinal);
         }
     }
 
@@ -80,7 +80,7 @@ public class QuorumStateFileTests
     public void A_file_that_says_something_else_is_told(string text)
     {
         Write(FilePath, text);
-        Assert.Contains(FilePath, Assert.Throws<MetadataException>(_file.Read).Message, StringComparison.Ordinal);
+        Assert.Contains(FilePath, Paths.WithSlashes(Assert.Throws<MetadataException>(_file.Read).Message), StringComparison.Ordinal);
     }
 
     [Fact]
