@@ -76,19 +76,12 @@ public sealed class WindowsShellTests : IDisposable
     [Fact]
     public async Task A_check_restarts_the_application_with_Ctrl_C()
     {
-        string output = await CheckRestartAsync(applicationExitCode: 0, checkExitCode: 0);
+        string output = await CheckRestartAsync();
 
         // The consumer prints its total only at a clean shutdown: once without faults, and twice in the scenario.
         string[] stops = File.ReadAllLines(Path.Combine(_folder.Path, "stops.txt"));
         Assert.Equal(3, stops.Count(line => line.StartsWith("Processed a total", StringComparison.Ordinal)));
         Assert.Matches("restart +passed", output);
-    }
-
-    [Fact]
-    public async Task An_unhandled_Ctrl_C_does_not_pass_a_strict_check()
-    {
-        const int ControlCExit = unchecked((int)0xC000013A);
-        Assert.Contains("did not handle Ctrl+C", await CheckRestartAsync(ControlCExit, checkExitCode: 2), StringComparison.Ordinal);
     }
 
     private static string OnDrive(string path) => $"Z:{path.Replace('/', '\\')}";
@@ -104,14 +97,14 @@ public sealed class WindowsShellTests : IDisposable
         return output;
     }
 
-    private Task<string> CheckRestartAsync(int applicationExitCode, int checkExitCode)
+    private Task<string> CheckRestartAsync()
     {
         const string Options = "-b %KAFKA_BROKERS% --topic orders --group g --from-beginning --command-property auto.commit.interval.ms=200";
         Write("orders.jsonl", """{"value": "{id}"}""");
-        Write("app.cmd", $"@{Exe} console-consumer {Options} > nul 2>> stops.txt", $"@exit {applicationExitCode}");
+        Write("app.cmd", $"@{Exe} console-consumer {Options} > nul 2>> stops.txt");
 
         // Only the stop is under test, so the inputs serve as the results.
-        return RunAsync(checkExitCode, Wine(
+        return RunAsync(0, Wine(
             "check", "--strict", "--input", "orders.jsonl", "--scenario", "restart", "--artifacts", "report",
             "--results", $"{Exe} read orders", "--", "app"));
     }

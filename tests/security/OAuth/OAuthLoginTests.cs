@@ -125,6 +125,7 @@ public class OAuthLoginTests
 
     /// <summary>Brokers that let a connection end with its token would count as gone.</summary>
     [Fact]
+    [Trait("Needs", "Time")]
     public async Task A_node_proves_itself_again_before_its_token_ends()
     {
         await using BrokerFixture broker = await SaslBroker.StartAsync("sasl.enabled.mechanisms=OAUTHBEARER", "sasl.jaas.config=OAuthBearerLoginModule required;");
