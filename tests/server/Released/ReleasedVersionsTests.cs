@@ -7,6 +7,7 @@ using Compat.Client.Admin;
 using Compat.Client.Cluster;
 using Compat.Client.Reading;
 using Compat.Log.Configuration;
+using Compat.Platform;
 using Compat.Platform.Files;
 using Compat.Platform.Network;
 using Compat.Server.Startup;
@@ -62,9 +63,10 @@ public class ReleasedVersionsTests
         using var http = new HttpClient();
         string metrics = await http.GetStringAsync($"http://127.0.0.1:{broker.Broker.MetricsPort}/metrics");
 
-        // The idle shares and the disk counters come from /proc.
+        // The idle shares describe the threads of epoll, and the disk counters come from /proc.
         IEnumerable<string> families = File.ReadLines(PathOf("Metrics.txt"))
-            .Where(family => OperatingSystem.IsLinux() || !(family.Contains("avgidle_percent") || family.Contains("_linux_")));
+            .Where(family => Capabilities.HasEpoll || !family.Contains("avgidle_percent"))
+            .Where(family => OperatingSystem.IsLinux() || !family.Contains("_linux_"));
         Assert.Empty(families.Select(family => $"# TYPE {family}").Except(metrics.Split('\n')));
     }
 
