@@ -53,6 +53,13 @@ public sealed class RecordMaskTests : ISchemaLookup
     [InlineData(MaskType.Remove, "a", """["{\"a\":\"b","{\"a\":1} more","\"{\\\"a\\\":1}\""]""", """["","",""]""")]
     [InlineData(MaskType.Remove, "x.a", """["User(A=b)","<a>b</a>","a\u0000:\u0000b","ba=1, a"]""", """["","","","ba=1, a"]""")]
     [InlineData(MaskType.Remove, "a", "{\0\"\0a\0\"\0:\01\0}\0", "null")]
+    [InlineData(MaskType.Remove, "x.a", """["x[a]=b","x[a][0]=b","x%5Ba%5D=b","x[c]=a","(a) b=1"]""", """["","","","x[c]=a","(a) b=1"]""")]
+    [InlineData(MaskType.Remove, "x.a", """["Key (a)=(b)","Key (a, c)=(b, 1)","(lower(a))=(b)","t (a) VALUES (1)"]""", """["","","",""]""")]
+    [InlineData(MaskType.Remove, "x.a", """["<a c='b'/>","&quot;a&quot;:1","%22a%22%3A1","50% a ("]""", """["","","","50% a ("]""")]
+    [InlineData(MaskType.Mask, "x.a", """{"x":{"shop.X":{"a":"b"}}}""", """{"x":{"shop.X":{"a":"x"}}}""")]
+    [InlineData(MaskType.Mask, "x.a", """{"x":{"array":[{"Y":{"a":"b"}}]}}""", """{"x":{"array":[{"Y":{"a":"x"}}]}}""")]
+    [InlineData(MaskType.Mask, "x.a", """{"x":[{"y":{"a":"b"}},{"Y":{"a":"b"},"Z":1}]}""", """{"x":[{"y":{"a":"b"}},{"Y":{"a":"b"},"Z":1}]}""")]
+    [InlineData(MaskType.Mask, "x.a", """{"x[0][a]":"b","y.x.a":"b","yx.a":"b","":"b"}""", """{"x[0][a]":"x","y.x.a":"x","yx.a":"b","":"b"}""")]
     public void Text_is_masked(MaskType type, string field, string value, string expected) =>
         Assert.Equal(expected, Encoding.UTF8.GetString(Mask(type, field, Encoding.UTF8.GetBytes(value))));
 

@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace Compat.Operations.Masking;
 
 /// <summary>Masks a string or header that no rule selects, but that may hold a document with selected fields.</summary>
@@ -31,32 +29,12 @@ internal static class FreeText
         return null;
     }
 
-    /// <summary>The rules for the names before a colon, an equals sign or the end of a tag, as in truncated JSON, logs and XML.</summary>
-    private static ulong SelectByLabels(MaskSet rules, ReadOnlySpan<byte> bytes)
+    private static ulong SelectByLabels(MaskSet rules, ReadOnlySpan<byte> text)
     {
-        if (!bytes.ContainsAny(":=>"u8))
-        {
-            return 0;
-        }
-
-        // Without its zero bytes, an ASCII name in UTF-16 reads as UTF-8.
-        ReadOnlySpan<char> text = Encoding.UTF8.GetString(bytes).Replace("\0", "", StringComparison.Ordinal);
         ulong selection = 0;
-        for (int end = text.IndexOfAny(":=>"); end >= 0; end = text.IndexOfAny(":=>"))
+        foreach (string label in TextLabels.Find(text))
         {
-            ReadOnlySpan<char> before = text[..end].TrimEnd("\"'\\ \t\r\n");
-            int start = before.Length;
-            while (start > 0 && (char.IsLetterOrDigit(before[start - 1]) || before[start - 1] is '_' or '-'))
-            {
-                start--;
-            }
-
-            if (start < before.Length)
-            {
-                selection |= rules.SelectByName(before[start..].ToString());
-            }
-
-            text = text[(end + 1)..];
+            selection |= rules.SelectByName(label);
         }
 
         return selection;

@@ -61,6 +61,26 @@ internal sealed class JsonMask
     public static bool IsContainer(ReadOnlySpan<byte> text) =>
         text.Trim(" \t\r\n"u8) is [(byte)'{', .., (byte)'}'] or [(byte)'[', .., (byte)']'];
 
+    /// <summary>Avro's JSON encoding wraps a union's value in an object whose only member has the name of the type.</summary>
+    private static bool IsUnionBranch(Utf8JsonReader firstMember, string name)
+    {
+        bool isTypeName = name is "array" or "map" or [>= 'A' and <= 'Z', ..] || name.Contains('.', StringComparison.Ordinal);
+        if (!isTypeName)
+        {
+            return false;
+        }
+
+        firstMember.Skip();
+        firstMember.Read();
+        return firstMember.TokenType == JsonTokenType.EndObject;
+    }
+
+    private ulong Enter(ref Utf8JsonReader reader, ulong selection, bool isFirst)
+    {
+        string name = reader.GetString()!;
+        return _rules.Enter(selection, name, isUnionBranch: isFirst && IsUnionBranch(reader, name));
+    }
+
     private void Copy(ref Utf8JsonReader reader, ulong selection)
     {
         if (reader.TokenType is JsonTokenType.StartObject or JsonTokenType.StartArray)
@@ -94,7 +114,7 @@ internal sealed class JsonMask
         _output.Write(isObject ? "{"u8 : "["u8);
         while (reader.Read() && reader.TokenType is not (JsonTokenType.EndObject or JsonTokenType.EndArray))
         {
-            ulong ofItem = isObject ? _rules.Enter(selection, reader.GetString()!) : selection;
+            ulong ofItem = isObject ? Enter(ref reader, selection, isFirst) : selection;
             try
             {
                 if (_rules.Removes(ofItem))

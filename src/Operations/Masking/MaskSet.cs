@@ -14,7 +14,8 @@ public sealed class MaskSet(Pseudonyms pseudonyms)
 
     private readonly List<MaskRule> _rules = [];
     private readonly List<string> _names = [];
-    private readonly List<string> _aliases = [];
+    private readonly FieldPath _path = new();
+    private readonly FieldPath _aliases = new();
     private ulong _removing;
     private ulong _selectingAll;
     private ulong _maskingWhole;
@@ -48,6 +49,7 @@ public sealed class MaskSet(Pseudonyms pseudonyms)
     internal ulong Start()
     {
         _names.Clear();
+        _path.Clear();
         _aliases.Clear();
         _hasMaskedField = false;
         _hasMaskedWhole = _selectingAll != 0;
@@ -102,7 +104,7 @@ public sealed class MaskSet(Pseudonyms pseudonyms)
     }
 
     /// <summary>Enters a field, and adds the rules that select it. The alias is Protobuf's JSON name.</summary>
-    internal ulong Enter(ulong selection, string name, string? alias = null)
+    internal ulong Enter(ulong selection, string name, string? alias = null, bool isUnionBranch = false)
     {
         // Names are never masked, and the keys of a map may be addresses or ids.
         if (name.AsSpan().ContainsAny("@ 0123456789"))
@@ -111,14 +113,15 @@ public sealed class MaskSet(Pseudonyms pseudonyms)
         }
 
         _names.Add(name);
-        _aliases.Add(alias ?? name);
+        _path.Enter(name, isUnionBranch);
+        _aliases.Enter(alias ?? name, isUnionBranch);
         for (int i = 0; i < Count; i++)
         {
             MaskRule rule = _rules[i];
             bool isSelected = rule.MatchesName is { } matches && (matches(name) || (alias is not null && matches(alias)));
             foreach (string field in rule.Fields)
             {
-                if (EndsWith(_names, field) || EndsWith(_aliases, field))
+                if (_path.EndsWith(field) || _aliases.EndsWith(field))
                 {
                     rule.FoundFields.Add(field);
                     isSelected = true;
@@ -137,7 +140,8 @@ public sealed class MaskSet(Pseudonyms pseudonyms)
     internal void Leave()
     {
         _names.RemoveAt(_names.Count - 1);
-        _aliases.RemoveAt(_aliases.Count - 1);
+        _path.Leave();
+        _aliases.Leave();
     }
 
     internal bool Removes(ulong selection) => (selection & _removing) != 0;
@@ -230,21 +234,4 @@ public sealed class MaskSet(Pseudonyms pseudonyms)
     }
 
     private static bool Has(ulong selection, int rule) => ((selection >> rule) & 1) != 0;
-
-    /// <summary>Whether the last names, joined by dots, are the field. A name may itself contain dots.</summary>
-    private static bool EndsWith(List<string> path, ReadOnlySpan<char> field)
-    {
-        for (int i = path.Count - 1; i >= 0 && field.EndsWith(path[i], StringComparison.OrdinalIgnoreCase); i--)
-        {
-            field = field[..^path[i].Length];
-            if (field is not [.., '.'])
-            {
-                return field.IsEmpty;
-            }
-
-            field = field[..^1];
-        }
-
-        return false;
-    }
 }
