@@ -81,6 +81,23 @@ public sealed class PullToolTests(SharedKafka shared)
         Assert.Equal(["b@2", "c@6"], file.Records.Select(record => $"{record.Value}@{record.Offset}"));
         Assert.All(file.Batches, batch => Assert.False(batch.HasProducerId || batch.IsTransactional));
         Assert.Equal(11, file.State.Topics[0].Partitions[0].End);
+        Assert.Contains($"offsets 10-10 of {topic}-0 are left out, because an open transaction", file.Result.Error, StringComparison.Ordinal);
+        Assert.Empty((await PulledFile.PullAsync(shared.Address, [topic, "--offsets", "0-9"])).Result.Error);
+    }
+
+    [Fact]
+    [Trait("Needs", "Time")]
+    public async Task A_transaction_that_stays_open_fails_a_strict_pull()
+    {
+        string topic = await shared.CreateTopicAsync();
+        await using var setup = new GroupSetup(shared.Kafka);
+        await using var producer = new Producer(setup.Client, new ProducerOptions { TransactionalId = topic });
+        await producer.ProduceAsync(new ProducerRecord(topic, null, "open"u8.ToArray()));
+
+        ToolResult result = await ToolCall.RunAsync("pull", topic, "-b", shared.Address, "--to", "a.tar", "--strict");
+
+        Assert.Equal(1, result.ExitCode);
+        Assert.Contains("open transaction", result.Error, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -59,7 +59,7 @@ public sealed class Pull
 
         SavedState state = source.Cluster.State;
         _schemas.Export(state, spool);
-        source.Groups.MovePositions();
+        source.Notes.AddRange(source.Groups.MovePositions());
         _schemas.Report();
         _masks.Report(state);
         _stage = $"writing {path}";

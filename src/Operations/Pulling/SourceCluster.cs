@@ -9,6 +9,10 @@ namespace Compat.Operations.Pulling;
 /// <summary>Reads the source's topics, and the offsets to copy.</summary>
 internal sealed class SourceCluster(PullContext context, KafkaClient client, LogWatch watch)
 {
+    private const int StrictPolls = 20;
+
+    private static readonly TimeSpan PollDelay = TimeSpan.FromMilliseconds(100);
+
     public SavedState State { get; } = new();
 
     /// <summary>The registry's topic if it is copied whole; otherwise null.</summary>
@@ -70,10 +74,11 @@ internal sealed class SourceCluster(PullContext context, KafkaClient client, Log
         Dictionary<TopicPartition, long> ends = await watch.ReadEndsAsync(copied.Select(slice => slice.Partition), readCommitted: false);
         foreach (Slice slice in copied)
         {
-            slice.Limit = slice.End;
             slice.Saved.End = Math.Max(ends[slice.Partition], slice.End);
         }
 
+        List<Slice> blocked = await FindBlockedAsync(copied);
+        copied.ForEach(slice => slice.Limit = slice.End);
         if (selection.Since is { } since)
         {
             await AskAsync(slices, since, true, (slice, offset) => slice.Start = offset < 0 ? slice.End : offset);
@@ -82,6 +87,15 @@ internal sealed class SourceCluster(PullContext context, KafkaClient client, Log
         if (selection.Before is { } before)
         {
             await AskAsync(slices, before, true, EndNear);
+        }
+
+        foreach (Slice slice in blocked)
+        {
+            if (slice.Partition.Topic == SchemasTopic || (slice.End >= slice.Limit && selection.LastOffset >= slice.Limit))
+            {
+                context.WarnOrFail($"the offsets {slice.Limit}-{slice.Saved.End - 1} of {slice.Partition} are left out, because an open "
+                    + "transaction begins there; pull again when it has ended, or find it with compat transactions");
+            }
         }
 
         foreach (Slice slice in slices)
@@ -101,6 +115,24 @@ internal sealed class SourceCluster(PullContext context, KafkaClient client, Log
         {
             slice.End = offset + Slice.LateOffsets;
         }
+    }
+
+    /// <summary>
+    /// The slices that an open transaction ends early. The stable end is read again, because new records also leave it behind the end.
+    /// A strict pull waits for short transactions, which would otherwise fail every pull from a busy topic.
+    /// </summary>
+    private async Task<List<Slice>> FindBlockedAsync(List<Slice> slices)
+    {
+        List<Slice> blocked = slices.FindAll(slice => slice.End < slice.Saved.End);
+        int polls = context.IsStrict ? StrictPolls : 1;
+        for (int poll = 0; poll < polls && blocked.Count > 0; poll++)
+        {
+            await Task.Delay(poll == 0 ? TimeSpan.Zero : PollDelay, context.Time, context.Cancellation);
+            await AskAsync(blocked, OffsetRequests.Latest, true, (slice, end) => slice.End = Math.Clamp(end, slice.End, slice.Saved.End));
+            blocked.RemoveAll(slice => slice.End == slice.Saved.End);
+        }
+
+        return blocked;
     }
 
     /// <summary>A partition that is not copied keeps only its end, so the pull does not depend on its leader.</summary>

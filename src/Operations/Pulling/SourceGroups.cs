@@ -40,18 +40,29 @@ internal sealed class SourceGroups(PullContext context, KafkaClient client, Save
     }
 
     /// <summary>Moves each position into its slice. A client would otherwise reset it, and by default skip to the end.</summary>
-    public void MovePositions()
+    /// <returns>The lines for the summary.</returns>
+    public List<string> MovePositions()
     {
+        List<string> notes = [];
         foreach (SavedGroup group in state.Groups)
         {
+            int moved = 0;
             for (int i = 0; i < group.Positions.Count; i++)
             {
                 SavedPosition position = group.Positions[i];
                 SavedPartition partition = _topics[position.Topic].Partitions[position.Partition];
                 long offset = Math.Clamp(position.Offset, partition.Start, partition.End);
                 group.Positions[i] = new SavedPosition(position.Topic, position.Partition, offset);
+                moved += offset == position.Offset ? 0 : 1;
+            }
+
+            if (moved > 0)
+            {
+                notes.Add($"{moved} position(s) of group {group.Id} were outside the copied offsets, and moved to the nearest one.");
             }
         }
+
+        return notes;
     }
 
     private async Task<SavedGroup> FindAsync(string id, ErrorCode offsetsTopic)

@@ -30,7 +30,7 @@ internal static class SourceSettings
                 {
                     // The right to read a topic does not include this one.
                     string cause = result.ErrorCode.Message();
-                    context.Warn($"the settings of {result.ResourceName} are left out, because DescribeConfigs failed: {cause}");
+                    context.WarnOrFail($"the settings of {result.ResourceName} are left out, because DescribeConfigs failed: {cause}");
                 }
                 else if (byName.TryGetValue(result.ResourceName, out SavedTopic? topic))
                 {
@@ -66,25 +66,10 @@ internal static class SourceSettings
         {
             topic.Settings[setting.Name] = setting.Value;
         }
-        else if (KafkaDefaultOf(setting.Name) is { } usual && setting.Value != usual)
+        else if (BrokerDefaults.IsKept(setting.Name, setting.Value))
         {
             topic.Settings[setting.Name] = setting.Value;
             inherited.Add($"{setting.Name}={setting.Value}");
         }
     }
-
-    /// <summary>Null for a setting that is not inherited. Values are compared, because a broker may call its own value a default.</summary>
-    private static string? KafkaDefaultOf(string name) => name switch
-    {
-        "cleanup.policy" => "delete",
-        "compression.type" => "producer",
-        "delete.retention.ms" => "86400000",
-        "max.compaction.lag.ms" => "9223372036854775807",
-        "max.message.bytes" => "1048588",
-        "message.timestamp.type" => "CreateTime",
-        "min.compaction.lag.ms" => "0",
-        "retention.bytes" => "-1",
-        "retention.ms" => "604800000",
-        _ => null,
-    };
 }
