@@ -92,7 +92,8 @@ internal sealed class PartitionQueue(TopicPartition partition, int batchBytes)
     /// <param name="done">Receives the batches.</param>
     /// <param name="finalErrorOf">The error that ends a batch, or null if it may be sent again.</param>
     /// <param name="mayChangeIdentity">False in a transaction.</param>
-    public int Settle(List<ProducerBatch> done, Func<ProducerBatch, KafkaException?> finalErrorOf, bool mayChangeIdentity)
+    /// <param name="maySplit">Whether a batch that is too large is split.</param>
+    public int Settle(List<ProducerBatch> done, Func<ProducerBatch, KafkaException?> finalErrorOf, bool mayChangeIdentity, bool maySplit)
     {
         while (_batches is [var first, ..])
         {
@@ -104,7 +105,8 @@ internal sealed class PartitionQueue(TopicPartition partition, int batchBytes)
             {
                 break;
             }
-            else if (error.Error == ErrorCode.MessageTooLarge && first is { Count: > 1, IsInDoubt: false } && first.Error == error)
+            else if (maySplit && error.Error == ErrorCode.MessageTooLarge && first is { Count: > 1, IsInDoubt: false }
+                && first.Error == error)
             {
                 ProducerBatch[] halves = first.Split();
                 _batches.RemoveAt(0);

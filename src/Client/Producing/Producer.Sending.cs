@@ -46,7 +46,7 @@ public sealed partial class Producer
             foreach (PartitionQueue queue in _active)
             {
                 ProducerIdentity? identity = queue.Identity;
-                _bufferedBytes += queue.Settle(done, FinalErrorOf, mayChangeIdentity: !IsTransactional);
+                _bufferedBytes += queue.Settle(done, FinalErrorOf, mayChangeIdentity: !IsTransactional, _options.SplitsBatches);
                 if (!IsTransactional && queue.Identity is null && identity == _session.Identity)
                 {
                     _session.Identity = null;

@@ -24,8 +24,11 @@ public sealed record ProducerOptions
     /// <summary><c>linger.ms</c>.</summary>
     public TimeSpan Linger { get; init; } = TimeSpan.FromMilliseconds(5);
 
-    /// <summary><c>batch.size</c>, before compression. A batch that is too large for its topic is split.</summary>
+    /// <summary><c>batch.size</c>, before compression.</summary>
     public int BatchBytes { get; init; } = 256 * 1024;
+
+    /// <summary>Whether a batch that is too large for its topic is split. Otherwise all of its records fail.</summary>
+    public bool SplitsBatches { get; init; } = true;
 
     /// <summary><c>max.request.size</c>. A request exceeds it by at most one batch.</summary>
     public int MaxRequestBytes { get; init; } = 1024 * 1024;

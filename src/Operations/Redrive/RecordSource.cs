@@ -1,6 +1,7 @@
 using Compat.Client.Admin;
 using Compat.Client.Cluster;
 using Compat.Client.Reading;
+using Compat.Operations.States;
 using Compat.Wire;
 using Compat.Wire.Messages;
 using Compat.Wire.Records;
@@ -11,18 +12,26 @@ namespace Compat.Operations.Redrive;
 public sealed class RecordSource(KafkaClient client, CancellationToken cancellation)
 {
     private static readonly ReaderOptions Committed = new() { ReadCommitted = true };
+    private static readonly ReaderOptions Uncommitted = new() { ReadCommitted = false };
     private static readonly ReaderOptions OneBatch = new() { MaxWaitMs = 0, MaxBytes = 1, MaxPartitionBytes = 1 };
 
     // Dead letters come in runs from one batch, which would otherwise be fetched once for each.
     private (TopicPartition Partition, List<StoredRecord> Records) _lastFound = (default, []);
 
     /// <summary>Reads the committed records between two offsets, and waits for open transactions among them. It skips what retention deletes meanwhile.</summary>
-    public async IAsyncEnumerable<StoredRecord> ReadAsync(TopicPartition partition, long from, long to)
+    public IAsyncEnumerable<StoredRecord> ReadAsync(TopicPartition partition, long from, long to) =>
+        ReadAsync(Committed, partition, from, to);
+
+    /// <summary>Also reads the records of open and aborted transactions.</summary>
+    public IAsyncEnumerable<StoredRecord> ReadUncommittedAsync(TopicPartition partition, long from, long to) =>
+        ReadAsync(Uncommitted, partition, from, to);
+
+    private async IAsyncEnumerable<StoredRecord> ReadAsync(ReaderOptions options, TopicPartition partition, long from, long to)
     {
         long progress = client.Time.GetTimestamp();
         while (from < to)
         {
-            (ErrorCode error, List<StoredRecord> records, long next) = await FetchAsync(Committed, partition, from);
+            (ErrorCode error, List<StoredRecord> records, long next) = await FetchAsync(options, partition, from);
             if (error == ErrorCode.OffsetOutOfRange)
             {
                 next = await client.ListOffsetAsync(partition, OffsetRequests.Earliest, cancellation: cancellation);
@@ -86,11 +95,12 @@ public sealed class RecordSource(KafkaClient client, CancellationToken cancellat
         List<StoredRecord> records = [];
         foreach (RecordBatch batch in fetched.Batches)
         {
+            bool isLocal = batch.IsTransactional && batch.ProducerId < LoadedPartition.LoadedProducers;
             foreach (Record record in batch.Records())
             {
                 if (record.Offset >= offset)
                 {
-                    records.Add(StoredRecord.Of(record, batch.CompressionType));
+                    records.Add(StoredRecord.Of(record, batch.CompressionType) with { IsFromLocalTransaction = isLocal });
                 }
             }
         }

@@ -51,6 +51,9 @@ public sealed record RedriveOptions
     /// <summary>The maximum number of records in a transaction.</summary>
     public int TransactionRecords { get; init; } = 500;
 
+    /// <summary>Another run counts as ended when it has stored no progress for this long.</summary>
+    public TimeSpan QuietTime { get; init; } = TimeSpan.FromSeconds(1);
+
     /// <summary>How long a temporary failure is retried. A transaction that another process has left open may last as long.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(90);
 }

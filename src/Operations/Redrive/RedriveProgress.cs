@@ -6,7 +6,7 @@ using Compat.Wire.Records;
 namespace Compat.Operations.Redrive;
 
 /// <summary>
-/// Tracks which dead letters of a topic were sent back: one bit each, in pieces that are records of a compacted topic. A group offset
+/// Tracks which dead letters of a topic were sent back, in pieces that are records of a compacted topic. A group offset
 /// cannot store this, because any subset may be selected, and brokers expire the offsets of a group that is idle for a week.
 /// </summary>
 public sealed class RedriveProgress(string topic, Uuid topicId, IReadOnlyDictionary<int, long> starts)
@@ -14,12 +14,10 @@ public sealed class RedriveProgress(string topic, Uuid topicId, IReadOnlyDiction
     /// <summary>The topic that stores the progress of all dead-letter topics of a cluster.</summary>
     public const string TopicName = "__redriven_dead_letters";
 
-    /// <summary>The number of dead letters per piece. It is part of the stored format.</summary>
-    private const int PieceLength = 8192;
+    private readonly string _id = topicId.ToString();
 
-    private const byte Version = 0;
-
-    private readonly Dictionary<PieceKey, byte[]> _pieces = [];
+    // The inner key is a topic id. A topic gets a new id with each load of a state, and the pieces of its former ids stay valid.
+    private readonly Dictionary<PieceKey, Dictionary<string, ProgressPiece>> _pieces = [];
     private readonly HashSet<string> _obsolete = [];
 
     /// <summary>The only partition of <see cref="TopicName"/>.</summary>
@@ -45,57 +43,61 @@ public sealed class RedriveProgress(string topic, Uuid topicId, IReadOnlyDiction
             return;
         }
 
-        // The piece belongs to an earlier topic of this name, or to dead letters that retention has deleted.
-        bool isObsolete = id != topicId.ToString() || (number + 1) * PieceLength <= starts.GetValueOrDefault(index);
-        if (record.Value is [not Version, ..])
+        if (record.Value is [not ProgressPiece.Version, ..])
         {
             throw new RedriveException($"{TopicName} was written by a newer version of this program");
         }
 
-        if (record.Value is not [_, .. var bits])
+        var place = new PieceKey(index, number);
+        _pieces.GetValueOrDefault(place)?.Remove(id);
+        _obsolete.Remove(key);
+        if (record.Value is not { Length: > 0 } value)
         {
-            _pieces.Remove(new PieceKey(index, number));
-            _obsolete.Remove(key);
+            return;
         }
-        else if (isObsolete)
+
+        bool isOfDeletedTopic = id != _id && record.IsFromLocalTransaction;
+        bool isExpired = (number + 1) * ProgressPiece.Length <= starts.GetValueOrDefault(index);
+        if (isOfDeletedTopic || isExpired)
         {
             _obsolete.Add(key);
+            return;
         }
-        else
+
+        if (value.Length < ProgressPiece.MinBytes)
         {
-            _pieces[new PieceKey(index, number)] = bits;
+            throw new RedriveException($"the record at offset {record.Offset} of {TopicName} is damaged");
         }
+
+        _pieces.TryAdd(place, []);
+        _pieces[place][id] = new ProgressPiece(value, record.Timestamp);
     }
 
     /// <summary>Whether a dead letter was sent back.</summary>
-    public bool Contains(int partition, long offset) =>
-        _pieces.TryGetValue(new PieceKey(partition, offset / PieceLength), out byte[]? bits) && (bits[Byte(offset)] & Bit(offset)) != 0;
+    public bool Contains(DeadLetter letter) =>
+        _pieces.GetValueOrDefault(KeyOf(letter)) is { } byId && byId.Any(each => each.Value.Contains(letter, each.Key == _id));
 
     /// <summary>The records that mark more dead letters as sent. They take effect once they are committed and applied.</summary>
     public List<StoredRecord> With(IEnumerable<DeadLetter> letters)
     {
         List<StoredRecord> records = [.. _obsolete.Select(key => RecordOf(key, null))];
-        foreach (IGrouping<PieceKey, DeadLetter> piece in letters.GroupBy(letter => new PieceKey(letter.Partition, letter.Offset / PieceLength)))
+        foreach (IGrouping<PieceKey, DeadLetter> piece in letters.GroupBy(KeyOf))
         {
-            byte[] value = [Version, .. _pieces.GetValueOrDefault(piece.Key) ?? new byte[PieceLength / 8]];
-            foreach (DeadLetter letter in piece)
-            {
-                value[1 + Byte(letter.Offset)] |= Bit(letter.Offset);
-            }
-
-            string key = string.Create(CultureInfo.InvariantCulture, $"{topic}/{topicId}/{piece.Key.Partition}/{piece.Key.Piece}");
-            records.Add(RecordOf(key, value));
+            ProgressPiece current = _pieces.GetValueOrDefault(piece.Key)?.GetValueOrDefault(_id) ?? ProgressPiece.Empty;
+            string key = string.Create(CultureInfo.InvariantCulture, $"{topic}/{_id}/{piece.Key.Partition}/{piece.Key.Piece}");
+            records.Add(RecordOf(key, current.With([.. piece])));
         }
 
         return records;
     }
 
+    /// <summary>Whether a record of the progress topic is about a dead-letter topic.</summary>
+    internal static bool IsAbout(string topic, StoredRecord record) => record.Key.AsSpan().StartsWith(Encoding.UTF8.GetBytes($"{topic}/"));
+
     // The broker sets the timestamp.
     private static StoredRecord RecordOf(string key, byte[]? value) => new(0, RecordBatch.NoTimestamp, Encoding.UTF8.GetBytes(key), value, []);
 
-    private static int Byte(long offset) => (int)(offset % PieceLength / 8);
-
-    private static byte Bit(long offset) => (byte)(1 << (int)(offset % 8));
+    private static PieceKey KeyOf(DeadLetter letter) => new(letter.Partition, letter.Offset / ProgressPiece.Length);
 
     private sealed record PieceKey(int Partition, long Piece);
 }

@@ -10,6 +10,9 @@ namespace Compat.Operations.Redrive;
 /// Sends dead letters back to their original partitions. Each transaction holds some records and their progress, so that both commit
 /// atomically. A run first aborts any transaction that an earlier run left open.
 /// </summary>
+/// <remarks>
+/// Share groups read aborted records by default. So a transaction writes its records last, and as one batch: a refusal then stores none.
+/// </remarks>
 public sealed class RedriveRun
 {
     /// <summary>Well below the default of max.message.bytes.</summary>
@@ -18,10 +21,15 @@ public sealed class RedriveRun
     /// <summary>The number of dead letters remembered to detect duplicates. A new leader may rewrite the last one or two.</summary>
     private const int MaxRemembered = 10_000;
 
+    /// <summary>How many records after the limit are searched for duplicates, which the next run would not recognize.</summary>
+    private const int MaxAfterLimit = 16;
+
     private readonly KafkaClient _client;
     private readonly Producer _producer;
     private readonly RedriveOptions _options;
     private readonly RecordSource _reader;
+    private readonly SourceRetention _retention;
+    private readonly CancellationToken _cancellation;
     private readonly HashSet<string> _lookedUp = [];
     private readonly SortedDictionary<string, int> _left = new(StringComparer.Ordinal);
     private readonly List<Chosen> _waiting = [];
@@ -31,6 +39,7 @@ public sealed class RedriveRun
     private int _waitingBytes;
     private long _chosen;
     private long _sent;
+    private long _restamped;
 
     private RedriveRun(KafkaClient client, Producer producer, RedriveOptions options, CancellationToken cancellation)
     {
@@ -38,6 +47,8 @@ public sealed class RedriveRun
         _producer = producer;
         _options = options;
         _reader = new RecordSource(client, cancellation);
+        _retention = new SourceRetention(client, cancellation);
+        _cancellation = cancellation;
     }
 
     /// <summary>Sends or lists the selected dead letters. Cancellation takes effect between transactions.</summary>
@@ -53,6 +64,8 @@ public sealed class RedriveRun
             DeliveryTimeout = options.Timeout,
             Linger = options.Timeout,
             BufferBytes = int.MaxValue,
+            BatchBytes = int.MaxValue,
+            SplitsBatches = false,
             CreatesTopics = false,
         });
         try
@@ -76,7 +89,12 @@ public sealed class RedriveRun
         TopicMetadata topic = await FindTopicAsync(_options.Topic) ?? throw new RedriveException($"there is no topic {_options.Topic}");
         if (!_options.IsDryRun)
         {
-            await _producer.InitializeAsync();
+            if (await FindTopicAsync(RedriveProgress.TopicName) is not null)
+            {
+                await OtherRuns.WaitAsync(_client, _options, _cancellation);
+            }
+
+            await _producer.InitializeAsync(_cancellation);
             await CreateProgressTopicAsync((short)topic.Partitions[0].ReplicaNodes.Count);
         }
 
@@ -90,13 +108,13 @@ public sealed class RedriveRun
         }
 
         await LoadProgressAsync(topic.Id, starts);
-        for (int partition = 0; partition < topic.Partitions.Count; partition++)
+        for (int partition = 0; partition < topic.Partitions.Count && _chosen < _options.Limit; partition++)
         {
             await RedriveAsync(partition, starts[partition], ends[partition]);
         }
 
         await SendWaitingAsync();
-        return new RedriveResult(_options.IsDryRun ? _chosen : _sent, _left);
+        return new RedriveResult(_options.IsDryRun ? _chosen : _sent, _left) { Restamped = _restamped };
     }
 
     /// <summary>Asks the cluster the first time, because a long-lived client may remember a former topic of this name.</summary>
@@ -112,21 +130,19 @@ public sealed class RedriveRun
 
     private async Task RedriveAsync(int partition, long start, long end)
     {
+        int afterLimit = 0;
         await foreach (StoredRecord record in _reader.ReadAsync(new TopicPartition(_options.Topic, partition), start, end))
         {
-            if (_chosen >= _options.Limit)
+            bool isAtLimit = _chosen >= _options.Limit;
+            afterLimit += isAtLimit ? 1 : 0;
+            if (afterLimit > MaxAfterLimit)
             {
                 return;
             }
 
-            if (_progress.Contains(partition, record.Offset))
+            if (DeadLetter.TryRead(partition, record) is { } letter && !_progress.Contains(letter) && letter.IsChosenBy(_options))
             {
-                continue;
-            }
-
-            if (DeadLetter.TryRead(partition, record) is { } letter && letter.IsChosenBy(_options))
-            {
-                await TakeAsync(letter);
+                await (isAtLimit ? MarkIfRepeatedAsync(letter) : TakeAsync(letter));
             }
         }
     }
@@ -137,7 +153,7 @@ public sealed class RedriveRun
         if (original is not null && IsRepeated(letter, original))
         {
             // It counts as sent with the first one.
-            await AddAsync(letter, null);
+            await AddAsync(new Chosen(letter, Record: null, IsRestamped: false));
             return;
         }
 
@@ -153,12 +169,26 @@ public sealed class RedriveRun
         }
 
         _chosen++;
-        await AddAsync(letter, original);
+        long nowMs = _client.Time.GetUtcNow().ToUnixTimeMilliseconds();
+        bool expiresSoon = await _retention.ExpiresSoonAsync(letter.Source.Topic, original.Timestamp, nowMs);
+        await AddAsync(new Chosen(letter, expiresSoon ? original with { Timestamp = nowMs } : original, expiresSoon));
     }
+
+    private async Task MarkIfRepeatedAsync(DeadLetter letter)
+    {
+        bool hasKnownSource = _remembered.Any(each => each.Source == letter.Source && each.Offset == letter.SourceOffset);
+        if (hasKnownSource && (await RestoreAsync(letter)).Record is { } original && _remembered.Contains(IdentityOf(letter, original)))
+        {
+            await AddAsync(new Chosen(letter, Record: null, IsRestamped: false));
+        }
+    }
+
+    private static Identity IdentityOf(DeadLetter letter, StoredRecord original) =>
+        new(letter.Group, letter.Source, letter.SourceOffset, original.Timestamp, original.HashContent());
 
     private bool IsRepeated(DeadLetter letter, StoredRecord original)
     {
-        var record = new Identity(letter.Group, letter.Source, letter.SourceOffset, original.Timestamp, original.HashContent());
+        Identity record = IdentityOf(letter, original);
         if (!_remembered.Add(record))
         {
             return true;
@@ -173,20 +203,21 @@ public sealed class RedriveRun
         return false;
     }
 
-    private async Task AddAsync(DeadLetter letter, StoredRecord? record)
+    private async Task AddAsync(Chosen chosen)
     {
         if (_options.IsDryRun)
         {
+            _restamped += chosen.IsRestamped ? 1 : 0;
             return;
         }
 
-        int size = record?.Size ?? 0;
+        int size = chosen.Record?.Size ?? 0;
         if (_waiting.Count == _options.TransactionRecords || _waitingBytes + size > MaxBytes)
         {
             await SendWaitingAsync();
         }
 
-        _waiting.Add(new Chosen(letter, record));
+        _waiting.Add(chosen);
         _waitingBytes += size;
     }
 
@@ -250,25 +281,26 @@ public sealed class RedriveRun
 
     private async Task SendWaitingAsync()
     {
-        await SendAsync([.. _waiting]);
+        foreach (IGrouping<TopicPartition, Chosen> partition in _waiting.GroupBy(each => each.Letter.Source))
+        {
+            await SendAsync([.. partition]);
+        }
+
         _waiting.Clear();
         _waitingBytes = 0;
     }
 
-    /// <summary>Sends records in one transaction. If a partition rejects some of them, it bisects down to the rejected record.</summary>
+    /// <summary>Sends records to one partition in one transaction. If the partition rejects them, it bisects down to the rejected record.</summary>
     private async Task SendAsync(Chosen[] letters)
     {
-        if (letters.Length == 0)
-        {
-            return;
-        }
-
+        _cancellation.ThrowIfCancellationRequested();
         string? refusal = await TrySendAsync(letters);
         if (refusal is null)
         {
-            foreach ((DeadLetter letter, _) in letters.Where(each => each.Record is not null))
+            foreach ((DeadLetter letter, _, bool isRestamped) in letters.Where(each => each.Record is not null))
             {
                 _sent++;
+                _restamped += isRestamped ? 1 : 0;
                 _options.OnSent?.Invoke(letter);
             }
 
@@ -289,16 +321,21 @@ public sealed class RedriveRun
     private async Task<string?> TrySendAsync(Chosen[] letters)
     {
         List<StoredRecord> progress = _progress.With(letters.Select(each => each.Letter));
+
+        // A change of codec would start another batch.
+        CompressionType codec = letters.Max(each => each.Record?.Compression ?? CompressionType.None);
         try
         {
-            foreach ((DeadLetter letter, StoredRecord? record) in letters.Where(each => each.Record is not null))
-            {
-                await _producer.SendAsync(record!.For(letter.Source));
-            }
-
             foreach (StoredRecord record in progress)
             {
+                // Many pieces would not fit into one batch.
                 await _producer.SendAsync(record.For(RedriveProgress.Partition));
+                await _producer.FlushAsync();
+            }
+
+            foreach ((DeadLetter letter, StoredRecord? record, _) in letters.Where(each => each.Record is not null))
+            {
+                await _producer.SendAsync((record! with { Compression = codec }).For(letter.Source));
             }
 
             await _producer.CommitAsync();
@@ -356,5 +393,5 @@ public sealed class RedriveRun
     private sealed record Identity(string Group, TopicPartition Source, long Offset, long Timestamp, int ContentHash);
 
     /// <summary>A dead letter to mark as sent. Its record is null if another dead letter has sent the same one.</summary>
-    private sealed record Chosen(DeadLetter Letter, StoredRecord? Record);
+    private sealed record Chosen(DeadLetter Letter, StoredRecord? Record, bool IsRestamped);
 }

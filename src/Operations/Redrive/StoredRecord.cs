@@ -15,6 +15,9 @@ public sealed record StoredRecord(long Offset, long Timestamp, byte[]? Key, byte
     /// <summary>The codec of its original batch. Topics limit the compressed size, so the record may not fit with another codec.</summary>
     public CompressionType Compression { get; init; }
 
+    /// <summary>Whether a transaction of this cluster wrote it. That is false for every record that was loaded from a state.</summary>
+    public bool IsFromLocalTransaction { get; init; }
+
     /// <summary>Its approximate size in a batch.</summary>
     public int Size => (Key?.Length ?? 0) + (Value?.Length ?? 0) + Headers.Sum(header => header.Key.Length + (header.Value?.Length ?? 0));
 

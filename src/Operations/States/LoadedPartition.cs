@@ -13,7 +13,7 @@ namespace Compat.Operations.States;
 /// </summary>
 internal sealed class LoadedPartition(SavedTopic topic, int index)
 {
-    private const long LoadedProducers = 1L << 62;
+    internal const long LoadedProducers = 1L << 62;
 
     private readonly SavedPartition _saved = topic.Partitions[index];
     private HashSet<long>? _openProducers;

@@ -19,6 +19,7 @@ internal static class RedriveTool
         Words = "TOPIC",
         HelpExitCode = 0,
         RunsWithoutArguments = true,
+        FinishesAfterInterrupt = true,
         OnFailure = (run, error) => run.Fail($"compat: {OutputWriter.Escape(error.Message)}"),
         Options =
         [
@@ -37,12 +38,19 @@ internal static class RedriveTool
     };
 
     /// <summary>Runs the redrive and prints its report. Returns whether every selected dead letter was sent, or could be.</summary>
-    internal static async Task<bool> SendAsync(KafkaClient client, RedriveOptions options, Action<string> print)
+    internal static async Task<bool> SendAsync(
+        KafkaClient client, RedriveOptions options, Action<string> print, CancellationToken cancellation)
     {
-        await client.ConnectAsync();
-        RedriveResult result = await RedriveRun.RunAsync(client, options with { OnListed = List });
+        await client.ConnectAsync(cancellation);
+        RedriveResult result = await RedriveRun.RunAsync(client, options with { OnListed = List }, cancellation);
         string letters = $"{result.Count} dead letters of {options.Topic}";
-        print(options.IsDryRun ? $"{letters} would be sent back" : $"sent back {letters}");
+        string summary = options.IsDryRun ? $"{letters} would be sent back" : $"sent back {letters}";
+        if (result.Restamped > 0)
+        {
+            summary += $"; the timestamp of {result.Restamped} becomes the current time, because retention.ms would soon delete them";
+        }
+
+        print(summary);
         foreach ((string reason, int count) in result.Left)
         {
             print($"left {count}: {reason}");
@@ -60,7 +68,7 @@ internal static class RedriveTool
         await using KafkaClient client = CreateClient(run, options.Timeout);
         try
         {
-            return await SendAsync(client, options, run.Out.WriteLine) ? 0 : 1;
+            return await SendAsync(client, options, run.Out.WriteLine, run.Interrupted) ? 0 : 1;
         }
         catch (Exception e) when (e is KafkaException or RedriveException)
         {

@@ -254,11 +254,11 @@ public class RedriveTests
         await AssertSentAsync(broker, 1, isWhole: false);
     }
 
-    private static RedriveOptions Options => new() { Topic = Topic, Timeout = Eventually.Patience };
+    private static RedriveOptions Options => new() { Topic = Topic, Timeout = Eventually.Patience, QuietTime = TimeSpan.Zero };
 
     private static async Task<MemoryBroker> StartAsync()
     {
-        MemoryBroker broker = await MemoryBroker.StartAsync("transaction.state.log.replication.factor=1", "transaction.state.log.num.partitions=2", "message.max.bytes=3000000");
+        MemoryBroker broker = await MemoryBroker.StartAsync("transaction.state.log.replication.factor=1", "transaction.state.log.num.partitions=2", "message.max.bytes=3000000", "log.retention.ms=-1");
         using TestClient client = await broker.ConnectAsync();
         CreateTopicsResponse created = await client.AskAsync<CreateTopicsRequest, CreateTopicsResponse>(
             new() { Topics = [new() { Name = Topic, NumPartitions = 2, ReplicationFactor = 1, Configs = [new() { Name = "errors.deadletterqueue.group.enable", Value = "true" }] }] }, 7);
@@ -291,7 +291,7 @@ public class RedriveTests
         var settings = new ClientSettings(new Dictionary<string, string>());
         var limits = new ClientOptions { Timeout = options.Timeout };
         await using var client = KafkaClient.Create(settings, limits, process, "1.0", TimeProvider.System, new Random(0));
-        return await RedriveTool.SendAsync(client, options, output.WriteLine);
+        return await RedriveTool.SendAsync(client, options, output.WriteLine, CancellationToken.None);
     }
 
     private static StoredRecord Letter(

@@ -44,11 +44,12 @@ internal sealed class DeadLetterCount(string topic, string version, RedriveProgr
         await foreach (StoredRecord record in reader.ReadAsync(new TopicPartition(topic, partition), next[partition], end))
         {
             next[partition] = record.Offset + 1;
-            if (progress.Contains(partition, record.Offset))
+            DeadLetter? letter = DeadLetter.TryRead(partition, record);
+            if (letter is not null && progress.Contains(letter))
             {
                 SentBack++;
             }
-            else if (DeadLetter.TryRead(partition, record) is { } letter)
+            else if (letter is not null)
             {
                 Add(letter);
             }

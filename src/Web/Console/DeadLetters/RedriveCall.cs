@@ -37,6 +37,11 @@ internal sealed class RedriveCall(ConsoleCall call)
             .ConvertAll(each => new RedriveTarget(each.Topic, each.Partition, _targets[each]));
         List<LeftLetters> left = [.. result.Left.Take(MaxListed).Select(each => new LeftLetters(Words.Clip(each.Key), each.Value))];
         string plan = Describe(options.Topic, result.Count, targets);
+        if (result.Restamped > 0)
+        {
+            plan += $" The timestamp of {Wording.Count(result.Restamped, "record")} becomes the current time, to outlast retention.ms.";
+        }
+
         foreach ((string reason, int count) in left.Take(3))
         {
             plan += $" {count} {(count == 1 ? "stays" : "stay")}: {reason.TrimEnd('.')}.";
