@@ -50,8 +50,13 @@ internal sealed class GroupChanges(GroupIndexReader groupIndex)
         string verb = report.State is "" ? "Create the group and move" : "Move";
         List<CountedReset> counted = await CountedReset.CountAsync(call.Host.View, plan);
         var details = new MovePlan(plan.Count, [.. counted.Take(MaxShownPartitions).Select(OffsetMove.ToRow)]);
-        await call.ReplyPlanAsync(
-            $"{verb} {Words.Clip(id)} {OffsetMove.Describe(target, counted)}", command, details, MoveJson.Default.MovePlan);
+        string text = $"{verb} {Words.Clip(id)} {OffsetMove.Describe(target, counted)}";
+        if (report.Type == GroupView.Share)
+        {
+            text += " From the new offsets on, the group forgets its delivery counts and which records it has finished.";
+        }
+
+        await call.ReplyPlanAsync(text, command, details, MoveJson.Default.MovePlan);
     }
 
     public async Task DeleteAsync(ConsoleCall call)

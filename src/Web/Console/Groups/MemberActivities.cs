@@ -65,6 +65,9 @@ internal sealed class MemberActivities
     /// <summary>Processes that started within this time cannot be told apart.</summary>
     private const long SameStartMs = 500;
 
+    /// <summary>A member opens its connections to the leaders within this time after it joins.</summary>
+    private const long FirstFetchMs = 10_000;
+
     private readonly Dictionary<string, List<ConnectionReport>> _byMember = [];
     private readonly Dictionary<string, List<Fetcher>> _byPartition = [];
     private readonly Dictionary<string, List<ConnectionReport>> _openByGroup = [];
@@ -114,6 +117,27 @@ internal sealed class MemberActivities
         .SelectMany(id => _byPartition.GetValueOrDefault($"{id} {MemberActivity.KeyOf(partition.Topic, partition.Partition)}") ?? [])
         .Where(fetcher => fetcher.Position.FirstOffset <= offset && offset < fetcher.Position.Offset)
         .Min(fetcher => fetcher.Connection.Topics.Find(topic => topic.Name == partition.Topic)?.LastReadAt);
+
+    /// <summary>The offset at which a member began to read a partition; null if it may have begun earlier on another connection.</summary>
+    public long? StartOf(Member member, TopicPartition partition, long logStart)
+    {
+        string key = MemberActivity.KeyOf(partition.Topic, partition.Partition);
+        if (member.Activity?.Positions.GetValueOrDefault(key) is not { } position)
+        {
+            return null;
+        }
+
+        if (position.FirstOffset <= logStart)
+        {
+            return logStart;
+        }
+
+        long joinedMs = member.Report.JoinedMs;
+        List<Fetcher> fetchers = _byPartition[$"{member.Activity.Link} {key}"];
+        bool isFirstConnection = fetchers.Exists(each => each.Position == position && each.Connection.OpenedAt <= joinedMs + FirstFetchMs);
+        bool hasEarlier = fetchers.Exists(each => each.Position.FetchedAt >= joinedMs && each.Position.FirstOffset < position.FirstOffset);
+        return isFirstConnection && !hasEarlier ? position.FirstOffset : null;
+    }
 
     /// <summary>Null if no connection of the member is known.</summary>
     public MemberActivity? Of(GroupReport group, MemberReport member)

@@ -33,16 +33,22 @@ internal sealed class RecordSkip(GroupIndexReader groupIndex)
         }
 
         await DemandNextAsync(call, report, partition, offset);
+        UncommittedPartitions others = await UncommittedPartitions.FindAsync(call, report, except: partition);
         if (!call.DryRun)
         {
-            await ApplyAsync(call, partition, offset);
+            await ApplyAsync(call, partition, offset, others.Starts);
             groupIndex.Invalidate();
         }
 
+        string[] plan =
+        [
+            $"Move {Words.Clip(report.Id)} past offset {offset} of {topic.Name} {index}. The record stays in the topic.",
+            "All members are removed from the group. They join again, and repeat the records after the group's offsets.",
+            .. others.Describe(),
+            "Kafka's tool skips the record only while the consumers are stopped.",
+        ];
         await call.ReplyPlanAsync(
-            $"Move {Words.Clip(report.Id)} past offset {offset} of {topic.Name} {index}. The record stays in the topic. "
-            + "All members are removed from the group. They join again, and repeat the records that they have not committed. "
-            + "Kafka's tool does the same only while the consumers are stopped.",
+            string.Join(' ', plan),
             [
                 .. GroupChanges.CommandOf(call, report),
                 "--reset-offsets", "--topic", $"{topic.Name}:{index}", "--to-offset", $"{offset + 1}", "--execute",
@@ -63,13 +69,16 @@ internal sealed class RecordSkip(GroupIndexReader groupIndex)
         }
     }
 
-    private static async Task ApplyAsync(ConsoleCall call, TopicPartition partition, long offset)
+    private static async Task ApplyAsync(ConsoleCall call, TopicPartition partition, long offset, List<PartitionReset> starts)
     {
         using var deadline = new CancellationTokenSource(Timeout, call.Host.Time);
         try
         {
             List<PartitionReset> plan = await OffsetReset.PlanAsync(
                 call.Client, new ResetTarget.Offset(offset + 1), [partition], new Dictionary<TopicPartition, long>(), deadline.Token);
+
+            // They also replace a commit that arrives meanwhile, because a member that rejoined may have started at the end.
+            plan.AddRange(starts);
             while (true)
             {
                 GroupReport report = await GroupDetail.RequireAsync(call, AclOperation.Read);

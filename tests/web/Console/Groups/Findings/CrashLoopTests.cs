@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json;
+using Compat.Client.Admin;
 using Confluent.Kafka;
 using static Compat.Web.Tests.Console.Groups.ConsumerScene;
 
@@ -94,6 +95,27 @@ public sealed class CrashLoopTests
         Assert.Equal("1 -", (await fixture.Http.JsonAsync(Page)).Show("memberCount", "lag"));
         await fixture.Http.JsonAsync("POST", Skip, record);
         Assert.Equal("0 1", (await fixture.Http.JsonAsync(Page)).Show("memberCount", "lag"));
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(2)]
+    public async Task A_skip_keeps_the_start_of_a_partition_without_a_commit_or_warns(long start)
+    {
+        await using ConsoleFixture fixture = await ConsoleFixture.StartAsync(GroupAnswers.NoDelay);
+        await fixture.CreateTopicAsync("orders", 4);
+        await fixture.ProduceAsync("orders", 0, "a", "b", "c");
+        await fixture.ProduceAsync("orders", 1, "poison");
+        var member = new TestMember(fixture, "billing", "worker");
+        await member.HoldAsync("orders", 0, 1, 2, 3);
+        await member.FetchAsync("orders", start);
+        await member.CommitAsync("orders", 3, 0);
+
+        JsonElement done = await fixture.Http.JsonAsync("POST", Skip, new { topic = "orders", partition = 1, offset = 0 });
+
+        Assert.Matches($"offset {start} of orders 0. Warning: the group has no offset in orders 2. .*auto.offset.reset", done.Show("plan"));
+        var offsets = await fixture.Client.CommittedOffsetsAsync("billing");
+        Assert.Equal([(0, start), (1, 1L), (3, 0L)], offsets.Select(each => (each.Key.Partition, each.Value)).Order());
     }
 
     [Theory]
