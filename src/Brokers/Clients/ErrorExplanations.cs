@@ -82,6 +82,8 @@ internal sealed class ErrorExplanations(ClientSources sources, RequestContext re
         ErrorCode.MemberIdRequired => "the coordinator gave the new member its id, and the member joins again",
         ErrorCode.RebalanceInProgress when request.ApiKey == ApiKey.Heartbeat => "the group rebalances, and the member joins again",
         ErrorCode.UnsupportedVersion when request.ApiKey == ApiKey.ApiVersions => "the client asks again in an older version",
+        ErrorCode.GroupIdNotFound when request.ApiKey == ApiKey.ConsumerGroupDescribe =>
+            "the group does not use the consumer protocol, and the client asks again with DescribeGroups",
         ErrorCode.RebootstrapRequired => "another cluster or node has this address now, and the client bootstraps again",
         ErrorCode.FetchSessionIdNotFound => "the fetch session has ended, and the client starts another",
         _ => null,

@@ -22,7 +22,7 @@ internal static partial class Reasons
         }
 
         Reason reason = facts.Share is { } share
-            ? FindInShareGroup(record, group, partition, holder, share, facts.Delivery, nowMs)
+            ? FindInShareGroup(record, group, partition, holder, share, facts, nowMs)
             : FindInHistory(record, facts.Findings) ?? FindInConsumerGroup(record, group, partition, holder, nowMs);
         return reason with { Link = Problem.LinkTo("groups", group.Id) };
     }
@@ -69,9 +69,12 @@ internal static partial class Reasons
         PositionReport? fetched = holder is { IsLost: false } ? holder.Activity?.Positions.GetValueOrDefault(MemberActivity.KeyOf(record.Topic, record.Partition)) : null;
         if (fetched?.Offset > record.Offset && fetched.FirstOffset <= record.Offset)
         {
+            string next = committed >= record.StartOffset
+                ? "The next holder gets it again unless this one commits."
+                : "Without a valid offset, the next holder starts where auto.offset.reset says, by default after this record.";
             return new("fetched", $"{holder!.Name} has fetched it and has not committed it. {(committed < 0 ? "The group has no offset here yet" : $"The group's offset is {committed}")}.")
             {
-                Remedy = "The record is in the client's buffer or in its application. The next holder gets it again unless this one commits.",
+                Remedy = $"The record is in the client's buffer or in its application. {next}",
                 Member = holder,
             };
         }
@@ -92,14 +95,15 @@ internal static partial class Reasons
             };
         }
 
-        if (FindWithoutReader(record, group, holder, nowMs) is { } unread && (unread.Code != "no-holder" || committed >= 0))
+        if (FindWithoutReader(record, group, holder, nowMs) is { } unread && (unread.Code != "no-holder" || committed >= record.StartOffset))
         {
             return unread;
         }
 
         long position = Math.Max(committed, fetched?.Offset ?? -1);
-        return position < 0 || holder is null
-            ? new("no-offset", $"The group has no committed offset in partition {record.Partition}. A consumer starts where auto.offset.reset says, by default behind this record.")
+        string lacking = committed < 0 ? "committed" : "valid";
+        return position < record.StartOffset || holder is null
+            ? new("no-offset", $"The group has no {lacking} offset in partition {record.Partition}. A consumer starts where auto.offset.reset says, by default behind this record.")
             {
                 Remedy = "Set auto.offset.reset=earliest, or move the group's offsets to the start.",
                 Setting = "auto.offset.reset",
@@ -108,17 +112,18 @@ internal static partial class Reasons
             : NotReached(record, holder, position);
     }
 
-    private static Reason FindInShareGroup(RecordFacts record, GroupDetail group, GroupPartition? partition, Member? holder, ShareGroupConfig config, RecordDelivery? delivery, long nowMs)
+    private static Reason FindInShareGroup(RecordFacts record, GroupDetail group, GroupPartition? partition, Member? holder, ShareGroupConfig config, GroupFacts facts, long nowMs)
     {
-        if (delivery is null)
+        if (facts.Delivery is not { } delivery)
         {
             return new("unavailable", "The share coordinator did not answer.");
         }
 
         string count = $"delivery {delivery.Count} of {config.Delivery.DeliveryCount}";
+        string topic = facts.ShowsDeadLetterTopic ? config.DeadLetterTopic : "a topic that you may not see";
         string deadLetter = config.DeadLetterTopic is "" ? "The group has no dead-letter topic."
-            : delivery.AwaitsDeadLetter ? $"Its dead letter is not yet written to {config.DeadLetterTopic}."
-            : $"The group's dead letters are in {config.DeadLetterTopic}.";
+            : delivery.AwaitsDeadLetter ? $"Its dead letter is not yet written to {topic}."
+            : $"The group's dead letters are in {topic}.";
         Member? worker = group.Members.Find(member => member.Report.Id == delivery.MemberId);
         return delivery.Outcome switch
         {

@@ -131,6 +131,8 @@ internal sealed class WhyRoutes(GroupIndexReader groupIndex)
             if (facts.Detail is { IsShare: true })
             {
                 facts.Share = view.ConfigOfGroup(id).Share;
+                facts.ShowsDeadLetterTopic = call.Caller.MayTopic(AclOperation.Describe, facts.Share.DeadLetterTopic)
+                    || call.Caller.MayGroup(AclOperation.DescribeConfigs, id);
                 facts.Delivery = await view.FindDeliveryAsync(id, partition, offset);
             }
         }

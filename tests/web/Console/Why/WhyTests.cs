@@ -61,6 +61,43 @@ public sealed class WhyTests
     }
 
     [Fact]
+    public async Task A_dead_letter_topic_is_hidden_from_a_caller_without_the_right()
+    {
+        const sbyte GroupResource = 32;
+        await using ConsoleFixture fixture = await ConsoleFixture.StartAsync(ConsoleFixture.Secure);
+        await fixture.CreateTopicAsync("t");
+        await fixture.ProduceAsync("t", 0, "job");
+        await fixture.Client.CreateTopicAsync(
+            "dlq.hidden", settings: new Dictionary<string, string> { ["errors.deadletterqueue.group.enable"] = "true" });
+        var settings = new IncrementalAlterConfigsRequest { Resources = [new() { ResourceType = GroupResource, ResourceName = "g" }] };
+        settings.Resources[0].Configs.Add(new() { Name = "errors.deadletterqueue.topic.name", Value = "dlq.hidden" });
+        settings.Resources[0].Configs.Add(new() { Name = "share.auto.offset.reset", Value = "earliest" });
+        await fixture.Client.SendAsync(Destination.Any, settings);
+        await fixture.AllowAsync("alice", AclOperation.Read, AclResourceType.Topic, "t");
+        await fixture.AllowAsync("alice", AclOperation.Describe, AclResourceType.Group, "g");
+        var worker = new TestMember(fixture, "g", "worker");
+        await worker.JoinShareAsync("t");
+        await Eventually.True(async () => await worker.AcquireAsync("t") > 0);
+        await worker.AcknowledgeAsync("t", 0, type: 3);
+
+        Assert.Contains("dlq.hidden", (await fixture.Http.JsonAsync(PathOf(0, "g"))).Show("message"));
+        Assert.DoesNotContain("dlq.hidden", (await fixture.HttpOf("alice").JsonAsync(PathOf(0, "g"))).ToString());
+    }
+
+    [Fact]
+    public async Task A_commit_below_the_log_start_counts_as_no_offset()
+    {
+        await using ConsoleFixture fixture = await ConsoleFixture.StartAsync();
+        await fixture.CreateTopicAsync("t");
+        await fixture.ProduceAsync("t", 0, "a", "b");
+        await new TestMember(fixture, "g", "worker").CommitAsync("t", 0, 0);
+        var delete = new DeleteRecordsRequest { Topics = [new() { Name = "t", Partitions = [new() { Offset = 1 }] }], TimeoutMs = 10_000 };
+        await fixture.Client.SendAsync(new Destination.Leader(new("t", 0)), delete);
+
+        await ExpectAsync(fixture, "g", "deleted", "no-offset");
+    }
+
+    [Fact]
     public async Task A_due_record_names_the_delayed_one_in_front()
     {
         await using ConsoleFixture fixture = await ConsoleFixture.StartAsync();
@@ -133,6 +170,9 @@ public sealed class WhyTests
         await fixture.ProduceAsync("t", 0, "c");
         await ExpectAsync(fixture, "g", "no-offset", "fetched", "not-reached");
         Assert.Contains("started behind the record, at offset 1", (await fixture.Http.JsonAsync(PathOf(0, "g"))).Show("message"));
+        Assert.Contains("auto.offset.reset", (await fixture.Http.JsonAsync(PathOf(1, "g"))).Show("remedy"));
+        await member.CommitAsync("t", 0, 1);
+        Assert.Contains("gets it again", (await fixture.Http.JsonAsync(PathOf(1, "g"))).Show("remedy"));
         await member.CommitAsync("t", 0, 2);
         await ExpectAsync(fixture, "g", "passed", "passed", "not-reached");
 
