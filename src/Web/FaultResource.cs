@@ -11,12 +11,12 @@ internal sealed class FaultResource(FaultList faults, int? broker)
 {
     private const string Root = "/faults";
 
-    public void Add(RouteTable<Route<RequestDelegate>> routes)
+    public void Add(RouteTable<Route<RequestDelegate>> routes, Func<RequestDelegate, RequestDelegate> authorize)
     {
-        routes.Add(new("GET", Root, context => SendAllAsync(context.Response)));
-        routes.Add(new("POST", Root, context => AddAsync(context.Request.Body, context.Response)));
-        routes.Add(new("DELETE", Root, RemoveAllAsync));
-        routes.Add(new("DELETE", Root + "/{id}", RemoveAsync));
+        routes.Add(new("GET", Root, authorize(context => SendAllAsync(context.Response))));
+        routes.Add(new("POST", Root, authorize(context => AddAsync(context.Request.Body, context.Response))));
+        routes.Add(new("DELETE", Root, authorize(RemoveAllAsync)));
+        routes.Add(new("DELETE", Root + "/{id}", authorize(RemoveAsync)));
         routes.Add(new(Route.AnyMethod, Root, RefuseMethodAsync));
         routes.Add(new(Route.AnyMethod, Root + "/**", RefusePathAsync));
     }

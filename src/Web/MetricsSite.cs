@@ -4,8 +4,12 @@ using Compat.Brokers.Hosting;
 using Compat.Brokers.Http;
 using Compat.Brokers.Metrics;
 using Compat.Brokers.Views;
+using Compat.Platform.Network;
+using Compat.Web.Console.Api;
 using Compat.Web.Routing;
+using Compat.Wire;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 
 namespace Compat.Web;
 
@@ -31,11 +35,36 @@ public static class MetricsSite
         if (config.Metrics.AllowsFaults)
         {
             bool isShared = broker.Faults!.IsOfCluster && config.Quorum.HasOthers;
-            new FaultResource(broker.Faults, isShared ? config.Node.NodeId : null).Add(routes);
+            new FaultResource(broker.Faults, isShared ? config.Node.NodeId : null).Add(routes, handler => Authorize(broker, handler));
         }
 
         return HttpSites.Create(routes, broker.Options);
     }
+
+    /// <summary>
+    /// The port has no logins, so ACLs treat its callers as anonymous. Reading needs Alter too, because the list hides no topic's name.
+    /// </summary>
+    private static RequestDelegate Authorize(Broker broker, RequestDelegate handler) => context =>
+    {
+        if (!broker.Config.HasAuthorizer || MayAlterCluster(broker, context.Features.GetRequiredFeature<HttpConnection>()))
+        {
+            return handler(context);
+        }
+
+        return context.Response.SendErrorAsync(
+            StatusCodes.Status403Forbidden,
+            "this broker has ACLs, and metrics.port has no logins; use /api/v1/faults of the web console with Alter on the cluster");
+    };
+
+    /// <summary>A broker that is starting has no view yet, and may not have loaded its ACLs.</summary>
+    private static bool MayAlterCluster(Broker broker, HttpConnection connection) =>
+        broker is { Monitoring.View: not null, ConsoleHost: { Listeners.Count: > 0 } host }
+        && host.Listeners.All(listener => IsAnonymous(host, listener.Name))
+        && new Caller(host, Principal.Anonymous, connection.RemoteEndPoint.Address).MayCluster(AclOperation.Alter);
+
+    /// <summary>A cluster with logins often makes the anonymous user a super user, but only for its internal listeners.</summary>
+    private static bool IsAnonymous(ConsoleHost host, string listener) =>
+        host.RequirementsOf(listener, user: "") is { NeedsCertificate: false, Mechanisms: [] };
 
     private static Task WriteMetricsAsync(HttpContext context, Monitoring monitoring)
     {

@@ -78,6 +78,9 @@ public sealed partial class Broker : IAsyncDisposable
     /// <summary>The injected faults; null unless a test or faults.enable asks for them.</summary>
     public FaultList? Faults => _options.Faults;
 
+    /// <summary>What HTTP routes may ask of the broker; null early in the start.</summary>
+    public ConsoleHost? ConsoleHost => _parts?.Console;
+
     /// <summary>Its clients, with their waits and requests. The broker must be started.</summary>
     public ConnectedClients Clients => Parts.Views.Clients;
 

@@ -96,6 +96,34 @@ public class FaultRouteTests
     }
 
     [Fact]
+    public async Task The_metrics_port_is_no_way_around_logins_even_for_an_anonymous_super_user()
+    {
+        await using var cluster = await ConsoleFixture.StartAsync(
+            [.. ConsoleFixture.Secure, Enabled, "metrics.port=0", "metrics.host=127.0.0.1"]);
+        using var port = new ConsoleHttp($"http://127.0.0.1:{cluster.Brokers[0].MetricsPort}");
+        const string fault = """{"api":"Produce","topic":"payroll","drop":true}""";
+        await cluster.Http.JsonAsync("POST", "faults", fault);
+
+        Assert.Equal(HttpStatusCode.Forbidden, (await port.AskAsync("GET", "/faults")).Status);
+        Assert.Equal(HttpStatusCode.Forbidden, (await port.AskAsync("POST", "/faults", fault)).Status);
+        Assert.Equal(HttpStatusCode.Forbidden, (await port.AskAsync("DELETE", "/faults")).Status);
+        Assert.Equal(HttpStatusCode.Forbidden, (await port.AskAsync("DELETE", "/faults/1")).Status);
+    }
+
+    [Theory]
+    [InlineData("admin", HttpStatusCode.Forbidden)]
+    [InlineData("ANONYMOUS", HttpStatusCode.OK)]
+    public async Task Without_logins_the_metrics_port_has_the_rights_of_the_anonymous_user(string superUser, HttpStatusCode status)
+    {
+        const string Acls = "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer";
+        await using ConsoleFixture cluster = await ConsoleFixture.StartAsync(
+            Acls, $"super.users=User:{superUser}", Enabled, "metrics.port=0", "metrics.host=127.0.0.1");
+        using var port = new ConsoleHttp($"http://127.0.0.1:{cluster.Brokers[0].MetricsPort}");
+
+        Assert.Equal(status, (await port.AskAsync("DELETE", "/faults")).Status);
+    }
+
+    [Fact]
     public async Task Reading_needs_Describe_and_a_change_needs_Alter_on_the_cluster()
     {
         await using ConsoleFixture cluster = await ConsoleFixture.StartAsync([.. ConsoleFixture.Secure, Enabled]);
