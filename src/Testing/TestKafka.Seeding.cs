@@ -15,6 +15,12 @@ public sealed partial class TestKafka
     // It outlives the start, because a load may continue in the background until the brokers stop.
     private CancellationTokenSource? _filling;
 
+    /// <summary>
+    /// A line for each part of <see cref="TestKafkaOptions.From"/>, or of the last restored file, that was not loaded, such as ACLs
+    /// without an authorizer.
+    /// </summary>
+    public IReadOnlyList<string> LeftOut { get; private set; } = [];
+
     /// <summary>The gate of the brokers that are loading seed data; null for all later starts.</summary>
     internal StartGate? SeedGate { get; private set; }
 
@@ -38,11 +44,12 @@ public sealed partial class TestKafka
         }
     }
 
-    private Task StartSeededAsync(CancellationToken cancellationToken)
+    private async Task StartSeededAsync(CancellationToken cancellationToken)
     {
         var plan = new SeedPlan(_configs, _options.From.Count > 0 ? _options.From : _configs[0].Seed.From, []);
         plan.Check(Clock, Loggers.CreateLogger<SeedPlan>(), cancellationToken);
-        return StartHiddenAsync(plan.ApplyAsync, cancellationToken);
+        await StartHiddenAsync(plan.ApplyAsync, cancellationToken);
+        LeftOut = plan.LeftOut;
     }
 
     /// <summary>Starts the brokers, and hides them from clients until a step has filled them.</summary>

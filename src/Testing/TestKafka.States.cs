@@ -48,13 +48,19 @@ public sealed partial class TestKafka
         {
             IStorage[] former = [.. Brokers.Select(broker => ((MemoryStorage)broker.Machine.Device).Copy())];
             await RestoreOrRollBackAsync(() => StartHiddenAsync(plan.ApplyAsync, cancellationToken), () => StartOnAsync(former));
+            LeftOut = plan.LeftOut;
             return;
         }
 
         var restore = new StoppedRestore(Brokers[0].Machine.Device, _configs, Clock, logger);
-        await RestoreOrRollBackAsync(
-            () => StartWithAsync(restore.Begin(path, cancellationToken), logger, cancellationToken),
-            () => StartWithAsync(restore.RollBack(), logger, _disposing.Token));
+        await RestoreOrRollBackAsync(ApplyAsync, () => StartWithAsync(restore.RollBack(), logger, _disposing.Token));
+
+        async Task ApplyAsync()
+        {
+            PendingRestore pending = restore.Begin(path, cancellationToken);
+            await StartWithAsync(pending, logger, cancellationToken);
+            LeftOut = pending.Applied!.LeftOut;
+        }
     }
 
     private async Task RestoreOrRollBackAsync(Func<Task> restore, Func<Task> rollBack)

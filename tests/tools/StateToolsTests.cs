@@ -5,6 +5,7 @@ namespace Compat.Tools.Tests;
 public sealed class StateToolsTests
 {
     private StateArguments? _performed;
+    private StateResult _result = new("done", [], IsPartial: false);
 
     [Theory]
     [InlineData("save", "save needs a file")]
@@ -37,6 +38,28 @@ public sealed class StateToolsTests
         Assert.Equal(["--port=9192", "--override=a=1", "--override=b=2", "--ephemeral"], _performed.BrokerOptions);
     }
 
+    [Fact]
+    public async Task A_partial_restore_has_its_own_exit_code()
+    {
+        _result = new StateResult("done", ["ACLs are left out"], IsPartial: true);
+
+        ToolResult result = await RunAsync("restore a.tar");
+
+        Assert.Equal((3, "compat: warning: ACLs are left out"), (result.ExitCode, result.FirstErrorLine));
+    }
+
+    [Fact]
+    public async Task An_interrupted_restore_says_that_it_may_complete()
+    {
+        using var call = new ToolCall();
+        call.Interrupt();
+
+        ToolResult result = await call.StartAsync("restore", "a.tar");
+
+        Assert.Equal(ToolRunner.InterruptedExitCode, result.ExitCode);
+        Assert.Contains("still completes the restore", result.Error, StringComparison.Ordinal);
+    }
+
     private async Task<ToolResult> RunAsync(string line)
     {
         string[] words = line.Split(' ');
@@ -44,9 +67,9 @@ public sealed class StateToolsTests
         return await call.StartAsync(context => ToolList.Find(words[0])!.RunAsync(words[1..], context with { SaveOrRestore = Perform }));
     }
 
-    private (string Summary, IReadOnlyList<string> Warnings) Perform(StateArguments arguments)
+    private StateResult Perform(StateArguments arguments)
     {
         _performed = arguments;
-        return ("done", []);
+        return _result;
     }
 }

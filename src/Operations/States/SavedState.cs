@@ -25,6 +25,10 @@ public sealed record SavedState
     [JsonRequired]
     public Dictionary<string, string> ClusterSettings { get; set; } = [];
 
+    /// <summary>Topic settings that the topics inherited from a broker's own settings. They override the cluster's.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Dictionary<string, string>? TopicDefaults { get; set; }
+
     /// <summary>The ACLs.</summary>
     [JsonRequired]
     public List<SavedAcl> Acls { get; set; } = [];

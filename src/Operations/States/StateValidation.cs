@@ -44,6 +44,7 @@ internal static class StateValidation
         }
 
         CheckSettings(state.ClusterSettings, "clusterSettings");
+        CheckSettings(state.TopicDefaults ?? [], "topicDefaults");
         Items(state.Acls, "acls").ForEach(CheckAcl);
         Items(state.Quotas, "quotas").ForEach(CheckQuota);
         Items(state.Credentials, "credentials").ForEach(CheckCredential);

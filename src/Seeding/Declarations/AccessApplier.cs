@@ -8,7 +8,7 @@ using Compat.Wire.Messages;
 namespace Compat.Seeding.Declarations;
 
 /// <summary>Creates the missing users, ACLs and quotas, and removes them again if the start fails.</summary>
-internal sealed class AccessApplier(DeclarationSet set, SeedTarget target)
+internal sealed class AccessApplier(DeclarationSet set, SeedTarget target, ExistingData existing)
 {
     private const int SaltBytes = 20;
 
@@ -26,7 +26,7 @@ internal sealed class AccessApplier(DeclarationSet set, SeedTarget target)
 
         if (!config.HasAuthorizer && set.Acls.FirstOrDefault() is { } acl)
         {
-            Context.Warn($"{acl.Origin}: ACLs are not enforced or stored, because the broker has no authorizer; set authorizer.class.name={BrokerConfig.AuthorizerClass}");
+            Context.LeaveOut($"{acl.Origin}: ACLs are not enforced or stored, because the broker has no authorizer; set authorizer.class.name={BrokerConfig.AuthorizerClass}");
         }
     }
 
@@ -47,6 +47,12 @@ internal sealed class AccessApplier(DeclarationSet set, SeedTarget target)
             }
         }
 
+        foreach (IGrouping<string, DeclaredQuota> file in missing.Where(existing.IsChangedBy).GroupBy(quota => quota.Origin))
+        {
+            Context.LeaveOut(file.Key, "quotas", file.Select(quota => DeclaredQuota.NameOf(quota.Quota)), "they may limit existing clients");
+        }
+
+        missing.RemoveAll(existing.IsChangedBy);
         target.OnFailure(undo => SendAsync(isRemoval: true, undo));
         return SendAsync(isRemoval: false, cancellation);
 
@@ -66,6 +72,7 @@ internal sealed class AccessApplier(DeclarationSet set, SeedTarget target)
         // A controller without an authorizer refuses ACLs from other nodes.
         HashSet<string> present = [.. target.Image.AccessRules.ById.Values.Select(DeclaredAcl.KeyOf)];
         List<DeclaredAcl> missing = [.. set.Acls.Where(acl => Context.Config.HasAuthorizer && !present.Contains(acl.Key))];
+        RemoveConflicting(missing);
         target.OnFailure(undo => Batches.SendAsync<DeclaredAcl, DeleteAclsResponse>(
             target,
             missing,
@@ -125,19 +132,42 @@ internal sealed class AccessApplier(DeclarationSet set, SeedTarget target)
         return upsertion;
     }
 
+    private void RemoveConflicting(List<DeclaredAcl> acls)
+    {
+        HashSet<DeclaredAcl> conflicting = [.. acls.Where(existing.IsChangedBy)];
+
+        // Without a denial, the other ACLs would allow more than they did at the source.
+        if (conflicting.Any(acl => (AclPermissionType)acl.Rule.PermissionType == AclPermissionType.Deny))
+        {
+            conflicting.UnionWith(acls.Where(acl => acl.IsFromState));
+        }
+
+        foreach (IGrouping<string, DeclaredAcl> file in conflicting.GroupBy(acl => acl.Origin))
+        {
+            Context.LeaveOut(file.Key, "ACLs", file.Select(acl => acl.Description), "they would change the access to existing data");
+        }
+
+        acls.RemoveAll(conflicting.Contains);
+    }
+
     private Task ApplyUsersAsync(ScramHash hash, CancellationToken cancellation)
     {
         List<DeclaredUser> missing = [];
         foreach (DeclaredUser user in set.Users.Where(user => user.Hash == hash))
         {
             cancellation.ThrowIfCancellationRequested();
-            if (target.Image.Retained.FindCredential(hash.Mechanism, user.Name) is not { } present)
+            UserScramCredentialRecord? present = target.Image.Retained.FindCredential(hash.Mechanism, user.Name);
+            if (present is null && user.Credential is not null && existing.HasTopics && existing.HasUser(user.Name))
+            {
+                Context.LeaveOut(user.Origin, $"{hash.Name} passwords", [user.Name], "the user exists");
+            }
+            else if (present is null)
             {
                 missing.Add(user);
             }
             else if (!user.Matches(present))
             {
-                Context.Warn($"{user.Origin}: the user {user.Name} exists and keeps another password");
+                Context.LeaveOut($"{user.Origin}: the user {user.Name} exists and keeps another password");
             }
         }
 

@@ -22,14 +22,24 @@ public sealed class DeclarationSource : ISeedSource
     public IEnumerable<string> Topics => _set.Topics.Select(topic => topic.Name);
 
     /// <inheritdoc/>
-    public Task CreateTopicsAsync(SeedTarget target, CancellationToken cancellation) => _topics.ApplyAsync(target, cancellation);
+    public Task CreateTopicsAsync(SeedTarget target, CancellationToken cancellation)
+    {
+        bool keepsClusterSettings = new ExistingData(target, _set).HasTopics;
+        return _topics.ApplyAsync(target, keepsClusterSettings ? [] : _settings.OfCluster, cancellation);
+    }
 
     /// <inheritdoc/>
     public async Task FinishAsync(SeedTarget target, CancellationToken cancellation)
     {
-        var access = new AccessApplier(_set, target);
+        var existing = new ExistingData(target, _set);
+        if (_set.Settings.Count > 0 || _set.Acls.Any(acl => acl.IsFromState))
+        {
+            await existing.ReadGroupsAsync(cancellation);
+        }
+
+        var access = new AccessApplier(_set, target, existing);
         access.WarnIfUnenforced();
-        await _settings.ApplyAsync(target, cancellation);
+        await _settings.ApplyAsync(target, existing, cancellation);
         await access.ApplyQuotasAsync(cancellation);
         await access.ApplyAclsAsync(cancellation);
         await access.ApplyUsersAsync(cancellation);

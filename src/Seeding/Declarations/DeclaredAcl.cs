@@ -1,3 +1,4 @@
+using Compat.Wire;
 using Compat.Wire.Messages;
 
 namespace Compat.Seeding.Declarations;
@@ -13,8 +14,14 @@ public sealed class DeclaredAcl(CreateAclsRequest.AclCreation rule, string origi
     /// <summary>Where it is declared.</summary>
     public string Origin => origin;
 
+    /// <summary>Whether it was written for another cluster.</summary>
+    internal bool IsFromState { get; init; }
+
     /// <summary>The same text for equal ACLs, and another for each other ACL.</summary>
     internal string Key { get; } = KeyOf(rule.ResourceType, rule.ResourcePatternType, rule.Operation, rule.PermissionType, rule.ResourceName, rule.Principal, rule.Host);
+
+    /// <summary>Its principal and resource, for a message.</summary>
+    internal string Description => $"{rule.Principal} on {(AclResourceType)rule.ResourceType} {rule.ResourceName}";
 
     internal static string KeyOf(AccessControlEntryRecord rule) =>
         KeyOf(rule.ResourceType, rule.PatternType, rule.Operation, rule.PermissionType, rule.ResourceName, rule.Principal, rule.Host);

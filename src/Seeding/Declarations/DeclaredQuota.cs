@@ -13,6 +13,9 @@ public sealed class DeclaredQuota(ClientQuotaRecord quota, string origin)
     /// <summary>Where it is declared.</summary>
     public string Origin => origin;
 
+    /// <summary>Whether it was written for another cluster.</summary>
+    internal bool IsFromState { get; init; }
+
     /// <summary>Names key and entity, such as <c>producer_byte_rate of user "alice"</c>. Different quotas have different names.</summary>
     internal static string NameOf(ClientQuotaRecord quota) => $"{quota.Key} of " + string.Join(" and ", quota.Entity
         .Select(part => part.EntityName is null ? $"the default {part.EntityType}" : $"{part.EntityType} \"{part.EntityName.Replace("\"", "\"\"", StringComparison.Ordinal)}\"")

@@ -23,6 +23,12 @@ public sealed class DeclaredTopic(string name, string origin)
     /// <summary>Its own settings.</summary>
     public Dictionary<string, string> Configs { get; init; } = [];
 
+    /// <summary>Whether a state has it.</summary>
+    internal bool IsFromState { get; init; }
+
+    /// <summary>What it inherited from the brokers of a state. A value becomes its own if these brokers have another.</summary>
+    internal Dictionary<string, string> Inherited { get; init; } = [];
+
     /// <summary>Whether the source only needs the topic to exist, as a file of records does. Any other declaration replaces this one.</summary>
     public bool IsImplied { get; init; }
 }

@@ -38,11 +38,13 @@ internal sealed class SettingsApplier
 
             _usable.Add(kept);
             string names = string.Join(", ", settings.Values.Keys.Where(name => !kept.Values.ContainsKey(name)));
-            context.Warn($"{settings.Origin}: settings of {NameOf(settings.Resource)} cannot work on this broker and are left out ({names}): {problem}");
+            context.LeaveOut($"{settings.Origin}: settings of {NameOf(settings.Resource)} cannot work on this broker and are left out ({names}): {problem}");
         }
     }
 
-    public Task ApplyAsync(SeedTarget target, CancellationToken cancellation)
+    public Dictionary<string, string> OfCluster => _usable.Find(each => each.Resource == ConfigResource.BrokerDefault)?.Values ?? [];
+
+    public Task ApplyAsync(SeedTarget target, ExistingData existing, CancellationToken cancellation)
     {
         List<DeclaredSettings> missing = [];
         foreach (DeclaredSettings settings in _usable)
@@ -68,7 +70,14 @@ internal sealed class SettingsApplier
                 target.Context.Warn($"{settings.Origin}: {NameOf(settings.Resource)} keeps other values for {string.Join(", ", different)}");
             }
 
-            if (values.Count > 0)
+            if (existing.IsChangedBy(settings))
+            {
+                string reason = settings.Resource.Type == ConfigResourceType.Group
+                    ? "the group exists"
+                    : "they would change existing topics. The state's own topics get their defaults as topic settings";
+                target.Context.LeaveOut(settings.Origin, $"settings of {NameOf(settings.Resource)}", values.Keys, reason);
+            }
+            else if (values.Count > 0)
             {
                 missing.Add(new DeclaredSettings(settings.Resource, values, settings.Origin));
             }

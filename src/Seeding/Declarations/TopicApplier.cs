@@ -42,7 +42,7 @@ internal sealed class TopicApplier
         }
     }
 
-    public async Task ApplyAsync(SeedTarget target, CancellationToken cancellation)
+    public async Task ApplyAsync(SeedTarget target, Dictionary<string, string> newClusterSettings, CancellationToken cancellation)
     {
         MetadataImage image = target.Image;
         List<Plan> missing = _plans.FindAll(plan => !image.Topics.ByName.ContainsKey(plan.Topic.Name));
@@ -51,6 +51,7 @@ internal sealed class TopicApplier
             await WaitForBrokersAsync(target, cancellation);
         }
 
+        Inherit(missing.FindAll(plan => plan.Topic.Inherited.Count > 0), image, newClusterSettings);
         int brokers = Math.Max(ActiveBrokers(target.Image), _context.Brokers);
         foreach (Plan plan in _plans)
         {
@@ -104,6 +105,33 @@ internal sealed class TopicApplier
         _context.IsWholeCluster && int.TryParse(plan.Configs.GetValueOrDefault(MinInsyncReplicas), CultureInfo.InvariantCulture, out int minimum) && minimum > brokers
             ? brokers.ToString(CultureInfo.InvariantCulture)
             : null;
+
+    private void Inherit(List<Plan> plans, MetadataImage image, Dictionary<string, string> newClusterSettings)
+    {
+        if (plans.Count == 0)
+        {
+            return;
+        }
+
+        Dictionary<string, string> defaults = TopicDefaults.Of(_context.Config, image, newClusterSettings);
+        SortedSet<string> added = new(StringComparer.Ordinal);
+        foreach (Plan plan in plans)
+        {
+            foreach ((string name, string value) in plan.Topic.Inherited)
+            {
+                bool isDefault = defaults.TryGetValue(name, out string? present) && TopicSettings.IsSame(name, present, value);
+                if (!isDefault && plan.Configs.TryAdd(name, value))
+                {
+                    added.Add($"{name}={value}");
+                }
+            }
+        }
+
+        if (added.Count > 0)
+        {
+            _context.Inform($"These defaults of a state's brokers became settings of its topics: {string.Join(", ", added)}");
+        }
+    }
 
     private void Adapt(Plan plan, int brokers)
     {
@@ -164,7 +192,9 @@ internal sealed class TopicApplier
             }
         }
 
-        differences.AddRange(configs.Keys.Where(name => !plan.Configs.ContainsKey(name)).Select(name => $"{name}={configs[name]} (not declared)"));
+        differences.AddRange(configs.Keys
+            .Where(name => !plan.Configs.ContainsKey(name) && topic.Inherited.GetValueOrDefault(name) != configs[name])
+            .Select(name => $"{name}={configs[name]} (not declared)"));
         if (differences.Count > 0)
         {
             _context.Warn($"{topic.Origin}: {topic.Name} exists and stays as it is, with {string.Join(", ", differences)}");

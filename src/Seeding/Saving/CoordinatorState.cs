@@ -142,7 +142,7 @@ internal sealed class CoordinatorState(SavedState state, MetadataImage image)
         SavedGroup GroupOf(string id, bool isShared) => groups.GetValueOrDefault(id) ?? (groups[id] = new SavedGroup(id, isShared));
     }
 
-    private static T? ValueOf<T>(in Record record)
+    public static T? ValueOf<T>(in Record record)
         where T : class, IWireMessage<T>
     {
         var reader = new WireReader(record.Value.ToArray());

@@ -4,6 +4,7 @@ using Compat.Operations.States;
 using Compat.Platform.Files;
 using Compat.Seeding.Sources;
 using Compat.Seeding.Start;
+using Compat.Wire.Messages;
 using Compat.Wire.Records;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -44,7 +45,10 @@ public sealed class DataDirectory(
         }
 
         StateWriter.Write(state, output, options.Compression, time.GetUtcNow().ToUnixTimeMilliseconds(), cancellation);
-        return StateReport.Of(state, cluster.FindGaps());
+        IEnumerable<string> users = cluster.Image.Retained.Of<UserScramCredentialRecord>().Select(user => user.Name);
+        return StateReport.Of(state, cluster.FindGaps())
+            .Mention("with the broker's defaults", [.. (state.TopicDefaults ?? []).Select(each => $"{each.Key}={each.Value}")])
+            .Mention("without the passwords of", [.. users.Except(state.Credentials.Select(credential => credential.User))]);
     }
 
     /// <summary>Saves stopped brokers. If a restore is pending, its state is what they have.</summary>
@@ -54,6 +58,7 @@ public sealed class DataDirectory(
         if (Files.Pending is null)
         {
             using FrozenCluster frozen = cluster.Freeze();
+            frozen.Config = configs[0];
             return Save(frozen, output, options, time, cancellation);
         }
 
@@ -79,11 +84,28 @@ public sealed class DataDirectory(
     {
         SavedState next = Receive(request);
         Commit(cluster, request, next);
-        return Report(request.Mode, next, clients: []);
+        if (Files.Phase == RestorePhase.Waiting)
+        {
+            using FrozenCluster present = cluster.Freeze();
+            _received!.Omissions.Predict(present, request.Mode);
+        }
+
+        return Report(request.Mode, next, clients: [], _received);
     }
 
-    internal StateReport Report(RestoreMode mode, SavedState next, IReadOnlyList<ClientIdentity> clients) =>
-        StateReport.Of(next, [.. Warnings, .. ClientAdvice.For(mode, _formerPartitions, next, clients)]);
+    internal StateReport Report(RestoreMode mode, SavedState next, IReadOnlyList<ClientIdentity> clients, RestorePlan? plan)
+    {
+        IReadOnlyList<string> leftOut = plan?.LeftOut ?? [];
+        List<string> lines = [.. leftOut, .. Warnings, .. ClientAdvice.For(mode, _formerPartitions, next, clients), .. plan?.Warnings ?? []];
+        StateReport report = StateReport.Of(next, lines.Distinct()) with { IsPartial = leftOut.Count > 0 };
+        if (mode != RestoreMode.Add)
+        {
+            return report;
+        }
+
+        IEnumerable<string> topics = next.Topics.Select(topic => topic.Name).Where(name => name != SchemasTopic.Name);
+        return report.Mention("without records and positions for the existing", [.. topics.Where(_formerPartitions.ContainsKey)]);
+    }
 
     /// <summary>Copies a state into the directory and checks all of it. Nothing else changes.</summary>
     internal SavedState Receive(RestoreRequest request)

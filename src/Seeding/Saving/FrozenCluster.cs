@@ -1,8 +1,10 @@
+using Compat.Brokers.Configuration;
 using Compat.Brokers.Hosting;
 using Compat.Log;
 using Compat.Log.Saving;
 using Compat.Operations.States;
 using Compat.Replication.Metadata;
+using Compat.Seeding.Declarations;
 using Compat.Wire.Messages;
 
 namespace Compat.Seeding.Saving;
@@ -24,6 +26,11 @@ public sealed class FrozenCluster : IDisposable
         _replicas = new FrozenReplicas(image, logs, nodes);
         Nodes = nodes.Count;
     }
+
+    internal MetadataImage Image => _image;
+
+    /// <summary>The settings of the first broker, whose topic defaults the state keeps; null to keep none.</summary>
+    internal BrokerConfig? Config { get; set; }
 
     /// <summary>The number of nodes.</summary>
     internal int Nodes { get; }
@@ -49,7 +56,10 @@ public sealed class FrozenCluster : IDisposable
             }
         });
 
-        return new FrozenCluster(image, logs, hosts.ToDictionary(host => host.NodeId, host => NodeOf(host.Logs)));
+        return new FrozenCluster(image, logs, hosts.ToDictionary(host => host.NodeId, host => NodeOf(host.Logs)))
+        {
+            Config = brokers[0].Config,
+        };
     }
 
     /// <summary>
@@ -76,6 +86,7 @@ public sealed class FrozenCluster : IDisposable
         DescribeAccess(state, withPasswords);
         CopySettings(ConfigResource.BrokerDefault, state.ClusterSettings);
         state.ClusterSettings.Remove(MinInsyncReplicas);
+        state.TopicDefaults = Config is null ? null : TopicDefaults.ToSave(Config, _image);
         return state;
     }
 

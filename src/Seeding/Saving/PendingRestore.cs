@@ -23,6 +23,9 @@ public sealed class PendingRestore
     /// <summary>Whether it loads the former state, because the new one could not be loaded.</summary>
     public bool IsRollback { get; }
 
+    /// <summary>The plan with its warnings, after it has been applied.</summary>
+    public RestorePlan? Applied { get; private set; }
+
     /// <summary>
     /// Finds the restore of brokers that are about to start, and verifies its undo file. Returns null if they have none.
     /// </summary>
@@ -79,7 +82,8 @@ public sealed class PendingRestore
             }
 
             await plan.ApplyAsync(brokers, stopping);
-            _files.Complete();
+            Applied = plan;
+            _files.Complete(isPartial: plan.LeftOut.Count > 0);
         }
         catch (Exception e) when (e is BrokerStartException or SeedException or IOException or UnauthorizedAccessException)
         {

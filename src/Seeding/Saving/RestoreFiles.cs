@@ -139,6 +139,11 @@ public sealed class RestoreFiles
             Pending = RestoreMode.Undo;
         }
 
+        if (Pending is null && _storage.FileExists(EarlierUndoPath))
+        {
+            new UndoHistory(_storage, _directory).Add(EarlierUndoPath);
+        }
+
         DeleteLeftovers();
     }
 
@@ -192,11 +197,17 @@ public sealed class RestoreFiles
     /// <summary>
     /// Notes that the pending state is loaded. This is durable before a client writes records that the next start would remove.
     /// </summary>
-    internal void Complete()
+    /// <param name="isPartial">Whether the load has left something out, so that an undo must keep its file.</param>
+    internal void Complete(bool isPartial = false)
     {
         if (Phase == RestorePhase.RollingBack)
         {
             Enter(RestorePhase.Cancelled);
+        }
+        else if (Pending == RestoreMode.Undo && !isPartial)
+        {
+            DeleteMarker();
+            _storage.DeleteFile(EarlierUndoPath);
         }
         else
         {
@@ -232,7 +243,7 @@ public sealed class RestoreFiles
         }
     }
 
-    private static bool HasForm(string name, string prefix, string suffix) =>
+    internal static bool HasForm(string name, string prefix, string suffix) =>
         name.StartsWith(prefix, StringComparison.Ordinal) && name.EndsWith(suffix, StringComparison.Ordinal);
 
     private void ReadMarker()

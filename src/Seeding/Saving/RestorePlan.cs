@@ -33,6 +33,14 @@ public sealed class RestorePlan
     /// <summary>The file's description.</summary>
     public SavedState State { get; }
 
+    /// <inheritdoc cref="SeedPlan.LeftOut"/>
+    public IReadOnlyList<string> LeftOut => WithoutPath(_plan.LeftOut);
+
+    /// <summary>The other warnings of the check and the load.</summary>
+    internal IReadOnlyList<string> Warnings => WithoutPath(_plan.Context.Warnings.ToList());
+
+    internal RestoreOmissions Omissions => new(State, _plan.Files[0].Path, _plan.Context);
+
     /// <summary>Compares the file with the present state, and returns a line for each warning. It changes nothing.</summary>
     /// <exception cref="SeedException">Added records would be decoded with the wrong schema.</exception>
     internal List<string> Compare(FrozenCluster present, CancellationToken cancellation)
@@ -58,6 +66,7 @@ public sealed class RestorePlan
     {
         if (_mode == RestoreMode.Add)
         {
+            Omissions.ReportNotAdded(new SeedHost(brokers[0]).Metadata.Image);
             await _plan.ApplyAsync(brokers, stopping);
             return;
         }
@@ -82,4 +91,8 @@ public sealed class RestorePlan
             throw new BrokerStartException(e.Message, e);
         }
     }
+
+    // The path is that of a temporary copy, which the user does not know.
+    private List<string> WithoutPath(IEnumerable<string> lines) =>
+        [.. lines.Select(line => line.Replace($"{_plan.Files[0].Path}: ", "", StringComparison.Ordinal))];
 }

@@ -43,7 +43,8 @@ internal static class RestoreSpace
         if (lacking > 0)
         {
             throw new StorageFullException(
-                $"The restore needs at least {Math.Ceiling(lacking / Megabyte)} MB more disk space in {directories[0]}.");
+                $"The restore needs at least {Math.Ceiling(lacking / Megabyte)} MB more disk space in {directories[0]}. "
+                + $"Delete the files {UndoHistory.Names} there that you do not need.");
         }
     }
 }

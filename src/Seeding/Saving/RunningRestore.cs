@@ -16,6 +16,7 @@ public sealed class RunningRestore
     private readonly BrokerOptions[] _options;
     private readonly BrokerConfig[] _configs;
     private readonly DataDirectory _directory;
+    private PendingRestore? _committed;
 
     /// <summary>Opens the restore files. No other restore may run in the process.</summary>
     /// <exception cref="IOException">The device fails.</exception>
@@ -56,7 +57,7 @@ public sealed class RunningRestore
         }
 
         await ReplaceAsync(request, next);
-        return _directory.Report(request.Mode, next, clients);
+        return _directory.Report(request.Mode, next, clients, _committed?.Applied);
     }
 
     // The outer message advises the user of a stopped broker.
@@ -68,7 +69,6 @@ public sealed class RunningRestore
 
     private async Task ReplaceAsync(RestoreRequest request, SavedState next)
     {
-        bool isCommitted = false;
         try
         {
             // Flushing the logs would be wasted, because a restore usually deletes them. The undo file is their durable copy.
@@ -83,15 +83,15 @@ public sealed class RunningRestore
                 _directory.Commit(cluster, request, next);
             }
 
-            isCommitted = true;
-            await StartAsync();
+            _committed = new PendingRestore(_directory.Files, _time);
+            await _process.StartAgainAsync(_options, _committed);
         }
         catch (Exception failure) when (!_stopping.IsCancellationRequested)
         {
             bool wasPending = await RecoverAsync(failure);
 
             // Otherwise the state was loaded completely, and only a later step of the first start has failed.
-            if (wasPending || !isCommitted)
+            if (wasPending || _committed is null)
             {
                 throw new IOException($"{ReasonOf(failure)}. The broker runs with its former state.", failure);
             }

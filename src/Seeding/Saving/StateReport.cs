@@ -1,5 +1,6 @@
 using Compat.Brokers.Clients;
 using Compat.Operations.States;
+using Compat.Seeding.Sources;
 
 namespace Compat.Seeding.Saving;
 
@@ -8,6 +9,13 @@ namespace Compat.Seeding.Saving;
 /// <param name="Warnings">Lines for the user.</param>
 public sealed record StateReport(string Summary, IReadOnlyList<string> Warnings)
 {
+    /// <summary>Whether a restore leaves out a part of the file. The first warnings name it.</summary>
+    public bool IsPartial { get; init; }
+
+    /// <summary>Adds a list to the summary, unless it is empty.</summary>
+    internal StateReport Mention(string subject, IReadOnlyCollection<string> names) =>
+        names.Count == 0 ? this : this with { Summary = $"{Summary} ({subject} {SeedText.List(names, max: 10)})" };
+
     internal static StateReport Of(SavedState state, IEnumerable<string> warnings)
     {
         string topics = Wording.Count(state.Topics.Count, "topic");

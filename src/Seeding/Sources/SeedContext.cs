@@ -22,14 +22,40 @@ public sealed record SeedContext(BrokerConfig Config, int Brokers, bool IsWholeC
     /// <summary>Whether a state's users, ACLs, quotas and settings of groups and brokers are left out, as by <c>restore --add</c>.</summary>
     public bool AddsOnlyTopics { get; init; }
 
+    /// <summary>The lines of <see cref="Warn"/>.</summary>
+    internal ReportLines Warnings { get; } = new();
+
+    /// <summary>The lines of <see cref="LeaveOut(string)"/>.</summary>
+    internal ReportLines LeftOut { get; } = new();
+
     /// <summary>Whether a listener offers a SCRAM mechanism.</summary>
     public bool Offers(ScramHash hash) => Config.Listeners.Listeners.Any(listener => Config.HasMechanism(listener.Name, hash.Name));
 
     /// <summary>Logs one line at the level Warning, with control characters escaped.</summary>
-    public void Warn(string line) => SeedLog.Write(Logger, LogLevel.Warning, line);
+    public void Warn(string line)
+    {
+        Warnings.Add(line);
+        SeedLog.Write(Logger, LogLevel.Warning, line);
+    }
 
     /// <summary>Logs one line at the level Information, with control characters escaped.</summary>
     public void Inform(string line) => SeedLog.Write(Logger, LogLevel.Information, line);
+
+    /// <summary>Warns that a part of a file is not loaded, which makes the result of a restore partial.</summary>
+    internal void LeaveOut(string line)
+    {
+        LeftOut.Add(line);
+        SeedLog.Write(Logger, LogLevel.Warning, line);
+    }
+
+    /// <summary>Names the items of one kind that are not loaded, if there are any.</summary>
+    internal void LeaveOut(string origin, string kind, IEnumerable<string> items, string reason)
+    {
+        if (items.Distinct().ToList() is [_, ..] names)
+        {
+            LeaveOut($"{origin}: {kind} are left out ({SeedText.List(names, max: 10)}), because {reason}");
+        }
+    }
 }
 
 internal static partial class SeedLog

@@ -48,6 +48,9 @@ public sealed class SeedPlan
     /// <summary>Whether replicas may have to copy records before the listeners open. A declaration can list record files.</summary>
     public bool MayHaveRecords => _files.Found.Count > 0;
 
+    /// <summary>A line for each part of the files that was not loaded.</summary>
+    public IReadOnlyList<string> LeftOut => Context.LeftOut.ToList();
+
     /// <summary>Whether the files are all that is loaded, without the topics of <c>create.topics</c>.</summary>
     internal bool IsRestore { get; init; }
 

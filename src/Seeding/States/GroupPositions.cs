@@ -30,6 +30,13 @@ internal static class GroupPositions
         }
     }
 
+    public static void LeaveOut(SavedGroup group, IEnumerable<SavedPosition> positions, string file, SeedContext context, string reason)
+    {
+        IEnumerable<string> names = positions.Select(position => $"{position.Topic}-{position.Partition} at {position.Offset}");
+        string advice = $"Stop its members, and use compat {(group.IsShareGroup ? "share" : "consumer")}-groups --reset-offsets";
+        context.LeaveOut(file, $"the positions of group {group.Id}", names, $"{reason}. {advice}");
+    }
+
     private static async Task ApplyAsync(SavedGroup group, List<SavedPosition> positions, string file, SeedTarget target, CancellationToken cancellation)
     {
         GroupView view = GroupView.Named(group.Id, group.IsShareGroup ? GroupView.Share : GroupView.Classic) with
@@ -43,7 +50,8 @@ internal static class GroupPositions
         catch (KafkaException e) when (!e.Error.IsRetriable())
         {
             // The data directory has the group with members or with another type, or this broker has no share groups. A restart would not change that.
-            target.Context.Warn($"{file}: the positions of group {group.Id} are left out: {e.Message}");
+            string reason = $"it has members or another type, or the broker refuses them: {e.Message.TrimEnd('.')}";
+            LeaveOut(group, positions, file, target.Context, reason);
         }
         catch (KafkaException e)
         {

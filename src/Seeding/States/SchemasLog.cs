@@ -87,6 +87,6 @@ internal static class SchemasLog
         };
 
         // The user has not chosen the number of replicas, so a lower one needs no log line.
-        return new TopicApplier([topic], target.Context with { Logger = NullLogger.Instance }).ApplyAsync(target, cancellation);
+        return new TopicApplier([topic], target.Context with { Logger = NullLogger.Instance }).ApplyAsync(target, [], cancellation);
     }
 }

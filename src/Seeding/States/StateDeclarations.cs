@@ -12,13 +12,19 @@ internal sealed class StateDeclarations(DeclarationSet set, SeedContext context)
     private readonly Dictionary<ConfigResource, DeclaredSettings> _settings = [];
 
     /// <summary>Declares a state's topic. An earlier declaration wins where it names a value, and the state supplies the rest.</summary>
-    public void AddTopic(SavedTopic topic, string file)
+    public void AddTopic(SavedTopic topic, string file, Dictionary<string, string> inherited)
     {
         int saved = topic.Partitions.Count;
         if (set.Find(topic.Name) is not { } declared)
         {
-            int replicas = topic.ReplicationFactor;
-            set.Add(new DeclaredTopic(topic.Name, file) { Partitions = saved, Replicas = replicas, Configs = topic.Settings });
+            set.Add(new DeclaredTopic(topic.Name, file)
+            {
+                Partitions = saved,
+                Replicas = topic.ReplicationFactor,
+                Configs = topic.Settings,
+                IsFromState = true,
+                Inherited = inherited,
+            });
             return;
         }
 
@@ -49,7 +55,26 @@ internal sealed class StateDeclarations(DeclarationSet set, SeedContext context)
             Partitions = partitions,
             Replicas = declared.Replicas == DeclaredTopic.Default ? topic.ReplicationFactor : declared.Replicas,
             Configs = configs,
+            IsFromState = true,
+            Inherited = inherited,
         });
+    }
+
+    /// <summary>The defaults of a state's topics that can work here. An earlier state's cluster settings win.</summary>
+    public Dictionary<string, string> InheritedBy(SavedState state, string file)
+    {
+        Dictionary<string, string> earlier = _settings.GetValueOrDefault(ConfigResource.BrokerDefault)?.Values ?? [];
+        Dictionary<string, string> merged = state.ClusterSettings
+            .ToDictionary(setting => setting.Key, setting => earlier.GetValueOrDefault(setting.Key, setting.Value));
+        Dictionary<string, string> inherited = TopicDefaults.Of(state with { ClusterSettings = merged });
+        List<string> unusable = [.. inherited.Keys.Where(name => !TopicSettings.CanWork(name, inherited[name]))];
+        if (unusable.Count > 0)
+        {
+            unusable.ForEach(name => inherited.Remove(name));
+            context.LeaveOut(file, "topic defaults", unusable, "they cannot work on this broker");
+        }
+
+        return inherited;
     }
 
     public void AddSettingsAndAccess(SavedState state, string file)
@@ -61,8 +86,8 @@ internal sealed class StateDeclarations(DeclarationSet set, SeedContext context)
 
         AddSettings(ConfigResource.BrokerDefault, state.ClusterSettings, file);
         state.Groups.ForEach(group => AddSettings(new ConfigResource(ConfigResourceType.Group, group.Id), group.Settings, file));
-        state.Acls.ForEach(acl => set.Add(new DeclaredAcl(RuleOf(acl), file)));
-        state.Quotas.ForEach(quota => set.Add(new DeclaredQuota(RecordOf(quota), file)));
+        state.Acls.ForEach(acl => set.Add(new DeclaredAcl(RuleOf(acl), file) { IsFromState = true }));
+        state.Quotas.ForEach(quota => set.Add(new DeclaredQuota(RecordOf(quota), file) { IsFromState = true }));
         state.Credentials.ForEach(credential => AddUser(RecordOf(credential), file));
     }
 
@@ -101,7 +126,7 @@ internal sealed class StateDeclarations(DeclarationSet set, SeedContext context)
         }
     }
 
-    private static CreateAclsRequest.AclCreation RuleOf(SavedAcl acl) => new()
+    public static CreateAclsRequest.AclCreation RuleOf(SavedAcl acl) => new()
     {
         ResourceType = acl.ResourceType,
         ResourceName = acl.ResourceName,
@@ -112,7 +137,7 @@ internal sealed class StateDeclarations(DeclarationSet set, SeedContext context)
         PermissionType = acl.PermissionType,
     };
 
-    private static ClientQuotaRecord RecordOf(SavedQuota quota) => new()
+    public static ClientQuotaRecord RecordOf(SavedQuota quota) => new()
     {
         Entity = [.. quota.Entity.Keys.Select(type => new ClientQuotaRecord.EntityData { EntityType = type, EntityName = quota.Entity[type] })],
         Key = quota.Key,

@@ -50,6 +50,7 @@ internal sealed class StateSource : ISeedSource
             // Several states may have schemas. SchemaSource merges those of the later ones.
             bool fillsSchemas = !owners.ContainsKey(SchemasTopic.Name);
             var source = new StateSource(file, reader, fillsSchemas);
+            Dictionary<string, string> inherited = declared.InheritedBy(reader.State, file.Path);
             List<SavedTopic> topics = reader.State.Topics.FindAll(source.Owns);
             foreach (SavedTopic topic in topics)
             {
@@ -59,7 +60,7 @@ internal sealed class StateSource : ISeedSource
                     throw SeedException.At(file.Path, 0, reason);
                 }
 
-                declared.AddTopic(topic, file.Path);
+                declared.AddTopic(topic, file.Path, inherited);
             }
 
             declared.AddSettingsAndAccess(reader.State, file.Path);

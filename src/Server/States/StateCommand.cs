@@ -14,14 +14,14 @@ internal static class StateCommand
 {
     /// <summary>Runs the command.</summary>
     /// <exception cref="ToolException">It failed; the message is one line for the user.</exception>
-    public static (string Summary, IReadOnlyList<string> Warnings) Run(StateArguments arguments)
+    public static StateResult Run(StateArguments arguments)
     {
         try
         {
             var options = new SaveOptions(arguments.Compression, arguments.WithPasswords, arguments.AllowsIncomplete);
             var request = new StateRequest(ModeOf(arguments.Action), options, arguments.File ?? "standard input");
             StateReport report = request.Mode is { } mode ? Restore(arguments, request, mode) : Save(arguments, request);
-            return (report.Summary, report.Warnings);
+            return new StateResult(report.Summary, report.Warnings, report.IsPartial);
         }
         catch (ObjectDisposedException)
         {
@@ -67,7 +67,8 @@ internal static class StateCommand
             ?? Ask(broker.Running!, request, input: null, output, "The broker stopped before the state was complete.");
         long? length = file?.Complete();
         string target = length is null ? "" : $" to {arguments.File} ({length} bytes)";
-        return report with { Summary = $"Saved {report.Summary} of {broker.Directory}{target}." };
+        string note = directory is null ? "" : " The broker is stopped, so the file has only the startup defaults that this command was given.";
+        return report with { Summary = $"Saved {report.Summary} of {broker.Directory}{target}.{note}" };
     }
 
     private static StateReport Restore(StateArguments arguments, StateRequest request, RestoreMode mode)
@@ -75,6 +76,11 @@ internal static class StateCommand
         using Stream input = mode == RestoreMode.Undo ? Stream.Null : OpenInput(arguments.File);
         using FoundBroker broker = FinderOf(arguments).Find(creates: mode != RestoreMode.Undo);
         string undo = $"The former state is in {Path.Combine(broker.Directory, RestoreFiles.UndoName)}, and restore --undo goes back to it";
+        if (mode != RestoreMode.Undo && HostMachine.CreateStorage().FileExists(Path.Combine(broker.Directory, RestoreFiles.UndoName)))
+        {
+            undo += $". Up to {UndoHistory.MaxFiles} earlier states stay beside it as {UndoHistory.Names}";
+        }
+
         string verb = mode == RestoreMode.Add ? "Added what was missing of" : "Restored";
         if (broker.Running is { } channel)
         {
@@ -120,13 +126,13 @@ internal static class StateCommand
             throw new IOException(ifLost, e);
         }
 
-        if (response[0] != StateRequest.Done)
+        if (response[0] is not (StateRequest.Done or StateRequest.Partial))
         {
             throw new IOException(response[1..]);
         }
 
         string[] lines = response[1..].Split('\n');
-        return new StateReport(lines[0], lines[1..]);
+        return new StateReport(lines[0], lines[1..]) { IsPartial = response[0] == StateRequest.Partial };
     }
 
     private static DataDirectory Open(FoundBroker broker) =>

@@ -12,6 +12,9 @@ internal sealed record StateRequest(RestoreMode? Mode, SaveOptions Options, stri
     /// <summary>The first character of a response that reports success. The rest is a summary and a line for each warning.</summary>
     public const char Done = '+';
 
+    /// <summary>Replaces <see cref="Done"/> if a restore has left something out.</summary>
+    public const char Partial = '!';
+
     /// <summary>The first character of a response whose rest is an error.</summary>
     public const char Failed = '-';
 

@@ -10,6 +10,9 @@ namespace Compat.Server.States;
 /// <param name="stopping">Cancelled when the process stops.</param>
 internal sealed class StateService(BrokerService service, ControlChannel channel, CancellationToken stopping)
 {
+    // A process has one set of brokers.
+    private static readonly Lock Restoring = new();
+
     public void Serve()
     {
         using CancellationTokenRegistration registration = stopping.Register(channel.Dispose);
@@ -17,11 +20,12 @@ internal sealed class StateService(BrokerService service, ControlChannel channel
         try
         {
             var request = StateRequest.Decode(channel.Receive());
-            StateReport report = request.Mode is { } mode ? Restore(mode, request) : Save(request);
+            StateReport report = request.Mode is { } mode ? RestoreAlone(mode, request) : Save(request);
 
             // A warning may quote a client id, which must not become a line of its own.
             IEnumerable<string> warnings = report.Warnings.Select(warning => warning.Replace('\n', ' '));
-            response = StateRequest.Done + string.Join('\n', warnings.Prepend(report.Summary));
+            char status = report.IsPartial ? StateRequest.Partial : StateRequest.Done;
+            response = status + string.Join('\n', warnings.Prepend(report.Summary));
         }
         catch (Exception e)
         {
@@ -48,6 +52,24 @@ internal sealed class StateService(BrokerService service, ControlChannel channel
         using (cluster)
         {
             return DataDirectory.Save(cluster, channel, request.Options, HostMachine.Time, stopping);
+        }
+    }
+
+    // A restore that waited would at once replace the state and the undo file that the first one reports.
+    private StateReport RestoreAlone(RestoreMode mode, StateRequest request)
+    {
+        if (!Restoring.TryEnter())
+        {
+            throw new IOException("Another restore of this broker is running. This one has changed nothing. Try again when that has ended.");
+        }
+
+        try
+        {
+            return Restore(mode, request);
+        }
+        finally
+        {
+            Restoring.Exit();
         }
     }
 

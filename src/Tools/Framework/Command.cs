@@ -63,6 +63,9 @@ public sealed class Command
     /// <summary>Whether the tool has work to finish after Ctrl+C. Other tools are abandoned at once. The exit code is 130 either way.</summary>
     public bool FinishesAfterInterrupt { get; init; }
 
+    /// <summary>A line for standard error after Ctrl+C, if the work may continue elsewhere.</summary>
+    public string? InterruptNotice { get; init; }
+
     /// <summary>Replaces the first line of an error of the parser itself, such as an unknown option. See <see cref="ToolException.Uncaught"/>.</summary>
     public Func<ToolException, string>? DescribeParseError { get; init; }
 

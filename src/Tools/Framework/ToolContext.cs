@@ -67,7 +67,7 @@ public sealed record ToolContext
     public Func<ToolRun, Task<int>>? Check { get; init; }
 
     /// <summary>Saves or restores a broker of this machine, which needs the broker's code. Returns the lines for the user.</summary>
-    public Func<StateArguments, (string Summary, IReadOnlyList<string> Warnings)>? SaveOrRestore { get; init; }
+    public Func<StateArguments, StateResult>? SaveOrRestore { get; init; }
 
     /// <summary>Signals Ctrl+C.</summary>
     public CancellationToken Interrupted { get; init; }

@@ -42,6 +42,11 @@ public static class ToolRunner
             return await running;
         }
 
+        if (tool.InterruptNotice is { } notice)
+        {
+            run.Error.WriteLine(notice);
+        }
+
         if (tool.FinishesAfterInterrupt)
         {
             await ((Task)running).WaitAsync(TimeSpan.FromSeconds(SecondsToFinish), context.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

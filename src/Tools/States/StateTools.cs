@@ -7,6 +7,9 @@ namespace Compat.Tools.States;
 /// <summary>compat save and compat restore.</summary>
 internal static class StateTools
 {
+    // It differs from the 1 of an error, after which the broker has its former state.
+    private const int PartialExitCode = 3;
+
     public static Command DeclareSave() => Declare(
         "save",
         "Writes the topics, records, groups and ACLs of a running or stopped broker to one file.\n"
@@ -26,9 +29,10 @@ internal static class StateTools
             Option.Flag("undo", "go back to the state before the last restore; takes no FILE"),
             Option.Flag("add", "keep everything, and add the topics that are missing"),
             Option.Flag("allow-incomplete", "go on although the undo file will lack unreadable records, or cannot be loaded"),
-        ]);
+        ],
+        "compat: interrupted. A broker that has received the whole file still completes the restore, and restore --undo then goes back.");
 
-    private static Command Declare(string name, string description, Func<ToolRun, StateArguments> parse, Option[] options) => new(
+    private static Command Declare(string name, string description, Func<ToolRun, StateArguments> parse, Option[] options, string? notice = null) => new(
         Dialect.Broker,
         $"{description}\nIt finds the broker on this machine by its address, or by the broker's own options and environment.",
         run => Run(run, parse(run)))
@@ -37,6 +41,7 @@ internal static class StateTools
         Words = "FILE",
         HelpExitCode = 0,
         RunsWithoutArguments = true,
+        InterruptNotice = notice,
         OnFailure = (run, error) => run.Fail($"compat: {OutputWriter.Escape(error.Message)}"),
         Options =
         [
@@ -59,7 +64,7 @@ internal static class StateTools
     private static Task<int> Run(ToolRun run, StateArguments arguments)
     {
         var perform = run.Context.SaveOrRestore ?? throw new ToolException("save and restore need the program compat");
-        (string summary, IReadOnlyList<string> warnings) = perform(arguments);
+        (string summary, IReadOnlyList<string> warnings, bool isPartial) = perform(arguments);
         foreach (string warning in warnings)
         {
             run.Error.WriteLine($"compat: warning: {OutputWriter.Escape(warning)}");
@@ -68,6 +73,12 @@ internal static class StateTools
         bool isOutputTaken = arguments is { Action: StateAction.Save, File: null };
         OutputWriter output = isOutputTaken ? run.Error : run.Out;
         output.WriteLine(OutputWriter.Escape(summary));
+        if (isPartial)
+        {
+            run.Error.WriteLine("compat: the restore is partial. The warnings name what is left out.");
+            return Task.FromResult(PartialExitCode);
+        }
+
         return Task.FromResult(0);
     }
 

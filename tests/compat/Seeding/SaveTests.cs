@@ -152,7 +152,9 @@ public class SaveTests
         Assert.Equal(1, code);
         Assert.StartsWith($"compat: {first}: ", error, StringComparison.Ordinal);
         Assert.Equal(["a", "c"], await broker.ReadAsync("orders"));
-        Assert.Equal(["before-restore.tar.zst"], Directory.GetFiles(broker.DataDirectory, "*restore*").Select(Path.GetFileName));
+        Assert.Equal(
+            ["before-restore-1.tar.zst", "before-restore.tar.zst"],
+            Directory.GetFiles(broker.DataDirectory, "*restore*").Select(Path.GetFileName).Order(StringComparer.Ordinal));
     }
 
     private static Task<DeliveryResult<Null, string>> SendAsync(IProducer<Null, string> producer, string value, int partition = 0) =>

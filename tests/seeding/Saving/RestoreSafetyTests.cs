@@ -65,7 +65,8 @@ public sealed class RestoreSafetyTests : IDisposable
         StateReport saved = machine.Save(PathOf("part"), allowsIncomplete: true);
         StateReport restored = await machine.RestoreAsync(RestoreMode.Replace, State, allowsIncomplete: true);
 
-        string[] lines = [ofSave.Message, ofRestore.Message, Assert.Single(saved.Warnings), Assert.Single(restored.Warnings)];
+        string[] lines = [ofSave.Message, ofRestore.Message, Assert.Single(saved.Warnings), restored.Warnings[0]];
+        Assert.Equal(isRunning ? ["The topics get new ids"] : [], restored.Warnings.Skip(1).Select(line => line.Split(',')[0]));
         Assert.All(lines, line => Assert.Contains(Path.GetFileName(log), line, StringComparison.Ordinal));
         await machine.EndAsync();
         await AssertStartsWithAsync(machine, "a/saved");

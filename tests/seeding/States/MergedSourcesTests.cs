@@ -73,7 +73,7 @@ public sealed class MergedSourcesTests : IDisposable
             Settings = { ["cleanup.policy"] = "compact", ["retention.ms"] = "9" },
         };
 
-        new StateDeclarations(set, files.ContextOf(Declared.ConfigOf())).AddTopic(saved, "state.tar");
+        new StateDeclarations(set, files.ContextOf(Declared.ConfigOf())).AddTopic(saved, "state.tar", []);
 
         DeclaredTopic topic = Assert.Single(set.Topics);
         Assert.Equal((2, 3), (topic.Partitions, topic.Replicas));
