@@ -1,4 +1,4 @@
-// Compat.Aspire compiles this file too, because its package does not contain the platform layer.
+// src/Aspire compiles this file too, because its package does not contain the platform layer.
 #pragma warning disable RS0030
 
 namespace Compat.Platform.Shells;

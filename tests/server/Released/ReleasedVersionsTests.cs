@@ -39,6 +39,7 @@ public class ReleasedVersionsTests
     [InlineData("3c01917")]
     [InlineData("392a4c1")]
     [InlineData("11e5b05")]
+    [InlineData("5ff45a1b")]
     public async Task A_released_version_s_data_is_served_with_the_released_metrics(string release)
     {
         using var directory = new TemporaryDirectory();
@@ -71,13 +72,15 @@ public class ReleasedVersionsTests
     }
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Released_data_directories_and_saved_states_keep_schemas_and_their_ids(bool isSavedState)
+    [InlineData("11e5b05", false)]
+    [InlineData("11e5b05", true)]
+    [InlineData("5ff45a1b", false)]
+    [InlineData("5ff45a1b", true)]
+    public async Task Released_data_directories_and_saved_states_keep_schemas_and_their_ids(string release, bool isSavedState)
     {
         using var directory = new TemporaryDirectory();
-        Extract("11e5b05", directory.Path);
-        TestKafkaOptions options = isSavedState ? new() { From = [PathOf("11e5b05-state.tar.zst")] } : new() { DataDirectory = directory.Path };
+        Extract(release, directory.Path);
+        TestKafkaOptions options = isSavedState ? new() { From = [PathOf($"{release}-state.tar.zst")] } : new() { DataDirectory = directory.Path };
 
         await using TestKafka kafka = await TestKafka.StartAsync(options);
 
