@@ -20,7 +20,13 @@ namespace Compat.Brokers.Handlers;
 /// <param name="creator">Creates missing topics; null if automatic creation is disabled.</param>
 /// <param name="vanished">Tracks brokers that have disappeared before the image shows it; null disables the wait.</param>
 /// <param name="quotas">Limits the topics that a client creates; null for no limit.</param>
-internal sealed class MetadataHandler(ClusterView cluster, AutoTopicCreator? creator, VanishedBrokers? vanished = null, ClientQuotas? quotas = null)
+/// <param name="suspended">Disconnects the clients of suspended leaders; null keeps them.</param>
+internal sealed class MetadataHandler(
+    ClusterView cluster,
+    AutoTopicCreator? creator,
+    VanishedBrokers? vanished = null,
+    ClientQuotas? quotas = null,
+    SuspendedLeaders? suspended = null)
     : ApiHandler<MetadataRequest, MetadataResponse>(MetadataRequest.UpToV13)
 {
     private const short FirstWithTopicIds = 12;
@@ -102,7 +108,7 @@ internal sealed class MetadataHandler(ClusterView cluster, AutoTopicCreator? cre
         AddBrokers(response, image, context);
         if (description.HasSuspendedLeader)
         {
-            SuspendedLeaders.Disconnect(context);
+            suspended?.Disconnect(context);
         }
 
         return response;

@@ -17,7 +17,9 @@ namespace Compat.Brokers.Handlers;
 /// <param name="coordinators">This broker's coordinators.</param>
 /// <param name="topics">Creates their topics.</param>
 /// <param name="cluster">The cluster.</param>
-internal sealed class FindCoordinatorHandler(CoordinatorList coordinators, AutoTopicCreator topics, ClusterView cluster)
+/// <param name="suspended">Disconnects the clients of suspended coordinators.</param>
+internal sealed class FindCoordinatorHandler(
+    CoordinatorList coordinators, AutoTopicCreator topics, ClusterView cluster, SuspendedLeaders suspended)
     : ApiHandler<FindCoordinatorRequest, FindCoordinatorResponse>(FindCoordinatorRequest.UpToV6)
 {
     private const short BatchedVersion = 4;
@@ -79,7 +81,7 @@ internal sealed class FindCoordinatorHandler(CoordinatorList coordinators, AutoT
         int index = coordinator.PartitionFor(key);
         if (cluster.IsSuspended(coordinator.Topic, index))
         {
-            SuspendedLeaders.Disconnect(context);
+            suspended.Disconnect(context);
             return Fail(key, ErrorCode.CoordinatorNotAvailable);
         }
 

@@ -122,15 +122,18 @@ internal static class ApiHandlerList
         ClusterView cluster = ViewOf(parts);
         GroupProtocolSwitch consumerProtocol = new("consumer", config.Groups.Protocols.Contains("consumer"), FeatureCatalog.GroupVersion, () => parts.Image);
         GroupProtocolSwitch streamsProtocol = new("streams", config.Groups.Protocols.Contains("streams"), FeatureCatalog.StreamsVersion, () => parts.Image);
+        var suspended = new SuspendedLeaders(
+            () => parts.Partitions.All.Any(partition => partition.IsLeader && !partition.IsSuspended), parts.Options.Time);
         ApiHandler[] all =
         [
             new ProduceHandler(parts.Lookup, parts.Coordination.TransactionGate, new(parts.Options.Time, parts.Options.Loggers.CreateLogger(typeof(ProduceHandler).FullName!)))
                 .Metered(parts.Quotas),
             new ListOffsetsHandler(parts.Lookup),
-            new MetadataHandler(cluster, config.Topics.AutoCreateEnable ? parts.TopicCreator : null, parts.Replication.Vanished, parts.Quotas),
+            new MetadataHandler(
+                cluster, config.Topics.AutoCreateEnable ? parts.TopicCreator : null, parts.Replication.Vanished, parts.Quotas, suspended),
             new OffsetCommitHandler(parts.Groups, () => parts.Image),
             new OffsetFetchHandler(parts.Groups, () => parts.Image),
-            new FindCoordinatorHandler(parts.Coordinators, parts.TopicCreator, cluster),
+            new FindCoordinatorHandler(parts.Coordinators, parts.TopicCreator, cluster, suspended),
             new LeaveGroupHandler(parts.Groups),
             new SaslHandshakeHandler(parts.Unsupported),
             new ApiVersionsHandler(handlers, parts.Metadata),

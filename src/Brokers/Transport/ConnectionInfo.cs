@@ -28,6 +28,9 @@ public sealed class ConnectionInfo(long id, string listenerName, IPEndPoint loca
     /// <summary>Whether it is a connection in memory over which the web console acts for a user. Its id is negative.</summary>
     public bool IsFromConsole { get; internal init; }
 
+    /// <summary>When a listener accepted it, as a timestamp of the time provider.</summary>
+    internal long OpenedAt { get; init; }
+
     /// <summary>The console's connection that another broker reaches through this one, and its user.</summary>
     internal (IByteChannel Channel, string User, IPAddress Address)? ConsoleTunnel { get; set; }
 

@@ -218,7 +218,11 @@ internal sealed partial class ConnectionServer : IAsyncDisposable
 
         IListenerSecurity? security = channel.IsInProcess ? null : listener.Security;
         channel = security is null || channel is PeekedChannel ? channel : security.Protect(channel);
-        var info = new ConnectionInfo(Connections.NextId(), listener.Name, channel.LocalEndPoint, channel.RemoteEndPoint) { Protocol = listener.Protocol };
+        var info = new ConnectionInfo(Connections.NextId(), listener.Name, channel.LocalEndPoint, channel.RemoteEndPoint)
+        {
+            Protocol = listener.Protocol,
+            OpenedAt = _time.GetTimestamp(),
+        };
         var connection = new Connection(channel, info, _limits.MaxRequestBytes, _dispatcher, _time, _logger, _memory)
         {
             Warnings = _warnings,

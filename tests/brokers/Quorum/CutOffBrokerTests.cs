@@ -73,6 +73,27 @@ public sealed class CutOffBrokerTests : IAsyncDisposable
         Assert.Equal(ErrorCode.NotLeaderOrFollower, fetched.Responses[0].Partitions[0].ErrorCode);
     }
 
+    [Fact]
+    [Trait("Needs", "Time")]
+    public async Task A_client_that_asks_for_suspended_leaders_can_still_use_a_healthy_partition()
+    {
+        await StartWithLeaderAsync();
+        await CreateAsync("local", [2]);
+        await Eventually.True(IsServingAsync);
+        await _cluster.StopAsync(1);
+        await Eventually.True(async () => await HeartbeatAsync() == ErrorCode.NotCoordinator);
+        using SocketClient client = await _cluster.ConnectAsync(2);
+        var fetch = new FetchRequest { Topics = [new() { Topic = "local", Partitions = [new()] }] };
+
+        MetadataResponse metadata = await client.AskAsync<MetadataRequest, MetadataResponse>(new() { Topics = [new() { Name = Topic }] }, 12);
+        FindCoordinatorResponse found = await client.AskAsync<FindCoordinatorRequest, FindCoordinatorResponse>(new() { Key = "group" }, 3);
+        FetchResponse fetched = await client.AskAsync<FetchRequest, FetchResponse>(fetch, 12);
+
+        Assert.Equal(-1, metadata.Topics[0].Partitions[0].LeaderId);
+        Assert.Equal(ErrorCode.CoordinatorNotAvailable, found.ErrorCode);
+        Assert.Equal(ErrorCode.None, fetched.Responses[0].Partitions[0].ErrorCode);
+    }
+
     private async Task StartWithLeaderAsync()
     {
         _cluster.Add(
@@ -85,11 +106,16 @@ public sealed class CutOffBrokerTests : IAsyncDisposable
             "controlled.shutdown.enable=false",
             "broker.session.timeout.ms=3000");
         await _cluster.StartAllAsync();
+        await CreateAsync(Topic, [2, 1]);
+    }
+
+    private async Task CreateAsync(string topic, List<int> replicas)
+    {
         using SocketClient admin = await _cluster.ConnectAsync(2);
         var create = new CreateTopicsRequest
         {
             TimeoutMs = 30_000,
-            Topics = [new() { Name = Topic, NumPartitions = -1, ReplicationFactor = -1, Assignments = [new() { BrokerIds = [2, 1] }] }],
+            Topics = [new() { Name = topic, NumPartitions = -1, ReplicationFactor = -1, Assignments = [new() { BrokerIds = replicas }] }],
         };
         Assert.Equal(ErrorCode.None, (await admin.AskAsync<CreateTopicsRequest, CreateTopicsResponse>(create, 7)).Topics[0].ErrorCode);
     }
