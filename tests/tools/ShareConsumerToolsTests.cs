@@ -1,4 +1,6 @@
 using System.Text.RegularExpressions;
+using Compat.Testing;
+using Compat.Wire;
 
 namespace Compat.Tools.Tests;
 
@@ -18,6 +20,19 @@ public sealed class ShareConsumerToolsTests(SharedKafka shared)
         ToolResult result = await shared.RunAsync("console-share-consumer", [.. arguments, "--max-messages", "1"]);
 
         Assert.Equal(new ToolResult(0, expected, "Processed a total of 1 messages\n"), result);
+    }
+
+    [Fact]
+    public async Task A_fetch_is_retried_after_an_unknown_server_error_with_one_warning()
+    {
+        (string topic, string group) = await PrepareAsync("a");
+        using KafkaFault fault = shared.Kafka.Faults.On(Api.ShareFetch, client: group).Times(2).Answer(ErrorCode.UnknownServerError);
+
+        ToolResult result = await shared.RunAsync(
+            "console-share-consumer", "--topic", topic, "--group", group, "--max-messages", "1", "--command-property", $"client.id={group}");
+
+        Assert.Equal((0, "a\n", 2), (result.ExitCode, result.Out, fault.Hits));
+        Assert.Single(Regex.Matches(result.Error, "A fetch failed and is retried"));
     }
 
     [Fact]

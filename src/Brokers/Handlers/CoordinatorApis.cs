@@ -1,8 +1,6 @@
 using Compat.Brokers.Requests;
-using Compat.Brokers.Sharing;
 using Compat.Coordination.Groups;
 using Compat.Coordination.Transactions;
-using Compat.Replication.Metadata;
 using Compat.Wire;
 using Compat.Wire.Messages;
 
@@ -12,7 +10,7 @@ namespace Compat.Brokers.Handlers;
 internal static class CoordinatorApis
 {
     /// <summary>Creates the handlers for groups, in the order of their keys.</summary>
-    public static ApiHandler[] OfGroups(GroupCoordinator groups, Func<MetadataImage> image, GroupProtocolSwitch streams) =>
+    public static ApiHandler[] OfGroups(GroupCoordinator groups, GroupProtocolSwitch streams) =>
     [
         // Responds when the next generation begins. v4 first gives a dynamic member its id (KIP-394), v5 has static members (KIP-345),
         // v9 lets a returning leader skip the assignment (KIP-814).
@@ -27,9 +25,6 @@ internal static class CoordinatorApis
 
         // Deletes empty groups with their offsets (KIP-229). v3 has error messages (KIP-1331).
         DeleteGroupsRequest.UpToV3.Serve(async (request, _) => new() { Results = await groups.DeleteGroupsAsync(request.GroupsNames) }),
-        ShareGroupHeartbeatRequest.UpToV1.Serve(async (request, context) => ShareSupport.IsEnabled(image())
-            ? await groups.ShareHeartbeatAsync(request, context.ForGroups())
-            : request.ErrorResponse(context.ApiVersion, ErrorCode.UnsupportedVersion, ShareSupport.DisabledMessage)),
 
         // Kafka stores the description through a Java plugin (KIP-1331), and returns this error without one. Our heartbeats never ask for it.
         StreamsGroupTopologyDescriptionUpdateRequest.UpToV0.Serve((request, context) => new(request.ErrorResponse(

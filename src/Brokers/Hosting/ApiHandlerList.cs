@@ -164,6 +164,7 @@ internal static class ApiHandlerList
             new PushTelemetryHandler(parts.Telemetry),
             new ListConfigResourcesHandler(() => parts.Image),
             new DescribeTopicPartitionsHandler(cluster, config.Network.MaxPartitionsPerDescription),
+            new ShareGroupHeartbeatHandler(parts.Groups, () => parts.Image, parts.Peers),
             new ShareFetchHandler(parts.Lookup, parts.Sharing.Support, parts.Requests.Deadlines, parts.DeferredWork, parts.Options.Time, config.Network.FetchMaxBytes)
                 .Metered(parts.Quotas),
             new ShareAcknowledgeHandler(parts.Lookup, parts.Sharing.Support),
@@ -173,7 +174,7 @@ internal static class ApiHandlerList
             new DeleteShareGroupOffsetsHandler(parts.Groups, () => parts.Image),
             .. ControllerOf(parts).Create(hasAuthorizer: parts.Authorizer is not null),
             .. QuorumApis.Create(parts.Quorum),
-            .. CoordinatorApis.OfGroups(parts.Groups, () => parts.Image, streamsProtocol),
+            .. CoordinatorApis.OfGroups(parts.Groups, streamsProtocol),
             .. CoordinatorApis.OfTransactions(parts.Transactions),
             .. GroupDescriptionApis.Create(parts.Groups, () => parts.Image, consumerProtocol, streamsProtocol),
             .. ShareStateApis.Create(parts.Coordination.Shares),

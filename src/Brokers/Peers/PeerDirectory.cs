@@ -80,6 +80,13 @@ internal sealed class PeerDirectory : IAsyncDisposable
         }
     }
 
+    /// <summary>Whether a running broker is foreign, or has not told its kind within the timeout.</summary>
+    public async Task<bool> MayHaveForeignBrokerAsync(TimeSpan timeout)
+    {
+        PeerSupport[] peers = await Task.WhenAll(_image().Cluster.Brokers.Keys.Where(IsRunning).Select(id => FindSupportAsync(id, timeout)));
+        return Array.Exists(peers, peer => peer.Kind is PeerKind.Foreign or PeerKind.Unknown);
+    }
+
     /// <summary>Adds this broker's id and token to a request.</summary>
     public void Sign(IPeerRequest request, int receiverId)
     {

@@ -22,6 +22,7 @@ public sealed class ShareConsumer
     private HashSet<TopicPartition> _assigned = [];
     private PeerResult<ShareFetchResponse>? _current;
     private int _failures;
+    private bool _hasWarned;
 
     /// <summary>Creates a consumer that joins its group at the first read.</summary>
     public ShareConsumer(KafkaClient client, ConsumerOptions options, string topic, Random random)
@@ -49,8 +50,14 @@ public sealed class ShareConsumer
             {
                 await FetchAsync(cancellation);
             }
-            catch (KafkaException e) when (e.Error.IsRetriable())
+            catch (KafkaException e) when (IsTemporary(e.Error))
             {
+                if (e.Error == ErrorCode.UnknownServerError && !_hasWarned)
+                {
+                    _hasWarned = true;
+                    _options.Warn($"A fetch failed and is retried: {e.Message}");
+                }
+
                 foreach (TopicPartition partition in _assigned)
                 {
                     _client.Metadata.Invalidate(partition.Topic);
@@ -108,6 +115,9 @@ public sealed class ShareConsumer
         await _member.CloseAsync(deadline.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await _channel.DisposeAsync();
     }
+
+    // Apache Kafka returns UNKNOWN_SERVER_ERROR while it cannot read a partition's share state.
+    private static bool IsTemporary(ErrorCode error) => error.IsRetriable() || error == ErrorCode.UnknownServerError;
 
     private Task ApplyAsync(Assignment assignment)
     {
@@ -232,7 +242,10 @@ public sealed class ShareConsumer
                     session.Sources.Find(each => each.TopicId == topic.TopicId && each.Partition.Partition == data.PartitionIndex);
                 if (source is not null && data.ErrorCode != ErrorCode.None)
                 {
-                    failure = KafkaException.Of(source.Partition, data.ErrorCode, data.ErrorMessage);
+                    if (failure is null || IsTemporary(failure.Error))
+                    {
+                        failure = KafkaException.Of(source.Partition, data.ErrorCode, data.ErrorMessage);
+                    }
                 }
                 else if (source is not null && data.AcquiredRecords.Count > 0)
                 {

@@ -2,6 +2,7 @@ using System.Net;
 using System.Text.Json;
 using Compat.Brokers.Peers;
 using Compat.Client.Admin;
+using Compat.Client.Cluster;
 using Compat.Client.Producing;
 using Compat.Web.Tests.Console;
 using Compat.Web.Tests.Console.Groups;
@@ -201,6 +202,28 @@ public sealed class ForeignBrokerTests
         Assert.Equal(["[0,1,2]"], page.ShowAll("missing", "partitions"));
         _kafka.Ignores = null;
         await cluster.Http.UntilAsync("topics/t/records", json => json.GetProperty("records").GetArrayLength() == 4);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Share_group_waits_for_its_state_only_beside_a_foreign_broker(bool isMixed)
+    {
+        await using ConsoleFixture cluster = await (isMixed ? StartAsync() : ConsoleFixture.StartAsync(2, [], options => options));
+        await cluster.PlaceAsync("t", [2]);
+        string group = await cluster.FindGroupIdAsync("workers", coordinator: 1);
+        await cluster.Brokers[0].Parts.Peers.FindSupportAsync(2, Eventually.Patience);
+        var join = new ShareGroupHeartbeatRequest { GroupId = group, MemberId = "a", SubscribedTopicNames = ["t"] };
+        ShareGroupHeartbeatResponse first = new();
+
+        await Eventually.True(async () =>
+        {
+            first = await cluster.Client.SendAsync(Destination.Group(group), join);
+            return first.ErrorCode == ErrorCode.None;
+        });
+
+        Assert.Equal(isMixed ? 0 : 1, first.Assignment!.TopicPartitions.Count);
+        await new TestMember(cluster, group, "a").JoinShareAsync("t");
     }
 
     private Task<ConsoleFixture> StartAsync(int brokers = 2) => ConsoleFixture.StartAsync(

@@ -9,6 +9,9 @@ public readonly record struct GroupRequestContext(short ApiVersion, string Clien
     /// <summary>Which topics the client may see; null if it may see all.</summary>
     public TopicVisibility? Sight { get; init; }
 
+    /// <summary>Whether a share group assigns only partitions with initialized state. Apache Kafka's leaders fail a fetch of others.</summary>
+    public bool RequiresShareState { get; init; }
+
     /// <summary>Cancelled when the client's connection closes.</summary>
     public CancellationToken ConnectionClosed { get; init; }
 }

@@ -33,6 +33,10 @@ internal sealed class ShareGroup(string groupId, Func<ShareGroupConfig> config, 
     // The ids of the subscribed topics at the last refresh; zero for one that did not exist.
     private Dictionary<string, Uuid> _topics = [];
 
+    // The partitions that the targets leave out until their state is initialized.
+    private PartitionSet<Uuid> _withheld = PartitionSet<Uuid>.Empty;
+    private bool _requiresState;
+
     /// <inheritdoc/>
     public override string StateName => IsEmpty ? "Empty" : "Stable";
 
@@ -70,7 +74,9 @@ internal sealed class ShareGroup(string groupId, Func<ShareGroupConfig> config, 
         }
 
         PartitionSet<Uuid> had = member.Holding.Assigned;
-        UpdateTargets(hasChanged, turn);
+        _requiresState = call.Context.RequiresShareState;
+        bool canAssignMore = Epoch == TargetEpoch && !_withheld.IsEmpty && !_withheld.Intersect(progress.Started).IsEmpty;
+        UpdateTargets(hasChanged || canAssignMore, turn);
         if (!member.Holding.IsSettledIn(TargetEpoch))
         {
             Reconcile(member, TargetOf(member.MemberId), OwnedReport<Uuid>.Nothing, turn);
@@ -78,12 +84,15 @@ internal sealed class ShareGroup(string groupId, Func<ShareGroupConfig> config, 
 
         Touch(member, turn);
         PartitionSet<Uuid> assigned = member.Holding.Assigned;
+
+        // A client sends its subscription when it joins or has missed a response.
+        bool wantsAll = request.SubscribedTopicNames is not null;
         return new ShareGroupHeartbeatResponse
         {
             MemberId = member.MemberId,
             MemberEpoch = member.Holding.Epoch,
             HeartbeatIntervalMs = HeartbeatIntervalMs(member, Config.HeartbeatIntervalMs, turn),
-            Assignment = request.MemberEpoch != Holding<Uuid>.JoinEpoch && assigned.Equals(had) ? null : new()
+            Assignment = !wantsAll && assigned.Equals(had) ? null : new()
             {
                 TopicPartitions = assigned.ToList<ShareGroupHeartbeatResponse.TopicPartitions>((topicId, partitions) => new() { TopicId = topicId, Partitions = partitions }),
             },
@@ -170,7 +179,7 @@ internal sealed class ShareGroup(string groupId, Func<ShareGroupConfig> config, 
         _newTopics.UnionWith(_topics.Where(topic => topic.Value != Uuid.Zero && before.GetValueOrDefault(topic.Key, topic.Value) != topic.Value).Select(topic => topic.Value));
     }
 
-    /// <summary>Kafka's coordinator leaves partitions out until their state is initialized, and may have been replaced before it assigned them.</summary>
+    /// <summary>The previous coordinator may have left partitions out because their state was not initialized.</summary>
     protected override bool IsFullyAssigned()
     {
         PartitionSet<Uuid> assigned = AllTargets;
@@ -180,9 +189,19 @@ internal sealed class ShareGroup(string groupId, Func<ShareGroupConfig> config, 
     /// <inheritdoc/>
     protected override void Assign(IReadOnlyCollection<MemberSpec> members, ITopicDescriptions topics, Turn turn)
     {
-        if (SetTargets(SharedAssignor.Assign(members, topics), Config.AssignmentIntervalMs, turn))
+        IReadOnlyDictionary<string, PartitionSet<Uuid>> targets = SharedAssignor.Assign(members, topics);
+        PartitionSet<Uuid> all = targets.Values.Aggregate(PartitionSet<Uuid>.Empty, (union, target) => union.Union(target));
+        PartitionSet<Uuid> withheld = PartitionSet<Uuid>.Empty;
+        if (_requiresState)
         {
-            progress.Start(AllTargets, _newTopics.Contains, Epoch, turn);
+            withheld = all.Except(progress.Started).Except(AllTargets);
+            targets = targets.ToDictionary(target => target.Key, target => target.Value.Except(withheld));
+        }
+
+        if (SetTargets(targets, Config.AssignmentIntervalMs, turn))
+        {
+            _withheld = withheld;
+            progress.Start(all, _newTopics.Contains, Epoch, turn);
             _newTopics.Clear();
         }
     }

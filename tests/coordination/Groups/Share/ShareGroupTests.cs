@@ -136,6 +136,41 @@ public sealed class ShareGroupTests : IDisposable
                 new ShareGroupHeartbeatRequest { GroupId = "g", MemberId = "a", MemberEpoch = epoch, SubscribedTopicNames = epoch == 0 ? ["t"] : null }, Context)).ErrorCode);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_mixed_cluster_assigns_new_and_added_partitions_after_their_state_is_initialized(bool restarts)
+    {
+        var driver = new ShardDriver();
+        int epoch = 0;
+        for (int partitions = 1; partitions <= 2; partitions++)
+        {
+            driver.Metadata.Set("t", CoordinatorFixture.TopicId, partitions);
+            Assert.Equal(partitions - 1, CountAssigned());
+            if (restarts)
+            {
+                driver.Restart();
+            }
+
+            Assert.Equal(partitions - 1, CountAssigned());
+            driver.Finish(driver.Work[^1]);
+            Assert.Equal(partitions, CountAssigned());
+
+            // The assignment is repeated for a client that has missed the response.
+            Assert.Equal(partitions, CountAssigned());
+            Assert.Empty(driver.Records);
+        }
+
+        int CountAssigned()
+        {
+            var request = new ShareGroupHeartbeatRequest { GroupId = "g", MemberId = "a", MemberEpoch = epoch, SubscribedTopicNames = ["t"] };
+            var call = new GroupCall<ShareGroupHeartbeatRequest>(request, Context with { RequiresShareState = true });
+            ShareGroupHeartbeatResponse response = driver.Decide(GroupShard.ShareHeartbeatDecision, call);
+            epoch = response.MemberEpoch;
+            return response.Assignment!.TopicPartitions.Sum(topic => topic.Partitions.Count);
+        }
+    }
+
     /// <summary>Kafka's coordinator logs an empty target first, and assigns with a later heartbeat.</summary>
     [Fact]
     public void Partitions_that_the_former_coordinator_left_out_are_assigned()
