@@ -22,7 +22,8 @@ internal sealed record LocalSources(
     Func<DescribeClientsResponse> DescribeClients);
 
 /// <summary>Reads the groups, transactions and clients of one broker, once. A failed request leaves its part empty, and the other parts stay.</summary>
-internal sealed class BrokerReader(int brokerId, LocalSources local, PeerClient brokers, TimeSpan timeout, CancellationToken deadline)
+internal sealed class BrokerReader(
+    int brokerId, LocalSources local, PeerClient brokers, ForeignShareOffsets foreignShares, TimeSpan timeout, CancellationToken deadline)
 {
     // The versions that fetch several groups at once and name topics.
     private const short FirstOffsetFetch = 8;
@@ -31,6 +32,7 @@ internal sealed class BrokerReader(int brokerId, LocalSources local, PeerClient 
     private readonly Dictionary<string, GroupView> _described = [];
     private readonly Dictionary<string, GroupView> _offsets = [];
     private string? _failure;
+    private string? _shareOffsetsFailure;
 
     /// <summary>Returns the broker's part of the overview. Only share groups have their lag yet.</summary>
     public async Task<ClusterOverview> ReadAsync()
@@ -45,6 +47,15 @@ internal sealed class BrokerReader(int brokerId, LocalSources local, PeerClient 
         Note(described.ErrorCode);
 
         await DescribeAsync(listed);
+
+        // Last, because the broker asks other brokers for these and may miss the deadline.
+        if (ShareOffsetsRequestFor(listed) is { } shares)
+        {
+            PeerSupport peer = await brokers.Directory.FindSupportAsync(brokerId, TimeSpan.Zero);
+            await (peer.Kind == PeerKind.Foreign ? ReadRecentShareOffsetsAsync(shares) : ReadShareOffsetsAsync(shares));
+        }
+
+        _failure ??= _shareOffsetsFailure;
         return new ClusterOverview(
             listed.ConvertAll(group => group with
             {
@@ -57,9 +68,9 @@ internal sealed class BrokerReader(int brokerId, LocalSources local, PeerClient 
             _failure is null ? [] : [new UnansweredBroker(brokerId, _failure)]);
     }
 
-    /// <summary>Returns the reports of some groups, or of all for no ids. A failure goes to <paramref name="unanswered"/>.</summary>
+    /// <summary>Returns the reports of some groups, or of all for no ids. A failure goes to <paramref name="result"/>.</summary>
     public async Task<List<ReportGroupsResponse.GroupReport>> ReadReportsAsync(
-        List<string> ids, List<UnansweredBroker> unanswered, Func<IEnumerable<TopicPartition>, Task<PartitionEnds>> findEnds)
+        List<string> ids, GroupReports result, Func<IEnumerable<TopicPartition>, Task<PartitionEnds>> findEnds)
     {
         List<ReportGroupsResponse.GroupReport> reports;
         PeerSupport peer = await brokers.Directory.FindSupportAsync(brokerId, timeout);
@@ -77,11 +88,16 @@ internal sealed class BrokerReader(int brokerId, LocalSources local, PeerClient 
             reports = response.Reports;
         }
 
-        if (_failure is not null)
+        lock (result)
         {
-            lock (unanswered)
+            if (_failure is not null)
             {
-                unanswered.Add(new UnansweredBroker(brokerId, _failure));
+                result.Unanswered.Add(new UnansweredBroker(brokerId, _failure) { HasSomeGroups = reports.Count > 0 });
+            }
+
+            if (_shareOffsetsFailure is not null)
+            {
+                result.WithoutShareOffsets.Add(new UnansweredBroker(brokerId, _shareOffsetsFailure));
             }
         }
 
@@ -101,19 +117,32 @@ internal sealed class BrokerReader(int brokerId, LocalSources local, PeerClient 
         return (await AskAsync(describe, async () => await local.Transactions.DescribeAsync(describe))).TransactionStates.FirstOrDefault();
     }
 
-    /// <summary>Reads groups with Kafka's requests. A group whose members or offsets are missing is left out, as a failure.</summary>
+    /// <summary>
+    /// Reads groups with Kafka's requests. A group whose members or offsets are missing is left out, as a failure. Only the list of all
+    /// groups accepts old or missing share offsets, because no change is planned from it.
+    /// </summary>
     private async Task<List<GroupView>> ReadWholeGroupsAsync(List<string> ids)
     {
         List<GroupView> listed = await ListGroupsAsync();
         HashSet<string> wanted = [.. ids];
         listed.RemoveAll(group => wanted.Count > 0 && !wanted.Contains(group.Id));
         await DescribeAsync(listed);
+        bool isList = ids.Count == 0;
+        if (ShareOffsetsRequestFor(_described.Values) is { } shares)
+        {
+            await (isList ? ReadRecentShareOffsetsAsync(shares) : ReadCurrentShareOffsetsAsync(shares));
+        }
+
         List<GroupView> groups = [];
         foreach (GroupView group in _described.Values)
         {
             if (_offsets.GetValueOrDefault(group.Id) is { Error: ErrorCode.None } stored)
             {
                 groups.Add(group with { Offsets = stored.Offsets });
+            }
+            else if (isList && group.Type == GroupView.Share)
+            {
+                groups.Add(group);
             }
         }
 
@@ -147,9 +176,6 @@ internal sealed class BrokerReader(int brokerId, LocalSources local, PeerClient 
         }
 
         await ReadOffsetsAsync(byType.Where(type => type.Key != GroupView.Share).SelectMany(type => type));
-
-        // Last, because the broker asks other brokers for these and may miss the deadline.
-        await ReadShareOffsetsAsync(byType[GroupView.Share]);
     }
 
     private async Task ReadMembersAsync(string type, List<string> ids)
@@ -194,10 +220,44 @@ internal sealed class BrokerReader(int brokerId, LocalSources local, PeerClient 
         response.Groups.ForEach(group => AddOffsets(GroupResponses.ToView(group)));
     }
 
-    private async Task ReadShareOffsetsAsync(IEnumerable<string> ids)
+    private static DescribeShareGroupOffsetsRequest? ShareOffsetsRequestFor(IEnumerable<GroupView> groups)
     {
-        var request = new DescribeShareGroupOffsetsRequest { Groups = [.. ids.Select(id => new ShareOffsetsRequest { GroupId = id, Topics = null })] };
-        DescribeShareGroupOffsetsResponse response = request.Groups.Count == 0 ? new() : await AskAsync(
+        List<ShareOffsetsRequest> shares =
+            [.. groups.Where(group => group.Type == GroupView.Share).Select(group => new ShareOffsetsRequest { GroupId = group.Id, Topics = null })];
+        return shares.Count == 0 ? null : new() { Groups = shares };
+    }
+
+    private async Task ReadRecentShareOffsetsAsync(DescribeShareGroupOffsetsRequest request)
+    {
+        HashSet<string> missing = [.. request.Groups.Select(group => group.GroupId)];
+        foreach (GroupView group in await foreignShares.ReadRecentAsync(brokerId, request, deadline))
+        {
+            if (missing.Remove(group.Id))
+            {
+                _offsets[group.Id] = group;
+                _shareOffsetsFailure ??= FailureOf(group.Error);
+            }
+        }
+
+        if (missing.Count > 0)
+        {
+            _shareOffsetsFailure ??= NoAnswerTo(ApiKey.DescribeShareGroupOffsets);
+        }
+    }
+
+    private async Task ReadCurrentShareOffsetsAsync(DescribeShareGroupOffsetsRequest request)
+    {
+        using PeerResult<DescribeShareGroupOffsetsResponse> answer = await foreignShares.ReadCurrentAsync(brokerId, request);
+        _failure ??= answer.Reason;
+        if (answer.IsAnswered)
+        {
+            answer.Response.Groups.ForEach(group => AddOffsets(GroupResponses.ToView(group)));
+        }
+    }
+
+    private async Task ReadShareOffsetsAsync(DescribeShareGroupOffsetsRequest request)
+    {
+        DescribeShareGroupOffsetsResponse response = await AskAsync(
             request, async () => new DescribeShareGroupOffsetsResponse { Groups = [.. await Task.WhenAll(request.Groups.Select(local.DescribeShareOffsets))] });
         response.Groups.ForEach(group => AddOffsets(GroupResponses.ToView(group)));
     }
@@ -235,11 +295,15 @@ internal sealed class BrokerReader(int brokerId, LocalSources local, PeerClient 
         }
         catch (OperationCanceledException)
         {
-            _failure ??= $"no answer to {api} within {timeout.TotalMilliseconds:F0} ms";
+            _failure ??= NoAnswerTo(api);
             return new();
         }
     }
 
-    /// <summary>Records an error. A group that was deleted after it was listed is not a failure.</summary>
-    private void Note(ErrorCode error) => _failure ??= error is ErrorCode.None or ErrorCode.GroupIdNotFound ? null : error.KafkaName();
+    private string NoAnswerTo(ApiKey api) => $"no answer to {api} within {timeout.TotalMilliseconds:F0} ms";
+
+    private void Note(ErrorCode error) => _failure ??= FailureOf(error);
+
+    /// <summary>A group that was deleted after it was listed is not a failure.</summary>
+    private static string? FailureOf(ErrorCode error) => error is ErrorCode.None or ErrorCode.GroupIdNotFound ? null : error.KafkaName();
 }

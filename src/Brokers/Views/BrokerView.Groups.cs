@@ -8,7 +8,11 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Views;
 
 /// <summary>Groups as their coordinators report them, and the brokers whose groups are missing.</summary>
-public sealed record GroupReports(List<ReportGroupsResponse.GroupReport> Groups, List<UnansweredBroker> Unanswered);
+public sealed record GroupReports(List<ReportGroupsResponse.GroupReport> Groups, List<UnansweredBroker> Unanswered)
+{
+    /// <summary>The brokers with share groups that are reported without their offsets.</summary>
+    public List<UnansweredBroker> WithoutShareOffsets { get; } = [];
+}
 
 /// <content>What the console reads about groups.</content>
 public sealed partial class BrokerView
@@ -44,8 +48,8 @@ public sealed partial class BrokerView
         List<Task<List<ReportGroupsResponse.GroupReport>>> parts = [];
         foreach (int coordinator in coordinators)
         {
-            var reader = new BrokerReader(coordinator, _local, _brokers, CoordinatorTimeout, deadline.Token);
-            parts.Add(reader.ReadReportsAsync(ids, reports.Unanswered, partitions => FindEndsAsync(partitions, prefersLeaders: true)));
+            var reader = new BrokerReader(coordinator, _local, _brokers, _foreignShares, CoordinatorTimeout, deadline.Token);
+            parts.Add(reader.ReadReportsAsync(ids, reports, partitions => FindEndsAsync(partitions, prefersLeaders: true)));
         }
 
         // Two brokers may report a group that is moving between them.

@@ -14,7 +14,7 @@ public sealed partial class BrokerView
         List<Task<DescribeTransactionsResponse.TransactionStateData?>> answers = [];
         foreach (BrokerRegistration broker in _metadata.Image.Cluster.Brokers.Values.Where(broker => !broker.Fenced))
         {
-            answers.Add(new BrokerReader(broker.Id, _local, _brokers, CoordinatorTimeout, deadline.Token).FindTransactionAsync(producerId));
+            answers.Add(new BrokerReader(broker.Id, _local, _brokers, _foreignShares, CoordinatorTimeout, deadline.Token).FindTransactionAsync(producerId));
         }
 
         return Array.Find(await Task.WhenAll(answers), found => found is { ErrorCode: ErrorCode.None });

@@ -22,11 +22,27 @@ public sealed partial class BrokerView
     private readonly PartitionRegistry _partitions;
     private readonly LocalSources _local;
     private readonly PeerClient _brokers;
+    private readonly ForeignShareOffsets _foreignShares;
     private readonly LogEnds _ends;
     private readonly TimeProvider _time;
 
-    internal BrokerView(MetadataLoader metadata, PartitionRegistry partitions, LocalSources local, PeerClient brokers, LogEnds ends, TimeProvider time) =>
-        (_metadata, _partitions, _local, _brokers, _ends, _time) = (metadata, partitions, local, brokers, ends, time);
+    internal BrokerView(
+        MetadataLoader metadata,
+        PartitionRegistry partitions,
+        LocalSources local,
+        PeerClient brokers,
+        ForeignShareOffsets foreignShares,
+        LogEnds ends,
+        TimeProvider time)
+    {
+        _metadata = metadata;
+        _partitions = partitions;
+        _local = local;
+        _brokers = brokers;
+        _foreignShares = foreignShares;
+        _ends = ends;
+        _time = time;
+    }
 
     /// <summary>Asks all brokers in parallel. A broker that fails or misses the deadline is named in the result, which has everything else.</summary>
     public async Task<ClusterOverview> ReadClusterAsync()
@@ -34,7 +50,7 @@ public sealed partial class BrokerView
         using var deadline = new CancellationTokenSource(CoordinatorTimeout, _time);
         ClusterOverview[] parts = await Task.WhenAll(_metadata.Image.Cluster.Brokers.Values.OrderBy(broker => broker.Id).Select(broker => broker.Fenced
             ? Task.FromResult(new ClusterOverview([], [], [], [new UnansweredBroker(broker.Id, "it is fenced")]))
-            : new BrokerReader(broker.Id, _local, _brokers, CoordinatorTimeout, deadline.Token).ReadAsync()));
+            : new BrokerReader(broker.Id, _local, _brokers, _foreignShares, CoordinatorTimeout, deadline.Token).ReadAsync()));
 
         // Two brokers may report a group or transaction that is moving between them.
         GroupView[] groups = [.. parts.SelectMany(part => part.Groups).DistinctBy(group => group.Id).OrderBy(group => group.Id, StringComparer.Ordinal)];

@@ -17,4 +17,8 @@ public sealed record TransactionView(string Id, long ProducerId, string State, i
 public sealed record ClientView(string ClientId, string SoftwareName, string SoftwareVersion, string Host, int Port, string Principal, int Broker);
 
 /// <summary>A broker that did not answer completely, with the first reason.</summary>
-public sealed record UnansweredBroker(int Id, string Reason);
+public sealed record UnansweredBroker(int Id, string Reason)
+{
+    /// <summary>Whether <see cref="GroupReports"/> still has some of its groups.</summary>
+    public bool HasSomeGroups { get; init; }
+}

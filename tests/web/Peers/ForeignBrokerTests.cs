@@ -226,6 +226,32 @@ public sealed class ForeignBrokerTests
         await new TestMember(cluster, group, "a").JoinShareAsync("t");
     }
 
+    [Fact]
+    [Trait("Needs", "Time")]
+    public async Task Console_lists_a_share_group_whose_offsets_are_late_and_then_shows_its_lag()
+    {
+        await using ConsoleFixture cluster = await StartAsync();
+        await cluster.PlaceAsync("t", [2]);
+        await cluster.ProduceAsync("t", 0, "a", "b");
+        string group = await cluster.FindGroupIdAsync("workers", coordinator: 2);
+        var reset = new AlterShareGroupOffsetsRequest { GroupId = group, Topics = [new() { TopicName = "t", Partitions = [new()] }] };
+        await Eventually.True(async () => (await cluster.Client.SendAsync(Destination.Group(group), reset)).ErrorCode == ErrorCode.None);
+        var late = new TaskCompletionSource();
+        _kafka.ShareOffsetsGate = late.Task;
+
+        await cluster.Http.UntilAsync("groups", json => json.ShowAll("groups", "id").Contains(group)
+            && json.Show("unanswered").StartsWith("[\"The lag of share groups on broker 2 is missing", StringComparison.Ordinal));
+
+        // Only the late response can supply the lag.
+        var later = new TaskCompletionSource();
+        _kafka.ShareOffsetsGate = later.Task;
+        late.SetResult();
+        await cluster.Http.UntilAsync("groups", json => json.ShowAll("groups", "lag") is ["2"] && json.Show("unanswered") == "[]");
+
+        later.SetResult();
+        Assert.Equal("share 2", (await cluster.Http.JsonAsync($"groups/{group}")).Show("type", "lag"));
+    }
+
     private Task<ConsoleFixture> StartAsync(int brokers = 2) => ConsoleFixture.StartAsync(
         brokers,
         [.. ConsoleFixture.Secure, GroupAnswers.NoDelay],

@@ -29,6 +29,9 @@ internal sealed class OtherSoftware(PeerKind kind) : IRequestInterceptor
     /// <summary>Selects requests that get no response.</summary>
     public Func<object, bool>? Ignores { get; set; }
 
+    /// <summary>DescribeShareGroupOffsets waits for this task.</summary>
+    public Task ShareOffsetsGate { get; set; } = Task.CompletedTask;
+
     public BrokerOptions ApplyTo(BrokerOptions options) => options with { Faults = new FaultList(), Intercept = _ => this };
 
     public InterceptedRequest? Intercept(ConnectionInfo connection, in RequestHeader header, ApiHandler handler, ReadOnlyMemory<byte> body)
@@ -55,6 +58,7 @@ internal sealed class OtherSoftware(PeerKind kind) : IRequestInterceptor
         return request switch
         {
             _ when Ignores?.Invoke(request) == true => new Ignored(handler),
+            DescribeShareGroupOffsetsRequest => new Held(handler, ShareOffsetsGate),
             ApiVersionsRequest => new Changed(handler, null),
             DescribeClusterRequest { RegistryRequests: [_] } when kind == PeerKind.Foreign =>
                 new Changed(handler, new DescribeClusterResponse()),
@@ -71,6 +75,15 @@ internal sealed class OtherSoftware(PeerKind kind) : IRequestInterceptor
         public override void Start(RequestContext context, Action carryOut)
         {
         }
+
+        internal override void Encode(PendingRequest request, ResponseWriter output) => handler.Encode(request, output);
+    }
+
+    private sealed class Held(ApiHandler handler, Task gate) : InterceptedRequest
+    {
+        public override ApiHandler Handler => handler;
+
+        public override void Start(RequestContext context, Action carryOut) => _ = gate.ContinueWith(_ => carryOut(), TaskScheduler.Default);
 
         internal override void Encode(PendingRequest request, ResponseWriter output) => handler.Encode(request, output);
     }

@@ -12,6 +12,7 @@ internal sealed class ViewModule
 {
     private readonly BrokerChannels _leaders;
     private readonly PeerClient _coordinators;
+    private readonly ForeignShareOffsets _foreignShares;
 
     public ViewModule(
         NodeContext node,
@@ -25,6 +26,7 @@ internal sealed class ViewModule
         // A scrape must not wait behind a slow request to a coordinator.
         _leaders = new BrokerChannels(node.Peers, metadata.AddressOfBroker);
         _coordinators = new PeerClient(peers);
+        _foreignShares = new ForeignShareOffsets(peers, node.Time);
         var ends = new LogEnds(requests.Lookup, _leaders, BrokerView.LeaderTimeout);
         Clients = new ConnectedClients(new ClientSources(node.NodeId, requests.Lookup, coordination.Groups, node.Settings, node.Time));
         var local = new LocalSources(
@@ -35,7 +37,7 @@ internal sealed class ViewModule
             groupId => coordination.GroupConfigs.Of(groupId),
             group => new DescribeShareGroupOffsetsHandler(coordination.Groups, () => metadata.Image, ends).DescribeAsync(group, withLag: true),
             () => PeerApis.DescribeClients(Clients.Connections));
-        View = new BrokerView(metadata.Loader, replication.Partitions, local, _coordinators, ends, node.Time);
+        View = new BrokerView(metadata.Loader, replication.Partitions, local, _coordinators, _foreignShares, ends, node.Time);
     }
 
     public BrokerView View { get; }
@@ -46,5 +48,6 @@ internal sealed class ViewModule
     {
         await _leaders.DisposeAsync();
         await _coordinators.DisposeAsync();
+        await _foreignShares.DisposeAsync();
     }
 }

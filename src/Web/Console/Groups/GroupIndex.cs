@@ -14,6 +14,7 @@ internal sealed class GroupIndex
     public GroupIndex(GroupReports reports, GroupBacklogs backlogs, GroupIndex? before, long nowMs)
     {
         Unanswered = reports.Unanswered;
+        WithoutShareOffsets = reports.WithoutShareOffsets;
         ReadMs = nowMs;
         Backlogs = backlogs;
         foreach (GroupReport report in reports.Groups.OrderBy(group => group.Id, StringComparer.Ordinal))
@@ -30,6 +31,9 @@ internal sealed class GroupIndex
 
     /// <summary>The brokers whose groups are missing.</summary>
     public List<UnansweredBroker> Unanswered { get; }
+
+    /// <inheritdoc cref="GroupReports.WithoutShareOffsets"/>
+    public List<UnansweredBroker> WithoutShareOffsets { get; }
 
     public GroupBacklogs Backlogs { get; }
 

@@ -100,10 +100,17 @@ internal sealed class GroupList(GroupIndexReader groupIndex)
             Offset = first,
             Total = rows.Count,
             After = next < rows.Count ? $"{next}" : null,
-            Unanswered = index.Unanswered.ConvertAll(broker => $"The groups of broker {broker.Id} are missing: {broker.Reason}."),
+            Unanswered = DescribeMissing(index),
         };
         await call.ReplyAsync(reply, GroupJson.Default.GroupListReply);
     }
+
+    private static List<string> DescribeMissing(GroupIndex index) =>
+    [
+        .. index.Unanswered.Select(
+            broker => $"{(broker.HasSomeGroups ? "Some" : "The")} groups of broker {broker.Id} are missing: {broker.Reason}."),
+        .. index.WithoutShareOffsets.Select(broker => $"The lag of share groups on broker {broker.Id} is missing: {broker.Reason}."),
+    ];
 
     /// <summary>Ends a page early if long ids or many offsets make it large.</summary>
     private static List<ListedGroup> LimitSize(IEnumerable<ListedGroup> groups)
