@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Compat.Brokers.Hosting;
+using Compat.Text.Settings;
 
 namespace Compat.Tools.Tests;
 
@@ -33,6 +34,19 @@ public sealed class StorageToolTests : IDisposable
         Assert.Equal(
             $"Found log directories:\n  {_node.First}\n  {_node.Second}\n\nFound metadata: {{cluster.id={FormattedNode.ClusterId}, directory.id={DirectoryId}, node.id=3, version=1}}\n\n",
             (await _node.StorageAsync("info")).Succeeded());
+    }
+
+    [Theory]
+    [InlineData("sasl.enabled.mechanisms=")]
+    [InlineData("inter.broker.listener.name=SASL_PLAINTEXT\ncontroller.quorum.bootstrap.servers=127.0.0.1:1,127.0.0.1:2")]
+    public async Task Incomplete_login_settings_stop_the_start_but_not_the_formatting(string settings)
+    {
+        _node.MoreSettings = settings;
+
+        (await _node.FormatAsync("--standalone")).Succeeded();
+
+        Assert.Contains(FormattedNode.ClusterId, (await _node.StorageAsync("info")).Succeeded());
+        Assert.Contains("sasl.", (await Assert.ThrowsAsync<ConfigException>(_node.StartAsync)).Message);
     }
 
     [Theory]

@@ -46,7 +46,7 @@ public sealed class BrokerConfig
         Quorum = new QuorumConfig(listeners, Node, settings.Discovered, server => isOwnAddress(this, server));
         Quorum.Check(Node, listeners, new QuorumSettings(Read).AutoJoinEnable);
         ListenerRules.CheckHosts(Listeners, Quorum.HasOthers);
-        Security = SecurityConfig.From(Values, Listeners, Quorum, IsFromEnvironment);
+        Security = settings.SkipsSecurity ? null : SecurityConfig.From(Values, Listeners, Quorum, IsFromEnvironment);
         Authorizer = AuthorizerConfig.From(Read);
         Tokens = DelegationTokenRules.From(Read);
         Network = new NetworkConfig(Read);
@@ -165,9 +165,18 @@ public sealed class BrokerConfig
 
     /// <summary>Reads and checks a broker's configuration.</summary>
     /// <exception cref="ConfigException">A value is invalid or contradicts another. The message is one line for the user.</exception>
-    public static BrokerConfig Load(ConfigInputs inputs)
+    public static BrokerConfig Load(ConfigInputs inputs) => Load(inputs, StaticSettings.From(inputs));
+
+    /// <summary>Reads what formatting needs. It skips the checks of SASL and TLS, whose settings may be added before the start.</summary>
+    /// <exception cref="ConfigException">Another value is invalid.</exception>
+    public static NodeLayout LoadLayout(ConfigInputs inputs)
     {
-        StaticSettings settings = StaticSettings.From(inputs);
+        BrokerConfig config = Load(inputs, StaticSettings.From(inputs) with { SkipsSecurity = true });
+        return new NodeLayout(config.Node, config.Quorum, config.Listeners, config.Storage, config.Static);
+    }
+
+    private static BrokerConfig Load(ConfigInputs inputs, StaticSettings settings)
+    {
         try
         {
             return new BrokerConfig(

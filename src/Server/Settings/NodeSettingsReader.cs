@@ -25,7 +25,7 @@ internal static class NodeSettingsReader
             throw new FormatException("Missing required configuration \"process.roles\" which has no default value.");
         }
 
-        var config = BrokerConfig.Load(inputs);
+        NodeLayout config = BrokerConfig.LoadLayout(inputs);
         string metadata = config.Storage.MetadataLogDir ?? config.Storage.LogDirs[0];
         string[] settings = ["log.dirs", "log.dir", "metadata.log.dir"];
         string[] names = [.. settings.SelectMany(name => config.Static.GetValueOrDefault(name, "").Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))];

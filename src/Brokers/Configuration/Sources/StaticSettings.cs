@@ -18,6 +18,9 @@ internal sealed record StaticSettings(
     /// <summary>Whether the broker runs in a container.</summary>
     public bool IsContainer { get; private init; }
 
+    /// <summary>Whether the listeners' security settings are left unread. No broker may run with such a configuration.</summary>
+    public bool SkipsSecurity { get; init; }
+
     /// <summary>The result of the discovery; null before it has run, and without ZooKeeper.</summary>
     public DiscoveredQuorum? Discovered { get; private init; }
 
