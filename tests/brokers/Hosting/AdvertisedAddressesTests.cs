@@ -1,8 +1,10 @@
+using System.Net;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Listeners;
 using Compat.Brokers.Hosting;
 using Compat.Brokers.Tests.Configuration;
 using Compat.Brokers.Tests.Transport;
+using Compat.Brokers.Transport;
 using Compat.Platform.Files;
 using Compat.Replication.Metadata;
 using Compat.Wire.Messages;
@@ -25,6 +27,21 @@ public class AdvertisedAddressesTests
     [InlineData("PLAINTEXT out:19092, CONTROLLER in:19093", EveryAddress, ThreeMachines, "advertised.listeners=PLAINTEXT://out:19092,CONTROLLER://in:19093")]
     public void Others_are_told_what_is_advertised_or_bound_or_the_name_of_the_machine(string expected, params string[] settings) =>
         Assert.Equal(expected, Registered(TestConfig.Load(settings), () => Machine));
+
+    [Theory]
+    [InlineData("[::1]", "::1")]
+    [InlineData("ip6-localhost", "ip6-localhost")]
+    [InlineData("LOCALHOST", "127.0.0.1")]
+    [InlineData("0.0.0.0", "127.0.0.1")]
+    [InlineData("[::]", "127.0.0.1")]
+    public void A_client_of_the_IPv6_loopback_gets_an_address_that_the_listener_serves(string host, string expected)
+    {
+        BrokerConfig config = TestConfig.Load($"listeners=PLAINTEXT://{host}:9092");
+        AdvertisedAddresses addresses = new(config, config.Listeners.Listeners, () => Machine);
+        var dialled = new IPEndPoint(IPAddress.IPv6Loopback, 9092);
+
+        Assert.Equal((expected, 9092), addresses.For(new ConnectionInfo(1, "PLAINTEXT", dialled, dialled)));
+    }
 
     [Fact]
     public void A_machine_that_nobody_can_look_up_is_localhost_to_those_on_it_and_nothing_to_others()

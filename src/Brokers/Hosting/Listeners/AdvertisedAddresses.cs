@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Sockets;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Listeners;
 using Compat.Brokers.Transport;
@@ -37,7 +36,7 @@ internal sealed class AdvertisedAddresses
     public (string Host, int Port) For(ConnectionInfo connection)
     {
         IPEndPoint dialled = connection.LocalEndPoint;
-        string host = HostOf(dialled.Address, _bound.GetValueOrDefault(connection.ListenerName)?.Host is null or Localhost);
+        string host = HostOf(dialled.Address, _bound.GetValueOrDefault(connection.ListenerName));
         return _config.Listeners.Advertised.TryGetValue(connection.ListenerName, out ListenerEndpoint? advertised)
             ? (advertised.Host ?? host, advertised.Port == 0 ? dialled.Port : advertised.Port)
             : (IsLocalClient?.Invoke(connection.RemoteEndPoint.Address, dialled.Address) == true ? Localhost : host, dialled.Port);
@@ -87,9 +86,19 @@ internal sealed class AdvertisedAddresses
 
     // A client of localhost may alternate between IPv4 and IPv6, and must always get the same address. librdkafka drops a
     // connection when the broker's address changes, and resends the requests in flight.
-    private static string HostOf(IPAddress address, bool isOnBothStacks) =>
-        address.AddressFamily != AddressFamily.InterNetworkV6 || !IPAddress.IsLoopback(address) ? address.ToString()
-        : isOnBothStacks ? IPAddress.Loopback.ToString()
-        // Clients that join host and port with a colon cannot parse an IPv6 address.
-        : Localhost;
+    private static string HostOf(IPAddress dialled, ListenerEndpoint? listener)
+    {
+        if (!dialled.Equals(IPAddress.IPv6Loopback))
+        {
+            return dialled.ToString();
+        }
+
+        // A listener on ::1 alone keeps its own host, because localhost may resolve to 127.0.0.1 only.
+        if (listener is { IsEveryAddress: false, Host: { } host } && !host.Equals(Localhost, StringComparison.OrdinalIgnoreCase))
+        {
+            return host;
+        }
+
+        return IPAddress.Loopback.ToString();
+    }
 }
