@@ -1,5 +1,6 @@
 using Compat.Coordination.Groups.Common;
 using Compat.Coordination.Runtime;
+using Compat.Replication.Controller;
 using Compat.Wire;
 
 namespace Compat.Coordination.Groups.Assigned;
@@ -77,25 +78,37 @@ internal abstract partial class AssignedGroup<TKey, TMember>
     /// <param name="hasChanged">Whether its metadata requires a new assignment.</param>
     /// <param name="report">The partitions that it owns.</param>
     /// <param name="turn">The turn.</param>
-    protected void ProcessHeartbeat(TMember member, bool hasChanged, in OwnedReport<TKey> report, Turn turn)
+    /// <returns>A retriable error if the member must report its partitions first. Clients send all fields after an error.</returns>
+    protected ApiError ProcessHeartbeat(TMember member, bool hasChanged, in OwnedReport<TKey> report, Turn turn)
     {
-        PartitionSet<TKey> had = report.IsFinal ? PartitionSet<TKey>.Empty : member.Holding.Assigned;
-        member.Unconfirmed = report.Owned is { } owned ? member.Unconfirmed.Except(owned) : member.Unconfirmed;
-        Advance(member, hasChanged, report, turn);
-        if (!ReferenceEquals(member.Holding.Assigned, had) && member.Holding.Assigned.Except(had) is { IsEmpty: false } gained)
+        if (report.Owned is { } owned)
         {
-            // A client that never confirms its partitions must not block others for long.
-            member.Unconfirmed = member.Unconfirmed.Union(gained);
-            member.ConfirmationDeadlineMs = turn.UptimeMs + (member.RebalanceTimeoutMs / 2);
+            member.Unconfirmed = member.Holding.Assigned.Except(owned);
+            member.NeedsReport = false;
         }
 
         Touch(member, turn);
+        UpdateTargets(hasChanged, turn);
+        if (member.NeedsReport && !member.Holding.Assigned.Except(TargetFor(member)).IsEmpty)
+        {
+            // It is asked only once, so that a client that repeats its request unchanged still advances.
+            member.NeedsReport = false;
+            return new ApiError(ErrorCode.CoordinatorLoadInProgress, "The group was reloaded. Send a heartbeat with all fields.");
+        }
+
+        PartitionSet<TKey> had = report.IsFinal ? PartitionSet<TKey>.Empty : member.Holding.Assigned;
+        Advance(member, hasChanged, report, turn);
+        if (!ReferenceEquals(member.Holding.Assigned, had))
+        {
+            member.Unconfirmed = member.Unconfirmed.Union(member.Holding.Assigned.Except(had));
+        }
+
+        return ApiError.None;
     }
 
-    /// <summary>Updates the targets and moves a member towards its own.</summary>
+    /// <summary>Moves a member towards its target, and times its rebalance.</summary>
     protected void Advance(TMember member, bool hasChanged, in OwnedReport<TKey> report, Turn turn)
     {
-        UpdateTargets(hasChanged, turn);
         Holding<TKey> before = member.Holding;
         if (hasChanged || !before.IsSettledIn(TargetEpoch))
         {
@@ -134,8 +147,7 @@ internal abstract partial class AssignedGroup<TKey, TMember>
             member.Unconfirmed = member.Unconfirmed.Except(obsolete);
         }
 
-        PartitionSet<TKey> untaken = turn.UptimeMs < member.ConfirmationDeadlineMs ? member.Unconfirmed : PartitionSet<TKey>.Empty;
-        Holding<TKey> after = Next(member, has, target, untaken, report);
+        Holding<TKey> after = Next(member, has, target, member.Unconfirmed, report);
         if (!after.Equals(before))
         {
             turn.Append(HoldingRecord(member.MemberId, after));

@@ -30,11 +30,11 @@ internal abstract class AssignedMember<TKey>(IWireMessage logged)
     /// <summary>The current assignment.</summary>
     public Holding<TKey> Holding { get; set; } = Holding<TKey>.None;
 
-    /// <summary>Assigned partitions that the member has not confirmed. Not logged: after a load, all count as confirmed.</summary>
+    /// <summary>Assigned partitions that the member has not confirmed. Not logged.</summary>
     public PartitionSet<TKey> Unconfirmed { get; set; } = PartitionSet<TKey>.Empty;
 
-    /// <summary>The deadline for that confirmation, milliseconds of the monotonic clock.</summary>
-    public long ConfirmationDeadlineMs { get; set; }
+    /// <summary>Whether <see cref="Unconfirmed"/> is unknown, because the member was loaded and has not reported its partitions since.</summary>
+    public bool NeedsReport { get; set; }
 
     /// <summary>Fires when the member's session timeout expires.</summary>
     public ShardTimer Session { get; set; } = null!;

@@ -49,6 +49,7 @@ internal sealed partial class ConsumerGroup
         }
 
         bool hasChanged = before != member.Subscription;
+        UpdateTargets(hasChanged, turn);
         Advance(member, hasChanged, new OwnedReport<Uuid>(SetOf(subscription.OwnedPartitions.Select(topic => (topic.Topic, topic.Partitions))), IsFinal: true), turn);
         Touch(member, turn);
         turn.Set(member.Rebalance, member.RebalanceTimeoutMs);

@@ -61,8 +61,8 @@ internal sealed partial class ConsumerGroup(
 
         PartitionSet<Uuid> had = member.Holding.Assigned;
         _patterns.NoteSight(member, call.Context.Sight);
-        ProcessHeartbeat(member, metadata is not null && (subscription != member.Subscription || assignor != PreferredAssignor), report, turn);
-        return Answer(request, member, had, turn);
+        error = ProcessHeartbeat(member, metadata is not null && (subscription != member.Subscription || assignor != PreferredAssignor), report, turn);
+        return error.IsError ? request.Refuse(error) : Answer(request, member, had, turn);
     }
 
     /// <summary>The group as ConsumerGroupDescribe shows it.</summary>

@@ -50,7 +50,7 @@ internal sealed partial class StreamsGroup
         bool hasChanged = before is null || (metadata is not null && !(member.InstanceId is not null && StreamsMemberMetadata.IsAssignedAlike(before, metadata)));
         hasChanged |= UpdateTaskOffsets(member, request, call.Context.ApiVersion) && CanMoveWarmTasks();
         Holding<TaskKey> had = member.Holding;
-        ProcessHeartbeat(member, hasChanged, report, turn);
+        error = ProcessHeartbeat(member, hasChanged, report, turn);
         _shutdownBy ??= request.ShutdownApplication ? member.MemberId : null;
         bool hasMoved = before?.UserEndpoint?.Host != member.Metadata.UserEndpoint?.Host || before?.UserEndpoint?.Port != member.Metadata.UserEndpoint?.Port;
         if (hasMoved || (member.Metadata.UserEndpoint is not null && !had.Assigned.Equals(member.Holding.Assigned)))
@@ -58,7 +58,7 @@ internal sealed partial class StreamsGroup
             _endpointEpoch++;
         }
 
-        return Answer(call, member, had, report, turn);
+        return error.IsError ? StreamsHeartbeat.Refuse(request, error) : Answer(call, member, had, report, turn);
     }
 
     /// <summary>Validates the topology of a new group. It is invalid if no set of topics could satisfy it.</summary>

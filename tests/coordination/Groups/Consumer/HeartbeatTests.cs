@@ -162,6 +162,45 @@ public class HeartbeatTests
     }
 
     [Fact]
+    public void An_unconfirmed_partition_stays_with_a_slow_member_until_the_member_is_fenced()
+    {
+        ShardDriver shard = ConsumerScenario.Shard(partitions: 2);
+        ConsumerClient a = new ConsumerClient(shard, "a").Join();
+        ConsumerClient b = new ConsumerClient(shard, "b").Join();
+        a.Beat();
+        shard.Advance(ConsumerClient.RebalanceTimeoutMs - 1000);
+
+        // The first response is lost while the member is still taking its partitions.
+        a.Beat().Full().Expect(ErrorCode.None);
+        Assert.Empty(b.Beat().Assigned);
+
+        shard.Advance(1000);
+        a.Beat().Expect(ErrorCode.UnknownMemberId);
+        Assert.Equal(2, b.Beat().Assigned.Length);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void An_unconfirmed_partition_stays_with_its_member_after_a_reload(bool noticesReload)
+    {
+        ShardDriver shard = ConsumerScenario.Shard(partitions: 2);
+        ConsumerClient a = new ConsumerClient(shard, "a").Join();
+        ConsumerClient b = new ConsumerClient(shard, "b").Join();
+        shard.Restart();
+        if (!noticesReload)
+        {
+            a.Beat().Expect(ErrorCode.CoordinatorLoadInProgress);
+        }
+
+        a.Full().Beat().Expect(ErrorCode.None).Full();
+        Assert.Empty(b.Beat().Assigned);
+
+        a.Confirm().Confirm();
+        Assert.Single(b.Beat().Assigned);
+    }
+
+    [Fact]
     public void A_member_joins_again_when_the_group_does_not_know_it_or_is_gone()
     {
         ShardDriver shard = ConsumerScenario.Shard();

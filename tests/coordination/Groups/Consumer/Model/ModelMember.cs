@@ -85,7 +85,7 @@ internal sealed class ModelMember(ConsumerModel model, string name) : IModelMemb
         }
 
         ConsumerGroupHeartbeatResponse? answer = Ask(request);
-        if (answer is null)
+        if (answer is null or { ErrorCode: ErrorCode.CoordinatorLoadInProgress })
         {
             _saysAll = true;
             return;
