@@ -17,6 +17,7 @@ public class SettlingTests
         for (int member = 0; member < Members; member++)
         {
             ConsumerClient joined = new ConsumerClient(shard, $"m{member}").Join().Expect(ErrorCode.None);
+            ConfirmAssignments(joined);
             due.Add(joined, shard.UptimeMs);
             Pass(shard, due, 100);
         }
@@ -43,6 +44,14 @@ public class SettlingTests
         return shard.UptimeMs - start;
     }
 
+    private static void ConfirmAssignments(ConsumerClient member)
+    {
+        while (member.Last.Assignment is not null)
+        {
+            member.Confirm().Expect(ErrorCode.None);
+        }
+    }
+
     /// <summary>Lets time pass. Each member heartbeats when it was told to, and confirms what it is given at once.</summary>
     private static void Pass(ShardDriver shard, Dictionary<ConsumerClient, long> due, long milliseconds)
     {
@@ -51,11 +60,7 @@ public class SettlingTests
             foreach (ConsumerClient member in due.Keys.Where(member => due[member] <= shard.UptimeMs).ToArray())
             {
                 member.Beat().Expect(ErrorCode.None);
-                if (member.Last.Assignment is not null)
-                {
-                    member.Confirm().Expect(ErrorCode.None);
-                }
-
+                ConfirmAssignments(member);
                 due[member] = shard.UptimeMs + member.Last.HeartbeatIntervalMs;
             }
 
