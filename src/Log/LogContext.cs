@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Compat.Log.Configuration;
 using Compat.Log.Flushing;
 using Compat.Log.Segments;
@@ -19,6 +20,7 @@ public sealed class LogContext(IStorage storage, TimeProvider time, Random rando
     private static readonly TimeSpan DeletionPause = TimeSpan.FromSeconds(5);
 
     private readonly Lock _randomLock = new();
+    private ConcurrentDictionary<string, DeviceFlushes>? _deviceFlushes;
 
     /// <summary>The file system.</summary>
     public IStorage Storage { get; } = new NameTrackingStorage(storage);
@@ -73,6 +75,9 @@ public sealed class LogContext(IStorage storage, TimeProvider time, Random rando
     /// </summary>
     public Action<PartitionLog>? OnTruncatedBelowCheckpoint { get; set; }
 
+    /// <summary>Checkpoints the start offsets in the directories of some logs, and throws if that fails. Set once, before logs are opened.</summary>
+    internal Action<List<PartitionLog>>? StoreStartOffsets { get; set; }
+
     /// <summary>Logs writes that failed because the disk is full.</summary>
     internal RefusedWrites RefusedWrites { get; } = new(time, logger);
 
@@ -84,6 +89,10 @@ public sealed class LogContext(IStorage storage, TimeProvider time, Random rando
 
     /// <summary>The wall clock, ms since 1970.</summary>
     internal long NowMs => Time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    /// <summary>The shared device flushes of a log directory.</summary>
+    internal DeviceFlushes DeviceFlushesOf(string directory) =>
+        LazyInitializer.EnsureInitialized(ref _deviceFlushes, static () => new()).GetOrAdd(directory, static _ => new DeviceFlushes());
 
     /// <summary>A random number from 0 up to, but excluding, a bound.</summary>
     internal long NextRandom(long bound)

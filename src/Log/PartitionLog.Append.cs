@@ -56,8 +56,9 @@ public sealed partial class PartitionLog
     /// The leader epoch of the fetch. Batches of a later epoch are ignored, because they come from the response of a leader that
     /// has been replaced (KAFKA-18723).
     /// </param>
+    /// <param name="flush">False if the caller performs a flush that is due.</param>
     /// <returns>OffsetOutOfRange when the first batch begins below the log end, CorruptMessage for damaged batches.</returns>
-    public AppendResult AppendAsFollower(ReadOnlyMemory<byte> batches, int leaderEpoch = int.MaxValue)
+    public AppendResult AppendAsFollower(ReadOnlyMemory<byte> batches, int leaderEpoch = int.MaxValue, bool flush = true)
     {
         LogConfig config = Config;
         FollowerBatches validated = FollowerBatches.Validate(batches, leaderEpoch, LatestEpoch);
@@ -72,7 +73,7 @@ public sealed partial class PartitionLog
             result = AppendFollowedLocked(validated.Batches, config);
         }
 
-        return result.ErrorCode == ErrorCode.None && result.LastOffset >= AcknowledgeableOffset ? FlushBefore(result) : result;
+        return flush && result.ErrorCode == ErrorCode.None && result.LastOffset >= AcknowledgeableOffset ? FlushBefore(result) : result;
     }
 
     private AppendResult AppendLocked(
@@ -236,6 +237,7 @@ public sealed partial class PartitionLog
         bool endIsHighWatermark = _highWatermark.Offset >= nextOffset;
         foreach (RecordBatch batch in new RecordBatches(batches))
         {
+            NoteRequiredFlush(batch);
             _epochs.Assign(batch.PartitionLeaderEpoch, batch.BaseOffset);
             ProducerReplay.ApplyAndIndex(_producers, batch, batch.HasProducerId ? _context.NowMs : 0, segment);
         }

@@ -39,6 +39,15 @@ public sealed partial class PartitionLog
         }
     }
 
+    /// <summary>Whether a producer has transactional records that no marker follows.</summary>
+    public bool HasOpenTransaction(long producerId)
+    {
+        lock (_lock)
+        {
+            return _producers.Find(producerId) is { IsInTransaction: true };
+        }
+    }
+
     /// <summary>Removes producers that have appended nothing for <c>producer.id.expiration.ms</c>.</summary>
     public void RemoveExpiredProducers()
     {

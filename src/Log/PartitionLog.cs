@@ -59,6 +59,8 @@ public sealed partial class PartitionLog
         _snapshots = loaded.Snapshots;
         _segments = new SegmentList(loaded.Segments);
         _logStartOffset = loaded.LogStartOffset;
+        _storedStartOffset = _logStartOffset;
+        _keepsStartCheckpoint = options.LogStartOffset > 0 && !options.IsClean;
         _flusher = new LogFlusher(this, context, folder, _lock, _epochs, _snapshots, options.IsReadWhole)
         {
             RecoveryPoint = Math.Max(loaded.RecoveryPoint, _logStartOffset),

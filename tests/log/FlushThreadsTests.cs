@@ -1,4 +1,6 @@
 using Compat.Log.Flushing;
+using Compat.Log.Tests.Faults;
+using Compat.Platform.Files;
 
 namespace Compat.Log.Tests;
 
@@ -43,5 +45,54 @@ public class FlushThreadsTests
         Parallel.For(0, 10_000, index => threads.Schedule(index % 2 == 0 ? "/a" : "/b", () => done.Signal()));
 
         Assert.True(done.Wait(Patience));
+    }
+
+    [Fact]
+    public void Threads_grow_for_a_group_and_end_when_idle()
+    {
+        using FlushThreads threads = new() { IdleTime = TimeSpan.Zero };
+        using Barrier together = new(FlushThreads.ThreadsPerDirectory);
+        var used = new Thread[FlushThreads.ThreadsPerDirectory];
+
+        threads.RunTogether("/a", [.. Enumerable.Range(0, used.Length).Select<int, Action>(index => () =>
+        {
+            used[index] = Thread.CurrentThread;
+            Assert.True(together.SignalAndWait(Patience));
+        })]);
+
+        Assert.All(used.Except([Thread.CurrentThread]), thread => Assert.True(thread.Join(Patience)));
+    }
+
+    [Fact]
+    public void A_group_finishes_without_threads_and_a_full_disk_hides_no_failure()
+    {
+        FlushThreads threads = new();
+        threads.Dispose();
+
+        Assert.Throws<IOException>(() => threads.RunTogether("/a", [Full, () => throw new IOException("EIO"), Full]));
+
+        static void Full() => throw new StorageFullException("full");
+    }
+
+    [Fact]
+    public void Batches_that_arrive_during_a_device_flush_share_the_next_one()
+    {
+        FaultyStorage storage = new(new MemoryStorage(TimeProvider.System));
+        storage.CreateDirectory("/a");
+        DeviceFlushes device = new();
+        FlushBatch[] batches = [new(storage, "/a"), new(storage, "/a"), new(storage, "/a")];
+        Array.ForEach(batches, batch => batch.AddDirectory("/a"));
+        Thread[] late = [.. batches.Skip(1).Select(batch => new Thread(() => device.Complete(batch)))];
+        storage.Before = (_, _) =>
+        {
+            storage.Before = (_, _) => { };
+            Array.ForEach(late, thread => thread.Start());
+            Eventually.Holds(() => late.All(thread => thread.ThreadState.HasFlag(ThreadState.WaitSleepJoin)));
+        };
+
+        device.Complete(batches[0]);
+
+        Assert.All(late, thread => Assert.True(thread.Join(Patience)));
+        Assert.Equal(2, storage.FullFlushes);
     }
 }

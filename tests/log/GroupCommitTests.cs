@@ -233,4 +233,32 @@ public class GroupCommitTests
         fixture.Flushes.RunAll();
         Assert.Equal(2, fixture.Log.AcknowledgeableOffset);
     }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void The_first_record_of_a_segment_waits_for_two_flushes_in_turn(bool isRolled)
+    {
+        LogFixture fixture = new(_storage, EachRecord);
+        if (isRolled)
+        {
+            fixture.AppendValues("a");
+            fixture.Log.Roll();
+            fixture.Flushes.RunAll();
+        }
+
+        int inTurn = 0;
+        bool isTogether = false;
+        fixture.Flushes.OnTogether = begins =>
+        {
+            isTogether = begins;
+            inTurn += begins ? 1 : 0;
+        };
+        _storage.Before = (operation, _) => inTurn += !isTogether && operation is StorageOperation.Flush or StorageOperation.FlushDirectory ? 1 : 0;
+
+        fixture.AppendValues("b");
+        fixture.Flushes.RunAll();
+
+        Assert.Equal((2, fixture.Log.LogEndOffset), (inTurn, fixture.Log.AcknowledgeableOffset));
+    }
 }

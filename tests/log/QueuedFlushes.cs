@@ -9,6 +9,16 @@ internal sealed class QueuedFlushes : IFlushScheduler
 
     public int Count => _waiting.Count;
 
+    /// <summary>Called before and after flushes that may run concurrently.</summary>
+    public Action<bool>? OnTogether { get; set; }
+
+    public void RunTogether(string directory, List<Action> flushes)
+    {
+        OnTogether?.Invoke(true);
+        flushes.ForEach(flush => flush());
+        OnTogether?.Invoke(false);
+    }
+
     public void Schedule(string directory, Action flush) => _waiting.Enqueue(flush);
 
     /// <summary>Carries out all that wait, and what they schedule.</summary>

@@ -13,6 +13,14 @@ public sealed partial class TopicLogConfigs(DynamicBrokerConfig broker, ILogger<
     /// <summary>The settings of a topic.</summary>
     public LogConfig Of(MetadataImage image, string topic)
     {
+        LogConfig config = Configured(image, topic);
+
+        // A schema id that a power failure has lost would be given to another schema.
+        return topic == SchemasTopic.Name ? config with { FlushMessages = 1 } : config;
+    }
+
+    private LogConfig Configured(MetadataImage image, string topic)
+    {
         IReadOnlyDictionary<string, string> own = image.Configs.Of(ConfigResource.Topic(topic));
         if (own.Count == 0)
         {

@@ -1,5 +1,6 @@
 using Compat.Brokers.Cluster;
 using Compat.Brokers.Requests;
+using Compat.Log;
 using Compat.Log.Configuration;
 using Compat.Replication.Metadata;
 using Compat.Replication.Partitions;
@@ -10,7 +11,7 @@ namespace Compat.Brokers.Handlers;
 
 /// <summary>
 /// DeleteRecords: advances the log start offset (KIP-107); -1 means the high watermark. Readers lose the records immediately, and
-/// the disk space is freed by whole segments. The response waits until all live replicas have advanced too.
+/// the disk space is freed by whole segments. The response waits until all live replicas have stored the new offset.
 /// </summary>
 internal sealed class DeleteRecordsHandler(PartitionLookup partitions)
     : ApiHandler<DeleteRecordsRequest, DeleteRecordsResponse>(DeleteRecordsRequest.UpToV2)
@@ -20,18 +21,19 @@ internal sealed class DeleteRecordsHandler(PartitionLookup partitions)
         TimeSpan timeout = TimeSpan.FromMilliseconds(Math.Max(request.TimeoutMs, 0));
         var response = new DeleteRecordsResponse();
 
-        // All deletions start before the first is awaited, because the timeout is that of the whole request.
-        var deleting = request.Topics.ConvertAll(topic => Task.WhenAll(topic.Partitions.ConvertAll(partition => DeleteAsync(topic.Name, partition, timeout, context.ConnectionClosed))));
-        for (int i = 0; i < deleting.Count; i++)
+        List<Deletion> deletions = [];
+        foreach (DeleteRecordsRequest.DeleteRecordsTopic topic in request.Topics)
         {
-            response.Topics.Add(new() { Name = request.Topics[i].Name, Partitions = [.. await deleting[i]] });
+            response.Topics.Add(new() { Name = topic.Name, Partitions = topic.Partitions.ConvertAll(partition => Start(topic.Name, partition, deletions)) });
         }
 
+        // All deletions start before the first is awaited, because they share a checkpoint and the request's timeout.
+        HashSet<PartitionLog> failed = await PartitionLog.StoreStartOffsetsAsync(deletions.ConvertAll(deletion => deletion.Partition.Log)).WaitAsync(context.ConnectionClosed);
+        await Task.WhenAll(deletions.ConvertAll(deletion => FinishAsync(deletion, !failed.Contains(deletion.Partition.Log), timeout, context.ConnectionClosed)));
         return response;
     }
 
-    private async Task<DeleteRecordsResponse.DeleteRecordsPartitionResult> DeleteAsync(
-        string topic, DeleteRecordsRequest.DeleteRecordsPartition wanted, TimeSpan timeout, CancellationToken cancellation)
+    private DeleteRecordsResponse.DeleteRecordsPartitionResult Start(string topic, DeleteRecordsRequest.DeleteRecordsPartition wanted, List<Deletion> deletions)
     {
         var result = new DeleteRecordsResponse.DeleteRecordsPartitionResult { PartitionIndex = wanted.PartitionIndex, LowWatermark = -1 };
         result.ErrorCode = partitions.Find(topic, wanted.PartitionIndex, out Partition? partition);
@@ -41,13 +43,27 @@ internal sealed class DeleteRecordsHandler(PartitionLookup partitions)
         }
 
         (result.ErrorCode, long start) = Delete(partition, wanted.Offset);
-        if (result.ErrorCode == ErrorCode.None && partition.LowWatermark < start)
+        if (result.ErrorCode == ErrorCode.None)
+        {
+            deletions.Add(new Deletion(partition, start, result));
+        }
+
+        return result;
+    }
+
+    private static async Task FinishAsync(Deletion deletion, bool isStored, TimeSpan timeout, CancellationToken cancellation)
+    {
+        (Partition partition, long start, DeleteRecordsResponse.DeleteRecordsPartitionResult result) = deletion;
+        if (!isStored)
+        {
+            result.ErrorCode = ErrorCode.KafkaStorageError;
+        }
+        else if (partition.LowWatermark < start || !partition.IsLeader)
         {
             result.ErrorCode = await partition.WaitUntilDeletedAsync(start, timeout, cancellation);
         }
 
-        result.LowWatermark = result.ErrorCode == ErrorCode.None ? partition.LowWatermark : -1;
-        return result;
+        result.LowWatermark = result.ErrorCode == ErrorCode.None ? start : -1;
     }
 
     private static (ErrorCode Code, long Start) Delete(Partition partition, long offset)
@@ -61,4 +77,6 @@ internal sealed class DeleteRecordsHandler(PartitionLookup partitions)
         LogConfig config = partition.Log.Config;
         return config.CleanupCompact && !config.CleanupDelete ? (ErrorCode.PolicyViolation, -1) : partition.DeleteRecordsBefore(offset);
     }
+
+    private sealed record Deletion(Partition Partition, long Start, DeleteRecordsResponse.DeleteRecordsPartitionResult Result);
 }

@@ -46,7 +46,7 @@ internal sealed class BrokerParts : IAsyncDisposable
         Membership = new MembershipModule(_node, Storage, Metadata);
         Replication = new ReplicationModule(_node, Storage, Metadata, Lifecycle);
         Requests = new RequestModule(_node, Metadata, Partitions);
-        Coordination = new CoordinationModule(_node, Storage, Metadata, Lifecycle, Lookup);
+        Coordination = new CoordinationModule(_node, Storage, Metadata, Lifecycle, Lookup, Partitions);
         Sharing = new SharingModule(_node, Metadata, Requests, Coordination);
         Peers = new PeerDirectory(NodeId, options.Config.Listeners.InterBrokerListenerName, () => Image, _node.Peers, options.Time)
         {

@@ -19,7 +19,14 @@ internal sealed class PostCommitQueue(Action<PostCommitWork> finish, Action<Post
         {
             foreach (PostCommitWork work in works)
             {
-                _waiting.Enqueue((work, offset));
+                if (work.StartsBeforeCommit)
+                {
+                    Start(work);
+                }
+                else
+                {
+                    _waiting.Enqueue((work, offset));
+                }
             }
         }
     }
@@ -32,7 +39,7 @@ internal sealed class PostCommitQueue(Action<PostCommitWork> finish, Action<Post
             while (_waiting.TryPeek(out (PostCommitWork Work, long Offset) next) && next.Offset <= highWatermark)
             {
                 _waiting.Dequeue();
-                _ = Task.Run(() => RunAsync(next.Work, _stopping.Token));
+                Start(next.Work);
             }
         }
     }
@@ -47,6 +54,8 @@ internal sealed class PostCommitQueue(Action<PostCommitWork> finish, Action<Post
 
         _stopping.Cancel();
     }
+
+    private void Start(PostCommitWork work) => _ = Task.Run(() => RunAsync(work, _stopping.Token));
 
     private async Task RunAsync(PostCommitWork work, CancellationToken stopped)
     {

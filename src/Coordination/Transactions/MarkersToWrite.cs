@@ -5,7 +5,7 @@ using Compat.Wire;
 
 namespace Compat.Coordination.Transactions;
 
-/// <summary>Writes a transaction's markers after its result is committed to the coordinator's log.</summary>
+/// <summary>Writes a transaction's markers after its result is committed to the coordinator's log, or earlier for <see cref="OnePhaseCommits"/>.</summary>
 internal sealed class MarkersToWrite(
     TransactionShard shard, TransactionEntry entry, Leadership leadership, ITransactionMarkers markers, MetadataLoader metadata) : PostCommitWork
 {
@@ -42,7 +42,17 @@ internal sealed class MarkersToWrite(
         await markers.WriteAsync(end, _state.Partitions, OnWritten, stopped).ConfigureAwait(false);
     }
 
-    public override void Finish(Turn turn) => shard.Complete(entry, _state, turn);
+    public override void Finish(Turn turn)
+    {
+        if (StartsBeforeCommit)
+        {
+            shard.CompleteSoon(entry, _state, turn);
+        }
+        else
+        {
+            shard.Complete(entry, _state, turn);
+        }
+    }
 
     private void OnWritten(TopicPartition partition)
     {

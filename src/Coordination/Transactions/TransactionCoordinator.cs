@@ -37,6 +37,9 @@ public sealed partial class TransactionCoordinator(
     private const short FencedErrorOfEndTxn = 2;
     private const short EpochBumpOfEndTxn = 5;
 
+    /// <summary>Null if all commits take two phases.</summary>
+    public OnePhaseCommits? OnePhase { get; init; }
+
     /// <summary>InitProducerId with a transactional id: fences the previous producer, and gives the new one its id and epoch.</summary>
     public async Task<InitProducerIdResponse> InitProducerIdAsync(InitProducerIdRequest request, short version, CancellationToken cancellation)
     {
@@ -92,5 +95,5 @@ public sealed partial class TransactionCoordinator(
     public static ErrorCode ToClient(ErrorCode error, bool knowsFenced) =>
         error == ErrorCode.ProducerFenced && !knowsFenced ? ErrorCode.InvalidProducerEpoch : error;
 
-    private protected override ICoordinatorShard NewShard() => new TransactionShard(config, producerIds, markers, Metadata, Logger);
+    private protected override ICoordinatorShard NewShard() => new TransactionShard(config, producerIds, markers, Metadata, Logger) { OnePhase = OnePhase };
 }

@@ -10,4 +10,7 @@ internal static partial class TransactionCoordinatorLog
 
     [LoggerMessage(LogLevel.Information, "Aborted the transaction of {TransactionalId} (producer id {ProducerId}, partitions: {Partitions}), because another producer began with the same transactional id.")]
     public static partial void TakenOver(ILogger logger, string transactionalId, long producerId, int partitions);
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "Recovered the commit of transactional id {TransactionalId} from its marker")]
+    public static partial void CommitRecovered(ILogger logger, string transactionalId);
 }

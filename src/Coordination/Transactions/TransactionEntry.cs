@@ -14,10 +14,13 @@ internal sealed class TransactionEntry(TransactionShard shard, string transactio
     /// <summary>The markers of the transaction that is ending; null if none is.</summary>
     public MarkersToWrite? Markers { get; set; }
 
+    /// <summary>Whether the markers are written, and the timer or the next request completes the transaction.</summary>
+    public bool IsCompletionDelayed { get; set; }
+
     /// <summary>The replies to requests that wait for the transaction to end.</summary>
     public IEnumerable<Reply> Waiting => _waiting.Select(request => request.Reply);
 
-    /// <summary>The open transaction has exceeded its timeout.</summary>
+    /// <summary>The open transaction has exceeded its timeout, or a delayed completion is due.</summary>
     public override void Ring(Turn turn) => shard.TimeOut(this, turn);
 
     /// <summary>Holds a request until the transaction's markers are written.</summary>

@@ -25,6 +25,7 @@ internal sealed partial class TransactionShard
         ErrorCode error = ErrorCode.None;
         foreach (TransactionEntry entry in _transactions.Values)
         {
+            CompleteIfDelayed(entry, turn);
             if (entry.State is { Status: TransactionStatus.Ongoing } open)
             {
                 // The timeout starts again, so that its markers do not reach partitions that are still being filled.
@@ -41,6 +42,7 @@ internal sealed partial class TransactionShard
     /// <summary>Aborts a transaction that has been open for too long.</summary>
     public void TimeOut(TransactionEntry entry, Turn turn)
     {
+        CompleteIfDelayed(entry, turn);
         TransactionState open = entry.State;
         if (open.Status != TransactionStatus.Ongoing)
         {
@@ -110,9 +112,10 @@ internal sealed partial class TransactionShard
             return ErrorCode.CoordinatorLoadInProgress;
         }
 
+        bool isOnePhase = isCommitted && OnePhase is not null && OnePhase.Allows(entry.State, turn.Leadership.Partition, turn.NowMs);
         turn.Cancel(entry);
         Change(entry.TransactionalId, entry.State.Prepare(isCommitted, clientVersion, isFenced, nextProducerId, turn.NowMs), turn);
-        WriteMarkers(entry, turn);
+        WriteMarkers(entry, turn, isOnePhase);
         return ErrorCode.None;
     }
 

@@ -54,7 +54,7 @@ internal sealed partial class TransactionShard(
             {
                 WriteMarkers(entry, turn);
             }
-            else if (entry.State.Status == TransactionStatus.Ongoing)
+            else if (entry.State.Status == TransactionStatus.Ongoing && !TryRecoverCommit(entry, turn))
             {
                 // The previous coordinator's clock may have differed.
                 SetTimeout(entry, Math.Clamp(entry.State.StartMs + entry.State.TimeoutMs - turn.NowMs, 0, entry.State.TimeoutMs), turn);
@@ -87,9 +87,9 @@ internal sealed partial class TransactionShard(
         }
     }
 
-    private void WriteMarkers(TransactionEntry entry, Turn turn)
+    private void WriteMarkers(TransactionEntry entry, Turn turn, bool isOnePhase = false)
     {
-        entry.Markers = new MarkersToWrite(this, entry, turn.Leadership, markers, metadata);
+        entry.Markers = new MarkersToWrite(this, entry, turn.Leadership, markers, metadata) { StartsBeforeCommit = isOnePhase };
         turn.AfterCommit(entry.Markers);
     }
 
@@ -122,6 +122,7 @@ internal sealed partial class TransactionShard(
             return;
         }
 
+        CompleteIfDelayed(entry, turn);
         var request = new WaitingRequest<TResponse>(entry, reply, decide);
         if (!request.TryDecide(turn))
         {

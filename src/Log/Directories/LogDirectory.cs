@@ -23,7 +23,7 @@ public sealed partial class LogDirectory : IDisposable
         _context = context;
         Path = path;
         RecoveryPoints = new(context, PathOf(RecoveryPointsName), log => log.RecoveryPoint);
-        LogStartOffsets = new(context, PathOf(StartOffsetsName), log => log.LogStartOffset > log.FirstSegmentOffset ? log.LogStartOffset : null);
+        LogStartOffsets = new(context, PathOf(StartOffsetsName), log => log.NeedsStartCheckpoint ? log.LogStartOffset : null);
         HighWatermarks = new(context, PathOf("replication-offset-checkpoint"), log => log.HighWatermark);
         CleanedOffsets = new(context, PathOf("cleaner-offset-checkpoint"), log => log.CleanedOffset);
     }

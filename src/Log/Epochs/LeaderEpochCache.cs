@@ -147,6 +147,15 @@ internal sealed class LeaderEpochCache(IStorage storage, LogFolder folder)
         }
     }
 
+    /// <summary>Whether the durable file has all entries.</summary>
+    public bool IsFlushed()
+    {
+        lock (FileLock)
+        {
+            return _isDurable && Volatile.Read(ref _entries).AsSpan().SequenceEqual(_written);
+        }
+    }
+
     /// <summary>Makes the file durable. The log's lock is held only to choose the entries, so that appends do not wait for the device.</summary>
     public void Flush(PartitionLog log, Lock logLock)
     {

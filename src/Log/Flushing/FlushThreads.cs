@@ -10,38 +10,36 @@ namespace Compat.Log.Flushing;
 /// </remarks>
 public sealed class FlushThreads : IFlushScheduler
 {
-    /// <summary>The maximum number of concurrent flushes in one log directory.</summary>
-    /// <remarks>
-    /// Flushing 16 files took 48 ms with one thread, 1.2 ms with four and 1.1 ms with sixteen. One syncfs took 2.7 ms, and it also
-    /// writes the volume's other dirty data.
-    /// </remarks>
-    public const int ThreadsPerDirectory = 4;
+    /// <summary>The maximum number of threads of one log directory for the flushes that requests wait for.</summary>
+    public const int ThreadsPerDirectory = 64;
 
-    private static readonly TimeSpan IdleTime = TimeSpan.FromSeconds(30);
+    /// <summary>The same for other flushes. Those of rolled segments are large, and many at once would delay appends.</summary>
+    public const int BackgroundThreadsPerDirectory = 4;
 
     private readonly Lock _lock = new();
     private readonly Dictionary<string, DirectoryQueue> _queues = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, DirectoryQueue> _backgroundQueues = new(StringComparer.Ordinal);
     private bool _isDisposed;
 
-    /// <inheritdoc/>
-    public void Schedule(string directory, Action flush)
-    {
-        DirectoryQueue? queue;
-        lock (_lock)
-        {
-            if (_isDisposed)
-            {
-                return;
-            }
+    /// <summary>The time without work after which a thread ends.</summary>
+    internal TimeSpan IdleTime { get; init; } = TimeSpan.FromSeconds(30);
 
-            if (!_queues.TryGetValue(directory, out queue))
-            {
-                queue = new DirectoryQueue(directory);
-                _queues[directory] = queue;
-            }
+    /// <inheritdoc/>
+    public void Schedule(string directory, Action flush) => FindQueue(_queues, directory, ThreadsPerDirectory)?.Add(flush);
+
+    /// <inheritdoc/>
+    public void ScheduleInBackground(string directory, Action flush) => FindQueue(_backgroundQueues, directory, BackgroundThreadsPerDirectory)?.Add(flush);
+
+    /// <inheritdoc/>
+    public void RunTogether(string directory, List<Action> flushes)
+    {
+        var group = new FlushGroup(flushes);
+        for (int threads = 1; threads < Math.Min(flushes.Count, ThreadsPerDirectory); threads++)
+        {
+            Schedule(directory, group.Work);
         }
 
-        queue.Add(flush);
+        group.Finish();
     }
 
     /// <summary>Discards queued flushes. Each thread ends after its current flush.</summary>
@@ -50,14 +48,33 @@ public sealed class FlushThreads : IFlushScheduler
         lock (_lock)
         {
             _isDisposed = true;
-            foreach (DirectoryQueue queue in _queues.Values)
+            foreach (DirectoryQueue queue in _queues.Values.Concat(_backgroundQueues.Values))
             {
                 queue.Stop();
             }
         }
     }
 
-    private sealed class DirectoryQueue(string directory)
+    private DirectoryQueue? FindQueue(Dictionary<string, DirectoryQueue> queues, string directory, int maxThreads)
+    {
+        lock (_lock)
+        {
+            if (_isDisposed)
+            {
+                return null;
+            }
+
+            if (!queues.TryGetValue(directory, out DirectoryQueue? queue))
+            {
+                queue = new DirectoryQueue(directory, maxThreads, IdleTime);
+                queues[directory] = queue;
+            }
+
+            return queue;
+        }
+    }
+
+    private sealed class DirectoryQueue(string directory, int maxThreads, TimeSpan idleTime)
     {
         private readonly object _monitor = new();
         private readonly Queue<Action> _waiting = new();
@@ -76,7 +93,7 @@ public sealed class FlushThreads : IFlushScheduler
                     return;
                 }
 
-                if (_threads == ThreadsPerDirectory)
+                if (_threads == maxThreads)
                 {
                     return;
                 }
@@ -84,7 +101,22 @@ public sealed class FlushThreads : IFlushScheduler
                 _threads++;
             }
 
-            new Thread(Run) { IsBackground = true, Name = $"flush {directory}" }.Start();
+            try
+            {
+                new Thread(Run) { IsBackground = true, Name = $"flush {directory}" }.Start();
+            }
+            catch (OutOfMemoryException)
+            {
+                // The system allows no more threads. The existing ones take the flush.
+                lock (_monitor)
+                {
+                    _threads--;
+                    if (_threads == 0)
+                    {
+                        throw;
+                    }
+                }
+            }
         }
 
         public void Stop()
@@ -112,7 +144,7 @@ public sealed class FlushThreads : IFlushScheduler
                 while (_waiting.Count == 0)
                 {
                     _idle++;
-                    bool isPulsed = !_isStopped && Monitor.Wait(_monitor, IdleTime);
+                    bool isPulsed = !_isStopped && Monitor.Wait(_monitor, idleTime);
                     _idle--;
                     if (_isStopped || (!isPulsed && _waiting.Count == 0))
                     {

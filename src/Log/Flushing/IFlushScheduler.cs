@@ -7,4 +7,10 @@ public interface IFlushScheduler : IDisposable
     /// <param name="directory">The log directory that the action flushes. A slow directory does not delay the others.</param>
     /// <param name="flush">The action.</param>
     void Schedule(string directory, Action flush);
+
+    /// <summary>Schedules an action that no request waits for.</summary>
+    void ScheduleInBackground(string directory, Action flush) => Schedule(directory, flush);
+
+    /// <summary>Runs independent flushes, concurrently if possible, and waits for them. If one throws, so does this method.</summary>
+    void RunTogether(string directory, List<Action> flushes) => flushes.ForEach(flush => flush());
 }

@@ -123,7 +123,9 @@ internal sealed class LogFlusher(
 
         try
         {
-            long newest = FlushRecords(log.Segments, from, end, batch);
+            List<Action> files = [];
+            long newest = PlanRecords(files, log.Segments, from, end, batch);
+            files.ForEach(file => file());
             if (withTopicId && (newest > _namesFlushedUpTo || cuts != _cutsOfNames))
             {
                 batch.AddFile(folder.File(PartitionMetadataFile.FileName));
@@ -168,6 +170,9 @@ internal sealed class LogFlusher(
         }
     }
 
+    /// <summary>Flushes everything on this thread. A failure is handled as in a background flush.</summary>
+    public void TryFlushAll() => TryFlush(log.LogEndOffset);
+
     /// <summary>Applies <c>flush.ms</c> to records that are in the log already.</summary>
     public void ScheduleIfUnflushed()
     {
@@ -191,22 +196,22 @@ internal sealed class LogFlusher(
     }
 
     /// <summary>Flushes a rolled segment in the background. Until then, recovery would have to read it.</summary>
-    public void FlushRolled(Segment closed, long endOffset) => context.Flushes.Schedule(DeviceDirectory, () =>
+    public void FlushRolled(Segment closed, long endOffset) => context.Flushes.ScheduleInBackground(DeviceDirectory, () =>
     {
         TryFlush(endOffset);
         TryFlushIndexes(closed);
         context.OnSegmentFlushed?.Invoke(log);
     });
 
-    // Returns the base offset of the newest segment that was flushed, or -1.
-    private long FlushRecords(SegmentList segments, long from, long to, FlushBatch? batch)
+    // Adds the flush of each file to a list. Returns the base offset of the newest segment among them, or -1.
+    private long PlanRecords(List<Action> files, SegmentList segments, long from, long to, FlushBatch? batch)
     {
         long newest = -1;
         int first = Math.Max(0, segments.FloorIndex(from));
         if (!isReadWhole && segments[first].BaseOffset > Math.Max(0, _namesFlushedUpTo))
         {
             // A deletion may have moved the recovery point past the previous segment. Only this snapshot then knows that segment's producers.
-            snapshots.Flush(segments[first].BaseOffset);
+            files.Add(() => snapshots.Flush(segments[first].BaseOffset));
         }
 
         for (int index = first; index < segments.Count; index++)
@@ -215,11 +220,12 @@ internal sealed class LogFlusher(
             if (segment.Size > 0 && segment.BaseOffset < to)
             {
                 bool isActive = ReferenceEquals(segment, segments.Active);
-                FlushSegment(segment, withIndexes: !isActive, batch);
+                PlanSegment(files, segment, withIndexes: !isActive, batch);
                 newest = segment.BaseOffset;
                 if (!isActive)
                 {
-                    snapshots.Flush(segments[index + 1].BaseOffset);
+                    long next = segments[index + 1].BaseOffset;
+                    files.Add(() => snapshots.Flush(next));
                 }
             }
         }
@@ -229,31 +235,77 @@ internal sealed class LogFlusher(
 
     private void FlushSegments(SegmentList segments, long from, long to)
     {
-        long newest = FlushRecords(segments, from, to, batch: null);
-        if (!isReadWhole)
+        List<Action> files = [];
+        long newest = PlanRecords(files, segments, from, to, batch: null);
+        if (!isReadWhole && !epochs.IsFlushed())
         {
-            epochs.Flush(log, logLock);
+            files.Add(() => epochs.Flush(log, logLock));
         }
 
         // The recovery point cannot decide this: a deletion can move it past files whose directory entries were never flushed.
-        if (newest > _namesFlushedUpTo)
+        bool hasNewNames = newest > _namesFlushedUpTo;
+        if (hasNewNames && !isReadWhole)
         {
-            if (!isReadWhole)
-            {
-                context.Storage.FlushFile(folder.File(PartitionMetadataFile.FileName));
-            }
+            files.Add(() => context.Storage.FlushFile(folder.File(PartitionMetadataFile.FileName)));
+        }
 
-            context.Storage.FlushDirectory(folder.Path);
-            FlushOwnName();
+        Run(files);
+        if (hasNewNames)
+        {
+            // The directories come second, because the flushes above may create files.
+            Run([() => context.Storage.FlushDirectory(folder.Path), FlushOwnName]);
             _namesFlushedUpTo = newest;
         }
     }
 
-    private void FlushSegment(Segment segment, bool withIndexes, FlushBatch? batch)
+    private void Run(List<Action> flushes)
+    {
+        if (flushes.Count > 1 && log.MayAwaitFlushes)
+        {
+            context.Flushes.RunTogether(DeviceDirectory, flushes);
+        }
+        else
+        {
+            flushes.ForEach(flush => flush());
+        }
+    }
+
+    private void PlanSegment(List<Action> files, Segment segment, bool withIndexes, FlushBatch? batch)
+    {
+        files.Add(() => UnlessRemoved(segment, () => FlushRecords(segment, batch)));
+        if (!segment.TransactionIndex.IsEmpty)
+        {
+            files.Add(() => UnlessRemoved(segment, segment.TransactionIndex.Flush));
+        }
+
+        if (withIndexes)
+        {
+            files.Add(() => UnlessRemoved(segment, segment.FlushIndexes));
+        }
+    }
+
+    private void FlushRecords(Segment segment, FlushBatch? batch)
+    {
+        if (batch is not null || !log.MayAwaitFlushes || !context.Storage.SharesDeviceFlush(folder.Path))
+        {
+            segment.Records.Flush(batch);
+            return;
+        }
+
+        var own = new FlushBatch(context.Storage, DeviceDirectory);
+        segment.Records.Flush(own);
+        context.DeviceFlushesOf(DeviceDirectory).Complete(own);
+    }
+
+    private void UnlessRemoved(Segment segment, Action flush)
     {
         try
         {
-            segment.Flush(withIndexes, batch);
+            flush();
+        }
+        catch (FileNotFoundException) when (!log.IsClosed && !log.Segments.AsSpan().ToArray().Contains(segment))
+        {
+            // The transaction index was deleted with its segment.
         }
         catch (ObjectDisposedException) when (!log.IsClosed)
         {
@@ -293,8 +345,18 @@ internal sealed class LogFlusher(
         }
     }
 
-    private void ScheduleRequestedFlush() =>
-        context.Flushes.Schedule(DeviceDirectory, _runRequestedFlush ??= RunRequestedFlush);
+    private void ScheduleRequestedFlush()
+    {
+        _runRequestedFlush ??= RunRequestedFlush;
+        if (log.MayAwaitFlushes)
+        {
+            context.Flushes.Schedule(DeviceDirectory, _runRequestedFlush);
+        }
+        else
+        {
+            context.Flushes.ScheduleInBackground(DeviceDirectory, _runRequestedFlush);
+        }
+    }
 
     private void RunRequestedFlush()
     {

@@ -261,6 +261,19 @@ public sealed partial class LogManager
         }
     }
 
+    private void StoreStartOffsets(List<PartitionLog> logs)
+    {
+        foreach (LogDirectory? directory in logs.Where(log => !log.IsClosed).Select(log => DirectoryOf(log.TopicPartition)).Distinct())
+        {
+            if (directory is not { IsOnline: true })
+            {
+                throw new IOException("A log was deleted or went offline before its start offset was stored.");
+            }
+
+            directory.Write(directory.LogStartOffsets, UnopenedIn(directory), LogsIn(directory), _options.FlushOnClose);
+        }
+    }
+
     // The order is stable, so that an unchanged checkpoint is recognized.
     private IEnumerable<PartitionLog> LogsIn(LogDirectory directory) =>
         _logs.Where(entry => _directoryOf.GetValueOrDefault(entry.Key) == directory || Mover.IsArriving(entry.Key, directory)).Select(entry => entry.Value);

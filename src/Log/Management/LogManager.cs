@@ -36,6 +36,7 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
 
         // Otherwise the deleted records would reappear if the process is killed before the next periodic checkpoint.
         context.OnRecordsDeleted = Coalesced(TimeSpan.Zero, WriteLogStartOffsets);
+        context.StoreStartOffsets = StoreStartOffsets;
         context.OnFailure = OnLogFailure;
         context.OnSegmentFlushed = Coalesced(RecoveryPointDelay, WriteRecoveryPoints);
         context.OnTruncatedBelowCheckpoint = _ =>

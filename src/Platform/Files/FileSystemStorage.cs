@@ -187,6 +187,9 @@ public sealed partial class FileSystemStorage : IStorage
     }
 
     /// <inheritdoc/>
+    public bool SharesDeviceFlush(string directory) => OperatingSystem.IsMacOS() && new DirectoryInfo(directory).LinkTarget is null;
+
+    /// <inheritdoc/>
     public bool CanFlushVolume => Capabilities.HasVolumeFlush;
 
     /// <inheritdoc/>

@@ -56,6 +56,9 @@ public interface IStorage
     /// <summary>Flushes a directory even if it is unchanged. That also makes all earlier writebacks on its volume durable.</summary>
     void FlushDevice(string directory) => FlushDirectory(directory);
 
+    /// <summary>Whether concurrent flushes of a directory's files are faster as writebacks that share one <see cref="FlushDevice"/> of its parent.</summary>
+    bool SharesDeviceFlush(string directory) => false;
+
     /// <summary>Whether <see cref="FlushVolume"/> can be used.</summary>
     bool CanFlushVolume { get; }
 

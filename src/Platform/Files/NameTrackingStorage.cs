@@ -125,6 +125,9 @@ public sealed class NameTrackingStorage(IStorage files) : IStorage
     public void FlushDevice(string directory) => files.FlushDevice(directory);
 
     /// <inheritdoc/>
+    public bool SharesDeviceFlush(string directory) => files.SharesDeviceFlush(directory);
+
+    /// <inheritdoc/>
     public void FlushVolume(string directory) => files.FlushVolume(directory);
 
     /// <inheritdoc/>

@@ -28,6 +28,9 @@ internal sealed partial class FollowedPartitions(ReplicaFetchOptions options, Fo
     private readonly HashSet<FollowedPartition> _outOfRange = [];
     private readonly FetcherSession _session = new();
 
+    // The logs that need a flush after the current response.
+    private readonly List<PartitionLog> _unflushed = [];
+
     /// <summary>How many partitions there are.</summary>
     public int Count
     {
@@ -135,6 +138,8 @@ internal sealed partial class FollowedPartitions(ReplicaFetchOptions options, Fo
                     }
                 }
             }
+            PartitionLog.FlushTogether(_unflushed);
+            _unflushed.Clear();
             if (_session.IsFull)
             {
                 RestartSession();
@@ -249,7 +254,7 @@ internal sealed partial class FollowedPartitions(ReplicaFetchOptions options, Fo
 
     private ErrorCode Append(FollowedPartition followed, FetchResponse.PartitionData data)
     {
-        ErrorCode code = followed.Partition.AppendAsFollower(followed.LeaderEpoch, data);
+        ErrorCode code = followed.Partition.AppendAsFollower(followed.LeaderEpoch, data, _unflushed);
         if (code == ErrorCode.None && pace == FollowerPace.Behind)
         {
             followed.Partition.Log.StartFlush();
@@ -354,11 +359,25 @@ internal sealed partial class FollowedPartitions(ReplicaFetchOptions options, Fo
     /// <summary>
     /// The leader treats a fetch offset as confirmation that this replica has all earlier records, and acknowledges them to producers. With
     /// flush.messages, that must wait for records that were appended just before a crash, or whose flush failed on a full disk.
+    /// The log start offset of a fetch confirms a deletion in the same way.
     /// </summary>
     private void PauseUnflushed(long nowMs)
     {
         IEnumerable<FollowedPartition> asked = _session.IsFull ? _partitions.Values : _moved;
         foreach (FollowedPartition followed in asked.Where(each => each.IsReady && !each.Partition.Log.MayAcknowledgeAll()).ToArray())
+        {
+            Conclude(followed, ErrorCode.KafkaStorageError, nowMs);
+        }
+        if (asked.Any(each => !each.Partition.Log.IsStartOffsetStored))
+        {
+            StoreStartOffsets([.. asked.Where(each => each.IsReady)], nowMs);
+        }
+    }
+
+    private void StoreStartOffsets(FollowedPartition[] ready, long nowMs)
+    {
+        HashSet<PartitionLog> failed = PartitionLog.StoreStartOffsets(ready.Select(each => each.Partition.Log));
+        foreach (FollowedPartition followed in ready.Where(each => failed.Contains(each.Partition.Log)))
         {
             Conclude(followed, ErrorCode.KafkaStorageError, nowMs);
         }

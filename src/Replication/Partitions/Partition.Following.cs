@@ -18,7 +18,8 @@ public sealed partial class Partition
     /// </summary>
     /// <param name="leaderEpoch">The leader epoch of the fetch.</param>
     /// <param name="data">The response, which has no error and no diverging epoch.</param>
-    public ErrorCode AppendAsFollower(int leaderEpoch, FetchResponse.PartitionData data)
+    /// <param name="unflushed">Collects the log if the caller has to flush it before the next fetch; null to flush it here.</param>
+    public ErrorCode AppendAsFollower(int leaderEpoch, FetchResponse.PartitionData data, List<PartitionLog>? unflushed = null)
     {
         using (BeginWork())
         {
@@ -26,11 +27,24 @@ public sealed partial class Partition
             {
                 return ErrorCode.NotLeaderOrFollower;
             }
-            if (data.Records.Size > 0 && Append(data.Records.Memory, leaderEpoch) is not ErrorCode.None and var code)
+            // A high watermark among the new records can be adopted only after their flush.
+            bool flushesLater = unflushed is not null && data.HighWatermark <= Log.LogEndOffset;
+            if (flushesLater)
+            {
+                Log.AdvanceHighWatermark(data.HighWatermark);
+            }
+            if (data.Records.Size > 0 && Append(data.Records.Memory, leaderEpoch, !flushesLater) is not ErrorCode.None and var code)
             {
                 return code;
             }
-            Log.AdvanceHighWatermark(data.HighWatermark);
+            if (Log.LogEndOffset > Log.AcknowledgeableOffset)
+            {
+                unflushed?.Add(Log);
+            }
+            if (data.HighWatermark > Log.HighWatermark)
+            {
+                Log.AdvanceHighWatermark(data.HighWatermark);
+            }
             if (data.LogStartOffset > Log.LogStartOffset)
             {
                 Log.DeleteRecordsBefore(Math.Min(data.LogStartOffset, Log.HighWatermark));
@@ -102,9 +116,9 @@ public sealed partial class Partition
         }
     }
 
-    private ErrorCode Append(ReadOnlyMemory<byte> batches, int leaderEpoch)
+    private ErrorCode Append(ReadOnlyMemory<byte> batches, int leaderEpoch, bool flush)
     {
-        ErrorCode code = Log.AppendAsFollower(batches, leaderEpoch).ErrorCode;
+        ErrorCode code = Log.AppendAsFollower(batches, leaderEpoch, flush).ErrorCode;
         if (code != ErrorCode.OffsetOutOfRange || Log.LogStartOffset != Log.LogEndOffset)
         {
             return code;

@@ -26,6 +26,8 @@ internal sealed record CommandLine
 
     public bool IsEphemeral { get; private init; }
 
+    public bool IsDurable { get; private init; }
+
     public bool IsSecure { get; private init; }
 
     public IReadOnlyList<string> UserFiles { get; private init; } = [];
@@ -50,6 +52,7 @@ internal sealed record CommandLine
         Option<string[]> from = command.AddValue(
             "--from", "PATH", "before serving, load topics and users (.yaml), records (.jsonl) or a saved state (.tar.zst) from a file or folder; may be repeated");
         Option<bool> ephemeral = command.AddFlag("--ephemeral", "keep the data in a temporary directory that is removed at exit");
+        Option<bool> durable = command.AddFlag("--durable", "flush to disk before each acknowledgement; the same as log.flush.interval.messages=1");
         Option<bool> secure = command.AddFlag("--secure", "encrypt with TLS, using generated certificates, and admit only the given users");
         Option<string[]> userFiles = command.AddValue(
             "--users-file", "FILE", "users for --secure, one NAME:PASSWORD on each line; - is standard input, and the environment variable COMPAT_USERS takes the same text");
@@ -73,6 +76,7 @@ internal sealed record CommandLine
             Brokers = ParseNumber(brokers.Name, result.Last(brokers), 1, LocalCluster.MaxBrokers) ?? 1,
             From = Array.ConvertAll(result.GetValue(from) ?? [], path => ParseFile(from.Name, path)),
             IsEphemeral = result.GetValue(ephemeral),
+            IsDurable = result.GetValue(durable),
             IsSecure = result.GetValue(secure),
             UserFiles = Array.ConvertAll(result.GetValue(userFiles) ?? [], name => ParseFile(userFiles.Name, name)),
             Users = Array.ConvertAll(result.GetValue(users) ?? [], user => SecureUsers.Parse(user, users.Name)),
@@ -82,6 +86,11 @@ internal sealed record CommandLine
         if (!line.IsSecure && line.Users.Count + line.UserFiles.Count > 0)
         {
             throw new FormatException($"{(line.Users.Count > 0 ? users : userFiles).Name} needs --secure");
+        }
+
+        if (line.IsDurable && line.IsEphemeral)
+        {
+            throw new FormatException("--durable keeps the data and --ephemeral deletes it; use only one of them");
         }
 
         if (result.GetValue(version))

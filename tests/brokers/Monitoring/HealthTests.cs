@@ -44,8 +44,8 @@ public class HealthTests
     }
 
     [Theory]
-    [InlineData("log.flush.interval.messages=1", "an acknowledged record outlives the process, and a loss of power (flush.messages=1)")]
-    [InlineData("log.flush.interval.ms=1000", "but a loss of power only once flushed (flush.ms=1000)")]
+    [InlineData("log.flush.interval.messages=1", "an acknowledged record outlives the process, and a loss of power (log.flush.interval.messages=1)")]
+    [InlineData("log.flush.interval.ms=1000", "but a loss of power only once flushed (log.flush.interval.ms=1000)")]
     [InlineData("log.retention.hours=1", "only as far as the operating system has written it")]
     public async Task The_page_and_the_start_line_say_what_an_acknowledgement_promises(string setting, string promise)
     {

@@ -153,6 +153,20 @@ public sealed class ReplicationTests
         Assert.Equal(ErrorCode.None, cluster[1].Partition.DeleteRecordsBefore(-1).ErrorCode);
         Assert.Equal(ErrorCode.None, await cluster[1].Partition.WaitUntilDeletedAsync(2, Patience));
         Assert.Equal(2, cluster[2].Partition.Log.LogStartOffset);
+        Assert.True(cluster[2].Partition.Log.IsStartOffsetStored);
+    }
+
+    [Fact]
+    public async Task A_follower_flushes_a_required_batch_before_it_is_acknowledged()
+    {
+        await using var cluster = new ReplicaCluster(2);
+        cluster.CreateTopic(1, 2);
+        cluster[2].Partition.Log.RequiresFlush = batch => batch.BaseOffset == 0;
+
+        Assert.Equal(ErrorCode.None, await ProduceAsync(cluster[1], 0, "a"));
+        Assert.Equal(1, cluster[2].Partition.Log.RecoveryPoint);
+        Assert.Equal(ErrorCode.None, await ProduceAsync(cluster[1], 0, "b"));
+        Assert.Equal(1, cluster[2].Partition.Log.RecoveryPoint);
     }
 
     [Fact]

@@ -57,6 +57,8 @@ public sealed class CommandTests : IDisposable
 
     [Theory]
     [InlineData("--override needs a value", "--override", "a=b", "--override")]
+    [InlineData("use only one of them", "--durable", "--ephemeral")]
+    [InlineData("sets it to 5; remove one of them", "--durable", "--override", "log.flush.interval.messages=5")]
     [InlineData("and not --ephemeral", "--port", "--ephemeral")]
     [InlineData("--config needs a value", "--config=", "--health")]
     [InlineData("and not 65536", "--port", "1", "--port", "65536")]

@@ -107,8 +107,7 @@ internal sealed record StaticSettings(
     {
         if (SettingNames.Find(assignment.Name) is not { } definition)
         {
-            string hint = SettingNames.Suggest(assignment.Name) is { } meant ? $"; did you mean {meant}?" : "";
-            warnings.Add($"Unknown configuration {assignment.Name} ({assignment.Origin}) is ignored{hint}");
+            warnings.Add($"Unknown configuration {assignment.Name} ({assignment.Origin}) is ignored{HintFor(assignment.Name)}");
             return;
         }
 
@@ -118,6 +117,13 @@ internal sealed record StaticSettings(
             throw new ConfigException(assignment.Name, assignment.Value, "it can only be set while the broker runs", assignment.Origin);
         }
     }
+
+    private static string HintFor(string unknown) => unknown switch
+    {
+        "flush.messages" => "; it is a topic setting. For all topics, use --durable or log.flush.interval.messages",
+        "flush.ms" => "; it is a topic setting. For all topics, use log.flush.interval.ms",
+        _ => SettingNames.Suggest(unknown) is { } meant ? $"; did you mean {meant}?" : "",
+    };
 
     /// <summary>Removes the prefix from <c>listener.name.{name}.{setting}</c> or <c>listener.name.{name}.{mechanism}.{setting}</c>.</summary>
     internal static string BaseNameOf(string name)

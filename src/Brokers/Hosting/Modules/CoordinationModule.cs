@@ -21,7 +21,7 @@ internal sealed class CoordinationModule
     private readonly BrokerChannels _participation;
     private readonly BrokerChannels _shareStates;
 
-    public CoordinationModule(NodeContext node, StorageModule storage, MetadataModule metadata, BrokerLifecycle lifecycle, PartitionLookup lookup)
+    public CoordinationModule(NodeContext node, StorageModule storage, MetadataModule metadata, BrokerLifecycle lifecycle, PartitionLookup lookup, PartitionRegistry replicas)
     {
         BrokerOptions options = node.Options;
         BrokerConfig config = node.Config;
@@ -65,7 +65,10 @@ internal sealed class CoordinationModule
             metadata.Loader,
             node.Time,
             options.CreateRandom(),
-            node.Logger<TransactionCoordinator>());
+            node.Logger<TransactionCoordinator>())
+        {
+            OnePhase = new OnePhaseCommits(partition => replicas.TryGet(partition, out Partition? replica) ? replica : null),
+        };
         TransactionGate = new TransactionGate(
             new TransactionParticipation(node.NodeId, Transactions, _participation, config.Brokers.RequestTimeout),
             node.Time,

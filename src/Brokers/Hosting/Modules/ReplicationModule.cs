@@ -1,4 +1,5 @@
 using Compat.Brokers.Configuration;
+using Compat.Coordination;
 using Compat.Replication.Brokers;
 using Compat.Replication.Following;
 using Compat.Replication.Partitions;
@@ -26,6 +27,7 @@ internal sealed class ReplicationModule
                 MetadataStaleUntil = () => metadata.Quorum.MetadataStaleUntil,
                 IsMetadataCurrent = () => metadata.Quorum.IsCurrent,
                 HandOver = handover => handovers.Value.Request(handover),
+                OnLogOpened = new DurableTopics().Attach,
             },
             storage.Logs,
             new TopicLogConfigs(node.Settings, node.Logger<TopicLogConfigs>()).Of,

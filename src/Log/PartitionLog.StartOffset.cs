@@ -1,0 +1,91 @@
+using Compat.Platform.Files;
+
+namespace Compat.Log;
+
+/// <summary>Stores the log start offset, so that a confirmed deletion survives a crash.</summary>
+public sealed partial class PartitionLog
+{
+    private long _storedStartOffset;
+
+    // A confirmed offset stays in the checkpoint after retention has removed its segments, because that removal is not flushed.
+    private volatile bool _keepsStartCheckpoint;
+
+    /// <summary>Whether the log start offset may be confirmed without <see cref="StoreStartOffsets"/>.</summary>
+    public bool IsStartOffsetStored => Volatile.Read(ref _storedStartOffset) == LogStartOffset;
+
+    /// <summary>Whether the checkpoint of start offsets needs an entry for this log.</summary>
+    internal bool NeedsStartCheckpoint => _keepsStartCheckpoint || LogStartOffset > FirstSegmentOffset;
+
+    /// <summary>Makes the start offsets of one broker's logs durable, with one checkpoint per log directory.</summary>
+    /// <returns>The logs whose start offset must not be confirmed.</returns>
+    public static HashSet<PartitionLog> StoreStartOffsets(IEnumerable<PartitionLog> logs)
+    {
+        HashSet<PartitionLog> failed = [];
+        foreach (IGrouping<string, PartitionLog> directory in logs.Where(log => !log.IsStartOffsetStored).GroupBy(log => log._flusher.DeviceDirectory))
+        {
+            StoreStartOffsetsIn(directory.Key, [.. directory], failed);
+        }
+
+        return failed;
+    }
+
+    /// <summary>Runs <see cref="StoreStartOffsets"/> on a flush thread. The task may never complete if the broker stops.</summary>
+    public static Task<HashSet<PartitionLog>> StoreStartOffsetsAsync(List<PartitionLog> logs)
+    {
+        if (logs.Find(log => !log.IsStartOffsetStored) is not { } first)
+        {
+            return Task.FromResult<HashSet<PartitionLog>>([]);
+        }
+
+        var stored = new TaskCompletionSource<HashSet<PartitionLog>>(TaskCreationOptions.RunContinuationsAsynchronously);
+        first._context.Flushes.Schedule(first._flusher.DeviceDirectory, () =>
+        {
+            try
+            {
+                stored.SetResult(StoreStartOffsets(logs));
+            }
+            catch (Exception exception)
+            {
+                stored.SetException(exception);
+            }
+        });
+        return stored.Task;
+    }
+
+    private static void StoreStartOffsetsIn(string directory, List<PartitionLog> logs, HashSet<PartitionLog> failed)
+    {
+        List<long> offsets = logs.ConvertAll(log => log.LogStartOffset);
+        logs.ForEach(log => log._keepsStartCheckpoint = true);
+        LogContext context = logs[0]._context;
+        try
+        {
+            context.StoreStartOffsets?.Invoke(logs);
+        }
+        catch (StorageFullException exception)
+        {
+            // Deleting records frees a full disk, so it fails only where durability was promised. The periodic checkpoint stores the offsets later.
+            context.RefusedWrites.Note(directory, logs[0].TopicPartition, exception);
+            failed.UnionWith(logs.Where(log => log.Config.FlushMessages == 1));
+            return;
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            LogMessages.TaskFailed(context.Logger, directory, exception);
+            failed.UnionWith(logs);
+            return;
+        }
+
+        for (int index = 0; index < logs.Count; index++)
+        {
+            PartitionLog log = logs[index];
+            if (log.IsClosed || log._flusher.DeviceDirectory != directory)
+            {
+                failed.Add(log);
+            }
+            else
+            {
+                Volatile.Write(ref log._storedStartOffset, offsets[index]);
+            }
+        }
+    }
+}

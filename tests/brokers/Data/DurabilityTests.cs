@@ -1,0 +1,232 @@
+using System.Collections.Concurrent;
+using Compat.Brokers.Configuration;
+using Compat.Brokers.Tests.Hosting;
+using Compat.Brokers.Tests.Transactions;
+using Compat.Brokers.Tests.Transport;
+using Compat.Log;
+using Compat.Log.Tests.Faults;
+using Compat.Platform.Files;
+using Compat.Replication.Metadata;
+using Compat.Wire;
+using Compat.Wire.Messages;
+using Compat.Wire.Records;
+
+namespace Compat.Brokers.Tests.Data;
+
+/// <summary>What a whole broker flushes before it responds, and how many of those flushes run in turn.</summary>
+public class DurabilityTests
+{
+    private const string Orders = MemoryBroker.Topic;
+    private const string Other = "other";
+    private const string StartOffsets = "log-start-offset-checkpoint";
+
+    private static readonly string[] Default = ["offsets.topic.num.partitions=1", "transaction.state.log.num.partitions=1", "share.coordinator.state.topic.num.partitions=1"];
+    private static readonly string[] Durable = [.. Default, "log.flush.interval.messages=1"];
+
+    [Fact]
+    public async Task A_request_for_50_partitions_flushes_them_all_at_once()
+    {
+        const int Partitions = 50;
+        using var together = new Barrier(Partitions);
+        await using MemoryBroker broker = await MemoryBroker.StartAsync(Durable);
+        using TestClient client = await broker.ConnectAsync();
+        await broker.CreateTopicAsync(Other, Partitions);
+        await ProduceAsync(client, Other, Partitions);
+        ConcurrentQueue<string> flushed = WatchFlushes(broker, together);
+
+        await ProduceAsync(client, Other, Partitions);
+
+        Assert.Equal((Partitions, 1), (flushed.Count, together.CurrentPhaseNumber));
+    }
+
+    [Fact]
+    public async Task A_transaction_of_one_record_waits_for_three_flushes_in_turn()
+    {
+        using var together = new Barrier(2);
+        await using MemoryBroker broker = await MemoryBroker.StartAsync(Durable);
+        using TestClient client = await broker.ConnectAsync();
+        TransactionClient producer = await BeginAsync(broker, client);
+        ConcurrentQueue<string> ofCommit = WatchFlushes(broker, together);
+
+        Assert.Equal(ErrorCode.None, await producer.EndAsync(4, commits: true));
+        Assert.Equal((2, 1), (ofCommit.Count, together.CurrentPhaseNumber));
+
+        ConcurrentQueue<string> ofNext = WatchFlushes(broker);
+        await Eventually.True(() => LogOf(broker, Orders).LastStableOffset == 2);
+        Assert.Equal([ErrorCode.None], await producer.AddAsync(3, (Orders, 0)));
+        Assert.Equal(ErrorCode.None, await producer.ProduceAsync(11, 0, "b"));
+        Assert.Equal(2, ofNext.Count);
+    }
+
+    [Theory]
+    [InlineData(4)]
+    [InlineData(5)]
+    public async Task A_commit_whose_marker_outlived_its_decision_is_recovered(short version)
+    {
+        MemoryBroker broker = await MemoryBroker.StartAsync(Durable);
+        using TestClient client = await broker.ConnectAsync();
+        TransactionClient producer = await BeginAsync(broker, client);
+        (long id, short epoch) = (producer.ProducerId, producer.Epoch);
+        PartitionLog states = LogOf(broker, TopicName.TransactionState);
+        long undecided = states.LogEndOffset;
+        Assert.Equal(ErrorCode.None, await producer.EndAsync(version, commits: true));
+        await Eventually.True(() => LogOf(broker, Orders).LastStableOffset == 2);
+        states.TruncateTo(undecided);
+        await broker.DisposeAsync();
+
+        await using MemoryBroker again = await broker.RestartAsync(Durable);
+        using TestClient next = await again.ConnectAsync();
+
+        await Eventually.True(async () => await StateAsync(next) == "CompleteCommit");
+        Assert.Equal(ErrorCode.None, await new TransactionClient(next) { ProducerId = id, Epoch = epoch }.EndAsync(version, commits: true));
+    }
+
+    [Fact]
+    public async Task The_marker_of_the_previous_transaction_does_not_commit_the_open_one()
+    {
+        MemoryBroker broker = await MemoryBroker.StartAsync(Durable);
+        using TestClient client = await broker.ConnectAsync();
+        TransactionClient producer = await BeginAsync(broker, client);
+        Assert.Equal(ErrorCode.None, await producer.EndAsync(4, commits: true));
+        Assert.Equal([ErrorCode.None], await producer.AddAsync(3, (Orders, 0)));
+        await broker.DisposeAsync();
+
+        await using MemoryBroker again = await broker.RestartAsync(Durable);
+        using TestClient next = await again.ConnectAsync();
+
+        await Eventually.True(async () => await StateAsync(next) == "Ongoing");
+    }
+
+    [Fact]
+    public async Task A_commit_in_one_phase_completes_without_another_request()
+    {
+        await using MemoryBroker broker = await MemoryBroker.StartAsync(Durable);
+        using TestClient client = await broker.ConnectAsync();
+        TransactionClient producer = await BeginAsync(broker, client);
+
+        Assert.Equal(ErrorCode.None, await producer.EndAsync(4, commits: true));
+
+        await Eventually.True(async () =>
+        {
+            broker.Time.Advance(TimeSpan.FromMilliseconds(50));
+            return await StateAsync(client) == "CompleteCommit";
+        });
+    }
+
+    [Theory]
+    [InlineData(Orders, true)]
+    [InlineData(Other, false)]
+    public async Task Internal_topics_flush_what_concerns_a_durable_topic(string durable, bool isFlushed)
+    {
+        await using MemoryBroker broker = await MemoryBroker.StartAsync(Default);
+        using TestClient client = await broker.ConnectAsync();
+        await broker.CreateTopicAsync(Other, 1);
+        IncrementalAlterConfigsResponse altered = await client.AskAsync<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(
+            new() { Resources = [new() { ResourceType = 2, ResourceName = durable, Configs = [new() { Name = "flush.messages", Value = "1" }] }] }, 1);
+        Assert.Equal(ErrorCode.None, altered.Responses[0].ErrorCode);
+
+        TransactionClient producer = await BeginAsync(broker, client);
+        AssertFlushed(TopicName.TransactionState);
+
+        await client.AskAsync<FindCoordinatorRequest, FindCoordinatorResponse>(new() { Key = "g" }, 2);
+        Assert.Equal(ErrorCode.None, await producer.AddOffsetsAsync(3, "g"));
+        Assert.Equal([ErrorCode.None], await producer.CommitOffsetsAsync(3, "g", broker.TopicId, 1, 0));
+        AssertFlushed(TopicName.ConsumerOffsets);
+
+        PartitionLog offsets = LogOf(broker, TopicName.ConsumerOffsets);
+        long marker = offsets.LogEndOffset;
+        Assert.Equal(ErrorCode.None, await producer.EndAsync(4, commits: true));
+        await Eventually.True(() => offsets.HighWatermark > marker);
+        AssertFlushed(TopicName.ConsumerOffsets);
+
+        await client.AskAsync<FindCoordinatorRequest, FindCoordinatorResponse>(new() { CoordinatorKeys = [$"q:{broker.TopicId}:0"], KeyType = 2 }, 6);
+        InitializeShareGroupStateResponse shared = await client.AskAsync<InitializeShareGroupStateRequest, InitializeShareGroupStateResponse>(
+            new() { GroupId = "q", Topics = [new() { TopicId = broker.TopicId, Partitions = [new() { Partition = 0, StateEpoch = 1 }] }] }, 0);
+        Assert.Equal(ErrorCode.None, shared.Results[0].Partitions[0].ErrorCode);
+        AssertFlushed(TopicName.ShareGroupState);
+
+        void AssertFlushed(string topic) => Assert.Equal(isFlushed, LogOf(broker, topic).RecoveryPoint == LogOf(broker, topic).LogEndOffset);
+    }
+
+    [Fact]
+    public async Task A_schemas_topic_without_settings_is_flushed()
+    {
+        await using MemoryBroker broker = await MemoryBroker.StartAsync();
+        using TestClient client = await broker.ConnectAsync();
+        await broker.CreateTopicAsync(SchemasTopic.Name, 1);
+
+        await ProduceAsync(client, SchemasTopic.Name, 1);
+
+        Assert.Equal(1, LogOf(broker, SchemasTopic.Name).RecoveryPoint);
+    }
+
+    [Theory]
+    [InlineData(false, false, ErrorCode.KafkaStorageError)]
+    [InlineData(true, true, ErrorCode.KafkaStorageError)]
+    [InlineData(false, true, ErrorCode.None)]
+    public async Task A_deletion_is_confirmed_after_its_checkpoint(bool isDurable, bool isFull, ErrorCode withoutCheckpoint)
+    {
+        await using MemoryBroker broker = await MemoryBroker.StartAsync(isDurable ? Durable : Default);
+        using TestClient client = await broker.ConnectAsync();
+        await ProduceAsync(client, Orders, 1);
+        IOException failure = isFull ? new StorageFullException("full") : new IOException("EIO");
+        broker.Faults.Fault = (operation, path) => operation == StorageOperation.Flush && path.Contains(StartOffsets, StringComparison.Ordinal) ? failure : null;
+        Assert.Equal(withoutCheckpoint, await DeleteAsync());
+
+        broker.Faults.Heal();
+
+        Assert.Equal(ErrorCode.None, await DeleteAsync());
+        Assert.Contains("orders 0 1", broker.Storage.ReadAllText($"/data/{StartOffsets}"), StringComparison.Ordinal);
+
+        async Task<ErrorCode> DeleteAsync() => (await client.AskAsync<DeleteRecordsRequest, DeleteRecordsResponse>(
+            new() { Topics = [new() { Name = Orders, Partitions = [new() { Offset = 1 }] }] }, 2)).Topics[0].Partitions[0].ErrorCode;
+    }
+
+    private static PartitionLog LogOf(MemoryBroker broker, string topic) =>
+        broker.Parts.Partitions.All.Single(partition => partition.TopicPartition == new TopicPartition(topic, 0)).Log;
+
+    // Each flush waits at the barrier, which opens only if enough flushes run concurrently.
+    private static ConcurrentQueue<string> WatchFlushes(MemoryBroker broker, Barrier? together = null)
+    {
+        ConcurrentQueue<string> flushed = [];
+        broker.Faults.Before = (operation, path) =>
+        {
+            if (operation is StorageOperation.Flush or StorageOperation.FlushDirectory && !path.Contains(TopicName.ClusterMetadata, StringComparison.Ordinal))
+            {
+                flushed.Enqueue(path);
+                if (together is not null && flushed.Count <= together.ParticipantCount)
+                {
+                    together.SignalAndWait(Eventually.Patience);
+                }
+            }
+        };
+        return flushed;
+    }
+
+    private static async Task<TransactionClient> BeginAsync(MemoryBroker broker, TestClient client)
+    {
+        var producer = new TransactionClient(client);
+        Assert.Equal(ErrorCode.None, await producer.InitAsync());
+        Assert.Equal([ErrorCode.None], await producer.AddAsync(3, (Orders, 0)));
+        Assert.Equal(ErrorCode.None, await producer.ProduceAsync(11, 0, "a"));
+        broker.Time.Advance(TimeSpan.FromMilliseconds(1));
+        return producer;
+    }
+
+    private static async Task<string> StateAsync(TestClient client) =>
+        (await client.AskAsync<DescribeTransactionsRequest, DescribeTransactionsResponse>(new() { TransactionalIds = ["t"] }, 0)).TransactionStates[0].TransactionState;
+
+    private static async Task ProduceAsync(TestClient client, string topic, int partitions)
+    {
+        using var builder = new RecordBatchBuilder();
+        byte[] batch = DataFixture.BatchOf(builder, "a");
+        var request = new ProduceRequest { Acks = -1, TimeoutMs = 30_000, TopicData = [new() { Name = topic }] };
+        for (int index = 0; index < partitions; index++)
+        {
+            request.TopicData[0].PartitionData.Add(new() { Index = index, Records = batch });
+        }
+
+        ProduceResponse response = await client.AskAsync<ProduceRequest, ProduceResponse>(request, 12);
+        Assert.All(response.Responses[0].PartitionResponses, partition => Assert.Equal(ErrorCode.None, partition.ErrorCode));
+    }
+}
