@@ -33,7 +33,11 @@ stop() {
     broker=
 }
 
-median() { "$load" "$@" --warmup 0.5 --seconds 1 --json --target "broker=$address" | jq --exit-status '.steps[0].latencyMs.p50'; }
+median() {
+    "$load" "$@" --warmup 1 --seconds 1 --json --target "broker=$address" 2>"$work/errors" | jq --exit-status '.steps[0].latencyMs.p50' && return
+    cat "$work/errors" >&2
+    return 1
+}
 
 echo '| program | mode | round trip, ms | 1 partition, ms | 50 partitions, ms | ratio | transaction, ms |'
 echo '|---|---|---|---|---|---|---|'
