@@ -100,10 +100,10 @@ internal sealed partial class Segment
         _tail = null;
     }
 
-    /// <summary>Makes the segment's records durable, and optionally its indexes. With a batch, the records are durable when it completes.</summary>
-    public void Flush(bool withIndexes, FlushBatch? batch = null)
+    /// <summary>Makes the segment's records durable, and optionally its indexes.</summary>
+    public void Flush(bool withIndexes)
     {
-        Records.Flush(batch);
+        Records.Flush();
         TransactionIndex.Flush();
         if (withIndexes)
         {
