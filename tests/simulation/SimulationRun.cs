@@ -208,9 +208,9 @@ internal sealed class SimulationRun
         "controller.listener.names=CONTROLLER",
         $"listeners=PLAINTEXT://:{SimulationContext.ClientPort},CONTROLLER://:9093",
         $"log.dirs=/data,{SimulatedBroker.SecondDisk}",
-        "default.replication.factor=3",
+        $"default.replication.factor={Math.Min(3, arguments.Brokers)}",
         $"min.insync.replicas={SimulationContext.MinInSync}",
-        .. IsHurried(seed) ? Array.Empty<string>() : ["offsets.topic.replication.factor=3"],
+        .. IsHurried(seed) ? Array.Empty<string>() : [$"offsets.topic.replication.factor={Math.Min(3, arguments.Brokers)}"],
         "offsets.topic.num.partitions=2",
         .. new[] { "", "min.", "max." }.SelectMany(limit => new[]
         {
