@@ -48,6 +48,42 @@ public sealed partial class PartitionLog
         }
     }
 
+    /// <summary>The state of a producer; null if it is unknown.</summary>
+    public ProducerDescription? FindProducer(long producerId)
+    {
+        lock (_lock)
+        {
+            return _producers.Find(producerId) is { } state ? ProducerDescription.Of(state, _logStartOffset) : null;
+        }
+    }
+
+    /// <summary>
+    /// Refuses a producer's records until <see cref="ReleaseProducer"/>, so that a marker ends exactly the expected transaction. False if the
+    /// producer's state has changed or is held already.
+    /// </summary>
+    public bool TryHoldProducer(ProducerDescription expected)
+    {
+        lock (_lock)
+        {
+            if (_producers.Find(expected.ProducerId) is not { IsHeld: false } state || ProducerDescription.Of(state, _logStartOffset) != expected)
+            {
+                return false;
+            }
+
+            state.IsHeld = true;
+            return true;
+        }
+    }
+
+    /// <summary>Accepts a held producer's records again.</summary>
+    public void ReleaseProducer(long producerId)
+    {
+        lock (_lock)
+        {
+            _producers.Find(producerId)?.IsHeld = false;
+        }
+    }
+
     /// <summary>Removes producers that have appended nothing for <c>producer.id.expiration.ms</c>.</summary>
     public void RemoveExpiredProducers()
     {

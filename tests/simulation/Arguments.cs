@@ -46,6 +46,35 @@ internal enum Mutant
 
     /// <summary>Records are done that nobody has worked on.</summary>
     SwallowedRecords,
+
+    /// <summary>Groups are not moved back.</summary>
+    NoOffsetRepair,
+
+    /// <summary>Lost transactions are not aborted.</summary>
+    NoTransactionRepair,
+
+    /// <summary>Lost producer epochs are given out again.</summary>
+    NoEpochRepair,
+
+    /// <summary>Committed offsets are not flushed.</summary>
+    UnflushedOffsets,
+
+    /// <summary>The transaction log is not flushed.</summary>
+    UnflushedTransactions,
+
+    /// <summary>Schemas are not flushed.</summary>
+    UnflushedSchemas,
+
+    /// <summary>Log start offsets are not flushed.</summary>
+    UnflushedDeletions,
+}
+
+/// <summary>What happens to the cluster.</summary>
+internal enum Scenario
+{
+    RandomFaults,
+    PowerCuts,
+    FalseAlarms,
 }
 
 /// <summary>The names of mistakes.</summary>
@@ -66,6 +95,13 @@ internal static class Mutants
         ["silent-acknowledgements"] = Mutant.SilentAcknowledgements,
         ["uncounted-deliveries"] = Mutant.UncountedDeliveries,
         ["swallowed-records"] = Mutant.SwallowedRecords,
+        ["no-offset-repair"] = Mutant.NoOffsetRepair,
+        ["no-transaction-repair"] = Mutant.NoTransactionRepair,
+        ["no-epoch-repair"] = Mutant.NoEpochRepair,
+        ["unflushed-offsets"] = Mutant.UnflushedOffsets,
+        ["unflushed-transactions"] = Mutant.UnflushedTransactions,
+        ["unflushed-schemas"] = Mutant.UnflushedSchemas,
+        ["unflushed-deletions"] = Mutant.UnflushedDeletions,
     };
 
     /// <summary>All names.</summary>
@@ -93,6 +129,11 @@ internal sealed record Arguments
     /// <summary>Whether every record is flushed before it is acknowledged, and any loss of power is fair.</summary>
     public bool IsFlushed { get; private init; }
 
+    /// <summary>Whether some topics of <see cref="Scenario.PowerCuts"/> have flush.messages=1.</summary>
+    public bool IsTopicFlushed { get; private init; }
+
+    public Scenario Scenario { get; private init; }
+
     public Mutant Mutant { get; private init; }
 
     /// <summary>Whether the story is told as it happens.</summary>
@@ -105,7 +146,7 @@ internal sealed record Arguments
     public bool IsTwice { get; private init; }
 
     public static string Usage =>
-        $"compat-simulation [--seed N] [--seeds N | --seconds N] [--brokers N] [--flush] [--mutant {string.Join('|', Mutants.All)}] [--until-failure] [--twice] [--verbose]";
+        $"compat-simulation [--seed N] [--seeds N | --seconds N] [--brokers N] [--power-cuts [--flush-topic] | --false-alarms] [--flush] [--mutant {string.Join('|', Mutants.All)}] [--until-failure] [--twice] [--verbose]";
 
     /// <exception cref="FormatException">They are not understood.</exception>
     public static Arguments Parse(string[] args)
@@ -122,6 +163,9 @@ internal sealed record Arguments
                 "--seconds" => arguments with { Duration = TimeSpan.FromSeconds(Number()) },
                 "--brokers" => arguments with { Brokers = Number() },
                 "--flush" => arguments with { IsFlushed = true },
+                "--flush-topic" => arguments with { IsTopicFlushed = true },
+                "--power-cuts" => arguments with { Scenario = Scenario.PowerCuts },
+                "--false-alarms" => arguments with { Scenario = Scenario.FalseAlarms },
                 "--mutant" => arguments with { Mutant = Mutants.Parse(args[++index]) },
                 "--until-failure" => arguments with { IsUntilFailure = true },
                 "--twice" => arguments with { IsTwice = true },

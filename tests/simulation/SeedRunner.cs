@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Compat.Simulation.PowerCuts;
 
 namespace Compat.Simulation;
 
@@ -15,11 +16,11 @@ internal static class SeedRunner
         int seeds = 0;
         for (int seed = arguments.Seed; IsWanted(seed); seed++, seeds++)
         {
-            var run = new SimulationRun(seed, arguments);
+            ISeedRun run = NewRun(seed);
             string? failure = await run.RunAsync();
             if (failure is null && arguments.IsTwice)
             {
-                var again = new SimulationRun(seed, arguments);
+                ISeedRun again = NewRun(seed);
                 await again.RunAsync();
                 failure = run.Summary == again.Summary ? null : $"the second time it was different: {again.Summary}";
             }
@@ -41,10 +42,20 @@ internal static class SeedRunner
         await Console.Out.WriteLineAsync($"{seeds} seeds, {failed} failed, {stopwatch.Elapsed.TotalSeconds:F0} s");
         return failed == 0 ? 0 : 1;
 
+        ISeedRun NewRun(int seed) => arguments.Scenario switch
+        {
+            Scenario.PowerCuts => new PowerCutRun(seed, arguments),
+            Scenario.FalseAlarms => new FalseAlarmRun(seed, arguments),
+            _ => new SimulationRun(seed, arguments),
+        };
+
         bool IsWanted(int seed) => (failed == 0 || !arguments.IsUntilFailure)
             && (arguments.Duration is { } duration ? stopwatch.Elapsed < duration : seed < arguments.Seed + arguments.Seeds);
 
         string Replay(int seed) => $"--seed {seed} --brokers {arguments.Brokers}{(arguments.IsFlushed ? " --flush" : "")}"
+            + (arguments.Scenario == Scenario.PowerCuts ? " --power-cuts" : "")
+            + (arguments.Scenario == Scenario.FalseAlarms ? " --false-alarms" : "")
+            + (arguments.IsTopicFlushed ? " --flush-topic" : "")
             + (arguments.Mutant == Mutant.None ? "" : $" --mutant {Mutants.NameOf(arguments.Mutant)}");
     }
 }

@@ -19,7 +19,7 @@ namespace Compat.Simulation;
 /// One seed: a cluster lives through a time of faults, heals, settles, and is read to the end. Nothing but the seed decides what
 /// happens.
 /// </summary>
-internal sealed class SimulationRun
+internal sealed class SimulationRun : ISeedRun
 {
     private static readonly TimeSpan Troubled = TimeSpan.FromSeconds(40);
     private static readonly TimeSpan StartPatience = TimeSpan.FromSeconds(60);
@@ -72,7 +72,11 @@ internal sealed class SimulationRun
             Brokers =
             [
                 .. Enumerable.Range(1, arguments.Brokers).Select(id =>
-                    new SimulatedBroker(id, _timeline, network, new Random(random.Next()), Story, Settings(id, seed, arguments), Lies, arguments.Mutant == Mutant.ForgottenMarkers ? UnfinishedEnds.Forget : null)),
+                    new SimulatedBroker(id, _timeline, network, new Random(random.Next()), Story, Settings(id, seed, arguments), Lies, arguments.Mutant == Mutant.ForgottenMarkers ? UnfinishedEnds.Forget : null)
+                    {
+                        // A repair would hide the damage that a mutant does.
+                        Repairs = arguments.Mutant == Mutant.None ? Repairs.All : Repairs.None,
+                    }),
             ],
         };
         _nemesis = new Nemesis(_context, arguments.IsFlushed);
@@ -150,6 +154,11 @@ internal sealed class SimulationRun
             return e.Message;
         }
 
+        if (Story.Repairs > 0)
+        {
+            return "something was repaired, although no committed record was lost";
+        }
+
         Anomaly[] anomalies = [.. HistoryChecker.Check(_context.Recorder.History), .. TransactionChecker.Check(_context.Transactions)];
         return anomalies.Length == 0 ? null : string.Join("; ", anomalies.Take(5));
     }
@@ -201,12 +210,7 @@ internal sealed class SimulationRun
 
     private static string[] Settings(int id, int seed, Arguments arguments) =>
     [
-        "cluster.id=SimulationOfACluster_a",
-        $"node.id={id}",
-        "process.roles=broker,controller",
-        $"controller.quorum.voters={string.Join(',', Enumerable.Range(1, arguments.Brokers).Select(voter => $"{voter}@{SimulatedBroker.AddressOf(voter)}:9093"))}",
-        "controller.listener.names=CONTROLLER",
-        $"listeners=PLAINTEXT://:{SimulationContext.ClientPort},CONTROLLER://:9093",
+        .. SimulatedBroker.ClusterSettings(id, arguments.Brokers),
         $"log.dirs=/data,{SimulatedBroker.SecondDisk}",
         $"default.replication.factor={Math.Min(3, arguments.Brokers)}",
         $"min.insync.replicas={SimulationContext.MinInSync}",
@@ -223,16 +227,9 @@ internal sealed class SimulationRun
         $"group.share.record.lock.duration.ms={(int)SharedQueue.Lock.TotalMilliseconds}",
         "group.share.max.delivery.count.limit=25",
         "errors.deadletterqueue.auto.create.topics.enable=true",
-        "replica.lag.time.max.ms=5000",
-        "broker.session.timeout.ms=4000",
-        "broker.heartbeat.interval.ms=500",
-        "auto.create.topics.enable=false",
         // Snapshots of the metadata all the time, and no log behind most of them: who was away begins with a snapshot.
         "metadata.log.max.record.bytes.between.snapshots=3000",
         "metadata.max.retention.bytes=10000",
-        "num.recovery.threads.per.data.dir=1",
-        // Its own thread would wait for virtual time.
-        "log.cleaner.enable=false",
         // A batch an answer: one broker is behind for long, as others are only after gigabytes.
         .. id == 1 ? ["replica.fetch.max.bytes=1", "replica.fetch.response.max.bytes=1"] : Array.Empty<string>(),
         .. arguments.IsFlushed ? ["log.flush.interval.messages=1"] : Array.Empty<string>(),

@@ -12,8 +12,12 @@ internal sealed class Story(Timeline timeline, TextWriter? live)
 
     public IEnumerable<string> Lines => _lines;
 
+    /// <summary>The number of repairs that brokers have logged.</summary>
+    public int Repairs { get; private set; }
+
     public void Tell(string who, string what)
     {
+        Repairs += what.Contains("Coordinator: Repaired ", StringComparison.Ordinal) ? 1 : 0;
         string line = $"{timeline.Elapsed.TotalSeconds,10:F4} {who,-10} {what}";
         live?.WriteLine(line);
         _lines.Enqueue(line);

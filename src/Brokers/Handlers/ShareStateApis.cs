@@ -65,6 +65,7 @@ internal static class ShareStateApis
         (result.ErrorCode, result.ErrorMessage) = (answer.ErrorCode, answer.ErrorMessage);
         result.StateEpoch = answer.StateEpoch;
         result.StartOffset = answer.StartOffset;
+        result.ReachedEpoch = answer.ReachedEpoch;
         result.StateBatches.AddRange(answer.Batches.Select(batch => new ReadShareGroupStateResponse.StateBatch
         {
             FirstOffset = batch.FirstOffset,

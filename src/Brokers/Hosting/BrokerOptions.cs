@@ -77,6 +77,9 @@ public sealed record BrokerOptions
     /// <summary>Wraps the interceptor that applies faults.</summary>
     internal Func<IRequestInterceptor, IRequestInterceptor> Intercept { get; init; } = static faults => faults;
 
+    /// <summary>The repairs that run after a loss of records.</summary>
+    internal Repairs Repairs { get; init; } = Repairs.All;
+
     /// <summary>The clock of the group coordinator, whose timers a test may delay; null for <see cref="Time"/>.</summary>
     internal TimeProvider? GroupTime { get; init; }
 

@@ -73,6 +73,8 @@ internal sealed class BrokerParts : IAsyncDisposable
         {
             Loader.AddPublisher(publisher);
         }
+
+        Coordination.RepairSchedules.ForEach(Loader.AddPublisher);
     }
 
     public StorageModule Storage { get; }

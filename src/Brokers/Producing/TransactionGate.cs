@@ -22,6 +22,9 @@ internal sealed class TransactionGate(
     /// <summary>Statistics of the requests to coordinators.</summary>
     public VerificationCounts Counts { get; } = new();
 
+    /// <summary>Aborts a producer's lost transaction before its next one begins; null for no repair.</summary>
+    public LostTransactions? Lost { get; init; }
+
     /// <summary>Opens partitions to a producer's transaction.</summary>
     /// <param name="transactionalId">The transactional id.</param>
     /// <param name="producerId">The producer.</param>
@@ -62,6 +65,11 @@ internal sealed class TransactionGate(
             foreach ((TopicPartition topicPartition, (Partition partition, TransactionVerification verification)) in asked)
             {
                 ErrorCode error = answer.Of(topicPartition);
+                if (error == ErrorCode.None && Lost is not null)
+                {
+                    error = await Lost.AbortEarlierAsync(partition, producerId, epoch);
+                }
+
                 partition.Log.EndVerification(verification, error == ErrorCode.None);
                 if (error != ErrorCode.None)
                 {

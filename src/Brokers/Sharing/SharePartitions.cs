@@ -34,7 +34,10 @@ internal sealed class SharePartitions(SharePartitionEnvironment environment, Fun
                 Remove(known);
             }
 
-            var made = new SharePartition(id, partition.LeaderEpoch, () => findStart(groupId, partition), () => (partition.LeaderStartOffset, partition.Log.LogEndOffset), partition.NotifyWaiters, environment);
+            var made = new SharePartition(id, partition.LeaderEpoch, () => findStart(groupId, partition), () => (partition.LeaderStartOffset, partition.Log.LogEndOffset), partition.NotifyWaiters, environment)
+            {
+                FindEpochEnd = epoch => partition.Log.EndOffsetForEpoch(epoch).EndOffset,
+            };
             if (_partitions.TryAdd(made))
             {
                 _ = made.LoadAsync();

@@ -11,9 +11,11 @@ public sealed partial class GroupCoordinator
     private static readonly TimeSpan OffsetsTopicWait = TimeSpan.FromSeconds(1);
 
     /// <summary>OffsetCommit: completes when the log has committed the offsets. The empty group id is valid here.</summary>
-    public ValueTask<OffsetCommitResponse> CommitOffsetsAsync(OffsetCommitRequest request, GroupRequestContext context) =>
-        Runtime.RunAsync(
-            PartitionFor(request.GroupId), GroupShard.CommitDecision, new GroupCall<OffsetCommitRequest>(request, context));
+    public async ValueTask<OffsetCommitResponse> CommitOffsetsAsync(OffsetCommitRequest request, GroupRequestContext context)
+    {
+        GroupCall<OffsetCommitRequest> call = await PrepareCommitAsync(request, context).ConfigureAwait(false);
+        return await Runtime.RunAsync(PartitionFor(request.GroupId), GroupShard.CommitDecision, call).ConfigureAwait(false);
+    }
 
     /// <summary>
     /// TxnOffsetCommit: the offsets take effect when the transaction commits. The error is INVALID_TXN_STATE if the group's partition is not part of the transaction, and
@@ -23,13 +25,16 @@ public sealed partial class GroupCoordinator
     /// <param name="producerId">The producer.</param>
     /// <param name="producerEpoch">Its epoch.</param>
     /// <param name="context">The request's context.</param>
-    public Task<OffsetCommitResponse> CommitOffsetsInTransactionAsync(
-        OffsetCommitRequest request, long producerId, short producerEpoch, GroupRequestContext context) =>
-        Runtime.RunInTransactionAsync(
+    public async Task<OffsetCommitResponse> CommitOffsetsInTransactionAsync(
+        OffsetCommitRequest request, long producerId, short producerEpoch, GroupRequestContext context)
+    {
+        GroupCall<OffsetCommitRequest> call = await PrepareCommitAsync(request, context).ConfigureAwait(false);
+        return await Runtime.RunInTransactionAsync(
             PartitionFor(request.GroupId),
             GroupShard.CommitInTransactionDecision,
-            new GroupCall<OffsetCommitRequest>(request, context),
-            new TransactionalProducer(producerId, producerEpoch));
+            call,
+            new TransactionalProducer(producerId, producerEpoch)).ConfigureAwait(false);
+    }
 
     /// <summary>OffsetFetch for one group. It returns -1 for a partition without an offset, and for every partition of an unknown group.</summary>
     /// <param name="request">The group and its partitions; all its offsets when the topics are null.</param>
@@ -45,8 +50,7 @@ public sealed partial class GroupCoordinator
             await created.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
-        return await Runtime.RunIfSureAsync(
-            PartitionFor(request.GroupId), GroupShard.FetchDecision, new GroupShard.OffsetFetchCall(request, requireStable)).ConfigureAwait(false);
+        return await RepairAndFetchAsync(new GroupShard.OffsetFetchCall(request, requireStable)).ConfigureAwait(false);
     }
 
     /// <summary>OffsetDelete: only for topics that the group does not subscribe to.</summary>

@@ -1,4 +1,5 @@
 using Compat.Coordination.Groups.Common;
+using Compat.Coordination.Logs;
 using Compat.Coordination.Runtime;
 using Compat.Replication.Metadata;
 using Compat.Wire;
@@ -66,7 +67,7 @@ internal sealed partial class GroupShard
             return request.Refuse(NoGroup(call.Context.ApiVersion >= GroupIdNotFoundVersion));
         }
 
-        return _offsets.Commit(request, turn);
+        return _offsets.Commit(request, call.LogEnds, turn);
     }
 
     private OffsetCommitResponse CommitInTransaction(GroupCall<OffsetCommitRequest> call, Turn turn)
@@ -82,7 +83,7 @@ internal sealed partial class GroupShard
             error = ErrorCode.IllegalGeneration;
         }
 
-        return error == ErrorCode.None ? _offsets.Commit(request, turn) : request.Refuse(error);
+        return error == ErrorCode.None ? _offsets.Commit(request, call.LogEnds, turn) : request.Refuse(error);
     }
 
     private OffsetFetchResponse.OffsetFetchResponseGroup Fetch(OffsetFetchCall call)
@@ -90,7 +91,7 @@ internal sealed partial class GroupShard
         bool isKnown = _groups.TryGetValue(call.Request.GroupId, out Group? group);
         ErrorCode error = group?.ValidateFetch(call.Request.MemberId, call.Request.MemberEpoch) ?? ErrorCode.None;
         return error == ErrorCode.None
-            ? _offsets.Fetch(call.Request, call.RequireStable, isKnown)
+            ? _offsets.Fetch(call.Request, call.RequireStable, isKnown, call.EpochEnds)
             : new() { GroupId = call.Request.GroupId, ErrorCode = error };
     }
 
@@ -107,5 +108,9 @@ internal sealed partial class GroupShard
     /// <summary>The OffsetFetch request for one group.</summary>
     /// <param name="Request">The group and its partitions.</param>
     /// <param name="RequireStable">Whether offsets that open transactions may replace are errors.</param>
-    internal readonly record struct OffsetFetchCall(OffsetFetchRequest.OffsetFetchRequestGroup Request, bool RequireStable);
+    internal readonly record struct OffsetFetchCall(OffsetFetchRequest.OffsetFetchRequestGroup Request, bool RequireStable)
+    {
+        /// <summary>Where the leader epochs of the group's offsets end; null if they were not checked.</summary>
+        public Dictionary<PartitionEpoch, long>? EpochEnds { get; init; }
+    }
 }

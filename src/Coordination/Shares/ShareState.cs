@@ -1,3 +1,4 @@
+using Compat.Coordination.Logs;
 using Compat.Wire.Messages;
 
 namespace Compat.Coordination.Shares;
@@ -19,6 +20,9 @@ internal sealed class ShareState
 
     /// <summary>The highest leader epoch seen. Older leaders may not write.</summary>
     public int LeaderEpoch { get; private set; }
+
+    /// <summary>The epoch of the leader that last logged progress; -1 if none has since the state was initialized.</summary>
+    public int ReachedEpoch { get; private set; } = LogPosition.NoEpoch;
 
     /// <summary>All records before it are finished.</summary>
     public long StartOffset { get; private set; }
@@ -44,6 +48,7 @@ internal sealed class ShareState
         SnapshotEpoch = value.SnapshotEpoch;
         StateEpoch = Math.Max(StateEpoch, value.StateEpoch);
         LeaderEpoch = Math.Max(LeaderEpoch, value.LeaderEpoch);
+        ReachedEpoch = value.ReachedEpoch;
         StartOffset = value.StartOffset;
         DeliveryCompleteCount = value.DeliveryCompleteCount;
         CreateMs = value.CreateTimestamp;
@@ -59,6 +64,11 @@ internal sealed class ShareState
     /// <summary>Applies an update.</summary>
     public void Apply(ShareUpdateValue value)
     {
+        if (value.StartOffset > StartOffset || value.StateBatches.Count > 0)
+        {
+            ReachedEpoch = value.LeaderEpoch;
+        }
+
         Updates++;
         LeaderEpoch = Math.Max(LeaderEpoch, value.LeaderEpoch);
         StartOffset = value.StartOffset == NoStartOffset ? StartOffset : value.StartOffset;
@@ -77,6 +87,7 @@ internal sealed class ShareState
         SnapshotEpoch = SnapshotEpoch + 1,
         StateEpoch = StateEpoch,
         LeaderEpoch = LeaderEpoch,
+        ReachedEpoch = ReachedEpoch,
         StartOffset = StartOffset,
         DeliveryCompleteCount = DeliveryCompleteCount,
         CreateTimestamp = CreateMs,

@@ -127,6 +127,7 @@ public static class ShareStateMessages
             ErrorMessage = partition.ErrorMessage,
             StateEpoch = partition.StateEpoch,
             StartOffset = partition.StartOffset,
+            ReachedEpoch = partition.ReachedEpoch,
             Batches = [.. partition.StateBatches.Select(batch => new DeliveredBatch(batch.FirstOffset, batch.LastOffset, (DeliveryState)batch.DeliveryState, batch.DeliveryCount))],
         });
 

@@ -1,3 +1,4 @@
+using Compat.Coordination.Logs;
 using Compat.Wire;
 
 namespace Compat.Coordination.Shares;
@@ -19,6 +20,9 @@ public sealed record ShareStateResult
 
     /// <summary>The highest leader epoch seen.</summary>
     public int LeaderEpoch { get; init; }
+
+    /// <summary>The epoch of an earlier leader that logged the last progress; -1 if there is none or the coordinator does not say.</summary>
+    public int ReachedEpoch { get; init; } = LogPosition.NoEpoch;
 
     /// <summary>All records before it are finished; -1 when the group has not read the partition yet.</summary>
     public long StartOffset { get; init; } = ShareState.NoStartOffset;

@@ -1,3 +1,4 @@
+using Compat.Coordination.Logs;
 using Compat.Coordination.Runtime;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -74,7 +75,8 @@ internal sealed partial class ShareStateShard
             turn.Append(UpdateOf(call.Id, state, call.LeaderEpoch, []));
         }
 
-        return Summarize(call.Id) with { Batches = [.. state.Batches] };
+        int reachedEpoch = state.ReachedEpoch < call.LeaderEpoch ? state.ReachedEpoch : LogPosition.NoEpoch;
+        return Summarize(call.Id) with { Batches = [.. state.Batches], ReachedEpoch = reachedEpoch };
     }
 
     private ShareStateResult Summarize(in SharePartitionId id) => _states.TryGetValue(id, out ShareState? state)

@@ -1,3 +1,4 @@
+using Compat.Coordination.Logs;
 using Compat.Coordination.Runtime;
 using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
@@ -40,6 +41,9 @@ public sealed partial class TransactionCoordinator(
     /// <summary>Null if all commits take two phases.</summary>
     public OnePhaseCommits? OnePhase { get; init; }
 
+    /// <summary>The epochs in partitions, which loaded producers are compared with; null for no comparison.</summary>
+    public ProducerEpochs? Epochs { get; init; }
+
     /// <summary>InitProducerId with a transactional id: fences the previous producer, and gives the new one its id and epoch.</summary>
     public async Task<InitProducerIdResponse> InitProducerIdAsync(InitProducerIdRequest request, short version, CancellationToken cancellation)
     {
@@ -55,8 +59,23 @@ public sealed partial class TransactionCoordinator(
 
         // If no producer id is available, the shard refuses only the requests that need one.
         await producerIds.PrepareAsync(cancellation).ConfigureAwait(false);
-        InitProducerIdResponse response = await Runtime.RunIfSureAsync(PartitionFor(request.TransactionalId), TransactionShard.InitDecision, request)
-            .ConfigureAwait(false);
+        int partition = PartitionFor(request.TransactionalId);
+        var call = new TransactionShard.InitCall(request, LoadedProducerId: null, RecordBatch.NoProducerEpoch);
+        if (Epochs is not null)
+        {
+            (ErrorCode error, long? loaded) = await Runtime.RunIfSureAsync(partition, TransactionShard.FindLoadedDecision, request.TransactionalId).ConfigureAwait(false);
+            if (error != ErrorCode.None)
+            {
+                return request.Refuse(error);
+            }
+
+            if (loaded is { } producerId)
+            {
+                call = new TransactionShard.InitCall(request, producerId, await Epochs.FindHighestAsync(producerId).ConfigureAwait(false));
+            }
+        }
+
+        InitProducerIdResponse response = await Runtime.RunIfSureAsync(partition, TransactionShard.InitDecision, call).ConfigureAwait(false);
         response.ErrorCode = ToClient(response.ErrorCode, version >= FencedErrorOfInitProducerId);
         return response;
     }

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Compat.Coordination.Transactions;
 
-/// <summary>Log messages about transactions that their producer did not end. These have blocked read_committed consumers.</summary>
+/// <summary>Log messages about transactions that their producer did not end, and about lost epochs.</summary>
 internal static partial class TransactionCoordinatorLog
 {
     [LoggerMessage(LogLevel.Information, "Aborted the transaction of {TransactionalId} (producer id {ProducerId}, partitions: {Partitions}), because it was open for longer than its timeout of {TimeoutMs} ms.")]
@@ -13,4 +13,7 @@ internal static partial class TransactionCoordinatorLog
 
     [LoggerMessage(Level = LogLevel.Information, Message = "Recovered the commit of transactional id {TransactionalId} from its marker")]
     public static partial void CommitRecovered(ILogger logger, string transactionalId);
+
+    [LoggerMessage(LogLevel.Warning, "Repaired transactional id {TransactionalId}: replaced its producer id {ProducerId}, because a partition has epoch {EpochInLogs} and the coordinator only {Epoch}.")]
+    public static partial void ReplacedProducer(ILogger logger, string transactionalId, long producerId, int epochInLogs, short epoch);
 }

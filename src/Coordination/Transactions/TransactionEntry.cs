@@ -11,6 +11,9 @@ internal sealed class TransactionEntry(TransactionShard shard, string transactio
 
     public TransactionState State { get; set; } = state;
 
+    /// <summary>The producer id that the shard was loaded with, whose latest epochs the log may have lost; null for a later entry.</summary>
+    public long? LoadedProducerId { get; set; }
+
     /// <summary>The markers of the transaction that is ending; null if none is.</summary>
     public MarkersToWrite? Markers { get; set; }
 

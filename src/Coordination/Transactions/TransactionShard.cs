@@ -50,6 +50,7 @@ internal sealed partial class TransactionShard(
     {
         foreach (TransactionEntry entry in _transactions.Values)
         {
+            entry.LoadedProducerId = entry.State.ProducerId;
             if (entry.State.IsEnding)
             {
                 WriteMarkers(entry, turn);

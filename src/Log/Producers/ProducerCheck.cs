@@ -25,6 +25,12 @@ internal static class ProducerCheck
             return ErrorCode.InvalidProducerEpoch;
         }
 
+        if (state.IsHeld)
+        {
+            // Every client retries after this error.
+            return ErrorCode.NotEnoughReplicas;
+        }
+
         if (origin == AppendOrigin.Client && !IsInSequence(state, header))
         {
             return ErrorCode.OutOfOrderSequenceNumber;

@@ -34,6 +34,9 @@ internal sealed class ProducerState(long producerId)
     /// <summary>The first offset of the open transaction, or <see cref="NoOffset"/>.</summary>
     public long TransactionFirstOffset { get; private set; } = NoOffset;
 
+    /// <summary>Whether its records are refused, because the leader is aborting its transaction.</summary>
+    public bool IsHeld { get; set; }
+
     public bool HasBatches => _count > 0;
 
     /// <summary>The number of retained batches.</summary>

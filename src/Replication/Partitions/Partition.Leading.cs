@@ -8,6 +8,11 @@ namespace Compat.Replication.Partitions;
 /// <summary>The operations of a leader.</summary>
 public sealed partial class Partition
 {
+    private long _loadedEndOffset;
+
+    /// <summary>The end of the seed data that this process has appended. No coordinator knows the transactions below it.</summary>
+    public long LoadedEndOffset => Volatile.Read(ref _loadedEndOffset);
+
     /// <summary>Milliseconds of the monotonic clock by which fetches are timed.</summary>
     public long NowMs => _environment.NowMs;
 
@@ -108,7 +113,10 @@ public sealed partial class Partition
                 rest = rest[(int)size..];
             }
 
+            // The batches are visible before their end is known.
+            Volatile.Write(ref _loadedEndOffset, long.MaxValue);
             result = Log.AppendAsFollower(batches);
+            Volatile.Write(ref _loadedEndOffset, Log.LogEndOffset);
             leader.AdvanceHighWatermark(Log);
         }
         _waiters.Notify(this);

@@ -3,9 +3,11 @@ using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Sources;
 using Compat.Brokers.Hosting;
 using Compat.Log.Tests.Faults;
+using Compat.Platform.Files;
 using Compat.Platform.Processes;
 using Compat.Simulation.Network;
 using Compat.Simulation.Time;
+using Compat.Web.Registry.Hosting;
 
 namespace Compat.Simulation.Nodes;
 
@@ -73,6 +75,26 @@ internal sealed class SimulatedBroker
     /// <summary>Whether its second disk has failed, which it has until another process begins.</summary>
     public bool HasBrokenDisk { get; private set; }
 
+    public Repairs Repairs { get; init; } = Repairs.All;
+
+    /// <summary>The settings that a node has in every scenario.</summary>
+    public static string[] ClusterSettings(int id, int brokers) =>
+    [
+        "cluster.id=SimulationOfACluster_a",
+        $"node.id={id}",
+        "process.roles=broker,controller",
+        $"controller.quorum.voters={string.Join(',', Enumerable.Range(1, brokers).Select(voter => $"{voter}@{AddressOf(voter)}:9093"))}",
+        "controller.listener.names=CONTROLLER",
+        $"listeners=PLAINTEXT://:{SimulationContext.ClientPort},CONTROLLER://:9093",
+        "replica.lag.time.max.ms=5000",
+        "broker.session.timeout.ms=4000",
+        "broker.heartbeat.interval.ms=500",
+        "auto.create.topics.enable=false",
+        "num.recovery.threads.per.data.dir=1",
+        // Its own thread would wait for virtual time.
+        "log.cleaner.enable=false",
+    ];
+
     public static IPAddress AddressOf(int id) => new([10, 0, 0, (byte)id]);
 
     /// <summary>Starts a process; it is ready when it has found the others.</summary>
@@ -93,6 +115,8 @@ internal sealed class SimulatedBroker
             }),
             Storage = _storage,
             Time = clock,
+            Repairs = Repairs,
+            CreateRegistry = RegistrySite.Create,
             CreateRandom = () => new Random(seed++),
             Loggers = new StoryLoggers(_story, $"node {Id}"),
             OpenNetwork = _ => network,
@@ -107,6 +131,34 @@ internal sealed class SimulatedBroker
 
     /// <summary>The machine loses its power: what was not flushed may be gone, and nobody is told.</summary>
     public void LosePower() => End(isSilent: true, () => _disk.AfterPowerLoss(_random));
+
+    /// <summary>The operating system writes some files to the device on its own, with the directories that lead to them.</summary>
+    /// <returns>Whether it has written any.</returns>
+    public bool WriteBack(Func<string, bool> isChosen, string directory = "/")
+    {
+        bool hasWritten = false;
+        foreach (StorageEntry entry in _disk.List(directory).OrderBy(entry => entry.Name, StringComparer.Ordinal))
+        {
+            string path = Path.Combine(directory, entry.Name);
+            if (entry.IsDirectory)
+            {
+                hasWritten |= WriteBack(isChosen, path);
+            }
+            else if (isChosen(path))
+            {
+                using IStorageFile file = _disk.Open(path, StorageOpenMode.Existing);
+                file.Flush();
+                hasWritten = true;
+            }
+        }
+
+        if (hasWritten)
+        {
+            _disk.FlushDirectory(directory);
+        }
+
+        return hasWritten;
+    }
 
     /// <summary>SIGSTOP.</summary>
     public void Pause() => _clock.Pause();

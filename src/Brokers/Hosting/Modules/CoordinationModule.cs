@@ -4,6 +4,8 @@ using Compat.Brokers.Producing;
 using Compat.Client.Peers;
 using Compat.Coordination;
 using Compat.Coordination.Groups;
+using Compat.Coordination.Logs;
+using Compat.Coordination.Runtime;
 using Compat.Coordination.Shares;
 using Compat.Coordination.Transactions;
 using Compat.Replication.Brokers;
@@ -20,6 +22,7 @@ internal sealed class CoordinationModule
     private readonly BrokerChannels _markers;
     private readonly BrokerChannels _participation;
     private readonly BrokerChannels _shareStates;
+    private readonly BrokerChannels _logs;
 
     public CoordinationModule(NodeContext node, StorageModule storage, MetadataModule metadata, BrokerLifecycle lifecycle, PartitionLookup lookup, PartitionRegistry replicas)
     {
@@ -45,6 +48,8 @@ internal sealed class CoordinationModule
             node.Logger<ShareCoordinator>());
         _shareStates = new BrokerChannels(node.Peers, metadata.AddressOfBroker);
         ShareStates = new ShareStates(node.NodeId, Shares, TopicCreator, _shareStates, config.Brokers.RequestTimeout, node.Time);
+        _logs = new BrokerChannels(node.Peers, metadata.AddressOfBroker);
+        var logs = new ClusterLogs(node.NodeId, replicas, metadata.Loader, _logs, node.Time);
         Groups = new GroupCoordinator(
             config.Groups,
             metadata.Loader,
@@ -52,7 +57,11 @@ internal sealed class CoordinationModule
             options.GroupTime ?? node.Time,
             options.CreateRandom(),
             node.Logger<GroupCoordinator>(),
-            GroupConfigs.Of);
+            GroupConfigs.Of)
+        {
+            Logs = options.Repairs.HasFlag(Repairs.Offsets) ? logs : null,
+        };
+        RepairSchedules.Add(new RepairSchedule(Groups.Topic, Groups.RepairOffsetsAsync, node.Time, node.Logger<GroupCoordinator>()));
         _markers = new BrokerChannels(node.Peers, metadata.AddressOfBroker);
         _participation = new BrokerChannels(node.Peers, metadata.AddressOfBroker);
         Endings = new TransactionEndings(lookup, () => Coordinators!, config.Brokers.RequestTimeout);
@@ -68,13 +77,25 @@ internal sealed class CoordinationModule
             node.Logger<TransactionCoordinator>())
         {
             OnePhase = new OnePhaseCommits(partition => replicas.TryGet(partition, out Partition? replica) ? replica : null),
+            Epochs = options.Repairs.HasFlag(Repairs.ProducerEpochs) ? new ProducerEpochs(logs) : null,
         };
+        var participation = new TransactionParticipation(node.NodeId, Transactions, _participation, config.Brokers.RequestTimeout);
+        LostTransactions? lost = null;
+        if (options.Repairs.HasFlag(Repairs.Transactions))
+        {
+            lost = new LostTransactions(Transactions, participation, logs, Endings.AppendAsync, node.Logger<TransactionCoordinator>());
+            RepairSchedules.Add(new RepairSchedule(Transactions.Topic, lost.RepairAsync, node.Time, node.Logger<TransactionCoordinator>()));
+        }
+
         TransactionGate = new TransactionGate(
-            new TransactionParticipation(node.NodeId, Transactions, _participation, config.Brokers.RequestTimeout),
+            participation,
             node.Time,
             () => storage.Context.VerifiesTransactions,
             config.Transactions.AddRetryPause,
-            config.Transactions.AddRetryFor);
+            config.Transactions.AddRetryFor)
+        {
+            Lost = lost,
+        };
         Coordinators = new CoordinatorList(Groups, Transactions, Shares);
     }
 
@@ -102,6 +123,8 @@ internal sealed class CoordinationModule
 
     public TransactionEndings Endings { get; }
 
+    public List<RepairSchedule> RepairSchedules { get; } = [];
+
     private static void PruneShareState(PartitionLookup lookup, int partition, long offset)
     {
         if (lookup.Find(TopicName.ShareGroupState, partition, out Partition? found) == ErrorCode.None)
@@ -112,7 +135,9 @@ internal sealed class CoordinationModule
 
     public async Task StopAsync()
     {
+        RepairSchedules.ForEach(schedule => schedule.Dispose());
         Coordinators.Dispose();
+        await _logs.DisposeAsync();
         await _markers.DisposeAsync();
         await _participation.DisposeAsync();
         await _shareStates.DisposeAsync();

@@ -1,4 +1,5 @@
 using Compat.Coordination.Groups.Records;
+using Compat.Coordination.Logs;
 using Compat.Log;
 using Compat.Wire;
 
@@ -15,6 +16,9 @@ namespace Compat.Coordination.Groups.Offsets;
 internal sealed record CommittedOffset(
     long Offset, int LeaderEpoch, string Metadata, long CommitTimestampMs, long ExpireTimestampMs, Uuid TopicId, long RecordOffset)
 {
+    /// <summary>The position that the log is known to have reached, at or below the offset; null if none is known.</summary>
+    public LogPosition? Reached { get; init; }
+
     public CommitRhythm Rhythm { get; private set; } = new(CommitTimestampMs);
 
     /// <summary>Continues the rhythm of the commit that this one replaces.</summary>

@@ -1,3 +1,4 @@
+using Compat.Coordination.Logs;
 using Compat.Wire;
 using Compat.Wire.Messages;
 
@@ -13,7 +14,9 @@ internal sealed partial class CommittedOffsets
     /// <param name="request">The group and its partitions; all when the topics are null.</param>
     /// <param name="requireStable">Whether an offset that an open transaction may replace is an error (KIP-447).</param>
     /// <param name="isKnown">Whether the group exists.</param>
-    public OffsetFetchResponse.OffsetFetchResponseGroup Fetch(OffsetFetchRequest.OffsetFetchRequestGroup request, bool requireStable, bool isKnown)
+    /// <param name="epochEnds">Where the leader epochs of the offsets end; null if they were not checked.</param>
+    public OffsetFetchResponse.OffsetFetchResponseGroup Fetch(
+        OffsetFetchRequest.OffsetFetchRequestGroup request, bool requireStable, bool isKnown, Dictionary<PartitionEpoch, long>? epochEnds)
     {
         var response = new OffsetFetchResponse.OffsetFetchResponseGroup { GroupId = request.GroupId };
         foreach (OffsetFetchRequest.OffsetFetchRequestTopics topic in request.Topics ?? (isKnown ? TopicsOf(request.GroupId) : []))
@@ -23,7 +26,7 @@ internal sealed partial class CommittedOffsets
             foreach (int partition in topic.PartitionIndexes)
             {
                 var key = new OffsetKey(request.GroupId, topic.Name, partition);
-                CommittedOffset? offset = isKnown ? _offsets.Find(key) : null;
+                CommittedOffset? offset = isKnown ? Correct(key, _offsets.Find(key), epochEnds) : null;
                 answer.Partitions.Add(Answer(partition, IsOf(offset, topic.TopicId) ? offset : null, requireStable && isKnown && _transactions.Contains(key)));
             }
         }

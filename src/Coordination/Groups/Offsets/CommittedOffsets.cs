@@ -1,5 +1,6 @@
 using Compat.Coordination.Groups.Common;
 using Compat.Coordination.Groups.Records;
+using Compat.Coordination.Logs;
 using Compat.Coordination.Runtime;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -47,7 +48,10 @@ internal sealed partial class CommittedOffsets(int maxMetadataLength, long reten
         }
 
         var offset = new CommittedOffset(
-            value.Offset, value.LeaderEpoch, value.Metadata, value.CommitTimestamp, value.ExpireTimestamp, value.TopicId, position.Offset);
+            value.Offset, value.LeaderEpoch, value.Metadata, value.CommitTimestamp, value.ExpireTimestamp, value.TopicId, position.Offset)
+        {
+            Reached = value.ReachedEpoch == LogPosition.NoEpoch ? null : new LogPosition(value.ReachedEpoch, value.Offset - value.UnconfirmedCount),
+        };
         if (position.ProducerId == RecordBatch.NoProducerId)
         {
             _offsets.Set(key, offset);
@@ -71,18 +75,20 @@ internal sealed partial class CommittedOffsets(int maxMetadataLength, long reten
     }
 
     /// <summary>Commits the offsets of a request whose sender has been validated.</summary>
-    public OffsetCommitResponse Commit(OffsetCommitRequest request, Turn turn)
+    public OffsetCommitResponse Commit(OffsetCommitRequest request, LogPosition?[]? logEnds, Turn turn)
     {
         long expires = request.RetentionTimeMs < 0 ? OffsetCommitRecord.NoExpiry : turn.NowMs + request.RetentionTimeMs;
         var response = new OffsetCommitResponse();
         int committed = 0;
+        int index = 0;
         foreach (OffsetCommitRequest.OffsetCommitRequestTopic topic in request.Topics)
         {
             var answer = new OffsetCommitResponse.OffsetCommitResponseTopic { Name = topic.Name, TopicId = topic.TopicId };
             response.Topics.Add(answer);
             foreach (OffsetCommitRequest.OffsetCommitRequestPartition partition in topic.Partitions)
             {
-                ErrorCode error = Commit(request.GroupId, topic, partition, expires, turn);
+                ErrorCode error = Commit(request.GroupId, topic, partition, logEnds?[index], expires, turn);
+                index++;
                 committed += error == ErrorCode.None ? 1 : 0;
                 answer.Partitions.Add(new() { PartitionIndex = partition.PartitionIndex, ErrorCode = error });
             }
@@ -96,6 +102,7 @@ internal sealed partial class CommittedOffsets(int maxMetadataLength, long reten
         string groupId,
         OffsetCommitRequest.OffsetCommitRequestTopic topic,
         OffsetCommitRequest.OffsetCommitRequestPartition partition,
+        LogPosition? logEnd,
         long expires,
         Turn turn)
     {
@@ -105,6 +112,8 @@ internal sealed partial class CommittedOffsets(int maxMetadataLength, long reten
             return ErrorCode.OffsetMetadataTooLarge;
         }
 
+        CommittedOffset? previous = _offsets.Find(new OffsetKey(groupId, topic.Name, partition.PartitionIndex));
+        LogPosition? reached = CommitEvidence.Reached(partition.CommittedOffset, logEnd, IsOf(previous, topic.TopicId) ? previous : null);
         var key = new OffsetCommitKey { Group = groupId, Topic = topic.Name, Partition = partition.PartitionIndex };
         var value = new OffsetCommitValue
         {
@@ -114,6 +123,8 @@ internal sealed partial class CommittedOffsets(int maxMetadataLength, long reten
             CommitTimestamp = turn.NowMs,
             ExpireTimestamp = expires,
             TopicId = topic.TopicId,
+            ReachedEpoch = reached?.Epoch ?? LogPosition.NoEpoch,
+            UnconfirmedCount = (partition.CommittedOffset - reached?.Offset) ?? 0,
         };
         return turn.TryAppend(new OffsetCommitRecord(key, value)) ? ErrorCode.None : ErrorCode.UnknownServerError;
     }

@@ -9,6 +9,9 @@ public sealed partial class SharePartition
 {
     private static Backoff LoadRetries => Backoff.FromMilliseconds(20, 1_000);
 
+    /// <summary>Finds the offset at which a leader epoch ends in the log, or -1.</summary>
+    public Func<int, long> FindEpochEnd { get; init; } = static _ => -1;
+
     /// <summary>Loads the state that the previous leader logged.</summary>
     public Task LoadAsync() => RepeatAsync(TryLoadAsync);
 
@@ -69,6 +72,13 @@ public sealed partial class SharePartition
     private async ValueTask<ShareStateResult?> DropLostRecordsAsync(ShareStateResult state)
     {
         (long leaderStart, long end) = _findLog();
+        if (state.ReachedEpoch >= 0 && FindEpochEnd(state.ReachedEpoch) is >= 0 and long epochEnd)
+        {
+            // New records may already have filled the gap, but they belong to later epochs.
+            leaderStart = epochEnd;
+            end = epochEnd;
+        }
+
         long reached = state.Batches.Select(batch => batch.LastOffset + 1).Append(state.StartOffset).Max();
         if (reached <= end)
         {

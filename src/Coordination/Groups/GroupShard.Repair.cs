@@ -1,0 +1,33 @@
+using Compat.Coordination.Groups.Offsets;
+using Compat.Coordination.Logs;
+using Compat.Coordination.Runtime;
+using Compat.Wire;
+
+namespace Compat.Coordination.Groups;
+
+/// <summary>The turns that repair offsets. A null group id means all groups.</summary>
+internal sealed partial class GroupShard
+{
+    /// <summary>A separate class, so that the decisions are created at their first use.</summary>
+    internal static class Repair
+    {
+        public static readonly Query<GroupShard, string?, ReachedOffsets> FindDecision = new(
+            "find-reached-offsets",
+            static (shard, groupId, _) => new ReachedOffsets(ErrorCode.None, shard._offsets.FindReached(groupId)),
+            static (_, error) => new ReachedOffsets(error, []));
+
+        public static readonly Decision<GroupShard, RepairCall, List<RepairedOffset>> MoveDecision = new(
+            "repair-offsets",
+            static (shard, call, turn) => shard._offsets.Repair(call.GroupId, call.EpochEnds, turn),
+            static (_, _) => []);
+    }
+
+    /// <summary>The highest offset that depends on each leader epoch.</summary>
+    internal sealed record ReachedOffsets(ErrorCode Error, Dictionary<PartitionEpoch, long> ByEpoch)
+    {
+        public bool HasLoss(Dictionary<PartitionEpoch, long> epochEnds) =>
+            ByEpoch.Any(reached => epochEnds.TryGetValue(reached.Key, out long end) && end < reached.Value);
+    }
+
+    internal sealed record RepairCall(string? GroupId, Dictionary<PartitionEpoch, long> EpochEnds);
+}

@@ -1,0 +1,49 @@
+namespace Compat.Cluster.Tests;
+
+/// <summary>Power cuts of whole clusters (tests/simulation/PowerCuts). They run in virtual time, so the machine's load cannot change a result.</summary>
+[Trait("Needs", "Time")]
+public class PowerCutTests
+{
+    [Theory]
+    [InlineData("1", "--flush")]
+    [InlineData("3", "--flush")]
+    [InlineData("1", "--flush-topic")]
+    [InlineData("3", "--flush-topic")]
+    public Task With_flushes_nothing_acknowledged_is_missing(string brokers, string flush) => PassAsync(quick: 2, "--power-cuts", "--brokers", brokers, flush);
+
+    [Theory]
+    [InlineData("1")]
+    [InlineData("3")]
+    public Task Without_flushes_every_new_record_is_delivered_and_decoded(string brokers) => PassAsync(quick: 4, "--power-cuts", "--brokers", brokers);
+
+    [Fact]
+    public Task Offline_partitions_lagging_replicas_slow_coordinators_and_commits_beyond_the_end_cause_no_repair() => PassAsync(quick: 1, "--false-alarms");
+
+    [Theory]
+    [InlineData("no-offset-repair", "skips [0-9]+ new records")]
+    [InlineData("no-transaction-repair", "before read_committed consumers")]
+    [InlineData("no-epoch-repair", "a transaction failed|acknowledged records are missing")]
+    [InlineData("unflushed-schemas", "schema id")]
+    [InlineData("lying-flush", "acknowledged records are missing|has lost its commit", "--flush")]
+    [InlineData("unflushed-offsets", "has lost its commit", "--flush-topic")]
+    [InlineData("unflushed-transactions", "needed a repair|records are|part of a transaction|has lost its commit", "--flush")]
+    [InlineData("unflushed-deletions", "deleted records are back", "--flush")]
+    public async Task A_removed_flush_or_repair_is_found(string mutant, string failure, params string[] arguments)
+    {
+        (int exitCode, string text) =
+            await SimulationTests.RunAsync(["--power-cuts", "--brokers", "1", .. arguments, "--mutant", mutant, "--seeds", "50", "--until-failure"]);
+
+        Assert.True(exitCode == 1, text);
+        Assert.Matches($"FAILED seed .*({failure})", text);
+    }
+
+    private static async Task PassAsync(int quick, params string[] arguments)
+    {
+        int[] seeds = TestSeeds.Select(quick, all: 5 * quick, first: 1);
+
+        (int exitCode, string text) = await SimulationTests.RunAsync([.. arguments, "--seed", $"{seeds[0]}", "--seeds", $"{seeds.Length}"]);
+
+        Assert.True(exitCode == 0, text);
+        Assert.Contains($"{seeds.Length} seeds, 0 failed", text, StringComparison.Ordinal);
+    }
+}

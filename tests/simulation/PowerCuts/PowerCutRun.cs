@@ -1,0 +1,221 @@
+using Compat.Simulation.Clients;
+using Compat.Simulation.Nodes;
+using Compat.Wire;
+
+namespace Compat.Simulation.PowerCuts;
+
+/// <summary>Cuts the power of all brokers and clients under load, and then compares the cluster with the model.</summary>
+internal sealed class PowerCutRun : ScriptedRun
+{
+    private const int Cuts = 3;
+    private const string AheadGroup = "ahead";
+    private const long BeyondTheEnd = 1_000_000;
+
+    // More than a cut can take, so that a log's end no longer shows the loss.
+    private const int ManyRecords = 200;
+
+    private readonly Arguments _arguments;
+    private readonly Workload _workload;
+
+    public PowerCutRun(int seed, Arguments arguments)
+        : base(seed, arguments)
+    {
+        _arguments = arguments;
+        _workload = new Workload(Context);
+    }
+
+    protected override async Task RunScriptAsync()
+    {
+        await StartAsync();
+        await RunClientAsync(PrepareAsync, "the topics were created");
+        WriteBack(share: 1);
+        while (_workload.Round < Cuts)
+        {
+            await CutUnderLoadAsync();
+            await StartAsync();
+            if (Random.Next(3) == 0)
+            {
+                await RestartAsync(Random.Next(2) == 0 ? broker => broker.LosePower() : broker => broker.Stop());
+            }
+
+            await RunClientAsync(WriteNewRecordsAsync, "new records were acknowledged");
+            if (Random.Next(3) == 0)
+            {
+                await RestartAsync(broker => broker.Kill());
+            }
+
+            await RunClientAsync(CheckAsync, "read_committed consumers had reached the end");
+        }
+
+        Require(!_arguments.IsFlushed || Story.Repairs == 0, "a durable cluster needed a repair");
+    }
+
+    private bool IsDurable(TopicPartition partition) => _arguments.IsFlushed || (_arguments.IsTopicFlushed && partition.Topic != Application.Unreplicated);
+
+    private async Task RunClientAsync(Func<Application, Task> work, string what)
+    {
+        var application = new Application(Context);
+        await CompleteAsync(work(application), what);
+        application.Client.Kill();
+    }
+
+    private async Task PrepareAsync(Application application)
+    {
+        await application.CreateTopicsAsync(_arguments.IsTopicFlushed);
+        await application.CreateAsync(Workload.Trimmed.Topic, Context.Brokers.Count, _arguments.IsTopicFlushed);
+        await WriteNewRecordsAsync(application);
+        foreach (TopicPartition partition in Application.Partitions)
+        {
+            await application.CommitAsync(AheadGroup, partition, BeyondTheEnd);
+            await new ShareReader(application).InitializeAsync(partition);
+        }
+    }
+
+    private async Task CutUnderLoadAsync()
+    {
+        Func<Application, Task>[] steps =
+        [
+            application => _workload.ProduceAsync(application, AnyPartition(), 3),
+            application => _workload.CommitAsync(application, AnyPartition()),
+            application => new ShareReader(application).ReadAsync(AnyPartition()),
+            application => _workload.TransactAsync(application, "old", isNewProtocol: false, count: 2),
+            application => _workload.TransactAsync(application, "new", isNewProtocol: true, count: 5),
+
+            // This producer never returns, so nothing but a repair can end its transaction.
+            application => _workload.TransactAsync(application, $"gone-{_workload.Round}", Random.Next(2) == 0, count: 5, commitsOffsets: true),
+            _workload.RegisterAsync,
+            _workload.DeleteRecordsAsync,
+            _workload.DeleteTopicAsync,
+        ];
+        Application[] applications = [.. steps.Select(_ => new Application(Context))];
+        Task<Task> failure = Task.WhenAny(applications.Zip(steps, RepeatAsync));
+        for (int pass = 0; pass < 3; pass++)
+        {
+            await PassAsync(Random.Next(50, 400));
+            WriteBack(share: 0.3);
+        }
+
+        if (failure.IsCompleted)
+        {
+            await failure.Unwrap();
+        }
+
+        Story.Tell("power", "is cut");
+        Array.ForEach(applications, application => application.Client.Kill());
+        foreach (SimulatedBroker broker in Context.Brokers)
+        {
+            broker.LosePower();
+        }
+
+        _workload.Round++;
+
+        static async Task RepeatAsync(Application application, Func<Application, Task> step)
+        {
+            while (true)
+            {
+                await step(application);
+                await application.PauseAsync();
+            }
+        }
+    }
+
+    private TopicPartition AnyPartition() => Application.Partitions[Random.Next(Application.Partitions.Length)];
+
+    private void WriteBack(double share)
+    {
+        foreach (SimulatedBroker broker in Context.Brokers)
+        {
+            broker.WriteBack(_ => Random.NextDouble() < share);
+        }
+    }
+
+    private async Task RestartAsync(Action<SimulatedBroker> end)
+    {
+        Story.Tell("cluster", "stops again");
+        foreach (SimulatedBroker broker in Context.Brokers)
+        {
+            end(broker);
+        }
+
+        await UntilAsync(() => !Context.Brokers.Any(broker => broker.IsRunning), "all brokers had stopped");
+        await StartAsync();
+    }
+
+    private async Task WriteNewRecordsAsync(Application application)
+    {
+        await _workload.RegisterAsync(application);
+        foreach (TopicPartition partition in Application.Partitions)
+        {
+            await _workload.ProduceAsync(application, partition, Random.Next(2) == 0 ? 1 : ManyRecords);
+        }
+
+        await _workload.TransactAsync(application, "old", isNewProtocol: false, count: 2);
+        await _workload.TransactAsync(application, "new", isNewProtocol: true, count: 2);
+    }
+
+    private async Task CheckAsync(Application application)
+    {
+        Dictionary<long, ConsumedRecord> visible = [];
+        foreach (TopicPartition partition in Application.Partitions)
+        {
+            // The plain group asks first, so that it sometimes comes before the background repair.
+            await application.ListOffsetAsync(partition, Application.Latest);
+            long plain = await application.FetchOffsetAsync(Workload.PlainGroup, partition);
+            List<ConsumedRecord> records = await application.ReadAsync(partition);
+            records.ForEach(record => visible.TryAdd(record.Value, record));
+            CheckGroup(Workload.PlainGroup, partition, plain, records);
+            CheckGroup(Workload.TransactionalGroup, partition, await application.FetchOffsetAsync(Workload.TransactionalGroup, partition), records);
+            await CheckShareGroupAsync(application, partition, records);
+            Require(await application.FetchOffsetAsync(AheadGroup, partition) == BeyondTheEnd, $"a deliberate commit beyond the end of {partition} was changed");
+        }
+
+        _workload.Writes.ForEach(write => CheckWrite(write, visible));
+        foreach (long id in visible.Values.Select(record => record.Source!.Value).Union(_workload.Schemas.Keys))
+        {
+            Require(await application.FindSchemaAsync(id) == _workload.Schemas[id], $"schema id {id} no longer decodes its records");
+        }
+
+        long start = await application.ListOffsetAsync(Workload.Trimmed, Application.Earliest);
+        Require(!IsDurable(Workload.Trimmed) || start >= _workload.DeletedBefore, $"deleted records are back from offset {start}");
+        foreach (string topic in _workload.DeletedTopics)
+        {
+            Require(!Context.Brokers.Any(broker => broker.Ready!.Parts.Image.Topics.TryGet(topic, out _)), $"deleted topic {topic} is back");
+        }
+    }
+
+    private List<long> NewOffsets(List<ConsumedRecord> records)
+    {
+        long firstNew = _workload.Writes.First(write => write.Round == _workload.Round).Records[0].Value;
+        return [.. records.Where(record => record.Value >= firstNew).Select(record => record.Offset)];
+    }
+
+    private async Task CheckShareGroupAsync(Application application, TopicPartition partition, List<ConsumedRecord> records)
+    {
+        HashSet<long> missing = [.. NewOffsets(records)];
+        TimeSpan end = Context.Timeline.Elapsed + TimeSpan.FromSeconds(10);
+        while (missing.Count > 0)
+        {
+            Require(Context.Timeline.Elapsed < end, $"the share group skips {missing.Count} new records of {partition}");
+            missing.ExceptWith(await new ShareReader(application).ReadAsync(partition));
+        }
+    }
+
+    private void CheckGroup(string group, TopicPartition partition, long offset, List<ConsumedRecord> records)
+    {
+        int skipped = NewOffsets(records).Count(each => each < offset);
+        Require(skipped == 0, $"group {group} skips {skipped} new records of {partition}");
+
+        long acknowledged = _workload.Commits.GetValueOrDefault((group, partition), -1);
+        Require(!IsDurable(partition) || offset >= acknowledged, $"group {group} has lost its commit {acknowledged} of {partition} and is at {offset}");
+    }
+
+    private void CheckWrite(Write write, Dictionary<long, ConsumedRecord> visible)
+    {
+        var promised = write.Records.FindAll(record => write.Round == _workload.Round || IsDurable(record.Partition));
+        int found = promised.Count(record => visible.ContainsKey(record.Value));
+        string where = $"{string.Join(", ", promised.Select(record => record.Partition).Distinct())} in round {write.Round}";
+        Require(!write.IsAcknowledged || found == promised.Count, $"acknowledged records are missing: {where}");
+        Require(!write.IsAborted || found == 0, $"aborted records are visible: {where}");
+        Require(found == 0 || found == promised.Count, $"only part of a transaction is visible: {where}");
+    }
+}
