@@ -9,12 +9,12 @@ public class PowerCutTests
     [InlineData("3", "--flush")]
     [InlineData("1", "--flush-topic")]
     [InlineData("3", "--flush-topic")]
-    public Task With_flushes_nothing_acknowledged_is_missing(string brokers, string flush) => PassAsync(quick: 2, "--power-cuts", "--brokers", brokers, flush);
+    public Task With_flushes_nothing_acknowledged_is_missing(string brokers, string flush) => PassAsync(quick: 1, "--power-cuts", "--brokers", brokers, flush);
 
     [Theory]
     [InlineData("1")]
     [InlineData("3")]
-    public Task Without_flushes_every_new_record_is_delivered_and_decoded(string brokers) => PassAsync(quick: 4, "--power-cuts", "--brokers", brokers);
+    public Task Without_flushes_every_new_record_is_delivered_and_decoded(string brokers) => PassAsync(quick: 2, "--power-cuts", "--brokers", brokers);
 
     [Fact]
     public Task Offline_partitions_lagging_replicas_slow_coordinators_and_commits_beyond_the_end_cause_no_repair() => PassAsync(quick: 1, "--false-alarms");
@@ -39,7 +39,7 @@ public class PowerCutTests
 
     private static async Task PassAsync(int quick, params string[] arguments)
     {
-        int[] seeds = TestSeeds.Select(quick, all: 5 * quick, first: 1);
+        int[] seeds = TestSeeds.Select(quick, all: 10 * quick, first: 1);
 
         (int exitCode, string text) = await SimulationTests.RunAsync([.. arguments, "--seed", $"{seeds[0]}", "--seeds", $"{seeds.Length}"]);
 

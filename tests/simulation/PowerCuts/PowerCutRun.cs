@@ -8,6 +8,7 @@ namespace Compat.Simulation.PowerCuts;
 internal sealed class PowerCutRun : ScriptedRun
 {
     private const int Cuts = 3;
+    private const int BackgroundRepairMs = 15_000;
     private const string AheadGroup = "ahead";
     private const long BeyondTheEnd = 1_000_000;
 
@@ -44,7 +45,11 @@ internal sealed class PowerCutRun : ScriptedRun
                 await RestartAsync(broker => broker.Kill());
             }
 
+            bool areConsumersLate = _workload.Round == Cuts;
+            await PassAsync(areConsumersLate ? BackgroundRepairMs : 0);
+            int repairs = Story.Repairs;
             await RunClientAsync(CheckAsync, "read_committed consumers had reached the end");
+            Require(!areConsumersLate || Story.Repairs == repairs, "a repair waited for a consumer");
         }
 
         Require(!_arguments.IsFlushed || Story.Repairs == 0, "a durable cluster needed a repair");
@@ -85,7 +90,9 @@ internal sealed class PowerCutRun : ScriptedRun
             application => _workload.TransactAsync(application, $"gone-{_workload.Round}", Random.Next(2) == 0, count: 5, commitsOffsets: true),
             _workload.RegisterAsync,
             _workload.DeleteRecordsAsync,
-            _workload.DeleteTopicAsync,
+
+            // Deleting a topic rewrites the checkpoints, which would hide a missing flush of DeleteRecords.
+            .. _workload.Round == 1 ? [_workload.DeleteTopicAsync] : Array.Empty<Func<Application, Task>>(),
         ];
         Application[] applications = [.. steps.Select(_ => new Application(Context))];
         Task<Task> failure = Task.WhenAny(applications.Zip(steps, RepeatAsync));
