@@ -105,7 +105,7 @@ internal sealed class GroupList(GroupIndexReader groupIndex)
         await call.ReplyAsync(reply, GroupJson.Default.GroupListReply);
     }
 
-    private static List<string> DescribeMissing(GroupIndex index) =>
+    public static List<string> DescribeMissing(GroupIndex index) =>
     [
         .. index.Unanswered.Select(
             broker => $"{(broker.HasSomeGroups ? "Some" : "The")} groups of broker {broker.Id} are missing: {broker.Reason}."),

@@ -105,7 +105,7 @@ internal sealed class FlowRoute(FigureReader figureReader, GroupIndexReader grou
     private static List<string> ListMissing(ConsoleCall call, ClusterFigures figures, GroupIndex index, ClusterClients clients)
     {
         List<string> missing = [.. figures.Missing];
-        missing.AddRange(index.Unanswered.Select(broker => $"The groups of broker {broker.Id} are missing."));
+        missing.AddRange(GroupList.DescribeMissing(index));
         missing.AddRange(clients.Unanswered
             .Where(silent => call.Image.Cluster.TryGetBroker(silent.Broker, out BrokerRegistration? broker) && !broker.Fenced)
             .Select(silent => $"The producers of broker {silent.Broker} are missing."));
