@@ -13,6 +13,7 @@ public class CompatKafkaTests
     private static readonly string Broker = typeof(CompatKafkaTests).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>().Single(each => each.Key == "broker").Value!;
 
     [Fact]
+    [Trait("Needs", "Time")]
     public async Task An_app_host_runs_a_broker_that_clients_find_by_its_connection_string()
     {
         IDistributedApplicationBuilder builder = DistributedApplication.CreateBuilder(new DistributedApplicationOptions { DisableDashboard = true });

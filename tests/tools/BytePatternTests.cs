@@ -6,6 +6,7 @@ namespace Compat.Tools.Tests;
 public sealed class BytePatternTests
 {
     [Fact]
+    [Trait("Needs", "Time")]
     public void Separator_that_backtracks_without_end_fails_with_the_name_of_its_property()
     {
         var pattern = new BytePattern("headers.separator", "(a|aa)+$");

@@ -89,6 +89,7 @@ public sealed class IncompleteReadTests(SharedKafka shared)
     }
 
     [Fact]
+    [Trait("Needs", "Time")]
     public async Task Look_shows_the_groups_of_the_brokers_that_answer()
     {
         await using TestKafka kafka = await TestKafka.StartAsync(brokers: 2);

@@ -50,6 +50,7 @@ public sealed class ManualTests
     }
 
     [Fact]
+    [Trait("Needs", "Time")]
     public async Task The_examples_of_the_cluster_page_add_a_controller()
     {
         const int FirstPort = 9092, Ports = 8;

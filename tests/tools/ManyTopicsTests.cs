@@ -10,6 +10,7 @@ public class ManyTopicsTests
     private const int Topics = 4_200;
 
     [Fact]
+    [Trait("Needs", "Time")]
     public async Task Thousands_of_topics_are_described_and_assigned_to_one_consumer()
     {
         await using TestKafka kafka = await TestKafka.StartAsync();

@@ -18,6 +18,7 @@ public class HostileRequestsTests
 
     [Theory]
     [MemberData(nameof(Keys))]
+    [Trait("Needs", "Time")]
     public async Task Hostile_requests_cause_no_crash_and_no_internal_error(ApiKey key)
     {
         await using BrokerFixture fixture = await BrokerFixture.StartAsync("auto.create.topics.enable=true");

@@ -224,6 +224,7 @@ public class ShareGroupFaultTests
     }
 
     [Fact]
+    [Trait("Needs", "Time")]
     public async Task Records_stay_with_the_group_while_the_device_of_its_progress_is_full()
     {
         await using MemoryBroker broker = await MemoryBroker.StartAsync(Retention);

@@ -164,6 +164,7 @@ public class JsonCompatibilityTests
     }
 
     [Fact]
+    [Trait("Needs", "Time")]
     public void A_comparison_past_the_limit_of_steps_says_so()
     {
         static string Choice(string title, Func<int, int> order) => $"{{'anyOf':[{Many(5000, i => $"{{'pattern':'a{order(i)}','description':'{title}'}}")}]}}";

@@ -43,6 +43,7 @@ public sealed class QuorumSimulationTests(ITestOutputHelper output)
     [InlineData(300, 20_000)]
     [InlineData(1_200, 45_000)]
     [InlineData(3_000, 90_000)]
+    [Trait("Needs", "Time")]
     public void Disks_that_take_longer_than_an_election_only_delay_it(int flushMs, int mostMs)
     {
         long[] elected = [.. Enumerable.Range(0, SeedsForSlowDisks).Select(seed => new QuorumSimulation(seed) { SlowFlushMs = flushMs }.RunUntilLed(mostMs, steadyMs: 10 * flushMs)).Order()];

@@ -8,6 +8,7 @@ public sealed class PollTimeoutTests
     [Theory]
     [InlineData(GroupProtocol.Classic)]
     [InlineData(GroupProtocol.Consumer)]
+    [Trait("Needs", "Time")]
     public async Task A_consumer_that_stops_polling_has_a_poll_timeout_until_it_commits_again(GroupProtocol protocol)
     {
         await using ConsumerScene scene = await StartAsync(consumerSessionMs: 6000);
