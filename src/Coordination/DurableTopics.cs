@@ -5,7 +5,6 @@ using Compat.Coordination.Shares;
 using Compat.Coordination.Transactions;
 using Compat.Log;
 using Compat.Replication.Metadata;
-using Compat.Wire;
 using Compat.Wire.Messages;
 using Compat.Wire.Records;
 
