@@ -72,7 +72,7 @@ internal sealed class PowerCutRun : ScriptedRun
         foreach (TopicPartition partition in Application.Partitions)
         {
             await application.CommitAsync(AheadGroup, partition, BeyondTheEnd);
-            await new ShareReader(application).InitializeAsync(partition);
+            await new ShareSessionClient(application).InitializeAsync(partition);
         }
     }
 
@@ -82,7 +82,7 @@ internal sealed class PowerCutRun : ScriptedRun
         [
             application => _workload.ProduceAsync(application, AnyPartition(), 3),
             application => _workload.CommitAsync(application, AnyPartition()),
-            application => new ShareReader(application).ReadAsync(AnyPartition()),
+            application => new ShareSessionClient(application).ReadAsync(AnyPartition()),
             application => _workload.TransactAsync(application, "old", isNewProtocol: false, count: 2),
             application => _workload.TransactAsync(application, "new", isNewProtocol: true, count: 5),
 
@@ -203,7 +203,7 @@ internal sealed class PowerCutRun : ScriptedRun
         while (missing.Count > 0)
         {
             Require(Context.Timeline.Elapsed < end, $"the share group skips {missing.Count} new records of {partition}");
-            missing.ExceptWith(await new ShareReader(application).ReadAsync(partition));
+            missing.ExceptWith(await new ShareSessionClient(application).ReadAsync(partition));
         }
     }
 

@@ -6,7 +6,7 @@ using Compat.Wire.Messages;
 namespace Compat.Simulation.PowerCuts;
 
 /// <summary>Reads as a share group, with one short session for each fetch.</summary>
-internal sealed class ShareReader(Application application)
+internal sealed class ShareSessionClient(Application application)
 {
     private const string Group = "shared";
     private const int CloseSession = -1;
