@@ -14,46 +14,49 @@ namespace Compat.Coordination.Transactions;
 /// <param name="findReplica">Finds a replica of this broker in any role.</param>
 public sealed class OnePhaseCommits(Func<TopicPartition, Partition?> findReplica)
 {
+    /// <summary>The <see cref="TransactionState.OnePhaseStartOffset"/> of a new transaction; null if one phase would save no flush.</summary>
+    internal long? FindStartOffset(TransactionState begun, int coordinatorPartition) =>
+        !begun.IsEpochExhausted && FindLog(begun, coordinatorPartition) is { Config.FlushMessages: 1 } log ? log.LogEndOffset : null;
+
     /// <summary>Whether an open transaction may commit in one phase, and saves a flush by it.</summary>
-    internal bool Allows(TransactionState open, int coordinatorPartition, long nowMs) =>
-        // Only its timestamp distinguishes the marker from that of the previous transaction.
-        nowMs > open.StartMs
-        && !open.IsEpochExhausted
+    internal bool Allows(TransactionState open, int coordinatorPartition) =>
+        open.OnePhaseStartOffset != TransactionState.NoOffset
         && FindLog(open, coordinatorPartition) is { Config.FlushMessages: 1 } log
+        && log.LogEndOffset >= open.OnePhaseStartOffset
         && log.HasOpenTransaction(open.ProducerId);
 
     /// <summary>The producer epoch of an open transaction's commit marker; null if its partition has no such marker.</summary>
     internal short? FindMarkerEpoch(TransactionState open, int coordinatorPartition)
     {
-        if (open.IsEpochExhausted || FindLog(open, coordinatorPartition) is not { Config.FlushMessages: 1 } log || log.HasOpenTransaction(open.ProducerId))
+        if (open.OnePhaseStartOffset == TransactionState.NoOffset || FindLog(open, coordinatorPartition) is not { } log)
         {
             return null;
         }
 
-        if (log.OffsetForTimestamp(open.StartMs + 1) is not { } first)
+        if (log.LogEndOffset <= open.OnePhaseStartOffset || log.HasOpenTransaction(open.ProducerId))
         {
             return null;
         }
 
-        foreach (RecordBatch batch in log.ReadBatches(first.Offset))
+        foreach (RecordBatch batch in log.ReadBatches(Math.Max(open.OnePhaseStartOffset, log.LogStartOffset)))
         {
-            if (IsCommitOf(open, batch))
+            if (IsMarkerOf(open, batch))
             {
-                return batch.ProducerEpoch;
+                return IsCommit(batch) ? batch.ProducerEpoch : null;
             }
         }
 
         return null;
     }
 
-    private static bool IsCommitOf(TransactionState open, RecordBatch batch)
+    private static bool IsMarkerOf(TransactionState open, RecordBatch batch)
     {
         int minEpoch = open.ClientVersion >= TransactionState.EpochBumpVersion ? open.ProducerEpoch + 1 : open.ProducerEpoch;
-        if (!batch.IsControl || batch.ProducerId != open.ProducerId || batch.ProducerEpoch < minEpoch || batch.MaxTimestamp <= open.StartMs)
-        {
-            return false;
-        }
+        return batch.IsControl && batch.ProducerId == open.ProducerId && batch.ProducerEpoch >= minEpoch;
+    }
 
+    private static bool IsCommit(RecordBatch batch)
+    {
         foreach (Record record in batch.Records())
         {
             if (ControlRecordTypes.Parse(record.Key) == ControlRecordType.Commit)

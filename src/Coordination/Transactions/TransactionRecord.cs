@@ -61,6 +61,7 @@ internal sealed class TransactionRecord(string transactionalId, TransactionState
             TransactionLastUpdateTimestampMs = state.LastUpdateMs,
             TransactionStartTimestampMs = state.StartMs,
             ClientTransactionVersion = state.ClientVersion,
+            OnePhaseStartOffset = hasTags ? state.OnePhaseStartOffset : TransactionState.NoOffset,
         }.Write(ref writer, valueVersion);
     }
 
@@ -83,5 +84,6 @@ internal sealed class TransactionRecord(string transactionalId, TransactionState
         StartMs = value.TransactionStartTimestampMs,
         LastUpdateMs = value.TransactionLastUpdateTimestampMs,
         ClientVersion = value.ClientTransactionVersion,
+        OnePhaseStartOffset = value.OnePhaseStartOffset,
     };
 }

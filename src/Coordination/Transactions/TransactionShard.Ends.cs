@@ -112,7 +112,7 @@ internal sealed partial class TransactionShard
             return ErrorCode.CoordinatorLoadInProgress;
         }
 
-        bool isOnePhase = isCommitted && OnePhase is not null && OnePhase.Allows(entry.State, turn.Leadership.Partition, turn.NowMs);
+        bool isOnePhase = isCommitted && OnePhase is not null && OnePhase.Allows(entry.State, turn.Leadership.Partition);
         turn.Cancel(entry);
         Change(entry.TransactionalId, entry.State.Prepare(isCommitted, clientVersion, isFenced, nextProducerId, turn.NowMs), turn);
         WriteMarkers(entry, turn, isOnePhase);

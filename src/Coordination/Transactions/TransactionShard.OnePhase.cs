@@ -24,6 +24,17 @@ internal sealed partial class TransactionShard
         }
     }
 
+    private TransactionState WithOnePhaseStart(TransactionState begun, Turn turn)
+    {
+        if (OnePhase?.FindStartOffset(begun, turn.Leadership.Partition) is not { } offset)
+        {
+            return begun;
+        }
+
+        bool canLogOffset = TransactionRecord.ValueVersion(begun, TransactionVersion) > 0;
+        return canLogOffset ? begun with { OnePhaseStartOffset = offset } : begun;
+    }
+
     private void CompleteIfDelayed(TransactionEntry entry, Turn turn)
     {
         if (entry.IsCompletionDelayed)

@@ -31,7 +31,8 @@ internal sealed partial class TransactionShard
             return new AddPartitionsResult(error);
         }
 
-        if (!TryChange(entry.TransactionalId, state.Add(request.Partitions, request.ClientVersion, turn.NowMs), turn))
+        TransactionState open = state.Add(request.Partitions, request.ClientVersion, turn.NowMs);
+        if (!TryChange(entry.TransactionalId, state.IsOver ? WithOnePhaseStart(open, turn) : open, turn))
         {
             return new AddPartitionsResult(ErrorCode.RecordListTooLarge);
         }

@@ -13,6 +13,9 @@ internal sealed record TransactionState
     /// <summary>The last epoch that a producer is given. The one above is kept for fencing it.</summary>
     public const short LastEpoch = short.MaxValue - 1;
 
+    /// <summary>The <see cref="OnePhaseStartOffset"/> of a transaction that takes two phases.</summary>
+    public const long NoOffset = -1;
+
     private const long NoTimestamp = -1;
 
     /// <summary>No partitions, and the order of those that are added.</summary>
@@ -53,6 +56,9 @@ internal sealed record TransactionState
 
     /// <summary>The version of the transaction protocol in which the client opened or ended the transaction.</summary>
     public short ClientVersion { get; init; }
+
+    /// <summary>The partition's log end when the open transaction began, if it may commit in one phase. All earlier markers are below it.</summary>
+    public long OnePhaseStartOffset { get; init; } = NoOffset;
 
     /// <summary>True if no transaction is open or ending.</summary>
     public bool IsOver => Status is TransactionStatus.Empty or TransactionStatus.CompleteCommit or TransactionStatus.CompleteAbort;
@@ -114,6 +120,7 @@ internal sealed record TransactionState
             ProducerEpoch = isBumped && ProducerEpoch < short.MaxValue ? (short)(ProducerEpoch + 1) : ProducerEpoch,
             PreviousEpoch = clientVersion >= EpochBumpVersion ? ProducerEpoch : isFenced ? RecordBatch.NoProducerEpoch : PreviousEpoch,
             Status = isCommitted ? TransactionStatus.PrepareCommit : TransactionStatus.PrepareAbort,
+            OnePhaseStartOffset = NoOffset,
 
             // A client of version 2 may abort without knowing whether anything was written.
             StartMs = IsOver ? nowMs : StartMs,

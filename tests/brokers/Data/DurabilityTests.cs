@@ -59,9 +59,11 @@ public class DurabilityTests
     }
 
     [Theory]
-    [InlineData(4)]
-    [InlineData(5)]
-    public async Task A_commit_whose_marker_outlived_its_decision_is_recovered(short version)
+    [InlineData(4, true, 0)]
+    [InlineData(5, true, 0)]
+    [InlineData(4, false, 0)]
+    [InlineData(4, true, -5)]
+    public async Task A_commit_whose_marker_outlived_its_decision_is_recovered(short version, bool restartsDurable, int clockStepSeconds)
     {
         MemoryBroker broker = await MemoryBroker.StartAsync(Durable);
         using TestClient client = await broker.ConnectAsync();
@@ -69,25 +71,30 @@ public class DurabilityTests
         (long id, short epoch) = (producer.ProducerId, producer.Epoch);
         PartitionLog states = LogOf(broker, TopicName.TransactionState);
         long undecided = states.LogEndOffset;
+        broker.Clock.Ahead = TimeSpan.FromSeconds(clockStepSeconds);
         Assert.Equal(ErrorCode.None, await producer.EndAsync(version, commits: true));
         await Eventually.True(() => LogOf(broker, Orders).LastStableOffset == 2);
         states.TruncateTo(undecided);
         await broker.DisposeAsync();
 
-        await using MemoryBroker again = await broker.RestartAsync(Durable);
+        await using MemoryBroker again = await broker.RestartAsync(restartsDurable ? Durable : Default);
         using TestClient next = await again.ConnectAsync();
 
         await Eventually.True(async () => await StateAsync(next) == "CompleteCommit");
         Assert.Equal(ErrorCode.None, await new TransactionClient(next) { ProducerId = id, Epoch = epoch }.EndAsync(version, commits: true));
     }
 
-    [Fact]
-    public async Task The_marker_of_the_previous_transaction_does_not_commit_the_open_one()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(-5)]
+    public async Task The_marker_of_the_previous_transaction_does_not_commit_the_open_one(int clockStepSeconds)
     {
         MemoryBroker broker = await MemoryBroker.StartAsync(Durable);
         using TestClient client = await broker.ConnectAsync();
         TransactionClient producer = await BeginAsync(broker, client);
         Assert.Equal(ErrorCode.None, await producer.EndAsync(4, commits: true));
+        await Eventually.True(() => LogOf(broker, Orders).LastStableOffset == 2);
+        broker.Clock.Ahead = TimeSpan.FromSeconds(clockStepSeconds);
         Assert.Equal([ErrorCode.None], await producer.AddAsync(3, (Orders, 0)));
         await broker.DisposeAsync();
 
@@ -209,7 +216,6 @@ public class DurabilityTests
         Assert.Equal(ErrorCode.None, await producer.InitAsync());
         Assert.Equal([ErrorCode.None], await producer.AddAsync(3, (Orders, 0)));
         Assert.Equal(ErrorCode.None, await producer.ProduceAsync(11, 0, "a"));
-        broker.Time.Advance(TimeSpan.FromMilliseconds(1));
         return producer;
     }
 
