@@ -1,5 +1,6 @@
 using Compat.Coordination.Groups;
 using Compat.Coordination.Groups.Common;
+using Compat.Coordination.Groups.Offsets;
 using Compat.Coordination.Groups.Records;
 using Compat.Coordination.Logs;
 using Compat.Coordination.Runtime;
@@ -49,6 +50,43 @@ public class OffsetRepairTests
         Assert.Equal(expected, _shard.Fetch("g", "t", 0).CommittedOffset);
     }
 
+    [Theory]
+    [InlineData(20, 15, 10)]
+    [InlineData(20, 20, 20)]
+    [InlineData(1000, 15, 1000)]
+    public void A_stale_commit_does_not_undo_a_repair(long offset, long logEnd, long expected)
+    {
+        Commit(20, 20);
+        Assert.Equal(1, Repair(10));
+        _shard.Restart();
+
+        Commit(offset, logEnd, Epoch + 1);
+
+        Assert.Equal(expected, Fetch(EndsAt(10)).Offset);
+    }
+
+    [Theory]
+    [InlineData(true, Epoch + 1, 20L)]
+    [InlineData(true, Epoch, null)]
+    [InlineData(false, Epoch + 1, null)]
+    public void A_member_that_is_beyond_the_end_after_an_election_keeps_the_proof(bool isMember, int epoch, long? expected)
+    {
+        var previous = new CommittedOffset(20, -1, "", 0, -1, Uuid.Zero, 0) { Reached = new LogPosition(Epoch, 20) };
+
+        LogPosition? reached = CommitEvidence.Reached(new() { CommittedOffset = 25 }, isMember, new LogPosition(epoch, 22), previous);
+
+        Assert.Equal(expected, reached?.Offset);
+    }
+
+    [Fact]
+    public void A_consumer_that_has_read_the_replacements_is_not_moved_back()
+    {
+        Commit(20, 20);
+        Commit(20, 20, Epoch + 1, clientEpoch: Epoch + 1);
+
+        Assert.Equal(0, Repair(10));
+    }
+
     [Fact]
     public void An_unconfirmed_commit_is_no_proof_of_its_own()
     {
@@ -93,12 +131,12 @@ public class OffsetRepairTests
         return (fetched.CommittedOffset, fetched.CommittedLeaderEpoch);
     }
 
-    private void Commit(long offset, long? logEnd, int epoch = Epoch)
+    private void Commit(long offset, long? logEnd, int epoch = Epoch, int clientEpoch = -1)
     {
         var request = new OffsetCommitRequest
         {
             GroupId = "g",
-            Topics = [new() { Name = "t", Partitions = [new() { CommittedOffset = offset, CommittedMetadata = "note" }] }],
+            Topics = [new() { Name = "t", Partitions = [new() { CommittedOffset = offset, CommittedLeaderEpoch = clientEpoch, CommittedMetadata = "note" }] }],
         };
         _shard.Decide(GroupShard.CommitDecision, new GroupCall<OffsetCommitRequest>(request, new GroupRequestContext(9, "c", "/127.0.0.1"))
         {

@@ -37,22 +37,35 @@ internal static class CommitEvidence
     }
 
     /// <summary>The position that the log is known to have reached at or below a new offset; null if there is none.</summary>
-    public static LogPosition? Reached(long offset, LogPosition? end, CommittedOffset? previous)
+    public static LogPosition? Reached(OffsetCommitRequest.OffsetCommitRequestPartition commit, bool isMember, LogPosition? end, CommittedOffset? previous)
     {
-        // A repeated commit still refers to the same records, even if others have replaced them.
-        LogPosition? earlier = previous?.Reached;
-        if (offset == earlier?.Offset)
+        long offset = commit.CommittedOffset;
+        LogPosition? confirmed = end is { Epoch: >= 0 } known && offset > 0 && offset <= known.Offset ? known with { Offset = offset } : null;
+        if (previous?.Reached is not { } earlier)
+        {
+            return confirmed;
+        }
+
+        // A repeated commit still refers to the same records, unless its epoch says that the consumer has read their replacements.
+        if (offset == earlier.Offset && commit.CommittedLeaderEpoch <= earlier.Epoch)
         {
             return earlier;
         }
 
-        if (end is { Epoch: >= 0 } known && offset > 0 && offset <= known.Offset)
+        if (confirmed is not null)
         {
-            return known with { Offset = offset };
+            return confirmed;
+        }
+
+        // A consumer that has outlived the loss commits its old position, which is now beyond the end. That must not undo a repair.
+        long formerEnd = earlier.Offset + previous.LostCount;
+        if (end?.Epoch > earlier.Epoch && (offset == formerEnd || (isMember && offset > formerEnd)))
+        {
+            return earlier with { Offset = formerEnd };
         }
 
         // Consumers keep committing after their leader has lost power. That must not erase what is known.
-        bool continuesEarlier = offset == previous?.Offset || (end is null && offset > earlier?.Offset);
+        bool continuesEarlier = offset == previous.Offset || (end is null && offset >= earlier.Offset);
         return continuesEarlier ? earlier : null;
     }
 

@@ -19,6 +19,9 @@ internal sealed record CommittedOffset(
     /// <summary>The position that the log is known to have reached, at or below the offset; null if none is known.</summary>
     public LogPosition? Reached { get; init; }
 
+    /// <summary>After a repair, how many records that followed <see cref="Reached"/> are known to be lost.</summary>
+    public long LostCount { get; init; }
+
     public CommitRhythm Rhythm { get; private set; } = new(CommitTimestampMs);
 
     /// <summary>Continues the rhythm of the commit that this one replaces.</summary>

@@ -48,6 +48,7 @@ internal sealed partial class CommittedOffsets
                 ExpireTimestamp = offset.ExpireTimestampMs,
                 TopicId = offset.TopicId,
                 ReachedEpoch = loss.Epoch,
+                LostCount = offset.Reached!.Value.Offset - loss.Offset,
             };
             if (turn.TryAppend(new OffsetCommitRecord(new OffsetCommitKey { Group = key.Group, Topic = key.Topic, Partition = key.Partition }, value)))
             {

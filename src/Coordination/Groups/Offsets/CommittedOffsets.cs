@@ -51,6 +51,7 @@ internal sealed partial class CommittedOffsets(int maxMetadataLength, long reten
             value.Offset, value.LeaderEpoch, value.Metadata, value.CommitTimestamp, value.ExpireTimestamp, value.TopicId, position.Offset)
         {
             Reached = value.ReachedEpoch == LogPosition.NoEpoch ? null : new LogPosition(value.ReachedEpoch, value.Offset - value.UnconfirmedCount),
+            LostCount = value.LostCount,
         };
         if (position.ProducerId == RecordBatch.NoProducerId)
         {
@@ -87,7 +88,7 @@ internal sealed partial class CommittedOffsets(int maxMetadataLength, long reten
             response.Topics.Add(answer);
             foreach (OffsetCommitRequest.OffsetCommitRequestPartition partition in topic.Partitions)
             {
-                ErrorCode error = Commit(request.GroupId, topic, partition, logEnds?[index], expires, turn);
+                ErrorCode error = Commit(request, topic, partition, logEnds?[index], expires, turn);
                 index++;
                 committed += error == ErrorCode.None ? 1 : 0;
                 answer.Partitions.Add(new() { PartitionIndex = partition.PartitionIndex, ErrorCode = error });
@@ -99,7 +100,7 @@ internal sealed partial class CommittedOffsets(int maxMetadataLength, long reten
     }
 
     private ErrorCode Commit(
-        string groupId,
+        OffsetCommitRequest request,
         OffsetCommitRequest.OffsetCommitRequestTopic topic,
         OffsetCommitRequest.OffsetCommitRequestPartition partition,
         LogPosition? logEnd,
@@ -112,8 +113,10 @@ internal sealed partial class CommittedOffsets(int maxMetadataLength, long reten
             return ErrorCode.OffsetMetadataTooLarge;
         }
 
+        string groupId = request.GroupId;
+        bool isMember = request.GenerationIdOrMemberEpoch >= 0;
         CommittedOffset? previous = _offsets.Find(new OffsetKey(groupId, topic.Name, partition.PartitionIndex));
-        LogPosition? reached = CommitEvidence.Reached(partition.CommittedOffset, logEnd, IsOf(previous, topic.TopicId) ? previous : null);
+        LogPosition? reached = CommitEvidence.Reached(partition, isMember, logEnd, IsOf(previous, topic.TopicId) ? previous : null);
         var key = new OffsetCommitKey { Group = groupId, Topic = topic.Name, Partition = partition.PartitionIndex };
         var value = new OffsetCommitValue
         {
