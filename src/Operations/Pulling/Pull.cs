@@ -49,7 +49,7 @@ public sealed class Pull
         List<PartitionCopy> copies = [];
         foreach (IGrouping<string, Slice> topic in source.Slices.GroupBy(slice => slice.Partition.Topic))
         {
-            bool isWhole = topic.Key == source.Cluster.SchemasTopic;
+            bool isWhole = source.Cluster.IsCopiedWhole(topic.Key);
             RecordRules? rules = isWhole ? null : new RecordRules(topic.Key, _options.Selection, _masks.For(topic.Key), _schemas);
             copies.AddRange(topic.Select(slice => new PartitionCopy(slice, rules, _limits, spool)));
         }
@@ -77,6 +77,7 @@ public sealed class Pull
         var cluster = new SourceCluster(_context, client, watch);
         await cluster.DescribeAsync([.. _options.Topics.Distinct()], withSchemas: _options.WithSchemas && !_schemas.IsExported);
         List<string> notes = await SourceSettings.ReadAsync(_context, client, cluster.State.Topics);
+        await cluster.ReportMissingProgressAsync();
 
         // Positions come first, so that none lies behind its partition's end.
         var groups = new SourceGroups(_context, client, cluster.State);

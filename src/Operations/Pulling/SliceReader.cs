@@ -44,7 +44,9 @@ internal sealed class SliceReader(PullContext context, KafkaClient client, PullL
         open.ForEach(copy => copy.CutShort());
         if (copies.Find(copy => copy is { MustBeWhole: true, IsCutShort: true }) is { } cut)
         {
-            throw new PullException($"the topic {cut.Slice.Partition.Topic} is larger than --max-bytes; raise that, or use --schemas URL");
+            string topic = cut.Slice.Partition.Topic;
+            string alternative = topic == PulledSchemas.Topic ? ", or use --schemas URL" : "";
+            throw new PullException($"the topic {topic} is larger than --max-bytes; raise that{alternative}");
         }
 
         await ThrowIfChangedAsync();

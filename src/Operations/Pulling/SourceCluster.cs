@@ -1,6 +1,7 @@
 using Compat.Client.Admin;
 using Compat.Client.Cluster;
 using Compat.Client.Reading;
+using Compat.Operations.Redrive;
 using Compat.Operations.States;
 using Compat.Wire;
 
@@ -17,6 +18,9 @@ internal sealed class SourceCluster(PullContext context, KafkaClient client, Log
 
     /// <summary>The registry's topic if it is copied whole; otherwise null.</summary>
     public string? SchemasTopic { get; private set; }
+
+    /// <summary>Whether selections and masks skip a topic, because they would damage its content.</summary>
+    public bool IsCopiedWhole(string topic) => topic == SchemasTopic || topic == RedriveProgress.TopicName;
 
     public async Task DescribeAsync(List<string> names, bool withSchemas)
     {
@@ -44,6 +48,28 @@ internal sealed class SourceCluster(PullContext context, KafkaClient client, Log
         }
     }
 
+    /// <summary>Reports dead letters that are copied without their redrive progress. The topics must have their settings.</summary>
+    public async Task ReportMissingProgressAsync()
+    {
+        List<string> names = [.. State.Topics.Where(RedriveProgress.IsNeededBy).Select(topic => topic.Name)];
+        if (names.Count == 0 || State.Topics.Exists(topic => topic.Name == RedriveProgress.TopicName))
+        {
+            return;
+        }
+
+        string text = $"the redrive progress of {string.Join(", ", names)} is left out, so a redrive in the copy may repeat records; "
+            + $"also pull the topic {RedriveProgress.TopicName}";
+        List<TopicMetadata> described = await client.DescribeTopicsAsync([RedriveProgress.TopicName], context.Cancellation);
+        if (described is [{ Error: ErrorCode.TopicAuthorizationFailed }])
+        {
+            context.Warn($"{text} if it exists, which you may not see");
+        }
+        else if (described is [{ Error: not ErrorCode.UnknownTopicOrPartition }])
+        {
+            context.WarnOrFail(text);
+        }
+    }
+
     /// <summary>Notes the end of every partition, and returns the slices of the selected ones.</summary>
     public async Task<List<Slice>> SelectAsync(Selection selection)
     {
@@ -56,7 +82,7 @@ internal sealed class SourceCluster(PullContext context, KafkaClient client, Log
             }
         }
 
-        List<Slice> slices = all.FindAll(slice => slice.Partition.Topic != SchemasTopic && selection.Includes(slice.Partition.Partition));
+        List<Slice> slices = all.FindAll(slice => !IsCopiedWhole(slice.Partition.Topic) && selection.Includes(slice.Partition.Partition));
         foreach (int wanted in selection.Partitions)
         {
             if (!all.Exists(slice => slice.Partition.Partition == wanted))
@@ -65,7 +91,7 @@ internal sealed class SourceCluster(PullContext context, KafkaClient client, Log
             }
         }
 
-        List<Slice> copied = [.. slices, .. all.FindAll(slice => slice.Partition.Topic == SchemasTopic)];
+        List<Slice> copied = [.. slices, .. all.FindAll(slice => IsCopiedWhole(slice.Partition.Topic))];
         await KeepEndsAsync([.. all.Except(copied)]);
 
         // The stable end is asked before the end, so it is never the greater one.
@@ -91,7 +117,7 @@ internal sealed class SourceCluster(PullContext context, KafkaClient client, Log
 
         foreach (Slice slice in blocked)
         {
-            if (slice.Partition.Topic == SchemasTopic || (slice.End >= slice.Limit && selection.LastOffset >= slice.Limit))
+            if (IsCopiedWhole(slice.Partition.Topic) || (slice.End >= slice.Limit && selection.LastOffset >= slice.Limit))
             {
                 context.WarnOrFail($"the offsets {slice.Limit}-{slice.Saved.End - 1} of {slice.Partition} are left out, because an open "
                     + "transaction begins there; pull again when it has ended, or find it with compat transactions");

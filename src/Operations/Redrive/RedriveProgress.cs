@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Compat.Operations.States;
 using Compat.Wire;
 using Compat.Wire.Records;
 
@@ -22,6 +23,10 @@ public sealed class RedriveProgress(string topic, Uuid topicId, IReadOnlyDiction
 
     /// <summary>The only partition of <see cref="TopicName"/>.</summary>
     public static TopicPartition Partition => new(TopicName, 0);
+
+    /// <summary>Whether a topic takes dead letters, so that a copy of it needs the progress.</summary>
+    public static bool IsNeededBy(SavedTopic saved) =>
+        bool.TryParse(saved.Settings.GetValueOrDefault("errors.deadletterqueue.group.enable"), out bool isEnabled) && isEnabled;
 
     /// <summary>Applies the records of <see cref="Partition"/> up to an offset.</summary>
     public async Task LoadAsync(RecordSource reader, long end)

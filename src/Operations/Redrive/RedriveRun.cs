@@ -18,6 +18,10 @@ public sealed class RedriveRun
     /// <summary>Well below the default of max.message.bytes.</summary>
     private const int MaxBytes = 512 * 1024;
 
+    // Records wait for others of their partition, because each transaction rewrites a piece of the progress. These limit all partitions.
+    private const int MaxWaitingRecords = ProgressPiece.Length;
+    private const int MaxWaitingBytes = 16 << 20;
+
     /// <summary>The number of dead letters remembered to detect duplicates. A new leader may rewrite the last one or two.</summary>
     private const int MaxRemembered = 10_000;
 
@@ -32,10 +36,11 @@ public sealed class RedriveRun
     private readonly CancellationToken _cancellation;
     private readonly HashSet<string> _lookedUp = [];
     private readonly SortedDictionary<string, int> _left = new(StringComparer.Ordinal);
-    private readonly List<Chosen> _waiting = [];
+    private readonly Dictionary<TopicPartition, WaitingBatch> _waiting = [];
     private readonly HashSet<Identity> _remembered = [];
     private readonly Queue<Identity> _toForget = [];
     private RedriveProgress _progress = null!;
+    private int _waitingRecords;
     private int _waitingBytes;
     private long _chosen;
     private long _sent;
@@ -212,12 +217,28 @@ public sealed class RedriveRun
         }
 
         int size = chosen.Record?.Size ?? 0;
-        if (_waiting.Count == _options.TransactionRecords || _waitingBytes + size > MaxBytes)
+        if (_waitingRecords == MaxWaitingRecords || _waitingBytes + size > MaxWaitingBytes)
         {
             await SendWaitingAsync();
         }
 
-        _waiting.Add(chosen);
+        if (!_waiting.TryGetValue(chosen.Letter.Source, out WaitingBatch? batch))
+        {
+            batch = new WaitingBatch();
+            _waiting[chosen.Letter.Source] = batch;
+        }
+        else if (batch.Letters.Count == _options.TransactionRecords || batch.Bytes + size > MaxBytes)
+        {
+            await SendAsync([.. batch.Letters]);
+            _waitingRecords -= batch.Letters.Count;
+            _waitingBytes -= batch.Bytes;
+            batch.Letters.Clear();
+            batch.Bytes = 0;
+        }
+
+        batch.Letters.Add(chosen);
+        batch.Bytes += size;
+        _waitingRecords++;
         _waitingBytes += size;
     }
 
@@ -281,12 +302,13 @@ public sealed class RedriveRun
 
     private async Task SendWaitingAsync()
     {
-        foreach (IGrouping<TopicPartition, Chosen> partition in _waiting.GroupBy(each => each.Letter.Source))
+        foreach (WaitingBatch batch in _waiting.Values)
         {
-            await SendAsync([.. partition]);
+            await SendAsync([.. batch.Letters]);
         }
 
         _waiting.Clear();
+        _waitingRecords = 0;
         _waitingBytes = 0;
     }
 
@@ -394,4 +416,12 @@ public sealed class RedriveRun
 
     /// <summary>A dead letter to mark as sent. Its record is null if another dead letter has sent the same one.</summary>
     private sealed record Chosen(DeadLetter Letter, StoredRecord? Record, bool IsRestamped);
+
+    /// <summary>The next transaction of a source partition.</summary>
+    private sealed class WaitingBatch
+    {
+        public List<Chosen> Letters { get; } = [];
+
+        public int Bytes { get; set; }
+    }
 }

@@ -1,6 +1,7 @@
 using System.Text;
 using Compat.Client.Admin;
 using Compat.Client.Producing;
+using Compat.Operations.Pulling;
 using Compat.Operations.Redrive;
 using Compat.Wire;
 using Compat.Wire.Records;
@@ -85,11 +86,48 @@ public class RedriveOnceTests
         Assert.Equal(isRestamped, Assert.Single(await ReadAsync(console)).Timestamp > written);
     }
 
+    [Fact]
+    public async Task Dead_letters_of_alternating_partitions_fill_their_transactions()
+    {
+        await using ConsoleFixture console = await StartAsync("retention.ms", "-1");
+        await WriteAsync(console, [.. Enumerable.Range(0, 8).Select(index => Letter($"{index}", index, partition: index % 2))]);
+
+        await RunAsync(console, Options with { TransactionRecords = 2 });
+
+        // Each transaction's marker takes an offset.
+        Assert.Equal([0L, 1, 3, 4], (await ReadAsync(console)).Select(record => record.Offset));
+        Assert.Equal("0246", await ReadValuesAsync(console));
+    }
+
+    [Fact]
+    public async Task A_pull_copies_the_whole_progress_or_reports_that_it_is_missing()
+    {
+        await using ConsoleFixture console = await StartAsync("retention.ms", "-1");
+        using var folder = new TemporaryDirectory();
+        string file = Path.Combine(folder.Path, "pulled.tar");
+        var context = new PullContext(console.Time, _ => { }, IsStrict: true, TestContext.Current.CancellationToken);
+        var alone = new PullOptions { Topics = ["dlq"], MaxBytes = int.MaxValue, Rate = long.MaxValue, Selection = new() { Last = 1 } };
+        await WriteAsync(console, Letter("a", 0), Letter("b", 1));
+        await new Pull(alone, context).PlanAsync(console.Client);
+        await RunAsync(console, Options with { TransactionRecords = 1 });
+        PullOptions both = alone with { Topics = ["dlq", RedriveProgress.TopicName], MaskFiles = [("mask.yaml", Bytes("type: REPLACE"))] };
+        await Eventually.True(async () =>
+            await console.Client.ListOffsetAsync(RedriveProgress.Partition, OffsetRequests.Latest, readCommitted: true) == 4);
+
+        var refusal = await Assert.ThrowsAsync<PullException>(() => new Pull(alone, context).PlanAsync(console.Client));
+        PullResult result = await new Pull(both, context with { IsStrict = false }).CopyAsync(console.Client, file);
+
+        Assert.Contains("redrive progress of dlq is left out", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal([1L, 2], result.Partitions.Select(partition => partition.Records));
+        Assert.Contains(result.Notes, note => note.StartsWith($"Not masked: {RedriveProgress.TopicName}", StringComparison.Ordinal));
+    }
+
     private static async Task<ConsoleFixture> StartAsync(string setting, string value)
     {
         ConsoleFixture console = await ConsoleFixture.StartAsync("transaction.state.log.num.partitions=1", "log.retention.ms=604800000");
         await console.Client.CreateTopicAsync("jobs", 2, settings: new Dictionary<string, string> { [setting] = value });
-        await console.Client.CreateTopicAsync("dlq", 1, settings: new Dictionary<string, string> { ["retention.ms"] = "-1" });
+        var ofLetters = new Dictionary<string, string> { ["retention.ms"] = "-1", ["errors.deadletterqueue.group.enable"] = "true" };
+        await console.Client.CreateTopicAsync("dlq", 1, settings: ofLetters);
         return console;
     }
 
