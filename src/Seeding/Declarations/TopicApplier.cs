@@ -42,6 +42,16 @@ internal sealed class TopicApplier
         }
     }
 
+    /// <summary>Reports the settings that a new topic does not get.</summary>
+    public static void ReportUnusable(string origin, string topic, IReadOnlyDictionary<string, string> settings, SeedContext context)
+    {
+        string names = string.Join(", ", settings.Keys.Where(name => !TopicSettings.CanWork(name, settings[name])));
+        if (names.Length > 0)
+        {
+            context.LeaveOut($"{origin}: {topic} is created without settings that cannot work on this broker: {names}");
+        }
+    }
+
     public async Task ApplyAsync(SeedTarget target, Dictionary<string, string> newClusterSettings, CancellationToken cancellation)
     {
         MetadataImage image = target.Image;
@@ -136,11 +146,7 @@ internal sealed class TopicApplier
     private void Adapt(Plan plan, int brokers)
     {
         DeclaredTopic topic = plan.Topic;
-        if (plan.Configs.Count < topic.Configs.Count)
-        {
-            string names = string.Join(", ", topic.Configs.Keys.Where(name => !plan.Configs.ContainsKey(name)));
-            _context.Warn($"{topic.Origin}: {topic.Name} is created without settings that cannot work on this broker: {names}");
-        }
+        ReportUnusable(topic.Origin, topic.Name, topic.Configs, _context);
 
         List<string> changes = [];
         if (topic.Replicas > brokers)

@@ -177,6 +177,7 @@ public sealed class DataDirectory(
             {
                 EnsureCopy(cluster, request.AllowsIncomplete);
                 KeepUnappliedUndo();
+                Warnings.Add("This restore replaces an earlier one that was waiting for the broker's next start.");
             }
             else
             {
@@ -277,6 +278,7 @@ public sealed class DataDirectory(
         try
         {
             using FrozenCluster frozen = cluster.Freeze();
+            frozen.Config = configs[0];
             var options = new SaveOptions(CompressionType.Zstd, WithPasswords: true, allowsIncomplete);
             PrivateFileStream.WriteFile(storage, Files.NextUndoPath, output => Save(frozen, output, options, time, cancellation));
             Warnings.AddRange(frozen.FindGaps());

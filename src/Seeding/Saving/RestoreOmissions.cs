@@ -19,8 +19,8 @@ internal sealed class RestoreOmissions(SavedState state, string file, SeedContex
         HashSet<string> quotas = [.. image.Retained.Of<ClientQuotaRecord>().Select(Describe)];
         context.LeaveOut(file, "quotas", state.Quotas.Select(StateDeclarations.RecordOf).Select(Describe).Except(quotas), Reason);
 
-        IEnumerable<SavedCredential> users = state.Credentials.Where(user => image.Retained.FindCredential(user.Mechanism, user.User) is null);
-        context.LeaveOut(file, "users", users.Select(user => user.User), Reason);
+        IEnumerable<SavedCredential> users = state.Credentials.Where(user => !HasPassword(image, user));
+        context.LeaveOut(file, "passwords of users", users.Select(user => user.User), Reason);
 
         IEnumerable<string> settings = MissingSettings(image, ConfigResource.BrokerDefault, state.ClusterSettings);
         context.LeaveOut(file, "settings of the cluster", settings.Where(name => !TopicDefaults.IsDefault(name)), Reason);
@@ -33,9 +33,15 @@ internal sealed class RestoreOmissions(SavedState state, string file, SeedContex
     /// <summary>Reports what the next start of stopped brokers will leave out, because the command cannot wait for it.</summary>
     public void Predict(FrozenCluster present, RestoreMode mode)
     {
+        foreach (SavedTopic topic in state.Topics.Where(topic => mode != RestoreMode.Add || !present.HasTopic(topic.Name)))
+        {
+            TopicApplier.ReportUnusable(file, topic.Name, topic.Settings, context);
+        }
+
         if (mode == RestoreMode.Add)
         {
             ReportNotAdded(present.Image);
+            StateSource.ReportLostProgress(state, file, topic => !present.HasTopic(topic), context);
             PredictPositions(present);
             return;
         }
@@ -47,6 +53,9 @@ internal sealed class RestoreOmissions(SavedState state, string file, SeedContex
             context.LeaveOut(file, "ACLs", MissingAcls(present.Image), Reason);
         }
     }
+
+    private static bool HasPassword(MetadataImage image, SavedCredential user) =>
+        image.Retained.FindCredential(user.Mechanism, user.User) is { } present && present.StoredKey.Span.SequenceEqual(user.StoredKey);
 
     private static string Describe(ClientQuotaRecord quota) => $"{DeclaredQuota.NameOf(quota)}: {quota.Value}";
 

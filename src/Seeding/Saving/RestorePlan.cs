@@ -20,7 +20,12 @@ public sealed class RestorePlan
     public RestorePlan(IReadOnlyList<BrokerConfig> configs, string file, RestoreMode mode, TimeProvider time, ILogger logger, CancellationToken cancellation)
     {
         _mode = mode;
-        _plan = new SeedPlan(configs, [file], []) { IsRestore = true, AddsOnlyTopics = mode == RestoreMode.Add };
+        _plan = new SeedPlan(configs, [file], [])
+        {
+            IsRestore = true,
+            AddsOnlyTopics = mode == RestoreMode.Add,
+            IsUndo = mode == RestoreMode.Undo,
+        };
         if (_plan.Files is not [{ Kind: SeedKind.State } state])
         {
             throw new BrokerStartException($"{file}: a state is one file whose name ends with {StateWriter.Endings}");
@@ -50,7 +55,7 @@ public sealed class RestorePlan
         var schemas = SchemaSet.Read(present.LogsOf(SchemasTopic.Name).Find(log => log.Partition.Partition == 0)?.Batches() ?? []);
         if (_mode == RestoreMode.Add)
         {
-            SchemaSource.Add(schemas, state, warnings.Add, cancellation);
+            SchemaSource.Add(schemas, state, _plan.Context.LeaveOut, cancellation);
         }
         else if (schemas.HasIds && FormerIds.WarningOf(SchemaMerge.KeepReadable(state.CopySchemas(cancellation), schemas)) is { } warning)
         {

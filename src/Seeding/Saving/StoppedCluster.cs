@@ -117,6 +117,9 @@ public sealed class StoppedCluster : IDisposable
         {
             using FrozenCluster frozen = Freeze();
             SavedState state = frozen.Describe(withPasswords: true, cancellation);
+
+            // Startup defaults come from a command's options, and not from the data.
+            state.TopicDefaults = StateReader.ReadState(() => SeedFiles.Open(file)).TopicDefaults;
             return StateComparison.IsCopy(() => SeedFiles.Open(file), state, cancellation);
         }
         catch (IOException)

@@ -22,6 +22,9 @@ public sealed record SeedContext(BrokerConfig Config, int Brokers, bool IsWholeC
     /// <summary>Whether a state's users, ACLs, quotas and settings of groups and brokers are left out, as by <c>restore --add</c>.</summary>
     public bool AddsOnlyTopics { get; init; }
 
+    /// <summary>Whether the state returns to its own brokers, so that its topics follow their startup defaults again.</summary>
+    internal bool IsUndo { get; init; }
+
     /// <summary>The lines of <see cref="Warn"/>.</summary>
     internal ReportLines Warnings { get; } = new();
 

@@ -57,6 +57,9 @@ public sealed class SeedPlan
     /// <inheritdoc cref="SeedContext.AddsOnlyTopics"/>
     internal bool AddsOnlyTopics { get; init; }
 
+    /// <inheritdoc cref="SeedContext.IsUndo"/>
+    internal bool IsUndo { get; init; }
+
     internal List<SeedFile> Files => _files.Found;
 
     internal IReadOnlyList<ISeedSource> Sources => _sources;
@@ -76,6 +79,7 @@ public sealed class SeedPlan
         {
             Topics = IsRestore ? [] : _topics,
             AddsOnlyTopics = AddsOnlyTopics,
+            IsUndo = IsUndo,
         };
         try
         {

@@ -58,6 +58,11 @@ internal sealed class SchemaSource : ISeedSource
             warn($"The registry keeps its own {SeedText.List(merge.TakenVersions, MaxNamed)}. The file's schemas are readable by id.");
         }
 
+        if (merge.DeletedVersions.Count > 0)
+        {
+            warn($"The registry keeps {SeedText.List(merge.DeletedVersions, MaxNamed)} deleted. The file's schemas are readable by id.");
+        }
+
         if (merge.SkippedSettings.Count > 0)
         {
             warn($"The registry keeps its own settings. Left out: {SeedText.List(merge.SkippedSettings, MaxNamed)}.");
@@ -71,7 +76,7 @@ internal sealed class SchemaSource : ISeedSource
 
     /// <inheritdoc/>
     public Task FinishAsync(SeedTarget target, CancellationToken cancellation) =>
-        SchemasLog.AppendAsync(target, Merge(target, target.Context.Warn, cancellation), cancellation);
+        SchemasLog.AppendAsync(target, Merge(target, target.Context.LeaveOut, cancellation), cancellation);
 
     /// <summary>A copy of the schemas that the broker will have after <see cref="FinishAsync"/>.</summary>
     public SchemaSet Predict(SeedTarget target, CancellationToken cancellation)

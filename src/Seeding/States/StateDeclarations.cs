@@ -66,7 +66,8 @@ internal sealed class StateDeclarations(DeclarationSet set, SeedContext context)
         Dictionary<string, string> earlier = _settings.GetValueOrDefault(ConfigResource.BrokerDefault)?.Values ?? [];
         Dictionary<string, string> merged = state.ClusterSettings
             .ToDictionary(setting => setting.Key, setting => earlier.GetValueOrDefault(setting.Key, setting.Value));
-        Dictionary<string, string> inherited = TopicDefaults.Of(state with { ClusterSettings = merged });
+        Dictionary<string, string>? ofStartup = context.IsUndo ? null : state.TopicDefaults;
+        Dictionary<string, string> inherited = TopicDefaults.Of(state with { ClusterSettings = merged, TopicDefaults = ofStartup });
         List<string> unusable = [.. inherited.Keys.Where(name => !TopicSettings.CanWork(name, inherited[name]))];
         if (unusable.Count > 0)
         {

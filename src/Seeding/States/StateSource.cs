@@ -1,4 +1,5 @@
 using Compat.Brokers.Configuration;
+using Compat.Operations.Redrive;
 using Compat.Operations.States;
 using Compat.Schemas.Registry.Merging;
 using Compat.Seeding.Declarations;
@@ -70,6 +71,18 @@ internal sealed class StateSource : ISeedSource
         return sources;
     }
 
+    /// <summary>Reports new dead-letter topics whose redrive progress is not loaded, because an existing topic takes no records.</summary>
+    public static void ReportLostProgress(SavedState state, string file, Func<string, bool> isNew, SeedContext context)
+    {
+        if (!state.Topics.Exists(topic => topic.Name == RedriveProgress.TopicName) || isNew(RedriveProgress.TopicName))
+        {
+            return;
+        }
+
+        IEnumerable<string> names = state.Topics.Where(RedriveProgress.IsNeededBy).Select(topic => topic.Name).Where(isNew);
+        context.LeaveOut(file, "records of redrive progress", names, $"{RedriveProgress.TopicName} exists. A redrive may repeat records");
+    }
+
     /// <summary>The state's schemas. The first call reads the file again.</summary>
     public SchemaSet ReadSchemas(CancellationToken cancellation) => _schemas ??= CopySchemas(cancellation);
 
@@ -103,6 +116,7 @@ internal sealed class StateSource : ISeedSource
             return Task.CompletedTask;
         }
 
+        ReportLostProgress(_reader.State, _file.Path, target.IsNew, target.Context);
         Load(Append, target.Context.Time.GetUtcNow().ToUnixTimeMilliseconds(), cancellation);
         foreach (SavedTopic topic in topics)
         {

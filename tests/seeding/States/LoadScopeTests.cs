@@ -1,4 +1,5 @@
 using Compat.Brokers.Configuration;
+using Compat.Operations.Redrive;
 using Compat.Operations.States;
 using Compat.Seeding.Saving;
 using Compat.Seeding.Tests.Saving;
@@ -113,6 +114,77 @@ public sealed class LoadScopeTests : IDisposable
 
         await kafka.RestoreAsync(Write(new SavedState()), Token);
         Assert.Empty(kafka.LeftOut);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task An_addition_reports_topic_settings_passwords_and_redrive_progress(bool isRunning)
+    {
+        SavedState state = StateOf(RedriveProgress.TopicName);
+        state.Credentials.Add(new SavedCredential("ann", 1, 4096, new byte[16], new byte[32], new byte[32]));
+        await using var machine = new SavingMachine(Root);
+        await machine.StartAsync();
+        await machine.RestoreAsync(RestoreMode.Replace, Write(state));
+        Assert.False((await machine.RestoreAsync(RestoreMode.Add, Write(state))).IsPartial);
+        if (!isRunning)
+        {
+            await machine.EndAsync();
+        }
+
+        state.Credentials[0].StoredKey[0] = 1;
+        state.Topics.AddRange(StateOf("dlq").Topics);
+        state.Topics[1].Settings["errors.deadletterqueue.group.enable"] = "true";
+        state.Topics[1].Settings["remote.storage.enable"] = "true";
+        StateReport report = await machine.RestoreAsync(RestoreMode.Add, Write(state));
+
+        string[] parts = ["remote.storage.enable", "users are left out (ann)", "progress are left out (dlq)"];
+        Assert.All(parts, part => Assert.Contains(part, string.Join(' ', report.Warnings), StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_restore_without_a_topic_setting_or_a_schema_version_is_partial(bool isRunning)
+    {
+        string mine = SchemaRecords.WriteState(_folder.Path, "mine", SchemaRecords.Schema("a", 1, 1, "A"));
+        string theirs = SchemaRecords.WriteState(_folder.Path, "theirs", SchemaRecords.Schema("a", 1, 2, "B"));
+        SavedState tiered = StateOf("tiered");
+        tiered.Topics[0].Settings["remote.storage.enable"] = "true";
+        await using var machine = new SavingMachine(Root);
+        await machine.StartAsync();
+        Assert.False((await machine.RestoreAsync(RestoreMode.Replace, mine)).IsPartial);
+        if (!isRunning)
+        {
+            await machine.EndAsync();
+        }
+
+        StateReport added = await machine.RestoreAsync(RestoreMode.Add, theirs);
+        StateReport replaced = await machine.RestoreAsync(RestoreMode.Replace, Write(tiered));
+
+        Assert.Equal((true, true), (added.IsPartial, replaced.IsPartial));
+        Assert.Equal(!isRunning, replaced.Warnings.Any(line => line.Contains("replaces an earlier one", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public async Task An_undo_file_has_the_startup_defaults_which_an_undo_does_not_set()
+    {
+        var defaults = new Dictionary<string, string> { ["log.retention.ms"] = "7200000" };
+        await using (TestKafka kafka = await TestKafka.StartAsync(new() { Settings = defaults, DataDirectory = Root }, Token))
+        {
+            await kafka.CreateTopicAsync("prices");
+            await kafka.RestoreAsync(Write(new SavedState()), Token);
+        }
+
+        string undo = Directory.GetFiles(Root, RestoreFiles.UndoName, SearchOption.AllDirectories).Single();
+        Assert.Equal("7200000", StateReader.ReadState(() => File.OpenRead(undo)).TopicDefaults?["retention.ms"]);
+
+        await using var machine = new SavingMachine(Path.GetDirectoryName(undo)!);
+        await machine.StartAsync();
+        await machine.RestoreAsync(RestoreMode.Undo);
+        string saved = $"{NewPath()}.zst";
+        machine.Save(saved);
+        Assert.Empty(Assert.Single(StateReader.ReadState(() => File.OpenRead(saved)).Topics).Settings);
     }
 
     private static SavedState StateOf(string topic, bool isShareGroup = false) => new()

@@ -64,6 +64,20 @@ public class SchemaMergeTests
     }
 
     [Fact]
+    public void Add_keeps_a_version_deleted_that_a_user_has_deleted_also_after_a_restore()
+    {
+        var live = Schema("a", 1, 1, "A");
+        SchemaSet target = SetOf(live, live with { Value = [.. live.Value![..^1], .. ",\"deleted\":true}"u8] });
+        SchemaSet restored = SetOf();
+        SchemaMerge.KeepReadable(restored, target);
+
+        SchemaMerge[] merges = [SchemaMerge.Add(target, SetOf(live)), SchemaMerge.Add(restored, SetOf(live))];
+
+        Assert.All(merges, merge => Assert.Empty(merge.Records));
+        Assert.All(merges, merge => Assert.Equal(["version 1 of a"], merge.DeletedVersions));
+    }
+
+    [Fact]
     public void KeepReadable_reserves_the_id_of_a_permanently_deleted_schema()
     {
         var merge = SchemaMerge.KeepReadable(SetOf(), SetOf(Schema("a", 1, 9, "A"), Schema("a", 1, 9, "A") with { Value = null }));

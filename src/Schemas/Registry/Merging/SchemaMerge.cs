@@ -27,6 +27,9 @@ public sealed class SchemaMerge
     /// <summary>The source's versions whose number the target uses for another id. They are readable by id.</summary>
     public List<string> TakenVersions { get; } = [];
 
+    /// <summary>The source's live versions that a user has soft-deleted in the target. They stay deleted.</summary>
+    public List<string> DeletedVersions { get; } = [];
+
     /// <summary>The source's configs and modes that are left out, because they would change existing subjects.</summary>
     public List<string> SkippedSettings { get; } = [];
 
@@ -123,7 +126,11 @@ public sealed class SchemaMerge
         SchemaVersion? present = WithSameNumber(version);
         if (present?.Id == version.Id)
         {
-            if (present.IsDeleted && !isDeleted)
+            if (_target.IsDeletedByUser(present) && !isDeleted)
+            {
+                DeletedVersions.Add($"version {version.Number} of {version.Subject}");
+            }
+            else if (present.IsDeleted && !isDeleted)
             {
                 Put(version, version.Number, isDeleted: false);
             }
@@ -182,7 +189,13 @@ public sealed class SchemaMerge
         }
 
         var numbered = new SchemaVersion(version.Subject, number, version.Id, version.Content);
-        Put(new RecordKey(RecordKey.Schema, version.Subject, number), numbered.Write(isDeleted));
+        byte[] value = numbered.Write(isDeleted);
+        if (isDeleted && !_source.IsDeletedByUser(version))
+        {
+            value = [.. value.AsSpan(..^1), .. SchemaSet.DroppedEnding];
+        }
+
+        Put(new RecordKey(RecordKey.Schema, version.Subject, number), value);
     }
 
     private void Put(RecordKey key, byte[] value)

@@ -11,9 +11,13 @@ public sealed class SchemaSet
 
     private readonly SortedSet<string> _prefixes = new(StringComparer.Ordinal);
     private readonly Dictionary<RecordKey, byte[]> _settings = [];
+    private readonly HashSet<RecordKey> _dropped = [];
 
     /// <summary>Whether the registry has ever given out an id.</summary>
     public bool HasIds => Contexts.Any(context => context.MaxId > 0 || !context.IsEmpty);
+
+    /// <summary>Ends the value of a version that a restore has soft-deleted, and not a user. The registry ignores the member.</summary>
+    internal static ReadOnlySpan<byte> DroppedEnding => ",\"dropped\":true}"u8;
 
     internal RegistryState State { get; } = new();
 
@@ -74,6 +78,12 @@ public sealed class SchemaSet
         }
 
         RecordKey key = RecordKey.Read(record.Key)!;
+        _dropped.Remove(key);
+        if (record.Value.AsSpan().EndsWith(DroppedEnding))
+        {
+            _dropped.Add(key);
+        }
+
         if (key.Type is RecordKey.Schema or RecordKey.Noop)
         {
             _prefixes.Add(SubjectNames.ContextOf(key.Subject));
@@ -87,4 +97,7 @@ public sealed class SchemaSet
             _settings[key] = record.Value;
         }
     }
+
+    internal bool IsDeletedByUser(SchemaVersion version) =>
+        version.IsDeleted && !_dropped.Contains(new RecordKey(RecordKey.Schema, version.Subject, version.Number));
 }
