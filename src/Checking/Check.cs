@@ -99,6 +99,9 @@ public sealed class Check(CheckOptions options, Action<string> print, Action<str
     private async Task<Baseline?> RunBaselineAsync(Samples samples)
     {
         await using Stage stage = await Stage.StartAsync(options, samples, brokers: 1, cancellation);
+
+        // These come first, because they may be why the baseline fails.
+        Observe(stage.Kafka.LeftOut);
         History history = await new BaselineRun(stage, text => status($"{Report.BaselineName}: {text}")).RecordAsync();
         var baseline = new Baseline(history, options);
         string? problem = history.Problem ?? baseline.FindProblem();
@@ -109,15 +112,23 @@ public sealed class Check(CheckOptions options, Action<string> print, Action<str
             return null;
         }
 
-        _observed.AddRange(TextReport.Describe(baseline));
+        Observe(TextReport.Describe(baseline));
         int used = history.Inputs.DistinctBy(input => input.Sample).Count();
         if (samples.HasUnused || used < samples.Count)
         {
-            _observed.Add($"Only {used} of the sample records are used.");
+            Observe([$"Only {used} of the sample records are used."]);
         }
 
-        _observed.ForEach(line => print($"  {line}"));
         return baseline;
+    }
+
+    private void Observe(IEnumerable<string> lines)
+    {
+        foreach (string line in lines)
+        {
+            _observed.Add(line);
+            print($"  {line}");
+        }
     }
 
     private async Task<ScenarioReport> RunAsync(Scenario scenario, Samples samples, Baseline baseline, Action<string> show)

@@ -7,6 +7,14 @@ namespace Compat.Server.TestClusters;
 /// <summary>Lines on standard error. The Console class would change the mode of a terminal that belongs to the user's command.</summary>
 internal static class Notices
 {
+    public static void WriteAll(IEnumerable<string> messages)
+    {
+        foreach (string message in messages)
+        {
+            Write(message);
+        }
+    }
+
     public static void Write(string message)
     {
         try

@@ -55,12 +55,12 @@ internal static class RunCommand
 
     private static void Announce(HostedCluster cluster)
     {
-        foreach (string warning in cluster.Warnings.Lines)
-        {
-            Notices.Write(warning);
-        }
-
+        // Only the last warnings are kept, so they may lack some of the omissions.
         TestKafka kafka = cluster.Kafka;
+        IReadOnlyList<string> warnings = cluster.Warnings.Lines;
+        Notices.WriteAll(kafka.LeftOut.Where(line => !warnings.Any(warning => warning.Contains(line, StringComparison.Ordinal))));
+        Notices.WriteAll(warnings);
+
         string console = kafka.Brokers[0].ConsoleUrlIfOn is { } url ? $", console {url}" : "";
         Notices.Write($"Kafka {kafka.BootstrapServers}, schema registry {kafka.SchemaRegistryUrl}{console}");
     }

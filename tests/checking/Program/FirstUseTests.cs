@@ -17,6 +17,15 @@ public sealed class FirstUseTests
     }
 
     [Fact]
+    public async Task Seed_data_that_is_left_out_is_named_even_if_the_baseline_fails()
+    {
+        using var check = new CheckCall();
+        File.WriteAllText(check.PathOf("topics.yaml"), "topics: { tiered: { partitions: 1, configs: { remote.storage.enable: true } } }");
+        await check.RunAsync(2, ["--from", check.PathOf("topics.yaml"), "--", "./no-such-program"]);
+        Assert.Contains("tiered is created without settings", check.Output);
+    }
+
+    [Fact]
     public async Task Application_that_exits_at_once_is_explained_with_its_escaped_log()
     {
         using var check = new CheckCall();

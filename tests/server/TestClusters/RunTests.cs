@@ -24,6 +24,21 @@ public class RunTests
     }
 
     [Fact]
+    public async Task More_omissions_than_the_kept_warnings_are_each_printed_once()
+    {
+        const int Topics = 12;
+        using var folder = new TemporaryDirectory();
+        string file = Path.Combine(folder.Path, "topics.yaml");
+        var lines = Enumerable.Range(0, Topics).Select(index => $"  t{index}: {{ partitions: 1, configs: {{ confluent.x: 1 }} }}");
+        File.WriteAllLines(file, lines.Prepend("topics:"));
+
+        using var run = ServerProcess.Start(["run", "--from", file, "--", "true"]);
+
+        Assert.Equal(0, await run.ExitAsync());
+        Assert.Equal(Topics, run.Errors.Count(line => line.Contains("confluent.x", StringComparison.Ordinal)));
+    }
+
+    [Fact]
     public async Task The_command_gets_the_input_and_the_addresses_which_the_tools_use()
     {
         const string Script = """

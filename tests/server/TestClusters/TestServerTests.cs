@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.NetworkInformation;
 using System.Text.Json.Nodes;
+using Compat.Operations.States;
 using Compat.Server.Tests.Hosting;
 
 namespace Compat.Server.Tests.TestClusters;
@@ -28,6 +29,24 @@ public class TestServerTests
             Assert.NotEmpty(listeners[port]);
             Assert.All(listeners[port], listener => Assert.True(IPAddress.IsLoopback(listener.Address)));
         }
+    }
+
+    [Fact]
+    public async Task Responses_and_standard_error_name_what_a_load_leaves_out()
+    {
+        using var folder = new TemporaryDirectory();
+        string file = Path.Combine(folder.Path, "state.tar").Replace('\\', '/');
+        var topic = new SavedTopic("t", 1) { Partitions = [new SavedPartition()], Settings = { ["remote.storage.enable"] = "true" } };
+        StateWriter.WriteFile(new SavedState { Topics = [topic] }, file, 0, TestContext.Current.CancellationToken);
+        using var server = ServerProcess.Start(["test-server"]);
+        using ControlClient client = await ControlClient.ConnectAsync(server);
+
+        JsonNode created = await client.PostAsync("/clusters", $"{{'from':['{file}']}}");
+        JsonNode restored = await client.PostAsync($"/clusters/{created["id"]}/restore", $"{{'path':'{file}'}}");
+
+        Assert.EndsWith("remote.storage.enable", (string?)created["leftOut"]![0]);
+        Assert.EndsWith("remote.storage.enable", (string?)restored["leftOut"]![0]);
+        await server.UntilAsync(() => server.Errors.Count == 2, "both notices");
     }
 
     [Fact]

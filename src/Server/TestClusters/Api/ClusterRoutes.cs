@@ -36,6 +36,7 @@ internal sealed class ClusterRoutes(ClusterTable clusters, TestKafkaOptions defa
                 await TopicRoutes.CreateAsync(cluster, topic);
             }
 
+            Notices.WriteAll(cluster.Kafka.LeftOut);
             return Describe(cluster);
         }
         catch
@@ -57,7 +58,10 @@ internal sealed class ClusterRoutes(ClusterTable clusters, TestKafkaOptions defa
         BrokerRow[] brokers =
             [.. kafka.Brokers.Select(each => new BrokerRow(each.Id, each.Address, each.IsRunning, each.IsPaused, each.IsIsolated))];
         return new ClusterReply(
-            cluster.Id, kafka.ClusterId, kafka.BootstrapServers, kafka.SchemaRegistryUrl, kafka.Brokers[0].ConsoleUrlIfOn, brokers);
+            cluster.Id, kafka.ClusterId, kafka.BootstrapServers, kafka.SchemaRegistryUrl, kafka.Brokers[0].ConsoleUrlIfOn, brokers)
+        {
+            LeftOut = kafka.LeftOut,
+        };
     }
 
     private static KafkaRelease ParseRelease(string text)

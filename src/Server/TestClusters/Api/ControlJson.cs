@@ -38,6 +38,7 @@ namespace Compat.Server.TestClusters.Api;
 [JsonSerializable(typeof(HitsReply))]
 [JsonSerializable(typeof(ClockReply))]
 [JsonSerializable(typeof(SnapshotReply))]
+[JsonSerializable(typeof(RestoreReply))]
 [JsonSerializable(typeof(TrafficReply))]
 [JsonSerializable(typeof(ReportReply))]
 internal sealed partial class ControlJson : JsonSerializerContext;

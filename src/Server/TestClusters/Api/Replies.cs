@@ -8,7 +8,12 @@ internal record Reply;
 
 internal sealed record ClusterReply(
     string Id, string ClusterId, string BootstrapServers, string SchemaRegistryUrl, string? ConsoleUrl, IReadOnlyList<BrokerRow> Brokers)
-    : Reply;
+    : Reply
+{
+    public required IReadOnlyList<string> LeftOut { get; init; }
+}
+
+internal sealed record RestoreReply(IReadOnlyList<string> LeftOut) : Reply;
 
 internal sealed record BrokerRow(int Id, string Address, bool Running, bool Paused, bool Isolated);
 

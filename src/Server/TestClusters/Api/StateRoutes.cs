@@ -38,7 +38,9 @@ internal static class StateRoutes
             { Snapshot: null, Path: { Length: > 0 } path } => cluster.Kafka.RestoreAsync(path),
             _ => throw ControlException.Invalid("Give either snapshot or path."),
         });
-        return new Reply();
+        IReadOnlyList<string> leftOut = request.Path is null ? [] : cluster.Kafka.LeftOut;
+        Notices.WriteAll(leftOut);
+        return new RestoreReply(leftOut);
     }
 
     private static async Task<Reply> SaveAsync(HostedCluster cluster, SaveRequest request)
