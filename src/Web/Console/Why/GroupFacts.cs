@@ -22,6 +22,9 @@ internal sealed class GroupFacts(string id)
     /// <summary>The settings of a share group; null for other groups.</summary>
     public ShareGroupConfig? Share { get; set; }
 
+    /// <summary>Whether the caller may know the values of <see cref="Share"/>.</summary>
+    public bool ShowsSettings { get; set; }
+
     /// <summary>Whether the caller may know the name of the share group's dead-letter topic.</summary>
     public bool ShowsDeadLetterTopic { get; set; }
 

@@ -119,7 +119,9 @@ internal static partial class Reasons
             return new("unavailable", "The share coordinator did not answer.");
         }
 
-        string count = $"delivery {delivery.Count} of {config.Delivery.DeliveryCount}";
+        string count = facts.ShowsSettings ? $"delivery {delivery.Count} of {config.Delivery.DeliveryCount}" : $"delivery {delivery.Count}";
+        string reset = facts.ShowsSettings ? $"share.auto.offset.reset={config.OffsetReset}" : "share.auto.offset.reset";
+        string records = facts.ShowsSettings ? $"{config.Delivery.Records} records" : "records";
         string topic = facts.ShowsDeadLetterTopic ? config.DeadLetterTopic : "a topic that you may not see";
         string deadLetter = config.DeadLetterTopic is "" ? "The group has no dead-letter topic."
             : delivery.AwaitsDeadLetter ? $"Its dead letter is not yet written to {topic}."
@@ -146,13 +148,13 @@ internal static partial class Reasons
             },
             DeliveryOutcome.Released => new("released", $"It was released after {count}, and goes to the next member that fetches.{(holder is null ? " No member holds the partition." : "")}"),
             DeliveryOutcome.NotStarted when config.OffsetReset != "earliest" && (group.Members.Count == 0 || partition is not null) =>
-                new("no-offset", $"The group has not read partition {record.Partition} yet. It starts where share.auto.offset.reset={config.OffsetReset} says.")
+                new("no-offset", $"The group has not read partition {record.Partition} yet. It starts where {reset} says.")
                 {
                     Remedy = "Set the group's share.auto.offset.reset to earliest, or move its offsets to the start.",
                     Setting = "share.auto.offset.reset",
                 },
             _ when FindWithoutReader(record, group, holder, nowMs) is { } unread => unread,
-            DeliveryOutcome.Blocked => new("lock-limit", $"The group has its limit of {config.Delivery.Records} records in flight, and offset {delivery.StartOffset} is the first that is not finished.")
+            DeliveryOutcome.Blocked => new("lock-limit", $"The group has its limit of {records} in flight, and offset {delivery.StartOffset} is the first that is not finished.")
             {
                 BehindOffset = delivery.StartOffset,
                 Setting = "share.partition.max.record.locks",

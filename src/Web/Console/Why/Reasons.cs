@@ -60,7 +60,7 @@ internal static partial class Reasons
     private static Reason Deleted(RecordFacts record)
     {
         string message = $"It was deleted by retention or by DeleteRecords. The partition now starts at offset {record.StartOffset}.";
-        if (!record.Config.CleanupDelete)
+        if (record.HidesSettings || !record.Config.CleanupDelete)
         {
             return new("deleted", message);
         }
@@ -110,8 +110,8 @@ internal static partial class Reasons
 
     private static Reason NotDue(string code, RecordFacts record, long nowMs)
     {
-        string delay = Words.Duration(record.Config.DeliveryDelayMs);
-        string message = $"It is due in {Words.Duration(record.DueMs - nowMs)}, because the topic delays each record by {delay}.";
+        string delay = record.HidesSettings ? "" : $" by {Words.Duration(record.Config.DeliveryDelayMs)}";
+        string message = $"It is due in {Words.Duration(record.DueMs - nowMs)}, because the topic delays each record{delay}.";
         bool isBehindLater = record.DelayedDueMs > record.DueMs;
         if (isBehindLater)
         {
@@ -141,7 +141,8 @@ internal static partial class Reasons
     {
         if (!record.HasEnoughInSync)
         {
-            string replicas = $"{Wording.Count(record.InSync, "replica")} of the required {record.Config.MinInsyncReplicas}";
+            string count = Wording.Count(record.InSync, "replica");
+            string replicas = record.HidesSettings ? $"only {count}" : $"{count} of the required {record.Config.MinInsyncReplicas}";
             string verb = record.InSync == 1 ? "is" : "are";
             return new(code, $"It is not committed, because {replicas} {verb} in sync.")
             {

@@ -24,6 +24,9 @@ internal sealed class RecordFacts
 
     public required LogConfig Config { get; init; }
 
+    /// <summary>Whether the caller may not know the values of <see cref="Config"/>.</summary>
+    public bool HidesSettings { get; set; }
+
     public Presence Presence { get; set; }
 
     public RecordStates States { get; set; }

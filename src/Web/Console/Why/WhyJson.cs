@@ -18,7 +18,7 @@ internal record GroupReason
         if (group is { Share: { } share, Delivery.Count: > 0 })
         {
             Deliveries = group.Delivery.Count;
-            DeliveryLimit = share.Delivery.DeliveryCount;
+            DeliveryLimit = group.ShowsSettings ? share.Delivery.DeliveryCount : null;
         }
     }
 

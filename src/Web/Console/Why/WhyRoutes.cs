@@ -54,6 +54,7 @@ internal sealed class WhyRoutes(GroupIndexReader groupIndex)
         }
 
         RecordFacts record = RecordLookup.Read(partition, offset);
+        record.HidesSettings = !call.Caller.MayTopic(AclOperation.DescribeConfigs, topic.Name);
         await DescribeAsync(call, record.Transaction);
         List<string> ids = asked is null ? await FindReadersAsync(call, topic.Name) : [asked];
         List<GroupFacts> groups = ids.Count == 0 ? [] : await ReadGroupsAsync(call, [.. ids.Take(MaxGroups)], partition, offset);
@@ -131,8 +132,8 @@ internal sealed class WhyRoutes(GroupIndexReader groupIndex)
             if (facts.Detail is { IsShare: true })
             {
                 facts.Share = view.ConfigOfGroup(id).Share;
-                facts.ShowsDeadLetterTopic = call.Caller.MayTopic(AclOperation.Describe, facts.Share.DeadLetterTopic)
-                    || call.Caller.MayGroup(AclOperation.DescribeConfigs, id);
+                facts.ShowsSettings = call.Caller.MayGroup(AclOperation.DescribeConfigs, id);
+                facts.ShowsDeadLetterTopic = facts.ShowsSettings || call.Caller.MayTopic(AclOperation.Describe, facts.Share.DeadLetterTopic);
                 facts.Delivery = await view.FindDeliveryAsync(id, partition, offset);
             }
         }

@@ -61,7 +61,7 @@ public sealed class WhyTests
     }
 
     [Fact]
-    public async Task A_dead_letter_topic_is_hidden_from_a_caller_without_the_right()
+    public async Task A_dead_letter_topic_and_settings_are_hidden_from_a_caller_without_the_right()
     {
         const sbyte GroupResource = 32;
         await using ConsoleFixture fixture = await ConsoleFixture.StartAsync(ConsoleFixture.Secure);
@@ -82,6 +82,14 @@ public sealed class WhyTests
 
         Assert.Contains("dlq.hidden", (await fixture.Http.JsonAsync(PathOf(0, "g"))).Show("message"));
         Assert.DoesNotContain("dlq.hidden", (await fixture.HttpOf("alice").JsonAsync(PathOf(0, "g"))).ToString());
+        Assert.DoesNotMatch("delivery 1 of|deliveryLimit", (await fixture.HttpOf("alice").JsonAsync(PathOf(0, "g"))).ToString());
+
+        await fixture.Client.CreateTopicAsync("late", settings: new Dictionary<string, string> { ["delivery.delay.ms"] = "600000" });
+        await fixture.AllowAsync("alice", AclOperation.Read, AclResourceType.Topic, "late");
+        await fixture.ProduceAsync("late", 0, "job");
+        string delayed = PathOf(0, "g").Replace("/t/", "/late/", StringComparison.Ordinal);
+        Assert.Contains("delays each record by", (await fixture.Http.JsonAsync(delayed)).Show("message"));
+        Assert.EndsWith("delays each record.", (await fixture.HttpOf("alice").JsonAsync(delayed)).Show("message"));
     }
 
     [Fact]
