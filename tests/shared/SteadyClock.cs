@@ -22,13 +22,16 @@ internal sealed class SteadyClock : TimeProvider
         _machine = machine;
         _lastTick = machine.GetTimestamp();
         _timeAtLastTick = machine.GetElapsedTime(0, _lastTick);
-        machine.CreateTimer(_ => Tick(), null, TickInterval, TickInterval);
+        Ticker = machine.CreateTimer(_ => Tick(), null, TickInterval, TickInterval);
     }
 
     /// <summary>The clock of this process.</summary>
     public static SteadyClock Shared { get; } = new(System);
 
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;
+
+    // A fake clock's timer stops when it is garbage collected.
+    private ITimer Ticker { get; }
 
     private TimeSpan Now
     {
