@@ -140,7 +140,9 @@ public sealed class ClusterViewTests : IAsyncLifetime
         Assert.DoesNotContain("kafka_consumergroup_lag" + labels, samples.Keys);
         ClusterOverview cluster = await ReadAsync(_cluster.Running[coordinator], cluster => cluster.Unanswered is [{ Id: Leader }]);
         Assert.Contains("no answer", cluster.Unanswered[0].Reason, StringComparison.Ordinal);
-        Assert.Equal([new OffsetView(Partition, 1, null)], cluster.Groups.Single(each => each.Id == group).Offsets);
+
+        // An offset that the leader cannot confirm carries its epoch, so that consumers check it.
+        Assert.Equal([new OffsetView(Partition, 1, null) { LeaderEpoch = 0 }], cluster.Groups.Single(each => each.Id == group).Offsets);
     }
 
     public async ValueTask DisposeAsync()
