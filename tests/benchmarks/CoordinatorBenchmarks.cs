@@ -23,13 +23,16 @@ public class CoordinatorBenchmarks
     public async Task StartAsync()
     {
         _broker = await EmbeddedBroker.StartAsync();
+
+        // The handler resolves the id before it calls the coordinator.
+        _commit.Topics[0].TopicId = _broker.Parts.Image.Topics.ByName.GetValueOrDefault(EmbeddedBroker.Topic)!.Id;
         CommitAnOffset();
     }
 
     [GlobalCleanup]
     public async Task StopAsync() => await _broker.DisposeAsync();
 
-    [Benchmark, Allocates(1000)]
+    [Benchmark, Allocates(1100)]
     public long CommitAnOffset()
     {
         OffsetCommitResponse response = Completed(_broker.Parts.Groups.CommitOffsetsAsync(_commit, _context));

@@ -11,6 +11,11 @@ internal sealed partial class GroupShard
     /// <summary>A separate class, so that the decisions are created at their first use.</summary>
     internal static class Repair
     {
+        public static readonly Query<GroupShard, (OffsetFetchCall Call, ClusterLogs Logs), bool> AreCurrentDecision = new(
+            "check-offset-epochs",
+            static (shard, query, _) => shard._offsets.AreCurrent(query.Call.Request, query.Logs),
+            static (_, _) => false);
+
         public static readonly Query<GroupShard, string?, ReachedOffsets> FindDecision = new(
             "find-reached-offsets",
             static (shard, groupId, _) => new ReachedOffsets(ErrorCode.None, shard._offsets.FindReached(groupId)),
