@@ -43,7 +43,9 @@ public sealed class WindowsShellTests : IDisposable
         Write("copy.cmd", $"@{Exe} send cities -K :", $"@{Exe} read cities --output json > read.json", $"@{Exe} read cities");
         string line = string.Join(' ', Wine("run", "--", "./copy").Select(ShellQuoting.ForSh));
         ConcurrentQueue<string> screen = [];
-        using ChildProcess terminal = ChildProcess.Start("script", ["-qec", $"stty cols 200 rows 40; {line}", "/dev/null"], screen.Enqueue);
+
+        // Until wine switches to raw mode, the terminal would turn Enter into a line feed, which ends no line.
+        using ChildProcess terminal = ChildProcess.Start("script", ["-qec", $"stty -icrnl cols 200 rows 40; {line}", "/dev/null"], screen.Enqueue);
         await Wait.UntilAsync(() => screen.Any(text => text.Contains("Ctrl+Z", StringComparison.Ordinal)), () => string.Join('\n', screen));
 
         // Wine does not pass Ctrl+Z on, so a line without a key ends the command.
