@@ -45,18 +45,13 @@ public sealed partial class GroupCoordinator
     {
         string groupId = call.Request.GroupId;
         int partition = PartitionFor(groupId);
-        if (Logs is null || await Runtime.RunIfSureAsync(partition, GroupShard.Repair.AreCurrentDecision, (call, Logs)).ConfigureAwait(false))
-        {
-            return await Runtime.RunIfSureAsync(partition, GroupShard.FetchDecision, call).ConfigureAwait(false);
-        }
-
-        GroupShard.ReachedOffsets reached = await Runtime.RunIfSureAsync(partition, GroupShard.Repair.FindDecision, groupId).ConfigureAwait(false);
+        GroupShard.ReachedOffsets reached = await Runtime.RunIfSureAsync(partition, GroupShard.Repair.FindForFetchDecision, (call, Logs)).ConfigureAwait(false);
         if (reached.Error != ErrorCode.None)
         {
             return GroupShard.FetchDecision.Fail(call, reached.Error);
         }
 
-        if (reached.ByEpoch.Count > 0)
+        if (Logs is not null && reached.ByEpoch.Count > 0)
         {
             Dictionary<PartitionEpoch, long> ends = await Logs.FindEpochEndsAsync(reached.ByEpoch.Keys).ConfigureAwait(false);
             call = call with { EpochEnds = ends };

@@ -11,10 +11,15 @@ internal sealed partial class GroupShard
     /// <summary>A separate class, so that the decisions are created at their first use.</summary>
     internal static class Repair
     {
-        public static readonly Query<GroupShard, (OffsetFetchCall Call, ClusterLogs Logs), bool> AreCurrentDecision = new(
-            "check-offset-epochs",
-            static (shard, query, _) => shard._offsets.AreCurrent(query.Call.Request, query.Logs),
-            static (_, _) => false);
+        // Nobody changes the dictionary.
+        private static readonly ReachedOffsets NothingToCheck = new(ErrorCode.None, []);
+
+        public static readonly Query<GroupShard, (OffsetFetchCall Call, ClusterLogs? Logs), ReachedOffsets> FindForFetchDecision = new(
+            "find-offsets-to-check",
+            static (shard, query, _) => query.Logs is null || shard._offsets.AreCurrent(query.Call.Request, query.Logs)
+                ? NothingToCheck
+                : new ReachedOffsets(ErrorCode.None, shard._offsets.FindReached(query.Call.Request.GroupId)),
+            static (_, error) => new ReachedOffsets(error, []));
 
         public static readonly Query<GroupShard, string?, ReachedOffsets> FindDecision = new(
             "find-reached-offsets",
