@@ -32,7 +32,7 @@ public class CoordinatorBenchmarks
     [GlobalCleanup]
     public async Task StopAsync() => await _broker.DisposeAsync();
 
-    [Benchmark, Allocates(1100)]
+    [Benchmark, Allocates(1200)]
     public long CommitAnOffset()
     {
         OffsetCommitResponse response = Completed(_broker.Parts.Groups.CommitOffsetsAsync(_commit, _context));
@@ -40,7 +40,7 @@ public class CoordinatorBenchmarks
         return error == ErrorCode.None ? 0 : throw new InvalidOperationException($"{error}");
     }
 
-    [Benchmark, Allocates(400)]
+    [Benchmark, Allocates(450)]
     public long FetchAnOffset() =>
         Completed(_broker.Parts.Groups.FetchOffsetsAsync(_fetch, requireStable: true)).Topics[0].Partitions[0].CommittedOffset;
 

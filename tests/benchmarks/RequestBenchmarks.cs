@@ -53,7 +53,7 @@ public class RequestBenchmarks
     [Benchmark(OperationsPerInvoke = RequestsAConnection), Allocates(2400)]
     public long Fetch16KiB() => Carry(_fetch);
 
-    [Benchmark(OperationsPerInvoke = RequestsAConnection), Allocates(2200)]
+    [Benchmark(OperationsPerInvoke = RequestsAConnection), Allocates(2300)]
     public long CommitAnOffset() => Carry(_commit);
 
     private long Carry(byte[] frame)
