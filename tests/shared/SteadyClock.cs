@@ -39,7 +39,14 @@ internal sealed class SteadyClock : TimeProvider
         {
             lock (_lock)
             {
-                return TimeAt(_machine.GetTimestamp());
+                long timestamp = _machine.GetTimestamp();
+                if (_machine.GetElapsedTime(_lastTick, timestamp) >= MaxStep)
+                {
+                    // Timestamps also order events, so two readings during a stall must differ.
+                    _timeAtLastTick += TimeSpan.FromTicks(1);
+                }
+
+                return TimeAt(timestamp);
             }
         }
     }
