@@ -20,7 +20,15 @@ from protocol import ClientError
 BYTES_A_RECORD = 10
 # It finds out the broker's version first, and gives up after two seconds if it is not told otherwise.
 PROBE_TIMEOUT_MS = 60000
-ASSIGNORS = {"range": RangePartitionAssignor, "roundrobin": RoundRobinPartitionAssignor, "sticky": StickyPartitionAssignor}
+
+
+class _StickyAssignor(StickyPartitionAssignor):
+    @classmethod
+    def on_assignment(cls, assignment):
+        """kafka-python 2.0.2 cannot encode a remembered assignment, so it would fail at every rejoin."""
+
+
+ASSIGNORS = {"range": RangePartitionAssignor, "roundrobin": RoundRobinPartitionAssignor, "sticky": _StickyAssignor}
 
 
 class Announcer(ConsumerRebalanceListener):
