@@ -17,6 +17,7 @@ public sealed class MemoryCollection
 }
 
 [Collection(MemoryCollection.Name)]
+[Trait("Needs", "Time")]
 public class ConnectionMemoryTests
 {
     [Fact]

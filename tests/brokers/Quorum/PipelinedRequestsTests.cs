@@ -7,6 +7,7 @@ namespace Compat.Brokers.Tests.Quorum;
 public sealed class PipelinedRequestsOfOneBrokerTests() : PipelinedRequests(nodes: 1);
 
 /// <summary>With three, and what only several have.</summary>
+[Trait("Needs", "Time")]
 public sealed class PipelinedRequestsTests() : PipelinedRequests(nodes: 3)
 {
     [Fact]
