@@ -60,17 +60,17 @@ internal static class BrokerProcess
         }
         catch (Exception e) when (e is FormatException or BrokerStartException or IOException or UnauthorizedAccessException)
         {
-            Complain(error, e.Message);
+            Complain(error, e.Message, arguments is [BrokerCommands.Status, ..] ? $"compat {BrokerCommands.Status}" : "compat");
             return Failure;
         }
     }
 
     /// <summary>Reports a failure as one line.</summary>
-    public static void Complain(TextWriter error, string message)
+    public static void Complain(TextWriter error, string message, string program = "compat")
     {
         try
         {
-            error.WriteLine($"compat: {LogText.Escape(message)}");
+            error.WriteLine($"{program}: {LogText.Escape(message)}");
         }
         catch (IOException)
         {

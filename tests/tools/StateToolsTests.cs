@@ -8,20 +8,20 @@ public sealed class StateToolsTests
     private StateResult _result = new("done", [], IsPartial: false);
 
     [Theory]
-    [InlineData("save", "save needs a file")]
+    [InlineData("save", "needs a file")]
     [InlineData("save state.zip", "state.zip: the name of a state must end with .tar.zst")]
-    [InlineData("save a.tar --undo", "--undo is not an argument of save")]
-    [InlineData("restore a.tar --undo", "restore --undo takes neither a file nor --add")]
-    [InlineData("restore a.tar 9192", "9192 is not an argument of restore")]
-    [InlineData("restore --undo=false", "--undo=false is not an argument of restore")]
-    [InlineData("restore -- a.tar", "-- is not an argument of restore")]
+    [InlineData("save a.tar --undo", "unknown option --undo")]
+    [InlineData("restore a.tar --undo", "--undo takes neither a file nor --add")]
+    [InlineData("restore a.tar 9192", "unexpected argument \"9192\"")]
+    [InlineData("restore --undo=false", "--undo takes no value")]
+    [InlineData("restore -- a.tar", "unknown option --;")]
     [InlineData("restore a.tar --override --port=9192", "--override needs a value")]
     public async Task A_wrong_argument_of_save_or_restore_is_named_and_nothing_runs(string line, string message)
     {
         ToolResult result = await RunAsync(line);
 
         Assert.Equal(1, result.ExitCode);
-        Assert.StartsWith($"compat: {message}", Assert.Single(result.Error.TrimEnd().Split('\n')), StringComparison.Ordinal);
+        Assert.StartsWith($"compat {line.Split(' ')[0]}: {message}", Assert.Single(result.Error.TrimEnd().Split('\n')), StringComparison.Ordinal);
         Assert.Null(_performed);
     }
 
@@ -35,7 +35,8 @@ public sealed class StateToolsTests
         (await RunAsync("restore --add a.tar -b 7 --port:9192 --override a=1 --override=b=2 --ephemeral")).Succeeded();
 
         Assert.Equal((StateAction.Add, "a.tar", "7"), (_performed!.Action, _performed.File, _performed.Server));
-        Assert.Equal(["--port=9192", "--override=a=1", "--override=b=2", "--ephemeral"], _performed.BrokerOptions);
+        Assert.Equal((9192, true), (_performed.Cluster.Port, _performed.Cluster.IsEphemeral));
+        Assert.Equal(["a=1", "b=2"], _performed.Cluster.Overrides);
     }
 
     [Fact]

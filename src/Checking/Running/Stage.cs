@@ -189,7 +189,7 @@ internal sealed class Stage : IAsyncDisposable
 
     private static Dictionary<string, string> SettingsOf(CheckOptions options, int brokers)
     {
-        var settings = new Dictionary<string, string>(options.Cluster.Settings)
+        var settings = new Dictionary<string, string>
         {
             ["num.partitions"] = $"{InputPlan.Partitions}",
             ["default.replication.factor"] = $"{brokers}",
@@ -198,6 +198,14 @@ internal sealed class Stage : IAsyncDisposable
         {
             settings[$"group.{type}.min.heartbeat.interval.ms"] = "500";
             settings[$"group.{type}.heartbeat.interval.ms"] = "500";
+        }
+
+        foreach ((string name, string value) in options.Cluster.Settings)
+        {
+            if (!settings.TryAdd(name, value))
+            {
+                throw new FormatException($"--override cannot change {name}, because the scenarios depend on it");
+            }
         }
 
         return settings;

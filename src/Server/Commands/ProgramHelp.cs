@@ -1,68 +1,63 @@
+using Compat.Platform.Processes;
 using Compat.Tools;
+using Compat.Tools.Framework;
 
 namespace Compat.Server.Commands;
 
 /// <summary>The text of <c>compat --help</c>.</summary>
 internal static class ProgramHelp
 {
-    private const string Introduction = """
-        compat is a Kafka broker for development and tests, with Kafka's tools, a web console and a schema registry.
-
-        Examples:
-          compat                     run a broker on localhost:9092; topics are created on demand, and Ctrl+C stops it
-          compat --ephemeral         the same, but the data is deleted at exit
-          compat --brokers 3         run a cluster
-          compat run -- npm test     run a command with a temporary broker
-          compat send orders hello   send a record
-          compat read orders         print the records of a topic
-          compat look                show topics, groups and lag; -b HOST:PORT selects another broker
-          compat help COMMAND        list the options of a command
-
-        Web console:                 http://localhost:9092
-        Schema registry:             http://localhost:8081 (--override schema.registry.listeners= frees that port)
-
-        """;
-
-    /// <summary>The commands that <see cref="ToolList"/> lacks, because they need the broker's code.</summary>
-    private static (string Name, string Description)[] ServerCommands =>
-    [
-        ("status", "Says whether the broker is ready; the same as --health."),
-    ];
-
     /// <summary>Every word that can follow <c>compat</c>.</summary>
     public static IEnumerable<string> CommandNames =>
-        [.. ToolList.All().Select(tool => tool.Name), .. ServerCommands.Select(command => command.Name), "help", "start", "version"];
+        [.. ToolList.All().Select(tool => tool.Name), BrokerCommands.Status, "help", "start", "version"];
 
     /// <summary>Replaces a first word that stands for an option.</summary>
     public static string[] ExpandAliases(string[] arguments) => arguments switch
     {
         ["help"] or ["help", "help" or "start"] => ["--help"],
+        ["help", "tools"] => arguments,
         ["help", .. var command] => ExpandAliases([.. command, "--help"]),
-        ["status", .. var rest] => ["--health", .. rest],
         ["version", .. var rest] => ["--version", .. rest],
         _ => arguments,
     };
 
-    /// <summary>Writes the help around the description of the broker's options.</summary>
-    public static void Write(TextWriter output, string brokerOptions)
+    /// <summary>The usage, compat's own commands and the broker's options.</summary>
+    public static string Describe()
     {
-        Tool[] tools = ToolList.All();
-        output.WriteLine(Introduction);
-        output.WriteLine("Commands:");
-        WriteRows(output, tools.Where(tool => !tool.IsKafkaTool).Select(RowOf).Concat(ServerCommands));
-        output.WriteLine();
-        output.Write(brokerOptions);
-        output.WriteLine("Kafka's tools (compat links DIRECTORY adds their usual names, such as kafka-topics):");
-        WriteRows(output, tools.Where(tool => tool.IsKafkaTool).Select(RowOf));
+        IEnumerable<string> commands = RowsOf(areKafkaTools: false).Append(RowOf(BrokerCommands.Status, BrokerCommands.DeclareStatus()));
+        string description = $"""
+            compat is a Kafka broker for development and tests. Without a command, it runs the broker.
+
+            Examples:
+              compat                       run a broker on localhost:9092; topics are created on demand, and Ctrl+C stops it
+              compat run -- npm test       run a command with a temporary broker
+              compat send orders hello     send a record
+              compat read orders           print the records of a topic
+              compat look                  show topics, groups and lag; -b HOST:PORT selects another broker
+              compat help COMMAND          list the options of a command
+              compat help tools            list Kafka's tools, such as compat topics
+
+            Web console:                   http://localhost:9092
+            Schema registry:               http://localhost:8081 (--override schema.registry.listeners= frees that port)
+            Data:                          {DefaultDataDirectory()} (another --port has its own; log.dirs moves it)
+
+            Commands:
+            {string.Join('\n', commands.Order(StringComparer.Ordinal))}
+            """;
+        return BrokerCommands.DeclareBroker(description).Help("compat [COMMAND]");
     }
 
-    private static (string Name, string Description) RowOf(Tool tool) => (tool.Name, tool.Declare().Description.Split('\n')[0]);
-
-    private static void WriteRows(TextWriter output, IEnumerable<(string Name, string Description)> rows)
+    /// <summary>Writes the text of <c>compat help tools</c>.</summary>
+    public static void WriteKafkaTools(TextWriter output)
     {
-        foreach ((string name, string description) in rows.OrderBy(row => row.Name, StringComparer.Ordinal))
-        {
-            output.WriteLine($"  {name,-26} {description}");
-        }
+        output.Write("usage: compat TOOL [options]\n\nKafka's tools (compat links DIRECTORY adds their usual names, such as kafka-topics):\n");
+        output.WriteLine(string.Join('\n', RowsOf(areKafkaTools: true).Order(StringComparer.Ordinal)));
     }
+
+    private static string DefaultDataDirectory() => HostMachine.DetectProfile(HostMachine.ReadEnvironment()).DataDirectory;
+
+    private static IEnumerable<string> RowsOf(bool areKafkaTools) =>
+        ToolList.All().Where(tool => tool.IsKafkaTool == areKafkaTools).Select(tool => RowOf(tool.Name, tool.Declare()));
+
+    private static string RowOf(string name, Command command) => $"  {name,-28} {command.Description.Split('\n')[0]}";
 }

@@ -1,19 +1,21 @@
-using System.CommandLine;
-using Compat.Text;
+using Compat.Tools.Framework;
 
 namespace Compat.Server.Commands;
 
 /// <summary>Finds what a user meant by an unknown argument.</summary>
 internal static class Suggestions
 {
-    private const int MostEdits = 2;
-    private const int LettersPerEdit = 2;
-
-    /// <summary>The error for an argument of the broker, which may be a mistyped command.</summary>
-    public static string DescribeUnknownForBroker(string argument, Command broker)
+    /// <summary>The error for an argument of the broker, which may be a mistyped command; null if the parser's error is the best.</summary>
+    public static string? Describe(string argument, bool isSecure)
     {
-        string? advice = SuggestForKnownMistake(argument) ?? SuggestCommand(argument) ?? SuggestOption(argument, broker);
-        return $"{argument} is not an argument; {advice ?? "--help lists them"}";
+        // The argument may be a user with a password, which the message must not repeat.
+        if (isSecure && argument.Contains(':', StringComparison.Ordinal))
+        {
+            return argument.StartsWith('-') ? null : UnknownArgument.Describe("NAME:PASSWORD", "a user is given by --user NAME:PASSWORD");
+        }
+
+        string? advice = SuggestForKnownMistake(argument) ?? SuggestCommand(argument);
+        return advice is null ? null : UnknownArgument.Describe(argument, advice);
     }
 
     private static string? SuggestForKnownMistake(string argument)
@@ -54,30 +56,13 @@ internal static class Suggestions
             return null;
         }
 
-        string? meant = Nearest(Tools.ToolList.NameOfLink(argument) ?? argument, [.. ProgramHelp.CommandNames]);
+        string? meant = UnknownArgument.Nearest(Tools.ToolList.NameOfLink(argument) ?? argument, [.. ProgramHelp.CommandNames]);
         if (meant == argument)
         {
             return $"the command comes first, as in compat {meant} [options]";
         }
 
         return meant is null ? null : $"did you mean compat {meant}?";
-    }
-
-    private static string? SuggestOption(string argument, Command command)
-    {
-        string? meant = Nearest(NameOf(argument), [.. command.Options.Select(option => NameOf(option.Name)), "help"]);
-        return meant is null ? null : $"did you mean --{meant}?";
-    }
-
-    private static string? Nearest(string typed, string[] names)
-    {
-        if (typed.Length <= MostEdits)
-        {
-            return null;
-        }
-
-        return Spelling.Nearest(typed, names, Math.Min(MostEdits, typed.Length / LettersPerEdit))
-            ?? Array.Find(names, name => name.StartsWith(typed, StringComparison.Ordinal));
     }
 
     private static string NameOf(string argument) => argument.TrimStart('-').Split('=')[0];

@@ -45,7 +45,7 @@ internal static class StateCommand
     private static BrokerFinder FinderOf(StateArguments arguments)
     {
         LocalAddress? server = arguments.Server is null ? null : LocalAddress.Parse(arguments.Server);
-        return new BrokerFinder(CommandLine.Parse(arguments.BrokerOptions, TextWriter.Null)!, server);
+        return new BrokerFinder(CommandLine.Of(arguments.Cluster), server);
     }
 
     private static StateReport Save(StateArguments arguments, StateRequest request)

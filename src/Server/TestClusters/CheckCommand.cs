@@ -1,4 +1,3 @@
-using System.Globalization;
 using Compat.Checking;
 using Compat.Checking.Setup;
 using Compat.Platform.Shells;
@@ -56,7 +55,7 @@ internal sealed class CheckCommand(ToolRun run)
     {
         UsageException.ThrowIf(
             Arguments.Words is [] or ["", ..] || !Arguments.Has("input"),
-            "check needs sample records and a command, as in: compat check --input orders.jsonl -- dotnet run");
+            "needs sample records and a command, as in: compat check --input orders.jsonl -- dotnet run");
         foreach (string option in Arguments.Sequence)
         {
             UsageException.ThrowIf(Arguments.All(option).Contains(""), $"--{option} needs a value");
@@ -71,7 +70,7 @@ internal sealed class CheckCommand(ToolRun run)
             Variables = (kafka, folder) => variables.For(kafka, new Dictionary<string, string> { ["dir"] = folder }),
             Artifacts = run.Files.FullPath(artifacts),
             Repeat = RepeatCommand,
-            Cluster = ProgramCluster.Options with { Port = ParsePort(), From = Arguments.All("from") },
+            Cluster = ProgramCluster.OptionsOf(new ClusterArguments(Arguments)),
             Outputs = Arguments.All("output"),
             DeadLetters = Arguments.All("dead-letters"),
             Results = Arguments.Text("results"),
@@ -86,18 +85,6 @@ internal sealed class CheckCommand(ToolRun run)
         };
     }
 
-    private int? ParsePort()
-    {
-        if (Arguments.Text("port") is not { } text)
-        {
-            return null;
-        }
-
-        bool isPort = ushort.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out ushort port);
-        UsageException.ThrowIf(!isPort, $"--port is a number from 0 to {ushort.MaxValue} and not {text}");
-        return port;
-    }
-
     private TimeSpan? ParseTime(string option)
     {
         if (Arguments.Text(option) is not { } text)
@@ -107,9 +94,8 @@ internal sealed class CheckCommand(ToolRun run)
 
         string withUnit = char.IsAsciiDigit(text[^1]) ? $"{text}s" : text;
         long ms = new TimeText(nowMs: 0).Parse($"+{withUnit}") ?? 0;
-        UsageException.ThrowIf(
-            ms is <= 0 or > TimeSpan.MillisecondsPerDay, $"--{option} is a time from 1s to 24h, such as 45s, and not {text}");
-        return TimeSpan.FromMilliseconds(ms);
+        bool isValid = ms is > 0 and <= TimeSpan.MillisecondsPerDay;
+        return isValid ? TimeSpan.FromMilliseconds(ms) : throw UsageException.BadValue(option, "a time from 1s to 24h, such as 45s", text);
     }
 
     private string RepeatCommand(string scenario)

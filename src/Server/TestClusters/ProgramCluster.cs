@@ -1,5 +1,9 @@
+using Compat.Brokers.Configuration.Sources;
+using Compat.Server.Commands;
+using Compat.Server.Settings;
 using Compat.Testing;
 using Compat.Testing.Cluster;
+using Compat.Tools.Framework;
 using Compat.Web;
 using Compat.Web.Console.Hosting;
 using Compat.Web.Registry.Hosting;
@@ -15,4 +19,38 @@ internal static class ProgramCluster
         Web = new WebSites(broker => MetricsSite.Create(broker), host => RegistrySite.Create(host), host => ConsoleSite.Create(host)),
         OriginOfSettings = "--override",
     };
+
+    /// <summary>The cluster of a command line. KAFKA_* variables are not read, because they belong to the user's application.</summary>
+    /// <exception cref="FormatException">A setting is malformed, or contradicts an option.</exception>
+    /// <exception cref="IOException">A file cannot be read.</exception>
+    public static TestKafkaOptions OptionsOf(ClusterArguments cluster)
+    {
+        var line = CommandLine.Of(cluster);
+        IReadOnlyList<ConfigAssignment> overrides = BrokerSettingsReader.ReadOverrides(line);
+        IReadOnlyList<ConfigAssignment> inFile = BrokerSettingsReader.ReadFile(line);
+        if (line.Port is not null && inFile.FirstOrDefault(setting => setting.Name == "listeners") is { } listeners)
+        {
+            throw new FormatException($"--port cannot be used with listeners ({listeners.Origin}); remove one of them");
+        }
+
+        if (line.IsSecure)
+        {
+            throw new FormatException("--secure is not available for a temporary cluster; start compat --ephemeral --secure instead");
+        }
+
+        Dictionary<string, string> settings = [];
+        foreach (ConfigAssignment setting in inFile.Concat(overrides))
+        {
+            settings[setting.Name] = setting.Value;
+        }
+
+        return Options with
+        {
+            Brokers = line.Brokers,
+            Port = line.Port,
+            From = line.From,
+            Settings = settings,
+            OriginOfSettings = line.ConfigFile is null ? "--override" : $"{line.ConfigFile} or --override",
+        };
+    }
 }

@@ -42,15 +42,10 @@ internal static class RunCommand
 
     private static TestKafkaOptions OptionsOf(RunArguments arguments)
     {
-        var settings = new Dictionary<string, string>(arguments.Settings);
+        TestKafkaOptions options = ProgramCluster.OptionsOf(arguments.Cluster);
+        var settings = new Dictionary<string, string>(options.Settings);
         settings.TryAdd("group.disconnected.member.timeout.ms", "1000");
-        return ProgramCluster.Options with
-        {
-            Brokers = arguments.Brokers,
-            Port = arguments.Port,
-            From = arguments.From,
-            Settings = settings,
-        };
+        return options with { Settings = settings };
     }
 
     private static void Announce(HostedCluster cluster)

@@ -9,7 +9,10 @@ public enum Dialect
     /// <summary>argparse4j: subcommands and unique prefixes. Help goes to stdout.</summary>
     Argparse,
 
-    /// <summary>The syntax of the broker's own options: the last value counts, and an error is one line.</summary>
+    /// <summary>compat's own commands: the syntax of <see cref="Jopt"/>, usage first in the help, and errors of one line that name the command.</summary>
+    Own,
+
+    /// <summary>The texts of <see cref="Own"/> with the broker's syntax: <c>--name:value</c> is accepted, and the last value counts.</summary>
     Broker,
 }
 
@@ -24,6 +27,7 @@ public sealed class Command
     {
         (Dialect, Description, Run) = (dialect, description, run);
         Version = dialect == Dialect.Jopt ? KafkaVersion : null;
+        HelpExitCode = IsOwn ? 0 : 1;
     }
 
     /// <summary>Declares a subcommand.</summary>
@@ -52,9 +56,9 @@ public sealed class Command
     public string? Version { get; init; }
 
     /// <summary>The exit code of <c>--help</c>. With 0, the help goes to stdout in either dialect.</summary>
-    public int HelpExitCode { get; init; } = 1;
+    public int HelpExitCode { get; init; }
 
-    /// <summary>The exit code after wrong use, in the dialects of Kafka's tools.</summary>
+    /// <summary>The exit code after wrong use, and after a failure of compat's own commands.</summary>
     public int UsageExitCode { get; init; } = 1;
 
     /// <summary>Whether a call without arguments runs the tool instead of printing its help.</summary>
@@ -69,20 +73,49 @@ public sealed class Command
     /// <summary>Replaces the first line of an error of the parser itself, such as an unknown option. See <see cref="ToolException.Uncaught"/>.</summary>
     public Func<ToolException, string>? DescribeParseError { get; init; }
 
-    /// <summary>Reports a failure of the run and returns the exit code. The default is <see cref="ToolRun.Fail(ToolException)"/>. A <see cref="UsageException"/> does not come here.</summary>
+    /// <summary>Reports a failure of the run and returns the exit code. The default for Kafka's tools is <see cref="ToolRun.Fail(ToolException)"/>. A <see cref="UsageException"/> does not come here.</summary>
     public Func<ToolRun, ToolException, int>? OnFailure { get; init; }
 
     internal Dialect Dialect { get; }
 
+    internal bool IsOwn => Dialect is Dialect.Own or Dialect.Broker;
+
     internal Func<ToolRun, Task<int>>? Run { get; }
+
+    /// <summary>Parses the arguments of a command that the program runs itself, such as the broker.</summary>
+    /// <exception cref="UsageException">An option is unknown or lacks its value.</exception>
+    public ParsedArguments Parse(IReadOnlyList<string> arguments)
+    {
+        var result = new ParsedArguments(this, arguments);
+        Parse(result);
+        return result;
+    }
+
+    /// <summary>The help, with <paramref name="program"/> in its usage line.</summary>
+    public string Help(string program) => HelpText.Of(program, this, subcommand: null);
+
+    /// <summary>Whether an argument such as <c>--port</c> is followed by a value.</summary>
+    public bool TakesValue(string argument) => Options.Any(option => option.Arity == Arity.One && option.IsWrittenAs(argument));
+
+    internal void Parse(ParsedArguments result)
+    {
+        Action<Command, ParsedArguments> parse = Dialect switch
+        {
+            Dialect.Argparse => ArgparseParser.Parse,
+            Dialect.Broker => BrokerDialectParser.Parse,
+            _ => JoptParser.Parse,
+        };
+        parse(this, result);
+    }
 
     /// <summary>The options that a user can write, for this tool or for one of its subcommands.</summary>
     internal List<Option> OptionsOf(Command? subcommand)
     {
         List<Option> options = subcommand is null ? [.. Options] : [.. subcommand.Options, .. Options.Where(option => option.IsAddition)];
-        if (!options.Exists(option => option.Name == "strict"))
+        bool isTool = Run is not null || Subcommands.Count > 0;
+        if (isTool && !options.Exists(option => option.Name == "strict"))
         {
-            options.Add(Option.Strict());
+            options.Add(IsOwn ? Option.Strict().Unlisted() : Option.Strict());
         }
 
         Option help = Option.Flag("help", "print this help");

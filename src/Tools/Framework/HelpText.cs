@@ -37,7 +37,7 @@ internal static class HelpText
         }
 
         AppendHeading(text, "Option");
-        foreach (Option option in tool.OptionsOf(subcommand).Where(option => option.RemovalAdvice is null))
+        foreach (Option option in tool.OptionsOf(subcommand).Where(option => option.IsListed))
         {
             string value = option.Arity switch { Arity.None => "", Arity.Optional => $" [{option.ValueName}]", Arity.Many => $" {option.ValueName}...", _ => $" {option.ValueName}" };
             AppendRow(text, $"--{option.Name}{(option.ShortName is null ? "" : $", -{option.ShortName}")}{value}", Describe(option));

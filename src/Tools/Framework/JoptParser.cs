@@ -1,6 +1,6 @@
 namespace Compat.Tools.Framework;
 
-/// <summary>Parses arguments with the syntax and the error messages of jopt-simple.</summary>
+/// <summary>Parses arguments with the syntax of jopt-simple. Kafka's tools also have its error messages.</summary>
 internal static class JoptParser
 {
     public static void Parse(Command tool, ParsedArguments result)
@@ -24,6 +24,11 @@ internal static class JoptParser
             bool isLong = word[1] == '-';
             string[] parts = word[(isLong ? 2 : 1)..].Split('=', 2);
             Option? option = result.Declared.FirstOrDefault(each => each.Name == parts[0] || each.ShortName == parts[0]);
+            if (option is null && tool.IsOwn)
+            {
+                throw UnknownArgument.Error(word, result.Declared);
+            }
+
             if (option is not { RemovalAdvice: null })
             {
                 // After one dash, the library reads an unknown name as a series of one-letter options.
@@ -42,6 +47,7 @@ internal static class JoptParser
             }
             else
             {
+                UsageException.ThrowIf(tool.IsOwn && i + 1 == words.Count, $"{word} needs a value");
                 result.Add(option, ++i < words.Count
                     ? words[i]
                     : throw new UsageException($"Option {option.Name} requires an argument", "joptsimple.OptionMissingRequiredArgumentException"));

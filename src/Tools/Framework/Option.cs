@@ -90,6 +90,9 @@ public sealed class Option
 
     internal string? RemovalAdvice { get; private init; }
 
+    /// <summary>Whether the help and suggestions name the option.</summary>
+    internal bool IsListed { get; private set; } = true;
+
     /// <summary>The option as argparse4j names it in errors.</summary>
     internal string Label => ShortName is null || IsShortNameAddition ? $"--{Name}" : $"--{Name}/-{ShortName}";
 
@@ -106,7 +109,7 @@ public sealed class Option
     public static Option Values(string name, string valueName, string help) => new Option(name, Arity.Many, valueName, help).Repeated();
 
     /// <summary>An option that Kafka has removed. It is refused like an unknown one, and the advice follows: "use --bootstrap-server HOST:PORT".</summary>
-    public static Option Removed(string name, string advice) => new(name, Arity.None, "", "") { RemovalAdvice = advice };
+    public static Option Removed(string name, string advice) => new(name, Arity.None, "", "") { RemovalAdvice = advice, IsListed = false };
 
     /// <summary><c>--output json</c>, which <see cref="ToolRun.Print(Table)"/> follows.</summary>
     public static Option Output() => new("output", Arity.One, "FORMAT", "text (default), or json for an array of objects") { IsAddition = true, SuggestedValues = ["text", "json"] };
@@ -120,6 +123,9 @@ public sealed class Option
         IsShortNameAddition = isAddition;
         return this;
     }
+
+    /// <summary>Omits the option from the help. It is accepted for existing scripts.</summary>
+    public Option Unlisted() => With(IsListed = false);
 
     /// <summary>Sets the value of an option that is not given.</summary>
     public Option Default(string value) => With(DefaultValue = value);
@@ -158,6 +164,8 @@ public sealed class Option
     public Option DeprecatedFor(string replacement, string? warning = null, string? conflict = null) => With(Replacement = replacement)
         .With(Warning = warning ?? $"Option --{Name} is deprecated and will be removed in a future version. Use --{replacement} instead.")
         .With(Conflict = conflict ?? $"Options --{Name} and --{replacement} cannot be specified together.");
+
+    internal bool IsWrittenAs(string word) => word == $"--{Name}" || (ShortName is not null && word == $"-{ShortName}");
 
     private Option With(object? assigned) => this;
 }

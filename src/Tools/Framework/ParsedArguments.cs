@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace Compat.Tools.Framework;
 
 /// <summary>The options of one call, by their names without dashes. A name that the tool has not declared is a programming error.</summary>
@@ -42,11 +44,24 @@ public sealed class ParsedArguments
         [] => null,
         [_, _, ..] when _tool.Dialect == Dialect.Jopt => throw new ToolException(
             $"Found multiple arguments for option {name}, but you asked for only one", "joptsimple.MultipleArgumentsForOptionException"),
+        [_, _, ..] when _tool.Dialect == Dialect.Own => throw new UsageException($"--{name} may be given only once"),
         [.., var last] => last,
     };
 
     /// <summary>The value as a 32-bit number.</summary>
     public int? Int(string name) => (int?)Number(name, int.MinValue, int.MaxValue);
+
+    /// <summary>The value as a number without a sign, for compat's own commands.</summary>
+    public int? Int(string name, int least, int most)
+    {
+        if (Text(name) is not { } text)
+        {
+            return null;
+        }
+
+        bool isNumber = int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int number);
+        return isNumber && number >= least && number <= most ? number : throw UsageException.BadValue(name, $"a number from {least} to {most}", text);
+    }
 
     /// <summary>The value as a 64-bit number.</summary>
     public long? Long(string name) => Number(name, long.MinValue, long.MaxValue);
@@ -63,20 +78,22 @@ public sealed class ParsedArguments
         return properties;
     }
 
-    /// <summary>Throws Kafka's error for the first of the options that is missing.</summary>
+    /// <summary>Throws the dialect's error for the first of the options that is missing.</summary>
     public void Require(params string[] names)
     {
         if (Array.Find(names, name => !Has(name)) is { } missing)
         {
+            UsageException.ThrowIf(_tool.IsOwn, $"--{missing} is required");
             throw new UsageException(_tool.Dialect == Dialect.Jopt ? $"Missing required argument \"[{missing}]\"" : $"argument {OptionOf(missing).Label} is required");
         }
     }
 
-    /// <summary>Throws Kafka's error if the option was given together with one of the others.</summary>
+    /// <summary>Throws the dialect's error if the option was given together with one of the others.</summary>
     public void Exclude(string name, params string[] others)
     {
         if (Has(name) && Array.Find(others, other => other != name && Has(other)) is { } used)
         {
+            UsageException.ThrowIf(_tool.IsOwn, $"--{name} cannot be used with --{used}");
             throw new UsageException(_tool.Dialect == Dialect.Jopt
                 ? $"Option \"[{name}]\" can't be used with option \"[{used}]\""
                 : $"argument {OptionOf(name).Label}: not allowed with argument {OptionOf(used).Label}");
@@ -126,7 +143,9 @@ public sealed class ParsedArguments
         return warnings;
     }
 
-    private static ToolException NotANumber(string name, string text) => new($"Cannot parse argument '{text}' of option {name}", "joptsimple.OptionArgumentConversionException");
+    private ToolException NotANumber(string name, string text) => _tool.IsOwn
+        ? UsageException.BadValue(name, "a whole number", text)
+        : new ToolException($"Cannot parse argument '{text}' of option {name}", "joptsimple.OptionArgumentConversionException");
 
     private long? Number(string name, long min, long max) => Text(name) is not { } text ? null : JavaText.TryParse(text, min, max) ?? throw NotANumber(name, text);
 

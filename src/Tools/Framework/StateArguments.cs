@@ -22,10 +22,10 @@ public enum StateAction
 /// <param name="Action">What to do.</param>
 /// <param name="File">The state's path; null for a standard stream, and for an undo.</param>
 /// <param name="Server">The address of the running broker; null if it is not given.</param>
-/// <param name="BrokerOptions">The broker's own options, which locate its data.</param>
+/// <param name="Cluster">The broker's own options, which locate its data.</param>
 /// <param name="AllowsIncomplete">Whether the file, or the undo file of a restore, may lack records.</param>
 public sealed record StateArguments(
-    StateAction Action, string? File, string? Server, IReadOnlyList<string> BrokerOptions, bool AllowsIncomplete)
+    StateAction Action, string? File, string? Server, ClusterArguments Cluster, bool AllowsIncomplete)
 {
     /// <summary>The compression of a save.</summary>
     public CompressionType Compression { get; init; } = CompressionType.Zstd;

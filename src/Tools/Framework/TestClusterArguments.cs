@@ -15,15 +15,6 @@ public sealed record TestServerArguments : TestClusterArguments;
 
 /// <summary>The command line of <c>compat run</c>.</summary>
 /// <param name="Command">The program and its arguments.</param>
-/// <param name="Brokers">The number of brokers.</param>
-/// <param name="Port">The first broker's port; null for free ports.</param>
-/// <param name="From">The seed files.</param>
-/// <param name="Settings">The brokers' settings.</param>
+/// <param name="Cluster">The cluster.</param>
 /// <param name="Variables">The values of <c>--env</c>.</param>
-public sealed record RunArguments(
-    IReadOnlyList<string> Command,
-    int Brokers,
-    int? Port,
-    IReadOnlyList<string> From,
-    IReadOnlyDictionary<string, string> Settings,
-    IReadOnlyList<string> Variables) : TestClusterArguments;
+public sealed record RunArguments(IReadOnlyList<string> Command, ClusterArguments Cluster, IReadOnlyList<string> Variables) : TestClusterArguments;

@@ -88,6 +88,15 @@ public class ToolException(string message, string javaClass = ToolException.Ille
 /// <param name="javaClass">The class of the parser's exception.</param>
 public sealed class UsageException(string message, string javaClass = ToolException.IllegalArgument) : ToolException(message, javaClass)
 {
+    /// <summary>The argument that one of compat's own commands does not know; null for other errors.</summary>
+    public string? Unknown { get; init; }
+
+    /// <summary>The error of compat's own commands for a wrong value.</summary>
+    /// <param name="option">The name without dashes.</param>
+    /// <param name="expected">What follows "must be", such as "text or json".</param>
+    /// <param name="value">What the user typed.</param>
+    public static UsageException BadValue(string option, string expected, string value) => new($"--{option} must be {expected}; got \"{value}\"");
+
     /// <summary>Refuses the call if a condition holds.</summary>
     public static void ThrowIf(bool isWrong, string message)
     {

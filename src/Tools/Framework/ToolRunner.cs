@@ -59,20 +59,8 @@ public static class ToolRunner
     private static int? Parse(string program, Command tool, ToolRun run)
     {
         ParsedArguments arguments = run.Arguments;
-        bool isJopt = tool.Dialect == Dialect.Jopt;
-        if (isJopt)
-        {
-            JoptParser.Parse(tool, arguments);
-        }
-        else if (tool.Dialect == Dialect.Broker)
-        {
-            BrokerDialectParser.Parse(tool, arguments);
-        }
-        else
-        {
-            ArgparseParser.Parse(tool, arguments);
-        }
-
+        tool.Parse(arguments);
+        bool isJopt = tool.Dialect is Dialect.Jopt or Dialect.Own;
         bool isEmpty = arguments.Raw.Count == 0 && !tool.RunsWithoutArguments && tool.Subcommands.Count == 0;
         if (arguments.Has("help") || isEmpty)
         {
@@ -97,7 +85,7 @@ public static class ToolRunner
         {
             [] or [.., "text"] => false,
             [.., "json"] => true,
-            [.., var other] => throw new UsageException($"--output is text or json, not {other}"),
+            [.., var other] => throw UsageException.BadValue("output", "text or json", other),
         };
         return null;
     }
@@ -123,7 +111,7 @@ public static class ToolRunner
         {
             failure = ToolException.From(e, run.Call) ?? new ToolException($"Unexpected error: {e.Message}", e.GetType().ToString());
             run.StandardOutput.Flush();
-            exitCode = (command.OnFailure ?? tool.OnFailure) is { } report ? report(run, failure) : run.Fail(failure);
+            exitCode = (command.OnFailure ?? tool.OnFailure) is { } report ? report(run, failure) : ReportFailure(program, tool, run, failure);
             if (failure.Advice is not null)
             {
                 run.Error.WriteLine(failure.Advice);
@@ -172,11 +160,22 @@ public static class ToolRunner
         return hasReaderLeft || followsKafka ? run.LenientExitCode : 1;
     }
 
+    private static int ReportFailure(string program, Command tool, ToolRun run, ToolException error)
+    {
+        if (!tool.IsOwn)
+        {
+            return run.Fail(error);
+        }
+
+        run.Error.WriteLine($"{program}: {OutputWriter.Escape(error.Message)}");
+        return tool.UsageExitCode;
+    }
+
     private static int ReportUsage(string program, Command tool, ToolRun run, ToolException error, string? firstLine)
     {
-        if (tool.Dialect == Dialect.Broker)
+        if (tool.IsOwn)
         {
-            return run.Fail($"compat: {OutputWriter.Escape(error.Message)}");
+            return ReportFailure(program, tool, run, error);
         }
 
         Command? subcommand = run.Arguments.Subcommand;

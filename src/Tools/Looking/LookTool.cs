@@ -11,10 +11,10 @@ internal static class LookTool
 {
     private const int MaxSuggestions = 5;
 
-    public static Command Declare() => new(Dialect.Jopt, "Shows brokers, topics, groups, lag and problems, or the details of one topic or group.", RunAsync)
+    public static Command Declare() => new(Dialect.Own, "Shows brokers, topics, groups, lag and problems, or the details of one topic or group.", RunAsync)
     {
         Words = "[NAME]",
-        HelpExitCode = 0,
+        Version = Command.KafkaVersion,
         RunsWithoutArguments = true,
         Options =
         [
@@ -22,7 +22,6 @@ internal static class LookTool
             Option.Flag("internal", "also show internal topics such as __consumer_offsets"),
             Option.Output(),
         ],
-        OnFailure = (run, error) => run.Fail($"compat look: {error.Message}"),
     };
 
     private static async Task<int> RunAsync(ToolRun run)

@@ -29,7 +29,7 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
     private SentFile? File { get; init; }
 
     public static Command Declare() => new(
-        Dialect.Jopt,
+        Dialect.Own,
         "Sends records to a topic.\nEach VALUE is one record. Without a VALUE or --file, each line of standard input is one. "
             + "Put -- before a value that begins with a dash.",
         RunAsync)

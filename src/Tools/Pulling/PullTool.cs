@@ -14,15 +14,12 @@ namespace Compat.Tools.Pulling;
 internal static class PullTool
 {
     public static Command Declare() => new(
-        Dialect.Jopt,
+        Dialect.Own,
         "Copies a part of some topics, with their offsets, into a file for compat --from.\nIt only reads, joins no group, and limits its rate. Without a selector it takes the last 1000 records of each partition.",
         RunAsync)
     {
         Words = "TOPIC...",
-        HelpExitCode = 0,
-        Version = null,
         FinishesAfterInterrupt = true,
-        OnFailure = (run, error) => run.Fail($"compat pull: {OutputWriter.Escape(error.Message)}"),
         Options =
         [
             Option.Value("to", "FILE", $"the file to write, ending with {StateWriter.Endings}"),

@@ -16,7 +16,7 @@ namespace Compat.Tools.Reading;
 internal static class ReadTool
 {
     public static Command Declare() => new(
-        Dialect.Jopt,
+        Dialect.Own,
         "Prints the records of a topic, up to its current end.\nEach line has the time in UTC, PARTITION@OFFSET, the key, the value and the headers, separated by tabs.",
         RunAsync)
     {

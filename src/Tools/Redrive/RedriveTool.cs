@@ -15,12 +15,9 @@ internal static class RedriveTool
 
     public static Command Declare() => new(Dialect.Broker, Description, RunAsync)
     {
-        Name = "redrive",
         Words = "TOPIC",
-        HelpExitCode = 0,
         RunsWithoutArguments = true,
         FinishesAfterInterrupt = true,
-        OnFailure = (run, error) => run.Fail($"compat: {OutputWriter.Escape(error.Message)}"),
         Options =
         [
             Connection.BootstrapServer().Default(Connection.DefaultServer),

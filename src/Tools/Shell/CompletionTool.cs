@@ -6,11 +6,9 @@ namespace Compat.Tools.Shell;
 /// <summary><c>compat completion</c>. Each script passes the line up to the cursor back to this tool, and falls back to file names.</summary>
 internal static class CompletionTool
 {
-    public static Command Declare() => new(Dialect.Jopt, "Prints a completion script for bash, zsh, fish or powershell.", RunAsync)
+    public static Command Declare() => new(Dialect.Own, "Prints a completion script for bash, zsh, fish or powershell.", RunAsync)
     {
         Words = "SHELL",
-        HelpExitCode = 0,
-        Version = null,
         Options = [Option.Value("line", "TEXT", "print the completions of the last word of this command line; the scripts use it")],
     };
 

@@ -10,11 +10,9 @@ internal static class LinksTool
     // Marks the scripts that a later run may replace.
     private const string Mark = "Created by compat links.";
 
-    public static Command Declare() => new(Dialect.Jopt, "Creates kafka-topics, kafka-topics.sh and the other names of Kafka's tools in a directory.", RunAsync)
+    public static Command Declare() => new(Dialect.Own, "Creates kafka-topics, kafka-topics.sh and the other names of Kafka's tools in a directory.", RunAsync)
     {
         Words = "DIRECTORY",
-        HelpExitCode = 0,
-        Version = null,
         Options = [Option.Value("target", "FILE", "the program that the links point to; default: this one")],
     };
 

@@ -11,7 +11,6 @@ internal static class StateTools
     private const int PartialExitCode = 3;
 
     public static Command DeclareSave() => Declare(
-        "save",
         "Writes the topics, records, groups and ACLs of a running or stopped broker to one file.\n"
             + $"FILE ends with {StateWriter.Endings}; - is standard output.",
         ParseSave,
@@ -21,7 +20,6 @@ internal static class StateTools
         ]);
 
     public static Command DeclareRestore() => Declare(
-        "restore",
         "Replaces the state of a running or stopped broker with a saved one.\n"
             + "FILE comes from compat save or compat pull; - is standard input.",
         ParseRestore,
@@ -32,34 +30,21 @@ internal static class StateTools
         ],
         "compat: interrupted. A broker that has received the whole file still completes the restore, and restore --undo then goes back.");
 
-    private static Command Declare(string name, string description, Func<ToolRun, StateArguments> parse, Option[] options, string? notice = null) => new(
+    private static Command Declare(string description, Func<ToolRun, StateArguments> parse, Option[] options, string? notice = null) => new(
         Dialect.Broker,
         $"{description}\nIt finds the broker on this machine by its address, or by the broker's own options and environment.",
         run => Run(run, parse(run)))
     {
-        Name = name,
         Words = "FILE",
-        HelpExitCode = 0,
         RunsWithoutArguments = true,
         InterruptNotice = notice,
-        OnFailure = (run, error) => run.Fail($"compat: {OutputWriter.Escape(error.Message)}"),
         Options =
         [
-            Option.Value("bootstrap-server", "HOST:PORT", "a running broker on this machine; a port is enough").Short('b').Repeated(),
+            Option.Value("bootstrap-server", "HOST:PORT", "a running broker on this machine; a port is enough").Short('b'),
             .. options,
-            .. BrokerValues(),
-            Option.Flag("ephemeral", "the broker runs with --ephemeral; --port chooses among several"),
+            .. ClusterOptions.Location(),
         ],
     };
-
-    // The broker's parser reads these, and decides what a repeated one means.
-    private static Option[] BrokerValues() =>
-    [
-        Option.Value("port", "PORT", "the broker's --port").Repeated(),
-        Option.Value("config", "FILE", "the broker's --config").Repeated(),
-        Option.Value("override", "NAME=VALUE", "the broker's --override, such as log.dirs=DIRECTORY").Repeated(),
-        Option.Value("brokers", "N", "the broker's --brokers; needed only if the directory also has a single broker's data").Repeated(),
-    ];
 
     private static Task<int> Run(ToolRun run, StateArguments arguments)
     {
@@ -84,11 +69,11 @@ internal static class StateTools
 
     private static StateArguments ParseSave(ToolRun run)
     {
-        string? file = FileOf(run.Arguments, "save");
+        string? file = FileOf(run.Arguments);
         if (file is null && run.Context.OutputIsTerminal)
         {
             throw new ToolException(
-                "save - writes a binary file to standard output, which is a terminal. Redirect it, and leave out -t with docker exec");
+                "the state is a binary file, and standard output is a terminal. Redirect it, and leave out -t with docker exec");
         }
 
         CompressionType? compression = file is null ? CompressionType.Zstd : StateWriter.CompressionOf(file);
@@ -105,12 +90,12 @@ internal static class StateTools
         bool adds = arguments.Has("add");
         if (!arguments.Has("undo"))
         {
-            return Parse(arguments, adds ? StateAction.Add : StateAction.Replace, FileOf(arguments, "restore"));
+            return Parse(arguments, adds ? StateAction.Add : StateAction.Replace, FileOf(arguments));
         }
 
         if (adds || arguments.Words.Count > 0)
         {
-            throw new ToolException("restore --undo takes neither a file nor --add");
+            throw new ToolException("--undo takes neither a file nor --add");
         }
 
         return Parse(arguments, StateAction.Undo, file: null);
@@ -118,25 +103,14 @@ internal static class StateTools
 
     private static StateArguments Parse(ParsedArguments arguments, StateAction action, string? file)
     {
-        List<string> ofBroker = [];
-        foreach (Option option in BrokerValues())
-        {
-            ofBroker.AddRange(arguments.All(option.Name).Select(value => $"--{option.Name}={value}"));
-        }
-
-        if (arguments.Has("ephemeral"))
-        {
-            ofBroker.Add("--ephemeral");
-        }
-
-        string? server = arguments.All("bootstrap-server") is [.., var last] ? last : null;
-        return new StateArguments(action, file, server, ofBroker, arguments.Has("allow-incomplete"));
+        string? server = arguments.Text("bootstrap-server");
+        return new StateArguments(action, file, server, new ClusterArguments(arguments), arguments.Has("allow-incomplete"));
     }
 
     /// <summary>Null for a standard stream.</summary>
-    private static string? FileOf(ParsedArguments arguments, string command) => arguments.Words switch
+    private static string? FileOf(ParsedArguments arguments) => arguments.Words switch
     {
-        [] or [""] => throw new ToolException($"{command} needs a file, such as state.tar.zst"),
+        [] or [""] => throw new ToolException("needs a file, such as state.tar.zst"),
         ["-"] => null,
         [var file, ..] => file,
     };

@@ -9,7 +9,7 @@ internal static class CheckTool
     private const int NotJudgedExitCode = 2;
 
     public static Command Declare() => new(
-        Dialect.Jopt,
+        Dialect.Own,
         "Tests whether an application loses or duplicates records in crashes, rebalances and other faults.\n"
             + "The command gets the variables of compat run. Exit codes: 0 nothing failed, 1 a failure, 2 could not judge.\n"
             + "Example: compat check --input orders.jsonl --output invoices -- dotnet run",
@@ -17,12 +17,9 @@ internal static class CheckTool
     {
         Words = "-- COMMAND [ARGUMENT...]",
         StopsAtFirstWord = true,
-        HelpExitCode = 0,
         UsageExitCode = NotJudgedExitCode,
-        Version = null,
         RunsWithoutArguments = true,
         FinishesAfterInterrupt = true,
-        OnFailure = Fail,
         Options =
         [
             Option.Value("input", "FILE", "sample records with {id}, {uuid} or {number}; the file's name is the input topic"),
@@ -35,8 +32,9 @@ internal static class CheckTool
             Option.Value("outage", "COMMAND", "keeps the application's database unavailable while it runs"),
             Option.Value("reset", "COMMAND", "runs before each scenario"),
             Option.Value("env", "NAME=VALUE", "a variable, as for compat run; {dir} is a new folder for each scenario").Repeated(),
-            Option.Value("port", "PORT", "the first broker's port; default: a free one"),
-            Option.Value("from", "PATH", "load seed data or a saved state before each scenario").Repeated(),
+            ClusterOptions.Port("a free one"),
+            ClusterOptions.Override(),
+            ClusterOptions.From(),
             Option.Value("settle", "TIME", "how late an output may come; default: 30s, or more for a slow application"),
             Option.Value("start-timeout", "TIME", "how long the application may take until it reads; default: 1m"),
             Option.Value("scenario", "NAME", "run only this scenario, and explain its notes too").Repeated(),
@@ -46,10 +44,4 @@ internal static class CheckTool
             Option.Value("artifacts", "PATH", "the folder for the logs and states of failures; default: a temporary one"),
         ],
     };
-
-    private static int Fail(ToolRun run, ToolException error)
-    {
-        run.Error.WriteLine($"compat: {OutputWriter.Escape(error.Message)}");
-        return NotJudgedExitCode;
-    }
 }

@@ -1,0 +1,36 @@
+using Compat.Tools.Framework;
+
+namespace Compat.Server.Commands;
+
+/// <summary>The declarations of the broker and of <c>compat status</c>, which <see cref="CommandLine"/> reads.</summary>
+internal static class BrokerCommands
+{
+    public const string Status = "status";
+
+    /// <param name="description">The text between the usage and the options, which only the help needs.</param>
+    public static Command DeclareBroker(string description = "") => new(Dialect.Broker, description)
+    {
+        Options = [.. ClusterOptions.Location(), .. ClusterOptions.Security(), .. OtherOptions()],
+    };
+
+    // A health check may repeat the broker's whole command line.
+    public static Command DeclareStatus() => new(
+        Dialect.Broker,
+        "Says whether a broker is ready, and exits with 0 or 1.\nIt finds the broker by its address, or by the broker's own options and environment.")
+    {
+        Options =
+        [
+            .. ClusterOptions.Location(),
+            .. ClusterOptions.Security(),
+            .. OtherOptions().Select(option => option.Unlisted()),
+        ],
+    };
+
+    private static Option[] OtherOptions() =>
+    [
+        ClusterOptions.From(),
+        ClusterOptions.Durable(),
+        Option.Flag("health", "exit with 0 if the broker with these options is ready, and with 1 if not"),
+        Option.Flag("version", "print the version"),
+    ];
+}
