@@ -1,6 +1,8 @@
 using Compat.Brokers.Configuration;
+using Compat.Brokers.Configuration.Listeners;
 using Compat.Brokers.Hosting;
 using Compat.Platform.Files;
+using Compat.Platform.Network;
 using Compat.Testing.Cluster;
 
 namespace Compat.Testing;
@@ -36,7 +38,7 @@ public sealed class KafkaBroker
     /// <summary>Its rack; null if it has none.</summary>
     public string? Rack => _config.Node.Rack;
 
-    /// <summary>The address for a client's <c>bootstrap.servers</c>. A restart keeps it.</summary>
+    /// <summary>The first listener's address, for a client's <c>bootstrap.servers</c>. A restart keeps it.</summary>
     public string Address { get; private set; } = "";
 
     /// <summary>The URL of the schema registry on this broker alone. A restart keeps it.</summary>
@@ -82,6 +84,13 @@ public sealed class KafkaBroker
     /// <summary>The URL of the web console; null with console.access=off.</summary>
     internal string? ConsoleUrlIfOn => _consoleUrl;
 
+    /// <summary>Its listeners for clients.</summary>
+    internal IReadOnlyList<KafkaListener> Listeners { get; private set; } = [];
+
+    /// <summary>Whether its process has stopped using a disk that failed.</summary>
+    internal bool HasOfflineDisk =>
+        _process?.Broker is { } broker && (broker.Fatal.IsCompleted || broker.Parts.Logs.Directories.Any(directory => !directory.IsOnline));
+
     /// <summary>The machine that it runs on.</summary>
     internal Machine Machine => _machine;
 
@@ -110,7 +119,8 @@ public sealed class KafkaBroker
 
         await process.StartAsync(given.Token);
         _configuredRegistryUrl = process.Broker.RegistryUrls is [var url, ..] ? url : null;
-        Address = process.Broker.BootstrapServers;
+        Listeners = [.. process.Broker.Listeners.Where(listener => listener.Name != InternalListeners.Name).Select(Describe)];
+        Address = Listeners is [var first, ..] ? first.BootstrapServers : "";
         _consoleUrl = process.Broker.ConsoleUrl;
         _kafka.ClusterId = process.Broker.ClusterId;
         _process = process;
@@ -159,7 +169,7 @@ public sealed class KafkaBroker
     /// <summary>Makes every disk access fail, until <see cref="RepairDisk"/>. The broker does not use a failed disk again until its next start.</summary>
     public void BreakDisk() => _machine.Disk.IsBroken = true;
 
-    /// <summary>Frees its disk and makes it work again.</summary>
+    /// <summary>Frees its disk and makes it work again. After <see cref="BreakDisk"/>, the broker also needs a restart.</summary>
     public void RepairDisk() => _machine.Disk.IsFull = _machine.Disk.IsBroken = false;
 
     /// <inheritdoc/>
@@ -175,6 +185,17 @@ public sealed class KafkaBroker
         await EndProcessAsync(process => discardsData ? process.DropAsync() : process.StopAsync(isWholeCluster: true), isPermanent: true);
         _registry.Dispose();
         _machine.Dispose();
+    }
+
+    private KafkaListener Describe(ListenerEndpoint bound)
+    {
+        ListenerEndpoint advertised = _config.Listeners.Advertised.GetValueOrDefault(bound.Name, bound);
+        int advertisedPort = advertised.Port == 0 ? bound.Port : advertised.Port;
+        return new KafkaListener(
+            bound.Name,
+            SecurityProtocols.NameOf(bound.Protocol),
+            $"{Broker.HostToDial(bound)}:{bound.Port}",
+            $"{Broker.HostToDial(advertised)}:{advertisedPort}");
     }
 
     private async Task EndProcessAsync(Func<BrokerProcess, Task> end, bool isPermanent = false)

@@ -16,6 +16,7 @@ public sealed class KafkaClock : TimeProvider
     private readonly Lock _lock = new();
     private readonly HashSet<Timer> _running = [];
     private long _aheadTicks;
+    private long _dateAheadTicks;
     private long _lastJump = long.MinValue;
 
     /// <summary>Creates a clock that follows the machine's.</summary>
@@ -31,8 +32,12 @@ public sealed class KafkaClock : TimeProvider
         _begin = machine.GetTimestamp();
     }
 
-    /// <summary>How far it is ahead of the machine's clock.</summary>
-    public TimeSpan Ahead => TimeSpan.FromTicks(Interlocked.Read(ref _aheadTicks));
+    /// <summary>How far its date is ahead of the machine's. A restore or a reset sets the date back.</summary>
+    public TimeSpan Ahead
+    {
+        get => TimeSpan.FromTicks(Interlocked.Read(ref _dateAheadTicks));
+        internal set => Interlocked.Exchange(ref _dateAheadTicks, value.Ticks);
+    }
 
     /// <inheritdoc/>
     public override long TimestampFrequency => _machine.TimestampFrequency;
@@ -43,7 +48,10 @@ public sealed class KafkaClock : TimeProvider
     /// <summary>The timestamp at which the last jump ended.</summary>
     internal long LastJump => Interlocked.Read(ref _lastJump);
 
-    private TimeSpan Now => _machine.GetElapsedTime(_begin) + Ahead;
+    /// <summary>The sum of all jumps. Timestamps and timers include it, because they must never go back.</summary>
+    internal TimeSpan Skipped => TimeSpan.FromTicks(Interlocked.Read(ref _aheadTicks));
+
+    private TimeSpan Now => _machine.GetElapsedTime(_begin) + Skipped;
 
     /// <summary>
     /// Moves the clock forward. Timers that become due run on the thread pool, the earliest first. Group members that still send heartbeats keep their
@@ -58,6 +66,7 @@ public sealed class KafkaClock : TimeProvider
         lock (_lock)
         {
             Interlocked.Add(ref _aheadTicks, by.Ticks);
+            Interlocked.Add(ref _dateAheadTicks, by.Ticks);
             Interlocked.Exchange(ref _lastJump, GetTimestamp());
             running = [.. _running.OrderBy(timer => timer.Due)];
         }
@@ -161,7 +170,7 @@ public sealed class KafkaClock : TimeProvider
             lock (_clock._lock)
             {
                 left = _isRunning ? Left : Timeout.InfiniteTimeSpan;
-                return (_isRunning ? Due : null, _clock.Ahead);
+                return (_isRunning ? Due : null, _clock.Skipped);
             }
         }
 

@@ -9,7 +9,11 @@ public sealed class KafkaMoment
     {
         Kafka = kafka;
         Disks = disks;
+        ClockAhead = kafka.Clock.Ahead;
     }
+
+    /// <summary>How far the clock was ahead.</summary>
+    internal TimeSpan ClockAhead { get; }
 
     /// <summary>The cluster that it belongs to.</summary>
     internal TestKafka Kafka { get; }

@@ -1,5 +1,6 @@
 using Compat.Platform.Files;
 using Compat.Seeding.Saving;
+using Compat.Testing.Cluster;
 
 namespace Compat.Testing;
 
@@ -26,9 +27,10 @@ public sealed partial class TestKafka
     }
 
     /// <summary>
-    /// Kills all brokers and restarts them from a snapshot. Full or broken disks are repaired, and isolation ends. Addresses, the
-    /// clock and faults are unchanged. Clients lose their connections. Recreate those that have read or written since the
-    /// snapshot, because their state is ahead of the brokers'. Their producer ids and schema ids are not given out again.
+    /// Kills all brokers and restarts them from a snapshot. Full or broken disks are repaired, and isolation ends. Addresses and
+    /// faults are unchanged, and later jumps of the clock are undone. Running consumers rejoin their groups at the snapshot's
+    /// positions, and the call waits up to 10 seconds for that. Recreate idempotent producers that have written since the snapshot,
+    /// or use <see cref="ResetAsync"/>. Producer ids and schema ids are not given out again.
     /// After an error or a cancellation, the brokers run with their former data.
     /// </summary>
     /// <exception cref="ArgumentException">The snapshot belongs to another <see cref="TestKafka"/>.</exception>
@@ -40,9 +42,11 @@ public sealed partial class TestKafka
         }
 
         cancellationToken.ThrowIfCancellationRequested();
+        RunningGroups groups = await RunningGroups.FindAsync(this);
         await KillForRestoreAsync();
         IStorage[] former = [.. Brokers.Select(broker => broker.Machine.Device)];
-        await RestoreOrRollBackAsync(() => StartFromAsync(moment, cancellationToken), () => StartOnAsync(former));
+        await RestoreOrRollBackAsync(moment.ClockAhead, () => StartFromAsync(moment, cancellationToken), () => StartOnAsync(former));
+        await groups.WaitUntilReadingAsync();
     }
 
     private async Task StartFromAsync(KafkaMoment moment, CancellationToken cancellationToken)
@@ -65,7 +69,13 @@ public sealed partial class TestKafka
             return;
         }
 
-        await StartHiddenAsync(issued.ReserveAsync, cancellationToken);
+        await StartHiddenAsync(
+            async (brokers, stopping) =>
+            {
+                await issued.ReserveAsync(brokers, stopping);
+                await RunningGroups.RemoveMembersAsync(this);
+            },
+            cancellationToken);
     }
 
     private void ThrowIfNotInMemory()

@@ -46,7 +46,10 @@ public sealed partial class TestKafka
 
     private async Task StartSeededAsync(CancellationToken cancellationToken)
     {
-        var plan = new SeedPlan(_configs, _options.From.Count > 0 ? _options.From : _configs[0].Seed.From, []);
+        var plan = new SeedPlan(_configs, _options.From.Count > 0 ? _options.From : _configs[0].Seed.From, [])
+        {
+            OwnTopics = _options.SeedTopics ?? [],
+        };
         plan.Check(Clock, Loggers.CreateLogger<SeedPlan>(), cancellationToken);
         await StartHiddenAsync(plan.ApplyAsync, cancellationToken);
         LeftOut = plan.LeftOut;

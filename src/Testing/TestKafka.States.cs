@@ -1,7 +1,9 @@
+using System.Collections.Concurrent;
 using Compat.Brokers.Hosting;
 using Compat.Operations.States;
 using Compat.Platform.Files;
 using Compat.Seeding.Saving;
+using Compat.Testing.Cluster;
 using Microsoft.Extensions.Logging;
 
 namespace Compat.Testing;
@@ -9,6 +11,9 @@ namespace Compat.Testing;
 /// <summary>State files in the format of <c>compat save</c> and <c>compat restore</c>.</summary>
 public sealed partial class TestKafka
 {
+    // How far the clock was ahead, with one entry for each file that this cluster has written.
+    private readonly ConcurrentDictionary<string, TimeSpan> _clockOfFiles = new();
+
     /// <summary>
     /// Writes topics, records, group positions, ACLs and quotas to a file, as they are at the call. <see cref="TestKafkaOptions.From"/> and
     /// <c>compat --from</c> load it, on any number of brokers. A committed transaction is in it whole or not at all.
@@ -30,11 +35,13 @@ public sealed partial class TestKafka
 
         long nowMs = Clock.GetUtcNow().ToUnixTimeMilliseconds();
         await Task.Run(() => StateWriter.WriteFile(state, path, nowMs, cancellationToken), cancellationToken);
+        _clockOfFiles[Path.GetFullPath(path)] = Clock.Ahead;
     }
 
     /// <summary>
     /// Replaces topics, records, groups, ACLs and quotas with those of a state file. All brokers restart on their addresses, and running clients
     /// continue: consumers join their groups again at the file's positions, and an open transaction has to be aborted.
+    /// The call waits up to 10 seconds for those consumers. Jumps of the clock since the file was saved are undone.
     /// After an error or a cancellation, the brokers run with their former data.
     /// </summary>
     /// <exception cref="BrokerStartException">The file is damaged, and nothing has changed; or it cannot be applied.</exception>
@@ -43,17 +50,25 @@ public sealed partial class TestKafka
         ILogger logger = Loggers.CreateLogger<RestorePlan>();
         var plan = new RestorePlan(_configs, path, RestoreMode.Replace, Clock, logger, cancellationToken);
         cancellationToken.ThrowIfCancellationRequested();
+        RunningGroups groups = await RunningGroups.FindAsync(this);
+        await RestoreFileAsync(path, plan, logger, cancellationToken);
+        await groups.WaitUntilReadingAsync();
+    }
+
+    private async Task RestoreFileAsync(string path, RestorePlan plan, ILogger logger, CancellationToken cancellationToken)
+    {
+        TimeSpan ahead = _clockOfFiles.GetValueOrDefault(Path.GetFullPath(path));
         await KillForRestoreAsync();
         if (_options.DataDirectory is null)
         {
             IStorage[] former = [.. Brokers.Select(broker => ((MemoryStorage)broker.Machine.Device).Copy())];
-            await RestoreOrRollBackAsync(() => StartHiddenAsync(plan.ApplyAsync, cancellationToken), () => StartOnAsync(former));
+            await RestoreOrRollBackAsync(ahead, () => StartHiddenAsync(plan.ApplyAsync, cancellationToken), () => StartOnAsync(former));
             LeftOut = plan.LeftOut;
             return;
         }
 
         var restore = new StoppedRestore(Brokers[0].Machine.Device, _configs, Clock, logger);
-        await RestoreOrRollBackAsync(ApplyAsync, () => StartWithAsync(restore.RollBack(), logger, _disposing.Token));
+        await RestoreOrRollBackAsync(ahead, ApplyAsync, () => StartWithAsync(restore.RollBack(), logger, _disposing.Token));
 
         async Task ApplyAsync()
         {
@@ -63,8 +78,10 @@ public sealed partial class TestKafka
         }
     }
 
-    private async Task RestoreOrRollBackAsync(Func<Task> restore, Func<Task> rollBack)
+    private async Task RestoreOrRollBackAsync(TimeSpan clockAhead, Func<Task> restore, Func<Task> rollBack)
     {
+        TimeSpan formerAhead = Clock.Ahead;
+        Clock.Ahead = clockAhead;
         try
         {
             await restore();
@@ -74,6 +91,7 @@ public sealed partial class TestKafka
             try
             {
                 await KillForRestoreAsync();
+                Clock.Ahead = formerAhead;
                 await rollBack();
             }
             catch (Exception again) when (again is BrokerStartException or IOException)

@@ -34,10 +34,21 @@ public sealed partial class TestKafka : IAsyncDisposable
         DefaultPartitions = configs[0].Topics.DefaultPartitions;
         Client = new ClusterClient(this);
         Loggers = options.Log is { } write ? new LineLoggers(write, Clock) : options.Loggers;
+        Faults.List.Added += _missedFaults.Add;
     }
 
-    /// <summary>The addresses for a client's <c>bootstrap.servers</c>. They stay the same for as long as it exists.</summary>
+    /// <summary>The first listener's addresses, for a client's <c>bootstrap.servers</c>. They never change.</summary>
     public string BootstrapServers => string.Join(',', Brokers.Select(broker => broker.Address));
+
+    /// <summary>The listeners for clients, in the order of the setting <c>listeners</c>.</summary>
+    public IReadOnlyList<KafkaListener> Listeners =>
+    [
+        .. Brokers.SelectMany(broker => broker.Listeners).GroupBy(listener => listener.Name).Select(all => all.First() with
+        {
+            BootstrapServers = string.Join(',', all.Select(listener => listener.BootstrapServers)),
+            Advertised = string.Join(',', all.Select(listener => listener.Advertised)),
+        }),
+    ];
 
     /// <summary>
     /// The URL for a client's <c>schema.registry.url</c>. It leads to any running broker, and it stays the same through restarts. The port is opened
@@ -110,7 +121,7 @@ public sealed partial class TestKafka : IAsyncDisposable
                 $"There are {options.Racks.Count} racks for {Report.Count(options.Brokers, "broker")}; {nameof(TestKafkaOptions.Brokers)} says how many brokers there are.", nameof(options));
         }
 
-        if (options.Port is { } port && ClusterNetwork.IsOfControllers(port))
+        if (options.Port is { } port && ClusterNetwork.IsInternal(port))
         {
             throw new BrokerStartException($"Port {port} is reserved. Choose one from 1024 on.");
         }
@@ -127,7 +138,7 @@ public sealed partial class TestKafka : IAsyncDisposable
         }
         catch
         {
-            await kafka.DisposeAsync();
+            await kafka.StopAsync();
             throw;
         }
     }
@@ -136,6 +147,12 @@ public sealed partial class TestKafka : IAsyncDisposable
     /// <exception cref="ArgumentException">There is none.</exception>
     public KafkaBroker Broker(int id) =>
         Brokers.FirstOrDefault(broker => broker.Id == id) ?? throw new ArgumentException($"There is no broker {id}, only {string.Join(", ", Brokers.Select(each => each.Id))}.", nameof(id));
+
+    /// <summary>The listener with a name, in any case.</summary>
+    /// <exception cref="ArgumentException">There is none.</exception>
+    public KafkaListener Listener(string name) =>
+        Listeners.FirstOrDefault(listener => listener.Name.Equals(name, StringComparison.OrdinalIgnoreCase))
+        ?? throw new ArgumentException($"There is no listener {name}, only {string.Join(", ", Listeners.Select(each => each.Name))}.", nameof(name));
 
     /// <summary>A topic, for producing, reading and assertions.</summary>
     public KafkaTopic Topic(string name) => new(this, name);
@@ -148,13 +165,22 @@ public sealed partial class TestKafka : IAsyncDisposable
 
     /// <summary>Stops all brokers. Data in memory is gone.</summary>
     /// <exception cref="InvalidOperationException">The test called <see cref="KafkaFaults.On"/> without an action, so it ran without that fault.</exception>
+    /// <exception cref="KafkaAssertionException">There are warnings, and <see cref="TestKafkaOptions.Strict"/> is set.</exception>
     public async ValueTask DisposeAsync()
     {
+        await StopAsync();
+        Faults.Unfinished.ThrowIfAny();
+        ReportWarnings();
+    }
+
+    /// <summary><see cref="DisposeAsync"/> without the report of mistakes and warnings.</summary>
+    internal async Task StopAsync()
+    {
+        CollectWarnings();
         _registry.Dispose();
         await _disposing.CancelAsync();
         await Client.DisposeAsync();
         await Task.WhenAll(Brokers.Select(broker => broker.EndAsync(discardsData: _options.DataDirectory is null)));
-        Faults.Unfinished.ThrowIfAny();
     }
 
     internal BrokerProcess CreateProcess(BrokerConfig config, Machine machine) => new(config, machine, this, _options);

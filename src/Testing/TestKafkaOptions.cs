@@ -1,4 +1,5 @@
 using Compat.Brokers.Requests;
+using Compat.Seeding.Declarations;
 using Compat.Testing.Cluster;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -49,6 +50,15 @@ public sealed record TestKafkaOptions
 
     /// <summary>The first broker's port, which the others follow; null for free ports.</summary>
     public int? Port { get; init; }
+
+    /// <summary>Whether <see cref="TestKafka.Warnings"/>, such as a fault that never hit, fail the test at its end.</summary>
+    public bool Strict { get; init; }
+
+    /// <summary>Receives each warning at the end of a test. By default they go to standard error, and to xunit v3 as warnings.</summary>
+    public Action<string>? OnWarning { get; init; }
+
+    /// <summary>Topics that are declared together with the seed data, if there is any.</summary>
+    internal IReadOnlyList<DeclaredTopic>? SeedTopics { get; init; }
 
     /// <summary>The HTTP servers; null loads them by name.</summary>
     internal WebSites? Web { get; init; }

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Compat.Brokers.Clients;
 using Compat.Brokers.Faults;
 using Compat.Wire;
 
@@ -7,8 +8,10 @@ namespace Compat.Web;
 /// <summary>Validates the members of a <see cref="FaultDocument"/> that a user sent, and creates the fault.</summary>
 internal static class FaultParser
 {
-    private const string Effects = "answer, delayMs, drop, close, loseAnswer, cutAnswer or hold";
     private const string RegistryApiName = FaultDocument.RegistryApiName;
+
+    private static string Effects =>
+        $"{string.Join(", ", FaultEffectText.All.SkipLast(1).Select(text => text.Member))} or {FaultEffectText.All[^1].Member}";
 
     /// <summary>Reads a fault.</summary>
     /// <exception cref="FormatException">The document is not a fault; the message is one line for the user.</exception>
@@ -42,6 +45,7 @@ internal static class FaultParser
             Delay = TimeSpan.FromMilliseconds(Number(root, "delayMs", 0) ?? 0),
             AnswerBytes = Number(root, "cutAnswer", 0) ?? 0,
             After = Number(root, "after", 0) ?? 0,
+            IsOptional = ReadIsOptional(root),
             Times = Number(root, "times", 1),
         };
         fault.HitByChance(ReadProbability(root), Number(root, "seed", int.MinValue) ?? 0);
@@ -107,13 +111,8 @@ internal static class FaultParser
             FaultEffect? effect = member.Name switch
             {
                 "api" or "subject" or "topic" or "partitions" or "client" or "broker"
-                    or "after" or "times" or "probability" or "seed" => null,
-                "answer" => FaultEffect.Answer,
-                "delayMs" => FaultEffect.Delay,
-                "cutAnswer" => FaultEffect.CutAnswer,
-                "drop" or "close" or "loseAnswer" or "hold" => ReadFlagEffect(member),
-                _ => throw new FormatException($"{member.Name} is not known; a fault has api, topic, partitions, client, broker, "
-                    + $"one of {Effects}, and after, times, probability, seed"),
+                    or "after" or "times" or "probability" or "seed" or "optional" => null,
+                _ => EffectOf(member),
             };
             if (found is not null && effect is not null)
             {
@@ -126,15 +125,25 @@ internal static class FaultParser
         return found ?? throw new FormatException($"it does not say what happens: {Effects}");
     }
 
-    private static FaultEffect ReadFlagEffect(JsonProperty member)
+    private static FaultEffect EffectOf(JsonProperty member)
     {
-        if (member.Value.ValueKind != JsonValueKind.True)
+        FaultEffectText text = FaultEffectText.All.FirstOrDefault(each => each.Member == member.Name)
+            ?? throw new FormatException($"{member.Name} is not known; a fault has api, topic, partitions, client, broker, "
+                + $"one of {Effects}, and after, times, probability, seed");
+        if (!text.HasValue && member.Value.ValueKind != JsonValueKind.True)
         {
             throw new FormatException($"{member.Name} can only be true");
         }
 
-        return Enum.Parse<FaultEffect>(member.Name, ignoreCase: true);
+        return text.Effect;
     }
+
+    private static bool ReadIsOptional(JsonElement fault) => fault.TryGetProperty("optional", out JsonElement value) && value.ValueKind switch
+    {
+        JsonValueKind.True => true,
+        JsonValueKind.False => false,
+        _ => throw new FormatException("optional is true or false"),
+    };
 
     private static string? Text(JsonElement fault, string name)
     {

@@ -110,16 +110,14 @@ internal sealed class RequestOutcome(ClientSources sources, RequestContext reque
         string took = Wording.Duration((long)report.DurationMs);
         (report.Reason, report.Fault) = (Reasons.Fault, fault.Id);
         report.IsFailed = isAbandoned || fault.Effect is not (FaultEffect.Hold or FaultEffect.Delay);
-        report.Message = $"Injected fault {fault.Id} " + fault.Effect switch
+        FaultEffectText text = FaultEffectText.Of(fault.Effect);
+        report.Message = $"Injected fault {fault.Id} " + text switch
         {
-            FaultEffect.Answer when request.ClosesConnection => $"failed the request with {fault.Error.KafkaName()}. With acks=0 that closes the connection.",
-            FaultEffect.Answer => $"answered the request with {fault.Error.KafkaName()}.",
-            FaultEffect.Close => "closed the connection. The request was not carried out.",
-            FaultEffect.LoseAnswer => "lost the response and closed the connection. The request was carried out.",
-            FaultEffect.CutAnswer => "cut the response and closed the connection. The request was carried out.",
-            FaultEffect.Drop => $"dropped the request. The connection ended after {took}.",
-            FaultEffect.Delay => isAbandoned ? $"delayed the request until the connection ended after {took}." : $"delayed the request by {Wording.Duration((long)fault.Delay.TotalMilliseconds)}.",
-            _ => isAbandoned ? $"held the request until the connection ended after {took}." : $"held the request for {took}.",
+            { Effect: FaultEffect.Answer } when request.ClosesConnection =>
+                $"failed the request with {fault.Error.KafkaName()}. With acks=0 that closes the connection.",
+            { Effect: FaultEffect.Close } when request.Kind is LateFaultyRequest => "closed the connection while the request waited.",
+            { Abandoned: { } abandoned } when isAbandoned => abandoned(took),
+            _ => text.Past(fault, took),
         };
     }
 }

@@ -49,6 +49,7 @@ internal sealed class WaitExplanations(ClientSources sources, RequestContext req
     {
         WaitReport wait = request.Request switch
         {
+            _ when request.Kind is LateFaultyRequest late => ExplainFault(late.Fault),
             null when request.Kind is FaultyRequest faulty => ExplainFault(faulty.Fault),
             FetchRequest fetch when request.Work is FetchPlan plan => ExplainFetch(fetch, plan),
             ShareFetchRequest fetch => Wait(Reasons.Records, "Waits for records that no other member holds.", "fetch.max.wait.ms", fetch.MaxWaitMs - _waitedMs),
@@ -88,13 +89,7 @@ internal sealed class WaitExplanations(ClientSources sources, RequestContext req
         Topic = fault.Topic,
         LeftMs = fault.Effect == FaultEffect.Delay ? Math.Max(0, (long)fault.Delay.TotalMilliseconds - _waitedMs) : null,
         Setting = fault.Effect == FaultEffect.Drop ? "request.timeout.ms" : null,
-        Message = $"Injected fault {fault.Id} " + fault.Effect switch
-        {
-            FaultEffect.Hold => "holds the request until the fault is ended.",
-            FaultEffect.Delay => $"delays the request by {Wording.Duration((long)fault.Delay.TotalMilliseconds)}.",
-            FaultEffect.Drop => "has dropped the request. The client waits until its own timeout.",
-            _ => "has hit the request.",
-        },
+        Message = $"Injected fault {fault.Id} {FaultEffectText.Of(fault.Effect).Waiting(fault)}",
     };
 
     private WaitReport ExplainFetch(FetchRequest fetch, FetchPlan plan)

@@ -82,6 +82,12 @@ public sealed class Fault
     /// <summary>The fraction of matching requests that it hits, above 0 and at most 1.</summary>
     public double Probability => _probability;
 
+    /// <summary>Whether a test accepts that it never hits.</summary>
+    public bool IsOptional { get; set; }
+
+    /// <summary>How many requests have matched it, with or without a hit.</summary>
+    internal int Matches => Volatile.Read(ref _matches);
+
     /// <summary>How many requests it has hit.</summary>
     public int Hits => Volatile.Read(ref _hits);
 

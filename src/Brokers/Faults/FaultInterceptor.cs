@@ -22,8 +22,7 @@ internal sealed class FaultInterceptor(
     /// <inheritdoc/>
     public InterceptedRequest? Intercept(ConnectionInfo connection, in RequestHeader header, ApiHandler handler, ReadOnlyMemory<byte> body)
     {
-        // The console must be able to show a fault and to end it. Only the records that it sends are hit.
-        if (faults.IsEmpty || connection.SoftwareName == PeerOptions.SoftwareName || (connection.IsFromConsole && header.Key != ApiKey.Produce))
+        if (faults.IsEmpty || IsExempt(connection, header.Key))
         {
             return null;
         }
@@ -31,7 +30,7 @@ internal sealed class FaultInterceptor(
         object? request = null;
         foreach (Fault fault in faults.All)
         {
-            if (fault.IsForRegistry || (fault.Api ?? header.Key) != header.Key || (fault.Broker ?? broker) != broker || (fault.ClientId is not null && fault.ClientId != header.ClientId))
+            if (!Selects(fault, header.Key, header.ClientId))
             {
                 continue;
             }
@@ -53,6 +52,25 @@ internal sealed class FaultInterceptor(
 
         return null;
     }
+
+    /// <summary>Watches a request that may wait for records, replicas or a rebalance. Call it before <see cref="Intercept"/>.</summary>
+    public IRequestWatch? Watch(Connection connection, ApiKey api)
+    {
+        bool mayWait = api is ApiKey.Fetch or ApiKey.ShareFetch or ApiKey.Produce or ApiKey.JoinGroup or ApiKey.SyncGroup;
+        return mayWait && !IsExempt(connection.Info, api) ? new WaitingRequestWatch(connection, faults, this, time) : null;
+    }
+
+    /// <summary>Whether a request whose handler has started passes a fault's filters.</summary>
+    public bool Matches(Fault fault, RequestContext context) =>
+        context.Request is { } request && Selects(fault, context.ApiKey, context.ClientId)
+        && (fault.Topic is null || IsAbout(request, context.ApiVersion, fault.Topic));
+
+    // The console must be able to show a fault and to end it. Only the records that it sends are hit.
+    private static bool IsExempt(ConnectionInfo connection, ApiKey api) =>
+        connection.SoftwareName == PeerOptions.SoftwareName || (connection.IsFromConsole && api != ApiKey.Produce);
+
+    private bool Selects(Fault fault, ApiKey api, string? client) =>
+        !fault.IsForRegistry && (fault.Api ?? api) == api && (fault.Broker ?? broker) == broker && (fault.ClientId ?? client) == client;
 
     /// <summary>Fails some partitions of a request. Returns null if the request names none of them, or the fault does not hit.</summary>
     /// <param name="fault">The fault.</param>

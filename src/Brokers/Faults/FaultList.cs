@@ -10,6 +10,9 @@ public sealed class FaultList
     private volatile Fault[] _all = [];
     private int _lastId;
 
+    /// <summary>Raised when a fault has become active, before <see cref="Add"/> returns.</summary>
+    internal event Action<Fault>? Added;
+
     /// <summary>The faults in the order in which they were added.</summary>
     public IReadOnlyList<Fault> All => _all;
 
@@ -51,6 +54,8 @@ public sealed class FaultList
             fault.Id = _lastId = Math.Max(_lastId + 1, leastId);
             _all = kept.Length < Limit ? [.. kept, fault] : throw new InvalidOperationException($"there are {Limit} faults already");
         }
+
+        Added?.Invoke(fault);
     }
 
     /// <summary>Removes a fault and releases the requests that it holds.</summary>

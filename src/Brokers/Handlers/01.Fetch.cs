@@ -70,7 +70,9 @@ internal sealed class FetchHandler(
             context.OnNext = waiting.End;
         }
 
-        FetchRead read = await waiting.WaitAsync(maxWait, context.ConnectionClosed);
+        ValueTask<FetchRead> reading = waiting.WaitAsync(maxWait, context.ConnectionClosed);
+        context.Watch?.OnWaiting(context, waiting.End);
+        FetchRead read = await reading;
         return Answer(session, plan, read, context);
     }
 

@@ -126,7 +126,10 @@ internal sealed class ShareFetchHandler(
         }
 
         read.Dispose();
-        return await new WaitingShareFetch(_reader, plan, deadlines, deferred).WaitAsync(TimeSpan.FromMilliseconds(request.MaxWaitMs), context.ConnectionClosed);
+        var waiting = new WaitingShareFetch(_reader, plan, deadlines, deferred);
+        ValueTask<ShareRead> reading = waiting.WaitAsync(TimeSpan.FromMilliseconds(request.MaxWaitMs), context.ConnectionClosed);
+        context.Watch?.OnWaiting(context, waiting.End);
+        return await reading;
     }
 
     private ShareFetchResponse Answer(Dictionary<ShareTarget, PartitionData> partitions, List<AcknowledgedPartition> acknowledged, RequestContext context)

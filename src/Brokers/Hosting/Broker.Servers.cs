@@ -26,7 +26,7 @@ public sealed partial class Broker
         parts.Views.Clients.Connections = _server.Connections.Connections;
     }
 
-    private IRequestInterceptor? InterceptorOf(BrokerParts parts)
+    private FaultInterceptor? InterceptorOf(BrokerParts parts)
     {
         if (Faults is not { } faults)
         {
@@ -35,16 +35,19 @@ public sealed partial class Broker
 
         Func<Uuid, string?> topicOf = id => parts.Image.Topics.TryGet(id, out TopicImage? topic) ? topic.Name : null;
         var sessions = new SessionPartitions(parts.Requests.FetchSessions, parts.Sharing.Support.Sessions, topicOf);
-        return _options.Intercept(new FaultInterceptor(faults, Config.Node.NodeId, topicOf, sessions.Of, _options.Time));
+        return new FaultInterceptor(faults, Config.Node.NodeId, topicOf, sessions.Of, _options.Time);
     }
 
-    private ConnectionServer CreateServer(ApiHandlers handlers, bool isForClients, IRequestObserver? observer = null, IRequestInterceptor? interceptor = null)
+    private ConnectionServer CreateServer(ApiHandlers handlers, bool isForClients, IRequestObserver? observer = null, FaultInterceptor? faults = null)
     {
+        IRequestInterceptor? interceptor = faults is null ? null : _options.Intercept(faults);
+
         // Only nodes and administrators use a controller listener, so it has no quotas.
         BrokerLifecycle lifecycle = Parts.Lifecycle;
         var dispatcher = new RequestDispatcher(
             handlers, _options.Time, Parts.DeferredWork, RequestObservers.Join(_monitoring?.Requests, observer), interceptor, isForClients ? Parts.Quotas : null)
         {
+            Watch = faults is null ? null : faults.Watch,
             IsForNodes = !isForClients,
             IsWithdrawn = isForClients ? () => lifecycle.IsWithdrawn : null,
         };

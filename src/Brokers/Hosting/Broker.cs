@@ -328,5 +328,5 @@ public sealed partial class Broker : IAsyncDisposable
     [LoggerMessage(1, LogLevel.Warning, "{Warning}")]
     private static partial void LogWarning(ILogger logger, string warning);
 
-    private static string HostToDial(ListenerEndpoint endpoint) => endpoint.IsEveryAddress ? "localhost" : HostAndPort.WithBrackets(endpoint.Host!);
+    internal static string HostToDial(ListenerEndpoint endpoint) => endpoint.IsEveryAddress ? "localhost" : HostAndPort.WithBrackets(endpoint.Host!);
 }

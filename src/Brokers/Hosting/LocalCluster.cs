@@ -44,6 +44,7 @@ public sealed class LocalCluster
         }
 
         _controllerPorts = ControllerPorts(random, reserved);
+        CheckPortRanges();
     }
 
     private int Voters => _brokers < MaxVoters ? 1 : MaxVoters;
@@ -122,6 +123,24 @@ public sealed class LocalCluster
                 yield return (factor, Text(Math.Min(_brokers, InternalTopic.MaxDefaultReplicas)));
             }
         }
+    }
+
+    private void CheckPortRanges()
+    {
+        ListenerEndpoint[] listeners = [.. _first.Listeners.Listeners.Concat(_first.Listeners.ControllerListeners).Where(each => each.Port != 0)];
+        foreach (ListenerEndpoint lower in listeners)
+        {
+            int count = _first.Listeners.ControllerListeners.Contains(lower) ? Voters : _brokers;
+            int last = lower.Port + count - 1;
+            if (Array.Find(listeners, other => other.Port > lower.Port && other.Port <= last && SharesAddress(lower, other)) is { } upper)
+            {
+                throw new BrokerStartException($"listeners: with {_brokers} brokers, {lower.Name} takes the ports {lower.Port} to {last}, "
+                    + $"which include that of {upper}. Choose ports that are at least {count} apart");
+            }
+        }
+
+        static bool SharesAddress(ListenerEndpoint one, ListenerEndpoint other) =>
+            one.IsEveryAddress || other.IsEveryAddress || one.Host == other.Host;
     }
 
     private string OriginOf(string name) => _first.Origins.Find(name) is { } origin ? $"{origin}, with --brokers" : "--brokers";

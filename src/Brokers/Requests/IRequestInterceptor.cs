@@ -14,6 +14,13 @@ internal interface IRequestInterceptor
     InterceptedRequest? Intercept(ConnectionInfo connection, in RequestHeader header, ApiHandler handler, ReadOnlyMemory<byte> body);
 }
 
+/// <summary>Stands between a request and its connection, so that it can act on the request after its handler has started.</summary>
+internal interface IRequestWatch : IRequestOwner
+{
+    /// <summary>Notes that a read has begun to wait for records, and how to end that wait.</summary>
+    void OnWaiting(RequestContext context, Action endWait);
+}
+
 /// <summary>A request that an interceptor has taken over.</summary>
 internal abstract class InterceptedRequest : RequestKind
 {

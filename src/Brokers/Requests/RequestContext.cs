@@ -49,6 +49,9 @@ public sealed class RequestContext : PendingRequest
     /// <summary>Whether the request has closed its connection.</summary>
     internal bool ClosesConnection { get; private set; }
 
+    /// <summary>The watch of a broker with fault injection; otherwise null.</summary>
+    internal IRequestWatch? Watch => _owner as IRequestWatch;
+
     /// <summary>The decoded request, once its handler has started.</summary>
     internal object? Request { get; set; }
 

@@ -24,6 +24,9 @@ internal sealed class RequestDispatcher(
     /// <summary>Whether the broker has withdrawn from its cluster. A request then ends its connection, so that the client asks another broker.</summary>
     public Func<bool>? IsWithdrawn { get; init; }
 
+    /// <summary>Creates the watch of a request, or returns null if it needs none.</summary>
+    public Func<Connection, ApiKey, IRequestWatch?>? Watch { get; init; }
+
     public void BeginBurst() => deferredWork.Begin();
 
     public void EndBurst(long bytes) => deferredWork.End(bytes);
@@ -55,8 +58,10 @@ internal sealed class RequestDispatcher(
             if (handler is not null && handler.Serves(header.Version))
             {
                 ReadOnlyMemory<byte> body = reader.PeekRemaining();
+                IRequestWatch? watch = Watch?.Invoke(connection, header.Key);
                 InterceptedRequest? intercepted = interceptor?.Intercept(connection.Info, header, handler, body);
-                RequestContext context = Admit(connection, frame, header, intercepted ?? (RequestKind)handler, intercepted?.Version ?? header.Version);
+                RequestContext context = Admit(
+                    connection, frame, header, intercepted ?? (RequestKind)handler, intercepted?.Version ?? header.Version, watch);
                 isAdmitted = true;
                 if (intercepted is null)
                 {
@@ -95,9 +100,10 @@ internal sealed class RequestDispatcher(
         }
     }
 
-    private RequestContext Admit(Connection connection, Frame frame, RequestHeader header, RequestKind kind, short version)
+    private RequestContext Admit(
+        Connection connection, Frame frame, RequestHeader header, RequestKind kind, short version, IRequestOwner? owner = null)
     {
-        var context = new RequestContext(connection.Info, header.Key, version, header.CorrelationId, header.ClientId, connection)
+        var context = new RequestContext(connection.Info, header.Key, version, header.CorrelationId, header.ClientId, owner ?? connection)
         {
             Frame = frame,
             Kind = kind,

@@ -12,7 +12,7 @@ public abstract class PendingRequest
     }
 
     /// <summary>Encodes the response, and determines which requests may run concurrently with this one.</summary>
-    internal RequestKind? Kind { get; init; }
+    internal RequestKind? Kind { get; set; }
 
     /// <summary>The received bytes. The response may refer to them, so they are held until it is encoded, or until <see cref="ReleaseFrame"/>.</summary>
     internal Frame Frame { get; set; }

@@ -7,6 +7,7 @@ public static class ProcessSetup
     /// <returns>An exit code if the process only had to do a task for its parent; otherwise null.</returns>
     public static int? Run(string[] arguments)
     {
+        LauncherWatch.Start();
         if (!OperatingSystem.IsWindows())
         {
             OpenFiles.RaiseLimit();

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.IO.Pipes;
 
 namespace Compat.Platform.Processes;
@@ -29,6 +30,7 @@ internal sealed class UnixProcessTree : ProcessTree
         try
         {
             Id = UnixProcesses.Spawn(command, streams, hasOwnGroup: !_sharesTerminal);
+            LauncherWatch.Ending += KillDescendants;
 
             // The kernel closes the pipe however this process ends.
             var watchdog = ChildCommand.InShell($"read line; kill -9 {Target}");
@@ -70,6 +72,7 @@ internal sealed class UnixProcessTree : ProcessTree
 
     private protected override void Release()
     {
+        LauncherWatch.Ending -= KillDescendants;
         _isGone = true;
         if (_watchdog > 0)
         {
@@ -78,6 +81,25 @@ internal sealed class UnixProcessTree : ProcessTree
         }
 
         _watchdogInput.Dispose();
+    }
+
+    // On a terminal there is no process group, so the watchdog would end only the first process.
+    private void KillDescendants()
+    {
+        if (!_sharesTerminal || _isGone)
+        {
+            return;
+        }
+
+        try
+        {
+            using var first = Process.GetProcessById(Id);
+            first.Kill(entireProcessTree: true);
+        }
+        catch (Exception e) when (e is ArgumentException or AggregateException)
+        {
+            // It has ended meanwhile, or a descendant belongs to another user.
+        }
     }
 
     private bool TrySignal(int signal)

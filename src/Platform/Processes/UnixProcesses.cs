@@ -88,6 +88,9 @@ internal static unsafe partial class UnixProcesses
     [LibraryImport("libc", EntryPoint = "kill")]
     public static partial int Kill(int target, int signal);
 
+    [LibraryImport("libc", EntryPoint = "getppid")]
+    public static partial int GetParent();
+
     [LibraryImport("libc", EntryPoint = "getpgrp")]
     public static partial int GetOwnGroup();
 

@@ -8,6 +8,7 @@ using Compat.Replication.Quorum;
 using Compat.Schemas.Registry.Merging;
 using Compat.Seeding.Sources;
 using Compat.Seeding.States;
+using Compat.Wire;
 using Compat.Wire.Messages;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -16,14 +17,16 @@ namespace Compat.Seeding.Saving;
 /// <summary>
 /// The highest producer id and schema ids that brokers have given out. Brokers whose disks return to an earlier snapshot must not
 /// give them out again: records would be dropped as another producer's duplicates, or decoded with another schema.
+/// Leader epochs must not go back either, because clients ignore metadata with an older epoch than they have seen.
 /// </summary>
 public sealed class IssuedIds
 {
     private readonly SchemaSet _schemas = new();
+    private readonly Dictionary<Uuid, int> _leaderEpochs = [];
     private long _nextProducerId;
 
     /// <summary>Whether there is no id to reserve.</summary>
-    public bool IsEmpty => _nextProducerId == 0 && !_schemas.HasIds;
+    public bool IsEmpty => _nextProducerId == 0 && !_schemas.HasIds && _leaderEpochs.Count == 0;
 
     /// <summary>Adds the ids on the disk of a stopped broker.</summary>
     public void Note(IStorage storage, BrokerConfig config)
@@ -34,7 +37,7 @@ public sealed class IssuedIds
             if (logs.Find(log => log.Partition.Topic == TopicName.ClusterMetadata) is { } metadata)
             {
                 string path = Path.Combine(directory, LogDirectoryName.Of(metadata.Partition));
-                _nextProducerId = Math.Max(_nextProducerId, StoredMetadata.Read(storage, path, metadata).NextProducerId);
+                Note(StoredMetadata.Read(storage, path, metadata));
             }
 
             if (logs.Find(log => log.Partition is { Topic: SchemasTopic.Name, Partition: 0 }) is { } schemas)
@@ -58,13 +61,41 @@ public sealed class IssuedIds
         {
             await target.RepeatAsync(
                 "Producer ids cannot be reserved: the controller has not responded",
-                host => host.OwnController.ClearAsync(image => ReservationOf(image, host.NodeId), cancellation).AsTask(),
+                host => host.OwnController
+                    .ClearAsync(image => [.. ReservationOf(image, host.NodeId), .. RaiseEpochs(image)], cancellation).AsTask(),
                 cancellation);
+            await target.WaitUntilAsync(image => !RaiseEpochs(image).Any(), cancellation);
             await SchemasLog.AppendAsync(target, SchemaMerge.ReserveIds(SchemasLog.Read(target), _schemas).Records, cancellation);
         }
         catch (SeedException e)
         {
             throw new BrokerStartException(e.Message, e);
+        }
+    }
+
+    private void Note(MetadataImage image)
+    {
+        _nextProducerId = Math.Max(_nextProducerId, image.NextProducerId);
+        foreach (TopicImage topic in image.Topics.ById.Values.Where(topic => topic.Name != SchemasTopic.Name))
+        {
+            // A broker may have been killed between the records of a topic and its partitions.
+            _leaderEpochs[topic.Id] = topic.Partitions.Select(each => each.LeaderEpoch).Append(_leaderEpochs.GetValueOrDefault(topic.Id)).Max();
+        }
+    }
+
+    private IEnumerable<MetadataRecord> RaiseEpochs(MetadataImage image)
+    {
+        foreach (TopicImage topic in image.Topics.ById.Values.Where(topic => !topic.IsInternal))
+        {
+            int issued = _leaderEpochs.GetValueOrDefault(topic.Id, -1);
+            foreach (int index in Enumerable.Range(0, topic.Partitions.Length).Where(each => topic.Partitions[each].LeaderEpoch <= issued))
+            {
+                MetadataRecord record = topic.Partitions[index].ToRecord(topic.Id, index, image.Features.EffectiveMetadataVersion);
+                var partition = (PartitionRecord)record.Message;
+                partition.LeaderEpoch = issued + 1;
+                partition.PartitionEpoch++;
+                yield return record;
+            }
         }
     }
 

@@ -51,6 +51,9 @@ public sealed class SeedPlan
     /// <summary>A line for each part of the files that was not loaded.</summary>
     public IReadOnlyList<string> LeftOut => Context.LeftOut.ToList();
 
+    /// <summary>The caller's own topics. Their values override the files' declarations, and they have one partition by default.</summary>
+    public IReadOnlyList<DeclaredTopic> OwnTopics { get; init; } = [];
+
     /// <summary>Whether the files are all that is loaded, without the topics of <c>create.topics</c>.</summary>
     internal bool IsRestore { get; init; }
 
@@ -85,6 +88,7 @@ public sealed class SeedPlan
         {
             // Declarations come first, because they decide a topic's partitions and settings, and may list further files.
             DeclarationSet declared = DeclarationFiles.Read(_files.Found, _context, cancellation);
+            AddOwnTopics(declared);
             _files.Apply(declared.Files);
             if (!_context.IsWholeCluster && _files.Found.FindAll(each => each.IsOptional) is [_, ..] optional)
             {
@@ -116,4 +120,24 @@ public sealed class SeedPlan
     /// <param name="stopping">Cancelled when the brokers stop.</param>
     public Task ApplyAsync(IReadOnlyList<Broker> brokers, CancellationToken stopping) =>
         new SeedRun(Context, brokers, _sources, FirstWithRecords).RunAsync(stopping);
+
+    private void AddOwnTopics(DeclarationSet declared)
+    {
+        foreach (DeclaredTopic own in OwnTopics)
+        {
+            DeclaredTopic? earlier = declared.Find(own.Name);
+            if (earlier is null)
+            {
+                earlier = new DeclaredTopic(own.Name, own.Origin) { Partitions = 1 };
+                declared.Add(earlier);
+            }
+
+            declared.Replace(new DeclaredTopic(own.Name, own.Origin)
+            {
+                Partitions = own.Partitions == DeclaredTopic.Default ? earlier.Partitions : own.Partitions,
+                Replicas = own.Replicas == DeclaredTopic.Default ? earlier.Replicas : own.Replicas,
+                Configs = own.Configs.UnionBy(earlier.Configs, setting => setting.Key).ToDictionary(),
+            });
+        }
+    }
 }

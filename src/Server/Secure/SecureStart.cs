@@ -39,7 +39,7 @@ internal sealed class SecureStart
     /// <summary>Names the listeners of the file or the environment that were replaced; null if there are none.</summary>
     public string? Warning { get; private set; }
 
-    private OwnAuthority Authority => _authority ?? throw new InvalidOperationException("There are no settings yet.");
+    public OwnAuthority Authority => _authority ?? throw new InvalidOperationException("There are no settings yet.");
 
     /// <summary>Adds settings to those of the command line. The certificates that they name are created by <see cref="PrepareAsync"/>.</summary>
     /// <exception cref="ConfigException">A listener would be unprotected.</exception>

@@ -1,10 +1,11 @@
+using System.Text.RegularExpressions;
 using Compat.Testing;
 using Compat.Tools.Framework;
 
 namespace Compat.Server.TestClusters;
 
 /// <summary>The environment variables that lead a command to its cluster.</summary>
-internal sealed class CommandVariables
+internal sealed partial class CommandVariables
 {
     private readonly Dictionary<string, string> _templates = new()
     {
@@ -15,6 +16,8 @@ internal sealed class CommandVariables
         [Connection.ServerVariable] = "{bootstrap}",
         [Connection.RegistryVariable] = "{registry}",
     };
+
+    private int _uses;
 
     /// <param name="assignments">The values of <c>--env</c>.</param>
     /// <exception cref="FormatException">One is not NAME=VALUE.</exception>
@@ -31,7 +34,7 @@ internal sealed class CommandVariables
         }
     }
 
-    /// <summary>The variables with their placeholders replaced. Other braces stay, because a value may be JSON.</summary>
+    /// <summary>The variables with their placeholders replaced. Other braces stay, because a value may be JSON, but an unknown name gets a notice.</summary>
     /// <param name="kafka">The cluster.</param>
     /// <param name="placeholders">Further placeholders, by their names without braces.</param>
     public Dictionary<string, string> For(TestKafka kafka, IReadOnlyDictionary<string, string>? placeholders = null)
@@ -46,8 +49,28 @@ internal sealed class CommandVariables
             ["registry"] = kafka.SchemaRegistryUrl,
             ["console"] = kafka.Brokers[0].ConsoleUrlIfOn ?? "",
         };
+        foreach (KafkaListener listener in kafka.Listeners)
+        {
+            values[$"bootstrap:{listener.Name}"] = listener.Advertised;
+        }
+
+        if (Interlocked.Increment(ref _uses) == 1)
+        {
+            Notices.WriteAll(DescribeUnknown(values));
+        }
+
         return _templates.ToDictionary(variable => variable.Key, variable => Fill(variable.Value, values));
     }
+
+    // ${name} belongs to a shell or a framework.
+    [GeneratedRegex(@"(?<!\$)\{([A-Za-z][\w.:-]*)\}")]
+    private static partial Regex Placeholder();
+
+    private IEnumerable<string> DescribeUnknown(Dictionary<string, string> values) =>
+        from variable in _templates
+        from match in Placeholder().Matches(variable.Value)
+        where !values.ContainsKey(match.Groups[1].Value)
+        select $"--env {variable.Key}: {match.Value} stays as it is. The placeholders are {{{string.Join("}, {", values.Keys)}}}.";
 
     private static string Fill(string template, Dictionary<string, string> values) =>
         values.Aggregate(template, (text, value) => text.Replace($"{{{value.Key}}}", value.Value, StringComparison.Ordinal));

@@ -18,6 +18,9 @@ internal static class ProgramCluster
     {
         Web = new WebSites(broker => MetricsSite.Create(broker), host => RegistrySite.Create(host), host => ConsoleSite.Create(host)),
         OriginOfSettings = "--override",
+
+        // Each command decides which warnings it shows.
+        OnWarning = static _ => { },
     };
 
     /// <summary>The cluster of a command line. KAFKA_* variables are not read, because they belong to the user's application.</summary>
@@ -31,11 +34,6 @@ internal static class ProgramCluster
         if (line.Port is not null && inFile.FirstOrDefault(setting => setting.Name == "listeners") is { } listeners)
         {
             throw new FormatException($"--port cannot be used with listeners ({listeners.Origin}); remove one of them");
-        }
-
-        if (line.IsSecure)
-        {
-            throw new FormatException("--secure is not available for a temporary cluster; start compat --ephemeral --secure instead");
         }
 
         Dictionary<string, string> settings = [];

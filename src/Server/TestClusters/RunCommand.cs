@@ -18,14 +18,23 @@ internal static class RunCommand
         {
             var templates = new CommandVariables(arguments.Variables);
             var server = new ControlServer(clusters, ProgramCluster.Options);
-            HostedCluster cluster = await clusters.CreateAsync(OptionsOf(arguments));
-            Dictionary<string, string> variables = templates.For(cluster.Kafka);
-            variables["COMPAT_CONTROL_URL"] = server.Url;
-            variables["COMPAT_CONTROL_TOKEN"] = server.Token;
-            variables["COMPAT_CLUSTER"] = cluster.Id;
+            SecureCluster? secure = arguments.Cluster.IsSecure ? new SecureCluster(arguments.Cluster) : null;
+            TestKafkaOptions options = OptionsOf(arguments);
+            HostedCluster cluster = await clusters.CreateAsync(secure is null ? options : await secure.ProtectAsync(options));
+            Dictionary<string, string> placeholders = secure is null ? [] : new() { ["ca"] = secure.AuthorityFile };
+            Dictionary<string, string> variables = templates.For(cluster.Kafka, placeholders);
+            variables[AttachedKafka.UrlVariable] = server.Url;
+            variables[AttachedKafka.TokenVariable] = server.Token;
+            variables[AttachedKafka.ClusterVariable] = cluster.Id;
+            if (secure is not null)
+            {
+                Notices.Write($"clients need SASL_SSL with PLAIN or SCRAM, and must trust {secure.AuthorityFile} ({{ca}} in --env)");
+            }
+
             Announce(cluster);
             int exitCode = await RunAsync(new ChildCommand(arguments.Command) { Variables = variables });
-            if (cluster.Kafka.Traffic.Count == 0)
+            Notices.WriteAll(cluster.Kafka.TakeWarnings());
+            if (!cluster.Kafka.HasHadClients)
             {
                 Notices.Write("no Kafka client connected. If the command does not read KAFKA_BOOTSTRAP_SERVERS, "
                     + "add --env 'NAME={bootstrap}' or --port 9092.");
@@ -45,6 +54,11 @@ internal static class RunCommand
         TestKafkaOptions options = ProgramCluster.OptionsOf(arguments.Cluster);
         var settings = new Dictionary<string, string>(options.Settings);
         settings.TryAdd("group.disconnected.member.timeout.ms", "1000");
+        foreach (string name in settings.Keys.Where(name => name is "log.dirs" or "log.dir" or "metadata.log.dir"))
+        {
+            Notices.Write($"run keeps its data in memory, so it neither reads nor writes {name}. Start compat without run to keep data.");
+        }
+
         return options with { Settings = settings };
     }
 

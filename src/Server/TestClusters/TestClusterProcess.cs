@@ -1,9 +1,11 @@
+using System.Globalization;
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using Compat.Brokers.Hosting;
 using Compat.Platform.Processes;
 using Compat.Server.Machine;
 using Compat.Server.TestClusters.Api;
+using Compat.Testing;
 using Compat.Tools.Framework;
 
 namespace Compat.Server.TestClusters;
@@ -18,12 +20,34 @@ internal static class TestClusterProcess
     {
         ProcessMemory.KeepFlat();
         using var idleMemory = new IdleMemory(HostMachine.Time);
-        var clusters = new ClusterTable(arguments.MaxClusters);
+        if ((arguments.MaxClusters ?? ReadLimit()) is not { } limit)
+        {
+            Notices.Write($"{ClusterTable.LimitVariable} must be a whole number from 1 on");
+            return 1;
+        }
+
+        var clusters = new ClusterTable(limit);
         return await (arguments is RunArguments run ? RunCommand.RunAsync(run, clusters) : ServeAsync(clusters));
+    }
+
+    /// <summary>The limit of the environment, or the default; null if the value is malformed.</summary>
+    private static int? ReadLimit()
+    {
+        if (Environment.GetEnvironmentVariable(ClusterTable.LimitVariable) is not { Length: > 0 } text)
+        {
+            return TestClusterArguments.DefaultMaxClusters;
+        }
+
+        return int.TryParse(text, CultureInfo.InvariantCulture, out int limit) && limit > 0 ? limit : null;
     }
 
     private static async Task<int> ServeAsync(ClusterTable clusters)
     {
+        if (Environment.GetEnvironmentVariable(AttachedKafka.ClusterVariable) is { Length: > 0 })
+        {
+            Notices.Write("the tests start their own clusters, but KAFKA_BOOTSTRAP_SERVERS names that of compat run. Attach to use it.");
+        }
+
         var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, OnSignal);
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, OnSignal);

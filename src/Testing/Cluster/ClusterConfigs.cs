@@ -16,7 +16,7 @@ internal static class ClusterConfigs
     /// <summary>The configuration of each broker.</summary>
     public static IReadOnlyList<BrokerConfig> Create(TestKafkaOptions options)
     {
-        ConfigInputs inputs = Inputs(options);
+        ConfigInputs inputs = InternalListeners.AreNeeded(options) ? InternalListeners.AddTo(Inputs(options)) : Inputs(options);
         return options.Brokers == 1
             ? [BrokerConfig.Load(inputs)]
             : LocalCluster.Configure(inputs, options.Brokers, StorageOf(options, HostMachine.Time), HostMachine.CreateRandom(), options.Racks);

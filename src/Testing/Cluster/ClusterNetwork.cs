@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Compat.Brokers.Hosting;
 using Compat.Platform.Network;
 
 namespace Compat.Testing.Cluster;
@@ -12,13 +13,14 @@ internal sealed class ClusterNetwork : IChannelDialer
     /// <summary>The port of the first controller. No operating system assigns such low numbers as free ports.</summary>
     public const int FirstPortOfControllers = 1;
 
-    private const int MaxControllers = 32;
+    /// <summary>The first port of <see cref="InternalListeners.Name"/>.</summary>
+    public const int FirstPortOfBrokers = FirstPortOfControllers + LocalCluster.MaxBrokers;
 
     private readonly ConcurrentDictionary<int, ProcessListener> _listeners = new();
     private readonly ConcurrentDictionary<ProcessNetwork, byte> _processes = new();
 
     /// <summary>Whether only brokers connect to a port.</summary>
-    public static bool IsOfControllers(int port) => port is >= FirstPortOfControllers and < FirstPortOfControllers + MaxControllers;
+    public static bool IsInternal(int port) => port is >= FirstPortOfControllers and < FirstPortOfBrokers + LocalCluster.MaxBrokers;
 
     public void Join(ProcessNetwork process) => _processes[process] = 0;
 

@@ -6,7 +6,7 @@ namespace Compat.Testing.Cluster;
 /// <summary>A simulated machine: the disk, ports and network link that a broker's successive processes share.</summary>
 internal sealed class Machine(IStorage device) : IDisposable
 {
-    private readonly Dictionary<IPAddress, PortReservation> _ports = [];
+    private readonly Dictionary<(IPAddress Address, int Index), PortReservation> _ports = [];
 
     /// <summary>The disk.</summary>
     public IStorage Device { get; set; } = device;
@@ -20,12 +20,12 @@ internal sealed class Machine(IStorage device) : IDisposable
     /// <summary>Whether no client reaches it.</summary>
     public bool IsHidden { get; set; }
 
-    /// <summary>The port for a listener with port 0. A restart gets the same one.</summary>
-    public int PortOf(IPAddress address)
+    /// <summary>The port for the n-th listener with port 0 on an address. A restart gets the same one.</summary>
+    public int PortOf(IPAddress address, int index)
     {
-        if (!_ports.TryGetValue(address, out PortReservation? port))
+        if (!_ports.TryGetValue((address, index), out PortReservation? port))
         {
-            port = _ports[address] = PortReservation.Take(address);
+            port = _ports[(address, index)] = PortReservation.Take(address);
         }
 
         return port.Port;

@@ -58,6 +58,9 @@ internal sealed class ProcessListener(SocketChannelListener? clients, IPEndPoint
             _ofClients = isOfClient ? null : _ofClients;
             _ofTest = isOfTest ? null : _ofTest;
             _ofBrokers = first == _ofBrokers ? null : _ofBrokers;
+
+            // No client can reach a listener without a socket, so its connections have the test's rights.
+            isOfTest |= clients is null;
             return accepted.Channel is { } channel ? accepted with { Channel = process.Track(channel, peer: null, isOfClient, isOfTest) } : accepted;
         }
     }

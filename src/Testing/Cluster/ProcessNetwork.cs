@@ -13,6 +13,7 @@ internal sealed class ProcessNetwork : INetwork, IChannelDialer
     private readonly SocketOptions _options;
     private readonly ConcurrentDictionary<ProcessChannel, byte> _channels = new();
     private readonly ConcurrentDictionary<ProcessListener, byte> _listeners = new();
+    private int _freePorts;
     private volatile bool _isEnded;
 
     public ProcessNetwork(ClusterNetwork cluster, Machine machine, ProcessGate gate, SocketOptions options)
@@ -31,13 +32,14 @@ internal sealed class ProcessNetwork : INetwork, IChannelDialer
 
     public IChannelListener Bind(IPEndPoint endPoint)
     {
-        if (ClusterNetwork.IsOfControllers(endPoint.Port))
+        if (ClusterNetwork.IsInternal(endPoint.Port))
         {
             return new ProcessListener(clients: null, endPoint, this);
         }
 
-        IPEndPoint own = endPoint.Port == 0 ? new IPEndPoint(endPoint.Address, Machine.PortOf(endPoint.Address)) : endPoint;
+        IPEndPoint own = endPoint.Port == 0 ? new IPEndPoint(endPoint.Address, Machine.PortOf(endPoint.Address, _freePorts)) : endPoint;
         SocketChannelListener clients = SocketChannelListener.Bind(own, _options);
+        _freePorts += endPoint.Port == 0 ? 1 : 0;
         return new ProcessListener(clients, clients.EndPoint, this);
     }
 

@@ -31,6 +31,9 @@ internal sealed class RegistryEndpoint(IReadOnlyList<KafkaBroker> brokers, WebSi
         }
     }
 
+    /// <summary>Whether a client has ever been served.</summary>
+    public bool IsUsed { get; private set; }
+
     public void Dispose()
     {
         lock (_lock)
@@ -64,6 +67,7 @@ internal sealed class RegistryEndpoint(IReadOnlyList<KafkaBroker> brokers, WebSi
             }
             else if (brokers.Where(broker => broker.IsRunning).MinBy(broker => broker.IsPaused || broker.IsIsolated)?.Process is { } process)
             {
+                IsUsed = true;
                 process.ServeRegistry(channel);
             }
             else

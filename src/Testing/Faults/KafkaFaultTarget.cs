@@ -83,6 +83,13 @@ public sealed class KafkaFaultTarget
         return With(fault => fault.HitByChance(probability, seed));
     }
 
+    /// <summary>Accepts that the fault never hits. Otherwise that is one of <see cref="TestKafka.Warnings"/>.</summary>
+    public KafkaFaultTarget Optional()
+    {
+        MarkUsed();
+        return With(fault => fault.IsOptional = true);
+    }
+
     /// <summary>Responds with an error for all partitions, without processing the request.</summary>
     /// <typeparam name="TError">An enumeration with Kafka's numbers, such as <c>Confluent.Kafka.ErrorCode</c> or <see cref="ErrorCode"/>.</typeparam>
     /// <param name="error">The error.</param>

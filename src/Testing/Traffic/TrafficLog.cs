@@ -21,6 +21,14 @@ internal sealed class TrafficLog
         }
     }
 
+    public void Clear()
+    {
+        lock (_lock)
+        {
+            _requests.Clear();
+        }
+    }
+
     public void Add(KafkaRequest request)
     {
         lock (_lock)

@@ -6,8 +6,8 @@ public abstract record TestClusterArguments
     /// <summary>The default of <see cref="MaxClusters"/>.</summary>
     public const int DefaultMaxClusters = 100;
 
-    /// <summary>How many clusters may exist at once.</summary>
-    public int MaxClusters { get; init; } = DefaultMaxClusters;
+    /// <summary>How many clusters may exist at once; null if the option is not given.</summary>
+    public int? MaxClusters { get; init; }
 }
 
 /// <summary>The command line of <c>compat test-server</c>.</summary>

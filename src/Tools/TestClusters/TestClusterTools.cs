@@ -56,7 +56,7 @@ internal static class TestClusterTools
         UsageException.ThrowIf(arguments.Words.Count > 0, "takes only options");
         return new TestServerArguments
         {
-            MaxClusters = arguments.Int("max-clusters", 1, MostClusters) ?? TestClusterArguments.DefaultMaxClusters,
+            MaxClusters = arguments.Int("max-clusters", 1, MostClusters),
         };
     }
 }

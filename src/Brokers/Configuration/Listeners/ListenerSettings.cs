@@ -8,13 +8,15 @@ namespace Compat.Brokers.Configuration.Listeners;
 /// <remarks>Apache Kafka can open and close listeners at run time. Here these settings are read-only.</remarks>
 internal sealed class ListenerSettings(SettingReader read)
 {
+    public const string DefaultProtocols = "SASL_SSL:SASL_SSL,PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT";
+
     public string[] Listeners { get; } = read.List("listeners", BrokerDefaults.KafkaListeners, ListOf(false, false),
         "Comma-separated addresses to listen on, as name://host:port. An empty host binds all addresses, and localhost binds both loopback addresses. Port 0 selects a free port.");
 
     public string[] Advertised { get; } = read.List("advertised.listeners", null, ListOf(false, true),
         "Addresses that clients and other nodes connect to, by listener name. If not set, a standalone broker advertises the address that each client connected to. A broker in a cluster advertises the host from listeners, or the machine's name if that host is empty.");
 
-    public string Protocols { get; } = read.Text("listener.security.protocol.map", "SASL_SSL:SASL_SSL,PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT", null,
+    public string Protocols { get; } = read.Text("listener.security.protocol.map", DefaultProtocols, null,
         "The security protocol of each listener name, as NAME:PROTOCOL pairs.");
 
     public string? InterBrokerName { get; } = read.Text("inter.broker.listener.name", null, null,

@@ -1,4 +1,5 @@
 using Compat.Brokers.Hosting;
+using Compat.Seeding.Declarations;
 using Compat.Testing;
 using Compat.Web.Control;
 
@@ -12,6 +13,7 @@ internal sealed class ClusterRoutes(ClusterTable clusters, TestKafkaOptions defa
         routes.Add("POST", "clusters", call => CreateAsync(RequestValues.Read<ClusterRequest>(call.Body)));
         routes.Add("GET", ControlRoutes.ClusterPath, call => Task.FromResult<Reply>(Describe(clusters.Find(ControlRoutes.IdOf(call)))));
         routes.Add("DELETE", ControlRoutes.ClusterPath, DeleteAsync);
+        routes.Query<WarningsRequest>("warnings", (cluster, request) => new WarningsReply(cluster.Kafka.TakeWarnings(request.Strict)));
     }
 
     private async Task<Reply> CreateAsync(ClusterRequest request)
@@ -28,10 +30,14 @@ internal sealed class ClusterRoutes(ClusterTable clusters, TestKafkaOptions defa
             From = RequestValues.Texts("from", request.From),
             Release = request.Release is { } release ? ParseRelease(release) : null,
             Port = request.Port,
+            Strict = request.Strict ?? false,
+
+            // A topic with only a name takes the form that the seed data gives it.
+            SeedTopics = [.. topics.Where(topic => topic is not { Partitions: null, Replicas: null, Settings: null }).Select(Declare)],
         });
         try
         {
-            foreach (NewTopicRequest topic in topics)
+            foreach (NewTopicRequest topic in Array.FindAll(topics, topic => cluster.Kafka.PartitionsOf(topic.Topic) == 0))
             {
                 await TopicRoutes.CreateAsync(cluster, topic);
             }
@@ -48,8 +54,21 @@ internal sealed class ClusterRoutes(ClusterTable clusters, TestKafkaOptions defa
 
     private async Task<Reply> DeleteAsync(ControlCall call)
     {
-        await clusters.DeleteAsync(ControlRoutes.IdOf(call));
-        return new Reply();
+        HostedCluster cluster = clusters.Find(ControlRoutes.IdOf(call));
+        await clusters.DeleteAsync(cluster.Id);
+        return new WarningsReply(cluster.Kafka.TakeWarnings());
+    }
+
+    private static DeclaredTopic Declare(NewTopicRequest topic)
+    {
+        RequestValues.CheckRange("partitions", topic.Partitions, 1);
+        RequestValues.CheckRange("replicas", topic.Replicas, 1, short.MaxValue);
+        return new DeclaredTopic(topic.Topic, "topics")
+        {
+            Partitions = topic.Partitions ?? DeclaredTopic.Default,
+            Replicas = topic.Replicas ?? DeclaredTopic.Default,
+            Configs = RequestValues.Settings(topic.Settings),
+        };
     }
 
     private static ClusterReply Describe(HostedCluster cluster)
@@ -61,6 +80,7 @@ internal sealed class ClusterRoutes(ClusterTable clusters, TestKafkaOptions defa
             cluster.Id, kafka.ClusterId, kafka.BootstrapServers, kafka.SchemaRegistryUrl, kafka.Brokers[0].ConsoleUrlIfOn, brokers)
         {
             LeftOut = kafka.LeftOut,
+            Listeners = kafka.Listeners,
         };
     }
 

@@ -11,6 +11,9 @@ namespace Compat.Server.TestClusters.Api;
 /// <summary>The clusters of a server. One counts against the limit from its start until it has stopped. Ids are not reused.</summary>
 internal sealed class ClusterTable(int limit)
 {
+    /// <summary>Sets the limit for test packages, which pass no options to the server.</summary>
+    public const string LimitVariable = "COMPAT_MAX_CLUSTERS";
+
     private readonly ConcurrentDictionary<string, HostedCluster> _clusters = new();
     private readonly SemaphoreSlim _places = new(limit);
     private long _lastId;
@@ -20,7 +23,8 @@ internal sealed class ClusterTable(int limit)
         if (!await _places.WaitAsync(TimeSpan.Zero))
         {
             throw ControlException.Failed(
-                $"The server has reached its limit of {limit} clusters. Stop each cluster after its test, or raise --max-clusters.");
+                $"The server has reached its limit of {limit} clusters. Stop each cluster after its test, "
+                + $"or raise the limit with the environment variable {LimitVariable} or with --max-clusters.");
         }
 
         try
@@ -50,7 +54,7 @@ internal sealed class ClusterTable(int limit)
 
         try
         {
-            await cluster.Kafka.DisposeAsync();
+            await cluster.Kafka.StopAsync();
         }
         finally
         {

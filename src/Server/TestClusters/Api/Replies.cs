@@ -1,3 +1,5 @@
+using Compat.Testing;
+
 namespace Compat.Server.TestClusters.Api;
 
 /// <summary>The line that the test server prints.</summary>
@@ -11,7 +13,11 @@ internal sealed record ClusterReply(
     : Reply
 {
     public required IReadOnlyList<string> LeftOut { get; init; }
+
+    public required IReadOnlyList<KafkaListener> Listeners { get; init; }
 }
+
+internal sealed record WarningsReply(IReadOnlyList<string> Warnings) : Reply;
 
 internal sealed record RestoreReply(IReadOnlyList<string> LeftOut) : Reply;
 

@@ -11,7 +11,12 @@ internal sealed record ClusterRequest(
     IReadOnlyList<JsonElement>? Topics,
     IReadOnlyList<string>? From,
     string? Release,
-    int? Port);
+    int? Port,
+    bool? Strict);
+
+internal sealed record WarningsRequest(bool? Strict);
+
+internal sealed record ResetRequest(IReadOnlyList<string>? Keep, bool? Strict);
 
 internal sealed record BrokerRequest(int Broker);
 

@@ -3,7 +3,7 @@ using Compat.Web.Control;
 
 namespace Compat.Server.TestClusters.Api;
 
-/// <summary>The clock, snapshots and state files.</summary>
+/// <summary>The clock, resets, snapshots and state files.</summary>
 internal static class StateRoutes
 {
     /// <summary>Timestamps in nanoseconds overflow after 292 years.</summary>
@@ -15,11 +15,20 @@ internal static class StateRoutes
         routes.Query<EmptyRequest>("snapshot", (cluster, _) => RunAloneAsync(cluster, () => SnapshotAsync(cluster)));
         routes.Query<RestoreRequest>("restore", (cluster, request) => RunAloneAsync(cluster, () => RestoreAsync(cluster, request)));
         routes.Query<SaveRequest>("save", (cluster, request) => RunAloneAsync(cluster, () => SaveAsync(cluster, request)));
+        routes.Query<ResetRequest>("reset", (cluster, request) => RunAloneAsync(cluster, () => ResetAsync(cluster, request)));
+        routes.Command<TopicRequest>("empty-topic", (cluster, request) => cluster.Kafka.EmptyTopicAsync(request.Topic));
+        routes.Command<TopicRequest>("delete-topic", (cluster, request) => cluster.Kafka.DeleteTopicAsync(request.Topic));
+    }
+
+    private static async Task<Reply> ResetAsync(HostedCluster cluster, ResetRequest request)
+    {
+        await cluster.Kafka.CleanUpAsync(RequestValues.Texts("keep", request.Keep));
+        return new WarningsReply(cluster.Kafka.TakeWarnings(request.Strict));
     }
 
     private static ClockReply Advance(KafkaClock clock, long ms)
     {
-        RequestValues.CheckRange("ms", ms, 0, (long)(MaxAhead - clock.Ahead).TotalMilliseconds);
+        RequestValues.CheckRange("ms", ms, 0, (long)(MaxAhead - clock.Skipped).TotalMilliseconds);
         clock.Advance(TimeSpan.FromMilliseconds(ms));
         return new ClockReply(clock.GetUtcNow().ToUnixTimeMilliseconds());
     }

@@ -1,3 +1,4 @@
+using Compat.Brokers.Clients;
 using Compat.Brokers.Faults;
 using Compat.Web.Console.Api;
 using Compat.Wire;

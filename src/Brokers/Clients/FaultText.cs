@@ -1,28 +1,15 @@
 using System.Globalization;
-using Compat.Brokers.Clients;
 using Compat.Brokers.Faults;
-using Compat.Wire;
 
-namespace Compat.Web.Console.Faults;
+namespace Compat.Brokers.Clients;
 
 /// <summary>A fault in words.</summary>
-internal static class FaultText
+public static class FaultText
 {
     /// <summary>The predicate of a sentence about the fault, such as <c>answers 2 Produce requests for orders with NOT_LEADER_OR_FOLLOWER</c>.</summary>
     public static string Describe(Fault fault)
     {
-        string requests = Requests(fault);
-        string effect = fault.Effect switch
-        {
-            FaultEffect.Answer => $"answers {requests} with {(fault.IsForRegistry ? $"status {fault.Status}" : fault.Error.KafkaName())}",
-            FaultEffect.Delay => $"delays {requests} by {Wording.Duration((long)fault.Delay.TotalMilliseconds)}",
-            FaultEffect.Drop => $"drops {requests} without a response",
-            FaultEffect.Close => $"closes the connection at {requests}",
-            FaultEffect.LoseAnswer => $"loses the response to {requests}",
-            FaultEffect.CutAnswer => $"cuts the response to {requests} after {Wording.Count(fault.AnswerBytes, "byte")}",
-            _ => $"holds {requests} until it is ended",
-        };
-        return effect
+        return FaultEffectText.Of(fault.Effect).Present(fault, Requests(fault))
             + (fault.Probability < 1 ? $", with a probability of {(fault.Probability * 100).ToString("0.###", CultureInfo.InvariantCulture)} %" : "")
             + (fault.After > 0 ? $", after sparing {fault.After}" : "");
     }

@@ -1,0 +1,96 @@
+using System.Net;
+using System.Net.Http.Headers;
+using System.Text;
+using System.Text.Json.Nodes;
+using Compat.Platform.Processes;
+using Compat.Testing.Cluster;
+
+namespace Compat.Testing;
+
+/// <summary>
+/// The cluster of the <c>compat run</c> that has started the tests. It is in another process, so a test controls it with the
+/// operations of the test server's API. Disposing this object reports the warnings and leaves the cluster running.
+/// </summary>
+public sealed class AttachedKafka : IAsyncDisposable
+{
+    internal const string UrlVariable = "COMPAT_CONTROL_URL";
+    internal const string TokenVariable = "COMPAT_CONTROL_TOKEN";
+    internal const string ClusterVariable = "COMPAT_CLUSTER";
+
+    // The server limits each wait. It is on this machine, and a proxy must not see its token.
+    private static readonly HttpClient Http = new(new SocketsHttpHandler { UseProxy = false }) { Timeout = Timeout.InfiniteTimeSpan };
+
+    private readonly string _url;
+    private readonly string _token;
+    private readonly bool _isStrict;
+
+    private AttachedKafka(IReadOnlyDictionary<string, string> environment, bool isStrict)
+    {
+        _url = $"{Read(UrlVariable)}/clusters/{Read(ClusterVariable)}";
+        _token = Read(TokenVariable);
+        _isStrict = isStrict;
+
+        string Read(string name) => environment.GetValueOrDefault(name) is { Length: > 0 } value
+            ? value
+            : throw new InvalidOperationException($"{name} is not set. Start the tests with: compat run -- dotnet test");
+    }
+
+    /// <inheritdoc cref="TestKafka.BootstrapServers"/>
+    public string BootstrapServers { get; private set; } = "";
+
+    /// <summary>The URL for a client's <c>schema.registry.url</c>.</summary>
+    public string SchemaRegistryUrl { get; private set; } = "";
+
+    /// <summary>Connects to the cluster.</summary>
+    /// <param name="strict">Whether warnings fail the test.</param>
+    /// <exception cref="InvalidOperationException">The tests do not run under <c>compat run</c>.</exception>
+    public static Task<AttachedKafka> AttachAsync(bool strict = false) => AttachAsync(HostMachine.ReadEnvironment(), strict);
+
+    /// <summary>Runs an operation, and returns its response: <c>CallAsync("expect-record", new() { ["topic"] = "orders" })</c>.</summary>
+    /// <exception cref="KafkaAssertionException">An expectation was not met.</exception>
+    /// <exception cref="InvalidOperationException">The request is wrong, or the operation has failed.</exception>
+    public Task<JsonNode> CallAsync(string operation, JsonObject? body = null, CancellationToken cancellationToken = default) =>
+        SendAsync(HttpMethod.Post, $"{_url}/{Uri.EscapeDataString(operation)}", body, cancellationToken);
+
+    /// <summary>Prepares the cluster for the next test, like <see cref="TestKafka.ResetAsync"/>.</summary>
+    public Task ResetAsync(params string[] keep) =>
+        EndTestAsync("reset", new JsonObject { ["keep"] = new JsonArray([.. keep.Select(topic => JsonValue.Create(topic))]) });
+
+    /// <summary>Reports the warnings.</summary>
+    /// <exception cref="KafkaAssertionException">There are warnings, and it is strict.</exception>
+    public async ValueTask DisposeAsync() => await EndTestAsync("warnings", []);
+
+    internal static async Task<AttachedKafka> AttachAsync(IReadOnlyDictionary<string, string> environment, bool isStrict)
+    {
+        var kafka = new AttachedKafka(environment, isStrict);
+        JsonNode cluster = await kafka.SendAsync(HttpMethod.Get, kafka._url, body: null, CancellationToken.None);
+        kafka.BootstrapServers = $"{cluster["bootstrapServers"]}";
+        kafka.SchemaRegistryUrl = $"{cluster["schemaRegistryUrl"]}";
+        return kafka;
+    }
+
+    private async Task EndTestAsync(string operation, JsonObject body)
+    {
+        body["strict"] = _isStrict;
+        JsonNode reply = await CallAsync(operation, body);
+        foreach (JsonNode? warning in reply["warnings"]!.AsArray())
+        {
+            TestWarnings.Show($"{warning}");
+        }
+    }
+
+    private async Task<JsonNode> SendAsync(HttpMethod method, string url, JsonObject? body, CancellationToken cancellation)
+    {
+        using var request = new HttpRequestMessage(method, url);
+        request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", _token);
+        request.Content = body is null ? null : new StringContent(body.ToJsonString(), Encoding.UTF8, "application/json");
+        using HttpResponseMessage response = await Http.SendAsync(request, cancellation);
+        JsonNode reply = JsonNode.Parse(await response.Content.ReadAsStringAsync(cancellation))!;
+        return response.StatusCode switch
+        {
+            HttpStatusCode.OK => reply,
+            HttpStatusCode.UnprocessableEntity => throw new KafkaAssertionException($"{reply["message"]}"),
+            _ => throw new InvalidOperationException($"{reply["message"]}"),
+        };
+    }
+}

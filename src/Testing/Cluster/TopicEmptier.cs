@@ -1,0 +1,97 @@
+using Compat.Client.Admin;
+using Compat.Client.Cluster;
+using Compat.Replication.Metadata;
+using Compat.Replication.Partitions;
+using Compat.Wire;
+using Compat.Wire.Messages;
+
+namespace Compat.Testing.Cluster;
+
+/// <summary>Empties topics by moving their start offsets. Ids, end offsets and sequence numbers stay valid for running clients.</summary>
+internal sealed class TopicEmptier(TestKafka kafka, IReadOnlyList<TopicImage> topics)
+{
+    // An abort fences the producer, so a running application first gets the time to end its transaction.
+    private static readonly TimeSpan TransactionTimeout = TimeSpan.FromSeconds(2);
+
+    private readonly Dictionary<TopicPartition, long> _ends = [];
+
+    public async Task EmptyAsync()
+    {
+        await ForEachLeaderAsync("has no running leader", leader =>
+        {
+            _ends[leader.TopicPartition] = leader.Log.LogEndOffset;
+            return true;
+        });
+        bool haveEnded = await new Patience(TransactionTimeout)
+            .UntilAsync(() => Task.FromResult(Partitions.All(each => LeaderOf(each) is { } leader && IsStable(leader))));
+        if (!haveEnded)
+        {
+            await AbortTransactionsAsync();
+        }
+
+        await ForEachLeaderAsync("has an open transaction or too few replicas", IsStable);
+
+        // This bypasses the request DeleteRecords, which refuses compacted topics.
+        await ForEachLeaderAsync("has no running leader", leader =>
+        {
+            _ends[leader.TopicPartition] = leader.HighWatermark;
+            return leader.DeleteRecordsBefore(_ends[leader.TopicPartition]).ErrorCode == ErrorCode.None;
+        });
+        await ForEachLeaderAsync("has a replica that does not follow", leader => leader.LowWatermark >= _ends[leader.TopicPartition]);
+        foreach (KafkaBroker broker in kafka.Brokers.Where(broker => broker.Awake is not null))
+        {
+            Seal(broker);
+        }
+    }
+
+    private IEnumerable<TopicPartition> Partitions =>
+        topics.SelectMany(topic => Enumerable.Range(0, topic.Partitions.Length).Select(index => new TopicPartition(topic.Name, index)));
+
+    private bool IsStable(Partition leader) => leader.Log.LastStableOffset >= _ends[leader.TopicPartition];
+
+    private Partition? LeaderOf(TopicPartition partition) =>
+        kafka.Client.Image.Topics.TryGet(partition.Topic, out TopicImage? topic) ? kafka.LeaderReplicaOf(topic, partition.Partition) : null;
+
+    private async Task ForEachLeaderAsync(string problem, Func<Partition, bool> attempt)
+    {
+        foreach (TopicPartition partition in Partitions)
+        {
+            await Patience.RetryAsync(() => Task.FromResult(
+                LeaderOf(partition) is { IsLeader: true } leader && attempt(leader) ? null : $"{partition} cannot be emptied: it {problem}."));
+        }
+    }
+
+    private async Task AbortTransactionsAsync()
+    {
+        KafkaClient client = kafka.Client.Requests;
+        List<long> producers =
+        [
+            .. from result in (await client.DescribeProducersAsync([.. Partitions])).Values
+               from producer in result.Value?.ActiveProducers ?? []
+               where producer.CurrentTxnStartOffset >= 0 && producer.CurrentTxnStartOffset < _ends[result.Partition]
+               select producer.ProducerId,
+        ];
+        foreach (KafkaBroker broker in kafka.Brokers.Where(broker => broker.Awake is not null))
+        {
+            ListTransactionsResponse listed = await client.SendAsync(new Destination.Broker(broker.Id), new ListTransactionsRequest());
+            foreach (string id in listed.TransactionStates.Where(each => producers.Contains(each.ProducerId)).Select(each => each.TransactionalId))
+            {
+                await client.SendAsync(Destination.Transaction(id), new InitProducerIdRequest { TransactionalId = id, TransactionTimeoutMs = 1 });
+            }
+        }
+    }
+
+    // The timestamps of deleted records must not delay the retention of later ones, and a kill must not bring the records back.
+    private void Seal(KafkaBroker broker)
+    {
+        foreach (TopicPartition partition in Partitions)
+        {
+            if (broker.Broker.Parts.Partitions.TryGet(partition.Topic, partition.Partition, out Partition? replica))
+            {
+                replica.Log.Roll();
+            }
+        }
+
+        broker.Broker.Parts.Logs.WriteLogStartOffsets();
+    }
+}
