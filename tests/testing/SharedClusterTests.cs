@@ -1,0 +1,183 @@
+using System.Collections.Concurrent;
+using Compat.Testing.Tests.Clients;
+using Confluent.Kafka;
+
+namespace Compat.Testing.Tests;
+
+/// <summary>Resets and restores under a running application.</summary>
+[Trait("Needs", "Time")]
+public class SharedClusterTests
+{
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public async Task A_reset_leaves_nothing_of_a_test_and_the_application_continues(int brokers)
+    {
+        await using TestKafka kafka = await TestKafka.StartAsync(new() { Brokers = brokers, Strict = true });
+        await kafka.CreateTopicAsync("orders", settings: new Dictionary<string, string> { ["cleanup.policy"] = "compact" });
+        await kafka.Topic("customers").ProduceAsync("1", "kept");
+        using var producer = kafka.CreateProducer(config => config.EnableIdempotence = true);
+        await using var application = new Application(kafka, GroupProtocol.Classic);
+        await kafka.Group("app").ShouldBeBalancedAsync(1);
+        Func<Task>[] tests =
+        [
+            async () =>
+            {
+                kafka.Faults.On(Api.Fetch).Optional().Hold();
+                await kafka.Topic("orders").ProduceAsync("1", "unread");
+            },
+            () => kafka.Brokers[0].KillAsync(),
+            () => Task.Run(kafka.Brokers[^1].Pause),
+            () => Task.Run(() => kafka.Clock.Advance(TimeSpan.FromHours(1))),
+        ];
+        for (int index = 0; index < tests.Length; index++)
+        {
+            await tests[index]();
+            await kafka.ResetAsync("customers");
+
+            await producer.ProduceAsync("orders", new() { Key = "1", Value = $"{index}" });
+            await kafka.Topic("orders").ShouldHaveAsync(1);
+            await kafka.WaitUntilAsync(() => application.Values.Contains($"{index}"));
+        }
+
+        Assert.Equal(TimeSpan.Zero, kafka.Clock.Ahead);
+        await kafka.Topic("customers").ShouldHaveAsync(1);
+    }
+
+    [Fact]
+    public async Task A_reset_ends_a_hanging_transaction_and_deletes_a_finished_group()
+    {
+        await using TestKafka kafka = await TestKafka.StartAsync();
+        await kafka.Topic("orders").ProduceAsync("1", "old");
+        kafka.Consume("orders", "finished");
+        using var producer = kafka.CreateProducer(config => config.TransactionalId = "hanging");
+        producer.InitTransactions(Eventually.Patience);
+        producer.BeginTransaction();
+        await producer.ProduceAsync("orders", new() { Value = "open" });
+
+        await kafka.ResetAsync();
+        await kafka.Brokers[0].KillAsync();
+        await kafka.Brokers[0].StartAsync();
+        await kafka.Topic("orders").ProduceAsync("1", "new");
+
+        Assert.Equal("new", kafka.Consume("orders", "next").Message.Value);
+        Assert.Null(await kafka.Group("finished").CommittedAsync("orders"));
+    }
+
+    [Fact]
+    public async Task A_repaired_disk_without_a_restart_is_reported_and_a_reset_restarts_its_broker()
+    {
+        await using TestKafka kafka = await TestKafka.StartAsync(new() { Strict = true });
+        await kafka.CreateTopicAsync("orders");
+        using (var producer = kafka.CreateProducer())
+        {
+            kafka.Brokers[0].BreakDisk();
+            producer.Produce("orders", new() { Value = "lost" });
+            await kafka.WaitUntilAsync(() => kafka.Brokers[0].HasOfflineDisk);
+        }
+
+        kafka.Brokers[0].RepairDisk();
+
+        Assert.Contains("Restart it", (await Assert.ThrowsAsync<KafkaAssertionException>(() => kafka.ResetAsync())).Message);
+        Assert.Equal(0, await kafka.ProduceAsync("orders", "1", "new"));
+    }
+
+    [Fact]
+    public async Task Records_expire_after_the_reset_of_a_clock_test()
+    {
+        await using TestKafka kafka = await TestKafka.StartAsync();
+        kafka.Clock.Advance(TimeSpan.FromDays(100));
+        await kafka.Topic("orders").ProduceAsync("1", "future");
+        await kafka.ResetAsync();
+        await kafka.Topic("orders").ProduceAsync("1", "now");
+
+        kafka.Clock.Advance(TimeSpan.FromDays(8));
+
+        await kafka.WaitUntilAsync(async () => (await kafka.Topic("orders").ReadAsync()).Count == 0);
+    }
+
+    [Theory]
+    [InlineData(1, GroupProtocol.Classic)]
+    [InlineData(3, GroupProtocol.Classic)]
+    [InlineData(1, GroupProtocol.Consumer)]
+    public async Task A_running_consumer_gets_each_record_once_between_restores(int brokers, GroupProtocol protocol)
+    {
+        await using TestKafka kafka = await TestKafka.StartAsync(new() { Brokers = brokers, Strict = true });
+        await kafka.CreateTopicAsync("orders");
+        await using var application = new Application(kafka, protocol);
+        await kafka.Group("app").ShouldBeBalancedAsync(1);
+        KafkaMoment moment = await kafka.SnapshotAsync();
+
+        // The consumer sees leader epochs that the snapshot has not reached.
+        for (int move = 0; move < 6; move++)
+        {
+            await kafka.MoveLeaderAsync("orders", 0, kafka.Brokers[move % brokers]);
+        }
+
+        foreach (string value in (string[])["a", "b"])
+        {
+            await kafka.Topic("orders").ProduceAsync("1", value);
+            await kafka.Group("app").ShouldCatchUpAsync("orders");
+            await kafka.RestoreAsync(moment);
+        }
+
+        Assert.Equal(["a", "b"], application.Values);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_restore_sets_the_date_back_but_not_the_timestamps(bool fromFile)
+    {
+        using var folder = new TemporaryDirectory();
+        string file = Path.Combine(folder.Path, "state.tar");
+        await using TestKafka kafka = await TestKafka.StartAsync();
+        kafka.Clock.Advance(TimeSpan.FromDays(1));
+        await kafka.Topic("orders").ProduceAsync("1", "kept");
+        KafkaMoment moment = await kafka.SnapshotAsync();
+        await kafka.SaveAsync(file);
+        kafka.Clock.Advance(TimeSpan.FromDays(8));
+        long before = kafka.Clock.GetTimestamp();
+
+        await (fromFile ? kafka.RestoreAsync(file) : kafka.RestoreAsync(moment));
+
+        Assert.Equal(1, Math.Round((kafka.Clock.GetUtcNow() - TimeProvider.System.GetUtcNow()).TotalDays));
+        Assert.True(kafka.Clock.GetTimestamp() > before);
+        await kafka.Topic("orders").ShouldHaveAsync(1);
+    }
+
+    /// <summary>A consumer that starts at the latest offset, as clients do by default.</summary>
+    private sealed class Application : IAsyncDisposable
+    {
+        private readonly Task _polling;
+        private volatile bool _isStopping;
+
+        public Application(TestKafka kafka, GroupProtocol protocol) => _polling = Task.Run(() =>
+        {
+            using var consumer = kafka.CreateConsumer("app", config =>
+            {
+                config.GroupProtocol = protocol;
+                config.AutoOffsetReset = AutoOffsetReset.Latest;
+                config.AutoCommitIntervalMs = 100;
+                config.ReconnectBackoffMaxMs = 100;
+                config.HeartbeatIntervalMs = protocol == GroupProtocol.Classic ? 200 : null;
+            });
+            consumer.Subscribe("orders");
+            while (!_isStopping)
+            {
+                if (consumer.Consume(50) is { } record)
+                {
+                    Values.Enqueue(record.Message.Value);
+                }
+            }
+        });
+
+        public ConcurrentQueue<string> Values { get; } = new();
+
+        public async ValueTask DisposeAsync()
+        {
+            _isStopping = true;
+            await _polling;
+        }
+    }
+}
