@@ -99,6 +99,9 @@ public sealed class PayloadText : ISchemaLookup
     /// <inheritdoc/>
     IReadOnlyList<string> ISchemaLookup.SubjectsOf(SchemaId id, string subject) => _schemas.SubjectsOf(id, subject);
 
+    /// <inheritdoc/>
+    ParsedSchema? ISchemaLookup.TryFindLatest(string subject, out string? problem) => _schemas.TryFindLatest(subject, out problem);
+
     private Lookup Find(SchemaId id, string subject)
     {
         if (_lookups.TryGetValue(id, out Lookup? found))

@@ -34,6 +34,11 @@ public sealed class RecordEncoder(RemoteSchemas? registry, string topic)
 
     private void Encode(RecordLine record, LinePart part, bool isKey)
     {
+        if (part.Format == PayloadFormat.Unprefixed)
+        {
+            part.Subject ??= WireFormat.SubjectOf(topic, isKey);
+        }
+
         string? schemaName = part.SchemaId ?? part.Subject;
         if (schemaName is null && part.Format == PayloadFormat.Auto && part.Suffix is null)
         {
@@ -94,7 +99,7 @@ public sealed class RecordEncoder(RemoteSchemas? registry, string topic)
         if (part.IsRow)
         {
             part.Bytes = found.Cells.Apply(part.Bytes!.Value, message);
-            part.Format = PayloadFormat.Schema;
+            part.Format = part.Format == PayloadFormat.Unprefixed ? part.Format : PayloadFormat.Schema;
         }
 
         ValueSyntax syntax = part.IsJson ? ValueSyntax.Json : ValueSyntax.JsonOrString;
@@ -106,13 +111,18 @@ public sealed class RecordEncoder(RemoteSchemas? registry, string topic)
             record.Headers = Array.FindAll(headers, header => header.Key != (isKey ? "__key_schema_id" : "__value_schema_id"));
         }
 
+        if (part.Format == PayloadFormat.Unprefixed && encoded is { } unprefixed)
+        {
+            return WireFormat.WithoutPrefix(found.Schema.Type, unprefixed.Span);
+        }
+
         return encoded is { } payload ? WireFormat.WithPrefix(found.Id, payload.Span) : null;
     }
 
     /// <summary>An edited record keeps its Protobuf message. The only message of a file is kept within the file's subjects.</summary>
     private string? InheritedMessage(LinePart part, PayloadDecoder? original)
     {
-        if (original is not { Schema.Type: SchemaType.Protobuf, MessageName: null } || part.Subject is null)
+        if (original is not { Schema.Type: SchemaType.Protobuf, MessageName: null, Id: not null } || part.Subject is null)
         {
             return original?.MessageName;
         }
@@ -132,7 +142,8 @@ public sealed class RecordEncoder(RemoteSchemas? registry, string topic)
 
         using var batch = new RecordBatchBuilder();
         batch.Append(0, isKey ? part.Stored : null, isKey ? null : part.Stored, line.Headers);
-        var decoder = new PayloadDecoder(registry, topic, isKey, part.Format.IsPlain() ? part.Format : PayloadFormat.Schema);
+        bool hasNoId = part.Format.IsPlain() || part.Format == PayloadFormat.Unprefixed;
+        var decoder = new PayloadDecoder(registry, topic, isKey, hasNoId ? part.Format : PayloadFormat.Schema);
         foreach (Record stored in new RecordBatch(batch.Build()).Records())
         {
             decoder.Decode(stored);
@@ -144,6 +155,7 @@ public sealed class RecordEncoder(RemoteSchemas? registry, string topic)
 
     private static bool HasSameEncoding(LinePart part, PayloadDecoder original) =>
         part.SchemaId == original.Id?.ToString()
+        && (part.Format == PayloadFormat.Unprefixed) == (original is { Kind: PayloadKind.Schema, Id: null })
         && (part.Message is null || part.Message == original.MessageName)
         && (part.Suffix is not { } suffix || suffix.Span.SequenceEqual(original.Suffix.Span));
 

@@ -1,5 +1,6 @@
 using System.Text;
 using Compat.Operations.Records;
+using Compat.Schemas.Avro;
 using Compat.Schemas.Formats;
 using Compat.Schemas.Logical;
 using Compat.Schemas.Serdes;
@@ -41,12 +42,11 @@ public enum PayloadKind
 /// <param name="format">The user's choice.</param>
 public sealed class PayloadDecoder(ISchemaLookup? schemas, string topic, bool isKey, PayloadFormat format)
 {
-    private const string ForceAdvice = "The format schema decodes it anyway.";
-
     private readonly CoordinatorRecords? _coordinator = CoordinatorRecords.Of(topic);
     private readonly string _subject = WireFormat.SubjectOf(topic, isKey);
     private RecordDecoder? _decoder;
     private RecordDecoder? _underlying;
+    private SchemaIdEvidence? _evidence;
     private byte[] _text = [];
 
     /// <summary>Whether it decodes keys.</summary>
@@ -55,10 +55,16 @@ public sealed class PayloadDecoder(ISchemaLookup? schemas, string topic, bool is
     /// <summary>The user's choice.</summary>
     public PayloadFormat Format => format;
 
+    /// <summary>The subject for payloads without a schema id; null for the topic's own.</summary>
+    public string? Subject { get; init; }
+
+    /// <summary>The Protobuf message of payloads without a schema id; null for the one that fits.</summary>
+    public string? Message { get; init; }
+
     /// <summary>The result for the last record.</summary>
     public PayloadKind Kind { get; private set; }
 
-    /// <summary>The schema that the record seems to name, also if decoding failed.</summary>
+    /// <summary>The schema that the record seems to name, also if decoding failed. An unprefixed payload has none.</summary>
     public SchemaId? Id { get; private set; }
 
     /// <summary>Why the bytes do not fit the chosen format, or the schema that they name.</summary>
@@ -83,7 +89,7 @@ public sealed class PayloadDecoder(ISchemaLookup? schemas, string topic, bool is
     internal int MaxBytes { get; init; } = int.MaxValue;
 
     /// <summary>Whether a payload that fits the schema of its id needs no other evidence.</summary>
-    internal bool TrustsSchemaIds { get; set; }
+    public bool TrustsSchemaIds { get; set; }
 
     internal int CutAfterBytes { get; set; } = int.MaxValue;
 
@@ -127,16 +133,97 @@ public sealed class PayloadDecoder(ISchemaLookup? schemas, string topic, bool is
         {
             DecodeInternal(record, _coordinator);
         }
-        else if (!DecodeIfSchemaIsNamed(record) && format == PayloadFormat.Auto)
+        else if (format == PayloadFormat.Unprefixed)
         {
-            Guess(BytesOf(record));
+            Problem = DecodeUnprefixed(BytesOf(record));
         }
+        else
+        {
+            DecodeByEvidence(record);
+        }
+    }
+
+    private void DecodeByEvidence(in Record record)
+    {
+        ReadOnlySpan<byte> bytes = BytesOf(record);
+        try
+        {
+            DecodeIfSchemaIsNamed(record);
+        }
+        catch (SchemaException e)
+        {
+            Problem = e.Message;
+        }
+
+        if (Kind == PayloadKind.Schema)
+        {
+            return;
+        }
+
+        // Unprefixed Avro that begins with a null or a zero looks like a schema id.
+        if (MayBeUnprefixed(bytes) && DecodeUnprefixed(bytes) is null)
+        {
+            Id = null;
+            Problem = null;
+        }
+        else if (Id is null && format == PayloadFormat.Auto)
+        {
+            Guess(bytes);
+        }
+    }
+
+    /// <summary>Short text fits many schemas by chance. But a line feed is also Protobuf's tag for a string in field 1.</summary>
+    private bool MayBeUnprefixed(ReadOnlySpan<byte> bytes) =>
+        schemas is not null && bytes.Length <= MaxBytes && (bytes is [(byte)'\n', _, ..] || !RecordLineWriter.IsText(bytes));
+
+    /// <summary>Returns why the subject's latest schema does not decode the bytes; null if it does.</summary>
+    private string? DecodeUnprefixed(ReadOnlySpan<byte> bytes)
+    {
+        DemandSmall(bytes);
+        string subject = Subject ?? _subject;
+        string? problem = "No schema registry is in use.";
+        if (schemas?.TryFindLatest(subject, out problem) is not { } schema)
+        {
+            return problem;
+        }
+
+        if (format != PayloadFormat.Unprefixed && schema is { Type: SchemaType.Json } or AvroSchema { Root.Kind: AvroKind.Bytes })
+        {
+            return "A fit with this schema is no evidence.";
+        }
+
+        RecordDecoder decoder = PrepareDecoder();
+        Suffix = default;
+        Window = null;
+        problem = FindMismatch(bytes);
+        if (problem is not null && !TryTakeWindow(bytes, key => FindMismatch(key) is null))
+        {
+            return $"The bytes do not fit the latest schema of {SchemaJson.Quote(subject)}: {problem}";
+        }
+
+        Schema = schema;
+        Kind = PayloadKind.Schema;
+        return null;
+
+        string? FindMismatch(ReadOnlySpan<byte> part) => decoder.DecodeUnprefixed(schema, part, Message) ?? decoder.Result switch
+        {
+            { UnreadBytes: > 0 and var count } => $"It leaves {count} byte(s) unread.",
+            { HasUnknownFields: true } when format == PayloadFormat.Auto => "It does not declare every field.",
+            _ => null,
+        };
+    }
+
+    private RecordDecoder PrepareDecoder()
+    {
+        _decoder ??= new RecordDecoder(schemas!, isKey) { Form = format.Form() };
+        _decoder.CutAfterBytes = CutAfterBytes;
+        return _decoder;
     }
 
     internal ReadOnlySpan<byte> BytesOf(in Record record) => isKey ? record.Key : record.Value;
 
     /// <summary>The text of the last record with logical types as their underlying types.</summary>
-    internal ReadOnlySpan<byte> Underlying(in Record record)
+    public ReadOnlySpan<byte> Underlying(in Record record)
     {
         if (!HasLogicalValues)
         {
@@ -149,8 +236,13 @@ public sealed class PayloadDecoder(ISchemaLookup? schemas, string topic, bool is
             return bytes;
         }
 
-        WireFormat.Read(bytes, record.Headers, isKey, out ReadOnlySpan<byte> payload);
         _underlying ??= new RecordDecoder(schemas!, isKey);
+        if (Id is null)
+        {
+            return _underlying.DecodeUnprefixed(Schema, bytes, MessageName) is null ? _underlying.Json : Text;
+        }
+
+        WireFormat.Read(bytes, record.Headers, isKey, out ReadOnlySpan<byte> payload);
         return _underlying.DecodePayload(Schema, payload) is null ? _underlying.Json : Text;
     }
 
@@ -220,18 +312,17 @@ public sealed class PayloadDecoder(ISchemaLookup? schemas, string topic, bool is
         }
     }
 
-    /// <summary>False if the record names no schema.</summary>
-    private bool DecodeIfSchemaIsNamed(in Record record)
+    private void DecodeIfSchemaIsNamed(in Record record)
     {
         ReadOnlySpan<byte> bytes = BytesOf(record);
         if (schemas is null || WireFormat.Read(bytes, record.Headers, isKey, out ReadOnlySpan<byte> payload) is not { } id)
         {
-            return false;
+            return;
         }
 
         if (!id.IsPlausible && format == PayloadFormat.Auto)
         {
-            return false;
+            return;
         }
 
         Id = id;
@@ -239,70 +330,40 @@ public sealed class PayloadDecoder(ISchemaLookup? schemas, string topic, bool is
         if (schemas.TryFind(id, _subject, out string? problem) is not { } schema)
         {
             Problem = problem;
-            return true;
+            return;
         }
 
         ReadPayload(schema, payload);
         bool isIdInHeader = payload.Length >= bytes.Length;
         if (format == PayloadFormat.Auto && !isIdInHeader && !TrustsSchemaIds)
         {
-            DemandEvidence(id, bytes.Length);
+            _evidence ??= new SchemaIdEvidence(schemas, topic, isKey);
+            Problem = _evidence.FindDoubt(record, id, bytes.Length - Suffix.Length, Window is null ? Suffix.Length : 0);
         }
 
-        Schema = schema;
-        Kind = PayloadKind.Schema;
-        return true;
+        if (Problem is null)
+        {
+            Schema = schema;
+            Kind = PayloadKind.Schema;
+        }
     }
 
     private void ReadPayload(ParsedSchema schema, ReadOnlySpan<byte> payload)
     {
-        _decoder ??= new RecordDecoder(schemas!, isKey) { Form = format.Form() };
-        _decoder.CutAfterBytes = CutAfterBytes;
+        RecordDecoder decoder = PrepareDecoder();
         if (FitsExactly(payload) || TryTakeWindow(payload, FitsExactly))
         {
             return;
         }
 
-        if (_decoder.DecodePayload(schema, payload) is { } problem)
+        if (decoder.DecodePayload(schema, payload) is { } problem)
         {
             throw new SchemaException($"The bytes do not fit schema {Id}: {problem}");
         }
 
-        Suffix = payload[^_decoder.Result.UnreadBytes..].ToArray();
+        Suffix = payload[^decoder.Result.UnreadBytes..].ToArray();
 
-        bool FitsExactly(ReadOnlySpan<byte> part) => _decoder.DecodePayload(schema, part) is null && _decoder.Result.UnreadBytes == 0;
-    }
-
-    /// <summary>Every long from 2^24 on begins like a schema id, and its last three bytes often fit that schema.</summary>
-    private void DemandEvidence(SchemaId id, int size)
-    {
-        bool hasUnreadBytes = Window is null && !Suffix.IsEmpty;
-        bool mayBeLong = size - Suffix.Length == sizeof(long);
-        if (!hasUnreadBytes && !mayBeLong)
-        {
-            return;
-        }
-
-        IReadOnlyList<string> subjects = schemas!.SubjectsOf(id, _subject);
-        if (hasUnreadBytes && !subjects.Contains(_subject))
-        {
-            throw new SchemaException($"It begins like schema {id}, which leaves {Suffix.Length} byte(s) unread. {ForceAdvice}");
-        }
-
-        if (subjects.Count > 0 && subjects.All(IsForOtherData))
-        {
-            throw new SchemaException($"It may be a long, or fit schema {id} of {SchemaJson.Quote(subjects[0])}. {ForceAdvice}");
-        }
-    }
-
-    /// <summary>Dead-letter topics and mirrors hold the records of a topic whose name is part of theirs.</summary>
-    private bool IsForOtherData(string subject)
-    {
-        string ending = WireFormat.SubjectOf("", isKey);
-        string name = subject[(subject.LastIndexOf(':') + 1)..];
-        return name.EndsWith(ending, StringComparison.Ordinal)
-            ? !topic.Contains(name[..^ending.Length], StringComparison.Ordinal)
-            : name.EndsWith(WireFormat.SubjectOf("", !isKey), StringComparison.Ordinal);
+        bool FitsExactly(ReadOnlySpan<byte> part) => decoder.DecodePayload(schema, part) is null && decoder.Result.UnreadBytes == 0;
     }
 
     private bool TryTakeWindow(ReadOnlySpan<byte> bytes, KeyTest isWholeKey)

@@ -23,10 +23,11 @@ public static class PayloadLines
             json = Encoding.UTF8.GetBytes(new StringBuilder().AppendJsonString(Encoding.UTF8.GetString(json)).ToString());
         }
 
+        bool isUnprefixed = decoder is { Kind: PayloadKind.Schema, Id: null };
         var payload = new DecodedPayload
         {
             Id = decoder.Id,
-            Format = decoder.Format,
+            Format = isUnprefixed ? PayloadFormat.Unprefixed : decoder.Format,
             Json = json,
             MessageName = decoder.MessageName,
             Suffix = decoder.Suffix.Span,
@@ -39,7 +40,7 @@ public static class PayloadLines
             return payload with { Json = default, Logical = json };
         }
 
-        bool hasBothForms = decoder.Format == PayloadFormat.Auto && decoder.HasLogicalValues;
+        bool hasBothForms = decoder.Format == PayloadFormat.Auto && !isUnprefixed && decoder.HasLogicalValues;
         return hasBothForms ? payload with { Json = decoder.Underlying(record), Logical = json } : payload;
     }
 
@@ -77,7 +78,12 @@ public static class PayloadLines
         byte[]? content = ContentOfString(payload.Json);
         ValueSyntax syntax = content is null ? ValueSyntax.Json : ValueSyntax.JsonOrString;
         ReadOnlySpan<byte> text = content is null ? payload.Json : content;
-        ReadOnlyMemory<byte>? encoded = new PayloadEncoder().Encode(schema, text, payload.MessageName, syntax, ValueForm.Either);
-        return encoded is { } bytes ? WireFormat.WithPrefix(payload.Id!.Number, bytes.Span) : null;
+        ValueForm form = payload.Id is null ? payload.Format.Form() : ValueForm.Either;
+        if (new PayloadEncoder().Encode(schema, text, payload.MessageName, syntax, form) is not { } bytes)
+        {
+            return null;
+        }
+
+        return payload.Id is { } id ? WireFormat.WithPrefix(id.Number, bytes.Span) : WireFormat.WithoutPrefix(schema.Type, bytes.Span);
     }
 }

@@ -17,4 +17,5 @@ public enum ValueForm
 /// <param name="UnreadBytes">The bytes after the value.</param>
 /// <param name="MessageName">The full name of the Protobuf message, unless it is the only one of its file.</param>
 /// <param name="DependsOnForm">Whether the value has parts whose JSON depends on the <see cref="ValueForm"/>.</param>
-public readonly record struct DecodeResult(int UnreadBytes, string? MessageName, bool DependsOnForm);
+/// <param name="HasUnknownFields">Whether a Protobuf message has fields that its schema does not declare.</param>
+public readonly record struct DecodeResult(int UnreadBytes, string? MessageName, bool DependsOnForm, bool HasUnknownFields = false);

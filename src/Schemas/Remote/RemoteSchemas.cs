@@ -19,7 +19,7 @@ public sealed class RemoteSchemas(RegistryClient client, TimeProvider time) : IS
     /// <summary>The text of the cached schemas, and also of one schema's references.</summary>
     public const int MaxCharacters = 64 << 20;
 
-    /// <summary>How long a failure is remembered, so that a topic of unreadable records does not cause a request for each.</summary>
+    /// <summary>How long a failure or a latest version is remembered, so that records do not cause a request each.</summary>
     public const int SecondsOfFailure = 10;
 
     private readonly Dictionary<string, Entry> _cache = [];
@@ -63,12 +63,58 @@ public sealed class RemoteSchemas(RegistryClient client, TimeProvider time) : IS
         return entry.Subjects;
     }
 
+    /// <inheritdoc/>
+    public ParsedSchema? TryFindLatest(string subject, out string? problem)
+    {
+        string key = LatestKey(subject);
+        if (!_cache.TryGetValue(key, out Entry? entry) || IsOver(entry))
+        {
+            try
+            {
+                FetchLatest(subject);
+                entry = _cache[key];
+            }
+            catch (Exception e) when (e is SchemaException or RegistryClientException)
+            {
+                entry = Keep(key, new Entry { Parsed = entry?.Parsed, Failure = e, FetchedAt = time.GetTimestamp() });
+            }
+        }
+
+        problem = entry.Parsed is null ? entry.Failure!.Message : null;
+        return entry.Parsed;
+    }
+
+    /// <summary>Asks the registry for the latest version of a subject; null if the subject does not exist.</summary>
+    /// <exception cref="SchemaException">The schema is invalid, or a reference does not exist.</exception>
+    /// <exception cref="RegistryClientException">The registry cannot be asked, or refuses to answer.</exception>
+    public SubjectSchema? FetchLatest(string subject)
+    {
+        try
+        {
+            RemoteSchema latest = client.Get(subject, RegistryClient.Latest);
+            ParsedSchema parsed = Parse(latest, out long characters);
+            Keep(LatestKey(subject), new Entry { Parsed = parsed, Characters = characters, FetchedAt = time.GetTimestamp() });
+            return new SubjectSchema(parsed, latest.Id);
+        }
+        catch (RegistryClientException e) when (e.IsNotFound)
+        {
+            Keep(LatestKey(subject), new Entry { Failure = new SchemaException(MissingSubject(subject)), FetchedAt = time.GetTimestamp() });
+            return null;
+        }
+    }
+
+    /// <summary>The error for a subject that is needed and does not exist.</summary>
+    public static string MissingSubject(string subject) =>
+        $"The registry has no subject {SchemaJson.Quote(subject)}. Register the schema first.";
+
     /// <summary>Parses a schema, and fetches its references for that.</summary>
     /// <exception cref="SchemaException">The schema is invalid, or a reference does not exist.</exception>
     /// <exception cref="RegistryClientException">The registry cannot be asked, or refuses to answer.</exception>
     public ParsedSchema Parse(RemoteSchema schema) => Parse(schema, out _);
 
-    private bool IsOver(Entry failure) => time.GetElapsedTime(failure.FailedAt).TotalSeconds >= SecondsOfFailure;
+    private static string LatestKey(string subject) => $"latest {subject}";
+
+    private bool IsOver(Entry entry) => time.GetElapsedTime(entry.FetchedAt).TotalSeconds >= SecondsOfFailure;
 
     private Entry Fetch(SchemaId id, string subject)
     {
@@ -86,7 +132,7 @@ public sealed class RemoteSchemas(RegistryClient client, TimeProvider time) : IS
             failure = e.IsNotFound ? new SchemaException($"Schema {id} is not in the registry. {e.Message}") : e;
         }
 
-        var entry = new Entry { Failure = failure, FailedAt = time.GetTimestamp(), Characters = failure.Message.Length };
+        var entry = new Entry { Failure = failure, FetchedAt = time.GetTimestamp(), Characters = failure.Message.Length };
         _outage = failure is RegistryClientException { Status: 0 or 401 } ? entry : _outage;
         return entry;
     }
@@ -148,7 +194,7 @@ public sealed class RemoteSchemas(RegistryClient client, TimeProvider time) : IS
             _characters = 0;
         }
 
-        _characters += entry.Characters;
+        _characters += entry.Characters - (_cache.GetValueOrDefault(key)?.Characters ?? 0);
         return _cache[key] = entry;
     }
 
@@ -163,7 +209,7 @@ public sealed class RemoteSchemas(RegistryClient client, TimeProvider time) : IS
 
         public Exception? Failure { get; init; }
 
-        public long FailedAt { get; init; }
+        public long FetchedAt { get; init; }
 
         public long Characters { get; init; }
     }

@@ -20,4 +20,11 @@ public interface ISchemaLookup
 
     /// <summary>The subjects of a schema that <see cref="Find"/> has returned; empty if they are not known.</summary>
     IReadOnlyList<string> SubjectsOf(SchemaId id, string subject) => [];
+
+    /// <summary>The latest schema of a subject, for records without an id; null with the reason if there is none.</summary>
+    ParsedSchema? TryFindLatest(string subject, out string? problem)
+    {
+        problem = "Schemas are found only by their id here.";
+        return null;
+    }
 }

@@ -40,13 +40,16 @@ public enum PayloadFormat
 
     /// <summary>A UUID in 16 bytes.</summary>
     Uuid,
+
+    /// <summary>The subject's latest schema, with logical values. The bytes have no schema id and no message index.</summary>
+    Unprefixed,
 }
 
 /// <summary>The names and properties of the formats.</summary>
 public static class PayloadFormats
 {
     private static readonly string[] NamesByValue =
-        ["auto", "schema", "avro-json", "connect", "text", "hex", "short", "int", "long", "float", "double", "uuid"];
+        ["auto", "schema", "avro-json", "connect", "text", "hex", "short", "int", "long", "float", "double", "uuid", "unprefixed"];
 
     /// <summary>The names that users write.</summary>
     public static IReadOnlyList<string> Names => NamesByValue;
@@ -62,7 +65,8 @@ public static class PayloadFormats
     public static string Name(this PayloadFormat format) => NamesByValue[(int)format];
 
     /// <summary>Whether it works only with a registry.</summary>
-    public static bool NeedsSchema(this PayloadFormat format) => format is PayloadFormat.Schema or PayloadFormat.AvroJson;
+    public static bool NeedsSchema(this PayloadFormat format) =>
+        format is PayloadFormat.Schema or PayloadFormat.AvroJson or PayloadFormat.Unprefixed;
 
     /// <summary>Whether it never uses a registry.</summary>
     public static bool IsPlain(this PayloadFormat format) => format != PayloadFormat.Auto && !format.NeedsSchema();
@@ -70,7 +74,7 @@ public static class PayloadFormats
     /// <summary>The form of logical types.</summary>
     public static ValueForm Form(this PayloadFormat format) => format switch
     {
-        PayloadFormat.Schema => ValueForm.Logical,
+        PayloadFormat.Schema or PayloadFormat.Unprefixed => ValueForm.Logical,
         PayloadFormat.AvroJson => ValueForm.Underlying,
         _ => ValueForm.Either,
     };

@@ -1,6 +1,8 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using Compat.Schemas.Formats;
+using Compat.Schemas.Protobuf;
+using Compat.Schemas.Protobuf.Values;
 using Compat.Wire.Records;
 
 namespace Compat.Schemas.Serdes;
@@ -13,6 +15,8 @@ public sealed class RecordDecoder(ISchemaLookup schemas, bool isKey)
     private readonly LimitedBuffer _buffer = new();
     private Utf8JsonWriter? _json;
     private int _length;
+    private (ParsedSchema? Schema, string? Message) _indexed;
+    private List<byte[]> _indexes = [];
 
     /// <summary>Whether Protobuf fields have their declared names instead of their JSON names.</summary>
     public bool KeepsFieldNames { get; init; }
@@ -64,6 +68,32 @@ public sealed class RecordDecoder(ISchemaLookup schemas, bool isKey)
         string? problem = Decode(schema, payload);
         bool fitsWithIndex = problem is not null && MayLackIndex(schema, payload) && Decode(schema, WithFirstIndex(payload)) is null;
         return fitsWithIndex ? null : problem;
+    }
+
+    /// <summary>Like <see cref="DecodePayload"/>, without a message index. It prefers a message that declares every field.</summary>
+    internal string? DecodeUnprefixed(ParsedSchema schema, ReadOnlySpan<byte> bytes, string? messageName)
+    {
+        if (schema is not ProtobufSchema protobuf)
+        {
+            return Decode(schema, bytes);
+        }
+
+        if (_indexed != (schema, messageName))
+        {
+            _indexes = MessageIndexes.Candidates(protobuf.Files.Effective, messageName);
+            _indexed = (schema, messageName);
+        }
+
+        foreach (byte[] index in _indexes)
+        {
+            string? problem = Decode(schema, [.. index, .. bytes]);
+            if (_indexes.Count == 1 || (problem is null && !Result.HasUnknownFields))
+            {
+                return problem;
+            }
+        }
+
+        return Decode(schema, [.. _indexes[0], .. bytes]);
     }
 
     /// <summary>The serializer of kafkajs writes no message index. A message begins with a tag of 8 or more, which as an index would mean four levels of nesting.</summary>

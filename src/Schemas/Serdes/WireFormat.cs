@@ -48,6 +48,10 @@ public static class WireFormat
         return Join(prefix, payload);
     }
 
+    /// <summary>A key or value as an application without a registry writes it.</summary>
+    public static byte[] WithoutPrefix(SchemaType type, ReadOnlySpan<byte> payload) =>
+        payload[(type == SchemaType.Protobuf ? LengthOfIndex(payload) : 0)..].ToArray();
+
     /// <summary>A key or value whose schema is named by the GUID in <paramref name="header"/>.</summary>
     public static byte[] WithHeader(Guid guid, SchemaType type, ReadOnlySpan<byte> payload, bool isKey, out RecordHeader header)
     {

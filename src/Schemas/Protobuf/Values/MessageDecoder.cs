@@ -15,6 +15,7 @@ internal sealed class MessageDecoder(FileSet files, byte[] data, Utf8JsonWriter 
     private readonly long _maxBytes = json.BytesCommitted + json.BytesPending + SchemaLimits.MaxDecodedBytes;
     private readonly int _maxDepth = json.CurrentDepth + SchemaLimits.MaxDepth;
     private bool _dependsOnForm;
+    private bool _hasUnknownFields;
 
     public static DecodeResult Decode(
         FileSet files, ReadOnlySpan<byte> payload, Utf8JsonWriter json, bool usesJsonNames, ValueForm form = ValueForm.Underlying)
@@ -25,7 +26,7 @@ internal sealed class MessageDecoder(FileSet files, byte[] data, Utf8JsonWriter 
         var decoder = new MessageDecoder(files, data, json, usesJsonNames, form);
         decoder.WriteMessage(type, new[] { new Occurrence { Start = reader.Position, End = data.Length } });
         bool isOnlyMessage = files.Effective.Messages is [var only] && only == type;
-        return new DecodeResult(UnreadBytes: 0, isOnlyMessage ? null : type.FullName, decoder._dependsOnForm);
+        return new DecodeResult(UnreadBytes: 0, isOnlyMessage ? null : type.FullName, decoder._dependsOnForm, decoder._hasUnknownFields);
     }
 
     private void WriteMessage(Message type, IReadOnlyList<Occurrence> parts)
@@ -60,6 +61,7 @@ internal sealed class MessageDecoder(FileSet files, byte[] data, Utf8JsonWriter 
             WriteField(field, values[field]);
         }
 
+        _hasUnknownFields |= values.Unknown is not null;
         _dependsOnForm |= values.Unknown is not null;
         if (values.Unknown is { } unknown && form != ValueForm.Underlying)
         {

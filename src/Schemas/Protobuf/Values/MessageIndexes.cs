@@ -8,6 +8,8 @@ namespace Compat.Schemas.Protobuf.Values;
 /// <summary>The start of a payload: the position of its message in the file, and then within each enclosing message.</summary>
 internal static class MessageIndexes
 {
+    private const int MaxCandidates = 20;
+
     public static Message Read(ref ProtoCursor payload, ProtoFile file)
     {
         long count = payload.IsAtEnd ? throw new SchemaException("The Protobuf payload is empty. It must begin with a message index.") : Next(ref payload);
@@ -48,6 +50,29 @@ internal static class MessageIndexes
         }
 
         return message;
+    }
+
+    /// <summary>
+    /// The indexes that a payload without one may have: that of the named message, or else those of the file's outer messages.
+    /// A message that is a field of another is less likely to be a whole record, so it comes later.
+    /// </summary>
+    public static List<byte[]> Candidates(ProtoFile file, string? name)
+    {
+        if (name is not null || file.Messages.Count == 0)
+        {
+            return [IndexOf(file, name)];
+        }
+
+        HashSet<Message> parts =
+            [.. file.Messages.SelectMany(owner => owner.Fields.Select(field => field.Type).OfType<Message>().Where(type => type != owner))];
+        return [.. file.Messages.OrderBy(parts.Contains).Take(MaxCandidates).Select(message => IndexOf(file, message.FullName))];
+    }
+
+    private static byte[] IndexOf(ProtoFile file, string? name)
+    {
+        var index = new ProtoWriter();
+        Write(index, file, name);
+        return index.Written.ToArray();
     }
 
     private static long Next(ref ProtoCursor payload) => ProtoCursor.UnZigZag(payload.ReadNumber(WireType.Varint));

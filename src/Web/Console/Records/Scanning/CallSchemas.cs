@@ -32,6 +32,12 @@ internal sealed class CallSchemas(ConsoleCall call) : ISchemaLookup, IRegistryCo
 
     public IReadOnlyList<string> SubjectsOf(SchemaId id, string subject) => Schemas.SubjectsOf(id, subject);
 
+    public ParsedSchema? TryFindLatest(string subject, out string? problem)
+    {
+        problem = "This cluster's registry has no schemas.";
+        return call.Host.HasSchemas ? Schemas.TryFindLatest(subject, out problem) : null;
+    }
+
     public JsonDocument Send(string path, byte[]? body = null)
     {
         BrokerReply reply;

@@ -1,0 +1,98 @@
+using System.Text;
+using Compat.Client.Admin;
+using Compat.Client.Cluster;
+using Compat.Client.Reading;
+using Compat.Wire;
+using Compat.Wire.Records;
+
+namespace Compat.Operations.Values;
+
+/// <summary>A few recent records of a topic, as evidence for its <see cref="TopicFormat"/>.</summary>
+public sealed class StoredSample
+{
+    private const int MaxPartitions = 4;
+    private const int RecordsPerPartition = 5;
+    private const int MaxRecords = MaxPartitions * RecordsPerPartition;
+    private const int MaxRecordBytes = 1 << 20;
+    private const int MaxSeconds = 2;
+    private const int FetchWaitMs = 20;
+
+    private readonly Queue<(long Timestamp, byte[] Batch)> _records = new();
+
+    /// <summary>Each record as a batch, from the oldest to the newest.</summary>
+    internal IEnumerable<byte[]> Batches => _records.OrderBy(record => record.Timestamp).Select(record => record.Batch);
+
+    /// <summary>Reads the ends of a few partitions. The sample is empty if the topic is missing or cannot be read in time.</summary>
+    public static async Task<StoredSample> ReadAsync(KafkaClient client, string topic, TimeProvider time, CancellationToken cancellation)
+    {
+        var sample = new StoredSample();
+        using var deadline = new CancellationTokenSource(TimeSpan.FromSeconds(MaxSeconds), time);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, deadline.Token);
+        try
+        {
+            if (await client.FindTopicAsync(topic, stop.Token) is { } found)
+            {
+                await sample.ReadEndsAsync(client, found.TopicPartitions(), stop.Token);
+            }
+        }
+        catch (Exception e) when (e is KafkaException or WireFormatException or OperationCanceledException)
+        {
+            // A producer need not have the right to read.
+            cancellation.ThrowIfCancellationRequested();
+        }
+
+        return sample;
+    }
+
+    /// <summary>Copies a record of up to 1 MB. The sample keeps the last 20.</summary>
+    public void Add(in Record record)
+    {
+        if (record.SizeInBytes > MaxRecordBytes)
+        {
+            return;
+        }
+
+        List<RecordHeader> headers = [];
+        foreach (RecordHeaderView header in record.Headers)
+        {
+            headers.Add(new RecordHeader(Encoding.UTF8.GetString(header.Key), header.Value.ToArray()));
+        }
+
+        // Null becomes empty, because neither says anything about the format.
+        using var batch = new RecordBatchBuilder();
+        batch.Append(0, record.Key.ToArray(), record.Value.ToArray(), [.. headers]);
+        _records.Enqueue((record.Timestamp, batch.Build().ToArray()));
+        if (_records.Count > MaxRecords)
+        {
+            _records.Dequeue();
+        }
+    }
+
+    private async Task ReadEndsAsync(KafkaClient client, List<TopicPartition> partitions, CancellationToken cancellation)
+    {
+        var starts = await client.RequireOffsetsAsync(partitions, OffsetRequests.Earliest, cancellation: cancellation);
+        var ends = await client.RequireOffsetsAsync(partitions, OffsetRequests.Latest, cancellation: cancellation);
+        HashSet<TopicPartition> unread = [.. partitions.Where(partition => ends[partition] > starts[partition]).Take(MaxPartitions)];
+        var options = new ReaderOptions { MaxWaitMs = FetchWaitMs, ResetTo = OffsetRequests.Earliest };
+        await using var reader = new PartitionReader(client, options);
+        foreach (TopicPartition partition in unread)
+        {
+            reader.Assign(partition, Math.Max(starts[partition], ends[partition] - RecordsPerPartition));
+        }
+
+        while (unread.Count > 0)
+        {
+            FetchedRecords records = await reader.ReadAsync(cancellation);
+            foreach (Record record in records)
+            {
+                Add(record);
+            }
+
+            if (records.NextOffset >= ends[records.Partition])
+            {
+                unread.Remove(records.Partition);
+                reader.Unassign(records.Partition);
+            }
+        }
+    }
+}
