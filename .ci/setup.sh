@@ -35,11 +35,11 @@ install_packages() {
 }
 
 install_node_modules() {
-    local folder=$1
+    local folder=$1 log="$output/npm-${1//\//-}.log"
     cmp --silent "$folder/package.json" "$folder/node_modules/.installed.json" && return 0
-    npm --prefix "$folder" install --include=dev --no-package-lock --no-progress --ignore-scripts >"$output/npm.log" 2>&1 \
+    npm --prefix "$folder" install --include=dev --no-package-lock --no-progress --ignore-scripts >"$log" 2>&1 \
         && cp "$folder/package.json" "$folder/node_modules/.installed.json" && return 0
-    tail -n 20 "$output/npm.log"
+    tail -n 20 "$log"
     return 1
 }
 
@@ -52,13 +52,19 @@ install_sdk_tools() {
         && echo "${conda_packages[*]}" >"$sdk_tools/installed"
 }
 
+# The installations mostly wait for the network, so they run concurrently.
 install_tools() {
-    local folder
-    install_packages || return 1
+    local folder installation installations=() result=0
     for folder in tests/compat/clients/js tests/console tests/images/node tests/sdk; do
-        install_node_modules "$folder" || return 1
+        in_background install_node_modules "$folder"
+        installations+=($!)
     done
-    install_sdk_tools
+    install_packages || result=1
+    install_sdk_tools || result=1
+    for installation in "${installations[@]}"; do
+        wait "$installation" || result=1
+    done
+    return "$result"
 }
 
 can_run_engine() { [ "$(id -u)" -eq 0 ] && command -v micromamba >/dev/null && unshare --net --mount --pid --fork true 2>/dev/null; }
