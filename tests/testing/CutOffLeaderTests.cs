@@ -3,6 +3,7 @@ using Confluent.Kafka;
 
 namespace Compat.Testing.Tests;
 
+[Trait("Needs", "Time")]
 public class CutOffLeaderTests
 {
     [Fact]

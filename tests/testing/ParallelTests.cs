@@ -4,6 +4,7 @@ using Confluent.Kafka;
 namespace Compat.Testing.Tests;
 
 /// <summary>Many tests at a time, each with a Kafka of its own.</summary>
+[Trait("Needs", "Time")]
 public class ParallelTests
 {
     private const int Tests = 100;

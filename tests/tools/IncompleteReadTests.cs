@@ -72,6 +72,7 @@ public sealed class IncompleteReadTests(SharedKafka shared)
     }
 
     [Fact]
+    [Trait("Needs", "Time")]
     public async Task A_partition_without_a_leader_does_not_stop_the_others()
     {
         await using TestKafka kafka = await TestKafka.StartAsync(brokers: 3);

@@ -15,6 +15,7 @@ public class SlowConsumerTests
     private static readonly LogConfig Config = LogConfig.Default with { MaxMessageBytes = 2 * RecordBytes };
 
     [Fact]
+    [Trait("Needs", "Time")]
     public async Task A_hundred_slow_consumers_cost_no_memory_for_what_they_are_promised()
     {
         const int Records = 20;

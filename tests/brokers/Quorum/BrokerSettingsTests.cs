@@ -22,6 +22,7 @@ public sealed class BrokerSettingsTests : IAsyncDisposable
     public ValueTask DisposeAsync() => _cluster.DisposeAsync();
 
     [Fact]
+    [Trait("Needs", "Time")]
     public async Task Leaderships_return_in_the_interval_that_is_set_or_never()
     {
         _cluster.Add(2, "process.roles=broker", "listeners=PLAINTEXT://localhost:0");

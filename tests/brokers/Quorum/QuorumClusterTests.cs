@@ -5,6 +5,7 @@ using Compat.Wire.Messages;
 
 namespace Compat.Brokers.Tests.Quorum;
 
+[Trait("Needs", "Time")]
 public sealed class QuorumClusterTests : IAsyncDisposable
 {
     private QuorumCluster _cluster = new(voters: 3);

@@ -9,6 +9,7 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Tests.Quorum;
 
 /// <summary>AddRaftVoter, RemoveRaftVoter and UpdateRaftVoter on a quorum of one that a second controller follows (KIP-853).</summary>
+[Trait("Needs", "Time")]
 public sealed class RaftVoterTests : IAsyncDisposable
 {
     private const string NoVoters = "controller.quorum.voters=";

@@ -9,6 +9,7 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Tests.Quorum;
 
 /// <summary>A topic whose leader is broker 2 and whose follower is broker 1, the only controller.</summary>
+[Trait("Needs", "Time")]
 public sealed class TwoBrokersTests : IAsyncLifetime
 {
     private const string Topic = "orders";

@@ -33,6 +33,7 @@ public sealed class SecuredNodesTests : IDisposable
     [InlineData("PLAIN", "PlainLoginModule")]
     [InlineData("SCRAM-SHA-512", "ScramLoginModule")]
     [InlineData("OAUTHBEARER", "OAuthBearerLoginModule")]
+    [Trait("Needs", "Time")]
     public async Task A_cluster_agrees_and_replicates_with_every_listener_protected(string mechanism, string module)
     {
         string prefix = mechanism.ToLowerInvariant();

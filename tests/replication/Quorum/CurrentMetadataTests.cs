@@ -1,6 +1,7 @@
 namespace Compat.Replication.Tests.Quorum;
 
 /// <summary>Whether a node knows that it has the latest metadata.</summary>
+[Trait("Needs", "Time")]
 public sealed class CurrentMetadataTests
 {
     [Theory]

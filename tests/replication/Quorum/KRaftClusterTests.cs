@@ -4,6 +4,7 @@ using static Compat.Replication.Tests.Metadata.Records;
 
 namespace Compat.Replication.Tests.Quorum;
 
+[Trait("Needs", "Time")]
 public sealed class KRaftClusterTests
 {
     [Fact]

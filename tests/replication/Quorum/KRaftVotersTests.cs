@@ -5,6 +5,7 @@ using Compat.Wire.Messages;
 namespace Compat.Replication.Tests.Quorum;
 
 /// <summary>Voters that come and go while the quorum runs (KIP-853), over the wire and on disks.</summary>
+[Trait("Needs", "Time")]
 public sealed class KRaftVotersTests
 {
     [Fact]

@@ -7,6 +7,7 @@ namespace Compat.Seeding.Tests.Saving;
 /// Every record is in the brokers or in the undo file, or the user has replaced it knowingly.
 /// A seed determines the steps and faults, but not the order of the brokers' threads.
 /// </summary>
+[Trait("Needs", "Time")]
 public class RestoreModelTests
 {
     private const int Steps = 40;

@@ -21,6 +21,7 @@ public sealed class TestKafkaRestoreTests : IDisposable
     [InlineData(3, false)]
     [InlineData(1, true)]
     [InlineData(3, true)]
+    [Trait("Needs", "Time")]
     public async Task A_file_restore_that_is_cancelled_after_the_removal_rolls_back_and_can_be_repeated(int brokers, bool isOnDisk)
     {
         string file = WriteState();

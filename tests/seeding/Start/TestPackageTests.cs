@@ -3,6 +3,7 @@ using Compat.Testing;
 
 namespace Compat.Seeding.Tests.Start;
 
+[Trait("Needs", "Time")]
 public sealed class TestPackageTests : IDisposable
 {
     private readonly TemporaryDirectory _folder = new();

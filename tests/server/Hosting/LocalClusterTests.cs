@@ -13,6 +13,7 @@ using Compat.Wire.Messages;
 namespace Compat.Server.Tests.Hosting;
 
 /// <summary>A cluster in one process: what each broker of it is told, and the process as a user starts it.</summary>
+[Trait("Needs", "Time")]
 public sealed class LocalClusterTests : IDisposable
 {
     private static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(10);

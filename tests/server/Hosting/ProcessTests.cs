@@ -25,6 +25,7 @@ public sealed partial class ProcessTests : IDisposable
     [InlineData("TERM")]
     [InlineData("INT")]
     [InlineData("HUP")]
+    [Trait("Needs", "Time")]
     public async Task A_signal_ends_it_cleanly_while_clients_are_connected_and_wait(string signal)
     {
         using ServerProcess broker = await ServerProcess.StartReadyAsync(OnDirectory);
@@ -237,6 +238,7 @@ public sealed partial class ProcessTests : IDisposable
     }
 
     [Fact]
+    [Trait("Needs", "Time")]
     public async Task An_answer_may_have_more_partitions_than_the_process_may_have_files()
     {
         const int Partitions = 500;

@@ -12,6 +12,7 @@ using Microsoft.Extensions.Time.Testing;
 namespace Compat.Server.Tests.Security;
 
 /// <summary><c>compat --secure --user NAME:PASSWORD</c>, and the certificates that it makes.</summary>
+[Trait("Needs", "Time")]
 public sealed class SecureStartTests : IDisposable
 {
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("compat-secure-");

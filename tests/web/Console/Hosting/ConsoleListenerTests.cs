@@ -130,6 +130,7 @@ public class ConsoleListenerTests
     }
 
     [Fact]
+    [Trait("Needs", "Time")]
     public async Task An_idle_console_is_released_and_starts_again()
     {
         var time = new IdleClock();

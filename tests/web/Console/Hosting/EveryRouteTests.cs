@@ -36,6 +36,7 @@ public class EveryRouteTests
     [Theory]
     [InlineData(1)]
     [InlineData(3)]
+    [Trait("Needs", "Time")]
     public async Task A_caller_reads_and_changes_only_what_its_Kafka_client_could(int brokers)
     {
         await using ConsoleFixture kafka = await StartAsync(brokers);

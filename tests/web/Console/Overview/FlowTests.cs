@@ -9,6 +9,7 @@ namespace Compat.Web.Tests.Console.Overview;
 public class FlowTests
 {
     [Fact]
+    [Trait("Needs", "Time")]
     public async Task Every_broker_shows_the_rates_and_lag_of_a_partition_that_one_of_them_leads()
     {
         await using ConsoleFixture console = await ConsoleFixture.StartAsync(3);

@@ -28,6 +28,7 @@ public class OverviewTests
     }
 
     [Fact]
+    [Trait("Needs", "Time")]
     public async Task A_lost_quorum_is_the_first_problem_and_silent_brokers_are_not_counted()
     {
         await using ConsoleFixture console = await ConsoleFixture.StartAsync(3);

@@ -6,6 +6,7 @@ using static Compat.Web.Tests.Console.Groups.ConsumerScene;
 
 namespace Compat.Web.Tests.Console.Groups;
 
+[Trait("Needs", "Time")]
 public sealed class CrashLoopTests
 {
     private const string Skip = Page + "/skip";

@@ -4,6 +4,7 @@ using static Compat.Web.Tests.Console.Groups.ConsumerScene;
 
 namespace Compat.Web.Tests.Console.Groups;
 
+[Trait("Needs", "Time")]
 public sealed class RebalanceLoopTests
 {
     [Fact]
