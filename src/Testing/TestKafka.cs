@@ -25,6 +25,7 @@ public sealed partial class TestKafka : IAsyncDisposable
     private TestKafka(TestKafkaOptions options)
     {
         _options = options;
+        TrafficLog = new TrafficLog(Warn);
         Web = options.Web ?? WebLoader.Sites;
         Clock = new KafkaClock(options.Time ?? HostMachine.Time);
         IReadOnlyList<BrokerConfig> configs = ClusterConfigs.Create(options);
@@ -81,7 +82,12 @@ public sealed partial class TestKafka : IAsyncDisposable
     internal ILoggerFactory Loggers { get; }
 
     /// <summary>Records the requests of clients.</summary>
-    internal TrafficLog TrafficLog { get; } = new();
+    internal TrafficLog TrafficLog { get; }
+
+    /// <summary>The hash of keys that <c>init.partitioner</c> names; null if the test has not set it.</summary>
+    internal KeyHash? ConfiguredHash => _options.Settings.Keys.Any(name => name.Trim().Equals("init.partitioner", StringComparison.OrdinalIgnoreCase))
+        ? KeyHashes.Named(Config.Seed.Partitioner)
+        : null;
 
     /// <summary>The network between the brokers.</summary>
     internal ClusterNetwork Network { get; } = new();

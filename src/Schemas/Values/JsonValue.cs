@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
@@ -136,6 +137,18 @@ internal sealed class JsonValue
         }
     }
 
+    /// <summary>The value that a callback writes.</summary>
+    public static JsonValue WrittenBy(Action<Utf8JsonWriter> write)
+    {
+        var text = new ArrayBufferWriter<byte>();
+        using (var json = new Utf8JsonWriter(text))
+        {
+            write(json);
+        }
+
+        return From(SchemaJson.Parse(text.WrittenSpan, "The value"));
+    }
+
     public JsonValue NameAsValue() => new(this);
 
     /// <summary>A fraction that takes this member's place. It may be NaN or an infinity, so it has no exact <see cref="Number"/>.</summary>
@@ -171,6 +184,17 @@ internal sealed class JsonValue
 
         return Number is null ? Text == other.Text : Number.CompareTo(other.Number!) == 0;
     }
+
+    /// <summary>Like <see cref="IsSameAs"/>, but the objects of the other value may leave out members.</summary>
+    /// <param name="part">The other value.</param>
+    /// <param name="isEquivalent">Accepts further pairs of an own value and a scalar of the other.</param>
+    public bool Contains(JsonValue part, Func<JsonValue, JsonValue, bool>? isEquivalent = null) => part.Kind switch
+    {
+        JsonValueKind.Object => IsObject && part.Children.All(member => this[member.Name]?.Contains(member, isEquivalent) == true),
+        JsonValueKind.Array => IsArray && Children.Length == part.Children.Length
+            && Children.Zip(part.Children).All(pair => pair.First.Contains(pair.Second, isEquivalent)),
+        _ => IsSameAs(part) || isEquivalent?.Invoke(this, part) == true,
+    };
 
     /// <summary>The value as compact JSON.</summary>
     public string ToJson(JsonStyle style) => Write(new StringBuilder(), style, int.MaxValue).ToString();

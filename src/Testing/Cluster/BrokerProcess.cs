@@ -27,6 +27,8 @@ internal sealed class BrokerProcess
         _loggers = new ProcessLoggers(kafka.Loggers);
         var time = new ProcessClock(kafka.Clock, _gate);
         var members = new LiveMembers(kafka.Clock);
+        BrokerParts? observed = null;
+        var progress = new ProgressWatch(kafka.TrafficLog, () => observed!.Image.Topics);
         Broker = new Broker(new BrokerOptions
         {
             Config = config,
@@ -44,9 +46,13 @@ internal sealed class BrokerProcess
             CreateRegistry = kafka.Web.CreateRegistry,
             CreateConsole = kafka.Web.CreateConsole,
             Faults = kafka.Faults.List,
-            Intercept = faults => Intercept(members.Watch(faults), config.Node.NodeId, options),
-            ObserveRequests = parts => new TrafficRecorder(
-                kafka.TrafficLog, members, config.Node.NodeId, id => parts.Image.Topics.TryGet(id, out TopicImage? topic) ? topic.Name : null, time),
+            Intercept = faults => Intercept(progress.Watch(members.Watch(faults)), config.Node.NodeId, options),
+            ObserveRequests = parts =>
+            {
+                observed = parts;
+                return new TrafficRecorder(
+                    kafka.TrafficLog, members, progress, config.Node.NodeId, id => parts.Image.Topics.TryGet(id, out TopicImage? topic) ? topic.Name : null, time);
+            },
         });
         _registry = new(() => RegistryPorts.CreatePort(Broker.Options, () => _host?.Open()));
         if (config.Registry.Listeners.Count > 0)

@@ -1,52 +1,89 @@
+using Compat.Client.Admin;
 using Compat.Client.Cluster;
 using Compat.Client.Peers;
+using Compat.Coordination.Groups;
 using Compat.Replication.Metadata;
+using Compat.Testing.Traffic;
 using Compat.Wire;
 using Compat.Wire.Messages;
 
 namespace Compat.Testing.Records;
 
-/// <summary>Checks that every subscribed partition of a classic group is assigned.</summary>
-internal static class GroupBalance
+/// <summary>Checks for one assertion that a stable group has assigned its partitions, and that the members know where to read.</summary>
+internal sealed class GroupBalance(TestKafka kafka)
 {
-    /// <summary>Checks the leader's assignment. A cooperative group is briefly stable while revoked partitions have no owner.</summary>
-    public static async Task<bool> IsCompleteAsync(TestKafka kafka, string group, int members)
+    private const int MaxListed = 5;
+
+    /// <summary>A sentence about a subscribed topic that did not exist at the last check; null if all did.</summary>
+    public string? MissingTopic { get; private set; }
+
+    /// <summary>The first partitions without a position at the last successful check.</summary>
+    public IReadOnlyList<TopicPartition> Unread { get; private set; } = [];
+
+    /// <summary>Whether every subscribed partition is assigned. A cooperative group is briefly stable while revoked ones have no owner.</summary>
+    public async Task<bool> IsCompleteAsync(GroupSummary summary, int coordinator)
+    {
+        // Connect's workers read no partitions, and the members of a streams group get tasks.
+        if (summary is { GroupType: GroupView.Streams } or { GroupType: GroupView.Classic, ProtocolType: not GroupView.Consumer })
+        {
+            return true;
+        }
+
+        // During a rebalance the members are described without subscriptions, which would look complete.
+        if (await DescribeAsync(summary, coordinator) is not ({ State: "Stable" } group, var subscribed)
+            || group.Members.Count != summary.MemberCount
+            || kafka.Client.LatestImage?.Topics is not { } topics)
+        {
+            return false;
+        }
+
+        HashSet<TopicPartition> assigned = [.. group.Members.SelectMany(member => member.Assignment)];
+        string? missing = subscribed.FirstOrDefault(topic => !topics.TryGet(topic, out TopicImage? _));
+        MissingTopic = missing is null ? null : $"A member subscribes to {missing}. {Report.NoPartition(topics, missing, 0)}";
+        if (assigned.Count == 0 && subscribed.Length == 0)
+        {
+            MissingTopic = "The subscription matches no existing topic.";
+        }
+
+        if (assigned.Count == 0 || !subscribed.SelectMany(topic => PartitionsOf(topics, topic)).All(assigned.Contains))
+        {
+            return false;
+        }
+
+        IEnumerable<TopicPartition> unread = group.Type == GroupView.Share
+            ? assigned.Except(await FindStartedAsync(group.Id, coordinator) ?? [])
+            : group.Members.SelectMany(member => member.Assignment.Where(each => !kafka.TrafficLog.Positions.HasPosition(group.Id, member.MemberId, each)));
+        Unread = [.. unread.Take(MaxListed)];
+        return true;
+    }
+
+    private static IEnumerable<TopicPartition> PartitionsOf(TopicsImage topics, string topic) =>
+        Enumerable.Range(0, topics.TryGet(topic, out TopicImage? image) ? image.Partitions.Length : 0).Select(index => new TopicPartition(topic, index));
+
+    private Task<Description?> DescribeAsync(GroupSummary summary, int coordinator) => summary.GroupType switch
+    {
+        GroupView.Consumer => AskAsync(coordinator, new ConsumerGroupDescribeRequest { GroupIds = [summary.GroupId] }, response => new Description(
+            GroupResponses.ToView(response.Groups[0]), [.. response.Groups[0].Members.SelectMany(member => member.SubscribedTopicNames)])),
+        GroupView.Share => AskAsync(coordinator, new ShareGroupDescribeRequest { GroupIds = [summary.GroupId] }, response => new Description(
+            GroupResponses.ToView(response.Groups[0]), [.. response.Groups[0].Members.SelectMany(member => member.SubscribedTopicNames)])),
+        _ => AskAsync(coordinator, new DescribeGroupsRequest { Groups = [summary.GroupId] }, response => new Description(
+            GroupResponses.ToView(response.Groups[0]), [.. response.Groups[0].Members.SelectMany(member => ConsumerProtocolBytes.Subscribed(member.MemberMetadata))])),
+    };
+
+    /// <summary>The partitions in which a share group has a start offset. The broker sets it at the first fetch.</summary>
+    private Task<TopicPartition[]?> FindStartedAsync(string group, int coordinator) => AskAsync(
+        coordinator,
+        new DescribeShareGroupOffsetsRequest { Groups = [new() { GroupId = group, Topics = null }] },
+        response => GroupResponses.ToView(response.Groups[0]).Offsets.Where(each => each.Offset >= 0).Select(each => each.Partition).ToArray());
+
+    private async Task<TResult?> AskAsync<TResponse, TResult>(int broker, IRequest<TResponse> request, Func<TResponse, TResult> read)
+        where TResponse : class, IWireMessage<TResponse>, IResponse
+        where TResult : class
     {
         KafkaClient client = kafka.Client.Requests;
-        foreach (KafkaBroker broker in kafka.Brokers.Where(broker => broker.Awake is not null))
-        {
-            using PeerResult<DescribeGroupsResponse> answer = await client.TrySendAsync(broker.Id, client.Request(new DescribeGroupsRequest { Groups = [group] }));
-            if (answer.IsAnswered && answer.Response.Groups is [{ ErrorCode: ErrorCode.None, Members.Count: > 0 } described] && kafka.Client.LatestImage is { } metadata)
-            {
-                // During a rebalance the members are described without subscriptions, which would look complete.
-                return described.GroupState == "Stable" && described.Members.Count == members && IsComplete(metadata.Topics, described.Members);
-            }
-        }
-
-        return false;
+        using PeerResult<TResponse> answer = await client.TrySendAsync(broker, client.Request(request));
+        return answer.IsAnswered ? read(answer.Response) : null;
     }
 
-    private static bool IsComplete(TopicsImage topics, IReadOnlyList<DescribeGroupsResponse.DescribedGroupMember> members)
-    {
-        HashSet<TopicPartition> assigned = [.. members.Select(member => Read<ConsumerProtocolAssignment>(member.MemberAssignment)).OfType<ConsumerProtocolAssignment>()
-            .SelectMany(assignment => assignment.AssignedPartitions)
-            .SelectMany(topic => topic.Partitions, (topic, partition) => new TopicPartition(topic.Topic, partition))];
-        return members.Select(member => Read<ConsumerProtocolSubscription>(member.MemberMetadata)).OfType<ConsumerProtocolSubscription>()
-            .SelectMany(subscription => subscription.Topics).Distinct()
-            .All(topic => !topics.TryGet(topic, out TopicImage? image) || Enumerable.Range(0, image.Partitions.Length).All(partition => assigned.Contains(new(topic, partition))));
-    }
-
-    /// <summary>Decodes a consumer protocol message; null if it is empty.</summary>
-    private static T? Read<T>(ReadOnlyMemory<byte> bytes)
-        where T : class, IWireMessage<T>
-    {
-        if (bytes.IsEmpty)
-        {
-            return null;
-        }
-
-        var reader = new WireReader(bytes);
-        short version = reader.ReadInt16();
-        return T.Read(ref reader, Math.Min(version, T.HighestVersion));
-    }
+    private sealed record Description(GroupView Group, string[] Subscribed);
 }

@@ -9,6 +9,8 @@ namespace Compat.Testing;
 /// <summary>A consumer group as a test sees it. It need not exist yet.</summary>
 public sealed class KafkaGroup
 {
+    private static readonly TimeSpan PositionLimit = TimeSpan.FromSeconds(10);
+
     private readonly TestKafka _kafka;
     private readonly Func<string, string> _topicOf;
 
@@ -27,28 +29,73 @@ public sealed class KafkaGroup
     public string Name { get; }
 
     /// <summary>The group's committed offset for a partition, which is the next offset to read; null if there is none.</summary>
-    public async Task<long?> CommittedAsync(string topic, int partition = 0) => (await ReadAsync()).Committed(_topicOf(topic), partition);
+    public async Task<long?> CommittedAsync(string topic, int partition = 0)
+    {
+        string name = _topicOf(topic);
+        long? offset = (await ReadAsync()).Committed(name, partition);
+        if (offset is null && _kafka.Client.LatestImage?.Topics is { } topics && topics.Partition(new TopicPartition(name, partition)) is null)
+        {
+            _kafka.Warn($"The missing commit of group {Name} may prove nothing. {Report.NoPartition(topics, name, partition)}");
+        }
+
+        return offset;
+    }
 
     /// <summary>Waits until the group has exactly this many members.</summary>
     /// <param name="members">The number of members.</param>
     /// <param name="within">How long to wait; 30 seconds by default.</param>
     /// <exception cref="KafkaAssertionException">The group has another number of members.</exception>
-    public Task ShouldHaveMembersAsync(int members, TimeSpan? within = null) =>
-        WaitAsync(state => state.Members == members, () => $"Group {Name} should have {Report.Count(members, "member")}", within);
+    public async Task ShouldHaveMembersAsync(int members, TimeSpan? within = null)
+    {
+        await WaitAsync(state => state.Members == members, () => $"Group {Name} should have {Report.Count(members, "member")}", within);
+        if (members == 0 && await TryReadAsync() is { Exists: false } && !_kafka.Traffic.Any(request => request.Group == Name))
+        {
+            _kafka.Warn($"The check that group {Name} has no members may prove nothing, because there is no such group.");
+        }
+    }
 
     /// <summary>
-    /// Waits until the group has exactly this many members and all partitions are assigned. A consumer notices a new member at
-    /// its next heartbeat, which takes up to 3 seconds with the default <c>heartbeat.interval.ms</c>.
+    /// Waits until the group has exactly this many members and they will get the next record of each partition. A consumer notices a
+    /// new member at its next heartbeat, which takes up to 3 seconds with the default <c>heartbeat.interval.ms</c>.
     /// </summary>
+    /// <remarks>A member that has partitions but looks up no position for 10 seconds adds a warning.</remarks>
     /// <param name="members">The number of members.</param>
     /// <param name="within">How long to wait; 30 seconds by default.</param>
-    /// <exception cref="KafkaAssertionException">The group has another number of members, or is still rebalancing.</exception>
-    public Task ShouldBeBalancedAsync(int members, TimeSpan? within = null) =>
-        WaitAsync(
-            async state => state.Members == members && state.Groups is [{ State: "Stable" } group]
-                && (group is not { GroupType: "classic", ProtocolType: "consumer" } || await GroupBalance.IsCompleteAsync(_kafka, Name, members)),
-            () => $"Group {Name} should be balanced among {Report.Count(members, "member")}",
-            within);
+    /// <exception cref="KafkaAssertionException">The group has another number of members, is still rebalancing, or subscribes to no existing topic.</exception>
+    public async Task ShouldBeBalancedAsync(int members, TimeSpan? within = null)
+    {
+        var balance = new GroupBalance(_kafka);
+        await WaitAsync(IsReadyAsync, () => $"Group {Name} should be balanced among {Report.Count(members, "member")}", within, () => balance.MissingTopic);
+
+        // These are no failures: a test may poll its consumer only later, and an application may never need one of its topics.
+        if (balance.Unread.Count > 0)
+        {
+            _kafka.Warn($"Group {Name} is balanced, but has no position in {string.Join(", ", balance.Unread)}. It may miss the next record.");
+        }
+
+        if (balance.MissingTopic is { } missing)
+        {
+            _kafka.Warn($"Group {Name} is balanced without one of its topics. {missing}");
+        }
+
+        async Task<bool> IsReadyAsync(State state)
+        {
+            bool isBalanced = await IsBalancedAsync(state);
+            if (isBalanced && balance.Unread.Count > 0)
+            {
+                await new Patience(PositionLimit).UntilAsync(async () =>
+                {
+                    isBalanced = await IsBalancedAsync(await TryReadAsync());
+                    return !isBalanced || balance.Unread.Count == 0;
+                });
+            }
+
+            return isBalanced;
+        }
+
+        async Task<bool> IsBalancedAsync(State? state) =>
+            state is { Groups: [{ State: "Stable" } group] } && state.Members == members && await balance.IsCompleteAsync(group, state.Coordinator);
+    }
 
     /// <summary>Waits until the group has committed an offset for a partition, or a higher one.</summary>
     /// <param name="topic">The topic.</param>
@@ -62,18 +109,19 @@ public sealed class KafkaGroup
     /// <summary>Waits until the group has committed all of a topic's current records.</summary>
     /// <param name="topic">The topic.</param>
     /// <param name="within">How long to wait; 30 seconds by default.</param>
-    /// <exception cref="KafkaAssertionException">The group has not caught up in time, or the topic does not exist.</exception>
-    public Task ShouldCatchUpAsync(string topic, TimeSpan? within = null)
+    /// <exception cref="KafkaAssertionException">The group has not caught up in time, or the group or the topic does not exist.</exception>
+    public async Task ShouldCatchUpAsync(string topic, TimeSpan? within = null)
     {
         TopicContent? content = null;
-        return WaitAsync(
-            state =>
+        await WaitAsync(
+            async state =>
             {
                 content ??= new TopicContent(_kafka, _topicOf(topic));
-                return content.IsReadAsync(partition => state.Committed(content.Topic, partition));
+                return await content.IsReadAsync(partition => state.Committed(content.Topic, partition)) && state.Exists;
             },
             () => $"Group {Name} should commit all of {content?.ToString() ?? topic}",
             within);
+        content!.WarnOfDoubts(Name);
     }
 
     /// <inheritdoc/>
@@ -82,18 +130,19 @@ public sealed class KafkaGroup
     /// <summary>A line about its members and offsets.</summary>
     internal async Task<string> DescribeAsync() => Describe(await TryReadAsync());
 
-    private static string Describe(State? state) => state?.ToString() ?? "No running broker has loaded its offsets.\n";
+    private static string Describe(State? state) => state?.ToString() ?? "Its coordinator is stopped, paused or still loading, so its state is unknown.\n";
 
     private Task WaitAsync(Func<State, bool> isOver, Func<string> wish, TimeSpan? within) => WaitAsync(state => Task.FromResult(isOver(state)), wish, within);
 
-    private async Task WaitAsync(Func<State, Task<bool>> isOver, Func<string> wish, TimeSpan? within)
+    private async Task WaitAsync(Func<State, Task<bool>> isOver, Func<string> wish, TimeSpan? within, Func<string?>? cause = null)
     {
         var patience = new Patience(within);
         State? state = null;
         if (!await patience.UntilAsync(async () => (state = await TryReadAsync()) is not null && await isOver(state)))
         {
+            string headline = $"{wish()} {patience}. {cause?.Invoke()}".TrimEnd();
             throw new KafkaAssertionException(
-                $"{wish()} {patience}.\n{Describe(state)}{Report.Requests(_kafka.Traffic, request => request.Group == Name)}");
+                $"{headline}\n{Describe(state)}{Report.Requests(_kafka.Traffic, request => request.Group == Name)}");
         }
     }
 
@@ -105,47 +154,44 @@ public sealed class KafkaGroup
             // This throws at once if no broker is running.
             _ = _kafka.Client.Image;
             state = await TryReadAsync();
-            return state is null ? $"The brokers are still reading the offsets of {Name}" : null;
+            return state is null ? $"The coordinator of group {Name} is stopped, paused or still loading" : null;
         });
         return state!;
     }
 
-    /// <summary>Queries every broker, because the group may have moved. Returns null while a coordinator is loading.</summary>
+    /// <summary>Asks the group's coordinator. Returns null while it is unavailable or loading.</summary>
     private async Task<State?> TryReadAsync()
     {
-        if (!IsLoaded())
+        if (_kafka.Client.LatestImage is not { } metadata)
         {
             return null;
         }
 
-        List<GroupSummary> groups = [];
-        Dictionary<TopicPartition, long> offsets = [];
-        foreach (KafkaBroker broker in _kafka.Brokers)
+        if (!metadata.Topics.TryGet(TopicName.ConsumerOffsets, out TopicImage? topic))
         {
-            if (await SnapshotAsync(broker) is { } snapshot)
-            {
-                groups.AddRange(snapshot.Groups.Where(group => group.GroupId == Name));
-                foreach (CommittedOffsetSummary offset in snapshot.Offsets.Where(offset => offset.GroupId == Name))
-                {
-                    offsets[offset.TopicPartition] = offset.Offset;
-                }
-            }
+            return new State(Name, PartitionRegistration.NoLeader, [], []);
         }
 
-        return new State(Name, [.. groups], offsets);
-    }
-
-    /// <summary>Whether all available coordinators are ready. After a start or an election, a coordinator first loads its log.</summary>
-    private bool IsLoaded()
-    {
-        if (_kafka.Client.LatestImage is not { } metadata)
+        if (_kafka.Brokers.Select(broker => broker.Awake?.Parts).FirstOrDefault(parts => parts?.Image.Topics.TryGet(topic.Id, out _) == true) is not { } informed)
         {
-            return false;
+            return null;
         }
 
-        bool isWaitedFor = metadata.Topics.TryGet(TopicName.ConsumerOffsets, out TopicImage? offsets)
-            && offsets.Partitions.Any(partition => partition.Leader == PartitionRegistration.NoLeader && partition.Replicas.Any(replica => _kafka.Broker(replica).Awake is not null));
-        return !isWaitedFor && _kafka.Brokers.All(broker => broker.Awake is not { } awake || awake.Parts.Groups.IsLoaded);
+        int partition = informed.Groups.PartitionFor(Name);
+        int coordinator = topic.Partitions[partition].Leader;
+        if (!IsLoaded() || await SnapshotAsync(_kafka.Broker(coordinator)) is not { } snapshot || !IsLoaded())
+        {
+            return null;
+        }
+
+        Dictionary<TopicPartition, long> offsets =
+            snapshot.Offsets.Where(each => each.GroupId == Name).ToDictionary(each => each.TopicPartition, each => each.Offset);
+        return new State(Name, coordinator, [.. snapshot.Groups.Where(group => group.GroupId == Name)], offsets);
+
+        // After a start or an election, a coordinator first loads its log.
+        bool IsLoaded() => _kafka.LeaderReplicaOf(topic, partition) is { IsLeader: true }
+            && _kafka.Broker(coordinator).Awake is { Parts.Groups.IsLoaded: true } awake
+            && awake.Parts.Image.Topics.Partition(new TopicPartition(topic.Name, partition))?.Leader == coordinator;
     }
 
     private static async Task<GroupCoordinatorSnapshot?> SnapshotAsync(KafkaBroker broker)
@@ -161,13 +207,15 @@ public sealed class KafkaGroup
         }
     }
 
-    private sealed record State(string Name, GroupSummary[] Groups, Dictionary<TopicPartition, long> Offsets)
+    private sealed record State(string Name, int Coordinator, GroupSummary[] Groups, Dictionary<TopicPartition, long> Offsets)
     {
+        public bool Exists => Groups.Length > 0 || Offsets.Count > 0;
+
         public int Members => Groups.Sum(group => group.MemberCount);
 
         public long? Committed(string topic, int partition) => Offsets.TryGetValue(new TopicPartition(topic, partition), out long offset) ? offset : null;
 
-        public override string ToString() => Groups.Length == 0 && Offsets.Count == 0
+        public override string ToString() => !Exists
             ? $"There is no group {Name}.\n"
             : $"It has {Report.Count(Members, "member")} and is {(Groups.Length == 0 ? "Empty" : Groups[0].State)}. It has committed "
                 + (Offsets.Count == 0 ? "nothing.\n" : $"{string.Join(", ", Offsets.Select(offset => $"{offset.Key} {offset.Value}"))}.\n");

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Compat.Schemas.Serdes;
 using Compat.Wire.Records;
 
 namespace Compat.Testing;
@@ -64,10 +65,10 @@ public sealed class KafkaRecord
     internal IReadOnlyList<RecordHeader> HeaderBytes { get; }
 
     /// <summary>The key as JSON; null unless the reader has decoded it with a schema.</summary>
-    internal string? DecodedKey { get; init; }
+    internal SchemaValue? DecodedKey { get; init; }
 
     /// <summary>The value as JSON; null unless the reader has decoded it with a schema.</summary>
-    internal string? DecodedValue { get; init; }
+    internal SchemaValue? DecodedValue { get; init; }
 
     /// <summary>The value of the last header with this key, as UTF-8 text; null if the header or its value is missing.</summary>
     public string? Header(string key) => Headers.LastOrDefault(header => header.Key == key).Value;
@@ -84,7 +85,7 @@ public sealed class KafkaRecord
 
     internal static string Shorten(string text) => text.Length > MaxTextLength ? string.Concat(text.AsSpan(0, MaxTextLength), "...") : text;
 
-    private static string Show(byte[]? bytes, string? decoded) => decoded is null ? Show(bytes) : Shorten(decoded);
+    private static string Show(byte[]? bytes, SchemaValue? decoded) => decoded is null ? Show(bytes) : Shorten(decoded.ToString());
 
     // Without the type, a null array would convert to empty memory.
     private static ReadOnlyMemory<byte>? MemoryOf(byte[]? bytes) => bytes is null ? default(ReadOnlyMemory<byte>?) : bytes;

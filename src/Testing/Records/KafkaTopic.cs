@@ -1,10 +1,11 @@
 using System.ComponentModel;
-using System.IO.Hashing;
 using System.Text;
 using Compat.Client.Cluster;
 using Compat.Client.Producing;
+using Compat.Replication.Metadata;
 using Compat.Testing.Cluster;
 using Compat.Testing.Records;
+using Compat.Testing.Traffic;
 using Compat.Wire;
 using Compat.Wire.Records;
 
@@ -16,23 +17,40 @@ public sealed partial class KafkaTopic
     private const int ByKey = -1;
 
     private readonly TestKafka _kafka;
+    private readonly TopicRange _range;
 
     internal KafkaTopic(TestKafka kafka, string name)
+        : this(kafka, new TopicRange(name))
+    {
+    }
+
+    private KafkaTopic(TestKafka kafka, TopicRange range)
     {
         _kafka = kafka;
-        Name = name;
+        _range = range;
     }
 
     /// <summary>Its name.</summary>
-    public string Name { get; }
+    public string Name => _range.Topic;
 
-    /// <summary>Whether records in the registry's format are also read as JSON.</summary>
-    internal bool DecodesRecords { get; init; }
+    private TopicAssertions Assertions => new(_kafka, _range, decodesAll: false);
+
+    /// <summary>A view whose reads and assertions ignore the records that the topic has now. Create it before the action under test.</summary>
+    /// <exception cref="InvalidOperationException">No broker is running.</exception>
+    /// <exception cref="TimeoutException">A partition has had no leader for 30 seconds.</exception>
+    public async Task<KafkaTopic> FromNowAsync() => new(_kafka, _range with { From = await Assertions.FindEndsAsync() });
+
+    /// <summary>A view that reads, checks and writes only one partition.</summary>
+    public KafkaTopic InPartition(int partition)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegative(partition);
+        return new(_kafka, _range with { Partition = partition });
+    }
 
     /// <summary>All records that a consumer with <c>isolation.level=read_committed</c> can read now, each partition from its beginning.</summary>
     /// <exception cref="InvalidOperationException">No broker is running.</exception>
     /// <exception cref="TimeoutException">A partition is still unreadable after a wait of 30 seconds for its leader.</exception>
-    public async Task<IReadOnlyList<KafkaRecord>> ReadAsync() => await CreateReader().ReadToEndAsync();
+    public async Task<IReadOnlyList<KafkaRecord>> ReadAsync() => (await Assertions.ReadAsync(maxKeptBytes: long.MaxValue)).Kept.ToList();
 
     /// <inheritdoc cref="ProduceAsync(string?, string?, IEnumerable{KeyValuePair{string, string?}}?, DateTimeOffset?, int)"/>
     [EditorBrowsable(EditorBrowsableState.Never)]
@@ -44,7 +62,8 @@ public sealed partial class KafkaTopic
     /// <param name="headers">The headers in their order, for example <c>[new("trace", "1")]</c>, or those of another <see cref="KafkaRecord"/>.</param>
     /// <param name="timestamp">The record's timestamp; by default the current time of <see cref="TestKafka.Clock"/>.</param>
     /// <param name="partition">
-    /// The partition. By default the key chooses it, as with a producer of Confluent.Kafka, and a record without a key goes to partition 0.
+    /// The partition. By default the key chooses it, as in the application's earlier records or else as in Confluent.Kafka.
+    /// A record without a key goes to partition 0.
     /// </param>
     /// <returns>The offset of the record.</returns>
     /// <exception cref="InvalidOperationException">The topic rejects the record.</exception>
@@ -59,7 +78,7 @@ public sealed partial class KafkaTopic
     {
         var record = new ProducerRecord(Name, ProducerRecord.BytesOf(key), ProducerRecord.BytesOf(value))
         {
-            Partition = partition == ByKey ? null : partition,
+            Partition = partition == ByKey ? _range.Partition : partition,
             Timestamp = timestamp?.ToUnixTimeMilliseconds(),
             Headers = [.. (headers ?? []).Select(HeaderOf)],
         };
@@ -80,30 +99,22 @@ public sealed partial class KafkaTopic
     /// <exception cref="KafkaAssertionException">No such record arrived in time.</exception>
     public Task<KafkaRecord> ShouldReceiveAsync(
         string? key = null, string? value = null, Func<KafkaRecord, bool>? where = null, TimeSpan? within = null, IEnumerable<KeyValuePair<string, string?>>? headers = null) =>
-        ExpectAsync(new WantedRecord(key, value, where, headers), within);
+        Assertions.ExpectAsync(WantedRecord.OfText(key, value, where, headers), within);
+
+    /// <summary>Waits for an existing or new record without a value.</summary>
+    /// <param name="key">Its key; null matches any.</param>
+    /// <param name="within">How long to wait; 30 seconds by default.</param>
+    /// <exception cref="KafkaAssertionException">No such record arrived in time.</exception>
+    public Task<KafkaRecord> ShouldReceiveTombstoneAsync(string? key = null, TimeSpan? within = null) =>
+        Assertions.ExpectAsync(new WantedRecord { Key = PayloadPattern.OfText(key), IsTombstone = true }, within);
 
     /// <summary>Waits until the topic has this many readable records, and fails if it has more.</summary>
+    /// <remarks>It also waits a few seconds for a pending retry, a held request or an open transaction, and then adds a warning.</remarks>
+    /// <returns>The records. Beyond 32 MB, the list reads them from the topic at its first use.</returns>
     /// <param name="records">The number of records.</param>
     /// <param name="within">How long to wait; 30 seconds by default.</param>
     /// <exception cref="KafkaAssertionException">It has fewer or more, or a partition cannot be read.</exception>
-    public async Task<IReadOnlyList<KafkaRecord>> ShouldHaveAsync(int records, TimeSpan? within = null)
-    {
-        List<KafkaRecord> seen = [];
-        TopicReader reader = CreateReader();
-        await WaitAsync(reader, seen, () => seen.Count > records || (seen.Count == records && reader.Problem is null), within);
-        string wish = $"{Name} should have {Report.Count(records, "record")}";
-        if (seen.Count != records)
-        {
-            throw Failure($"{wish} and has {seen.Count}{(seen.Count < records ? $" {new Patience(within)}" : "")}", seen, seen.Count);
-        }
-
-        if (reader.Problem is { } problem)
-        {
-            throw Failure($"{wish}, but {problem}", seen, seen.Count);
-        }
-
-        return seen;
-    }
+    public async Task<IReadOnlyList<KafkaRecord>> ShouldHaveAsync(int records, TimeSpan? within = null) => await Assertions.ExpectCountAsync(records, within);
 
     /// <inheritdoc cref="ShouldNotReceiveAsync(TimeSpan, string?, string?, Func{KafkaRecord, bool}?, IEnumerable{KeyValuePair{string, string?}}?)"/>
     [EditorBrowsable(EditorBrowsableState.Never)]
@@ -111,6 +122,7 @@ public sealed partial class KafkaTopic
         ShouldNotReceiveAsync(during, key, value, where, headers: null);
 
     /// <summary>Checks that no matching record arrives. Choose a duration in which it would certainly have arrived.</summary>
+    /// <remarks>It waits for pending writes as <see cref="ShouldHaveAsync"/> does. A missing topic adds a warning.</remarks>
     /// <param name="during">How long to watch.</param>
     /// <param name="key">Its key; null matches any.</param>
     /// <param name="value">Its value; null matches any.</param>
@@ -121,44 +133,17 @@ public sealed partial class KafkaTopic
     /// <exception cref="TimeoutException">A partition is still unreadable after a wait of 30 seconds for its leader.</exception>
     public Task ShouldNotReceiveAsync(
         TimeSpan during, string? key = null, string? value = null, Func<KafkaRecord, bool>? where = null, IEnumerable<KeyValuePair<string, string?>>? headers = null) =>
-        ExpectNoneAsync(new WantedRecord(key, value, where, headers), during);
+        Assertions.ExpectNoneAsync(WantedRecord.OfText(key, value, where, headers), during);
 
     /// <inheritdoc/>
     public override string ToString() => Name;
 
-    internal async Task<KafkaRecord> ExpectAsync(IWantedRecord wanted, TimeSpan? within)
-    {
-        List<KafkaRecord> seen = [];
-        if (!await WaitAsync(CreateReader(), seen, () => seen.Any(wanted.IsMetBy), within))
-        {
-            throw Failure($"No record{wanted} has come to {Name} {new Patience(within)}", wanted.Nearest(seen), seen.Count);
-        }
-
-        return seen.First(wanted.IsMetBy);
-    }
-
-    internal async Task ExpectNoneAsync(IWantedRecord unwanted, TimeSpan during)
-    {
-        List<KafkaRecord> seen = [];
-        TopicReader reader = CreateReader();
-        if (!await WaitAsync(reader, seen, () => seen.Any(unwanted.IsMetBy), during) && reader.Problem is not null)
-        {
-            // An unreadable partition may have the record.
-            seen.AddRange(await reader.ReadToEndAsync());
-        }
-
-        if (seen.Find(unwanted.IsMetBy) is { } found)
-        {
-            throw new KafkaAssertionException($"A record{unwanted} has come to {Name}, which it should not:\n  {found}");
-        }
-    }
-
     /// <summary>Appends a record, and creates the topic if it is missing.</summary>
-    internal async Task<Delivery> AppendAsync(ProducerRecord record, KeyHash hash)
+    internal async Task<Delivery> AppendAsync(ProducerRecord record, KeyHash usualHash)
     {
-        int partitions = await CreateIfMissingAsync(Math.Max((record.Partition ?? 0) + 1, _kafka.DefaultPartitions));
-        int partition = record.Partition ?? PartitionOf(record.Key, hash, partitions);
-        if (partition < 0 || partition >= partitions)
+        TopicImage topic = await CreateIfMissingAsync(Math.Max((record.Partition ?? 0) + 1, _kafka.DefaultPartitions));
+        int partition = record.Partition ?? PartitionOf(topic, record.Key, usualHash);
+        if (partition < 0 || partition >= topic.Partitions.Length)
         {
             throw new InvalidOperationException(Report.NoPartition(_kafka.Client.Image.Topics, Name, partition));
         }
@@ -188,15 +173,14 @@ public sealed partial class KafkaTopic
         }
     }
 
-    private static int PartitionOf(ReadOnlyMemory<byte>? key, KeyHash hash, int partitions) => key switch
+    private int PartitionOf(TopicImage topic, ReadOnlyMemory<byte>? key, KeyHash usualHash) => key switch
     {
         null => 0,
-        { } bytes when hash == KeyHash.Crc32 => (int)(Crc32.HashToUInt32(bytes.Span) % (uint)partitions),
-        { } bytes => Partitioner.PartitionOf(bytes.Span, partitions),
+        { } bytes when _kafka.ConfiguredHash is { } hash => KeyHashes.PartitionOf(bytes.Span, hash, topic.Partitions.Length),
+        { } bytes => _kafka.TrafficLog.Hashes.Choose(topic, bytes.Span, usualHash),
     };
 
-    /// <summary>Returns the number of partitions that the topic has.</summary>
-    private async Task<int> CreateIfMissingAsync(int partitions)
+    private async Task<TopicImage> CreateIfMissingAsync(int partitions)
     {
         if (_kafka.PartitionsOf(Name) == 0)
         {
@@ -210,26 +194,11 @@ public sealed partial class KafkaTopic
             }
         }
 
-        return (await _kafka.KnownTopicAsync(Name)).Partitions.Length;
+        return await _kafka.KnownTopicAsync(Name);
     }
-
-    private TopicReader CreateReader() => new(_kafka, Name, DecodesRecords ? new RecordDecoding(_kafka) : null);
 
     private static byte[]? BytesOf(string? text) => text is null ? null : Encoding.UTF8.GetBytes(text);
 
     private static RecordHeader HeaderOf(KeyValuePair<string, string?> header) =>
         new(header.Key ?? throw new ArgumentException("A header's key must not be null.", "headers"), ProducerRecord.BytesOf(BytesOf(header.Value)));
-
-    private string OpenTransactions => _kafka.LogsOf(Name) is { } logs && logs.Any(log => log.LastStableOffset < log.HighWatermark)
-        ? "It has records of a transaction that has neither been committed nor aborted.\n" : "";
-
-    private static Task<bool> WaitAsync(TopicReader reader, List<KafkaRecord> seen, Func<bool> isOver, TimeSpan? within) =>
-        new Patience(within).UntilAsync(async () =>
-        {
-            seen.AddRange(await reader.ReadAsync());
-            return isOver();
-        });
-
-    private KafkaAssertionException Failure(string problem, IEnumerable<KafkaRecord> nearest, int count) => new(
-        $"{problem}.\n{Report.Topic(_kafka.Client.LatestImage?.Topics, Name, nearest, count)}{OpenTransactions}{Report.Requests(_kafka.Traffic, request => request.Topics.Contains(Name))}");
 }

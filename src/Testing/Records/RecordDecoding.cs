@@ -1,5 +1,4 @@
-using System.Text;
-using Compat.Schemas.Formats;
+using Compat.Operations.Values;
 using Compat.Schemas.Remote;
 using Compat.Schemas.Serdes;
 using Compat.Testing.Cluster;
@@ -7,47 +6,43 @@ using Compat.Wire.Records;
 
 namespace Compat.Testing.Records;
 
-/// <summary>Decodes the keys and values that are in the registry's format, for one reader.</summary>
-internal sealed class RecordDecoding
+/// <summary>Creates the records of one read, and decodes their keys and values with the registry.</summary>
+/// <param name="kafka">The cluster.</param>
+/// <param name="topic">The topic.</param>
+/// <param name="keys">The format of the keys; null leaves them undecoded.</param>
+/// <param name="values">The same for the values.</param>
+internal sealed class RecordDecoding(TestKafka kafka, string topic, PayloadFormat? keys, PayloadFormat? values)
 {
-    private readonly TestKafka _kafka;
-    private readonly RecordDecoder _keys;
-    private readonly RecordDecoder _values;
+    private PayloadDecoder? _keys;
+    private PayloadDecoder? _values;
 
-    public RecordDecoding(TestKafka kafka)
-    {
-        RemoteSchemas schemas = ClusterRegistry.OpenSchemas(kafka);
-        _kafka = kafka;
-        _keys = new RecordDecoder(schemas, isKey: true) { Form = ValueForm.Logical };
-        _values = new RecordDecoder(schemas, isKey: false) { Form = ValueForm.Logical };
-    }
+    /// <summary>Whether the registry is in use. A lookup would otherwise start it and create its topic.</summary>
+    public static bool HasSchemas(TestKafka kafka) => kafka.Brokers.Any(broker => broker.Awake is { Parts.Console.HasSchemas: true });
 
     /// <exception cref="RegistryClientException">The registry does not answer.</exception>
-    public KafkaRecord Decode(string topic, int partition, in Record record)
+    public KafkaRecord Decode(int partition, in Record record)
     {
-        // A lookup would start the registry and create its topic.
-        if (!_kafka.Brokers.Any(broker => broker.Awake is { Parts.Console.HasSchemas: true }))
-        {
-            return new KafkaRecord(topic, partition, record);
-        }
-
-        return new KafkaRecord(topic, partition, record)
-        {
-            DecodedKey = TryDecode(_keys, record, topic),
-            DecodedValue = TryDecode(_values, record, topic),
-        };
+        _keys ??= TryOpen(keys, isKey: true);
+        _values ??= TryOpen(values, isKey: false);
+        return new KafkaRecord(topic, partition, record) { DecodedKey = TryDecode(_keys, record), DecodedValue = TryDecode(_values, record) };
     }
 
-    private static string? TryDecode(RecordDecoder decoder, in Record record, string topic)
+    private PayloadDecoder? TryOpen(PayloadFormat? format, bool isKey)
     {
-        try
+        if (format is null || !HasSchemas(kafka))
         {
-            return decoder.TryDecode(record, topic) ? Encoding.UTF8.GetString(decoder.Json) : null;
-        }
-        catch (SchemaException)
-        {
-            // Other binary data can begin like the registry's format.
             return null;
         }
+
+        PayloadFormat framing = format == PayloadFormat.Unprefixed ? PayloadFormat.Unprefixed : PayloadFormat.Auto;
+        return new PayloadDecoder(ClusterRegistry.OpenSchemas(kafka), topic, isKey, framing) { TrustsSchemaIds = true };
+    }
+
+    private static SchemaValue? TryDecode(PayloadDecoder? decoder, in Record record)
+    {
+        decoder?.Decode(record);
+        return decoder is { Kind: PayloadKind.Schema, Schema: { } schema }
+            ? new SchemaValue(schema, decoder.MessageName, decoder.Text.ToArray(), decoder.Underlying(record).ToArray())
+            : null;
     }
 }

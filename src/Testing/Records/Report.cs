@@ -6,21 +6,23 @@ namespace Compat.Testing.Records;
 /// <summary>Builds the messages of failed assertions.</summary>
 internal static class Report
 {
-    private const int MaxLines = 10;
+    public const int MaxLines = 10;
 
     /// <summary>A number of things, in words.</summary>
     public static string Count(int count, string what) => count == 1 ? $"1 {what}" : $"{count} {what}s";
 
     /// <summary>Describes a topic's records.</summary>
     /// <param name="topics">All topics; null while no broker is running.</param>
-    /// <param name="name">Its name.</param>
+    /// <param name="range">The part of the topic.</param>
     /// <param name="nearest">Its records, the most interesting first.</param>
     /// <param name="count">How many it has.</param>
-    public static string Topic(TopicsImage? topics, string name, IEnumerable<KafkaRecord> nearest, int count) =>
-        count > 0 ? $"{name} has {Count(count, "record")}{Some(count)}:\n{Lines(nearest)}"
-        : topics is null ? "No broker is running, or all are paused.\n"
-        : topics.TryGet(name, out TopicImage? _) ? $"{name} has no record that a consumer can read.\n"
-        : $"There is no topic {name}{Others(topics)}.\n";
+    public static string Topic(TopicsImage? topics, TopicRange range, IEnumerable<KafkaRecord> nearest, int count) => topics switch
+    {
+        _ when count > 0 => $"{range} has {Count(count, "record")}{Some(count)}:\n{Lines(nearest)}",
+        null => "No broker is running, or all are paused.\n",
+        _ when topics.TryGet(range.Topic, out TopicImage? _) => $"{range} has no record that a consumer can read.\n",
+        _ => $"There is no topic {range.Topic}{Others(topics)}.\n",
+    };
 
     /// <summary>Why there is no such partition.</summary>
     public static string NoPartition(TopicsImage topics, string topic, int partition) => topics.TryGet(topic, out TopicImage? image)

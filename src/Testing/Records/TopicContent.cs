@@ -1,19 +1,39 @@
+using Compat.Testing.Cluster;
+
 namespace Compat.Testing.Records;
 
-/// <summary>A topic's records at the first check, to determine whether a group has read them.</summary>
+/// <summary>A topic's end offsets at the first check, to determine whether a group has read its records.</summary>
 internal sealed class TopicContent(TestKafka kafka, string topic)
 {
-    private readonly TopicReader _reader = new(kafka, topic);
-    private readonly List<KafkaRecord> _records = [];
+    // A producer that has just been called needs this long to connect and to fill its batch.
+    private static readonly TimeSpan FirstRecord = TimeSpan.FromSeconds(1);
+
+    private readonly Finality _finality = new(kafka, new TopicRange(topic));
     private long[]? _ends;
+    private bool _wasEmpty;
 
     /// <summary>The name of the topic.</summary>
     public string Topic => topic;
+
+    private bool IsEmpty => kafka.LogsOf(topic) is { } logs && logs.All(log => log.LogStartOffset == log.LogEndOffset);
+
+    /// <summary>Waits for records that are probably on their way.</summary>
+    private async Task AwaitWritesAsync()
+    {
+        await new Patience(FirstRecord).UntilAsync(() => Task.FromResult(!IsEmpty));
+        await new Patience(Timeout.InfiniteTimeSpan).UntilAsync(() => Task.FromResult(_finality.AreWritesDone()));
+    }
 
     /// <summary>Whether a group with these committed offsets has no record of it left to read.</summary>
     /// <param name="committed">The committed offset of a partition; null for none.</param>
     public async Task<bool> IsReadAsync(Func<int, long?> committed)
     {
+        if (_ends is null && kafka.LogsOf(topic) is not null)
+        {
+            await AwaitWritesAsync();
+            _wasEmpty = IsEmpty;
+        }
+
         if (kafka.LogsOf(topic) is not { } logs)
         {
             // During an election, the end offsets are unknown.
@@ -22,15 +42,29 @@ internal sealed class TopicContent(TestKafka kafka, string topic)
 
         // The log end covers all acknowledged records, even if a new leader's high watermark is still lower.
         _ends ??= [.. logs.Select(log => log.LogEndOffset)];
-        long[] readable = [.. logs.Select(log => log.LastStableOffset)];
-        _records.AddRange(await _reader.ReadAsync());
-        return _ends.Index().All(end => committed(end.Index) >= end.Item || (readable[end.Index] >= end.Item && !HasRecord(end.Index, committed(end.Index) ?? 0, end.Item)));
+        long[] next = [.. logs.Select((log, partition) => Math.Min(committed(partition) ?? 0, log.LogEndOffset))];
+        if (logs.Zip(next, _ends).Any(each => Math.Max(each.First.LastStableOffset, each.Second) < each.Third))
+        {
+            return false;
+        }
+
+        // Transaction markers do not count, because an application commits the offset after its last record.
+        var unread = new TopicAssertions(kafka, new TopicRange(topic) { From = next, Until = _ends }, decodesAll: false);
+        return next.Zip(_ends).All(each => each.First >= each.Second) || await unread.HasRecordAsync() == false;
+    }
+
+    public void WarnOfDoubts(string group)
+    {
+        string assertion = $"The check that group {group} has caught up with {topic}";
+        _finality.WarnOfDoubts(assertion);
+        if (_wasEmpty)
+        {
+            kafka.Warn($"{assertion} proves nothing, because the topic is empty. Wait for the record first.");
+        }
     }
 
     /// <inheritdoc/>
-    public override string ToString() => _ends is null ? $"{topic} (it does not exist or has no leader)" : $"{topic} (its partitions end at {string.Join(", ", _ends)})";
-
-    // Transaction markers do not count, because an application commits the offset after its last record.
-    private bool HasRecord(int partition, long from, long to) =>
-        _records.Exists(record => record.Partition == partition && record.Offset >= from && record.Offset < to);
+    public override string ToString() => kafka.LogsOf(topic) is null
+        ? $"{topic} (it does not exist or has no leader)"
+        : topic + (_ends is null ? "" : $" (its partitions end at {string.Join(", ", _ends)})");
 }

@@ -1,13 +1,19 @@
 namespace Compat.Testing.Traffic;
 
-/// <summary>The most recent client requests of a cluster, up to <see cref="Limit"/>.</summary>
-internal sealed class TrafficLog
+/// <summary>The most recent client requests of a cluster, up to <see cref="Limit"/>, and what assertions conclude from requests.</summary>
+internal sealed class TrafficLog(Action<string> warn)
 {
     /// <summary>The maximum number of stored requests.</summary>
     public const int Limit = 10_000;
 
     private readonly Lock _lock = new();
     private readonly Queue<KafkaRequest> _requests = new();
+
+    public PendingWrites Writes { get; } = new();
+
+    public ReaderPositions Positions { get; } = new();
+
+    public KeyHashes Hashes { get; } = new(warn);
 
     /// <summary>The requests in the order in which they were answered.</summary>
     public IReadOnlyList<KafkaRequest> All
@@ -18,6 +24,16 @@ internal sealed class TrafficLog
             {
                 return [.. _requests];
             }
+        }
+    }
+
+    /// <summary>Forgets the requests and the owed retries of an earlier test.</summary>
+    public void Clear()
+    {
+        Writes.ForgetRetries();
+        lock (_lock)
+        {
+            _requests.Clear();
         }
     }
 

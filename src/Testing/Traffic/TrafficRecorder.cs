@@ -8,10 +8,12 @@ namespace Compat.Testing.Traffic;
 /// <summary>Records each request that one broker's clients send. Tests assert on single requests, which the broker's own recorder only counts.</summary>
 /// <param name="log">Stores the requests.</param>
 /// <param name="members">Tracks the heartbeats among them.</param>
+/// <param name="progress">Tracks the writes and positions.</param>
 /// <param name="broker">The broker's id.</param>
 /// <param name="topicOf">The name of a topic by its id; null if there is none.</param>
 /// <param name="time">The clock that requests are stamped with.</param>
-internal sealed class TrafficRecorder(TrafficLog log, LiveMembers members, int broker, Func<Uuid, string?> topicOf, TimeProvider time) : IRequestObserver
+internal sealed class TrafficRecorder(TrafficLog log, LiveMembers members, ProgressWatch progress, int broker, Func<Uuid, string?> topicOf, TimeProvider time)
+    : IRequestObserver
 {
     /// <summary>It decodes each request again, because access checks and faults remove topics from the decoded one.</summary>
     public bool ReadsFrame => true;
@@ -27,7 +29,9 @@ internal sealed class TrafficRecorder(TrafficLog log, LiveMembers members, int b
         members.OnAnswered(request);
         var reader = new WireReader(request.Frame.Memory);
         RequestHeader.Read(ref reader, request.ClientId);
-        var names = new RequestNames((IRequest)handler.Decode(reader.PeekRemaining(), request.ApiVersion), request.ApiVersion, topicOf);
+        var body = (IRequest)handler.Decode(reader.PeekRemaining(), request.ApiVersion);
+        progress.OnAnswered(request, body);
+        var names = new RequestNames(body, request.ApiVersion, topicOf);
         TimeSpan duration = time.GetElapsedTime(request.ReceivedAt);
         var faulty = request.Kind as FaultyRequest;
         log.Add(new KafkaRequest

@@ -13,6 +13,9 @@ public delegate Task<byte[]> ControlHandler(ControlCall call);
 /// <param name="Body">A JSON object.</param>
 public sealed record ControlCall(IReadOnlyDictionary<string, string> PathValues, JsonElement Body)
 {
+    /// <summary>Sends a part of a long response. The handler returns the last part. A failure after this call closes the connection.</summary>
+    public required Func<ReadOnlyMemory<byte>, Task> SendPartAsync { get; init; }
+
     /// <summary>Reads an object into its record. The site answers an unknown member or a wrong type with status 400.</summary>
     public static T Read<T>(JsonElement json, JsonTypeInfo<T> type)
         where T : class => JsonRequest.Read(json, type);

@@ -42,7 +42,14 @@ public static class ControlSite
             {
                 CheckToken(context);
                 connection.IsBusy = true;
-                await context.Response.SendAsync(StatusCodes.Status200OK, "application/json", await AnswerAsync(context, connection));
+                byte[] json = await AnswerAsync(context, connection);
+                if (context.Response.HasStarted)
+                {
+                    await SendPartAsync(context, json);
+                    return;
+                }
+
+                await context.Response.SendAsync(StatusCodes.Status200OK, "application/json", json);
             }
             catch (Exception e) when (!context.Response.HasStarted)
             {
@@ -59,6 +66,16 @@ public static class ControlSite
             {
                 connection.IsBusy = false;
             }
+        }
+
+        private static async Task SendPartAsync(HttpContext context, ReadOnlyMemory<byte> part)
+        {
+            if (!context.Response.HasStarted)
+            {
+                context.Response.ContentType = "application/json";
+            }
+
+            await context.Response.Body.WriteAsync(part, context.RequestAborted);
         }
 
         private void CheckToken(HttpContext context)
@@ -95,7 +112,10 @@ public static class ControlSite
             }
 
             ReadOnlyMemory<byte> json = body.Bytes.IsEmpty ? "{}"u8.ToArray() : body.Bytes;
-            return await route.Handler(new ControlCall(route.ValuesOf(path).ToDictionary(), JsonRequest.ParseObject(json, "The body")));
+            return await route.Handler(new ControlCall(route.ValuesOf(path).ToDictionary(), JsonRequest.ParseObject(json, "The body"))
+            {
+                SendPartAsync = part => SendPartAsync(context, part),
+            });
         }
     }
 }

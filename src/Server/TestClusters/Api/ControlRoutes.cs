@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using System.Text.Json;
 using Compat.Client.Cluster;
 using Compat.Operations.Records;
+using Compat.Schemas.Formats;
 using Compat.Schemas.Remote;
 using Compat.Testing;
 using Compat.Web.Control;
@@ -53,6 +54,10 @@ internal sealed class ControlRoutes(ClusterTable clusters)
         try
         {
             reply = await answer(call);
+            if (reply is RecordsReply list)
+            {
+                return await RecordJson.SendAsync(list.Records, call);
+            }
         }
         catch (Exception e) when (Translate(e) is { } failure)
         {
@@ -68,7 +73,7 @@ internal sealed class ControlRoutes(ClusterTable clusters)
         LineException line => ControlException.Invalid(line.Reason),
         ArgumentException { ParamName: var name } =>
             ControlException.Invalid(e.Message.Replace($" (Parameter '{name}')", "", StringComparison.Ordinal)),
-        FormatException or JsonException or RegistryClientException { Status: >= 400 and < 500 } =>
+        FormatException or JsonException or SchemaException or RegistryClientException { Status: >= 400 and < 500 } =>
             ControlException.Invalid(e.Message),
         ObjectDisposedException => ControlException.NotFound("The cluster was deleted during the request."),
         OperationCanceledException => ControlException.Failed("A broker was stopped during the request."),

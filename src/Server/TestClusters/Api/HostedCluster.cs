@@ -9,6 +9,8 @@ internal sealed record HostedCluster(string Id, TestKafka Kafka, RecentWarnings 
 
     public Handles<KafkaMoment> Snapshots { get; } = new("snapshot", limit: 100);
 
+    public PredicateScans Scans { get; } = new();
+
     /// <summary>Held during a snapshot, a save or a restore, which must not see half of another restore.</summary>
     public SemaphoreSlim StateLock { get; } = new(1);
 }

@@ -35,6 +35,7 @@ internal static class InspectionRoutes
         IReadOnlyList<KafkaRequest> traffic = kafka.Traffic;
         var text = new StringBuilder();
         text.AppendJoin("", kafka.Brokers.Select(broker => $"Broker {broker.Id} at {broker.Address} is {StateOf(broker)}.\n"));
+        text.AppendJoin("", kafka.Warnings.Select(warning => $"Warning: {warning}\n"));
         AppendTopics(text, kafka);
         foreach (string group in traffic.Select(request => request.Group).OfType<string>().Reverse().Distinct().Take(MaxGroups))
         {

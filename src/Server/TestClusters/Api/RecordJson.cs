@@ -1,14 +1,20 @@
+using System.Buffers;
 using System.Text;
 using System.Text.Json;
 using Compat.Operations.Records;
+using Compat.Schemas.Serdes;
 using Compat.Testing;
+using Compat.Testing.Records;
 using Compat.Text.Times;
+using Compat.Web.Control;
 
 namespace Compat.Server.TestClusters.Api;
 
 /// <summary>Records in requests and responses.</summary>
 internal static class RecordJson
 {
+    private const int PartBytes = 256 << 10;
+
     /// <summary>Reads the members with the parser of record files, so that both take the same forms.</summary>
     /// <exception cref="LineException">A member is malformed.</exception>
     public static RecordLine Parse(JsonElement? key, JsonElement? value, JsonElement? headers)
@@ -20,16 +26,43 @@ internal static class RecordJson
         static string Raw(JsonElement? member) => member?.GetRawText() ?? "null";
     }
 
-    public static RecordsReply ToReply(IReadOnlyList<KafkaRecord> records) => new([.. records.Select(ToReply)]);
+    public static PayloadFormat FormatOf(string member, string? name) =>
+        name is null ? PayloadFormat.Auto : PayloadFormats.Parse(name) ?? throw ControlException.Invalid(PayloadFormats.Unknown(member, name));
+
+    /// <summary>Sends a list of any length in bounded memory, and returns its last part.</summary>
+    public static async Task<byte[]> SendAsync(CountedRecords records, ControlCall call)
+    {
+        var part = new ArrayBufferWriter<byte>();
+        await using var json = new Utf8JsonWriter(part);
+        json.WriteStartObject();
+        json.WriteStartArray("records");
+        await records.VisitAsync(async batch =>
+        {
+            foreach (KafkaRecord record in batch)
+            {
+                JsonSerializer.Serialize(json, ToReply(record), ControlJson.Default.RecordReply);
+                await json.FlushAsync();
+                if (part.WrittenCount >= PartBytes)
+                {
+                    await call.SendPartAsync(part.WrittenMemory);
+                    part.ResetWrittenCount();
+                }
+            }
+        });
+        json.WriteEndArray();
+        json.WriteEndObject();
+        await json.FlushAsync();
+        return part.WrittenSpan.ToArray();
+    }
 
     public static RecordReply ToReply(KafkaRecord record) => new(
         record.Topic,
         record.Partition,
         record.Offset,
         record.Timestamp.ToUnixTimeMilliseconds(),
-        record.DecodedKey ?? record.Key,
+        record.DecodedKey?.ToString() ?? record.Key,
         Base64Of(record.KeyBytes),
-        record.DecodedValue ?? record.Value,
+        record.DecodedValue?.ToString() ?? record.Value,
         Base64Of(record.ValueBytes),
         [.. record.Headers.Zip(record.HeaderBytes, (header, bytes) => new HeaderRow(header.Key, header.Value, Base64Of(bytes.Value)))]);
 

@@ -1,59 +1,73 @@
+using System.Text;
+using System.Text.Json;
 using Compat.Operations.Records;
+using Compat.Operations.Values;
+using Compat.Schemas.Serdes;
 using Compat.Testing;
 using Compat.Testing.Records;
+using Compat.Web.Control;
 using Compat.Wire.Records;
 
 namespace Compat.Server.TestClusters.Api;
 
-/// <summary>The record that an expectation describes.</summary>
-internal sealed class RecordPattern : IWantedRecord
+/// <summary>Reads the record that an expectation describes.</summary>
+internal static class RecordPattern
 {
-    private readonly PayloadPattern? _key;
-    private readonly PayloadPattern? _value;
-    private readonly RecordHeader[] _headers;
-
-    // Every poll offers all records again, and a comparison may parse JSON.
-    private readonly Dictionary<KafkaRecord, bool> _results = [];
-
-    public RecordPattern(RecordExpectation request)
+    public static WantedRecord Read(RecordExpectation request)
     {
-        RecordLine line = RecordJson.Parse(request.Key, request.Value, request.Headers);
-        _key = request.Key is { } key ? new PayloadPattern(key, line.Key.Bytes.GetValueOrDefault()) : null;
-        _value = request.Value is { } value ? new PayloadPattern(value, line.Value.Bytes.GetValueOrDefault()) : null;
-        _headers = line.Headers ?? [];
-    }
-
-    public bool IsMetBy(KafkaRecord record)
-    {
-        if (!_results.TryGetValue(record, out bool isMet))
+        if (request is { Tombstone: true, Value: not null } or { NoKey: true, Key: not null })
         {
-            isMet = HasKey(record) && HasHeaders(record) && HasValue(record);
-            _results[record] = isMet;
+            throw ControlException.Invalid("No record can match: tombstone excludes value, and noKey excludes key.");
         }
 
-        return isMet;
+        RecordLine line = RecordJson.Parse(request.Key, request.Value, request.Headers);
+        return new WantedRecord
+        {
+            Key = ReadPayload(request.Key, line.Key.Bytes, RecordJson.FormatOf("keyFormat", request.KeyFormat), request.Instants == true),
+            Value = ReadPayload(request.Value, line.Value.Bytes, RecordJson.FormatOf("valueFormat", request.ValueFormat), request.Instants == true),
+            LacksKey = request.NoKey,
+            IsTombstone = request.Tombstone,
+            Headers = [.. (line.Headers ?? []).Select(header => ReadHeader(header, request.Headers!.Value))],
+        };
     }
 
-    public IEnumerable<KafkaRecord> Nearest(IReadOnlyList<KafkaRecord> records) =>
-        records.OrderByDescending(HasKey).ThenByDescending(HasValue).ThenByDescending(HasHeaders).ThenByDescending(each => each.Timestamp);
-
-    public override string ToString()
+    private static PayloadPattern? ReadPayload(JsonElement? member, ReadOnlyMemory<byte>? parsed, PayloadFormat format, bool comparesInstants)
     {
-        string?[] parts =
-        [
-            _key is null ? null : $" with key {_key}",
-            _value is null ? null : $" with value {_value}",
-            .. _headers.Select(header => $" with header {header.Key}={KafkaRecord.Show(header.Value?.ToArray())}"),
-        ];
-        return string.Join(" and", parts.OfType<string>());
+        if (member is not { } given)
+        {
+            return null;
+        }
+
+        byte[] bytes = parsed.GetValueOrDefault().ToArray();
+        if (format.IsPlain())
+        {
+            return new PayloadPattern(PlainFormats.Encode(format, bytes), format == PayloadFormat.Connect ? PatternKind.Json : PatternKind.Bytes);
+        }
+
+        if (given.ValueKind == JsonValueKind.String)
+        {
+            return new PayloadPattern(bytes, PatternKind.Text, format);
+        }
+
+        // Base 64 is stored as its content, and other JSON as it is written.
+        PatternKind kind = Encoding.UTF8.GetString(bytes) == given.GetRawText() ? PatternKind.Json : PatternKind.Bytes;
+        return new PayloadPattern(bytes, kind, format) { ComparesInstants = comparesInstants };
     }
 
-    private static bool AreEqual(RecordHeader one, RecordHeader other) => one.Key == other.Key && one.Value.HasValue == other.Value.HasValue
-        && one.Value.GetValueOrDefault().Span.SequenceEqual(other.Value.GetValueOrDefault().Span);
+    private static WantedHeader ReadHeader(RecordHeader header, JsonElement headers)
+    {
+        byte[]? bytes = header.Value?.ToArray();
+        bool isNumber = ValuesOf(headers, header.Key).Any(value => value.ValueKind == JsonValueKind.Number && Encoding.UTF8.GetBytes(value.GetRawText()).SequenceEqual(bytes));
+        PatternKind kind = isNumber ? PatternKind.Json : PatternKind.Bytes;
+        return new WantedHeader(header.Key, bytes is null ? null : new PayloadPattern(bytes, kind), $"{header.Key}={KafkaRecord.Show(bytes)}");
+    }
 
-    private bool HasKey(KafkaRecord record) => _key is null || _key.Matches(record.KeyBytes, record.DecodedKey);
-
-    private bool HasValue(KafkaRecord record) => _value is null || _value.Matches(record.ValueBytes, record.DecodedValue);
-
-    private bool HasHeaders(KafkaRecord record) => _headers.All(wanted => record.HeaderBytes.Any(header => AreEqual(wanted, header)));
+    private static IEnumerable<JsonElement> ValuesOf(JsonElement headers, string key) => headers.ValueKind switch
+    {
+        JsonValueKind.Object => headers.EnumerateObject().Where(member => member.Name == key).Select(member => member.Value),
+        JsonValueKind.Array => headers.EnumerateArray()
+            .Where(pair => pair.ValueKind == JsonValueKind.Array && pair.GetArrayLength() == 2 && pair[0].ToString() == key)
+            .Select(pair => pair[1]),
+        _ => [],
+    };
 }

@@ -36,8 +36,6 @@ internal sealed record RecordReply(
 
 internal sealed record HeaderRow(string Key, string? Value, string? ValueBase64);
 
-internal sealed record RecordsReply(IReadOnlyList<RecordReply> Records) : Reply;
-
 internal sealed record OffsetReply(long? Offset) : Reply;
 
 internal sealed record FaultReply(int Fault) : Reply;

@@ -25,23 +25,7 @@ internal sealed record TopicRequest(string Topic);
 
 internal sealed record NewTopicRequest(string Topic, int? Partitions, int? Replicas, Dictionary<string, JsonElement>? Settings);
 
-internal sealed record SendRequest(
-    string Topic,
-    JsonElement? Key,
-    JsonElement? Value,
-    JsonElement? Headers,
-    int? Partition,
-    long? Timestamp,
-    string? KeySubject,
-    string? KeyMessage,
-    string? ValueSubject,
-    string? ValueMessage);
-
 internal sealed record SchemaRequest(string Subject, JsonElement Schema, string? Type, JsonElement? References);
-
-internal sealed record RecordExpectation(string Topic, JsonElement? Key, JsonElement? Value, JsonElement? Headers, long? WithinMs);
-
-internal sealed record CountExpectation(string Topic, int Count, long? WithinMs);
 
 internal sealed record GroupRequest(string Group);
 

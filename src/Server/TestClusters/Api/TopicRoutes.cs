@@ -1,11 +1,10 @@
 using Compat.Client.Producing;
-using Compat.Operations.Records;
-using Compat.Operations.Sending;
 using Compat.Schemas.Formats;
 using Compat.Schemas.Parsing;
 using Compat.Schemas.Remote;
 using Compat.Testing;
 using Compat.Testing.Cluster;
+using Compat.Testing.Records;
 using Compat.Web.Control;
 using static Compat.Server.TestClusters.Api.RequestValues;
 
@@ -17,15 +16,17 @@ internal static class TopicRoutes
     public static void Add(ControlRoutes routes)
     {
         routes.Command<NewTopicRequest>("create-topic", CreateAsync);
-        routes.Command<TopicRequest>("compact", (cluster, request) => TopicOf(cluster, request.Topic).CompactAsync());
+        routes.Command<TopicRequest>("compact", (cluster, request) => cluster.Kafka.Topic(request.Topic).CompactAsync());
         routes.Query<SendRequest>("send", SendAsync);
         routes.Query<SchemaRequest>("register-schema", Register);
-        routes.Query<TopicRequest>("read", async (cluster, request) =>
-            RecordJson.ToReply(await TopicOf(cluster, request.Topic).ReadAsync()));
+        routes.Query<ReadRequest>("read", async (cluster, request) =>
+            new RecordsReply(await RecordsOf(cluster, request.Topic, request.Partition, request.From, request.Until).ReadAsync()));
+        routes.Query<TopicRequest>("end-offsets", async (cluster, request) => new EndOffsetsReply(await RecordsOf(cluster, request.Topic).FindEndsAsync()));
         routes.Query<CountExpectation>("expect-count", ExpectCountAsync);
-        routes.Query<RecordExpectation>("expect-record", async (cluster, request) =>
-            RecordJson.ToReply(await TopicOf(cluster, request.Topic).ExpectAsync(new RecordPattern(request), Within(request.WithinMs))));
-        routes.Command<RecordExpectation>("expect-no-record", ExpectNoneAsync);
+        routes.Query<RecordExpectation>("expect-record", (cluster, request) =>
+            SearchAsync(cluster, request, async (records, wanted) => RecordJson.ToReply(await records.ExpectAsync(wanted, Within(request.WithinMs)))));
+        routes.Query<RecordExpectation>("expect-no-record", ExpectNoneAsync);
+        routes.Query<ScanRequest>("continue-scan", (cluster, request) => cluster.Scans.ContinueAsync(request));
     }
 
     public static Task CreateAsync(HostedCluster cluster, NewTopicRequest request)
@@ -36,22 +37,21 @@ internal static class TopicRoutes
         return cluster.Kafka.CreateTopicAsync(request.Topic, request.Partitions ?? 1, request.Replicas, settings);
     }
 
-    private static KafkaTopic TopicOf(HostedCluster cluster, string name) => new(cluster.Kafka, name) { DecodesRecords = true };
+    private static TopicAssertions RecordsOf(
+        HostedCluster cluster, string topic, int? partition = null, IReadOnlyList<long>? from = null, IReadOnlyList<long>? until = null)
+    {
+        CheckRange("partition", partition, 0);
+        CheckRange("An offset in from", from?.DefaultIfEmpty().Min(), 0, long.MaxValue);
+        CheckRange("An offset in until", until?.DefaultIfEmpty().Min(), 0, long.MaxValue);
+        return new TopicAssertions(cluster.Kafka, new TopicRange(topic) { Partition = partition, From = from ?? [], Until = until }, decodesAll: true);
+    }
 
     private static async Task<Reply> SendAsync(HostedCluster cluster, SendRequest request)
     {
         CheckRange("partition", request.Partition, 0);
         CheckRange("timestamp", request.Timestamp, 0, long.MaxValue);
-        RecordLine line = RecordJson.Parse(request.Key, request.Value, request.Headers);
-        line.Partition = request.Partition;
-        line.Timestamp = request.Timestamp;
-        line.Key.Subject = request.KeySubject;
-        line.Key.Message = request.KeyMessage;
-        line.Value.Subject = request.ValueSubject;
-        line.Value.Message = request.ValueMessage;
-        new RecordEncoder(ClusterRegistry.OpenSchemas(cluster.Kafka), request.Topic).Encode(line);
-        KeyHash hash = cluster.Kafka.Config.Seed.Partitioner == "consistent_random" ? KeyHash.Crc32 : KeyHash.Murmur2;
-        Delivery delivery = await TopicOf(cluster, request.Topic).AppendAsync(line.ToRecord(request.Topic), hash);
+        ProducerRecord record = await new SentRecord(cluster.Kafka, request).EncodeAsync();
+        Delivery delivery = await cluster.Kafka.Topic(request.Topic).AppendAsync(record, KeyHash.Murmur2);
         return new SendReply(delivery.Partition.Partition, delivery.Offset);
     }
 
@@ -70,18 +70,33 @@ internal static class TopicRoutes
     {
         CheckRange("count", request.Count, 0);
         TimeSpan? within = Within(request.WithinMs);
+        TopicAssertions topic = RecordsOf(cluster, request.Topic, request.Partition, request.From);
         if (request.Count == 0)
         {
             // Retention runs shortly after a jump of the clock.
-            await new Patience(within).UntilAsync(async () => (await TopicOf(cluster, request.Topic).ReadAsync()).Count == 0);
+            await new Patience(within).UntilAsync(async () => (await topic.ReadAsync(maxKeptBytes: 0)).Count == 0);
         }
 
-        return RecordJson.ToReply(await TopicOf(cluster, request.Topic).ShouldHaveAsync(request.Count, within));
+        CountedRecords records = await topic.ExpectCountAsync(request.Count, within);
+        return request.Lazy == true && records.IsLarge ? new LargeCountReply(Records: null, records.Reader.Covered.Until!) : new RecordsReply(records);
     }
 
-    private static Task ExpectNoneAsync(HostedCluster cluster, RecordExpectation request)
+    private static Task<Reply> ExpectNoneAsync(HostedCluster cluster, RecordExpectation request)
     {
         TimeSpan during = Within(request.WithinMs) ?? throw ControlException.Invalid("The member withinMs is missing.");
-        return TopicOf(cluster, request.Topic).ExpectNoneAsync(new RecordPattern(request), during);
+        return SearchAsync(cluster, request, async (records, unwanted) =>
+        {
+            await records.ExpectNoneAsync(unwanted, during);
+            return new Reply();
+        });
+    }
+
+    private static Task<Reply> SearchAsync(HostedCluster cluster, RecordExpectation request, Func<TopicAssertions, WantedRecord, Task<Reply>> expect)
+    {
+        TopicAssertions records = RecordsOf(cluster, request.Topic, request.Partition, request.From);
+        WantedRecord wanted = RecordPattern.Read(request);
+        return request.Where is null
+            ? expect(records, wanted)
+            : cluster.Scans.StartAsync(request.Where, condition => expect(records, wanted with { Condition = condition }));
     }
 }

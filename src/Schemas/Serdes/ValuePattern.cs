@@ -1,0 +1,128 @@
+using System.Globalization;
+using System.Text;
+using Compat.Schemas.Avro;
+using Compat.Schemas.Formats;
+using Compat.Schemas.Protobuf;
+using Compat.Schemas.Values;
+
+namespace Compat.Schemas.Serdes;
+
+/// <summary>A key or value that a schema has decoded.</summary>
+/// <param name="Schema">The schema.</param>
+/// <param name="MessageName">The Protobuf message; null for the file's first.</param>
+/// <param name="Logical">The JSON with logical values.</param>
+/// <param name="Underlying">The JSON with underlying values.</param>
+public sealed record SchemaValue(ParsedSchema Schema, string? MessageName, byte[] Logical, byte[] Underlying)
+{
+    /// <summary>The JSON with logical values.</summary>
+    public override string ToString() => Encoding.UTF8.GetString(Logical);
+}
+
+/// <summary>An expected value in any form that <see cref="PayloadEncoder"/> takes. Its objects may leave out members.</summary>
+public sealed class ValuePattern
+{
+    private static readonly string[] InstantFormats = ["yyyy-MM-dd'T'HH:mm:sszzz", "yyyy-MM-dd'T'HH:mm:ss'Z'"];
+
+    private readonly List<JsonValue> _readings = [];
+    private readonly ValueForm _form;
+
+    /// <summary>Reads a pattern.</summary>
+    /// <exception cref="SchemaException">The syntax is JSON, and the text is not.</exception>
+    public ValuePattern(ReadOnlySpan<byte> text, ValueSyntax syntax, ValueForm form)
+    {
+        _form = form;
+        if (syntax == ValueSyntax.Json)
+        {
+            _readings.Add(Parse(text));
+            return;
+        }
+
+        if (TryParse(text) is { } json)
+        {
+            _readings.Add(json);
+        }
+
+        string quoted = new StringBuilder().AppendJsonString(Encoding.UTF8.GetString(text)).ToString();
+        _readings.Add(Parse(Encoding.UTF8.GetBytes(quoted)));
+    }
+
+    /// <summary>Whether an ISO instant also matches its other spellings, and the seconds or milliseconds since 1970.</summary>
+    public bool ComparesInstants { get; init; }
+
+    /// <summary>Compares data without a schema. Data that is not JSON does not match.</summary>
+    public bool MatchesJson(ReadOnlySpan<byte> data) => TryParse(data) is { } json && json.Contains(_readings[0], IsSameInstant);
+
+    /// <summary>Compares a value through its schema.</summary>
+    /// <param name="value">The value.</param>
+    /// <param name="misfit">Why the pattern does not fit the schema; null if nothing shows that.</param>
+    public bool Matches(SchemaValue value, out string? misfit)
+    {
+        misfit = null;
+        List<string> problems = [];
+        foreach (JsonValue reading in _readings)
+        {
+            try
+            {
+                if (Matches(value, reading))
+                {
+                    return true;
+                }
+            }
+            catch (SchemaException e)
+            {
+                problems.Add(e.Message);
+            }
+        }
+
+        misfit = problems.Count == _readings.Count ? problems[0] : null;
+        return false;
+    }
+
+    private bool Matches(SchemaValue value, JsonValue pattern)
+    {
+        JsonValue logical = Parse(value.Logical);
+        return logical.Contains(pattern, IsSameInstant) || value.Schema switch
+        {
+            AvroSchema avro => new AvroPattern(_form).Matches(avro.Root, pattern, Parse(value.Underlying)),
+            ProtobufSchema protobuf => new ProtobufPattern(protobuf, value.MessageName).Matches(pattern, logical),
+            _ => false,
+        };
+    }
+
+    private bool IsSameInstant(JsonValue actual, JsonValue wanted)
+    {
+        if (!ComparesInstants || SecondsOf(wanted.Text) is not { } seconds)
+        {
+            return false;
+        }
+
+        return actual.Number is not null && decimal.TryParse(actual.Text, NumberStyles.Float, CultureInfo.InvariantCulture, out decimal number)
+            ? number == seconds || number == decimal.Floor(seconds * 1000)
+            : SecondsOf(actual.Text) == seconds;
+    }
+
+    // The fraction is read separately, because Java writes more digits than DateTimeOffset holds.
+    private static decimal? SecondsOf(string instant)
+    {
+        int point = instant.IndexOf('.', StringComparison.Ordinal);
+        string digits = point < 0 ? "" : string.Concat(instant.Skip(point + 1).TakeWhile(char.IsAsciiDigit));
+        string whole = point < 0 ? instant : instant.Remove(point, digits.Length + 1);
+        return DateTimeOffset.TryParseExact(whole, InstantFormats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset time)
+            ? time.ToUnixTimeSeconds() + decimal.Parse($"0.{digits}0", CultureInfo.InvariantCulture)
+            : null;
+    }
+
+    private static JsonValue Parse(ReadOnlySpan<byte> json) => JsonValue.From(SchemaJson.Parse(json, "The value"));
+
+    private static JsonValue? TryParse(ReadOnlySpan<byte> json)
+    {
+        try
+        {
+            return Parse(json);
+        }
+        catch (SchemaException)
+        {
+            return null;
+        }
+    }
+}

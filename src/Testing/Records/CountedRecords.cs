@@ -1,0 +1,115 @@
+using System.Collections;
+
+namespace Compat.Testing.Records;
+
+/// <summary>
+/// The records that a count has seen. It keeps their batches up to a limit, and otherwise reads them again if the caller uses them.
+/// </summary>
+internal sealed class CountedRecords(TestKafka kafka, TopicRange range, RecordDecoding decoding, long maxBytes = CountedRecords.MaxBytes)
+    : IReadOnlyList<KafkaRecord>
+{
+    public const int MaxBytes = 32 << 20;
+
+    private const int BytesPerRun = 200;
+
+    private readonly Lock _lock = new();
+    private List<RecordRun> _kept = [];
+    private long _bytes;
+    private List<KafkaRecord>? _all;
+
+    public TopicReader Reader { get; } = new(kafka, range);
+
+    public int Count { get; private set; }
+
+    /// <summary>Whether it has kept only the first records.</summary>
+    public bool IsLarge => _bytes > maxBytes;
+
+    /// <summary>The kept records.</summary>
+    public IEnumerable<KafkaRecord> Kept => _kept.SelectMany(run => run.Decode(decoding));
+
+    private List<KafkaRecord> All
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _all ??= IsLarge ? Task.Run(ReadAgainAsync).GetAwaiter().GetResult() : [.. Kept];
+            }
+        }
+    }
+
+    public KafkaRecord this[int index] => All[index];
+
+    public IEnumerator<KafkaRecord> GetEnumerator() => All.GetEnumerator();
+
+    IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
+
+    /// <summary>Counts more records.</summary>
+    public async Task AddAsync(IAsyncEnumerable<RecordRun> runs)
+    {
+        await foreach (RecordRun run in runs)
+        {
+            Count += run.Count();
+            _bytes += run.Batch.SizeInBytes + BytesPerRun;
+            if (!IsLarge)
+            {
+                _kept.Add(run.Copy());
+            }
+        }
+    }
+
+    /// <summary>Counts all current records, in the order of their partitions.</summary>
+    /// <inheritdoc cref="TopicReader.RepeatUntilCompleteAsync"/>
+    public async Task AddAllAsync()
+    {
+        await Reader.RepeatUntilCompleteAsync(() => AddAsync(Reader.ReadAsync()));
+        _kept = [.. _kept.OrderBy(run => run.Partition)];
+    }
+
+    /// <summary>Passes on the records batch by batch, without keeping them.</summary>
+    /// <exception cref="InvalidOperationException">They were not kept, and the topic no longer has them.</exception>
+    public async Task VisitAsync(Func<List<KafkaRecord>, Task> visit)
+    {
+        if (!IsLarge)
+        {
+            foreach (RecordRun run in _kept)
+            {
+                await visit(run.Decode(decoding));
+            }
+
+            return;
+        }
+
+        if (kafka.Client.IsDisposed || await VisitTopicAsync(visit) != Count)
+        {
+            throw new InvalidOperationException(
+                $"The counted records of {range} are gone. A count keeps only {maxBytes >> 20} MB, so use its records before the topic changes.");
+        }
+    }
+
+    private async Task<int> VisitTopicAsync(Func<List<KafkaRecord>, Task> visit)
+    {
+        int count = 0;
+        var again = new TopicReader(kafka, Reader.Covered);
+        await again.RepeatUntilCompleteAsync(async () =>
+        {
+            await foreach (RecordRun run in again.ReadAsync())
+            {
+                count += run.Count();
+                await visit(run.Decode(decoding));
+            }
+        });
+        return count;
+    }
+
+    private async Task<List<KafkaRecord>> ReadAgainAsync()
+    {
+        List<KafkaRecord> all = [];
+        await VisitAsync(records =>
+        {
+            all.AddRange(records);
+            return Task.CompletedTask;
+        });
+        return all;
+    }
+}

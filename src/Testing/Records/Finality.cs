@@ -1,0 +1,88 @@
+using Compat.Brokers.Faults;
+using Compat.Log;
+using Compat.Platform.Processes;
+using Compat.Testing.Traffic;
+
+namespace Compat.Testing.Records;
+
+/// <summary>
+/// Decides when one assertion may trust a count or an absence. It waits for pending writes, and then until all that was written can be
+/// read. A test may keep a request held or a transaction open on purpose, so each wait ends with a warning and not with a failure.
+/// </summary>
+internal sealed class Finality(TestKafka kafka, TopicRange range)
+{
+    private static readonly TimeSpan RetryLimit = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan HoldLimit = TimeSpan.FromSeconds(3);
+
+    private readonly long _start = HostMachine.Time.GetTimestamp();
+    private long[]? _ends;
+    private long _endsTakenAt;
+    private string? _pendingWrite;
+    private string? _unreadable;
+
+    /// <summary>Whether the wait is over. Read the topic after this call.</summary>
+    public bool IsReached() => (_ends is not null || AreWritesDone()) && AreWritesReadable();
+
+    /// <summary>Whether the wait for held requests and retries is over.</summary>
+    public bool AreWritesDone()
+    {
+        (HeldWrite[] held, OwedRetry[] retries) = kafka.TrafficLog.Writes.Of(range.Topic);
+        _pendingWrite = Describe(held, retries);
+        bool isExpected = held.Any(write => Since(_start) < HoldLimit || write.Fault.Effect is not (FaultEffect.Hold or FaultEffect.Drop))
+            || retries.Any(retry => !retry.IsBlocked && Since(retry.FailedAt) < RetryLimit);
+        return !isExpected || Since(_start) >= RetryLimit;
+    }
+
+    /// <summary>Warns of each cause that has outlasted its wait.</summary>
+    public void WarnOfDoubts(string assertion)
+    {
+        foreach (string cause in new[] { _pendingWrite, _unreadable }.OfType<string>())
+        {
+            kafka.Warn($"{assertion} has passed, but may not be final: {cause}.");
+        }
+    }
+
+    private bool AreWritesReadable()
+    {
+        if (kafka.LogsOf(range.Topic) is not { } logs)
+        {
+            // The reader reports a partition without a leader.
+            return true;
+        }
+
+        // The ends are fixed, because a busy application always has some transaction open.
+        if (_ends is null)
+        {
+            _ends = [.. logs.Select(log => log.LogEndOffset)];
+            _endsTakenAt = HostMachine.Time.GetTimestamp();
+        }
+
+        _unreadable = logs.Take(_ends.Length).Select(FindUnreadable).OfType<string>().FirstOrDefault();
+        return _unreadable is null || Since(_endsTakenAt) >= HoldLimit;
+    }
+
+    private string? FindUnreadable(PartitionLog log, int partition)
+    {
+        long end = Math.Min(_ends![partition], log.LogEndOffset);
+        if (!range.Includes(partition) || log.LastStableOffset >= end)
+        {
+            return null;
+        }
+
+        return $"{range.Topic}-{partition} has {(log.HighWatermark < end ? "records that are not replicated yet" : "an open transaction")}";
+    }
+
+    private static string? Describe(HeldWrite[] held, OwedRetry[] retries)
+    {
+        if (held is [var write, ..])
+        {
+            return $"the fault {write.Fault.Effect} still holds a Produce request of client {KafkaRecord.Show(write.Client)}";
+        }
+
+        return Array.Find(retries, retry => retry.MayBeStored) is { } lost
+            ? $"client {KafkaRecord.Show(lost.Client)} has not completed the retry of a Produce request whose response was lost"
+            : null;
+    }
+
+    private static TimeSpan Since(long timestamp) => HostMachine.Time.GetElapsedTime(timestamp);
+}

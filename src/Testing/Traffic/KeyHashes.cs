@@ -1,0 +1,94 @@
+using System.IO.Hashing;
+using Compat.Client.Producing;
+using Compat.Replication.Metadata;
+using Compat.Wire;
+
+namespace Compat.Testing.Traffic;
+
+/// <summary>
+/// Lets a test's records use the application's hash of keys, and warns if it is too late for that. It samples the first 100 records of
+/// each of 1,000 topics.
+/// </summary>
+internal sealed class KeyHashes(Action<string> warn)
+{
+    private const int MaxTopics = 1000;
+    private const int MaxSamples = 100;
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<Uuid, Usage> _topics = [];
+
+    /// <summary>The partition for a key of the test. The first key fixes the hash for its topic.</summary>
+    public int Choose(TopicImage topic, ReadOnlySpan<byte> key, KeyHash usual)
+    {
+        lock (_lock)
+        {
+            Usage usage = UsageOf(topic);
+            usage.OfTest ??= usage.OfClients is [var only] ? only : usual;
+            return PartitionOf(key, usage.OfTest.Value, topic.Partitions.Length);
+        }
+    }
+
+    /// <summary>Rules out the hashes that do not explain a client's batch.</summary>
+    public void Observe(TopicImage topic, ProducedBatch batch)
+    {
+        if (topic.Partitions.Length == 1)
+        {
+            return;
+        }
+
+        lock (_lock)
+        {
+            Usage usage = UsageOf(topic);
+            if (usage.Samples >= MaxSamples)
+            {
+                return;
+            }
+
+            foreach (byte[] key in batch.Keys(MaxSamples - usage.Samples))
+            {
+                usage.Samples++;
+                usage.OfClients.RemoveAll(hash => key.Length > 0 && PartitionOf(key, hash, topic.Partitions.Length) != batch.Partition.Partition);
+            }
+
+            if (usage is { OfTest: { } ofTest, OfClients: [var only] } && only != ofTest)
+            {
+                warn($"The test and a client send the same keys of {topic.Name} to different partitions. "
+                    + $"Start the cluster with the setting init.partitioner={NameOf(only)}.");
+            }
+        }
+    }
+
+    /// <summary>The hash for a value of <c>init.partitioner</c>.</summary>
+    public static KeyHash Named(string name) => name == NameOf(KeyHash.Crc32) ? KeyHash.Crc32 : KeyHash.Murmur2;
+
+    public static int PartitionOf(ReadOnlySpan<byte> key, KeyHash hash, int partitions) =>
+        hash == KeyHash.Crc32 ? (int)(Crc32.HashToUInt32(key) % (uint)partitions) : Partitioner.PartitionOf(key, partitions);
+
+    private static string NameOf(KeyHash hash) => hash == KeyHash.Crc32 ? "consistent_random" : "murmur2_random";
+
+    private Usage UsageOf(TopicImage topic)
+    {
+        if (_topics.TryGetValue(topic.Id, out Usage? usage))
+        {
+            return usage;
+        }
+
+        if (_topics.Count == MaxTopics)
+        {
+            return new Usage { Samples = MaxSamples };
+        }
+
+        usage = new Usage();
+        _topics[topic.Id] = usage;
+        return usage;
+    }
+
+    private sealed class Usage
+    {
+        public KeyHash? OfTest { get; set; }
+
+        public List<KeyHash> OfClients { get; } = [KeyHash.Crc32, KeyHash.Murmur2];
+
+        public int Samples { get; set; }
+    }
+}

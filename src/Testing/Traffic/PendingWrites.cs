@@ -1,0 +1,105 @@
+using Compat.Brokers.Faults;
+using Compat.Brokers.Transport;
+using Compat.Platform.Processes;
+
+namespace Compat.Testing.Traffic;
+
+/// <summary>A Produce request that a fault has hit and that is not complete.</summary>
+internal sealed record HeldWrite(IReadOnlyList<string> Topics, string Client, Fault Fault);
+
+/// <summary>Records that their client will probably send again.</summary>
+/// <param name="Topic">Their topic.</param>
+/// <param name="Client">The client id.</param>
+/// <param name="Fingerprint">Identifies the last record.</param>
+/// <param name="MayBeStored">Whether the broker has processed the request, so that a retry may be a duplicate.</param>
+/// <param name="Fault">The fault that hit the request, if any.</param>
+internal sealed record OwedRetry(string Topic, string Client, ulong Fingerprint, bool MayBeStored, Fault? Fault)
+{
+    /// <summary>When the request failed, by the machine's clock.</summary>
+    public long FailedAt { get; } = HostMachine.Time.GetTimestamp();
+
+    /// <summary>Whether the fault will refuse every retry, so that a wait would change nothing.</summary>
+    public bool IsBlocked => !MayBeStored && Fault is { Times: null, Probability: 1, Released.IsCompleted: false };
+}
+
+/// <summary>The writes of clients that may still change a topic. It has one entry for each held request, and the newest 1,000 retries.</summary>
+internal sealed class PendingWrites
+{
+    private const int MaxRetries = 1000;
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<(ConnectionInfo Connection, int CorrelationId), HeldWrite> _held = [];
+    private readonly List<OwedRetry> _retries = [];
+
+    /// <summary>Applies the faults to a request. A test that has seen the hit also sees the entry, because the lock covers both.</summary>
+    public void Begin(ConnectionInfo connection, int correlationId, Func<HeldWrite?> applyFaults)
+    {
+        lock (_lock)
+        {
+            if (applyFaults() is { } held)
+            {
+                _held[(connection, correlationId)] = held;
+            }
+        }
+    }
+
+    /// <summary>Ends a request. Call it after <see cref="Fail"/>, so that the write never looks finished in between.</summary>
+    public void End(ConnectionInfo connection, int correlationId)
+    {
+        lock (_lock)
+        {
+            _held.Remove((connection, correlationId));
+        }
+    }
+
+    /// <summary>Notes a batch whose client has a reason to retry.</summary>
+    public void Fail(ProducedBatch batch, string client, bool mayBeStored, Fault? fault)
+    {
+        if (batch.Fingerprints() is not [.., var last])
+        {
+            return;
+        }
+
+        string topic = batch.Partition.Topic;
+        lock (_lock)
+        {
+            _retries.RemoveAll(retry => retry.Topic == topic && retry.Fingerprint == last && retry.MayBeStored == mayBeStored);
+            if (_retries.Count == MaxRetries)
+            {
+                _retries.RemoveAt(0);
+            }
+
+            _retries.Add(new OwedRetry(topic, client, last, mayBeStored, fault));
+        }
+    }
+
+    /// <summary>Notes a batch that got a final answer. Content identifies a retry, because many clients have the same id.</summary>
+    public void Finish(ProducedBatch batch)
+    {
+        string topic = batch.Partition.Topic;
+        lock (_lock)
+        {
+            if (_retries.Exists(retry => retry.Topic == topic))
+            {
+                HashSet<ulong> sent = [.. batch.Fingerprints()];
+                _retries.RemoveAll(retry => retry.Topic == topic && sent.Contains(retry.Fingerprint));
+            }
+        }
+    }
+
+    public (HeldWrite[] Held, OwedRetry[] Retries) Of(string topic)
+    {
+        lock (_lock)
+        {
+            return ([.. _held.Values.Where(held => held.Topics.Contains(topic))], [.. _retries.Where(retry => retry.Topic == topic)]);
+        }
+    }
+
+    public void ForgetRetries()
+    {
+        lock (_lock)
+        {
+            _retries.Clear();
+        }
+    }
+}
