@@ -11,7 +11,7 @@ namespace Compat.Security;
 public sealed class SecuredDialer(
     IChannelDialer dialer,
     TlsSettings? tls,
-    Func<IByteChannel, string, CancellationToken, ValueTask<(string? Problem, IRenewableLogin? Login)>>? logIn) : IChannelDialer
+    Func<IByteChannel, string, CancellationToken, ValueTask<(CloseReason? Problem, IRenewableLogin? Login)>>? logIn) : IChannelDialer
 {
     /// <inheritdoc/>
     public async ValueTask<DialResult> DialAsync(string host, int port, CancellationToken cancellation)
@@ -23,7 +23,7 @@ public sealed class SecuredDialer(
         }
 
         using CancellationTokenRegistration tooLate = cancellation.Register(channel.Abort);
-        string? problem = null;
+        CloseReason? problem = null;
         IRenewableLogin? login = null;
         try
         {
@@ -42,7 +42,7 @@ public sealed class SecuredDialer(
         catch (Exception e)
         {
             // No failure may leave the connection open.
-            problem = e.Message;
+            problem = CloseReason.Other(e.Message);
         }
 
         if (problem is null)
@@ -51,6 +51,8 @@ public sealed class SecuredDialer(
         }
 
         channel.Dispose();
-        return new DialResult(null, cancellation.IsCancellationRequested ? "no answer in time" : problem);
+        return cancellation.IsCancellationRequested
+            ? new DialResult(null, "no answer in time")
+            : new DialResult(null, problem.Text) { Cause = problem.Kind };
     }
 }

@@ -172,6 +172,10 @@ public sealed class WaitReport
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Group { get; set; }
 
+    /// <summary>The member that holds up the rebalance of <see cref="Group"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? AwaitedMember { get; set; }
+
     /// <summary>How long it has waited.</summary>
     public long WaitedMs { get; set; }
 

@@ -10,44 +10,33 @@ namespace Compat.Brokers.Clients;
 /// <summary>Gives an error its plain sentence and the setting that decides, from the broker's state at that time.</summary>
 internal sealed class ErrorExplanations(ClientSources sources, RequestContext request, RequestReport report, ResponseError error)
 {
-    private static readonly string[] ClosingSettings =
-    [
-        "security.protocol", "socket.request.max.bytes", "sasl.server.max.receive.size", "ssl.principal.mapping.rules",
-        "max.connections.per.ip", "connection_creation_rate",
-    ];
-
     private string Topic => report.Topic ?? "the topic";
 
     private Partition? Replica => sources.FindReplica(report.Topic, error.Partition);
 
-    /// <summary>Explains a connection that the broker has closed, by the reason that it logged.</summary>
-    public static void ExplainClose(RequestReport report, string reason)
+    /// <summary>Explains a connection that the broker has closed.</summary>
+    public static void ExplainClose(RequestReport report, CloseReason reason)
     {
+        bool isLoginRefused = reason.Kind is CloseKind.WrongCredentials or CloseKind.UnsupportedMechanism;
         report.IsFailed = true;
-        report.Error = null;
-        report.Setting ??= Array.Find(ClosingSettings, Has);
-        report.Message = $"The broker closed the client's connection: {ClientIdentity.Clip(reason).TrimEnd('.')}.";
-        if (reason.StartsWith("its login failed", StringComparison.Ordinal))
+        report.Error = isLoginRefused ? ErrorCode.SaslAuthenticationFailed.KafkaName() : null;
+        report.Message = $"The broker closed the client's connection: {ClientIdentity.Clip(reason.Text).TrimEnd('.')}.";
+        (report.Reason, report.Setting) = reason.Kind switch
         {
-            report.Reason = Reasons.Login;
-            report.Error = ErrorCode.SaslAuthenticationFailed.KafkaName();
-            report.Setting ??= Has("mechanism") ? "sasl.mechanism" : "sasl.jaas.config";
-        }
-        else if (Has("TLS") || Has("certificate"))
-        {
-            report.Reason = Reasons.Tls;
-            report.Setting ??= "ssl.truststore.location";
-        }
-        else if (Has("logged in") || Has("log in"))
-        {
-            report.Reason = Reasons.Login;
-        }
-        else
-        {
-            report.Reason = report.Setting == "socket.request.max.bytes" ? Reasons.TooLarge : Reasons.Closed;
-        }
-
-        bool Has(string text) => reason.Contains(text, StringComparison.Ordinal);
+            CloseKind.TlsMismatch => (Reasons.Tls, "security.protocol"),
+            CloseKind.TlsFailed => (Reasons.Tls, "ssl.truststore.location"),
+            CloseKind.NoClientCertificate => (Reasons.Tls, "ssl.keystore.location"),
+            CloseKind.UnmappedCertificate => (Reasons.Tls, "ssl.principal.mapping.rules"),
+            CloseKind.WrongCredentials => (Reasons.Login, "sasl.jaas.config"),
+            CloseKind.UnsupportedMechanism => (Reasons.Login, "sasl.mechanism"),
+            CloseKind.NotLoggedIn => (Reasons.Login, "security.protocol"),
+            CloseKind.LoginTooLarge => (Reasons.Login, "sasl.server.max.receive.size"),
+            CloseKind.LoginTimeout => (Reasons.Login, null),
+            CloseKind.RequestTooLarge => (Reasons.TooLarge, "socket.request.max.bytes"),
+            CloseKind.TooManyConnections => (Reasons.Closed, "max.connections.per.ip"),
+            CloseKind.ConnectionRate => (Reasons.Closed, "connection_creation_rate"),
+            _ => (Reasons.Closed, null),
+        };
     }
 
     public void Explain()

@@ -2,6 +2,7 @@ using Compat.Brokers.Faults;
 using Compat.Brokers.Requests;
 using Compat.Brokers.Transport;
 using Compat.Client.Peers;
+using Compat.Platform.Network;
 using Compat.Wire;
 
 namespace Compat.Brokers.Clients;
@@ -56,13 +57,13 @@ internal sealed class RequestRecorder(ClientSources sources) : IRequestObserver
     public void OnClosed(ConnectionInfo connection)
     {
         // A browser breaks off its first handshake with a certificate that it does not know, even if its user accepts it.
-        if ((connection.Activity is null && connection.CloseReason?.Contains("HTTP client", StringComparison.Ordinal) != false) || IsInternal(connection))
+        if (connection is { Activity: null, CloseReason: null or { IsHttpClient: true } } || IsInternal(connection))
         {
             return;
         }
 
         // Browsers and port checks open connections that never begin a login.
-        if (connection is { Activity: null, ClientId: null, CloseReason: { } timeout } && PendingLogins.IsTimeout(timeout))
+        if (connection is { Activity: null, ClientId: null, CloseReason.Kind: CloseKind.LoginTimeout })
         {
             return;
         }

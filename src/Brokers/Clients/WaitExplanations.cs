@@ -190,10 +190,12 @@ internal sealed class WaitExplanations(ClientSources sources, RequestContext req
         string member = rebalance.MemberId is null ? "a new member that has asked for its id" : $"member {ClientIdentity.Clip(rebalance.MemberId)} at {rebalance.Host?.TrimStart('/')}";
         string others = rebalance.Awaited > 1 ? $" and {Wording.Count(rebalance.Awaited - 1, "other member")}" : "";
         string setting = rebalance.EndsWithSession ? "session.timeout.ms" : "max.poll.interval.ms";
-        return Wait(Reasons.Join, rebalance.AwaitsAssignment
+        WaitReport wait = Wait(Reasons.Join, rebalance.AwaitsAssignment
             ? $"Waits for the group's leader, {member}, to send the assignment."
             : $"Waits for {member}{others} to join again. The group removes a member that sends no heartbeat within session.timeout.ms or does not poll within max.poll.interval.ms.",
             setting,
             rebalance.LeftMs);
+        wait.AwaitedMember = ClientIdentity.Clip(rebalance.MemberId);
+        return wait;
     }
 }

@@ -19,10 +19,10 @@ internal sealed class SaslHandshakeHandler(UnsupportedFeatures unsupported)
         // In v0, the SASL messages would follow without a header, mixed with requests that have one.
         if (context is { ApiVersion: > 0, Connection.Session: SaslSession session })
         {
-            (SaslHandshakeResponse response, string? refusal) = await session.ChooseAsync(request);
+            (SaslHandshakeResponse response, CloseReason? refusal) = await session.ChooseAsync(request);
             if (refusal is not null)
             {
-                context.CloseConnection($"its login failed: {refusal}");
+                context.CloseConnection(refusal.Text);
             }
 
             return response;

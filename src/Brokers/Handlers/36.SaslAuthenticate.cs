@@ -18,7 +18,7 @@ internal sealed class SaslAuthenticateHandler() : ApiHandler<SaslAuthenticateReq
             context.Connection.IsTokenAuthenticated = session.IsTokenAuthenticated;
             if (refusal is not null)
             {
-                context.CloseConnection($"its login failed: {refusal}");
+                context.CloseConnection(refusal.Text);
             }
 
             return response;

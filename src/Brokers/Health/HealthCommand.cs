@@ -6,17 +6,27 @@ namespace Compat.Brokers.Health;
 /// <summary><c>--health</c>: asks a broker in another process whether it is ready. It uses the health page if there is one, and otherwise the Kafka protocol.</summary>
 public static class HealthCommand
 {
+    private const string Ready = "ready";
     private const string Page = "/health/ready";
     private const int MaxPageBytes = 64 * 1024;
 
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(10);
 
     /// <summary>Returns whether the broker is ready, and writes the result to <paramref name="output"/>.</summary>
-    public static async Task<bool> RunAsync(BrokerConfig config, TextWriter output, TimeProvider time)
+    public static Task<bool> RunAsync(BrokerConfig config, TextWriter output, TimeProvider time)
     {
-        var check = new HealthCheck("ready", cancellation => config.Metrics.Port is > 0 and { } port
+        var check = new HealthCheck(Ready, cancellation => config.Metrics.Port is > 0 and { } port
             ? AskPageAsync(KafkaProbe.HostToDial(config.Metrics.Host), port, cancellation)
             : AskListenersAsync(config, cancellation));
+        return RunAsync(check, output, time);
+    }
+
+    /// <summary>Returns whether the brokers at all these listeners are ready, and writes the result to <paramref name="output"/>.</summary>
+    public static Task<bool> RunAsync(IReadOnlyList<ListenerEndpoint> listeners, TextWriter output, TimeProvider time) =>
+        RunAsync(new HealthCheck(Ready, cancellation => ListenersCheck.RunAsync(listeners, isBroker: true, cancellation)), output, time);
+
+    private static async Task<bool> RunAsync(HealthCheck check, TextWriter output, TimeProvider time)
+    {
         string? problem = await HealthReport.RunAsync(check, Limit, time, CancellationToken.None);
         await output.WriteLineAsync(problem ?? check.Name);
         return problem is null;

@@ -8,5 +8,9 @@ public sealed class BrokerStartException : Exception
     public BrokerStartException(string message, Exception? innerException = null)
         : base(message, innerException)
     {
+        IsOfListener = innerException is BrokerStartException { IsOfListener: true };
     }
+
+    /// <summary>Whether an address of the setting <c>listeners</c> cannot be bound.</summary>
+    public bool IsOfListener { get; internal init; }
 }

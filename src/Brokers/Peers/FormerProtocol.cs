@@ -92,6 +92,6 @@ internal sealed class FormerProtocol(BrokerChannels channels, int brokerId, Time
         PeerResult<TFormer> answer = await channels.SendAsync(brokerId, PeerRequest.Of(request, timeout), cancellation);
         return answer.IsAnswered
             ? PeerResult<T>.Of(convert(answer.Response), version: 0, frame: answer)
-            : PeerResult<T>.Failed(answer.Failure, answer.Reason!);
+            : PeerResult<T>.Failed(answer.Failure, answer.Reason!, answer.Cause);
     }
 }

@@ -30,7 +30,7 @@ public sealed class HookedRequest
     public int Broker { get; }
 
     /// <summary>Why the broker has closed the connection, also long after this request; null if it has not.</summary>
-    public string? CloseReason => Context.Connection.CloseReason;
+    public string? CloseReason => Context.Connection.CloseReason?.Text;
 
     /// <summary>The handler's response; null if there is none.</summary>
     public IResponse? Response { get; private set; }

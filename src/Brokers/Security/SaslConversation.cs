@@ -22,10 +22,10 @@ internal sealed class SaslConversation(SaslServer server, Principal? former)
     public TimeSpan? Session { get; private set; }
 
     /// <summary>The reason for rejecting the client, safe to log; null if it was not rejected.</summary>
-    public string? Refusal { get; private set; }
+    public CloseReason? Refusal { get; private set; }
 
     /// <summary>The reason for a rejection that the client has been sent but has not yet acknowledged, safe to log; otherwise null.</summary>
-    public string? Doubt { get; private set; }
+    public CloseReason? Doubt { get; private set; }
 
     /// <summary>Chooses a mechanism. A rejection is delayed.</summary>
     public async ValueTask<SaslHandshakeResponse> ChooseAsync(string mechanism)
@@ -36,7 +36,7 @@ internal sealed class SaslConversation(SaslServer server, Principal? former)
             return new SaslHandshakeResponse { Mechanisms = server.Names };
         }
 
-        Refusal = $"it requested a SASL mechanism other than {string.Join(", ", server.Names)}";
+        Refusal = Failure(CloseKind.UnsupportedMechanism, $"it requested a SASL mechanism other than {string.Join(", ", server.Names)}");
         await server.DelayRejectionAsync();
         return new SaslHandshakeResponse { ErrorCode = ErrorCode.UnsupportedSaslMechanism, Mechanisms = server.Names };
     }
@@ -48,7 +48,7 @@ internal sealed class SaslConversation(SaslServer server, Principal? former)
         SaslReply reply = message.Length <= server.MaxReceiveBytes
             ? await _exchange!.AnswerAsync(message)
             : SaslReply.Refuse($"Authentication failed: a message has more than {server.MaxReceiveBytes} bytes");
-        Doubt = reply.Doubt ?? Doubt;
+        Doubt = reply.Doubt is { } doubt ? Failure(CloseKind.WrongCredentials, doubt) : Doubt;
         if (reply.User is { } user)
         {
             var principal = new Principal(Principal.Anonymous.Type, user);
@@ -65,7 +65,7 @@ internal sealed class SaslConversation(SaslServer server, Principal? former)
 
         if (reply.Refusal is not null)
         {
-            Refusal = Doubt ?? reply.Refusal;
+            Refusal = Doubt ?? Failure(CloseKind.WrongCredentials, reply.Refusal);
             await server.DelayRejectionAsync();
         }
 
@@ -85,4 +85,6 @@ internal sealed class SaslConversation(SaslServer server, Principal? former)
                 SessionLifetimeMs = (long)(Session ?? TimeSpan.Zero).TotalMilliseconds,
             };
     }
+
+    private static CloseReason Failure(CloseKind kind, string cause) => new(kind, $"its login failed: {cause}");
 }

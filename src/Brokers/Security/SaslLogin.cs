@@ -59,13 +59,14 @@ internal sealed class SaslLogin(Func<SaslServer> server, VersionsAnswer versions
                 return false;
             }
 
-            connection.Close(ForeignProtocol.Describe(refused, connection.Info.Protocol)
-                ?? $"a message of {refused} bytes was announced before it was logged in, 1 to {_server.MaxReceiveBytes} are allowed by sasl.server.max.receive.size");
+            connection.Close(ForeignProtocol.Describe(refused, connection.Info.Protocol) ?? new CloseReason(
+                CloseKind.LoginTooLarge,
+                $"a message of {refused} bytes was announced before it was logged in, 1 to {_server.MaxReceiveBytes} are allowed by sasl.server.max.receive.size"));
         }
         else if (_conversation is { Refusal: null, Doubt: { } doubt })
         {
             // Many clients disconnect without acknowledging a rejection.
-            connection.Close($"its login failed: {doubt}");
+            connection.Close(doubt);
         }
 
         return false;
@@ -143,7 +144,7 @@ internal sealed class SaslLogin(Func<SaslServer> server, VersionsAnswer versions
     {
         if (_conversation?.Refusal is { } reason)
         {
-            connection.Close($"its login failed: {reason}");
+            connection.Close(reason);
         }
 
         return _conversation?.Refusal is not null;
@@ -163,12 +164,13 @@ internal sealed class SaslLogin(Func<SaslServer> server, VersionsAnswer versions
 
         if (_conversation?.Doubt is { } doubt)
         {
-            connection.Close($"its login failed: {doubt}");
+            connection.Close(doubt);
             return false;
         }
 
         string protocol = SecurityProtocols.NameOf(connection.Info.Protocol);
-        connection.Close($"it sent {header.Key} v{header.Version} before it was logged in (clients need security.protocol={protocol})");
+        connection.Close(new CloseReason(
+            CloseKind.NotLoggedIn, $"it sent {header.Key} v{header.Version} before it was logged in (clients need security.protocol={protocol})"));
         return false;
     }
 

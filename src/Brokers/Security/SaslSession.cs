@@ -38,7 +38,7 @@ internal sealed class SaslSession(Func<SaslServer> server, Principal principal, 
     public bool IsTokenAuthenticated => _tokenId is not null;
 
     /// <summary>Starts a reauthentication. The second value is the reason to close the connection, or null.</summary>
-    public async ValueTask<(SaslHandshakeResponse Response, string? Refusal)> ChooseAsync(SaslHandshakeRequest request)
+    public async ValueTask<(SaslHandshakeResponse Response, CloseReason? Refusal)> ChooseAsync(SaslHandshakeRequest request)
     {
         var renewal = new SaslConversation(server(), principal);
         SaslHandshakeResponse response = await renewal.ChooseAsync(request.Mechanism);
@@ -47,7 +47,7 @@ internal sealed class SaslSession(Func<SaslServer> server, Principal principal, 
     }
 
     /// <summary>Continues the reauthentication; null if none was started.</summary>
-    public async ValueTask<(SaslAuthenticateResponse Response, string? Refusal)?> AnswerAsync(SaslAuthenticateRequest request)
+    public async ValueTask<(SaslAuthenticateResponse Response, CloseReason? Refusal)?> AnswerAsync(SaslAuthenticateRequest request)
     {
         if (_renewal is not { } renewal)
         {

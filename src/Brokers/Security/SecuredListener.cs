@@ -71,12 +71,12 @@ internal sealed class SecuredListener
     {
         return new SecuredDialer(dialer, Tls, _state is null ? null : LogInAsync);
 
-        ValueTask<(string? Problem, IRenewableLogin? Login)> LogInAsync(IByteChannel channel, string host, CancellationToken cancellation)
+        ValueTask<(CloseReason? Problem, IRenewableLogin? Login)> LogInAsync(IByteChannel channel, string host, CancellationToken cancellation)
         {
             State state = _state!;
             if (state.Own is null)
             {
-                return new((state.WhyNoLogin, null));
+                return new((CloseReason.Other(state.WhyNoLogin!), null));
             }
 
             return new SaslClient(state.Own, clientId).LogInAsync(channel, host, cancellation);

@@ -138,7 +138,7 @@ internal sealed partial class Connection
         {
             if (exception is not OperationCanceledException)
             {
-                Info.CloseReason ??= "a request failed inside the broker, whose log has the exception";
+                Info.CloseReason ??= CloseReason.Other("a request failed inside the broker, whose log has the exception");
                 TransportLog.RequestFailed(logger, request, Info.RemoteEndPoint, exception);
             }
         }
@@ -362,7 +362,7 @@ internal sealed partial class Connection
 
         if (isStalled)
         {
-            LogClosed("its client is too slow, and others wait for the memory that its requests hold");
+            LogClosed(CloseReason.Other("its client is too slow, and others wait for the memory that its requests hold"));
             Abort();
         }
     }

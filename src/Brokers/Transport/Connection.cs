@@ -92,8 +92,11 @@ internal sealed partial class Connection(
         return HttpStart is not null;
     }
 
+    /// <summary>Closes the connection for a reason that no setting prevents.</summary>
+    public void Close(string reason) => Close(CloseReason.Other(reason));
+
     /// <summary>Closes the connection and logs the reason. Requests before the one that caused it still get their responses.</summary>
-    public void Close(string reason)
+    public void Close(CloseReason reason)
     {
         lock (_lock)
         {
@@ -197,7 +200,8 @@ internal sealed partial class Connection(
             await DispatchBufferedAsync();
             if (_reader.RefusedBytes is int refused)
             {
-                Close(ForeignProtocol.Describe(refused, Info.Protocol) ?? $"a request of {refused} bytes was announced, 1 to {MaxFrameBytes} are allowed by socket.request.max.bytes");
+                Close(ForeignProtocol.Describe(refused, Info.Protocol) ?? new CloseReason(
+                    CloseKind.RequestTooLarge, $"a request of {refused} bytes was announced, 1 to {MaxFrameBytes} are allowed by socket.request.max.bytes"));
             }
 
             // Buffered requests are dispatched before more bytes are received.
@@ -249,11 +253,11 @@ internal sealed partial class Connection(
         return HasCapacityForRequest(next) && next is not null;
     }
 
-    private void LogClosed(string reason)
+    private void LogClosed(CloseReason reason)
     {
         Info.CloseReason ??= reason;
-        LogLevel level = Warnings?.LevelOf(Info.RemoteEndPoint.Address, reason) ?? LogLevel.Warning;
-        TransportLog.ConnectionClosed(logger, level, Info.RemoteEndPoint, Info.ListenerName, reason);
+        LogLevel level = Warnings?.LevelOf(Info.RemoteEndPoint.Address, reason.Text) ?? LogLevel.Warning;
+        TransportLog.ConnectionClosed(logger, level, Info.RemoteEndPoint, Info.ListenerName, reason.Text);
     }
 
     private void Stop(ConnectionState how)

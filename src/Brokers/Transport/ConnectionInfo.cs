@@ -41,7 +41,7 @@ public sealed class ConnectionInfo(long id, string listenerName, IPEndPoint loca
     internal string? ClientId { get; set; }
 
     /// <summary>Why the broker has closed the connection, as logged; null if it has not, or for an ordinary reason.</summary>
-    internal string? CloseReason { get; set; }
+    internal CloseReason? CloseReason { get; set; }
 
     /// <summary>Whether a request has closed the connection in place of its response.</summary>
     internal bool IsClosedByRequest { get; set; }

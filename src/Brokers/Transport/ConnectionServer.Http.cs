@@ -32,7 +32,7 @@ internal sealed partial class ConnectionServer
     }
 
     /// <summary>Closes a connection that exceeds a limit, unless it sends an HTTP request within a second.</summary>
-    private async Task RefuseUnlessHttpAsync(Listener listener, IByteChannel channel, string reason)
+    private async Task RefuseUnlessHttpAsync(Listener listener, IByteChannel channel, CloseReason reason)
     {
         if (MayHoldAside(channel) && !Connections.IsBanned(channel.RemoteEndPoint.Address))
         {

@@ -212,7 +212,8 @@ internal sealed partial class ConnectionServer : IAsyncDisposable
         {
             TransportLog.ConnectionRefused(_logger, _warnings.LevelOf(address, setting), channel.RemoteEndPoint, listener.Name, limit, setting);
             Connections.Leave(listener.Name, address);
-            await RefuseUnlessHttpAsync(listener, channel, $"its address has the {limit} connections that {setting} allows");
+            var reason = new CloseReason(CloseKind.TooManyConnections, $"its address has the {limit} connections that {setting} allows");
+            await RefuseUnlessHttpAsync(listener, channel, reason);
             return;
         }
 
@@ -264,7 +265,8 @@ internal sealed partial class ConnectionServer : IAsyncDisposable
         }
 
         Interlocked.Decrement(ref _held);
-        await RefuseUnlessHttpAsync(listener, channel, "its address connects more often than its connection_creation_rate allows");
+        var reason = new CloseReason(CloseKind.ConnectionRate, "its address connects more often than its connection_creation_rate allows");
+        await RefuseUnlessHttpAsync(listener, channel, reason);
     }
 
     private void Sweep()

@@ -15,15 +15,17 @@ internal static class ForeignProtocol
     private static readonly string[] HttpMethods = ["GET ", "POST", "PUT ", "HEAD", "DELE", "OPTI", "PATC", "CONN", "PRI "];
 
     /// <summary>Describes the protocol of four bytes that are not a request length; null if it is unknown.</summary>
-    public static string? Describe(int firstBytes, SecurityProtocol expected)
+    public static CloseReason? Describe(int firstBytes, SecurityProtocol expected)
     {
         if (firstBytes >> 16 == TlsHandshake)
         {
             string name = SecurityProtocols.NameOf(expected);
-            return $"a TLS handshake arrived at a {name} listener (clients need security.protocol={name})";
+            return new CloseReason(CloseKind.TlsMismatch, $"a TLS handshake arrived at a {name} listener (clients need security.protocol={name})");
         }
 
-        return IsHttp(firstBytes) ? "an HTTP request arrived at a listener for the Kafka protocol; metrics and health are on metrics.port" : null;
+        return IsHttp(firstBytes)
+            ? CloseReason.Other("an HTTP request arrived at a listener for the Kafka protocol; metrics and health are on metrics.port")
+            : null;
     }
 
     /// <summary>Whether the bytes begin an HTTP request.</summary>

@@ -29,7 +29,7 @@ internal sealed class PeekedChannel : IByteChannel
     /// <summary>The four bytes, if they have arrived and begin an HTTP request.</summary>
     public int? HttpStart => Peeking.IsCompleted && BinaryPrimitives.ReadInt32BigEndian(_first) is var bytes && ForeignProtocol.IsHttp(bytes) ? bytes : null;
 
-    public string? Refusal => Inner.Refusal;
+    public CloseReason? Refusal => Inner.Refusal;
 
     public IFileSender? FileSender => Inner.FileSender;
 

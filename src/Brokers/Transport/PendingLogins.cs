@@ -1,3 +1,5 @@
+using Compat.Platform.Network;
+
 namespace Compat.Brokers.Transport;
 
 /// <summary>
@@ -11,8 +13,6 @@ internal sealed class PendingLogins(TimeProvider time)
 
     /// <summary>How long a login may take.</summary>
     internal static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
-
-    private const string TimeoutReason = "its client did not log in within";
 
     private readonly LinkedList<Connection> _oldestFirst = [];
     private readonly Lock _lock = new();
@@ -46,9 +46,6 @@ internal sealed class PendingLogins(TimeProvider time)
         }
     }
 
-    /// <summary>Whether <see cref="EndOverdue"/> has closed the connection with this reason.</summary>
-    public static bool IsTimeout(string reason) => reason.StartsWith(TimeoutReason, StringComparison.Ordinal);
-
     /// <summary>Ends the connections of clients that take too long.</summary>
     public void EndOverdue()
     {
@@ -61,7 +58,7 @@ internal sealed class PendingLogins(TimeProvider time)
 
         foreach (Connection connection in overdue)
         {
-            connection.Close($"{TimeoutReason} {Patience.TotalSeconds:F0} s");
+            connection.Close(new CloseReason(CloseKind.LoginTimeout, $"its client did not log in within {Patience.TotalSeconds:F0} s"));
         }
     }
 }

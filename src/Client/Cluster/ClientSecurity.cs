@@ -51,7 +51,7 @@ internal sealed record ClientSecurity(IChannelDialer Plain, TlsSettings? Tls, Ow
 
             return module?.Own is var (user, password)
                 ? new OwnLogin(mechanism, user, password) { IsDelegationToken = "true".Equals(module.Options.GetValueOrDefault("tokenauth"), StringComparison.OrdinalIgnoreCase) }
-                : throw new FormatException($"sasl.jaas.config, or the {JaasSection} section of a JAAS file, needs a login module with username and password");
+                : throw new MissingLoginException($"sasl.jaas.config, or the {JaasSection} section of a JAAS file, needs a login module with username and password");
         }
     }
 

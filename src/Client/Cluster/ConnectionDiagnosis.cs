@@ -1,7 +1,6 @@
 using Compat.Client.Peers;
 using Compat.Platform.Network;
 using Compat.Security;
-using Compat.Security.Sasl;
 using Compat.Wire;
 using Compat.Wire.Messages;
 
@@ -18,20 +17,20 @@ internal sealed class ConnectionDiagnosis(ClientSecurity security, string client
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(5);
 
     /// <summary>A fatal error that names the setting to change; null if the failure may be temporary.</summary>
-    public async Task<KafkaException?> FindWrongSettingAsync(BrokerEndpoint endpoint, string reason, CancellationToken cancellation)
+    public async Task<KafkaException?> FindWrongSettingAsync(BrokerEndpoint endpoint, CloseKind kind, string reason, CancellationToken cancellation)
     {
-        if (reason.Contains(SaslClient.Refused, StringComparison.Ordinal))
+        if (kind == CloseKind.WrongCredentials)
         {
-            return new KafkaException(ErrorCode.SaslAuthenticationFailed, security.Login!.Tokens is null ? $"wrong user name or password ({reason})" : reason);
+            return new KafkaException(ErrorCode.SaslAuthenticationFailed, security.Login!.Tokens is null ? $"wrong user name or password ({reason})" : reason) { Cause = kind };
         }
 
         using var timeout = new CancellationTokenSource(Limit, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
-        string? problem = await FindProblemAsync(endpoint, reason, either.Token);
-        return problem is null ? null : new KafkaException(ErrorCode.InvalidConfig, PeerConnection.WithAddress(endpoint, problem));
+        CloseReason? problem = await FindProblemAsync(endpoint, reason, either.Token);
+        return problem is null ? null : new KafkaException(ErrorCode.InvalidConfig, PeerConnection.WithAddress(endpoint, problem.Text)) { Cause = problem.Kind };
     }
 
-    private async Task<string?> FindProblemAsync(BrokerEndpoint endpoint, string reason, CancellationToken cancellation)
+    private async Task<CloseReason?> FindProblemAsync(BrokerEndpoint endpoint, string reason, CancellationToken cancellation)
     {
         using (IByteChannel? open = (await security.Plain.DialAsync(endpoint.Host, endpoint.Port, cancellation)).Channel)
         {
@@ -44,19 +43,19 @@ internal sealed class ConnectionDiagnosis(ClientSecurity security, string client
         var withoutLogin = new SecuredDialer(security.Plain, security.Tls, null);
         if (await SpeaksOnlyHttpAsync(withoutLogin, endpoint, cancellation))
         {
-            return HttpProblem;
+            return CloseReason.Other(HttpProblem);
         }
 
         if (await AskForSaslAsync(withoutLogin, endpoint, cancellation) is { } sasl)
         {
-            return CompareSasl(sasl);
+            return CompareSasl(sasl) is { } difference ? CloseReason.Other(difference) : null;
         }
 
         if (await SpeaksTlsAsync(endpoint, cancellation))
         {
             return security.Tls is null
-                ? "that port expects TLS; set security.protocol=SSL or SASL_SSL"
-                : $"{reason}; check ssl.truststore.*, and ssl.keystore.* if the broker requires a client certificate";
+                ? new CloseReason(CloseKind.TlsMismatch, "that port expects TLS; set security.protocol=SSL or SASL_SSL")
+                : new CloseReason(CloseKind.TlsFailed, $"{reason}; check ssl.truststore.*, and ssl.keystore.* if the broker requires a client certificate");
         }
 
         if (security.Tls is null)
@@ -66,11 +65,11 @@ internal sealed class ConnectionDiagnosis(ClientSecurity security, string client
 
         if (await SpeaksOnlyHttpAsync(security.Plain, endpoint, cancellation))
         {
-            return HttpProblem;
+            return CloseReason.Other(HttpProblem);
         }
 
         return await AskForSaslAsync(security.Plain, endpoint, cancellation) is { } plain
-            ? $"that port does not speak TLS; set security.protocol={(ExpectsSasl(plain) ? "SASL_PLAINTEXT" : "PLAINTEXT")}"
+            ? new CloseReason(CloseKind.TlsMismatch, $"that port does not speak TLS; set security.protocol={(ExpectsSasl(plain) ? "SASL_PLAINTEXT" : "PLAINTEXT")}")
             : null;
     }
 

@@ -203,7 +203,9 @@ public sealed partial class KafkaClient : IAsyncDisposable
             return await ExchangeAsync(channels, ~0, request, cancellation);
         }
 
-        throw endpoint is null ? new KafkaException(ErrorCode.NetworkException, answer.Reason!) : await ExplainAsync(id, endpoint, answer.Failure, answer.Reason!, cancellation);
+        throw endpoint is null
+            ? new KafkaException(ErrorCode.NetworkException, answer.Reason!) { UnreachableBroker = id }
+            : await ExplainAsync(id, endpoint, answer.Failure, answer.Cause, answer.Reason!, cancellation);
     }
 
     private PeerRequest<TResponse> Allowed<TResponse>(PeerRequest<TResponse> request)
@@ -212,7 +214,8 @@ public sealed partial class KafkaClient : IAsyncDisposable
             ? request
             : throw new KafkaException(ErrorCode.PolicyViolation, $"this client only reads, so it does not send this {request.Key} request");
 
-    private async Task<KafkaException> ExplainAsync(int id, BrokerEndpoint endpoint, PeerFailure failure, string reason, CancellationToken cancellation)
+    private async Task<KafkaException> ExplainAsync(
+        int id, BrokerEndpoint endpoint, PeerFailure failure, CloseKind kind, string reason, CancellationToken cancellation)
     {
         string cause = reason.Replace($"{endpoint.Host}:{endpoint.Port}: ", "", StringComparison.Ordinal);
         reason = PeerConnection.WithAddress(endpoint, reason);
@@ -227,8 +230,18 @@ public sealed partial class KafkaClient : IAsyncDisposable
             return new KafkaException(ErrorCode.NetworkException, reason);
         }
 
-        return await _diagnosis.FindWrongSettingAsync(endpoint, reason, cancellation) ?? new KafkaException(
-            ErrorCode.NetworkException, id < 0 ? reason : $"broker {id} advertises {endpoint.Host}:{endpoint.Port}, which cannot be reached from here: {cause}");
+        if (await _diagnosis.FindWrongSettingAsync(endpoint, kind, reason, cancellation) is { } wrongSetting)
+        {
+            return wrongSetting;
+        }
+
+        if (id < 0)
+        {
+            return new KafkaException(ErrorCode.NetworkException, reason);
+        }
+
+        string message = $"broker {id} advertises {endpoint.Host}:{endpoint.Port}, which cannot be reached from here: {cause}";
+        return new KafkaException(ErrorCode.NetworkException, message) { UnreachableBroker = id };
     }
 
     /// <summary>

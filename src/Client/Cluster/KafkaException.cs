@@ -1,3 +1,4 @@
+using Compat.Platform.Network;
 using Compat.Wire;
 
 namespace Compat.Client.Cluster;
@@ -12,6 +13,14 @@ public sealed class KafkaException(ErrorCode error, string message) : Exception(
 
     /// <summary>The partition that failed, if the error concerns one.</summary>
     public TopicPartition? Partition { get; private init; }
+
+    /// <summary>The broker whose advertised address is unknown or has never worked; null for other errors.</summary>
+    public int? UnreachableBroker { get; internal init; }
+
+    /// <summary>The cause, if a wrong setting has prevented the connection.</summary>
+    public CloseKind Cause { get; internal init; }
+
+    private bool NamesDeadline { get; init; }
 
     /// <summary>An error of one partition, with the broker's message if it sent one.</summary>
     public static KafkaException Of(TopicPartition partition, ErrorCode error, string? message = null) =>
@@ -31,7 +40,7 @@ public sealed class KafkaException(ErrorCode error, string message) : Exception(
 
     /// <summary>The timeout error for this error, after it has persisted until the deadline.</summary>
     internal KafkaException TimedOut(TimeSpan after) =>
-        error == ErrorCode.RequestTimedOut && Message.StartsWith("timed out", StringComparison.Ordinal)
+        NamesDeadline
             ? this
-            : new(ErrorCode.RequestTimedOut, $"timed out after {after.TotalMilliseconds:F0} ms: {Message}") { Partition = Partition };
+            : new(ErrorCode.RequestTimedOut, $"timed out after {after.TotalMilliseconds:F0} ms: {Message}") { Partition = Partition, NamesDeadline = true };
 }

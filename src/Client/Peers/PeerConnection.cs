@@ -54,7 +54,7 @@ internal sealed class PeerConnection(BrokerEndpoint endpoint, IChannelDialer dia
             link = connected.Link;
             if (link is null)
             {
-                return PeerResult<TResponse>.Failed(connected.Failure, connected.Reason!);
+                return PeerResult<TResponse>.Failed(connected.Failure, connected.Reason!, connected.Cause);
             }
 
             if (connected.Versions!.Choose(request.Key, request.MinVersion, request.MaxVersion) is not { } version)
@@ -183,7 +183,7 @@ internal sealed class PeerConnection(BrokerEndpoint endpoint, IChannelDialer dia
         await PauseAsync();
         // The attempt clears _connecting when it ends, so it must not end before the caller has set that field.
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-        (PeerLink? link, PeerVersions? versions, PeerFailure failure, string? reason) = await RaceAsync();
+        (PeerLink? link, PeerVersions? versions, PeerFailure failure, string? reason, CloseKind cause) = await RaceAsync();
         lock (_gate)
         {
             _failures++;
@@ -199,7 +199,7 @@ internal sealed class PeerConnection(BrokerEndpoint endpoint, IChannelDialer dia
 
         if (link is null)
         {
-            return new Attempt(null, null, failure, WithAddress(endpoint, reason!));
+            return new Attempt(null, null, failure, WithAddress(endpoint, reason!), cause);
         }
 
         _ = ObserveAsync(link);
@@ -264,7 +264,7 @@ internal sealed class PeerConnection(BrokerEndpoint endpoint, IChannelDialer dia
         DialResult dialled = await dialer.DialAsync(Endpoint.Host, Endpoint.Port, cancellation);
         if (dialled.Channel is null)
         {
-            return new(null, null, PeerFailure.Unreachable, dialled.Reason);
+            return new(null, null, PeerFailure.Unreachable, dialled.Reason, dialled.Cause);
         }
 
         var link = new PeerLink(dialled.Channel, options.ClientId, time, options.Traffic)
@@ -300,5 +300,5 @@ internal sealed class PeerConnection(BrokerEndpoint endpoint, IChannelDialer dia
         }
     }
 
-    private sealed record Attempt(PeerLink? Link, PeerVersions? Versions, PeerFailure Failure, string? Reason);
+    private sealed record Attempt(PeerLink? Link, PeerVersions? Versions, PeerFailure Failure, string? Reason, CloseKind Cause = CloseKind.Other);
 }

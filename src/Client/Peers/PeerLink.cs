@@ -264,7 +264,7 @@ internal sealed class PeerLink(IByteChannel channel, string clientId, TimeProvid
 
     private long TimestampAfter(TimeSpan delay) => time.GetTimestamp() + (long)(delay.TotalSeconds * time.TimestampFrequency);
 
-    private string DescribeFailure() => channel.Refusal ?? "the connection failed";
+    private string DescribeFailure() => channel.Refusal?.Text ?? "the connection failed";
 
     /// <summary>Whether the caller has to start sending the queued frames, because no send is in progress.</summary>
     private bool BeginSendingUnderLock()

@@ -1,3 +1,4 @@
+using Compat.Platform.Network;
 using Compat.Wire;
 
 namespace Compat.Client.Peers;
@@ -53,6 +54,9 @@ public sealed class PeerResult<TResponse> : IDisposable
     /// <summary>A one-line description of the failure; null if there is none.</summary>
     public string? Reason { get; }
 
+    /// <summary>The cause of a failed handshake or login.</summary>
+    public CloseKind Cause { get; private init; }
+
     /// <summary>The version of the request and the response.</summary>
     public short Version { get; }
 
@@ -68,7 +72,8 @@ public sealed class PeerResult<TResponse> : IDisposable
         new(response, version, PeerFailure.None, null, frame);
 
     /// <summary>A result without a response.</summary>
-    public static PeerResult<TResponse> Failed(PeerFailure failure, string reason) => new(null, -1, failure, reason, null);
+    public static PeerResult<TResponse> Failed(PeerFailure failure, string reason, CloseKind cause = CloseKind.Other) =>
+        new(null, -1, failure, reason, null) { Cause = cause };
 
     /// <summary>Releases the frame.</summary>
     public void Dispose() => Interlocked.Exchange(ref _frame, null)?.Dispose();

@@ -25,7 +25,7 @@ public interface IByteChannel : IDisposable
     bool IsInProcess => false;
 
     /// <summary>Why <see cref="AuthenticateAsync"/> or a later receive failed, if that should be logged.</summary>
-    string? Refusal => null;
+    CloseReason? Refusal => null;
 
     /// <summary>The address that the client dialled.</summary>
     IPEndPoint LocalEndPoint { get; }

@@ -23,4 +23,7 @@ public readonly record struct DialResult(IByteChannel? Channel, string? Reason, 
 {
     /// <summary>The socket's error, if that is the reason.</summary>
     public SocketError Error { get; init; }
+
+    /// <summary>The cause of a failed handshake or login.</summary>
+    public CloseKind Cause { get; init; }
 }

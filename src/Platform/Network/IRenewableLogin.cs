@@ -24,4 +24,5 @@ public interface ILoginChannel
 /// <summary>The outcome of a login.</summary>
 /// <param name="Problem">Why it failed; null if it succeeded.</param>
 /// <param name="Lifetime">How long the session is valid; zero if it does not expire.</param>
-public sealed record LoginResult(string? Problem, TimeSpan Lifetime = default);
+/// <param name="Cause">The kind of the problem.</param>
+public sealed record LoginResult(string? Problem, TimeSpan Lifetime = default, CloseKind Cause = CloseKind.Other);

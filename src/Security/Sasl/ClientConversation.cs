@@ -41,6 +41,10 @@ internal sealed class ClientConversation(OwnLogin login, string host, short auth
         {
             return new LoginResult($"the Kerberos login of {login.Kerberos!.Principal} failed: {e.Message}");
         }
+        catch (InvalidCredentialException e)
+        {
+            return new LoginResult(e.Message, Cause: CloseKind.WrongCredentials);
+        }
         catch (Exception e) when (e is AuthenticationException or IOException)
         {
             return new LoginResult(e.Message);
@@ -149,9 +153,9 @@ internal sealed class ClientConversation(OwnLogin login, string host, short auth
         return answer.AuthBytes;
     }
 
-    private AuthenticationException Refusal(string? reason)
+    private InvalidCredentialException Refusal(string? reason)
     {
         string subject = login.Tokens is null ? $"the login of {login.Kerberos?.Principal ?? login.User}" : "this node's token";
-        return new AuthenticationException($"{SaslClient.Refused} {subject}: {reason}");
+        return new InvalidCredentialException($"it refused {subject}: {reason}");
     }
 }

@@ -7,16 +7,13 @@ namespace Compat.Security.Sasl;
 /// <summary>Logs this node in to another one over a new channel, before its first request.</summary>
 public sealed class SaslClient(OwnLogin login, string clientId)
 {
-    /// <summary>The start of the problem when the other side has rejected the credentials.</summary>
-    public const string Refused = "it refused";
-
     private const int MaxResponseBytes = 1024 * 1024;
 
     /// <summary>Returns why the login failed, or null, and the means to reauthenticate if the session expires.</summary>
     /// <param name="channel">The connection. Aborting it ends the wait for a response.</param>
     /// <param name="host">The other node's name.</param>
     /// <param name="cancellation">Ends the wait for an identity provider or a KDC.</param>
-    public async ValueTask<(string? Problem, IRenewableLogin? Login)> LogInAsync(
+    public async ValueTask<(CloseReason? Problem, IRenewableLogin? Login)> LogInAsync(
         IByteChannel channel, string host, CancellationToken cancellation = default)
     {
         using var requests = new NewChannel(channel, clientId);
@@ -26,21 +23,22 @@ public sealed class SaslClient(OwnLogin login, string clientId)
             ApiVersionsResponse versions = await requests.AskAsync(new ApiVersionsRequest(), version: 0);
             if (versions.ErrorCode != ErrorCode.None)
             {
-                return ($"it answers ApiVersions with {versions.ErrorCode}", null);
+                return (CloseReason.Other($"it answers ApiVersions with {versions.ErrorCode}"), null);
             }
 
             if (versions.ApiKeys.Find(api => api.ApiKey == (short)ApiKey.SaslAuthenticate) is not { } served)
             {
-                return ("it does not serve SaslAuthenticate, which Kafka has from 1.0 on", null);
+                return (CloseReason.Other("it does not serve SaslAuthenticate, which Kafka has from 1.0 on"), null);
             }
 
             short version = Math.Min(served.MaxVersion, ApiCatalog.Get(ApiKey.SaslAuthenticate).LatestStableVersion);
             LoginResult result = await new ClientConversation(login, host, version, requests).RunAsync(cancellation);
-            return (result.Problem, result.Lifetime > TimeSpan.Zero ? new Session(login, host, version, result.Lifetime) : null);
+            CloseReason? problem = result.Problem is null ? null : new CloseReason(result.Cause, result.Problem);
+            return (problem, result.Lifetime > TimeSpan.Zero ? new Session(login, host, version, result.Lifetime) : null);
         }
         catch (IOException e)
         {
-            return (e.Message, null);
+            return (CloseReason.Other(e.Message), null);
         }
     }
 
@@ -90,6 +88,6 @@ public sealed class SaslClient(OwnLogin login, string clientId)
 
         private string DescribeEnd() => _reader.RefusedBytes is { } length
             ? ForeignResponse.Describe(length)
-            : channel.Refusal ?? "it closed the connection during the login";
+            : channel.Refusal?.Text ?? "it closed the connection during the login";
     }
 }

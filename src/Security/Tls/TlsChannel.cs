@@ -14,6 +14,7 @@ public sealed class TlsChannel : IByteChannel
     internal const int PieceBytes = 64 * 1024;
 
     private const byte HandshakeRecord = 22;
+    private const string NoTls = "it does not speak TLS, which this listener does";
 
     private readonly IByteChannel _channel;
     private readonly ChannelStream _stream;
@@ -21,7 +22,7 @@ public sealed class TlsChannel : IByteChannel
     private readonly TlsSettings _settings;
     private readonly TlsUse _use = new();
     private OpenSslAlerts? _alerts;
-    private string? _certificateProblem;
+    private CloseReason? _certificateProblem;
     private volatile bool _isReady;
     private int _isAborted;
 
@@ -41,7 +42,7 @@ public sealed class TlsChannel : IByteChannel
     public IPEndPoint RemoteEndPoint => _channel.RemoteEndPoint;
 
     /// <inheritdoc/>
-    public string? Refusal { get; private set; }
+    public CloseReason? Refusal { get; private set; }
 
     /// <inheritdoc/>
     public bool TryOpen() => true;
@@ -59,27 +60,33 @@ public sealed class TlsChannel : IByteChannel
                 // response.
                 await _channel.SendAsync(["HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain\r\nContent-Length: 36\r\nConnection: close\r\n\r\nThis port needs TLS. Use https://.\r\n"u8.ToArray()]);
                 await _channel.ReceiveAsync(new byte[16 * 1024]);
-                Refusal = "it does not speak TLS, which this listener does (HTTP clients need https://)";
+                Refusal = new CloseReason(CloseKind.TlsMismatch, $"{NoTls} (HTTP clients need https://)") { IsHttpClient = true };
                 return null;
             case not HandshakeRecord:
-                Refusal = "it does not speak TLS, which this listener does (clients need security.protocol=SSL or SASL_SSL)";
+                Refusal = new CloseReason(CloseKind.TlsMismatch, $"{NoTls} (clients need security.protocol=SSL or SASL_SSL)");
                 return null;
         }
 
         _stream.SendingHandshake = AttachAlerts;
         if (!await HandshakeAsync(() => _tls.AuthenticateAsServerAsync(_settings.ForServer())))
         {
-            Refusal += _stream.OffersHttp ? " (it is an HTTP client)" : "";
+            if (_stream.OffersHttp && Refusal is { } refusal)
+            {
+                Refusal = refusal with { Text = $"{refusal.Text} (it is an HTTP client)", IsHttpClient = true };
+            }
+
             return null;
         }
 
         Principal? principal = _settings.PrincipalOf(_tls.RemoteCertificate);
-        Refusal = principal is null ? "no rule of ssl.principal.mapping.rules matches the name in its certificate" : null;
+        Refusal = principal is null
+            ? new CloseReason(CloseKind.UnmappedCertificate, "no rule of ssl.principal.mapping.rules matches the name in its certificate")
+            : null;
         return principal;
     }
 
     /// <summary>Runs the client's handshake with another node; null if it succeeds, otherwise the reason.</summary>
-    public async ValueTask<string?> ConnectAsync(string host) =>
+    public async ValueTask<CloseReason?> ConnectAsync(string host) =>
         await HandshakeAsync(() => _tls.AuthenticateAsClientAsync(_settings.ForClient(host))) ? null : Refusal;
 
     /// <inheritdoc/>
@@ -232,7 +239,8 @@ public sealed class TlsChannel : IByteChannel
         }
         catch (Exception e) when (IsEndOfConnection(e))
         {
-            Refusal = $"the TLS handshake failed: {_certificateProblem ?? _alerts?.Refusal ?? Explain(e)}";
+            CloseReason cause = _certificateProblem ?? Explain(e);
+            Refusal = cause with { Text = $"the TLS handshake failed: {cause.Text}" };
             return false;
         }
     }
@@ -270,7 +278,9 @@ public sealed class TlsChannel : IByteChannel
 
     private bool Validate(object sender, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
     {
-        _certificateProblem = _settings.FindProblem(certificate, chain, errors, isServer: _tls.IsServer);
+        string? problem = _settings.FindProblem(certificate, chain, errors, isServer: _tls.IsServer);
+        CloseKind kind = certificate is null && _tls.IsServer ? CloseKind.NoClientCertificate : CloseKind.TlsFailed;
+        _certificateProblem = problem is null ? null : new CloseReason(kind, problem);
         return _certificateProblem is null;
     }
 
@@ -283,17 +293,27 @@ public sealed class TlsChannel : IByteChannel
         string reason = e.GetBaseException().Message;
         if (reason.Contains("alert", StringComparison.OrdinalIgnoreCase))
         {
-            Refusal = $"it ended the TLS session: {reason.TrimEnd('.')}";
+            Refusal = new CloseReason(CloseKind.TlsFailed, $"it ended the TLS session: {reason.TrimEnd('.')}");
         }
     }
 
-    // The innermost exception has the TLS library's message.
-    private string Explain(Exception e)
+    /// <summary>Classifies a failed handshake. The TLS library gives its cause only as the innermost exception's text.</summary>
+    private CloseReason Explain(Exception e)
     {
+        if (_alerts?.Refusal is { } untrusted)
+        {
+            return new CloseReason(CloseKind.TlsFailed, untrusted);
+        }
+
         string reason = e.GetBaseException().Message;
-        return reason.Contains("unexpected EOF", StringComparison.OrdinalIgnoreCase) || reason.Contains("0 bytes from the transport", StringComparison.Ordinal)
-            ? $"the peer closed the connection, which usually means that it does not trust the certificate{(_settings.ValidityProblem() is { } end ? $", which {end}" : "")}"
-            : reason.Contains("peer did not return a certificate", StringComparison.Ordinal) ? TlsSettings.NoCertificate
-            : reason.TrimEnd('.');
+        if (reason.Contains("unexpected EOF", StringComparison.OrdinalIgnoreCase) || reason.Contains("0 bytes from the transport", StringComparison.Ordinal))
+        {
+            string validity = _settings.ValidityProblem() is { } end ? $", which {end}" : "";
+            return new CloseReason(CloseKind.TlsFailed, $"the peer closed the connection, which usually means that it does not trust the certificate{validity}");
+        }
+
+        return reason.Contains("peer did not return a certificate", StringComparison.Ordinal)
+            ? new CloseReason(CloseKind.NoClientCertificate, TlsSettings.NoCertificate)
+            : new CloseReason(CloseKind.TlsFailed, reason.TrimEnd('.'));
     }
 }

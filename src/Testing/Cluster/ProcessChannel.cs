@@ -22,7 +22,7 @@ internal sealed class ProcessChannel(
     /// <inheritdoc/>
     public bool IsInProcess => isOfTest;
 
-    public string? Refusal => channel.Refusal;
+    public CloseReason? Refusal => channel.Refusal;
 
     public IPEndPoint LocalEndPoint => channel.LocalEndPoint;
 

@@ -142,7 +142,7 @@ public static class Connection
             }
             catch (FormatException e)
             {
-                bool lacksLogin = e.Message.Contains("needs a login module", StringComparison.Ordinal) && !properties.ContainsKey("sasl.jaas.config");
+                bool lacksLogin = e is MissingLoginException && !properties.ContainsKey("sasl.jaas.config");
                 throw Unusable(lacksLogin ? $"Could not find a 'KafkaClient' entry in the JAAS configuration. {e.Message}" : e.Message);
             }
         }
@@ -151,7 +151,7 @@ public static class Connection
         {
             if (error.Error == ErrorCode.NetworkException)
             {
-                string node = error.Message.StartsWith("broker ", StringComparison.Ordinal) ? "a broker" : $"node -1 (/{properties[Servers]})";
+                string node = error.UnreachableBroker is not null ? "a broker" : $"node -1 (/{properties[Servers]})";
                 WarnOnce($"Connection to {node} could not be established. Node may not be available. Cause: {error.Message}");
             }
         }

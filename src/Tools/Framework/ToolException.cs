@@ -1,5 +1,6 @@
 using Compat.Client.Cluster;
 using Compat.Client.Consuming;
+using Compat.Platform.Network;
 using Compat.Wire;
 
 namespace Compat.Tools.Framework;
@@ -75,7 +76,7 @@ public class ToolException(string message, string javaClass = ToolException.Ille
         {
             ErrorCode.RequestTimedOut => (failure.Error, $"Timed out waiting for a node assignment.{(call is null ? "" : $" Call: {call}")}"),
             ErrorCode.SaslAuthenticationFailed when cause.IndexOf("Authentication failed", StringComparison.Ordinal) is >= 0 and var start => (failure.Error, cause[start..].TrimEnd(')')),
-            ErrorCode.InvalidConfig when cause.Contains("check ssl.truststore", StringComparison.Ordinal) => (ErrorCode.None, "SSL handshake failed"),
+            ErrorCode.InvalidConfig when failure.Cause == CloseKind.TlsFailed => (ErrorCode.None, "SSL handshake failed"),
             _ => (failure.Error, cause.EndsWith($": {failure.Error.Message()}", StringComparison.Ordinal) ? JavaText.MessageOf(failure.Error) : cause),
         };
         string javaClass = error == ErrorCode.None ? "org.apache.kafka.common.errors.SslAuthenticationException" : JavaText.ExceptionOf(error);

@@ -187,8 +187,8 @@ public class OAuthLoginTests
         public async ValueTask<DialResult> DialAsync(string host, int port, CancellationToken cancellation)
         {
             DialResult dialled = await dialer.DialAsync(host, port, cancellation);
-            (string? problem, IRenewableLogin? login) = await client.LogInAsync(dialled.Channel!, "localhost", cancellation);
-            return new DialResult(problem is null ? dialled.Channel : null, problem, login);
+            (CloseReason? problem, IRenewableLogin? login) = await client.LogInAsync(dialled.Channel!, "localhost", cancellation);
+            return new DialResult(problem is null ? dialled.Channel : null, problem?.Text, login);
         }
     }
 

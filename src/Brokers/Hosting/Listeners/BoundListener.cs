@@ -72,7 +72,7 @@ internal sealed record BoundListener(ListenerEndpoint Endpoint, IReadOnlyList<IC
     }
 
     private static BrokerStartException CannotListen(SocketException e, ListenerEndpoint endpoint) =>
-        new($"listeners: cannot listen on {endpoint}: {Explain(e, endpoint)}", e);
+        new($"listeners: cannot listen on {endpoint}: {Explain(e, endpoint)}", e) { IsOfListener = true };
 
     /// <summary>Why an address cannot be bound, in words for the user.</summary>
     public static string Explain(SocketException e, ListenerEndpoint endpoint) => e.SocketErrorCode switch

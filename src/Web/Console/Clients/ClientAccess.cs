@@ -38,6 +38,7 @@ internal sealed class ClientAccess(Caller caller)
         {
             wait.Topic = null;
             wait.Group = null;
+            wait.AwaitedMember = null;
             wait.Setting = null;
             wait.Message = "Waits for a topic or group that you may not describe.";
         }

@@ -113,7 +113,9 @@ internal static class ClientProblems
         Reasons.TooLarge => $"Send less at once, or raise {trouble.Setting}.",
         Reasons.Unreachable => "Set advertised.listeners to an address that this client can reach.",
         Reasons.Login when trouble.Setting == "sasl.jaas.config" => "Check the client's user name and password.",
-        Reasons.Tls when trouble.Setting != "security.protocol" => "Check that each side trusts the other's certificate.",
+        Reasons.Tls when trouble.Setting == "ssl.keystore.location" =>
+            "Give the client a certificate that the broker trusts: ssl.keystore.location, or ssl.certificate.location and ssl.key.location in librdkafka.",
+        Reasons.Tls when trouble.Setting == "ssl.truststore.location" => "Check that each side trusts the other's certificate.",
         Reasons.NotReading => "Resume the client's process.",
         _ => trouble.Setting is null ? "The client's page lists its requests." : $"Check {trouble.Setting}.",
     };

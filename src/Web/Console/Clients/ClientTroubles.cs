@@ -185,7 +185,7 @@ internal sealed class ClientTroubles(MetadataImage image, List<ConnectionReport>
     }
 
     private static bool Awaits(WaitReport wait, ConnectionReport connection) =>
-        connection.MemberId is { Length: > 0 } id && wait.Message.Contains($"member {id} ", StringComparison.Ordinal);
+        connection.MemberId is { Length: > 0 } id && id == wait.AwaitedMember;
 
     private Trouble InRebalance(Trouble trouble, WaitReport wait)
     {

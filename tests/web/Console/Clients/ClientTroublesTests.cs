@@ -53,7 +53,7 @@ public sealed class ClientTroublesTests
     public void A_join_that_waits_for_a_closed_member_stands_under_its_group(string clientId, int waitedMs, bool isBrief, string remedy)
     {
         ClientSummary client = ClientOf(clientId);
-        var wait = new WaitReport { Reason = Reasons.Join, Message = "Waits for member old at here.", Group = "g", WaitedMs = waitedMs };
+        var wait = new WaitReport { Reason = Reasons.Join, Message = "Waits.", AwaitedMember = "old", Group = "g", WaitedMs = waitedMs };
         client.Add(new ConnectionReport(client.Identity) { Listener = "", Group = "g", MemberId = "old", ClosedAt = FailedAt });
         client.Add(new ConnectionReport(client.Identity) { Listener = "", Group = "g", Wait = wait });
 

@@ -1,9 +1,11 @@
 using System.Buffers.Text;
 using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using System.Text.Json;
 using Compat.Brokers.Hosting;
 using Compat.Client.Cluster;
 using Compat.Security.Sasl;
@@ -46,6 +48,32 @@ public class ConsoleListenerTests
         {
             Assert.Equal("This port needs TLS. Use https://.\r\n", await (await http.GetAsync(url.Replace("https", "http", StringComparison.Ordinal))).Content.ReadAsStringAsync());
         }
+    }
+
+    [Fact]
+    public async Task A_client_without_a_certificate_is_told_to_set_a_key_store()
+    {
+        using X509Certificate2 server = CreateCertificate("localhost");
+        using X509Certificate2 carol = CreateCertificate("carol");
+        await using ConsoleFixture kafka = await ConsoleFixture.StartAsync(
+            "listeners=SSL://localhost:0", "inter.broker.listener.name=SSL", "ssl.keystore.type=PEM",
+            $"ssl.keystore.certificate.chain={server.ExportCertificatePem()}", $"ssl.keystore.key={server.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem()}",
+            "ssl.truststore.type=PEM", $"ssl.truststore.certificates={carol.ExportCertificatePem()}", "ssl.client.auth=required");
+        RemoteCertificateValidationCallback isServer = (_, shown, _, _) => server.Equals(shown);
+        using var http = new ConsoleHttp(kafka.Brokers[0].ConsoleUrl!, new SocketsHttpHandler
+        {
+            UseProxy = false,
+            SslOptions = { ClientCertificates = [carol.ForTls()], RemoteCertificateValidationCallback = isServer },
+        });
+        using var socket = new TcpClient("localhost", kafka.Brokers[0].Listeners[0].Port);
+        await using var tls = new SslStream(socket.GetStream(), leaveInnerStreamOpen: false, isServer);
+
+        // Only before TLS 1.3 does the client's handshake fail too.
+        await tls.AuthenticateAsClientAsync("localhost").ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+
+        JsonElement failed = await http.UntilAsync("requests?failed=true", "requests.0.reason", "tls");
+        Assert.Equal("ssl.keystore.location", failed.At("requests.0.setting"));
+        Assert.EndsWith("the TLS handshake failed: it showed no certificate.", failed.At("requests.0.message"), StringComparison.Ordinal);
     }
 
     [Theory]

@@ -155,6 +155,7 @@ export interface WaitReport {
     api?: string;
     topic?: string;
     group?: string;
+    awaitedMember?: string;
     waitedMs: number;
     leftMs?: number;
     fault?: number;
