@@ -52,6 +52,7 @@ internal static class BrokerProcess
                 _ => CommandLine.Parse(arguments, output) switch
                 {
                     null => Task.FromResult(true),
+                    { Servers: [_, ..] servers } => HealthCommand.RunAsync(servers, output, HostMachine.Time),
                     { ChecksHealth: true } line => HealthCommand.RunAsync(LoadConfigs(line, BrokerSettingsReader.Read(line).Inputs, temporary: null, SecureOf(line))[0], output, HostMachine.Time),
                     var line => RunBrokerAsync(line, output, onMachine),
                 },
@@ -144,7 +145,7 @@ internal static class BrokerProcess
     private static bool IsTakenByAnother(BrokerStartException failure) => failure.GetBaseException() switch
     {
         LogDirectoryException directory => directory.IsLocked,
-        SocketException { SocketErrorCode: SocketError.AddressAlreadyInUse } => failure.Message.StartsWith("listeners", StringComparison.Ordinal),
+        SocketException { SocketErrorCode: SocketError.AddressAlreadyInUse } => failure.IsOfListener,
         _ => false,
     };
 

@@ -5,19 +5,19 @@ namespace Compat.Tools.Tests;
 public class RedriveToolTests(SharedKafka shared)
 {
     [Theory]
-    [InlineData("redrive needs the name of a dead-letter topic")]
-    [InlineData("b is not an argument of redrive", "a", "b")]
-    [InlineData("--config is not an argument of redrive", "--config", "a")]
+    [InlineData("needs the name of a dead-letter topic")]
+    [InlineData("unexpected argument \"b\"", "a", "b")]
+    [InlineData("unknown option --config", "--config", "a")]
     [InlineData("--limit needs a value", "a", "--limit")]
-    [InlineData("--partition takes a number and not 2147483648", "a", "--partition=2147483648")]
-    [InlineData("--offsets is in the form FIRST-LAST and not 1-2-3", "a", "--offsets=1-2-3")]
-    [InlineData("--offsets is in the form FIRST-LAST and not 9-3", "a", "--offsets=9-3")]
-    [InlineData("--before takes a time such as 2026-05-01T12:00Z and not 01/05/2026", "a", "--before=01/05/2026")]
-    [InlineData("--since takes a time such as 2026-05-01T12:00Z and not soon", "a", "--since=soon")]
-    [InlineData("--bootstrap-server is in the form HOST:PORT and not here", "a", "--bootstrap-server=here")]
+    [InlineData("--partition must be a number; got \"2147483648\"", "a", "--partition=2147483648")]
+    [InlineData("--offsets must be FIRST-LAST; got \"1-2-3\"", "a", "--offsets=1-2-3")]
+    [InlineData("--offsets must be FIRST-LAST; got \"9-3\"", "a", "--offsets=9-3")]
+    [InlineData("--before must be a time such as 2026-05-01T12:00Z; got \"01/05/2026\"", "a", "--before=01/05/2026")]
+    [InlineData("--since must be a time such as 2026-05-01T12:00Z; got \"soon\"", "a", "--since=soon")]
+    [InlineData("--bootstrap-server must be HOST:PORT; got \"here\"", "a", "--bootstrap-server=here")]
     [InlineData("--reason needs a value", "a", "--reason", "--dry-run")]
-    [InlineData("--dryrun is not an argument of redrive; did you mean --dry-run?", "a", "--dryrun")]
-    [InlineData("--dry-run=false is not an argument", "a", "--dry-run=false")]
+    [InlineData("unknown option --dryrun; did you mean --dry-run?", "a", "--dryrun")]
+    [InlineData("--dry-run takes no value", "a", "--dry-run=false")]
     [InlineData("--command-config missing.properties", "a", "--command-config", "missing.properties")]
     [InlineData("there is no topic nowhere", "nowhere", "--limit=x", "--limit:1")]
     public async Task A_wrong_argument_is_reported_in_one_line(string expected, params string[] arguments)
@@ -25,7 +25,7 @@ public class RedriveToolTests(SharedKafka shared)
         ToolResult result = await shared.RunAsync("redrive", arguments);
 
         Assert.Equal((1, ""), (result.ExitCode, result.Out));
-        Assert.StartsWith($"compat: {expected}", Assert.Single(result.Error.TrimEnd().Split('\n')));
+        Assert.StartsWith($"compat redrive: {expected}", Assert.Single(result.Error.TrimEnd().Split('\n')));
     }
 
     [Fact]
@@ -35,7 +35,7 @@ public class RedriveToolTests(SharedKafka shared)
 
         ToolResult result = await call.StartAsync("redrive", "nowhere", "-b", shared.Address, "--command-config", "client.properties");
 
-        Assert.Equal(new ToolResult(1, "", "compat: there is no topic nowhere\n"), result);
+        Assert.Equal(new ToolResult(1, "", "compat redrive: there is no topic nowhere\n"), result);
     }
 
     [Fact]

@@ -6,6 +6,7 @@ namespace Compat.Server.Commands;
 internal static class BrokerCommands
 {
     public const string Status = "status";
+    public const string Servers = "bootstrap-server";
 
     /// <param name="description">The text between the usage and the options, which only the help needs.</param>
     public static Command DeclareBroker(string description = "") => new(Dialect.Broker, description)
@@ -20,6 +21,7 @@ internal static class BrokerCommands
     {
         Options =
         [
+            Option.Value(Servers, "HOST:PORT", "brokers without TLS or SASL, separated by commas; a port is enough").Short('b'),
             .. ClusterOptions.Location(),
             .. ClusterOptions.Security(),
             .. OtherOptions().Select(option => option.Unlisted()),

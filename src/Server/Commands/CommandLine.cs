@@ -1,5 +1,8 @@
+using Compat.Brokers.Configuration.Listeners;
 using Compat.Brokers.Hosting;
 using Compat.Images.Commands;
+using Compat.Platform.Network;
+using Compat.Server.States;
 using Compat.Tools.Framework;
 
 namespace Compat.Server.Commands;
@@ -31,6 +34,9 @@ internal sealed record CommandLine
     public IReadOnlyList<(string Name, string Password)> Users { get; private init; } = [];
 
     public bool ChecksHealth { get; private init; }
+
+    /// <summary>The brokers of <c>compat status -b</c>.</summary>
+    public IReadOnlyList<ListenerEndpoint> Servers { get; private init; } = [];
 
     /// <summary>The start command of another image, which follows the options.</summary>
     public IReadOnlyList<string> ImageCommand { get; private init; } = [];
@@ -86,6 +92,7 @@ internal sealed record CommandLine
         CommandLine line = Of(new ClusterArguments(parsed)) with
         {
             ChecksHealth = isStatus || parsed.Has("health"),
+            Servers = isStatus ? ServersOf(parsed) : [],
             ImageCommand = [.. arguments.Skip(own)],
         };
         if (parsed.Has("version"))
@@ -95,5 +102,13 @@ internal sealed record CommandLine
         }
 
         return line;
+    }
+
+    private static ListenerEndpoint[] ServersOf(ParsedArguments parsed)
+    {
+        // An address replaces all options that describe the broker.
+        parsed.Exclude(BrokerCommands.Servers, [.. parsed.Sequence]);
+        IEnumerable<LocalAddress> addresses = (parsed.Text(BrokerCommands.Servers)?.Split(',') ?? []).Select(LocalAddress.Parse);
+        return [.. addresses.Select(address => new ListenerEndpoint("PLAINTEXT", SecurityProtocol.Plaintext, address.Host, address.Port))];
     }
 }

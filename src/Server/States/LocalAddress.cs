@@ -5,6 +5,7 @@ using Compat.Client.Cluster;
 using Compat.Client.Peers;
 using Compat.Platform.Network;
 using Compat.Platform.Processes;
+using Compat.Tools.Framework;
 using Compat.Wire.Messages;
 
 namespace Compat.Server.States;
@@ -15,13 +16,13 @@ internal sealed record LocalAddress(string Host, int Port)
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
     /// <summary>Reads <c>HOST:PORT</c> or a port. Of a list it takes the first, because all brokers are in one process.</summary>
-    /// <exception cref="FormatException">The text is no address.</exception>
+    /// <exception cref="UsageException">The text is no address.</exception>
     public static LocalAddress Parse(string text)
     {
         string first = text.Split(',')[0].Split("://")[^1].Trim();
         if (HostAndPort.Parse(first.All(char.IsAsciiDigit) ? $"localhost:{first}" : first) is not (var host, > 0 and var port))
         {
-            throw new FormatException($"--bootstrap-server is in the form HOST:PORT or PORT and not {text}");
+            throw UsageException.BadValue("bootstrap-server", "HOST:PORT or PORT", text);
         }
 
         return new LocalAddress(host, port);

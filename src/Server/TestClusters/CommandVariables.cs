@@ -24,7 +24,7 @@ internal sealed class CommandVariables
         {
             if (assignment.Split('=', 2) is not [{ Length: > 0 } name, var template])
             {
-                throw new FormatException($"--env takes NAME=VALUE, such as 'BROKERS={{bootstrap}}', and not {assignment}");
+                throw new FormatException($"--env must be NAME=VALUE, such as 'BROKERS={{bootstrap}}'; got \"{assignment}\"");
             }
 
             _templates[name] = template;

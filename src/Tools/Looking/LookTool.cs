@@ -26,7 +26,7 @@ internal static class LookTool
 
     private static async Task<int> RunAsync(ToolRun run)
     {
-        string? name = run.Arguments.Words switch { [] => null, [var only] => only, _ => throw new UsageException("compat look takes at most one name of a topic or group") };
+        string? name = run.Arguments.Words switch { [] => null, [var only] => only, _ => throw new UsageException("takes at most one name of a topic or group") };
         Dictionary<string, string> properties = run.OwnCommandProperties();
         properties.TryAdd("default.api.timeout.ms", "10000");
         KafkaClient client = await run.ConnectAsync(properties);

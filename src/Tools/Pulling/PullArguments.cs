@@ -25,7 +25,7 @@ internal static class PullArguments
         string path = arguments.Text("to") ?? throw new UsageException("Name the file to write, as in: --to orders.tar.zst");
         if (StateWriter.CompressionOf(path) is null)
         {
-            throw new UsageException($"--to needs a name that ends with {StateWriter.Endings}, not {path}");
+            throw UsageException.BadValue("to", $"a name that ends with {StateWriter.Endings}", path);
         }
 
         return path;
@@ -73,12 +73,16 @@ internal static class PullArguments
         string[] ends = text.Split('-');
         long first = JavaText.TryParse(ends[0], min: 0) ?? -1;
         long last = ends is [_, ""] ? long.MaxValue : JavaText.TryParse(ends[^1], min: 0) ?? -1;
-        UsageException.ThrowIf(ends.Length > 2 || first < 0 || last < first, $"--offsets needs FIRST-LAST, such as 100-199, not {text}");
+        if (ends.Length > 2 || first < 0 || last < first)
+        {
+            throw UsageException.BadValue("offsets", "FIRST-LAST, such as 100-199", text);
+        }
+
         return (first, last);
     }
 
     private static int PartitionOf(string text) => (int?)JavaText.TryParse(text, 0, int.MaxValue)
-        ?? throw new UsageException($"--partition needs a whole number from 0 on, not {text}");
+        ?? throw UsageException.BadValue("partition", "a whole number from 0 on", text);
 
     private static (byte[] Name, byte[]? Value) HeaderOf(string text)
     {
@@ -123,7 +127,7 @@ internal static class PullArguments
         double bytes = number * Math.Pow(kilo, power);
         if (!isNumber || bytes is not (>= 1 and < 1e18))
         {
-            throw new UsageException($"--{option} needs a size such as 500kB, 20MB or 1GB, not {text}");
+            throw UsageException.BadValue(option, "a size such as 500kB, 20MB or 1GB", text);
         }
 
         return (long)bytes;

@@ -79,12 +79,16 @@ internal static class RedriveTool
         ParsedArguments arguments = run.Arguments;
         if (arguments.Words is not [{ Length: > 0 } topic])
         {
-            throw new UsageException("redrive needs the name of a dead-letter topic");
+            throw new UsageException("needs the name of a dead-letter topic");
         }
 
         string offsets = arguments.Text("offsets") ?? $"0-{long.MaxValue}";
         long[] range = Array.ConvertAll(offsets.Split('-'), end => ParseNumber("offsets", end));
-        UsageException.ThrowIf(range.Length > 2 || range[0] > range[^1], $"--offsets is in the form FIRST-LAST and not {offsets}");
+        if (range.Length > 2 || range[0] > range[^1])
+        {
+            throw UsageException.BadValue("offsets", "FIRST-LAST", offsets);
+        }
+
         return new RedriveOptions
         {
             Topic = topic,
@@ -146,7 +150,7 @@ internal static class RedriveTool
         int colon = text.LastIndexOf(':');
         if (colon <= 0 || JavaText.TryParse(text[(colon + 1)..], 1, ushort.MaxValue) is not { } port)
         {
-            throw new UsageException($"--bootstrap-server is in the form HOST:PORT and not {text}");
+            throw UsageException.BadValue("bootstrap-server", "HOST:PORT", text);
         }
 
         return (text[..colon].Trim('[', ']'), (int)port);
@@ -156,7 +160,7 @@ internal static class RedriveTool
     {
         if (!long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long number) || number > max)
         {
-            throw new UsageException($"--{option} takes a number and not {text}");
+            throw UsageException.BadValue(option, "a number", text);
         }
 
         return number;
@@ -170,6 +174,6 @@ internal static class RedriveTool
         }
 
         return new TimeText(run.Time.GetUtcNow().ToUnixTimeMilliseconds()).ParseStrictBound(text)
-            ?? throw new UsageException($"--{option} takes a time such as 2026-05-01T12:00Z and not {text}");
+            ?? throw UsageException.BadValue(option, "a time such as 2026-05-01T12:00Z", text);
     }
 }

@@ -28,7 +28,7 @@ internal static class CompletionTool
             ["zsh"] => Zsh(program, string.Join(' ', names)),
             ["fish"] => Fish(string.Join(' ', run.Context.Program.Select(ShellQuoting.ForFish)), string.Join(' ', names)),
             ["powershell"] => PowerShell(run.Context.Program, names.Select(name => name.Replace(".sh", ".bat", StringComparison.Ordinal))),
-            _ => throw new UsageException("compat completion needs one of bash, zsh, fish and powershell."),
+            _ => throw new UsageException("needs one of bash, zsh, fish and powershell."),
         };
 
         // The scripts have the line endings of this source file, and bash cannot parse CRLF.

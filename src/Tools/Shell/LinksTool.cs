@@ -18,7 +18,7 @@ internal static class LinksTool
 
     private static Task<int> RunAsync(ToolRun run)
     {
-        string directory = run.Arguments.Words is [{ Length: > 0 } only] ? only : throw new UsageException("compat links needs one directory, such as ~/.local/bin.");
+        string directory = run.Arguments.Words is [{ Length: > 0 } only] ? only : throw new UsageException("needs one directory, such as ~/.local/bin.");
         IReadOnlyList<string> program = run.Arguments.Text("target") is { } target ? [target] : run.Context.Program;
         string[] suffixes = HostShell.IsPosix ? ["", ".sh"] : [".bat"];
         if (!HostShell.IsPosix && !Ascii.IsValid(BatchFile.ForwardingLine(program, run.Files.FullPath(directory))))

@@ -52,8 +52,8 @@ public class FindBrokerTests
     }
 
     [Theory]
-    [InlineData("save a.tar --bootstrap-server=here", "--bootstrap-server is in the form HOST:PORT or PORT and not here")]
-    [InlineData("restore --undo -b 70000", "--bootstrap-server is in the form HOST:PORT or PORT and not 70000")]
+    [InlineData("save a.tar --bootstrap-server=here", "--bootstrap-server must be HOST:PORT or PORT; got \"here\"")]
+    [InlineData("restore --undo -b 70000", "--bootstrap-server must be HOST:PORT or PORT; got \"70000\"")]
     [InlineData("restore missing.tar", "missing.tar: there is no such file")]
     public async Task A_wrong_address_or_a_missing_file_is_named(string line, string message)
     {
@@ -62,7 +62,7 @@ public class FindBrokerTests
         (int code, _, string error) = await broker.TryRunAsync(line.Split(' '));
 
         Assert.Equal(1, code);
-        Assert.StartsWith($"compat: {message}", error, StringComparison.Ordinal);
+        Assert.StartsWith($"compat {line.Split(' ')[0]}: {message}", error, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -91,7 +91,7 @@ public class FindBrokerTests
         (int code, _, string error) = await broker.TryRunAsync("restore", broker.PathOf("state.tar"), "--port", $"{port}");
 
         Assert.Equal(1, code);
-        Assert.StartsWith($"compat: A process listens at 127.0.0.1:{port}", error, StringComparison.Ordinal);
+        Assert.StartsWith($"compat restore: A process listens at 127.0.0.1:{port}", error, StringComparison.Ordinal);
         Assert.False(Directory.Exists(broker.PathOf("compat")));
     }
 }

@@ -150,7 +150,7 @@ public class SaveTests
         await File.WriteAllBytesAsync(first, bytes[..^9], TestContext.Current.CancellationToken);
         (int code, _, string error) = await broker.TryRunAsync("restore", first);
         Assert.Equal(1, code);
-        Assert.StartsWith($"compat: {first}: ", error, StringComparison.Ordinal);
+        Assert.StartsWith($"compat restore: {first}: ", error, StringComparison.Ordinal);
         Assert.Equal(["a", "c"], await broker.ReadAsync("orders"));
         Assert.Equal(
             ["before-restore-1.tar.zst", "before-restore.tar.zst"],

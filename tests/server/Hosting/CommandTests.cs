@@ -30,9 +30,9 @@ public sealed class CommandTests : IDisposable
     }
 
     [Theory]
-    [InlineData("--nothing", "--nothing is not an argument")]
-    [InlineData("serve", "serve is not an argument")]
-    [InlineData("--ephemeral=yes", "--ephemeral=yes is not an argument")]
+    [InlineData("--nothing", "unknown option --nothing")]
+    [InlineData("serve", "unexpected argument \"serve\"")]
+    [InlineData("--ephemeral=yes", "--ephemeral takes no value")]
     [InlineData("topic", "did you mean compat topics?")]
     [InlineData("sned", "did you mean compat send?")]
     [InlineData("--ephemral", "did you mean --ephemeral?")]
@@ -44,11 +44,11 @@ public sealed class CommandTests : IDisposable
     [InlineData("stop", "Ctrl+C")]
     [InlineData("--config", "--config needs a value")]
     [InlineData("--override", "--override needs a value")]
-    [InlineData("--override=num.partitions", "--override num.partitions is not in the form name=value")]
+    [InlineData("--override=num.partitions", "--override must be NAME=VALUE; got \"num.partitions\"")]
     [InlineData("--brokers", "--brokers needs a value")]
-    [InlineData("--brokers=none", "--brokers is a number from 1 to 32 and not none")]
-    [InlineData("--brokers=33", "--brokers is a number from 1 to 32 and not 33")]
-    [InlineData("--port=65536", "--port is a number from 0 to 65535 and not 65536")]
+    [InlineData("--brokers=none", "--brokers must be a number from 1 to 32; got \"none\"")]
+    [InlineData("--brokers=33", "--brokers must be a number from 1 to 32; got \"33\"")]
+    [InlineData("--port=65536", "--port must be a number from 0 to 65535; got \"65536\"")]
     [InlineData("--users-file=users", "--users-file needs --secure")]
     [InlineData("--config=", "--config needs a value")]
     [InlineData("--config=/no/such.properties", "--config /no/such.properties: there is no such file")]
@@ -59,14 +59,14 @@ public sealed class CommandTests : IDisposable
     [InlineData("--override needs a value", "--override", "a=b", "--override")]
     [InlineData("use only one of them", "--durable", "--ephemeral")]
     [InlineData("sets it to 5; remove one of them", "--durable", "--override", "log.flush.interval.messages=5")]
-    [InlineData("and not --ephemeral", "--port", "--ephemeral")]
+    [InlineData("--port needs a value", "--port", "--ephemeral")]
     [InlineData("--config needs a value", "--config=", "--health")]
-    [InlineData("and not 65536", "--port", "1", "--port", "65536")]
+    [InlineData("got \"65536\"", "--port", "1", "--port", "65536")]
     [InlineData("--config @file: there is no such file", "--config", "@file")]
-    [InlineData("second is not an argument", "--config", "first", "second")]
-    [InlineData("-- is not an argument", "--version", "--")]
-    [InlineData("compat is not an argument", "compat", "--version")]
-    [InlineData("--nothing is not an argument", "--help", "--nothing")]
+    [InlineData("unexpected argument \"second\"", "--config", "first", "second")]
+    [InlineData("unknown option --", "--version", "--")]
+    [InlineData("unexpected argument \"compat\"", "compat", "--version")]
+    [InlineData("unknown option --nothing", "--help", "--nothing")]
     public Task An_option_takes_exactly_the_next_argument(string expected, params string[] arguments) => AssertRefusedAsync(expected, arguments);
 
     [Fact]
@@ -184,6 +184,27 @@ public sealed class CommandTests : IDisposable
         Assert.Equal((1, ""), (code, error));
         Assert.NotEqual("ready", output);
         await AssertRefusedAsync("num.partitions", [.. check, "--override", "num.partitions=many"]);
+    }
+
+    [Fact]
+    public async Task Status_checks_every_given_address()
+    {
+        await using BrokerFixture fixture = await BrokerFixture.StartAsync();
+        using HeldPorts closed = new(1);
+        string running = $"127.0.0.1:{fixture.Broker.Listeners[0].Port}";
+        Assert.Equal((0, "ready", ""), await RunAsync("status", "-b", running));
+
+        (int code, string output, _) = await RunAsync("status", "-b", $"{running},127.0.0.1:{closed[0]}");
+        Assert.Equal(1, code);
+        Assert.Contains($":{closed[0]} cannot be used", output, StringComparison.Ordinal);
+        Assert.Equal((1, "", "compat status: --bootstrap-server cannot be used with --brokers"), await RunAsync("status", "-b", running, "--brokers=3"));
+    }
+
+    [Fact]
+    public async Task Kafkas_tools_are_listed_on_request()
+    {
+        Assert.DoesNotContain("consumer-groups", (await RunAsync("--help")).Output, StringComparison.Ordinal);
+        Assert.Contains("consumer-groups", (await RunAsync(ProgramHelp.ExpandAliases(["help", "tools"]))).Output, StringComparison.Ordinal);
     }
 
     public void Dispose() => _directory.Dispose();

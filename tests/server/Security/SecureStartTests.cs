@@ -138,7 +138,7 @@ public sealed class SecureStartTests : IDisposable
     [InlineData("--user is NAME:PASSWORD", "--secure", "--user", "alice")]
     [InlineData("--user is NAME:PASSWORD", "--secure", "--user", ":secret")]
     [InlineData("--user NAME:PASSWORD", "--secure", "alice:secret")]
-    [InlineData("--usr=... is not an argument", "--usr=alice:secret", "--secure")]
+    [InlineData("unknown option --usr; did you mean --user?", "--usr=alice:secret", "--secure")]
     [InlineData("with --secure it has to be SASL_SSL://kafka:9092", "--secure", "--user", "alice:secret", "--override", "advertised.listeners=PLAINTEXT://kafka:9092")]
     [InlineData("it has to be SASL_SSL://localhost:9192", "--secure", "--user", "alice:secret", "--override", "LISTENERS=PLAINTEXT://localhost:9192")]
     [InlineData("it has to be SASL_SSL://:1,CONTROLLER://:2", "--secure", "--user", "alice:secret", "--override", "listeners=CONTROLLER://:2,OUTSIDE://:1,")]

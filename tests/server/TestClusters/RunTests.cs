@@ -11,7 +11,7 @@ public class RunTests
     [InlineData("sh -c 'kill -PIPE $$'", 141, "schema registry http://localhost:")]
     [InlineData("-- no-such-program", 127, "no-such-program cannot be started")]
     [InlineData("-- /", 126, "cannot be started")]
-    [InlineData("--brokers 3", 1, "run needs a command")]
+    [InlineData("--brokers 3", 1, "compat run: needs a command")]
     [InlineData("--env A -- true", 1, "NAME=VALUE")]
     [InlineData("--from missing.yaml -- true", 1, "missing.yaml")]
     public async Task The_exit_code_is_the_commands_or_says_why_it_did_not_start(string arguments, int exitCode, string error)
