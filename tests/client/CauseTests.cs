@@ -151,7 +151,7 @@ public sealed class CauseTests : IDisposable
     [InlineData("security.protocol=SASL_PLAINTEXT", "needs a login module with username and password")]
     [InlineData("request.timeout.ms=soon", "Invalid value soon for configuration request.timeout.ms: use a whole number")]
     public void A_bad_setting_says_what_to_write(string setting, string message) =>
-        Assert.Contains(message, Assert.ThrowsAny<FormatException>(() => Connect("localhost:1", [setting])).Message);
+        Assert.Contains(message, Assert.Throws<FormatException>(() => Connect("localhost:1", [setting])).Message);
 
     [Fact]
     public void Addresses_are_read_as_in_Java()

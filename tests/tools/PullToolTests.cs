@@ -320,11 +320,11 @@ public sealed class PullToolTests(SharedKafka shared)
     [InlineData("TOPIC --to a.tar --partition 1", "no named topic has a partition 1")]
     [InlineData("TOPIC --to a.tar --mask absent.yaml", "the mask file absent.yaml does not exist")]
     [InlineData("TOPIC --to absent/a.tar", "absent does not exist")]
-    [InlineData("TOPIC --to a.zip", "--to needs a name that ends with")]
+    [InlineData("TOPIC --to a.zip", "--to must be a name that ends with")]
     [InlineData("TOPIC", "Name the file to write")]
-    [InlineData("TOPIC --to a.tar --rate 0", "--rate needs a size")]
-    [InlineData("TOPIC --to a.tar --max-bytes NaN", "--max-bytes needs a size")]
-    [InlineData("TOPIC --to a.tar --offsets 5-2", "--offsets needs FIRST-LAST")]
+    [InlineData("TOPIC --to a.tar --rate 0", "--rate must be a size")]
+    [InlineData("TOPIC --to a.tar --max-bytes NaN", "--max-bytes must be a size")]
+    [InlineData("TOPIC --to a.tar --offsets 5-2", "--offsets must be FIRST-LAST")]
     [InlineData("TOPIC --to a.tar --where a=\"b", "A quote in the filter is not closed")]
     public async Task An_error_leaves_no_file(string arguments, string message)
     {

@@ -55,10 +55,10 @@ public sealed class SendToolTests(SharedKafka shared)
     }
 
     [Theory]
-    [InlineData("-k a", "Name a topic, as in: compat send orders hello")]
-    [InlineData("t v -H x", "--header is NAME=VALUE, not x")]
-    [InlineData("t v -p -1", "--partition is 0 or more, not -1")]
-    [InlineData("t v -k a --tombstone", "A tombstone has no value. Leave out --key to use the words after the topic as keys.")]
+    [InlineData("-k a", "compat send: Name a topic, as in: compat send orders hello")]
+    [InlineData("t v -H x", "compat send: --header is NAME=VALUE, not x")]
+    [InlineData("t v -p -1", "compat send: --partition is 0 or more, not -1")]
+    [InlineData("t v -k a --tombstone", "compat send: A tombstone has no value. Leave out --key to use the words after the topic as keys.")]
     [InlineData("t a:1 b -K :", "compat send: No key separator found on line number 2: 'b'")]
     public async Task Wrong_use_is_refused(string arguments, string message)
     {

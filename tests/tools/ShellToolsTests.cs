@@ -60,7 +60,7 @@ public sealed class ShellToolsTests(SharedKafka shared)
     [InlineData("run-class com.example.TopicCommand", "Error: Could not find or load main class com.example.TopicCommand")]
     [InlineData("run-class -daemon kafka.admin.TopicCommand", "-daemon works only with kafka.Kafka. End the command with & instead.")]
     [InlineData("server-start a b", "Found non argument parameters: b")]
-    [InlineData("completion csh", "compat completion needs one of bash, zsh, fish and powershell.")]
+    [InlineData("completion csh", "compat completion: needs one of bash, zsh, fish and powershell.")]
     public async Task Wrong_use_is_refused(string line, string message)
     {
         ToolResult result = await ToolCall.RunAsync(line.Split(' ')[0], line.Split(' ')[1..]);

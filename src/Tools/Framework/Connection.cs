@@ -142,7 +142,7 @@ public static class Connection
             }
             catch (FormatException e)
             {
-                bool lacksLogin = e is MissingLoginException && !properties.ContainsKey("sasl.jaas.config");
+                bool lacksLogin = e.InnerException is MissingLoginException && !properties.ContainsKey("sasl.jaas.config");
                 throw Unusable(lacksLogin ? $"Could not find a 'KafkaClient' entry in the JAAS configuration. {e.Message}" : e.Message);
             }
         }

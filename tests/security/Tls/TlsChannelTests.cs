@@ -61,7 +61,7 @@ public class TlsChannelTests
         (MemoryChannel one, MemoryChannel two) = MemoryChannel.CreatePair(Somewhere, Somewhere);
         var client = new TlsChannel(one, settings);
         var server = new TlsChannel(two, settings);
-        Task<string?> connecting = client.ConnectAsync("localhost").AsTask();
+        Task<CloseReason?> connecting = client.ConnectAsync("localhost").AsTask();
         Assert.NotNull(await server.AuthenticateAsync());
         Assert.Null(await connecting);
         return (client, server);

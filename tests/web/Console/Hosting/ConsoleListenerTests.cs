@@ -11,6 +11,7 @@ using Compat.Client.Cluster;
 using Compat.Security.Sasl;
 using Compat.Web.Console.Api;
 using Compat.Web.Console.Hosting;
+using Compat.Web.Tests.Console.Clients;
 using Compat.Wire.Messages;
 
 namespace Compat.Web.Tests.Console.Hosting;
