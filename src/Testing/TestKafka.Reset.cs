@@ -1,4 +1,6 @@
 using Compat.Brokers.Configuration;
+using Compat.Brokers.Faults;
+using Compat.Brokers.Transport;
 using Compat.Client.Admin;
 using Compat.Replication.Metadata;
 using Compat.Testing.Cluster;
@@ -11,6 +13,9 @@ namespace Compat.Testing;
 public sealed partial class TestKafka
 {
     private bool _hadTrafficBeforeReset;
+
+    /// <summary>The consumers that a reset or a restore waits for.</summary>
+    internal RunningConsumers Consumers { get; } = new();
 
     /// <summary>Whether any client has used the brokers or the schema registry.</summary>
     internal bool HasHadClients => _hadTrafficBeforeReset || Traffic.Count > 0 || _registry.IsUsed;
@@ -33,7 +38,12 @@ public sealed partial class TestKafka
     /// Deletes a topic's records, also if it is compacted. A transaction in it that stays open for 2 seconds is aborted.
     /// </summary>
     /// <exception cref="ArgumentException">The topic does not exist, or is internal.</exception>
-    public async Task EmptyTopicAsync(string name) => await new TopicEmptier(this, [FindUserTopic(name)]).EmptyAsync();
+    public async Task EmptyTopicAsync(string name)
+    {
+        var emptier = new TopicEmptier(this, [FindUserTopic(name)]);
+        await emptier.EmptyAsync();
+        await emptier.WaitForConsumersAsync(assigned: []);
+    }
 
     /// <summary>Deletes a topic. A running client may create it again.</summary>
     /// <exception cref="ArgumentException">The topic does not exist, or is internal.</exception>
@@ -55,13 +65,27 @@ public sealed partial class TestKafka
     internal async Task CleanUpAsync(IReadOnlyCollection<string> keep)
     {
         CollectWarnings();
-        Faults.Clear();
+
+        // Faults of fetches end later, so that the application never gets the records that they have kept from it.
+        void EndOtherFaults() => EndFaults(fault => fault.Api is not (ApiKey.Fetch or ApiKey.ShareFetch));
+        EndOtherFaults();
         await RepairBrokersAsync();
         TopicImage[] kept = [.. keep.Select(FindUserTopic)];
         TopicImage[] emptied = [.. Client.Image.Topics.ById.Values.Where(IsOfUser).ExceptBy(kept.Select(topic => topic.Id), topic => topic.Id)];
-        await new TopicEmptier(this, emptied).EmptyAsync();
+
+        // A request that was hit a moment ago may not have been at the head of its connection's queue yet.
+        await Patience.RetryAsync(() =>
+        {
+            EndOtherFaults();
+            bool isHeld = emptied.Any(topic => TrafficLog.Writes.Of(topic.Name).Held.Length > 0);
+            return Task.FromResult(isHeld ? "A Produce request that a fault has hit does not end" : null);
+        });
+        var emptier = new TopicEmptier(this, emptied);
+        await emptier.EmptyAsync();
+        EndFaults(_ => true);
+        await emptier.WaitForConsumersAsync(await RunningGroups.FindAssignedAsync(this));
         await RunningGroups.DeleteEmptyAsync(this, keep);
-        RunningGroups groups = await RunningGroups.FindAsync(this);
+        RunningGroups groups = await RunningGroups.FindAsync(this, onlyRebalancing: true);
         await groups.WaitUntilReadingAsync();
         _hadTrafficBeforeReset = HasHadClients;
         TrafficLog.Clear();
@@ -78,6 +102,21 @@ public sealed partial class TestKafka
         }
 
         return IsOfUser(topic) ? topic : throw new ArgumentException($"{name} is an internal topic.", nameof(name));
+    }
+
+    private void EndFaults(Func<Fault, bool> which)
+    {
+        Faults.List.All.Where(which).ToList().ForEach(Faults.List.Remove);
+
+        // A delayed or dropped request outlasts its fault, and would block its client during the next test.
+        foreach (Connection connection in Brokers.SelectMany(broker => broker.Process?.Broker.Server.Connections.Connections ?? []))
+        {
+            if (connection.FindOldest(out _)?.Kind is FaultyRequest { Effect: FaultEffect.Delay or FaultEffect.Drop } hit && which(hit.Fault))
+            {
+                connection.Info.IsClosedByRequest = true;
+                connection.Abort();
+            }
+        }
     }
 
     private async Task RepairBrokersAsync()

@@ -107,6 +107,8 @@ public sealed partial class TestKafka
     private async Task KillForRestoreAsync()
     {
         await Task.WhenAll(Brokers.Select(broker => broker.KillAsync()));
+        Consumers.ForgetClosed();
+        TrafficLog.Writes.ForgetRetries();
         SeedGate = null;
         foreach (KafkaBroker broker in Brokers)
         {

@@ -26,6 +26,17 @@ public class SharedClusterTests
                 kafka.Faults.On(Api.Fetch).Optional().Hold();
                 await kafka.Topic("orders").ProduceAsync("1", "unread");
             },
+            async () =>
+            {
+                await kafka.Faults.On(Api.Fetch).Drop().HitAsync();
+                await kafka.Topic("orders").ProduceAsync("1", "unread");
+            },
+            async () =>
+            {
+                KafkaFault slow = kafka.Faults.On(Api.Produce).Delay(TimeSpan.FromHours(1));
+                producer.Produce("orders", new() { Key = "1", Value = "late" });
+                await slow.HitAsync();
+            },
             () => kafka.Brokers[0].KillAsync(),
             () => Task.Run(kafka.Brokers[^1].Pause),
             () => Task.Run(() => kafka.Clock.Advance(TimeSpan.FromHours(1))),
@@ -37,9 +48,10 @@ public class SharedClusterTests
 
             await producer.ProduceAsync("orders", new() { Key = "1", Value = $"{index}" });
             await kafka.Topic("orders").ShouldHaveAsync(1);
-            await kafka.WaitUntilAsync(() => application.Values.Contains($"{index}"));
+            await kafka.WaitUntilAsync(() => application.Values.Contains($"{index}"), what: $"the record of test {index} has arrived");
         }
 
+        Assert.DoesNotContain("unread", application.Values);
         Assert.Equal(TimeSpan.Zero, kafka.Clock.Ahead);
         await kafka.Topic("customers").ShouldHaveAsync(1);
     }

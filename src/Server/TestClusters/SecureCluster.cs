@@ -37,7 +37,8 @@ internal sealed class SecureCluster(ClusterArguments arguments)
 
         TestKafkaOptions secured = options with { Settings = settings };
         var configs = ClusterConfigs.Create(secured);
-        if (configs[0].Listeners.Listeners.FirstOrDefault(each => each is { Protocol: SecurityProtocol.Plaintext, Name: not InternalListeners.Name }) is { } open)
+        var ofClients = configs[0].Listeners.Listeners.Where(listener => !ClusterNetwork.IsInternal(listener.Port));
+        if (ofClients.FirstOrDefault(listener => listener.Protocol == SecurityProtocol.Plaintext) is { } open)
         {
             throw new FormatException($"with --secure no listener may be PLAINTEXT; write {open.Name}:SASL_SSL in listener.security.protocol.map");
         }

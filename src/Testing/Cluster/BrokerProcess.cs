@@ -29,6 +29,7 @@ internal sealed class BrokerProcess
         var members = new LiveMembers(kafka.Clock);
         BrokerParts? observed = null;
         var progress = new ProgressWatch(kafka.TrafficLog, () => observed!.Image.Topics);
+        KafkaBroker owner = kafka.Broker(config.Node.NodeId);
         Broker = new Broker(new BrokerOptions
         {
             Config = config,
@@ -46,12 +47,16 @@ internal sealed class BrokerProcess
             CreateRegistry = kafka.Web.CreateRegistry,
             CreateConsole = kafka.Web.CreateConsole,
             Faults = kafka.Faults.List,
-            Intercept = faults => Intercept(progress.Watch(members.Watch(faults)), config.Node.NodeId, options),
+            Intercept = faults => Intercept(
+                new RunningConsumers.Watch(kafka.Consumers, owner, () => observed!.Image.Topics, progress.Watch(members.Watch(faults))),
+                config.Node.NodeId,
+                options),
             ObserveRequests = parts =>
             {
                 observed = parts;
-                return new TrafficRecorder(
+                var traffic = new TrafficRecorder(
                     kafka.TrafficLog, members, progress, config.Node.NodeId, id => parts.Image.Topics.TryGet(id, out TopicImage? topic) ? topic.Name : null, time);
+                return RequestObservers.Join(traffic, new RunningConsumers.Observer(kafka.Consumers, owner))!;
             },
         });
         _registry = new(() => RegistryPorts.CreatePort(Broker.Options, () => _host?.Open()));

@@ -17,8 +17,8 @@ internal sealed class RunningGroups(TestKafka kafka, List<GroupSummary> groups)
     private static readonly TimeSpan RejoinTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan CoordinatorTimeout = TimeSpan.FromSeconds(2);
 
-    /// <summary>Notes the groups that have members now. A broker that cannot tell is left out.</summary>
-    public static async Task<RunningGroups> FindAsync(TestKafka kafka)
+    /// <summary>Notes the groups that have connected members now. A broker that cannot tell is left out.</summary>
+    public static async Task<RunningGroups> FindAsync(TestKafka kafka, bool onlyRebalancing = false)
     {
         List<GroupSummary> groups = [];
         foreach (KafkaBroker broker in kafka.Brokers.Where(broker => broker is { Awake: not null, IsIsolated: false }))
@@ -27,10 +27,11 @@ internal sealed class RunningGroups(TestKafka kafka, List<GroupSummary> groups)
             await ((Task)reading).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (reading.IsCompletedSuccessfully)
             {
-                groups.AddRange((await reading).Groups.Where(group => group.MemberCount > 0));
+                groups.AddRange((await reading).Groups.Where(group => group.MemberCount > 0 && kafka.Consumers.HasMemberOf(group.GroupId)));
             }
         }
 
+        groups.RemoveAll(group => onlyRebalancing && group.State == "Stable");
         return new RunningGroups(kafka, groups);
 
         static async Task<GroupCoordinatorSnapshot> ReadAsync(KafkaBroker broker) => await broker.Broker.Parts.Groups.SnapshotAsync();
@@ -55,6 +56,19 @@ internal sealed class RunningGroups(TestKafka kafka, List<GroupSummary> groups)
             KafkaException.ThrowIfError(error, $"A member of group {group.Id} cannot be removed");
         }
     });
+
+    /// <summary>The partitions of all connected members that keep their own positions.</summary>
+    public static async Task<List<TopicPartition>> FindAssignedAsync(TestKafka kafka)
+    {
+        Dictionary<string, GroupView> found = [];
+        await ForEachAsync(kafka, (_, group) =>
+        {
+            found[group.Id] = group;
+            return Task.CompletedTask;
+        });
+        IEnumerable<GroupView> connected = found.Values.Where(group => group.Type != GroupView.Share && kafka.Consumers.HasMemberOf(group.Id));
+        return [.. connected.SelectMany(group => group.Members).SelectMany(member => member.Assignment)];
+    }
 
     /// <summary>Deletes the groups without members, unless they have a position in a kept topic.</summary>
     public static Task DeleteEmptyAsync(TestKafka kafka, IReadOnlyCollection<string> keptTopics) => ForEachAsync(kafka, async (client, group) =>

@@ -12,11 +12,15 @@ internal sealed class TopicEmptier(TestKafka kafka, IReadOnlyList<TopicImage> to
 {
     // An abort fences the producer, so a running application first gets the time to end its transaction.
     private static readonly TimeSpan TransactionTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan ClientTimeout = TimeSpan.FromSeconds(5);
 
     private readonly Dictionary<TopicPartition, long> _ends = [];
+    private readonly HashSet<TopicPartition> _changed = [];
 
     public async Task EmptyAsync()
     {
+        // A retry would otherwise put an old record into the emptied topic.
+        await new Patience(ClientTimeout).UntilAsync(() => Task.FromResult(topics.All(topic => kafka.TrafficLog.Writes.Of(topic.Name) is ([], []))));
         await ForEachLeaderAsync("has no running leader", leader =>
         {
             _ends[leader.TopicPartition] = leader.Log.LogEndOffset;
@@ -35,6 +39,11 @@ internal sealed class TopicEmptier(TestKafka kafka, IReadOnlyList<TopicImage> to
         await ForEachLeaderAsync("has no running leader", leader =>
         {
             _ends[leader.TopicPartition] = leader.HighWatermark;
+            if (leader.Log.LogStartOffset < leader.HighWatermark)
+            {
+                _changed.Add(leader.TopicPartition);
+            }
+
             return leader.DeleteRecordsBefore(_ends[leader.TopicPartition]).ErrorCode == ErrorCode.None;
         });
         await ForEachLeaderAsync("has a replica that does not follow", leader => leader.LowWatermark >= _ends[leader.TopicPartition]);
@@ -43,6 +52,11 @@ internal sealed class TopicEmptier(TestKafka kafka, IReadOnlyList<TopicImage> to
             Seal(broker);
         }
     }
+
+    /// <summary>Waits until consumers that were behind have a new position. One that jumps to the end later would skip new records.</summary>
+    /// <param name="assigned">A partition for each group member that reads it, and that may not have sent its first fetch yet.</param>
+    public Task WaitForConsumersAsync(List<TopicPartition> assigned) =>
+        kafka.Consumers.WaitForAsync(_ends, assigned.FindAll(_changed.Contains), ClientTimeout);
 
     private IEnumerable<TopicPartition> Partitions =>
         topics.SelectMany(topic => Enumerable.Range(0, topic.Partitions.Length).Select(index => new TopicPartition(topic.Name, index)));
