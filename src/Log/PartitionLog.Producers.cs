@@ -93,6 +93,15 @@ public sealed partial class PartitionLog
         }
     }
 
+    /// <summary>Expires all producers without an open transaction now, so that their next batches may have any sequence number.</summary>
+    public void RemoveIdleProducers()
+    {
+        lock (_lock)
+        {
+            _producers.RemoveIdle();
+        }
+    }
+
     /// <summary>
     /// Checks whether a producer may append to its transaction; INVALID_PRODUCER_EPOCH if it is fenced. If it has no open transaction here,
     /// the caller must ask the coordinator and pass the result to <see cref="EndVerification"/>.

@@ -1,4 +1,5 @@
 using Compat.Platform.Files;
+using Compat.Replication.Partitions;
 using Compat.Seeding.Saving;
 using Compat.Testing.Cluster;
 
@@ -29,7 +30,7 @@ public sealed partial class TestKafka
     /// <summary>
     /// Kills all brokers and restarts them from a snapshot. Full or broken disks are repaired, and isolation ends. Addresses and
     /// faults are unchanged, and later jumps of the clock are undone. Running consumers rejoin their groups at the snapshot's
-    /// positions, and the call waits up to 10 seconds for that. Recreate idempotent producers that have written since the snapshot,
+    /// positions, and the call waits up to 10 seconds for that. Recreate transactional producers,
     /// or use <see cref="ResetAsync"/>. Producer ids and schema ids are not given out again.
     /// After an error or a cancellation, the brokers run with their former data.
     /// </summary>
@@ -74,8 +75,18 @@ public sealed partial class TestKafka
             {
                 await issued.ReserveAsync(brokers, stopping);
                 await RunningGroups.RemoveMembersAsync(this);
+                ForgetSequenceNumbers();
             },
             cancellationToken);
+    }
+
+    // A running idempotent producer is ahead of the snapshot, and librdkafka treats a gap as a fatal error.
+    private void ForgetSequenceNumbers()
+    {
+        foreach (Partition replica in Brokers.SelectMany(broker => broker.Broker.Parts.Partitions.All))
+        {
+            replica.Log.RemoveIdleProducers();
+        }
     }
 
     private void ThrowIfNotInMemory()

@@ -13,6 +13,7 @@ namespace Compat.Testing;
 public sealed partial class TestKafka
 {
     private bool _hadTrafficBeforeReset;
+    private (TopicImage[] Topics, IReadOnlyDictionary<TopicPartition, long> Starts)? _lastReset;
 
     /// <summary>The consumers that a reset or a restore waits for.</summary>
     internal RunningConsumers Consumers { get; } = new();
@@ -82,6 +83,7 @@ public sealed partial class TestKafka
         });
         var emptier = new TopicEmptier(this, emptied);
         await emptier.EmptyAsync();
+        _lastReset = (emptied, emptier.Ends);
         EndFaults(_ => true);
         await emptier.WaitForConsumersAsync(await RunningGroups.FindAssignedAsync(this));
         await RunningGroups.DeleteEmptyAsync(this, keep);
@@ -89,6 +91,23 @@ public sealed partial class TestKafka
         await groups.WaitUntilReadingAsync();
         _hadTrafficBeforeReset = HasHadClients;
         TrafficLog.Clear();
+    }
+
+    /// <summary>Fails the wait for a commit that an earlier test may have made.</summary>
+    internal void ThrowIfBeforeReset(TopicPartition partition, long offset)
+    {
+        if (_lastReset is not var (topics, starts) || starts.GetValueOrDefault(partition) is not (> 0 and var start) || offset > start)
+        {
+            return;
+        }
+
+        // A topic that was created again starts at 0.
+        Uuid id = topics.First(topic => topic.Name == partition.Topic).Id;
+        if (Client.LatestImage?.Topics.TryGet(id, out _) != false)
+        {
+            throw new KafkaAssertionException($"A commit of offset {offset} proves nothing, because {partition} starts at {start} since the reset. "
+                + "Wait until the group has caught up, or add 1 to the offset of a new record.");
+        }
     }
 
     private static bool IsOfUser(TopicImage topic) => !topic.IsInternal && topic.Name != SchemasTopic.Name;

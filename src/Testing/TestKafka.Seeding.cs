@@ -1,8 +1,12 @@
 using Compat.Brokers.Hosting;
+using Compat.Client.Cluster;
 using Compat.Platform.Files;
 using Compat.Platform.Processes;
+using Compat.Seeding.Declarations;
 using Compat.Seeding.Saving;
 using Compat.Seeding.Start;
+using Compat.Wire;
+using Compat.Wire.Messages;
 using Microsoft.Extensions.Logging;
 
 namespace Compat.Testing;
@@ -53,6 +57,32 @@ public sealed partial class TestKafka
         plan.Check(Clock, Loggers.CreateLogger<SeedPlan>(), cancellationToken);
         await StartHiddenAsync(plan.ApplyAsync, cancellationToken);
         LeftOut = plan.LeftOut;
+        foreach (DeclaredTopic topic in plan.OwnTopics)
+        {
+            await ValidateAsync(topic, cancellationToken);
+        }
+    }
+
+    // Seeding drops the settings and replicas that do not fit this cluster. In the test's own topics they are mistakes.
+    private async Task ValidateAsync(DeclaredTopic topic, CancellationToken cancellation)
+    {
+        var trial = new CreateTopicsRequest.CreatableTopic
+        {
+            Name = Uuid.Create(HostMachine.CreateRandom()).ToString(),
+            NumPartitions = 1,
+            ReplicationFactor = (short)Math.Max(1, topic.Replicas),
+        };
+        foreach ((string name, string? value) in topic.Configs)
+        {
+            trial.Configs.Add(new() { Name = name, Value = value });
+        }
+
+        var request = new CreateTopicsRequest { Topics = [trial], ValidateOnly = true };
+        CreateTopicsResponse response = await Client.Requests.SendAsync(new Destination.Broker(Brokers[0].Id), request, cancellation);
+        if (response.Topics is [{ ErrorCode: not ErrorCode.None } refusal])
+        {
+            throw new ArgumentException($"Topic {topic.Name} cannot be created: {refusal.ErrorMessage}", nameof(topic));
+        }
     }
 
     /// <summary>Starts the brokers, and hides them from clients until a step has filled them.</summary>

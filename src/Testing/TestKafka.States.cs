@@ -109,6 +109,7 @@ public sealed partial class TestKafka
         await Task.WhenAll(Brokers.Select(broker => broker.KillAsync()));
         Consumers.ForgetClosed();
         TrafficLog.Writes.ForgetRetries();
+        _lastReset = null;
         SeedGate = null;
         foreach (KafkaBroker broker in Brokers)
         {

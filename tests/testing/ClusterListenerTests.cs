@@ -1,5 +1,6 @@
 using Compat.Testing.Tests.Clients;
 using Confluent.Kafka;
+using Confluent.Kafka.Admin;
 
 namespace Compat.Testing.Tests;
 
@@ -31,6 +32,11 @@ public class ClusterListenerTests
         await app.ProduceAsync("orders", new() { Value = "x" });
         var refusal = await Assert.ThrowsAsync<ProduceException<string, string>>(() => anonymous.ProduceAsync("orders", new()));
 
+        // This request reaches the controller over a connection that has all rights.
+        using IAdminClient admin = new DependentAdminClientBuilder(anonymous.Handle).Build();
+        var forwarded = await Assert.ThrowsAsync<DeleteTopicsException>(() => admin.DeleteTopicsAsync(["orders"]));
+
+        Assert.Equal(ErrorCode.TopicAuthorizationFailed, forwarded.Results[0].Error.Code);
         Assert.Equal(ErrorCode.TopicAuthorizationFailed, refusal.Error.Code);
         Assert.Equal(["SASL_PLAINTEXT", "PLAINTEXT"], kafka.Listeners.Select(listener => listener.Protocol));
         Assert.Equal(3, kafka.BootstrapServers.Split(',').Length);

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Compat.Client.Admin;
 using Compat.Client.Cluster;
 using Compat.Replication.Metadata;
 using Compat.Testing.Tests.Clients;
@@ -95,17 +96,66 @@ public sealed class RunningClientTests : IDisposable
     }
 
     [Fact]
-    public async Task A_member_whose_group_a_restore_dropped_is_told_to_rejoin()
+    public async Task Share_and_streams_members_stay_through_a_reset_and_leave_at_a_restore()
+    {
+        await using TestKafka kafka = await TestKafka.StartAsync();
+        await kafka.Topic("orders").ProduceAsync("1", "x");
+        var share = new ShareGroupHeartbeatRequest { GroupId = "share", MemberId = "m", SubscribedTopicNames = ["orders"] };
+        var streams = new StreamsGroupHeartbeatRequest
+        {
+            GroupId = "streams",
+            MemberId = "m",
+            ProcessId = "p",
+            RebalanceTimeoutMs = 60_000,
+            ActiveTasks = [],
+            StandbyTasks = [],
+            WarmupTasks = [],
+            Topology = new() { Subtopologies = [new() { SubtopologyId = "0", SourceTopics = ["orders"] }] },
+        };
+        await kafka.Client.Requests.SendAsync(Destination.Group("share"), share);
+        await kafka.Client.Requests.SendAsync(Destination.Group("streams"), streams);
+
+        await kafka.ResetAsync();
+        await ShouldHaveMembersAsync(1);
+        await kafka.RestoreAsync(await kafka.SnapshotAsync());
+        await ShouldHaveMembersAsync(0);
+        await kafka.ResetAsync();
+
+        Assert.Empty(await kafka.Client.Requests.ListGroupViewsAsync());
+
+        Task ShouldHaveMembersAsync(int count) =>
+            Task.WhenAll(kafka.Group("share").ShouldHaveMembersAsync(count), kafka.Group("streams").ShouldHaveMembersAsync(count));
+    }
+
+    [Fact]
+    public async Task A_topic_that_a_snapshot_lacks_returns_with_a_higher_leader_epoch()
+    {
+        await using TestKafka kafka = await TestKafka.StartAsync();
+        KafkaMoment moment = await kafka.SnapshotAsync();
+        await kafka.CreateTopicAsync("orders");
+        int seen = Orders(kafka).Partitions[0].LeaderEpoch;
+
+        await kafka.RestoreAsync(moment);
+        await kafka.CreateTopicAsync("orders");
+
+        Assert.True(Orders(kafka).Partitions[0].LeaderEpoch > seen);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_member_whose_group_a_restore_dropped_is_told_to_rejoin(bool fromFile)
     {
         await using TestKafka kafka = await TestKafka.StartAsync();
         await kafka.CreateTopicAsync("orders");
         string state = await SaveAsync(kafka, "state");
+        KafkaMoment moment = await kafka.SnapshotAsync();
         KafkaClient client = kafka.Client.Requests;
         var commit = new OffsetCommitRequest { GroupId = "g", MemberId = "m", GenerationIdOrMemberEpoch = 2 };
         commit.Topics.Add(new() { Name = "orders", Partitions = [new()] });
         Assert.Equal(ErrorCode.GroupIdNotFound, await CommitAsync());
 
-        await kafka.RestoreAsync(state);
+        await (fromFile ? kafka.RestoreAsync(state) : kafka.RestoreAsync(moment));
 
         Assert.Equal(ErrorCode.UnknownMemberId, await CommitAsync());
         var heartbeat = client.Request(new StreamsGroupHeartbeatRequest { GroupId = "g", MemberId = "m", MemberEpoch = 2 });

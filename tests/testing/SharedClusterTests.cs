@@ -57,6 +57,43 @@ public class SharedClusterTests
     }
 
     [Fact]
+    public async Task The_commit_of_an_earlier_test_does_not_count()
+    {
+        await using TestKafka kafka = await TestKafka.StartAsync();
+        await kafka.CreateTopicAsync("orders");
+        await using var application = new Application(kafka, GroupProtocol.Classic);
+        KafkaGroup group = kafka.Group("app");
+        await group.ShouldBeBalancedAsync(1);
+        await kafka.Topic("orders").ProduceAsync("1", "old");
+        await group.ShouldCommitAsync("orders", 1);
+
+        await kafka.ResetAsync();
+
+        var failure = await Assert.ThrowsAsync<KafkaAssertionException>(() => group.ShouldCommitAsync("orders", 1));
+        Assert.Contains("starts at 1 since the reset", failure.Message);
+        await kafka.Topic("orders").ProduceAsync("1", "new");
+        await group.ShouldCommitAsync("orders", 2);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public async Task An_idempotent_producer_continues_after_the_restore_of_a_snapshot(int brokers)
+    {
+        await using TestKafka kafka = await TestKafka.StartAsync(brokers);
+        await kafka.CreateTopicAsync("orders");
+        using var producer = kafka.CreateProducer(config => config.EnableIdempotence = true);
+        await producer.ProduceAsync("orders", new() { Value = "kept" });
+        KafkaMoment moment = await kafka.SnapshotAsync();
+        await producer.ProduceAsync("orders", new() { Value = "dropped" });
+
+        await kafka.RestoreAsync(moment);
+        await producer.ProduceAsync("orders", new() { Value = "new" });
+
+        Assert.Equal(["kept", "new"], (await kafka.Topic("orders").ShouldHaveAsync(2)).Select(record => record.Value));
+    }
+
+    [Fact]
     public async Task A_reset_ends_a_hanging_transaction_and_deletes_a_finished_group()
     {
         await using TestKafka kafka = await TestKafka.StartAsync();

@@ -188,7 +188,7 @@ public sealed partial class Broker : IAsyncDisposable
         _registry?.Listen(parts);
         if (parts.Console.IsOn)
         {
-            parts.Console.Start(Dispatcher, Listeners);
+            parts.Console.Start(Dispatcher, [.. Listeners.Where(listener => listener.Name != _options.HiddenListener)]);
             Server.ServeHttp = parts.Console.ServeAsync;
         }
 

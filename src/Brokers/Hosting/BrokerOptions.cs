@@ -74,6 +74,9 @@ public sealed record BrokerOptions
     /// <summary>The sockets that <see cref="LocalCluster"/> has bound for this broker's listeners; null for none.</summary>
     public ReservedPorts? ReservedPorts { get; init; }
 
+    /// <summary>The name of a listener that no client can reach, so that the console does not offer it.</summary>
+    internal string? HiddenListener { get; init; }
+
     /// <summary>Wraps the interceptor that applies faults.</summary>
     internal Func<IRequestInterceptor, IRequestInterceptor> Intercept { get; init; } = static faults => faults;
 

@@ -114,6 +114,15 @@ internal sealed class ProducerStates
         }
     }
 
+    /// <summary>Removes all producers without an open transaction.</summary>
+    public void RemoveIdle()
+    {
+        foreach (ProducerState state in _producers.Values.Where(state => !state.IsInTransaction))
+        {
+            _producers.Remove(state.ProducerId);
+        }
+    }
+
     /// <summary>
     /// Caps append times at the current time. A later time, from a fast clock or another broker's snapshot, would delay expiration.
     /// </summary>

@@ -11,7 +11,7 @@ public static class MemberRemoval
     private const int LeaveEpoch = -1;
     private const short FirstWithMemberList = 3;
 
-    /// <summary>Removes members of a classic, consumer or streams group. A member that has already left is no error.</summary>
+    /// <summary>Removes members of a group of any type. A member that has already left is no error.</summary>
     /// <exception cref="KafkaException">The coordinator refuses.</exception>
     public static async Task RemoveAsync(KafkaClient client, GroupView group, List<string> memberIds, CancellationToken cancellation)
     {
@@ -21,6 +21,14 @@ public static class MemberRemoval
             foreach (string id in memberIds)
             {
                 var heartbeat = new StreamsGroupHeartbeatRequest { GroupId = group.Id, MemberId = id, MemberEpoch = LeaveEpoch };
+                Check((await client.SendAsync(coordinator, heartbeat, cancellation)).ErrorCode);
+            }
+        }
+        else if (group.Type == GroupView.Share)
+        {
+            foreach (string id in memberIds)
+            {
+                var heartbeat = new ShareGroupHeartbeatRequest { GroupId = group.Id, MemberId = id, MemberEpoch = LeaveEpoch };
                 Check((await client.SendAsync(coordinator, heartbeat, cancellation)).ErrorCode);
             }
         }

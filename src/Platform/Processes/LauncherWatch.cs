@@ -10,9 +10,6 @@ internal static class LauncherWatch
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>Raised just before this process is killed.</summary>
-    public static event Action? Ending;
-
     public static void Start()
     {
         if (int.TryParse(Environment.GetEnvironmentVariable(Variable), CultureInfo.InvariantCulture, out int launcher) && launcher > 0)
@@ -32,7 +29,6 @@ internal static class LauncherWatch
             await Task.Delay(Interval, HostMachine.Time).ConfigureAwait(false);
         }
 
-        Ending?.Invoke();
         using var self = Process.GetCurrentProcess();
         self.Kill();
     }

@@ -21,7 +21,7 @@ public enum ChildSignal
 
 /// <summary>
 /// A child process with its descendants: a process group, or a job on Windows. It is killed when this process ends, also by SIGKILL.
-/// On Unix, a child that inherits the terminal stays in this process's group, so that input and job control work. The tree is then
+/// On Unix, a child that inherits the terminal stays in this process's group, so that input and job control work. Signals then reach
 /// only that child.
 /// </summary>
 public abstract class ProcessTree : IAsyncDisposable

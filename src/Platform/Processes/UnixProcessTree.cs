@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.IO.Pipes;
 
 namespace Compat.Platform.Processes;
@@ -8,6 +7,16 @@ internal sealed class UnixProcessTree : ProcessTree
 {
     private const int ProbeSignal = 0;
     private const int SignalMask = 0x7f;
+
+    // On a terminal the command has no process group. Small Linux images lack pgrep, and macOS lacks /proc.
+    private const string KillTreeFunction = """
+        kill_tree() {
+            set -- $1 $(cat /proc/$1/task/*/children || pgrep -P $1)
+            kill -9 $1
+            shift
+            for child do kill_tree $child; done
+        }
+        """;
 
     private readonly bool _sharesTerminal;
     private readonly AnonymousPipeServerStream _watchdogInput = new(PipeDirection.Out);
@@ -30,10 +39,10 @@ internal sealed class UnixProcessTree : ProcessTree
         try
         {
             Id = UnixProcesses.Spawn(command, streams, hasOwnGroup: !_sharesTerminal);
-            LauncherWatch.Ending += KillDescendants;
 
             // The kernel closes the pipe however this process ends.
-            var watchdog = ChildCommand.InShell($"read line; kill -9 {Target}");
+            string kill = _sharesTerminal ? $"{KillTreeFunction}; kill_tree {Id}" : $"kill -9 {Target}";
+            var watchdog = ChildCommand.InShell($"read line; {kill}");
             _watchdog = UnixProcesses.Spawn(watchdog, [_watchdogInput, null, null], hasOwnGroup: true);
         }
         catch (ChildStartException) when (Id > 0)
@@ -72,7 +81,6 @@ internal sealed class UnixProcessTree : ProcessTree
 
     private protected override void Release()
     {
-        LauncherWatch.Ending -= KillDescendants;
         _isGone = true;
         if (_watchdog > 0)
         {
@@ -81,25 +89,6 @@ internal sealed class UnixProcessTree : ProcessTree
         }
 
         _watchdogInput.Dispose();
-    }
-
-    // On a terminal there is no process group, so the watchdog would end only the first process.
-    private void KillDescendants()
-    {
-        if (!_sharesTerminal || _isGone)
-        {
-            return;
-        }
-
-        try
-        {
-            using var first = Process.GetProcessById(Id);
-            first.Kill(entireProcessTree: true);
-        }
-        catch (Exception e) when (e is ArgumentException or AggregateException)
-        {
-            // It has ended meanwhile, or a descendant belongs to another user.
-        }
     }
 
     private bool TrySignal(int signal)

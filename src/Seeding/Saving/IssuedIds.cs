@@ -8,7 +8,6 @@ using Compat.Replication.Quorum;
 using Compat.Schemas.Registry.Merging;
 using Compat.Seeding.Sources;
 using Compat.Seeding.States;
-using Compat.Wire;
 using Compat.Wire.Messages;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -22,7 +21,8 @@ namespace Compat.Seeding.Saving;
 public sealed class IssuedIds
 {
     private readonly SchemaSet _schemas = new();
-    private readonly Dictionary<Uuid, int> _leaderEpochs = [];
+    private readonly Dictionary<string, int> _leaderEpochs = [];
+    private readonly List<FirstLeaderEpochs> _epochsOfDeleted = [FirstLeaderEpochs.None];
     private long _nextProducerId;
 
     /// <summary>Whether there is no id to reserve.</summary>
@@ -76,18 +76,25 @@ public sealed class IssuedIds
     private void Note(MetadataImage image)
     {
         _nextProducerId = Math.Max(_nextProducerId, image.NextProducerId);
+        _epochsOfDeleted.Add(image.FirstLeaderEpochs);
         foreach (TopicImage topic in image.Topics.ById.Values.Where(topic => topic.Name != SchemasTopic.Name))
         {
             // A broker may have been killed between the records of a topic and its partitions.
-            _leaderEpochs[topic.Id] = topic.Partitions.Select(each => each.LeaderEpoch).Append(_leaderEpochs.GetValueOrDefault(topic.Id)).Max();
+            _leaderEpochs[topic.Name] = topic.Partitions.Select(each => each.LeaderEpoch).Append(_leaderEpochs.GetValueOrDefault(topic.Name)).Max();
         }
     }
 
     private IEnumerable<MetadataRecord> RaiseEpochs(MetadataImage image)
     {
+        // A client may create a dropped topic again. The entry of the offsets topic also makes the members of dropped groups rejoin.
+        foreach ((string name, int epoch) in _leaderEpochs.Where(each => image.FirstLeaderEpochs.Of(each.Key) <= each.Value))
+        {
+            yield return new MetadataRecord(new NoOpRecord { TopicName = name, FirstLeaderEpoch = epoch + 1 }, 0);
+        }
+
         foreach (TopicImage topic in image.Topics.ById.Values.Where(topic => !topic.IsInternal))
         {
-            int issued = _leaderEpochs.GetValueOrDefault(topic.Id, -1);
+            int issued = Math.Max(_leaderEpochs.GetValueOrDefault(topic.Name, -1), _epochsOfDeleted.Max(first => first.Of(topic.Name) - 1));
             foreach (int index in Enumerable.Range(0, topic.Partitions.Length).Where(each => topic.Partitions[each].LeaderEpoch <= issued))
             {
                 MetadataRecord record = topic.Partitions[index].ToRecord(topic.Id, index, image.Features.EffectiveMetadataVersion);

@@ -15,11 +15,13 @@ internal static class Notices
         }
     }
 
-    public static void Write(string message)
+    public static void Write(string message) => WriteAs("compat", message);
+
+    public static void WriteAs(string command, string message)
     {
         try
         {
-            StandardStream.Open(2).Write(Encoding.UTF8.GetBytes($"compat: {LogText.Escape(message)}{Environment.NewLine}"));
+            StandardStream.Open(2).Write(Encoding.UTF8.GetBytes($"{command}: {LogText.Escape(message)}{Environment.NewLine}"));
         }
         catch (IOException)
         {

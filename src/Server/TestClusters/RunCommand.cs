@@ -9,6 +9,8 @@ namespace Compat.Server.TestClusters;
 /// <summary><c>compat run</c>: a cluster that lives as long as a command.</summary>
 internal static class RunCommand
 {
+    public const string Name = "compat run";
+
     /// <summary>How long the processes that a command leaves behind may take to end.</summary>
     private static readonly TimeSpan LeftoverTimeout = TimeSpan.FromSeconds(10);
 
@@ -44,7 +46,7 @@ internal static class RunCommand
         }
         catch (Exception e) when (e is BrokerStartException or FormatException or IOException)
         {
-            Notices.Write(e.Message);
+            Notices.WriteAs(Name, e.Message);
             return (e as ChildStartException)?.ExitCode ?? 1;
         }
     }

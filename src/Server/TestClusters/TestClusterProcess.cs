@@ -22,7 +22,8 @@ internal static class TestClusterProcess
         using var idleMemory = new IdleMemory(HostMachine.Time);
         if ((arguments.MaxClusters ?? ReadLimit()) is not { } limit)
         {
-            Notices.Write($"{ClusterTable.LimitVariable} must be a whole number from 1 on");
+            string command = arguments is RunArguments ? RunCommand.Name : "compat test-server";
+            Notices.WriteAs(command, $"{ClusterTable.LimitVariable} must be a whole number from 1 on");
             return 1;
         }
 

@@ -46,6 +46,7 @@ internal sealed class BrokerProcess
             CreateHttpServer = config.Metrics.Port is null ? null : kafka.Web.CreateMetrics,
             CreateRegistry = kafka.Web.CreateRegistry,
             CreateConsole = kafka.Web.CreateConsole,
+            HiddenListener = InternalListeners.Name,
             Faults = kafka.Faults.List,
             Intercept = faults => Intercept(
                 new RunningConsumers.Watch(kafka.Consumers, owner, () => observed!.Image.Topics, progress.Watch(members.Watch(faults))),

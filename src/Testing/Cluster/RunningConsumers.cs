@@ -151,6 +151,11 @@ internal sealed class RunningConsumers
 
     private Consumer? Find(ConnectionInfo connection, KafkaBroker broker)
     {
+        if (_consumers.Count == Limit && !_consumers.ContainsKey(connection))
+        {
+            ForgetClosed();
+        }
+
         if (!_consumers.TryGetValue(connection, out Consumer? consumer) && _consumers.Count < Limit)
         {
             consumer = new Consumer(connection.ClientId, broker);

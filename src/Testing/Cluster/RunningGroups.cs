@@ -1,6 +1,7 @@
 using Compat.Client.Admin;
 using Compat.Client.Cluster;
 using Compat.Coordination.Groups;
+using Compat.Operations.Offsets;
 using Compat.Platform.Processes;
 using Compat.Replication.Metadata;
 using Compat.Wire;
@@ -11,8 +12,6 @@ namespace Compat.Testing.Cluster;
 /// <summary>The consumer groups of an application that keeps running through a restore or a reset.</summary>
 internal sealed class RunningGroups(TestKafka kafka, List<GroupSummary> groups)
 {
-    private const int LeaveEpoch = -1;
-
     // A member learns of a change at its next heartbeat, by default within 5 s.
     private static readonly TimeSpan RejoinTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan CoordinatorTimeout = TimeSpan.FromSeconds(2);
@@ -38,24 +37,8 @@ internal sealed class RunningGroups(TestKafka kafka, List<GroupSummary> groups)
     }
 
     /// <summary>Removes the members of a snapshot. They would keep their positions, or block a rebalance if they have ended.</summary>
-    public static Task RemoveMembersAsync(TestKafka kafka) => ForEachAsync(kafka, async (client, group) =>
-    {
-        Destination coordinator = Destination.Group(group.Id);
-        foreach (MemberView member in group.Members)
-        {
-            IResponse response = group.Type switch
-            {
-                GroupView.Share => await client.SendAsync(
-                    coordinator, new ShareGroupHeartbeatRequest { GroupId = group.Id, MemberId = member.MemberId, MemberEpoch = LeaveEpoch }),
-                GroupView.Streams => await client.SendAsync(
-                    coordinator, new StreamsGroupHeartbeatRequest { GroupId = group.Id, MemberId = member.MemberId, MemberEpoch = LeaveEpoch }),
-                _ => await client.SendAsync(
-                    coordinator, new LeaveGroupRequest { GroupId = group.Id, Members = [new() { MemberId = member.MemberId }] }),
-            };
-            ErrorCode error = response.FindErrors()?[0].Code ?? ErrorCode.None;
-            KafkaException.ThrowIfError(error, $"A member of group {group.Id} cannot be removed");
-        }
-    });
+    public static Task RemoveMembersAsync(TestKafka kafka) => ForEachAsync(kafka, (client, group) =>
+        MemberRemoval.RemoveAsync(client, group, [.. group.Members.Select(member => member.MemberId)], CancellationToken.None));
 
     /// <summary>The partitions of all connected members that keep their own positions.</summary>
     public static async Task<List<TopicPartition>> FindAssignedAsync(TestKafka kafka)
@@ -92,7 +75,7 @@ internal sealed class RunningGroups(TestKafka kafka, List<GroupSummary> groups)
         catch (KafkaAssertionException)
         {
             kafka.Warn($"Group {group.GroupId} was not reading again {RejoinTimeout.TotalSeconds} s after a restore or a reset, "
-                + "so it may miss the next records. Keep its consumers polling, or close them first.");
+                + "so it may miss the next records. Check that its topics exist and its consumers keep polling, or close them first.");
         }
     }));
 

@@ -17,6 +17,9 @@ internal sealed class TopicEmptier(TestKafka kafka, IReadOnlyList<TopicImage> to
     private readonly Dictionary<TopicPartition, long> _ends = [];
     private readonly HashSet<TopicPartition> _changed = [];
 
+    /// <summary>The new start offsets, after <see cref="EmptyAsync"/>.</summary>
+    public IReadOnlyDictionary<TopicPartition, long> Ends => _ends;
+
     public async Task EmptyAsync()
     {
         // A retry would otherwise put an old record into the emptied topic.

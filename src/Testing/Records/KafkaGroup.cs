@@ -103,8 +103,11 @@ public sealed class KafkaGroup
     /// <param name="partition">The partition.</param>
     /// <param name="within">How long to wait; 30 seconds by default.</param>
     /// <exception cref="KafkaAssertionException">The group has not committed it in time.</exception>
-    public Task ShouldCommitAsync(string topic, long offset, int partition = 0, TimeSpan? within = null) =>
-        WaitAsync(state => state.Committed(_topicOf(topic), partition) >= offset, () => $"Group {Name} should commit offset {offset} of {topic}-{partition}", within);
+    public async Task ShouldCommitAsync(string topic, long offset, int partition = 0, TimeSpan? within = null)
+    {
+        _kafka.ThrowIfBeforeReset(new TopicPartition(_topicOf(topic), partition), offset);
+        await WaitAsync(state => state.Committed(_topicOf(topic), partition) >= offset, () => $"Group {Name} should commit offset {offset} of {topic}-{partition}", within);
+    }
 
     /// <summary>Waits until the group has committed all of a topic's current records.</summary>
     /// <param name="topic">The topic.</param>

@@ -45,6 +45,28 @@ public class ClusterLifeTests(ControlApiTests.SharedServer server) : IClassFixtu
         await _client.PostAsync($"{cluster}/expect-count", "{'topic':'a','count':1}");
     }
 
+    [Theory]
+    [InlineData("'settings':{'retention.mss':1}")]
+    [InlineData("'replicas':3")]
+    public async Task A_wrong_topic_is_refused_also_beside_seed_data(string mistake)
+    {
+        string body = $$"""{'settings':{'create.topics':'b'},'topics':[{'topic':'a',{{mistake}} }]}""";
+
+        Assert.Contains("Topic a cannot be created", await _client.FailAsync(400, "/clusters", body));
+    }
+
+    [Fact]
+    public async Task The_console_offers_only_the_listeners_of_clients()
+    {
+        string cluster = await _client.CreateAsync("{'brokers':2,'settings':{'listeners':'PLAINTEXT://localhost:0'}}");
+        JsonNode described = await _client.SendAsync(HttpMethod.Get, cluster);
+        using var http = new HttpClient();
+
+        string connect = await http.GetStringAsync($"{described["consoleUrl"]}/api/v1/connect");
+
+        Assert.Single(JsonNode.Parse(connect)!["listeners"]!.AsArray());
+    }
+
     [Fact]
     public async Task A_test_attaches_to_run_which_names_the_settings_without_effect()
     {

@@ -9,9 +9,10 @@ public class RunTests
     [Theory]
     [InlineData("-- sh -c 'exit 7'", 7, "no Kafka client connected")]
     [InlineData("sh -c 'kill -PIPE $$'", 141, "schema registry http://localhost:")]
-    [InlineData("-- no-such-program", 127, "no-such-program cannot be started")]
+    [InlineData("-- no-such-program", 127, "compat run: no-such-program cannot be started")]
     [InlineData("-- /", 126, "cannot be started")]
     [InlineData("--brokers 3", 1, "compat run: needs a command")]
+    [InlineData("--override num.partitons=1 -- true", 1, "compat run: Unknown configuration")]
     [InlineData("--env A -- true", 1, "NAME=VALUE")]
     [InlineData("--from missing.yaml -- true", 1, "missing.yaml")]
     public async Task The_exit_code_is_the_commands_or_says_why_it_did_not_start(string arguments, int exitCode, string error)
@@ -86,6 +87,25 @@ public class RunTests
 
         // A zombie has no open files.
         await Wait.UntilAsync(() => !Path.Exists($"/proc/{int.Parse(run.Output[0])}/fd/0"), "the end of the child");
+    }
+
+    [Fact]
+    [Trait("Needs", "Time")]
+    public async Task The_commands_descendants_end_after_SIGKILL_on_a_terminal()
+    {
+        Programs.Require("script");
+
+        // SIGHUP is ignored, so that only the watchdog can end the grandchild.
+        const string Script = """
+            trap "" HUP; until grep -qs "kil[l]_tree $$" /proc/[0-9]*/cmdline; do sleep 0.01; done
+            (sleep 600 & echo grandchild $!; kill -9 $PPID; wait) & wait
+            """;
+        using var run = ServerProcess.StartInShell(
+            $"""SHELL=/bin/sh APP='{Script}' DLL="$2" exec script -qec 'dotnet "$DLL" run sh -c "$APP"; read line' /dev/null""");
+        await run.UntilAsync(() => run.Output.Any(line => line.Contains("grandchild")), "the grandchild's id");
+        int id = int.Parse(run.Output.First(line => line.Contains("grandchild")).Split(' ')[^1]);
+
+        await Wait.UntilAsync(() => !Path.Exists($"/proc/{id}/fd/1"), "the end of the grandchild");
     }
 
     [Fact]
