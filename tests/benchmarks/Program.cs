@@ -6,6 +6,7 @@ using Xunit.Runner.InProc.SystemConsole;
 return args switch
 {
     ["time", .. string[] rest] => Time(rest),
+    ["count"] => await CountMemory.MeasureAsync(),
     _ => await ConsoleRunner.Run(args),
 };
 

@@ -113,6 +113,37 @@ public class AssertionTests
     }
 
     [Fact]
+    public async Task An_absence_under_an_unknown_name_passes_with_a_warning()
+    {
+        await using TestKafka kafka = await TestKafka.StartAsync(new TestKafkaOptions { OnWarning = _ => { } });
+        await kafka.Topic("orders").ProduceAsync("1", "one");
+
+        await kafka.Topic("ordres").ShouldNotReceiveAsync(TimeSpan.Zero);
+        await kafka.Topic("ordres").ShouldHaveAsync(0);
+        Assert.Null(await kafka.Group("app").CommittedAsync("ordres"));
+        await kafka.Group("app").ShouldHaveMembersAsync(0);
+
+        Assert.Equal(3, kafka.Warnings.Count(warning => warning.Contains("There is no topic ordres, but orders", StringComparison.Ordinal)));
+        Assert.Contains("there is no such group", kafka.Warnings[3], StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_view_has_only_the_new_records_of_its_partition()
+    {
+        await using TestKafka kafka = await TestKafka.StartAsync();
+        await kafka.CreateTopicAsync("orders", partitions: 2);
+        KafkaTopic second = kafka.Topic("orders").InPartition(1);
+        await second.ProduceAsync(null, "old");
+        KafkaTopic view = await second.FromNowAsync();
+
+        await kafka.Topic("orders").ProduceAsync(null, "elsewhere");
+        await Assert.ThrowsAsync<KafkaAssertionException>(() => view.ShouldReceiveAsync(within: TimeSpan.Zero));
+        await second.ProduceAsync(null, "new");
+
+        Assert.Equal("new", Assert.Single(await view.ShouldHaveAsync(1)).Value);
+    }
+
+    [Fact]
     public async Task Only_what_is_committed_counts()
     {
         await using TestKafka kafka = await TestKafka.StartAsync();
@@ -184,6 +215,7 @@ public class AssertionTests
         Assert.Equal([2, 2], groups.ConsumerGroupDescriptions.Single().Members.Select(member => member.Assignment.TopicPartitions.Count));
         await end.CancelAsync();
         await both;
+        Assert.Empty(kafka.Warnings);
 
         Task PollAsync(IConsumer<string, string> consumer) => Task.Run(() =>
         {

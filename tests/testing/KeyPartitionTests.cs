@@ -22,6 +22,28 @@ public class KeyPartitionTests
         Assert.All(records.GroupBy(record => record.Key), key => Assert.Single(key.DistinctBy(record => record.Partition)));
     }
 
+    [Theory]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    [InlineData(false, false)]
+    public async Task A_key_follows_the_application_or_the_setting_and_otherwise_warns(bool isApplicationFirst, bool isSet)
+    {
+        Dictionary<string, string> settings = isSet ? new() { ["init.partitioner"] = "murmur2_random" } : [];
+        await using TestKafka kafka = await TestKafka.StartAsync(new TestKafkaOptions { Settings = settings, OnWarning = _ => { } });
+        await kafka.CreateTopicAsync("orders", partitions: 7);
+        using IProducer<string, string> producer = kafka.CreateProducer(config => config.Partitioner = Partitioner.Murmur2Random);
+        string[] keys = ["a", "b", "c", "d", "e"];
+        foreach (bool isApplication in new[] { isApplicationFirst, !isApplicationFirst })
+        {
+            await Task.WhenAll(keys.Select(Task (key) =>
+                isApplication ? producer.ProduceAsync("orders", new() { Key = key }) : kafka.Topic("orders").ProduceAsync(key, null)));
+        }
+
+        bool areTogether = (await kafka.Topic("orders").ShouldHaveAsync(10)).DistinctBy(record => (record.Key, record.Partition)).Count() == keys.Length;
+        Assert.Equal(isApplicationFirst || isSet, areTogether);
+        Assert.Equal(!areTogether, kafka.Warnings.Any(warning => warning.Contains("init.partitioner=murmur2_random", StringComparison.Ordinal)));
+    }
+
     [Fact]
     public async Task A_given_partition_wins_and_a_record_without_a_key_goes_to_the_first()
     {

@@ -56,10 +56,11 @@ public sealed class OrdersTests : IAsyncLifetime
     public async Task A_new_process_announces_what_the_one_before_could_not()
     {
         string id;
-        _kafka.Faults.On(Api.Produce).Answer(ErrorCode.NotEnoughReplicas);
+        KafkaFault refusal = _kafka.Faults.On(Api.Produce).Answer(ErrorCode.NotEnoughReplicas);
         await using (RunningApp app = await StartAsync())
         {
             id = await app.OrderAsync("tea");
+            await refusal.HitAsync();
         }
 
         _kafka.Faults.Clear();
@@ -81,7 +82,10 @@ public sealed class OrdersTests : IAsyncLifetime
         await _kafka.Group("orders").ShouldCatchUpAsync("payments");
         Assert.Equal("paid", await app.StateOfAsync(id));
         await _kafka.Topic("orders").ShouldReceiveAsync(key: id, value: "paid tea");
-        await _kafka.Topic("orders").ShouldHaveAsync(records: 2);
+
+        // The outbox is sent in order, so a second event of the payment would come before this one.
+        await _kafka.Topic("orders").ShouldReceiveAsync(key: await app.OrderAsync("cake"));
+        await _kafka.Topic("orders").ShouldHaveAsync(records: 3);
     }
 
     [Fact]

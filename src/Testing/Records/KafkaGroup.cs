@@ -70,7 +70,8 @@ public sealed class KafkaGroup
         // These are no failures: a test may poll its consumer only later, and an application may never need one of its topics.
         if (balance.Unread.Count > 0)
         {
-            _kafka.Warn($"Group {Name} is balanced, but has no position in {string.Join(", ", balance.Unread)}. It may miss the next record.");
+            _kafka.Warn($"Group {Name} is balanced, but has no position in {string.Join(", ", balance.Unread)}, so it may miss the next record. "
+                + "Keep its consumers polling during this wait.");
         }
 
         if (balance.MissingTopic is { } missing)
@@ -132,6 +133,13 @@ public sealed class KafkaGroup
 
     private static string Describe(State? state) => state?.ToString() ?? "Its coordinator is stopped, paused or still loading, so its state is unknown.\n";
 
+    // A similar name reveals a typo.
+    private string OtherGroups(State? state)
+    {
+        string[] others = [.. _kafka.Traffic.Select(request => request.Group).OfType<string>().Except([Name]).Take(Report.MaxLines)];
+        return state is { Exists: false } && others.Length > 0 ? $"Clients use these groups: {string.Join(", ", others)}.\n" : "";
+    }
+
     private Task WaitAsync(Func<State, bool> isOver, Func<string> wish, TimeSpan? within) => WaitAsync(state => Task.FromResult(isOver(state)), wish, within);
 
     private async Task WaitAsync(Func<State, Task<bool>> isOver, Func<string> wish, TimeSpan? within, Func<string?>? cause = null)
@@ -142,7 +150,7 @@ public sealed class KafkaGroup
         {
             string headline = $"{wish()} {patience}. {cause?.Invoke()}".TrimEnd();
             throw new KafkaAssertionException(
-                $"{headline}\n{Describe(state)}{Report.Requests(_kafka.Traffic, request => request.Group == Name)}");
+                $"{headline}\n{Describe(state)}{OtherGroups(state)}{Report.Requests(_kafka.Traffic, request => request.Group == Name)}");
         }
     }
 

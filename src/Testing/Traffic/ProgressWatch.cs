@@ -164,9 +164,9 @@ internal sealed class ProgressWatch(TrafficLog log, Func<TopicsImage> topics)
             fetch.Topics.SelectMany(topic => topic.Partitions, (topic, each) => PartitionOf(topic.Topic, topic.TopicId, each.Partition));
         foreach (TopicPartition partition in named)
         {
-            if (topics().Partition(partition) is not null && known.Add(partition))
+            if (topics().Partition(partition) is not null)
             {
-                log.Positions.OnFirstFetch(client, partition);
+                log.Positions.OnFetch(client, partition, isFirst: known.Add(partition));
             }
         }
     }

@@ -20,6 +20,9 @@ internal sealed class ReaderPositions
 
     private readonly Lock _lock = new();
     private readonly Dictionary<TopicPartition, List<Assignment>> _assignments = [];
+
+    // Clients that have started without asking for the end. After a rebalance they may ask nothing: librdkafka caches the log's start.
+    private readonly HashSet<(string Group, string Client)> _selfStarters = [];
     private int _count;
 
     public bool HasPosition(string group, string member, TopicPartition partition)
@@ -94,14 +97,20 @@ internal sealed class ReaderPositions
         }
     }
 
-    /// <summary>Notes a connection's first fetch of a partition. It is the only sign of a member that stores its own offsets.</summary>
-    public void OnFirstFetch(string client, TopicPartition partition)
+    /// <summary>Notes a fetch. A connection's first one for a partition is the only sign of a member that stores its own offsets.</summary>
+    public void OnFetch(string client, TopicPartition partition, bool isFirst)
     {
         lock (_lock)
         {
-            if (OfClient(partition, client) is [var only])
+            List<Assignment> all = OfClient(partition, client);
+            foreach (Assignment assignment in all.Where(each => !each.IsCertain))
             {
-                only.IsCertain = true;
+                (string, string) reader = (assignment.Reader.Group, client);
+                assignment.IsCertain = (isFirst && all.Count == 1) || assignment.HasPosition || _selfStarters.Contains(reader);
+                if ((assignment.IsCertain || (isFirst && assignment.LookedUpAt is not null)) && _selfStarters.Count < Limit)
+                {
+                    _selfStarters.Add(reader);
+                }
             }
         }
     }

@@ -9,12 +9,15 @@ public class PageTests
     [Fact]
     public void The_recipes_of_the_page_are_those_that_run()
     {
-        string[] tests = [.. Blocks(File.ReadAllLines(Path.Combine(Paths.SourceFolder(), "RecipeTests.cs")), Begin, End)];
-        string[] page = [.. Blocks(File.ReadAllLines(Path.Combine(Paths.SourceFolder(), "../../../docs/guides/TESTING.md")).SkipWhile(line => line != "## Recipes"), "```csharp", "```")];
+        string[] tests = [.. Blocks(File.ReadAllLines(Path.Combine(Paths.SourceFolder(), "GuideRecipes.cs")), Begin, End)];
+        string[] page = CodeOf("docs/guides/TESTING.md");
 
-        Assert.Equal(24, tests.Length);
-        Assert.Equal(tests, page);
+        // The first block is the README's test, which SampleTests runs. The second is the set-up of the recipes.
+        Assert.Equal(GuideRecipes.All.Count + 1, tests.Length);
+        Assert.Equal([CodeOf("src/Testing/README.md")[0], .. tests], page);
     }
+
+    internal static string[] CodeOf(string page) => [.. Blocks(File.ReadAllLines(Path.Combine(Paths.Repository, page)), "```csharp", "```")];
 
     private static IEnumerable<string> Blocks(IEnumerable<string> lines, string begin, string end)
     {

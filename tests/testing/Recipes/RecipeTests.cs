@@ -6,7 +6,8 @@ using Confluent.Kafka;
 
 namespace Compat.Testing.Tests.Recipes;
 
-/// <summary>The recipes of docs/guides/TESTING.md, where each stands with its lines between the comments. <see cref="PageTests"/> holds the two together.</summary>
+/// <summary>The situations of docs/reference/TEST-CLUSTERS.md, as a client sees them.</summary>
+[Trait("Needs", "Time")]
 public class RecipeTests
 {
     private static readonly Message<string, string> Order = new() { Key = "42", Value = "hello" };
@@ -15,14 +16,12 @@ public class RecipeTests
     public async Task The_clients_of_the_recipes()
     {
         await using TestKafka kafka = await TestKafka.StartAsync();
-        // recipe
         using IProducer<string, string> producer = new ProducerBuilder<string, string>(new ProducerConfig { BootstrapServers = kafka.BootstrapServers }).Build();
 
         await kafka.Topic("orders").ProduceAsync("42", "hello"); // only for recipes with a consumer
         using IConsumer<string, string> consumer = new ConsumerBuilder<string, string>(
             new ConsumerConfig { BootstrapServers = kafka.BootstrapServers, GroupId = "app", AutoOffsetReset = AutoOffsetReset.Earliest }).Build();
         consumer.Subscribe("orders");
-        // end
         Assert.Equal("42", consumer.Take().Message.Key);
         await producer.ProduceAsync("orders", Order);
     }
@@ -32,12 +31,10 @@ public class RecipeTests
     {
         await using TestKafka kafka = await TestKafka.StartAsync(brokers: 3);
         using IProducer<string, string> producer = kafka.CreateProducer();
-        // recipe
         await kafka.CreateTopicAsync("orders");
         await kafka.LeaderOf("orders").KillAsync();
 
         await producer.ProduceAsync("orders", Order);
-        // end
         Assert.Single(kafka.Brokers, broker => !broker.IsRunning);
         await kafka.Topic("orders").ShouldHaveAsync(1);
     }
@@ -47,13 +44,11 @@ public class RecipeTests
     {
         await using TestKafka kafka = await TestKafka.StartAsync();
         using IProducer<string, string> producer = kafka.CreateProducer();
-        // recipe
         await kafka.Brokers[0].StopAsync();
         Task<DeliveryResult<string, string>> waiting = producer.ProduceAsync("orders", Order);
         await kafka.Brokers[0].StartAsync();
 
         await waiting;
-        // end
     }
 
     [Fact]
@@ -61,13 +56,11 @@ public class RecipeTests
     {
         await using TestKafka kafka = await TestKafka.StartAsync();
         using IProducer<string, string> producer = kafka.CreateProducer(config => config.EnableIdempotence = true);
-        // recipe
         kafka.Faults.On(Api.Produce, topic: "orders").Once().LoseAnswer();
 
         await producer.ProduceAsync("orders", Order);
 
         await kafka.Topic("orders").ShouldHaveAsync(records: 1); // 2 without EnableIdempotence
-        // end
         Assert.Contains(kafka.Traffic, request => request is { Api: Api.Produce, Fault: not null, IsAnswered: false });
     }
 
@@ -76,13 +69,11 @@ public class RecipeTests
     {
         await using TestKafka kafka = await TestKafka.StartAsync();
         using IProducer<string, string> producer = kafka.CreateProducer();
-        // recipe
         KafkaFault fault = kafka.Faults.On(Api.Produce).Times(2).Answer(ErrorCode.NotLeaderForPartition);
 
         await producer.ProduceAsync("orders", Order);
 
         Assert.Equal(2, fault.Hits);
-        // end
     }
 
     [Fact]
@@ -90,11 +81,9 @@ public class RecipeTests
     {
         await using TestKafka kafka = await TestKafka.StartAsync();
         using IProducer<string, string> producer = kafka.CreateProducer();
-        // recipe
         kafka.Faults.On(Api.Produce).Answer(ErrorCode.TopicAuthorizationFailed);
 
         await Assert.ThrowsAsync<ProduceException<string, string>>(() => producer.ProduceAsync("orders", Order));
-        // end
     }
 
     [Fact]
@@ -103,20 +92,17 @@ public class RecipeTests
         await using TestKafka kafka = await TestKafka.StartAsync();
         await kafka.CreateTopicAsync("orders");
         using IProducer<string, string> producer = kafka.CreateProducer();
-        // recipe
         kafka.Brokers[0].FillDisk();
         Task<DeliveryResult<string, string>> waiting = producer.ProduceAsync("orders", Order);
         await kafka.WaitUntilAsync(() => kafka.Traffic.Any(request => request.Errors.Count > 0));
 
         kafka.Brokers[0].RepairDisk();
         await waiting;
-        // end
     }
 
     [Fact]
     public async Task Too_few_replicas_are_in_sync()
     {
-        // recipe
         await using TestKafka kafka = await TestKafka.StartAsync(
             new TestKafkaOptions { Brokers = 3, Settings = new Dictionary<string, string> { ["min.insync.replicas"] = "3" } });
         await kafka.CreateTopicAsync("orders");
@@ -131,7 +117,6 @@ public class RecipeTests
 
         await follower.StartAsync();
         await waiting;
-        // end
     }
 
     [Fact]
@@ -139,13 +124,11 @@ public class RecipeTests
     {
         await using TestKafka kafka = await TestKafka.StartAsync();
         using IProducer<string, string> producer = kafka.CreateProducer(config => config.MessageTimeoutMs = 1000);
-        // recipe
         kafka.Faults.On(Api.Produce).Delay(TimeSpan.FromMinutes(1));
 
         ProduceException<string, string> failure = await Assert.ThrowsAsync<ProduceException<string, string>>(() => producer.ProduceAsync("orders", Order));
 
         Assert.Equal(ErrorCode.Local_MsgTimedOut, failure.Error.Code);
-        // end
     }
 
     [Fact]
@@ -153,14 +136,13 @@ public class RecipeTests
     {
         await using TestKafka kafka = await TestKafka.StartAsync();
         using IProducer<string, string> producer = kafka.CreateProducer(config => config.ReconnectBackoffMs = 10);
-        // recipe
         kafka.Faults.On(Api.Produce).WithProbability(0.2, seed: 1).Close();
 
         for (int i = 0; i < 20; i++)
         {
             await producer.ProduceAsync("orders", Order);
         }
-        // end
+
         Assert.Contains(kafka.Traffic, request => request is { Api: Api.Produce, Fault: not null, IsAnswered: false });
         await kafka.Topic("orders").ShouldHaveAsync(records: 20);
     }
@@ -172,14 +154,12 @@ public class RecipeTests
         await kafka.ProduceAsync("orders", "42", "hello");
         using IConsumer<string, string> consumer = kafka.CreateConsumer("app");
         consumer.Subscribe("orders");
-        // recipe
         consumer.Consume();
         await (await kafka.FindCoordinatorAsync("app")).KillAsync();
 
         await kafka.Topic("orders").ProduceAsync("43", "after");
         Assert.Equal("after", consumer.Consume().Message.Value);
         await kafka.Group("app").ShouldCommitAsync("orders", offset: 2);
-        // end
         Assert.Single(kafka.Brokers, broker => !broker.IsRunning);
     }
 
@@ -190,14 +170,12 @@ public class RecipeTests
         await kafka.ProduceAsync("orders", "42", "hello");
         using IConsumer<string, string> consumer = kafka.CreateConsumer("app", config => config.EnableAutoCommit = false);
         consumer.Subscribe("orders");
-        // recipe
         kafka.Faults.On(Api.OffsetCommit).Once().Answer(ErrorCode.IllegalGeneration);
 
         ConsumeResult<string, string> record = consumer.Consume();
         Assert.Throws<KafkaException>(() => consumer.Commit(record));
 
         Assert.Null(await kafka.Group("app").CommittedAsync("orders"));
-        // end
     }
 
     [Fact]
@@ -208,7 +186,6 @@ public class RecipeTests
         using IConsumer<string, string> consumer = kafka.CreateConsumer("app", config => config.EnableAutoCommit = false);
         consumer.Subscribe("orders");
         ConsumeResult<string, string> record = consumer.Consume();
-        // recipe
         KafkaFault held = kafka.Faults.On(Api.OffsetCommit).Hold();
         Task committing = Task.Run(() => consumer.Commit(record));
         await held.HitAsync();
@@ -217,7 +194,6 @@ public class RecipeTests
 
         held.Release();
         await committing;
-        // end
     }
 
     [Fact]
@@ -225,41 +201,35 @@ public class RecipeTests
     {
         await using TestKafka kafka = await TestKafka.StartAsync();
         await kafka.ProduceAsync("orders", "42", "hello");
-        using IConsumer<string, string> consumer = kafka.CreateConsumer("app", config =>
-        {
-            config.EnableAutoCommit = false;
-            config.HeartbeatIntervalMs = 100;
-            // The rebalance waits until the session of the former member id has ended.
-            config.SessionTimeoutMs = 6000;
-        });
+        using IConsumer<string, string> consumer = kafka.CreateConsumer("app", config => config.EnableAutoCommit = false);
         consumer.Subscribe("orders");
-        // recipe
-        consumer.Consume(); // with EnableAutoCommit = false
-        await kafka.Faults.On(Api.Heartbeat).Once().Answer(ErrorCode.UnknownMemberId).HitAsync();
+        consumer.Consume();
+        KafkaFault silence = kafka.Faults.On(Api.Heartbeat).Hold();
+        await silence.HitAsync();
+
+        kafka.Clock.Advance(TimeSpan.FromMinutes(1));
+        await kafka.Group("app").ShouldHaveMembersAsync(0);
+        silence.Release();
 
         Assert.Equal("hello", consumer.Consume().Message.Value); // it rejoins and gets the uncommitted record again
-        // end
     }
 
     [Fact]
     public async Task Records_have_expired()
     {
         await using TestKafka kafka = await TestKafka.StartAsync();
-        // recipe
         await kafka.CreateTopicAsync("orders", settings: new Dictionary<string, string> { ["retention.ms"] = "60000" });
         await kafka.Topic("orders").ProduceAsync("42", "old");
 
         kafka.Clock.Advance(TimeSpan.FromHours(1));
 
         await kafka.WaitUntilAsync(async () => (await kafka.Topic("orders").ReadAsync()).Count == 0);
-        // end
     }
 
     [Fact]
     public async Task A_topic_is_compacted()
     {
         await using TestKafka kafka = await TestKafka.StartAsync();
-        // recipe
         await kafka.CreateTopicAsync("prices", settings: new Dictionary<string, string> { ["cleanup.policy"] = "compact" });
         await kafka.Topic("prices").ProduceAsync("apple", "1");
         await kafka.Topic("prices").ProduceAsync("apple", "2");
@@ -267,7 +237,6 @@ public class RecipeTests
         await kafka.Topic("prices").CompactAsync();
 
         await kafka.Topic("prices").ShouldHaveAsync(records: 1);
-        // end
     }
 
     [Fact]
@@ -276,7 +245,6 @@ public class RecipeTests
         await using TestKafka kafka = await TestKafka.StartAsync();
         using IProducer<string, string> producer = kafka.CreateProducer(config => config.TransactionalId = "payments");
         producer.InitTransactions(Eventually.Patience);
-        // recipe
         producer.BeginTransaction();
         await producer.ProduceAsync("orders", Order);
         await kafka.Topic("orders").ProduceAsync("43", "behind it"); // no consumer with read_committed sees it yet
@@ -284,7 +252,6 @@ public class RecipeTests
         kafka.Clock.Advance(TimeSpan.FromMinutes(2)); // transaction.timeout.ms is a minute
 
         await kafka.Topic("orders").ShouldReceiveAsync(value: "behind it");
-        // end
     }
 
     [Fact]
@@ -303,14 +270,12 @@ public class RecipeTests
 
         await using ShareConsumer one = new(kafka.BootstrapServers, "mailers", "mail", Work);
         await using ShareConsumer other = new(kafka.BootstrapServers, "mailers", "mail", Work);
-        // recipe
         await kafka.Topic("mail").ProduceAsync("42", "hello");
         await kafka.WaitUntilAsync(() => deliveries.Contains(1)); // its worker hangs
 
         kafka.Clock.Advance(TimeSpan.FromSeconds(30)); // group.share.record.lock.duration.ms
 
         await kafka.WaitUntilAsync(() => deliveries.Contains(2)); // another worker has it
-        // end
         hanging.Set();
     }
 
@@ -321,7 +286,6 @@ public class RecipeTests
         using IProducer<string, string> first = kafka.CreateProducer(config => config.TransactionalId = "payments");
         using IProducer<string, string> second = kafka.CreateProducer(config => config.TransactionalId = "payments");
         TimeSpan timeout = Eventually.Patience;
-        // recipe
         first.InitTransactions(timeout);
         first.BeginTransaction();
         await first.ProduceAsync("orders", Order);
@@ -331,7 +295,6 @@ public class RecipeTests
 
         Assert.True(failure.Error.IsFatal);
         Assert.Empty(await kafka.Topic("orders").ReadAsync());
-        // end
     }
 
     [Fact]
@@ -339,7 +302,6 @@ public class RecipeTests
     {
         await using TestKafka kafka = await TestKafka.StartAsync(brokers: 3);
         using IProducer<string, string> producer = kafka.CreateProducer();
-        // recipe
         await kafka.CreateTopicAsync("orders");
         KafkaBroker former = kafka.LeaderOf("orders");
         former.Isolate(fromClients: true);
@@ -348,13 +310,11 @@ public class RecipeTests
 
         former.Rejoin();
         Assert.NotEqual(former, kafka.LeaderOf("orders"));
-        // end
     }
 
     [Fact]
     public async Task Clients_need_a_password_and_rights()
     {
-        // recipe
         await using TestKafka kafka = await TestKafka.StartAsync(new TestKafkaOptions
         {
             Settings = new Dictionary<string, string>
@@ -379,15 +339,12 @@ public class RecipeTests
         ProduceException<string, string> failure = await Assert.ThrowsAsync<ProduceException<string, string>>(() => producer.ProduceAsync("orders", Order));
 
         Assert.Equal(ErrorCode.TopicAuthorizationFailed, failure.Error.Code);
-        // end
     }
 
     [Fact]
     public async Task The_cluster_is_an_older_Kafka()
     {
-        // recipe
         await using TestKafka kafka = await TestKafka.StartAsync(new TestKafkaOptions { Release = KafkaRelease.V2_8 });
-        // end
         using IProducer<string, string> producer = kafka.CreateProducer();
         await producer.ProduceAsync("orders", Order);
         await kafka.WaitUntilAsync(() => kafka.Traffic.Any(request => request is { Api: Api.Produce, Version: 9 }));
@@ -398,7 +355,6 @@ public class RecipeTests
     public async Task Every_test_begins_with_the_same_data()
     {
         await using TestKafka kafka = await TestKafka.StartAsync();
-        // recipe
         await kafka.Topic("customers").ProduceAsync("1", "Ada"); // once, for all tests
         KafkaMoment prepared = await kafka.SnapshotAsync();
 
@@ -406,7 +362,6 @@ public class RecipeTests
         await kafka.RestoreAsync(prepared);
 
         await kafka.Topic("customers").ShouldHaveAsync(records: 1);
-        // end
     }
 
     [Fact]
@@ -414,11 +369,9 @@ public class RecipeTests
     {
         await using TestKafka kafka = await TestKafka.StartAsync();
         using IProducer<string, string> producer = kafka.CreateProducer();
-        // recipe
         await using KafkaScope own = kafka.Isolate();
         await producer.ProduceAsync(own.Name("orders"), Order);
 
         await own.Topic("orders").ShouldHaveAsync(records: 1);
-        // end
     }
 }

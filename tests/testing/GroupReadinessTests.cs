@@ -1,0 +1,160 @@
+using Compat.Clients.Tests.Drivers;
+using Compat.Testing.Tests.Clients;
+using Compat.Testing.Tests.Recipes;
+using Confluent.Kafka;
+
+namespace Compat.Testing.Tests;
+
+[Trait("Needs", "Time")]
+public class GroupReadinessTests
+{
+    private static readonly TimeSpan Soon = TimeSpan.FromMilliseconds(300);
+
+    [Theory]
+    [InlineData(GroupProtocol.Classic)]
+    [InlineData(GroupProtocol.Consumer)]
+    public async Task A_balanced_group_gets_the_next_record_although_another_has_its_client_id(GroupProtocol protocol)
+    {
+        await using TestKafka kafka = await StartAsync();
+        await using BackgroundReader other = Subscribe(kafka, "other", config => config.GroupProtocol = protocol);
+        await kafka.Group("other").ShouldBeBalancedAsync(1);
+        kafka.Faults.On(Api.ListOffsets).Delay(Soon);
+        await using BackgroundReader consumer = Subscribe(kafka, "app", config => config.GroupProtocol = protocol);
+
+        await kafka.Group("app").ShouldBeBalancedAsync(1);
+        await kafka.Topic("orders").ProduceAsync(null, "next");
+
+        Assert.Equal("next", (await consumer.TakeAsync()).Message.Value);
+    }
+
+    [Theory]
+    [InlineData(PartitionAssignmentStrategy.Range)]
+    [InlineData(PartitionAssignmentStrategy.CooperativeSticky)]
+    public async Task Both_members_get_the_next_record_after_a_rebalance(PartitionAssignmentStrategy strategy)
+    {
+        await using TestKafka kafka = await StartAsync();
+        await using BackgroundReader first = Subscribe(kafka, "app", Configure);
+        await kafka.Group("app").ShouldBeBalancedAsync(1);
+        await using BackgroundReader second = Subscribe(kafka, "app", Configure);
+
+        await kafka.Group("app").ShouldBeBalancedAsync(2);
+        await kafka.Topic("orders").ProduceAsync(null, "next", partition: 0);
+        await kafka.Topic("orders").ProduceAsync(null, "next", partition: 1);
+
+        Assert.NotEqual((await first.TakeAsync()).Partition, (await second.TakeAsync()).Partition);
+
+        void Configure(ConsumerConfig config)
+        {
+            config.HeartbeatIntervalMs = 50;
+            config.PartitionAssignmentStrategy = strategy;
+        }
+    }
+
+    [Fact]
+    public async Task A_balanced_share_group_gets_the_next_record()
+    {
+        await using TestKafka kafka = await StartAsync();
+        await using var worker = new ShareConsumer(kafka.BootstrapServers, "app", "orders");
+
+        await kafka.Group("app").ShouldBeBalancedAsync(1);
+        await kafka.Topic("orders").ProduceAsync(null, "next");
+
+        await kafka.WaitUntilAsync(() => !worker.Records.IsEmpty);
+    }
+
+    [Fact]
+    public async Task A_consumer_of_a_missing_topic_is_not_balanced()
+    {
+        await using TestKafka kafka = await StartAsync();
+        using IConsumer<string, string> consumer = kafka.CreateConsumer("app", config => config.GroupProtocol = GroupProtocol.Consumer);
+        consumer.Subscribe("ordres");
+        await kafka.Group("app").ShouldHaveMembersAsync(1);
+
+        await FailsAsync("There is no topic ordres, but orders", () => kafka.Group("app").ShouldBeBalancedAsync(1, Soon));
+    }
+
+    [Fact]
+    public async Task A_group_is_not_empty_while_its_coordinator_is_paused()
+    {
+        await using TestKafka kafka = await StartAsync(brokers: 3);
+        await using BackgroundReader consumer = Subscribe(kafka, "app", _ => { });
+        await kafka.Group("app").ShouldBeBalancedAsync(1);
+        await kafka.Topic("orders").ProduceAsync(null, "next");
+        consumer.Consumer.Commit(await consumer.TakeAsync());
+        KafkaBroker coordinator = await kafka.FindCoordinatorAsync("app");
+
+        coordinator.Pause();
+        Task<long?> committed = kafka.Group("app").CommittedAsync("orders");
+        await FailsAsync("its state is unknown", () => kafka.Group("app").ShouldHaveMembersAsync(0, TimeSpan.Zero));
+        coordinator.Resume();
+
+        Assert.Equal(1, await committed);
+    }
+
+    [Theory]
+    [InlineData(Defect.None)]
+    [InlineData(Defect.MisspellsGroup)]
+    public Task Only_the_right_group_has_members_and_commits(Defect defect) => GuideRecipes.RunAsync(
+        async (kafka, _) =>
+        {
+            KafkaGroup billing = kafka.Group("billing");
+            await kafka.Group(defect == Defect.None ? "billing" : "biling").ShouldBeBalancedAsync(1);
+            await kafka.Topic("payments").ProduceAsync("42", "paid");
+            Func<TimeSpan?, Task>[] assertions =
+            [
+                within => billing.ShouldHaveMembersAsync(1, within),
+                within => billing.ShouldBeBalancedAsync(1, within),
+                within => billing.ShouldCommitAsync("payments", offset: 1, within: within),
+                within => billing.ShouldCatchUpAsync("payments", within),
+            ];
+
+            await Task.WhenAll(assertions.Select(assertion => defect == Defect.None ? assertion(null) : FailsAsync("biling", () => assertion(Soon))));
+        },
+        defect);
+
+    [Fact]
+    public async Task A_condition_on_the_traffic_finds_an_application_that_never_commits()
+    {
+        await GuideRecipes.RunAsync((kafka, _) => AwaitCommitAsync(kafka, within: null), Defect.None);
+        await FailsAsync("Api.OffsetCommit", () => GuideRecipes.RunAsync((kafka, _) => AwaitCommitAsync(kafka, Soon), Defect.NeverCommits));
+
+        static async Task AwaitCommitAsync(TestKafka kafka, TimeSpan? within)
+        {
+            await kafka.Group("billing").ShouldBeBalancedAsync(1);
+            await kafka.Topic("payments").ProduceAsync("42", "paid");
+            await kafka.WaitUntilAsync(() => kafka.Traffic.Any(request => request.Api == Api.OffsetCommit), within);
+        }
+    }
+
+    [Fact]
+    public async Task An_unknown_group_has_not_caught_up_with_an_empty_topic()
+    {
+        await using TestKafka kafka = await StartAsync();
+
+        await FailsAsync("There is no group app", () => kafka.Group("app").ShouldCatchUpAsync("orders", TimeSpan.Zero));
+    }
+
+    private static async Task FailsAsync(string cause, Func<Task> assertion)
+    {
+        string message = (await Assert.ThrowsAsync<KafkaAssertionException>(assertion)).Message;
+        Assert.True(message.Contains(cause, StringComparison.Ordinal), message);
+    }
+
+    private static async Task<TestKafka> StartAsync(int brokers = 1)
+    {
+        TestKafka kafka = await TestKafka.StartAsync(new TestKafkaOptions { Brokers = brokers, Strict = true });
+        await kafka.CreateTopicAsync("orders", partitions: 2);
+        return kafka;
+    }
+
+    private static BackgroundReader Subscribe(TestKafka kafka, string group, Action<ConsumerConfig> configure)
+    {
+        IConsumer<string, string> consumer = kafka.CreateConsumer(group, config =>
+        {
+            config.AutoOffsetReset = AutoOffsetReset.Latest;
+            configure(config);
+        });
+        consumer.Subscribe("orders");
+        return new BackgroundReader(consumer);
+    }
+}

@@ -1,0 +1,30 @@
+namespace Compat.Testing.Tests;
+
+/// <summary>A defect of samples/orders: the code that it replaces, the test that must find it, and what the failure must say.</summary>
+internal sealed record SampleTwin(string Test, string File, string Correct, string Broken, string Cause)
+{
+    public const string Variable = "BROKEN_FOR";
+
+    public static SampleTwin[] All { get; } =
+    [
+        new("An_order_is_announced", "OutboxPublisher.cs", "\"orders\"", "\"order\"", "There is no topic orders, but order"),
+        new("An_order_is_announced_once_although_an_answer_is_lost", "OutboxPublisher.cs", "true", "false", "without idempotence"),
+        new(
+            "Orders_are_taken_while_Kafka_is_away",
+            "OrdersApp.cs",
+            "order.Product",
+            """new System.Net.Sockets.TcpClient("127.0.0.1", new Uri("tcp://" + app.Configuration["Kafka"]).Port).Connected.ToString()""",
+            "500 (Internal Server Error)"),
+        new("A_new_process_announces_what_the_one_before_could_not", "OrderStore.cs", "File.Exists(journal)", "false", "orders has no record"),
+        new("A_payment_that_comes_twice_is_taken_once", "OrderStore.cs", "order.State == \"placed\"", "true", "should have 3 records and has 4"),
+        new("An_order_that_nobody_pays_expires_after_an_hour", "OutboxPublisher.cs", "time.GetUtcNow()", "DateTimeOffset.UtcNow", "\"expired tea\""),
+    ];
+
+    /// <summary>Lets a variable choose the last such expression, so that one build has all twins.</summary>
+    public string ApplyTo(string source)
+    {
+        int at = source.LastIndexOf(Correct, StringComparison.Ordinal);
+        Assert.True(at >= 0, $"{File} no longer has {Correct}");
+        return source.Remove(at, Correct.Length).Insert(at, $"(Environment.GetEnvironmentVariable(\"{Variable}\") == \"{Test}\" ? {Broken} : {Correct})");
+    }
+}
