@@ -51,7 +51,7 @@ internal sealed class TopicReader(TestKafka kafka, TopicRange range)
                     yield return new RecordRun(source.Index, batch, page.From, range.EndOf(source.Index));
                 }
 
-                _positions[source.Index] = page.Records.NextOffset;
+                _positions[source.Index] = Math.Min(page.Records.NextOffset, range.EndOf(source.Index));
             }
         }
     }

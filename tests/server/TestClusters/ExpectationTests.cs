@@ -159,6 +159,10 @@ public sealed class ExpectationTests(ControlApiTests.SharedServer server) : ICla
         Assert.Equal(3, (await PassAsync("read", "'from':[30],'until':[33]"))["records"]!.AsArray().Count);
         Assert.Equal(2, (await PassAsync("expect-record", "'where':''"))["candidates"]!.AsArray().Count);
         Assert.Equal("[35,0]", (await server.Client.PostAsync($"{_cluster}/end-offsets", "{'topic':'t'}"))["offsets"]!.ToJsonString());
+
+        // This record is in the same fetch response as the last counted one.
+        await PassAsync("send", "'value':'later'");
+        Assert.Equal(35, (await PassAsync("read", "'until':[35,0]"))["records"]!.AsArray().Count);
     }
 
     private async Task SendWithSchemaAsync(string schema, string value)
