@@ -6,8 +6,8 @@ namespace Compat.Benchmarks.Tests;
 /// <summary>The memory that a count of 300 MB of records adds to a .NET test. tests/sdk/count_benchmark.py measures the test server.</summary>
 internal static class CountMemory
 {
-    private const int Records = 30_000;
-    private const int RecordBytes = 10_000;
+    private const int Records = 1500;
+    private const int RecordBytes = 200_000;
     private const int MaxMegabytes = 100;
 
     public static async Task<int> MeasureAsync()

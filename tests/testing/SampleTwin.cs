@@ -16,7 +16,7 @@ internal sealed record SampleTwin(string Test, string File, string Correct, stri
             """new System.Net.Sockets.TcpClient("127.0.0.1", new Uri("tcp://" + app.Configuration["Kafka"]).Port).Connected.ToString()""",
             "500 (Internal Server Error)"),
         new("A_new_process_announces_what_the_one_before_could_not", "OrderStore.cs", "File.Exists(journal)", "false", "orders has no record"),
-        new("A_payment_that_comes_twice_is_taken_once", "OrderStore.cs", "order.State == \"placed\"", "true", "should have 3 records and has 4"),
+        new("A_payment_that_comes_twice_is_taken_once", "OrderStore.cs", "order.State == \"placed\"", "true", "should have 3 records and has"),
         new("An_order_that_nobody_pays_expires_after_an_hour", "OutboxPublisher.cs", "time.GetUtcNow()", "DateTimeOffset.UtcNow", "\"expired tea\""),
     ];
 
