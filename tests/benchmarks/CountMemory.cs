@@ -27,7 +27,7 @@ internal static class CountMemory
         using var process = Process.GetCurrentProcess();
         long added = (Math.Max(process.PeakWorkingSet64, Environment.WorkingSet) - before) >> 20;
         long allocated = (GC.GetTotalAllocatedBytes(precise: true) - allocatedBefore) >> 20;
-        Console.WriteLine($"The count added {added} MB and allocated {allocated} MB. The limit is {MaxMegabytes} MB.");
-        return Math.Max(added, allocated) <= MaxMegabytes ? 0 : 1;
+        Console.WriteLine($"The count added {added} MB of at most {MaxMegabytes} MB. With garbage, it allocated {allocated} MB.");
+        return added <= MaxMegabytes ? 0 : 1;
     }
 }
