@@ -11,6 +11,7 @@ readonly packages=(
     g++ librdkafka++1 golang-github-xdg-go-scram-dev
     python3-pip python3-pytest python3-pytest-xdist python3-mypy
     default-jdk-headless junit5 checkstyle maven libmaven-compiler-plugin-java libmaven-resources-plugin-java libsurefire-java
+    libspring-aop-java libspring-context-java libspring-expression-java libspring-test-java
 )
 readonly sdk_tools=artifacts/sdk-tools conda_packages=(actionlint=1.7.12 junit5=6.0.1 ruff=0.16.9 uv=0.12.21)
 readonly image_store=artifacts/image

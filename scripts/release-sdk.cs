@@ -178,12 +178,17 @@ void PackJavaBinary(Platform platform, Entry binary)
 
 int PackJavaWrapper()
 {
-    string[] debianJars = ["junit-jupiter-api", "junit-platform-commons", "apiguardian-api"];
+    string[] debianJars =
+    [
+        "junit-jupiter-api", "junit-platform-commons", "apiguardian-api",
+        "spring3-beans", "spring3-context", "spring3-core", "spring3-test",
+    ];
     string[] classPath = Environment.GetEnvironmentVariable("COMPAT_JUNIT_CLASSPATH")?.Split(Path.PathSeparator)
         ?? [.. debianJars.Select(jar => $"/usr/share/java/{jar}.jar")];
     if (!classPath.All(File.Exists))
     {
-        return SkipJavaWrapper("Install Debian's junit5, or name JUnit's jars in COMPAT_JUNIT_CLASSPATH.");
+        return SkipJavaWrapper(
+            "Install Debian's junit5, libspring-context-java and libspring-test-java, or name their jars in COMPAT_JUNIT_CLASSPATH.");
     }
 
     string sources = Source("sdk/java/src/main/java");
@@ -202,7 +207,8 @@ int PackJavaWrapper()
         pom.Add(new XElement(maven + "profiles", platforms.Select(MavenProfile)));
         Entry manifest = Entry.Text(
             "META-INF/MANIFEST.MF", $"Manifest-Version: 1.0\nImplementation-Version: {version}\nAutomatic-Module-Name: compat.kafka\n");
-        WriteMavenFile(pom, ".jar", Archives.Zip([manifest, license.Under("META-INF"), .. Entry.ReadAll(classes.FullName, "*.class")]));
+        Entry[] content = [.. Entry.ReadAll(Source("sdk/java/src/main/resources"), "*"), .. Entry.ReadAll(classes.FullName, "*.class")];
+        WriteMavenFile(pom, ".jar", Archives.Zip([manifest, license.Under("META-INF"), .. content]));
         WriteMavenFile(pom, "-sources.jar", Archives.Zip(Entry.ReadAll(sources, "*.java")));
         WritePom(pom);
         return 0;

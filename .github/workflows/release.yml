@@ -124,7 +124,7 @@ jobs:
         run: |
           mvn --batch-mode --file sdk/java dependency:build-classpath "-Dmdep.outputFile=$RUNNER_TEMP/junit"
           COMPAT_JUNIT_CLASSPATH=$(cat "$RUNNER_TEMP/junit") dotnet run scripts/release.cs -- --published --public
-          javadoc -quiet -Xdoclint:none -cp "$(cat "$RUNNER_TEMP/junit")" -sourcepath sdk/java/src/main/java -d javadoc compat.kafka
+          javadoc -quiet -Xdoclint:none -cp "$(cat "$RUNNER_TEMP/junit")" -sourcepath sdk/java/src/main/java -d javadoc compat.kafka compat.kafka.spring
           jar --create --file artifacts/javadoc.jar -C javadoc .
       - uses: actions/upload-artifact@v7
         with:

@@ -5,7 +5,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-from workspace import HERE, JUNIT, NODE_MODULES, QUICK_JVM, ROOT, conda_tool
+from workspace import HERE, JUNIT, NODE_MODULES, QUICK_JVM, ROOT, SPRING, conda_tool
 
 PYTHON = ["sdk/python", "samples/python", *HERE.glob("*.py"), "tests/sdk/python", *ROOT.glob("scripts/*.py")]
 
@@ -49,7 +49,7 @@ def test_checkstyle() -> None:
 def test_javac(tmp_path: Path) -> None:
     sources = [source for folder in folders("java") for source in folder.rglob("*.java")]
     checks = ["-Xlint:all,-path", "-Xdoclint:all,-missing", "-Werror"]
-    run("javac", *checks, "-encoding", "UTF-8", "-cp", JUNIT, "-d", tmp_path, *sources)
+    run("javac", *checks, "-encoding", "UTF-8", "-cp", f"{JUNIT}:{SPRING}", "-d", tmp_path, *sources)
 
 
 def test_gofmt() -> None:

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * Passes a new cluster to each test that has a {@link TestKafka} parameter. A failed test prints what the brokers saw.
- * The annotation of a method replaces that of its class.
+ * The annotation of a method replaces that of its class. Spring tests use {@link compat.kafka.spring.EmbeddedKafka}.
  */
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
@@ -40,4 +40,10 @@ public @interface CompatKafka {
      * instantiated. All classes that share the cluster must have the same options.
      */
     boolean shared() default false;
+
+    /** Fails a test that has warnings, such as a fault that never hit. The JUnit parameter "compat.strict" does so for all tests. */
+    boolean strict() default false;
+
+    /** Uses the cluster of the {@code compat run} that started the tests. Only {@link #strict} can be combined with it. */
+    boolean attach() default false;
 }

@@ -29,6 +29,12 @@ record Json(Map<?, ?> members) {
         return new Json(copy);
     }
 
+    Json without(String name) {
+        Map<Object, Object> copy = new LinkedHashMap<>(members);
+        copy.remove(name);
+        return new Json(copy);
+    }
+
     /** Adds an item to the array with this name. */
     Json withItem(String name, Object item) {
         List<Object> items = new ArrayList<>(list(name));
@@ -77,7 +83,7 @@ record Json(Map<?, ?> members) {
         return list(name).stream().map(item -> new Json((Map<?, ?>) item)).toList();
     }
 
-    private List<?> list(String name) {
+    List<?> list(String name) {
         return has(name) ? (List<?>) members.get(name) : List.of();
     }
 
@@ -104,11 +110,10 @@ record Json(Map<?, ?> members) {
                     .map(entry -> quote(entry.getKey().toString()) + ":" + write(entry.getValue()))
                     .collect(Collectors.joining(",", "{", "}"));
         }
-        throw new IllegalArgumentException(
-                "Cannot write a " + value.getClass().getName() + ". Use a String, byte[], Number, Boolean, Map or List.");
+        return write(JavaValues.toJsonValue(value));
     }
 
-    private static String quote(String text) {
+    static String quote(String text) {
         StringBuilder quoted = new StringBuilder("\"");
         for (char character : text.toCharArray()) {
             if (character == '"' || character == '\\') {

@@ -1,7 +1,7 @@
 package compat.kafka;
 
+import compat.kafka.internal.JupiterTests;
 import java.nio.file.Path;
-import java.util.Optional;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -9,7 +9,6 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.jupiter.api.extension.TestInstanceFactoryContext;
 import org.junit.jupiter.api.extension.TestInstancePreConstructCallback;
-import org.junit.platform.commons.support.AnnotationSupport;
 
 /** The JUnit extension behind {@link CompatKafka}. */
 final class KafkaExtension implements BeforeAllCallback, TestInstancePreConstructCallback, ParameterResolver, AfterEachCallback {
@@ -42,14 +41,14 @@ final class KafkaExtension implements BeforeAllCallback, TestInstancePreConstruc
 
     @Override
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-        CompatKafka annotation = annotation(context).orElseThrow();
+        CompatKafka annotation = JupiterTests.compatKafka(context).orElseThrow();
         if (annotation.shared()) {
-            return SharedCluster.get(options(annotation));
+            return open(annotation);
         }
         ExtensionContext.Store store = context.getStore(NAMESPACE);
         Owned owned = store.get(annotation, Owned.class);
         if (owned == null) {
-            owned = new Owned(TestKafka.create(options(annotation)));
+            owned = new Owned(open(annotation));
             store.put(annotation, owned);
         }
         return owned.kafka();
@@ -57,25 +56,28 @@ final class KafkaExtension implements BeforeAllCallback, TestInstancePreConstruc
 
     @Override
     public void afterEach(ExtensionContext context) {
-        if (context.getExecutionException().isEmpty()) {
-            return;
-        }
-        CompatKafka annotation = annotation(context).orElseThrow();
+        CompatKafka annotation = JupiterTests.compatKafka(context).orElseThrow();
         Owned owned = context.getStore(NAMESPACE).get(annotation, Owned.class);
         if (owned != null) {
-            System.err.println(owned.kafka().report());
+            JupiterTests.finish(context, owned.kafka());
         } else if (annotation.shared()) {
-            System.err.println(SharedCluster.get(options(annotation)).report());
+            JupiterTests.finish(context, open(annotation));
         }
     }
 
     private static void startIfShared(ExtensionContext context) {
-        annotation(context).filter(CompatKafka::shared).map(KafkaExtension::options).ifPresent(SharedCluster::get);
+        JupiterTests.compatKafka(context).filter(CompatKafka::shared).ifPresent(KafkaExtension::open);
     }
 
-    private static Optional<CompatKafka> annotation(ExtensionContext context) {
-        return AnnotationSupport.findAnnotation(context.getElement(), CompatKafka.class)
-                .or(() -> context.getParent().flatMap(KafkaExtension::annotation));
+    private static TestKafka open(CompatKafka annotation) {
+        KafkaOptions options = options(annotation);
+        if (!annotation.attach()) {
+            return annotation.shared() ? SharedCluster.get(options) : TestKafka.create(options);
+        }
+        if (annotation.shared() || !options.json().equals(KafkaOptions.defaults().brokers(1).json())) {
+            throw new CompatException("@CompatKafka(attach = true) takes no options for the cluster. Pass them to compat run.");
+        }
+        return TestKafka.attach();
     }
 
     private static KafkaOptions options(CompatKafka annotation) {

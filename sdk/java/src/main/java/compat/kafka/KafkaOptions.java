@@ -47,6 +47,11 @@ public final class KafkaOptions {
         return new KafkaOptions(json.with("port", port));
     }
 
+    /** Makes {@link TestKafka#close} fail if there are warnings, such as a fault that never hit. */
+    public KafkaOptions strict() {
+        return new KafkaOptions(json.with("strict", true));
+    }
+
     Json json() {
         return json;
     }

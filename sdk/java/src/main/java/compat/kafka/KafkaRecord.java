@@ -1,6 +1,7 @@
 package compat.kafka;
 
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 
 /** A stored record. Its key and value are null, UTF-8 text, or decoded JSON text for data in the schema registry's format. */
@@ -9,6 +10,34 @@ public record KafkaRecord(String topic, int partition, long offset, Instant time
 
     /** A header of a stored record. */
     public record Header(String key, String value, byte[] valueBytes) {
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Header header && Arrays.deepEquals(parts(), header.parts());
+        }
+
+        @Override
+        public int hashCode() {
+            return Arrays.deepHashCode(parts());
+        }
+
+        private Object[] parts() {
+            return new Object[] {key, value, valueBytes};
+        }
+    }
+
+    /** Compares the bytes by content. */
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof KafkaRecord stored && Arrays.deepEquals(parts(), stored.parts());
+    }
+
+    @Override
+    public int hashCode() {
+        return Arrays.deepHashCode(parts());
+    }
+
+    private Object[] parts() {
+        return new Object[] {topic, partition, offset, timestamp, key, value, keyBytes, valueBytes, headers};
     }
 
     static KafkaRecord from(Json json) {

@@ -18,21 +18,30 @@ final class Server {
     private static final Duration RESPONSE_TIMEOUT = Duration.ofMinutes(2);
     private static final String REMEDY = "Set COMPAT_BINARY to a compat of this jar's version, or unset it to use the platform jar.";
     private static Server shared;
+    private static Process sharedProcess;
 
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).proxy(HttpClient.Builder.NO_PROXY).build();
-    private final Process process;
-    private final Json greeting;
+    private final String url;
+    private final String token;
 
-    private Server(String binary) {
+    Server(String url, String token) {
+        this.url = url;
+        this.token = token;
+    }
+
+    private static Process launch(String binary) {
         try {
-            process = new ProcessBuilder(binary, "test-server").redirectError(ProcessBuilder.Redirect.INHERIT).start();
+            return new ProcessBuilder(binary, "test-server").redirectError(ProcessBuilder.Redirect.INHERIT).start();
         } catch (IOException error) {
             throw new CompatException(error.getMessage() + ". " + REMEDY, error);
         }
+    }
 
+    private static Server connect(Process process, String binary) {
         Executor later = CompletableFuture.delayedExecutor(START_SECONDS, TimeUnit.SECONDS);
         CompletableFuture<Void> deadline = CompletableFuture.runAsync(process::destroyForcibly, later);
+        Json greeting;
         int protocol;
         try {
             greeting = Json.parse(String.valueOf(process.inputReader(StandardCharsets.UTF_8).readLine()));
@@ -47,20 +56,27 @@ final class Server {
             process.destroyForcibly();
             throw new CompatException(binary + " uses protocol " + protocol + ", but this package needs " + PROTOCOL + ". " + REMEDY);
         }
+        return new Server(greeting.text("url"), greeting.text("token"));
     }
 
     /** Returns this JVM's server. It starts at first use, and again if it has exited. */
     static synchronized Server shared() {
-        if (shared == null || !shared.process.isAlive()) {
-            shared = new Server(Binary.find());
+        if (shared == null || !sharedProcess.isAlive()) {
+            String binary = Binary.find();
+            Process process = launch(binary);
+            shared = connect(process, binary);
+            sharedProcess = process;
         }
         return shared;
     }
 
     Json request(String method, String path, Json body) {
-        long waitMs = body.has("withinMs") ? body.number("withinMs") : 0;
-        HttpRequest request = HttpRequest.newBuilder(URI.create(greeting.text("url") + path))
-                .header("Authorization", "Bearer " + greeting.text("token"))
+        return request(method, path, body, 0);
+    }
+
+    Json request(String method, String path, Json body, long waitMs) {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(url + path))
+                .header("Authorization", "Bearer " + token)
                 .header("Content-Type", "application/json")
                 .timeout(RESPONSE_TIMEOUT.plusMillis(Math.max(waitMs, 0)))
                 .method(method, HttpRequest.BodyPublishers.ofString(body.toString()))

@@ -9,17 +9,18 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 
 /**
  * A Kafka cluster with a schema registry, and with its data in memory. {@link CompatKafka} passes one to a test.
  * The {@code expect} methods wait for at most 30 seconds, and then throw {@link AssertionError}.
  */
 public final class TestKafka implements AutoCloseable {
-    private final Server server;
-    private final Json cluster;
+    private final Cluster cluster;
+    private final boolean borrowed;
     private final Long withinMs;
-    private final AtomicBoolean closed;
+    /** The first visible offsets of each topic. It is empty in a view of all records. */
+    private final Json starts;
 
     /** The place of a record in its topic. */
     public record Position(int partition, long offset) {
@@ -33,46 +34,87 @@ public final class TestKafka implements AutoCloseable {
     public record Snapshot(int id) {
     }
 
-    private TestKafka(Server server, Json cluster, Long withinMs, AtomicBoolean closed) {
-        this.server = server;
+    private TestKafka(Cluster cluster, boolean borrowed, Long withinMs, Json starts) {
         this.cluster = cluster;
+        this.borrowed = borrowed;
         this.withinMs = withinMs;
-        this.closed = closed;
+        this.starts = starts;
     }
 
     /** Starts a cluster without JUnit. */
     public static TestKafka create(KafkaOptions options) {
-        Server server = Server.shared();
-        return new TestKafka(server, server.request("POST", "/clusters", options.json()), null, new AtomicBoolean());
+        return new TestKafka(Cluster.create(options.json()), false, null, Json.EMPTY);
     }
 
-    /** Discards the cluster and closes its ports. */
+    /** Returns the cluster of the {@code compat run} that started this JVM. */
+    public static TestKafka attach() {
+        return new TestKafka(Cluster.attach(), false, null, Json.EMPTY);
+    }
+
+    /** Discards the cluster, closes its ports and prints its warnings. A shared, attached or Spring cluster keeps running. */
     @Override
     public void close() {
-        if (closed.compareAndSet(false, true)) {
-            server.request("DELETE", path(), Json.EMPTY);
+        if (!borrowed) {
+            cluster.close();
         }
+    }
+
+    /** Returns a view of this cluster whose {@link #close} does nothing, for tests that share it. */
+    public TestKafka borrow() {
+        return new TestKafka(cluster, true, withinMs, starts);
     }
 
     /** Returns a view of this cluster whose expectations wait for this time. */
     public TestKafka within(Duration limit) {
-        return new TestKafka(server, cluster, limit.toMillis(), closed);
+        return new TestKafka(cluster, borrowed, limit.toMillis(), starts);
     }
 
+    /** Returns a view that reads, counts and matches only the topic's later records. Chain calls for several topics. */
+    public TestKafka fromNow(String topic) {
+        List<?> offsets = call("end-offsets", Json.of("topic", topic)).list("offsets");
+        return new TestKafka(cluster, borrowed, withinMs, starts.with(topic, offsets));
+    }
+
+    /** Returns each warning once, such as a fault that has not hit. The JUnit extensions call it after each test. */
+    public List<String> warnings() {
+        return cluster.takeWarnings();
+    }
+
+    /** Empties the topics, ends all faults and sets the clock back, while the application keeps running. */
+    public void reset(String... topicsToKeep) {
+        call("reset", Json.of("keep", List.of(topicsToKeep)));
+    }
+
+    public Listener listener(String name) {
+        List<Listener> listeners = cluster.description().objects("listeners").stream().map(Listener::from).toList();
+        return listeners.stream().filter(listener -> listener.name().equalsIgnoreCase(name)).findFirst().orElseThrow(() ->
+                new CompatException("The cluster has no listener " + name + ", but " + listeners.stream().map(Listener::name).toList()));
+    }
+
+    /** Returns the addresses of the first listener. */
     public String bootstrapServers() {
-        return cluster.text("bootstrapServers");
+        return cluster.description().text("bootstrapServers");
     }
 
     public String schemaRegistryUrl() {
-        return cluster.text("schemaRegistryUrl");
+        return cluster.description().text("schemaRegistryUrl");
     }
 
     public String consoleUrl() {
-        return cluster.text("consoleUrl");
+        return cluster.description().text("consoleUrl");
     }
 
     public void createTopic(Topic topic) {
         call("create-topic", topic.json());
+    }
+
+    public void deleteTopic(String topic) {
+        call("delete-topic", Json.of("topic", topic));
+    }
+
+    /** Deletes the topic's records. Its offsets continue. */
+    public void emptyTopic(String topic) {
+        call("empty-topic", Json.of("topic", topic));
     }
 
     public void compact(String topic) {
@@ -81,13 +123,13 @@ public final class TestKafka implements AutoCloseable {
 
     /** Writes a record, and creates a missing topic. */
     public Position send(String topic, Message message) {
-        Json position = call("send", message.json().with("topic", topic));
+        Json position = call("send", message.asData(cluster::warn).with("topic", topic));
         return new Position(position.integer("partition"), position.number("offset"));
     }
 
     /** Returns all committed records. */
     public List<KafkaRecord> read(String topic) {
-        return records(call("read", Json.of("topic", topic)));
+        return records(call("read", visible(topic, Json.EMPTY)));
     }
 
     /** Returns the schema's id. */
@@ -97,23 +139,27 @@ public final class TestKafka implements AutoCloseable {
 
     /** Waits until an old or new record matches. */
     public KafkaRecord expectRecord(String topic, Message match) {
-        return KafkaRecord.from(expect("record", match.json().with("topic", topic)));
+        return KafkaRecord.from(expectMatch("record", topic, match));
     }
 
     public void expectNoRecord(String topic, Message match, Duration duration) {
-        within(duration).expect("no-record", match.json().with("topic", topic));
+        within(duration).expectMatch("no-record", topic, match);
     }
 
     /** Waits until the topic has that many records. More are a failure, but 0 waits until it is empty. */
     public List<KafkaRecord> expectCount(String topic, int count) {
-        return records(expect("count", Json.of("topic", topic).with("count", count)));
+        Json result = expect("count", visible(topic, Json.of("count", count).with("lazy", true)));
+        if (result.has("records")) {
+            return records(result);
+        }
+        return new CountedRecords(count, () -> records(call("read", visible(topic, Json.of("until", result.list("until"))))));
     }
 
     public void expectCommit(String group, String topic, int partition, long offset) {
         expect("commit", partition(topic, partition).with("group", group).with("offset", offset));
     }
 
-    /** Waits until the group has committed all current records. */
+    /** Waits until the group has committed all current records. Await the application's send first. */
     public void expectCaughtUp(String group, String topic) {
         expect("caught-up", Json.of("group", group).with("topic", topic));
     }
@@ -122,7 +168,7 @@ public final class TestKafka implements AutoCloseable {
         expect("members", Json.of("group", group).with("count", count));
     }
 
-    /** Waits until the group has that many members, and they have all partitions. */
+    /** Waits until the group has that many members, and they read all partitions. */
     public void expectBalanced(String group, int count) {
         expect("balanced", Json.of("group", group).with("count", count));
     }
@@ -133,7 +179,7 @@ public final class TestKafka implements AutoCloseable {
     }
 
     public List<Broker> brokers() {
-        return server.request("GET", path(), Json.EMPTY).objects("brokers").stream().map(Broker::from).toList();
+        return cluster.currentState().objects("brokers").stream().map(Broker::from).toList();
     }
 
     /** Starts stopped brokers concurrently, because each waits for a majority of the controllers. */
@@ -184,7 +230,7 @@ public final class TestKafka implements AutoCloseable {
         call("break-disk", Json.of("broker", broker));
     }
 
-    /** Ends a disk fault. */
+    /** Ends a disk fault. After {@link #breakDisk}, the broker also needs a {@link #restart}. */
     public void repairDisk(int broker) {
         call("repair-disk", Json.of("broker", broker));
     }
@@ -276,16 +322,36 @@ public final class TestKafka implements AutoCloseable {
         }
     }
 
-    private String path() {
-        return "/clusters/" + cluster.text("id");
-    }
-
     private Json call(String operation, Json body) {
-        return server.request("POST", path() + "/" + operation, body);
+        return cluster.call(operation, body, withinMs == null ? 0 : withinMs);
     }
 
     private Json expect(String subject, Json body) {
         return call("expect-" + subject, body.with("withinMs", withinMs));
+    }
+
+    /** The server offers candidates for a predicate until it has a result. */
+    private Json expectMatch(String subject, String topic, Message match) {
+        Json reply = expect(subject, visible(topic, match.asPattern(cluster::warn)));
+        while (reply.has("scan")) {
+            List<Json> candidates = reply.objects("candidates");
+            Integer first = IntStream.range(0, candidates.size())
+                    .filter(index -> match.accepts(KafkaRecord.from(candidates.get(index))))
+                    .boxed().findFirst().orElse(null);
+            reply = call("continue-scan", Json.of("scan", reply.number("scan")).with("match", first));
+        }
+        return reply;
+    }
+
+    /** Limits a request to the records that this view shows. */
+    private Json visible(String topic, Json body) {
+        if (starts.members().isEmpty()) {
+            return body.with("topic", topic);
+        }
+        if (!starts.has(topic)) {
+            throw new CompatException("This view has the new records of " + starts.members().keySet() + ". Also call fromNow for " + topic);
+        }
+        return body.with("topic", topic).with("from", starts.list(topic));
     }
 
     private static Json partition(String topic, int partition) {

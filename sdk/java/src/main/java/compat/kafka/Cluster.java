@@ -1,0 +1,97 @@
+package compat.kafka;
+
+import compat.kafka.internal.Warnings;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/** A cluster on a server. All views of one {@link TestKafka} share it. */
+final class Cluster {
+    /** Further warnings are printed at once. */
+    private static final int MAX_PENDING = 100;
+
+    private final Server server;
+    private final Json description;
+    private final boolean attached;
+    private final boolean strict;
+    private final Set<String> pending = new LinkedHashSet<>();
+    private boolean closed;
+
+    private Cluster(Server server, Json description, boolean attached, boolean strict) {
+        this.server = server;
+        this.description = description;
+        this.attached = attached;
+        this.strict = strict;
+    }
+
+    /** The server does not know the warnings about Java's values, so this class applies the option strict. */
+    static Cluster create(Json options) {
+        Server server = Server.shared();
+        return new Cluster(server, server.request("POST", "/clusters", options.without("strict")), false, options.flag("strict"));
+    }
+
+    static Cluster attach() {
+        Server server = new Server(runVariable("COMPAT_CONTROL_URL"), runVariable("COMPAT_CONTROL_TOKEN"));
+        return new Cluster(server, server.request("GET", "/clusters/" + runVariable("COMPAT_CLUSTER"), Json.EMPTY), true, false);
+    }
+
+    Json description() {
+        return description;
+    }
+
+    Json currentState() {
+        return server.request("GET", path(), Json.EMPTY);
+    }
+
+    Json call(String operation, Json body, long waitMs) {
+        Json result = server.request("POST", path() + "/" + operation, body, waitMs);
+        result.texts("warnings").forEach(this::warn);
+        return result;
+    }
+
+    synchronized void warn(String warning) {
+        if (pending.size() < MAX_PENDING) {
+            pending.add(warning);
+        } else {
+            Warnings.print(warning);
+        }
+    }
+
+    synchronized List<String> takeWarnings() {
+        if (!closed) {
+            call("warnings", Json.of("strict", false), 0);
+        }
+        List<String> warnings = List.copyOf(pending);
+        pending.clear();
+        return warnings;
+    }
+
+    /** The warnings stay pending, so that JUnit also gets those of a test that closes its own cluster. */
+    synchronized void close() {
+        if (closed) {
+            return;
+        }
+        closed = true;
+        if (attached) {
+            call("warnings", Json.EMPTY, 0);
+        } else {
+            server.request("DELETE", path(), Json.EMPTY).texts("warnings").forEach(this::warn);
+        }
+        if (strict && !pending.isEmpty()) {
+            throw new AssertionError(String.join("\n", pending));
+        }
+        pending.forEach(Warnings::print);
+    }
+
+    private String path() {
+        return "/clusters/" + description.text("id");
+    }
+
+    private static String runVariable(String name) {
+        String value = System.getenv(name);
+        if (value == null || value.isEmpty()) {
+            throw new CompatException(name + " is not set. Start the tests with: compat run -- COMMAND");
+        }
+        return value;
+    }
+}
