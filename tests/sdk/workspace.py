@@ -29,8 +29,8 @@ JUNIT_NAMES = [
     "picocli",
 ]
 JUNIT = ":".join(f"/usr/share/java/{name}.jar" for name in JUNIT_NAMES)
-SPRING_NAMES = ["commons-logging", *(f"spring3-{name}" for name in "aop beans context core expression test".split())]
-SPRING = ":".join(f"/usr/share/java/{name}.jar" for name in SPRING_NAMES)
+SPRING_NAMES = [f"spring3-{name}" for name in ("aop", "beans", "context", "core", "expression", "test")]
+SPRING = ":".join(f"/usr/share/java/{name}.jar" for name in [*SPRING_NAMES, "commons-logging"])
 # The JVMs are short-lived, so their optimizing compiler would only cost time.
 QUICK_JVM = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC"
 

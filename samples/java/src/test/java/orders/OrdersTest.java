@@ -13,7 +13,8 @@ class OrdersTest {
     @Test
     @CompatKafka(brokers = 3, topics = "orders")
     void orderSurvivesAKilledLeader(TestKafka kafka) {
-        kafka.send("orders", Message.of(Map.of("id", 42, "status", "new")).key("42"));
+        Checkout checkout = new Checkout((key, order) -> kafka.send("orders", Message.of(order).key(key)));
+        checkout.place(42);
 
         kafka.kill(kafka.leader("orders", 0));
 

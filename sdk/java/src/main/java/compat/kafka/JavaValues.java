@@ -11,6 +11,7 @@ import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeFormatter;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.UUID;
@@ -47,6 +48,19 @@ final class JavaValues {
         }
         throw new IllegalArgumentException("Cannot write a " + value.getClass().getName() + ". Use a String, byte[], Number, Boolean, "
                 + "Map, List, record, enum, UUID or Instant. Pass JSON text to Message.ofJson, and a predicate to Message.where.");
+    }
+
+    static boolean containsInstant(Object value) {
+        if (value instanceof Record || value instanceof Object[]) {
+            return containsInstant(toJsonValue(value));
+        }
+        if (value instanceof Map<?, ?> map) {
+            return containsInstant(map.values());
+        }
+        if (value instanceof Collection<?> items) {
+            return items.stream().anyMatch(JavaValues::containsInstant);
+        }
+        return value instanceof Instant || value instanceof OffsetDateTime;
     }
 
     private static Map<String, Object> components(Object value) {

@@ -115,7 +115,10 @@ public final class Message {
                 warnings.accept("An expected " + part + " of null matches every record. Use Message.tombstone(), noKey() or any().");
             }
         }
-        return predicate == null ? content() : content().with("where", "");
+
+        // Spring's JsonSerializer writes an Instant as a number.
+        Json pattern = JavaValues.containsInstant(json.members()) ? content().with("instants", true) : content();
+        return predicate == null ? pattern : pattern.with("where", "");
     }
 
     boolean accepts(KafkaRecord candidate) {

@@ -1,0 +1,4 @@
+package org.springframework.kafka.test;
+
+public abstract class EmbeddedKafkaKraftBroker implements EmbeddedKafkaBroker {
+}
