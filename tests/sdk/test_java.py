@@ -36,7 +36,7 @@ CAUSES = {
     "AssertionsTest.predicate": "-20",
     "AssertionsTest.tombstone": "deleted",
     "AssertionsTest.noKey": "customer",
-    "AssertionsTest.partition": "partition 1",
+    "AssertionsTest.partition": "orders-1",
     "AssertionsTest.newRecord": "cancelled",
     "AssertionsTest.absentNumberKey": "leaked",
     "AssertionsTest.absentByPredicate": "-20",
@@ -47,7 +47,7 @@ CAUSES = {
     "AssertionsTest.members": "billing",
     "AssertionsTest.balanced": "billing",
     "AssertionsTest.hits": "ordres",
-    "OrdersTest.orderIsStoredOnce": "2",
+    "OrdersTest.orderIsStoredOnce": "has 2",
     "BillingTest.orderIsInvoiced": "invoices",
     "OrdersTest.orderSurvivesAKilledLeader": "expected: <42> but was: <null>",
 }
