@@ -4,9 +4,11 @@
 package compattest
 
 import (
+	"fmt"
 	"net/http"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 )
@@ -20,10 +22,15 @@ type Kafka struct {
 	SchemaRegistryURL string
 	ConsoleURL        string
 
-	t      testing.TB
-	server *server
-	path   string
-	within time.Duration
+	t          reporter
+	server     *server
+	path       string
+	within     time.Duration
+	from       []int64
+	partition  *int
+	isStrict   bool
+	isAttached bool
+	isClosed   *atomic.Bool
 }
 
 // response has the members of all operations' responses.
@@ -35,44 +42,7 @@ type response struct {
 	Snapshot         SnapshotID
 	Now              int64
 	Offset           *int64
-}
-
-// Start starts one broker. It ends with the test, and a failed test logs what it saw.
-func Start(t testing.TB) *Kafka {
-	t.Helper()
-	return StartWith(t, Options{})
-}
-
-// StartWith is like Start, for a cluster with options.
-func StartWith(t testing.TB, options Options) *Kafka {
-	t.Helper()
-	k := &Kafka{t: t, within: 30 * time.Second}
-	var err error
-	k.server, err = sharedServer()
-	k.check(err)
-	var seed []string
-	for _, path := range options.Seed {
-		seed = append(seed, k.absolute(path))
-	}
-	options.Seed = seed
-
-	var cluster struct{ ID, BootstrapServers, SchemaRegistryURL, ConsoleURL string }
-	k.check(k.server.request(http.MethodPost, "/clusters", 0, options, &cluster))
-	k.path = "/clusters/" + cluster.ID
-	k.BootstrapServers = cluster.BootstrapServers
-	k.Addresses = strings.Split(cluster.BootstrapServers, ",")
-	k.SchemaRegistryURL = cluster.SchemaRegistryURL
-	k.ConsoleURL = cluster.ConsoleURL
-	t.Cleanup(func() {
-		t.Helper()
-		if t.Failed() {
-			t.Log(k.Report())
-		}
-		if err := k.server.request(http.MethodDelete, k.path, 0, nil, nil); err != nil {
-			t.Error(err)
-		}
-	})
-	return k
+	Offsets          []int64
 }
 
 // Within returns a view of the cluster whose expectations wait for this time instead of 30 seconds.
@@ -89,10 +59,56 @@ func (k *Kafka) For(t testing.TB) *Kafka {
 	return &view
 }
 
+// From returns a view whose reads and record expectations ignore the records before this result of EndOffsets.
+func (k *Kafka) From(offsets []int64) *Kafka {
+	view := *k
+	view.from = offsets
+	return &view
+}
+
+// InPartition returns a view whose reads and record expectations see only this partition.
+func (k *Kafka) InPartition(partition int) *Kafka {
+	view := *k
+	view.partition = &partition
+	return &view
+}
+
+// Listener returns the addresses of a listener. BootstrapServers belongs to the first.
+func (k *Kafka) Listener(name string) Listener {
+	k.t.Helper()
+	var cluster struct{ Listeners []Listener }
+	k.check(k.server.request(http.MethodGet, k.path, 0, nil, &cluster))
+	for _, listener := range cluster.Listeners {
+		if strings.EqualFold(listener.Name, name) {
+			return listener
+		}
+	}
+	k.t.Fatal(fmt.Sprintf("there is no listener %s, only %v", name, cluster.Listeners))
+	return Listener{}
+}
+
 // CreateTopic creates a topic.
 func (k *Kafka) CreateTopic(topic Topic) {
 	k.t.Helper()
 	k.call("create-topic", topic)
+}
+
+// DeleteTopic deletes a topic.
+func (k *Kafka) DeleteTopic(topic string) {
+	k.t.Helper()
+	k.call("delete-topic", object{"topic": topic})
+}
+
+// EmptyTopic deletes all records. Offsets do not restart at 0.
+func (k *Kafka) EmptyTopic(topic string) {
+	k.t.Helper()
+	k.call("empty-topic", object{"topic": topic})
+}
+
+// EndOffsets returns the end of each partition, for From.
+func (k *Kafka) EndOffsets(topic string) []int64 {
+	k.t.Helper()
+	return k.call("end-offsets", object{"topic": topic}).Offsets
 }
 
 // Compact compacts a topic now.
@@ -112,7 +128,7 @@ func (k *Kafka) Send(topic string, message Message) Position {
 // Read returns all committed records.
 func (k *Kafka) Read(topic string) []Record {
 	k.t.Helper()
-	return k.call("read", object{"topic": topic}).Records
+	return k.call("read", k.inRange(object{"topic": topic})).Records
 }
 
 // RegisterSchema returns the schema's id.
@@ -121,25 +137,36 @@ func (k *Kafka) RegisterSchema(schema Schema) int {
 	return k.call("register-schema", schema).ID
 }
 
-// ExpectRecord waits until an old or new record matches.
+// ExpectRecord waits until an old or new record matches. A typed nil value, such as []byte(nil), means a tombstone.
 func (k *Kafka) ExpectRecord(topic string, match Match) Record {
 	k.t.Helper()
-	var record Record
-	k.check(k.post("expect-record", k.waiting(match.encode(topic)), &record))
+	match.Tombstone = match.Tombstone || isTypedNil(match.Value)
+	record, inspected := k.search("expect-record", topic, match)
+	warnings, err := inspected.verify(record)
+	k.check(err)
+	if isTypedNil(match.Key) && record.KeyBytes != nil {
+		warnings = append(warnings, fmt.Sprintf("the nil Key matched %q; omit it, or use NoKey", record.Key))
+	}
+	k.check(k.warn(warnings))
 	return record
 }
 
 // ExpectNoRecord waits for the duration, and fails if a record matches.
 func (k *Kafka) ExpectNoRecord(topic string, match Match, duration time.Duration) {
 	k.t.Helper()
-	view := k.Within(duration)
-	view.call("expect-no-record", view.waiting(match.encode(topic)))
+	k.Within(duration).search("expect-no-record", topic, match)
 }
 
 // ExpectCount waits until the topic has that many records. More are a failure, but 0 waits until it is empty.
 func (k *Kafka) ExpectCount(topic string, count int) []Record {
 	k.t.Helper()
-	return k.call("expect-count", k.waiting(object{"topic": topic, "count": count})).Records
+	return k.call("expect-count", k.waiting(k.inRange(object{"topic": topic, "count": count}))).Records
+}
+
+// ExpectCountOnly is like ExpectCount, but needs no memory for the records of a large topic.
+func (k *Kafka) ExpectCountOnly(topic string, count int) {
+	k.t.Helper()
+	k.check(k.post("expect-count", k.waiting(k.inRange(object{"topic": topic, "count": count, "lazy": true})), nil))
 }
 
 // ExpectCommit waits until the group has committed at least that offset.
@@ -160,7 +187,7 @@ func (k *Kafka) ExpectMembers(group string, count int) {
 	k.call("expect-members", k.waiting(object{"group": group, "count": count}))
 }
 
-// ExpectBalanced waits until the group has that many members, and they have all partitions.
+// ExpectBalanced waits until the group has that many members, and they will get the next record of each partition.
 func (k *Kafka) ExpectBalanced(group string, count int) {
 	k.t.Helper()
 	k.call("expect-balanced", k.waiting(object{"group": group, "count": count}))
@@ -235,7 +262,7 @@ func (k *Kafka) BreakDisk(broker int) {
 	k.call("break-disk", object{"broker": broker})
 }
 
-// RepairDisk ends a disk fault.
+// RepairDisk ends a disk fault. After BreakDisk, the broker also needs Restart.
 func (k *Kafka) RepairDisk(broker int) {
 	k.t.Helper()
 	k.call("repair-disk", object{"broker": broker})
@@ -369,6 +396,39 @@ func (k *Kafka) call(operation string, body any) response {
 	var result response
 	k.check(k.post(operation, body, &result))
 	return result
+}
+
+// search runs an expectation, and applies Match.Where to the candidates that the server sends.
+func (k *Kafka) search(operation, topic string, match Match) (Record, *pattern) {
+	k.t.Helper()
+	inspected, err := inspectMatch(match)
+	k.check(err)
+	body := k.waiting(k.inRange(match.encode(topic))).withNonZero(object{"instants": inspected.hasTime})
+	if match.Where != nil {
+		body["where"] = "Match.Where"
+	}
+	for {
+		var reply struct {
+			Record
+			Scan       *int
+			Candidates []Record
+		}
+		k.check(k.post(operation, body, &reply))
+		if reply.Scan == nil {
+			return reply.Record, inspected
+		}
+		operation, body = "continue-scan", object{"scan": reply.Scan}
+		for index, candidate := range reply.Candidates {
+			if match.Where(candidate) {
+				body["match"] = index
+				break
+			}
+		}
+	}
+}
+
+func (k *Kafka) inRange(body object) object {
+	return body.withNonZero(object{"from": k.from, "partition": k.partition})
 }
 
 func (k *Kafka) waiting(body object) object {

@@ -11,7 +11,6 @@ import (
 	"os"
 	"os/exec"
 	"sync"
-	"sync/atomic"
 	"time"
 )
 
@@ -22,14 +21,16 @@ const (
 	remedy          = "put a compat of this module's version on the PATH, or set COMPAT_BINARY to it"
 )
 
-// server is a `compat test-server` process.
+// server is a `compat test-server` process, or the API of `compat run`.
 type server struct {
 	greeting
 	// The process exits when this pipe closes, so it also ends when the tests are killed.
-	input  io.Closer
-	client http.Client
-	exited atomic.Bool
+	input   io.Writer
+	command *exec.Cmd
 }
+
+// Tests often replace the default transport.
+var client = http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
 
 type greeting struct {
 	URL      string
@@ -47,10 +48,25 @@ func sharedServer() (*server, error) {
 	shared.Lock()
 	defer shared.Unlock()
 	var err error
-	if shared.server == nil || shared.server.exited.Load() {
+	if shared.server != nil && shared.server.hasExited() {
+		shared.server.end()
+		shared.server = nil
+	}
+	if shared.server == nil {
 		shared.server, err = startServer()
 	}
 	return shared.server, err
+}
+
+// hasExited probes the input, which the server discards. A goroutine that waits for the process would look like a leak.
+func (s *server) hasExited() bool {
+	_, err := io.WriteString(s.input, "\n")
+	return err != nil
+}
+
+func (s *server) end() {
+	_ = s.command.Process.Kill()
+	_ = s.command.Wait()
 }
 
 func startServer() (*server, error) {
@@ -72,22 +88,16 @@ func startServer() (*server, error) {
 		return nil, fmt.Errorf("cannot run %s: %w; %s", binary, err, remedy)
 	}
 
-	// Tests often replace the default transport.
-	s := &server{input: input, client: http.Client{Transport: &http.Transport{DisableKeepAlives: true}}}
-	kill := func() { _ = command.Process.Kill() }
-	deadline := time.AfterFunc(startTimeout, kill)
+	s := &server{input: input, command: command}
+	deadline := time.AfterFunc(startTimeout, func() { _ = command.Process.Kill() })
 	err = json.NewDecoder(output).Decode(&s.greeting)
 	deadline.Stop()
-	go func() {
-		_ = command.Wait()
-		s.exited.Store(true)
-	}()
 	if err != nil {
-		kill()
+		s.end()
 		return nil, fmt.Errorf("%s did not start a test server (see its standard error); %s", binary, remedy)
 	}
 	if s.Protocol != protocol {
-		kill()
+		s.end()
 		return nil, fmt.Errorf("%s uses protocol %d, but this package needs %d; %s", binary, s.Protocol, protocol, remedy)
 	}
 	return s, nil
@@ -111,7 +121,7 @@ func (s *server) request(method, path string, within time.Duration, body, result
 	}
 	request.Header.Set("Authorization", "Bearer "+s.Token)
 	request.Header.Set("Content-Type", "application/json")
-	response, err := s.client.Do(request)
+	response, err := client.Do(request)
 	if err != nil {
 		return fmt.Errorf("the test server did not answer: %w", err)
 	}

@@ -1,6 +1,7 @@
 package compattest
 
 import (
+	"reflect"
 	"sort"
 	"time"
 )
@@ -17,6 +18,10 @@ type Options struct {
 	Release string `json:"release,omitempty"`
 	// Port is the first broker's port.
 	Port int `json:"port,omitempty"`
+	// Strict turns warnings, such as a fault that never hit, into failures.
+	Strict bool `json:"strict,omitempty"`
+	// Attach uses the cluster of `compat run` instead of a new one. Only Strict can accompany it.
+	Attach bool `json:"-"`
 }
 
 // Topic has one partition and up to three replicas by default.
@@ -38,12 +43,27 @@ type Message struct {
 	KeySubject, ValueSubject string
 	// A message selects a type of a Protobuf schema.
 	KeyMessage, ValueMessage string
+	// A format, such as "int" or "uuid", stands for the bytes of that Java serializer.
+	KeyFormat, ValueFormat string
 }
 
 // Match selects records. A nil field matches everything, and a map or struct matches JSON that has at least its members.
+//
+// JSON lacks a struct's unexported fields and its empty omitempty fields. ExpectRecord fails or warns if the record differs in one.
 type Match struct {
 	Key, Value any
 	Headers    map[string]any
+	// Where must also accept the record.
+	Where func(Record) bool
+	// Tombstone requires a null value, and NoKey a null key.
+	Tombstone, NoKey bool
+	// A format, such as "int" or "uuid", stands for the bytes of that Java serializer.
+	KeyFormat, ValueFormat string
+}
+
+// Listener has the addresses of one listener. A client in a container or behind a proxy needs the Advertised ones.
+type Listener struct {
+	Name, Protocol, BootstrapServers, Advertised string
 }
 
 // Position is the place of a record in its topic.
@@ -114,6 +134,8 @@ type Fault struct {
 	Times       int     `json:"times,omitempty"`
 	Probability float64 `json:"probability,omitempty"`
 	Seed        int     `json:"seed,omitempty"`
+	// Optional gives no warning if the fault never hits.
+	Optional bool `json:"optional,omitempty"`
 }
 
 // FaultID identifies an added fault.
@@ -148,27 +170,32 @@ func (m Match) encode(topic string) object {
 	for i, name := range names {
 		headers[i] = []any{name, encodeData(m.Headers[name])}
 	}
-	return object{"topic": topic, "key": encodeData(m.Key), "value": encodeData(m.Value), "headers": headers}
+	body := object{"topic": topic, "key": encodeData(m.Key), "value": encodeData(m.Value), "headers": headers}
+	return body.withNonZero(object{"tombstone": m.Tombstone, "noKey": m.NoKey, "keyFormat": m.KeyFormat, "valueFormat": m.ValueFormat})
 }
 
 func (m Message) encode(topic string) object {
-	body := Match{Key: m.Key, Value: m.Value, Headers: m.Headers}.encode(topic)
+	body := Match{Key: m.Key, Value: m.Value, Headers: m.Headers, KeyFormat: m.KeyFormat, ValueFormat: m.ValueFormat}.encode(topic)
 	body["partition"] = m.Partition
 	if !m.Timestamp.IsZero() {
 		body["timestamp"] = m.Timestamp.UnixMilli()
 	}
 	schemas := object{"keySubject": m.KeySubject, "valueSubject": m.ValueSubject, "keyMessage": m.KeyMessage, "valueMessage": m.ValueMessage}
-	for name, value := range schemas {
-		if value != "" {
-			body[name] = value
+	return body.withNonZero(schemas)
+}
+
+func (o object) withNonZero(members object) object {
+	for name, value := range members {
+		if !reflect.ValueOf(value).IsZero() {
+			o[name] = value
 		}
 	}
-	return body
+	return o
 }
 
 func encodeData(data any) any {
-	if bytes, ok := data.([]byte); ok && bytes != nil {
-		return object{"base64": bytes}
+	if value := reflect.Indirect(reflect.ValueOf(data)); isBytes(value) && !value.IsNil() {
+		return object{"base64": value.Bytes()}
 	}
 	return data
 }

@@ -27,6 +27,10 @@ export interface KafkaOptions {
     release?: string;
     /** The first broker's port. By default, the brokers use free ports. */
     port?: number;
+    /** Turns warnings, such as a fault that never hit, into failures. */
+    strict?: boolean;
+    /** Uses the cluster of `compat run` instead of a new one. Only `strict` can accompany it. */
+    attach?: boolean;
 }
 
 /** A Kafka cluster with a schema registry, and with its data in memory. */
@@ -36,27 +40,42 @@ export interface TestKafka extends AsyncDisposable {
     readonly addresses: string[];
     readonly schemaRegistryUrl: string;
     readonly consoleUrl: string | null;
-    /** Discards the cluster and closes its ports. */
+    /** The listeners by their upper-case names. `bootstrapServers` belongs to the first. */
+    readonly listeners: Record<string, Listener>;
+    /** Prints the warnings, discards the cluster and closes its ports. An attached cluster keeps running. */
     close(): Promise<void>;
+    /** Prints the warnings, ends all faults and empties all topics except `keep`. The application keeps running. */
+    reset(options?: { keep?: string[] }): Promise<void>;
+    /** Prints the new warnings now. With `strict`, it rejects instead. */
+    checkWarnings(): Promise<void>;
 
     createTopic(topic: string, options?: { partitions?: number; replicas?: number; settings?: Settings }): Promise<void>;
+    deleteTopic(topic: string): Promise<void>;
+    /** Deletes all records. Offsets do not restart at 0. */
+    emptyTopic(topic: string): Promise<void>;
     compact(topic: string): Promise<void>;
     send(topic: string, record: Message): Promise<{ partition: number; offset: number }>;
     /** Returns all committed records. */
-    read(topic: string): Promise<KafkaRecord[]>;
+    read(topic: string, range?: Range): Promise<KafkaRecord[]>;
+    /** Returns the end of each partition, for `from`. */
+    endOffsets(topic: string): Promise<number[]>;
     /** Returns the schema's id. */
     registerSchema(subject: string, schema: string | object, options?: SchemaOptions): Promise<number>;
 
     /** Waits until an old or new record matches. An object matches JSON that has at least its members. */
-    expectRecord(topic: string, match?: Content & Wait): Promise<KafkaRecord>;
-    expectNoRecord(topic: string, match: Content & Required<Wait>): Promise<void>;
-    /** Waits until the topic has that many records. More are a failure, but 0 waits until it is empty. */
-    expectCount(topic: string, count: number, wait?: Wait): Promise<KafkaRecord[]>;
+    expectRecord(topic: string, match?: Match & Wait): Promise<KafkaRecord>;
+    /** Here a null value and undefined members match anything, so that they cannot hide a record. */
+    expectNoRecord(topic: string, match: Match & Required<Wait>): Promise<void>;
+    /**
+     * Waits until the topic has that many records. More are a failure, but 0 waits until it is empty.
+     * A result above 32 MB is read at its first use, so the cluster must still have the records then.
+     */
+    expectCount(topic: string, count: number, options?: Range & Wait): Promise<KafkaRecord[]>;
     expectCommit(group: string, topic: string, offset: number, options?: Wait & { partition?: number }): Promise<void>;
     /** Waits until the group has committed all current records. */
     expectCaughtUp(group: string, topic: string, wait?: Wait): Promise<void>;
     expectMembers(group: string, count: number, wait?: Wait): Promise<void>;
-    /** Waits until the group has that many members, and they have all partitions. */
+    /** Waits until the group has that many members, and they will get the next record of each partition. */
     expectBalanced(group: string, count: number, wait?: Wait): Promise<void>;
 
     brokers(): Promise<Broker[]>;
@@ -76,7 +95,7 @@ export interface TestKafka extends AsyncDisposable {
     fillDisk(broker: number): Promise<void>;
     /** Simulates a failed disk. */
     breakDisk(broker: number): Promise<void>;
-    /** Ends a disk fault. */
+    /** Ends a disk fault. After `breakDisk`, the broker also needs `restart`. */
     repairDisk(broker: number): Promise<void>;
     /** Ends a broker's isolation. */
     rejoin(broker: number): Promise<void>;
@@ -117,7 +136,40 @@ export interface Content {
     headers?: Record<string, Data> | Iterable<[string, Data]>;
 }
 
-export interface Message extends Content {
+export interface Range {
+    partition?: number;
+    /** Ignores the records before this result of `endOffsets`. */
+    from?: number[];
+}
+
+/** A format, such as 'int' or 'uuid', stands for the bytes of that Java serializer. */
+export interface Formats {
+    keyFormat?: string;
+    valueFormat?: string;
+}
+
+export interface Match extends Range, Formats {
+    key?: DataPattern | RegExp | ((key: string) => boolean | Promise<boolean>);
+    /** Null means a tombstone. A RegExp searches the text. A function gets the parsed JSON, or else the text. */
+    value?: DataPattern | RegExp | ((value: any) => boolean | Promise<boolean>);
+    headers?: Record<string, DataPattern> | Iterable<[string, DataPattern]>;
+    where?: (record: KafkaRecord) => boolean | Promise<boolean>;
+    tombstone?: boolean;
+    noKey?: boolean;
+}
+
+/** Text, bytes or JSON. An undefined member must be absent or null. A nested Date matches each notation of its instant. */
+export type DataPattern = string | number | boolean | null | Uint8Array | DataObject | { [member: string]: DataPattern | undefined };
+
+/** An array, or a value of an interface or class. This excludes functions, RegExp, Map, Set and Promise, which JSON loses. */
+export interface DataObject {
+    toString(): string;
+    [Symbol.hasInstance]?: never;
+    [Symbol.match]?: never;
+    [Symbol.toStringTag]?: never;
+}
+
+export interface Message extends Content, Formats {
     partition?: number;
     timestamp?: number;
     /** Serializes the value with this subject's latest schema. */
@@ -144,6 +196,14 @@ export interface KafkaRecord {
 export interface SchemaOptions {
     type?: 'AVRO' | 'JSON' | 'PROTOBUF';
     references?: { name: string; subject: string; version: number }[];
+}
+
+export interface Listener {
+    name: string;
+    protocol: string;
+    bootstrapServers: string;
+    /** The addresses for a client in a container or behind a proxy. */
+    advertised: string;
 }
 
 export interface Broker {
@@ -175,6 +235,8 @@ export interface FaultFilter {
     times?: number;
     probability?: number;
     seed?: number;
+    /** Gives no warning if the fault never hits. */
+    optional?: boolean;
 }
 
 export interface Fault {

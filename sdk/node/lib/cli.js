@@ -13,7 +13,9 @@ function fail(message) {
 
 /** @param {string} binary */
 function run(binary) {
-    const child = spawn(binary, process.argv.slice(2), { stdio: 'inherit' });
+    // The binary ends when this process does, also after kill -9.
+    const env = { ...process.env, COMPAT_LAUNCHER_PID: String(process.pid) };
+    const child = spawn(binary, process.argv.slice(2), { stdio: 'inherit', env });
     for (const signal of /** @type {const} */ (['SIGHUP', 'SIGINT', 'SIGQUIT', 'SIGTERM'])) {
         // A terminal sends Ctrl+C to the child itself. On Windows, kill() would end it without a clean shutdown.
         const reachesChild = process.platform === 'win32' || (isatty(0) && (signal === 'SIGINT' || signal === 'SIGQUIT'));

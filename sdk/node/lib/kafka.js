@@ -1,13 +1,41 @@
 'use strict';
 /** @import * as Api from '../index.js' */
-const { Buffer } = require('node:buffer');
+const { AssertionError } = require('node:assert');
 const { resolve } = require('node:path');
-const { isUint8Array } = require('node:util').types;
 const { CompatError } = require('./binary.js');
+const { Client } = require('./client.js');
+const { Pattern, describeWildcards } = require('./pattern.js');
+const { decodeRecord, encodeRecord, lazyRecords } = require('./records.js');
 const { Server } = require('./server.js');
 
 /** @type {typeof Api.startKafka} */
-async function startKafka({ topics = {}, seed = [], ...options } = {}) {
+async function startKafka({ attach, ...options } = {}) {
+    return attach ? attachCluster(options) : createCluster(options);
+}
+
+/** @param {Api.KafkaOptions} options */
+async function attachCluster({ strict, ...others }) {
+    if (Object.values(others).some((option) => option !== undefined)) {
+        throw new TypeError('An attached cluster takes only the option strict. Give the others to compat run.');
+    }
+
+    const { COMPAT_CONTROL_URL: url, COMPAT_CONTROL_TOKEN: token, COMPAT_CLUSTER: id } = process.env;
+    if (!url || !token || !id) {
+        throw new CompatError('There is no cluster to attach to. Start the tests with: compat run -- COMMAND');
+    }
+
+    const client = new Client(url, token);
+    const end = () => client.request('POST', `/clusters/${id}/warnings`, { strict }).finally(() => client.close());
+    try {
+        return connect(client, await client.request('GET', `/clusters/${id}`), end, strict);
+    } catch (error) {
+        client.close();
+        throw error;
+    }
+}
+
+/** @param {Api.KafkaOptions} options */
+async function createCluster({ topics = {}, seed = [], ...options }) {
     if (typeof topics !== 'object' || Array.isArray(topics)) {
         throw new TypeError('topics must map names to partition counts, such as { orders: 3 }');
     }
@@ -19,7 +47,10 @@ async function startKafka({ topics = {}, seed = [], ...options } = {}) {
     };
     const server = Server.acquire();
     try {
-        return connect(server, await server.request('POST', '/clusters', body));
+        const client = await server.client;
+        const cluster = await client.request('POST', '/clusters', body);
+        const end = () => client.request('DELETE', `/clusters/${cluster.id}`).finally(() => server.release());
+        return connect(client, cluster, end, options.strict);
     } catch (error) {
         server.release();
         throw error;
@@ -47,23 +78,45 @@ async function withKafka(...parameters) {
 }
 
 /**
- * @param {InstanceType<typeof Server>} server
+ * @param {InstanceType<typeof Client>} client
  * @param {any} cluster
+ * @param {() => Promise<{ warnings?: string[] }>} end
+ * @param {boolean} [strict]
  * @returns {Api.TestKafka}
  */
-function connect(server, cluster) {
+function connect(client, cluster, end, strict) {
     const path = `/clusters/${cluster.id}`;
     /** @type {(operation: string, body?: object) => Promise<any>} */
-    const call = (operation, body = {}) => server.request('POST', `${path}/${operation}`, body);
+    const call = (operation, body = {}) => client.request('POST', `${path}/${operation}`, body);
     /** @type {(operation: string, body?: object) => Promise<void>} */
     const run = async (operation, body) => {
         await call(operation, body);
     };
-    /** @type {Promise<unknown> | undefined} */
+    /** @param {{ warnings?: string[] }} reply */
+    const warn = ({ warnings = [] }) => {
+        if (strict && warnings.length > 0) {
+            throw new AssertionError({ message: warnings.join('\n'), operator: 'fail' });
+        }
+
+        // Test runners show the console's output with the current test.
+        warnings.forEach((warning) => console.warn(`Kafka warning: ${warning}`));
+    };
+    /** @type {Promise<void> | undefined} */
     let closing;
     const close = async () => {
-        closing ??= server.request('DELETE', path).finally(() => server.release());
+        closing ??= end().then(warn);
         await closing;
+    };
+
+    /** @type {(operation: string, pattern: InstanceType<typeof Pattern>, wait: Api.Wait) => Promise<any>} */
+    const search = async (operation, pattern, { withinMs }) => {
+        let reply = await call(operation, pattern.body);
+        while ('scan' in reply) {
+            const match = await pattern.findIndex(reply.candidates.map(decodeRecord));
+            reply = await client.request('POST', `${path}/continue-scan`, { scan: reply.scan, match }, withinMs);
+        }
+
+        return reply;
     };
 
     return {
@@ -71,24 +124,47 @@ function connect(server, cluster) {
         addresses: cluster.bootstrapServers.split(','),
         schemaRegistryUrl: cluster.schemaRegistryUrl,
         consoleUrl: cluster.consoleUrl,
+        listeners: Object.fromEntries((cluster.listeners ?? []).map((/** @type {Api.Listener} */ listener) => [listener.name, listener])),
         close,
         [Symbol.asyncDispose]: close,
+        reset: async (options) => warn(await call('reset', { strict, ...options })),
+        checkWarnings: async () => warn(await call('warnings', { strict })),
 
         createTopic: (topic, options) => run('create-topic', { topic, ...options }),
+        deleteTopic: (topic) => run('delete-topic', { topic }),
+        emptyTopic: (topic) => run('empty-topic', { topic }),
         compact: (topic) => run('compact', { topic }),
         send: async (topic, record) => call('send', encodeRecord(topic, record)),
-        read: async (topic) => (await call('read', { topic })).records.map(decodeRecord),
+        read: async (topic, range) => (await call('read', { topic, ...range })).records.map(decodeRecord),
+        endOffsets: async (topic) => (await call('end-offsets', { topic })).offsets,
         registerSchema: async (subject, schema, options) => (await call('register-schema', { subject, schema, ...options })).id,
 
-        expectRecord: async (topic, match = {}) => decodeRecord(await call('expect-record', encodeRecord(topic, match))),
-        expectNoRecord: async (topic, match) => run('expect-no-record', encodeRecord(topic, match)),
-        expectCount: async (topic, count, wait) => (await call('expect-count', { topic, count, ...wait })).records.map(decodeRecord),
+        async expectRecord(topic, match = {}) {
+            const record = decodeRecord(await search('expect-record', new Pattern(topic, match, { isWanted: true }), match));
+            warn({ warnings: describeWildcards(match, record) });
+            return record;
+        },
+        async expectNoRecord(topic, match) {
+            await search('expect-no-record', new Pattern(topic, match, { isWanted: false }), match);
+        },
+        async expectCount(topic, count, options) {
+            const { records, until } = await call('expect-count', { topic, count, lazy: true, ...options });
+            return records?.map(decodeRecord) ?? lazyRecords(count, () => {
+                const range = { topic, partition: options?.partition, from: options?.from, until };
+                const counted = closing ? [] : client.postSync(`${path}/read`, range).records;
+                if (counted.length !== count) {
+                    throw new CompatError(`The counted records of ${topic} are gone. Use a large result right after the count.`);
+                }
+
+                return counted.map(decodeRecord);
+            });
+        },
         expectCommit: (group, topic, offset, options) => run('expect-commit', { group, topic, offset, ...options }),
         expectCaughtUp: (group, topic, wait) => run('expect-caught-up', { group, topic, ...wait }),
         expectMembers: (group, count, wait) => run('expect-members', { group, count, ...wait }),
         expectBalanced: (group, count, wait) => run('expect-balanced', { group, count, ...wait }),
 
-        brokers: async () => (await server.request('GET', path)).brokers,
+        brokers: async () => (await client.request('GET', path)).brokers,
         async start(...brokers) {
             await Promise.all(brokers.map((broker) => run('start', { broker })));
         },
@@ -124,43 +200,6 @@ function connect(server, cluster) {
         traffic: async () => (await call('traffic')).requests,
         report: () => call('report').then((report) => report.text, (error) => `No report: ${error.message}`),
     };
-}
-
-/**
- * @param {string} topic
- * @param {Api.Content} record
- */
-function encodeRecord(topic, record) {
-    if (typeof record !== 'object' || record === null) {
-        throw new TypeError("A record must be an object, such as { key: '1', value: 'paid' }");
-    }
-
-    const { key, value, headers = [] } = record;
-    const pairs = Symbol.iterator in headers ? [...headers] : Object.entries(headers);
-    return { ...record, topic, key: encode(key), value: encode(value), headers: pairs.map(([name, data]) => [name, encode(data)]) };
-}
-
-/**
- * @param {any} record
- * @returns {Api.KafkaRecord}
- */
-function decodeRecord({ keyBase64, valueBase64, headers, ...record }) {
-    return { ...record, keyBytes: decode(keyBase64), valueBytes: decode(valueBase64), headers: headers.map(decodeHeader) };
-}
-
-/** @param {any} header */
-function decodeHeader({ key, value, valueBase64 }) {
-    return { key, value, valueBytes: decode(valueBase64) };
-}
-
-/** @param {unknown} data */
-function encode(data) {
-    return isUint8Array(data) ? { base64: Buffer.from(data).toString('base64') } : data;
-}
-
-/** @param {string | null} base64 */
-function decode(base64) {
-    return base64 === null ? null : Buffer.from(base64, 'base64');
 }
 
 module.exports = { CompatError, startKafka, withKafka };

@@ -1,16 +1,13 @@
 'use strict';
-const { AssertionError } = require('node:assert');
 const { spawn } = require('node:child_process');
-const http = require('node:http');
 const { createInterface } = require('node:readline');
-const { text } = require('node:stream/consumers');
 // A test may replace the global timers with fake ones.
 const { clearTimeout, setTimeout } = require('node:timers');
 const { CompatError, findBinary, remedy } = require('./binary.js');
+const { Client } = require('./client.js');
 
 const protocol = 1;
 const startMs = 60_000;
-const responseMs = 120_000;
 const idleMs = 2_000;
 
 /** A `compat test-server`. It exits when its standard input closes, so it also ends when this process is killed. */
@@ -22,7 +19,6 @@ class Server {
     #users = 0;
     #hasEnded = false;
     #child;
-    #greeting;
 
     /** Returns the shared server, which starts at first use. Each call needs a `release`. */
     static acquire() {
@@ -41,8 +37,8 @@ class Server {
         this.#child = spawn(binary, ['test-server'], { stdio: ['pipe', 'pipe', 'inherit'], windowsHide: true });
         this.#child.on('exit', () => this.#end());
         this.#child.unref();
-        this.#greeting = readGreeting(this.#child, binary);
-        this.#greeting.catch(() => this.#end());
+        this.client = readGreeting(this.#child, binary).then(({ url, token }) => new Client(url, token));
+        this.client.catch(() => this.#end());
     }
 
     /** An idle server ends, because Jest loads this module anew for each test file. */
@@ -57,41 +53,8 @@ class Server {
         this.#hasEnded = true;
         this.#child.stdin.destroy();
         this.#child.kill();
-    }
-
-    /**
-     * @param {string} method
-     * @param {string} path
-     * @param {Record<string, any>} [body]
-     * @returns {Promise<any>}
-     */
-    async request(method, path, body) {
-        const { url, token } = await this.#greeting;
-        const content = JSON.stringify(body);
-        const headers = { Authorization: `Bearer ${token}`, 'Content-Type': 'application/json' };
-        const timeout = responseMs + Math.max(Number(body?.withinMs) || 0, 0);
-        let result;
-        try {
-            const response = await new Promise((resolve, reject) => {
-                // The global agent may use a proxy.
-                const request = http.request(url + path, { method, headers, timeout, agent: new http.Agent() }, resolve);
-                request.on('timeout', () => request.destroy(new Error('timed out')));
-                request.on('error', reject);
-                request.end(content);
-            });
-            result = JSON.parse(await text(response));
-            if (response.statusCode === 200) {
-                return result;
-            }
-        } catch (cause) {
-            throw new CompatError(`The test server did not answer ${method} ${path}: ${cause}`, { cause });
-        }
-
-        if (result.error === 'assertion') {
-            throw new AssertionError({ message: result.message, operator: 'fail' });
-        }
-
-        throw new CompatError(result.message);
+        // The caller of acquire reports a failed start.
+        this.client.then((client) => client.close(), () => {});
     }
 }
 

@@ -15,6 +15,8 @@ def main() -> None:
         if sys.platform == "win32":
             # Windows has no exec. Its console sends Ctrl+C to the child too.
             signal.signal(signal.SIGINT, signal.SIG_IGN)
+            # The binary ends when this process does, also if it is killed.
+            os.environ["COMPAT_LAUNCHER_PID"] = str(os.getpid())
             sys.exit(subprocess.call(command))
         os.execvp(binary, command)
     except OSError as error:

@@ -4,17 +4,22 @@ from __future__ import annotations
 
 import os
 import sys
+import warnings
 from collections.abc import Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 from datetime import datetime, timezone
-from typing import Any, Literal
+from typing import Any, Literal, cast
 
-from ._server import CompatError, shared_server
+from ._patterns import Conditions, Default, Pattern, Predicate
+from ._server import CompatError, CompatWarning, find_attached, shared_server
 from ._values import (
     Broker,
     Data,
     Duration,
     Headers,
+    LazyRecords,
+    Listener,
     Position,
     Record,
     Request,
@@ -47,8 +52,13 @@ class TestKafka:
         racks: Sequence[str] | None = None,
         release: str | None = None,
         port: int | None = None,
+        strict: bool = False,
+        attach: bool = False,
     ) -> None:
-        """Starts the cluster. `topics` maps names to partition counts. `seed` names files or folders to load."""
+        """Starts the cluster. `topics` maps names to partition counts. `seed` names files or folders to load.
+
+        `strict` turns warnings into failures. `attach` uses the cluster of `compat run` instead of a new one.
+        """
         if topics is not None and not isinstance(topics, Mapping):
             raise TypeError('topics must map names to partition counts, such as {"orders": 3}')
         paths = [seed] if isinstance(seed, (str, os.PathLike)) else seed
@@ -61,27 +71,65 @@ class TestKafka:
             "release": release,
             "port": port,
         }
-        self._server = shared_server()
-        cluster = self._server.request("POST", "/clusters", options)
+        if attach and any((brokers != 1, topics, settings, paths, racks, release, port)):
+            raise TypeError("An attached cluster takes only the option strict. Give the others to compat run.")
+        if attach:
+            self._server, cluster_id = find_attached()
+            cluster = self._server.request("GET", f"/clusters/{cluster_id}")
+        else:
+            self._server = shared_server()
+            cluster = self._server.request("POST", "/clusters", {**options, "strict": strict or None})
+        self._strict = strict
+        self._attached = attach
         self._path = f"/clusters/{cluster['id']}"
         self._closed = False
         self.bootstrap_servers: str = cluster["bootstrapServers"]
         self.schema_registry_url: str = cluster["schemaRegistryUrl"]
         self.console_url: str | None = cluster["consoleUrl"]
+        self.listeners: dict[str, Listener] = {
+            each["name"]: Listener(each["protocol"], each["bootstrapServers"], each["advertised"])
+            for each in cluster.get("listeners", [])
+        }
 
     def __enter__(self) -> TestKafka:
         return self
 
     def __exit__(self, kind: object, error: BaseException | None, traceback: object) -> None:
+        if error is None:
+            self.close()
+            return
         if isinstance(error, Exception):
             print(self.report(), file=sys.stderr)
-        self.close()
+        # The report has the warnings, which must not replace the test's own failure.
+        with suppress(AssertionError, CompatWarning):
+            self.close()
 
     def close(self) -> None:
-        """Discards the cluster and closes its ports."""
-        if not self._closed:
-            self._closed = True
-            self._server.request("DELETE", self._path)
+        """Issues the warnings, discards the cluster and closes its ports. An attached cluster keeps running."""
+        if self._closed:
+            return
+        self._closed = True
+        if self._attached:
+            self.check_warnings()
+        else:
+            self._warn(self._server.request("DELETE", self._path).get("warnings", []))
+
+    def reset(self, *, keep: Sequence[str] = ()) -> None:
+        """Issues the warnings, ends all faults and empties all topics except `keep`.
+
+        The application keeps running, and offsets do not restart at 0.
+        """
+        self._warn(self._call("reset", keep=keep, strict=self._strict)["warnings"])
+
+    def check_warnings(self) -> None:
+        """Issues each new warning as a CompatWarning now. With `strict`, it raises AssertionError instead."""
+        self._warn(self._call("warnings", strict=self._strict)["warnings"])
+
+    def _warn(self, texts: list[str]) -> None:
+        if self._strict and texts:
+            raise AssertionError("\n".join(texts))
+        for text in texts:
+            warnings.warn(text, CompatWarning, stacklevel=3)
 
     def _call(self, operation: str, **body: object) -> Any:
         return self._server.request("POST", f"{self._path}/{operation}", body)
@@ -89,12 +137,31 @@ class TestKafka:
     def _expect(self, subject: str, within: Duration | None, /, **body: object) -> Any:
         return self._call(f"expect-{subject}", withinMs=milliseconds(within), **body)
 
+    def _search(self, subject: str, within: Duration | None, conditions: Conditions, body: dict[str, object]) -> Any:
+        reply = self._expect(subject, within, where=" and ".join(conditions.descriptions) or None, **body)
+        while "scan" in reply:
+            candidates = enumerate(map(decode_record, reply["candidates"]))
+            match = next((index for index, record in candidates if conditions.accept(record)), None)
+            answer = {"scan": reply["scan"], "match": match}
+            reply = self._server.request("POST", f"{self._path}/continue-scan", answer, milliseconds(within) or 0)
+        return reply
+
+    def _read(self, selection: Mapping[str, object]) -> list[Record]:
+        return [decode_record(record) for record in self._call("read", **selection)["records"]]
+
     # Topics, records and schemas
 
     def create_topic(
         self, topic: str, partitions: int = 1, *, replicas: int | None = None, settings: Settings | None = None
     ) -> None:
         self._call("create-topic", topic=topic, partitions=partitions, replicas=replicas, settings=dict(settings or {}))
+
+    def delete_topic(self, topic: str) -> None:
+        self._call("delete-topic", topic=topic)
+
+    def empty_topic(self, topic: str) -> None:
+        """Deletes all records. Offsets do not restart at 0."""
+        self._call("empty-topic", topic=topic)
 
     def compact(self, topic: str) -> None:
         self._call("compact", topic=topic)
@@ -112,8 +179,13 @@ class TestKafka:
         value_subject: str | None = None,
         key_message: str | None = None,
         value_message: str | None = None,
+        key_format: str | None = None,
+        value_format: str | None = None,
     ) -> Position:
-        """Writes a record. A subject serializes it with the latest schema, and a message selects a Protobuf type."""
+        """Writes a record. A subject serializes it with the latest schema, and a message selects a Protobuf type.
+
+        A format, such as "int" or "uuid", stores the bytes of that Java serializer.
+        """
         position = self._call(
             "send",
             **encode_record(topic, key, value, headers),
@@ -123,12 +195,18 @@ class TestKafka:
             valueSubject=value_subject,
             keyMessage=key_message,
             valueMessage=value_message,
+            keyFormat=key_format,
+            valueFormat=value_format,
         )
         return Position(**known_members(Position, position))
 
-    def read(self, topic: str) -> list[Record]:
+    def read(self, topic: str, *, partition: int | None = None, since: Sequence[int] | None = None) -> list[Record]:
         """Returns all committed records."""
-        return [decode_record(record) for record in self._call("read", topic=topic)["records"]]
+        return self._read({"topic": topic, "partition": partition, "from": since})
+
+    def end_offsets(self, topic: str) -> list[int]:
+        """Returns the end of each partition. Pass the result as `since` to ignore the current records."""
+        return list(self._call("end-offsets", topic=topic)["offsets"])
 
     def register_schema(
         self,
@@ -146,19 +224,85 @@ class TestKafka:
     # Expectations
 
     def expect_record(
-        self, topic: str, value: Data = None, *, key: Data = None, headers: Headers = (), within: Duration | None = None
+        self,
+        topic: str,
+        value: Pattern = Default.ANY,
+        *,
+        key: Pattern = Default.ANY,
+        headers: Headers = (),
+        where: Predicate | None = None,
+        tombstone: bool | None = None,
+        no_key: bool | None = None,
+        partition: int | None = None,
+        since: Sequence[int] | None = None,
+        key_format: str | None = None,
+        value_format: str | None = None,
+        within: Duration | None = None,
     ) -> Record:
-        """Waits until an old or new record matches. A dict matches JSON that has at least its members."""
-        return decode_record(self._expect("record", within, **encode_record(topic, key, value, headers)))
+        """Waits until an old or new record matches. A dict matches JSON that has at least its members.
+
+        The value None means a tombstone, as in `send`. A compiled regular expression searches the text.
+        A predicate gets the key's text, or the value's parsed JSON or else its text. `where` gets the Record.
+        """
+        if value is None and tombstone is None:
+            tombstone = True
+        conditions = Conditions(where)
+        body = encode_record(topic, conditions.split("key", key), conditions.split("value", value), headers)
+        body.update(tombstone=tombstone, noKey=no_key, keyFormat=key_format, valueFormat=value_format)
+        body.update({"partition": partition, "from": since})
+        record = decode_record(self._search("record", within, conditions, body))
+        if key is None and record.key is not None:
+            self._warn([f"key=None matched the key {record.key!r}. Omit it, or use no_key=True."])
+        return record
 
     def expect_no_record(
-        self, topic: str, value: Data = None, *, key: Data = None, headers: Headers = (), within: Duration
+        self,
+        topic: str,
+        value: Pattern = Default.ANY,
+        *,
+        key: Pattern = Default.ANY,
+        headers: Headers = (),
+        where: Predicate | None = None,
+        tombstone: bool | None = None,
+        no_key: bool | None = None,
+        partition: int | None = None,
+        since: Sequence[int] | None = None,
+        key_format: str | None = None,
+        value_format: str | None = None,
+        within: Duration,
     ) -> None:
-        self._expect("no-record", within, **encode_record(topic, key, value, headers))
+        """Fails if a record matches as in `expect_record`. Here None matches anything, so it cannot hide a record."""
+        conditions = Conditions(where)
+        body = encode_record(topic, conditions.split("key", key), conditions.split("value", value), headers)
+        body.update(tombstone=tombstone, noKey=no_key, keyFormat=key_format, valueFormat=value_format)
+        body.update({"partition": partition, "from": since})
+        self._search("no-record", within, conditions, body)
 
-    def expect_count(self, topic: str, count: int, *, within: Duration | None = None) -> list[Record]:
-        """Waits until the topic has that many records. More are a failure, but 0 waits until it is empty."""
-        return [decode_record(record) for record in self._expect("count", within, topic=topic, count=count)["records"]]
+    def expect_count(
+        self,
+        topic: str,
+        count: int,
+        *,
+        partition: int | None = None,
+        since: Sequence[int] | None = None,
+        within: Duration | None = None,
+    ) -> list[Record]:
+        """Waits until the topic has that many records. More are a failure, but 0 waits until it is empty.
+
+        A result above 32 MB is read at its first use, so the cluster must still have the records then.
+        """
+        selection = {"topic": topic, "partition": partition, "from": since}
+        reply = self._expect("count", within, count=count, lazy=True, **selection)
+        if reply["records"] is not None:
+            return [decode_record(record) for record in reply["records"]]
+
+        def read() -> list[Record]:
+            records = [] if self._closed else self._read({**selection, "until": reply["until"]})
+            if len(records) != count:
+                raise CompatError(f"The counted records of {topic} are gone. Use a large result right after the count.")
+            return records
+
+        return cast("list[Record]", LazyRecords(count, read))
 
     def expect_commit(
         self, group: str, topic: str, offset: int, *, partition: int = 0, within: Duration | None = None
@@ -173,7 +317,7 @@ class TestKafka:
         self._expect("members", within, group=group, count=count)
 
     def expect_balanced(self, group: str, count: int, *, within: Duration | None = None) -> None:
-        """Waits until the group has that many members, and they have all partitions."""
+        """Waits until the group has that many members, and they will get the next record of each partition."""
         self._expect("balanced", within, group=group, count=count)
 
     # Brokers
@@ -219,7 +363,7 @@ class TestKafka:
         self._call("break-disk", broker=broker)
 
     def repair_disk(self, broker: int) -> None:
-        """Ends a disk fault."""
+        """Ends a disk fault. After `break_disk`, the broker also needs `restart`."""
         self._call("repair-disk", broker=broker)
 
     def rejoin(self, broker: int) -> None:
@@ -264,8 +408,12 @@ class TestKafka:
         times: int | None = None,
         probability: float | None = None,
         seed: int | None = None,
+        optional: bool = False,
     ) -> Fault:
-        """Disturbs the clients' requests. Give exactly one action, from `answer` to `hold`."""
+        """Disturbs the clients' requests. Give exactly one action, from `answer` to `hold`.
+
+        A fault that never hits causes a warning, unless it is `optional`.
+        """
         result = self._call(
             "add-fault",
             api=api,
@@ -285,6 +433,7 @@ class TestKafka:
             times=times,
             probability=probability,
             seed=seed,
+            optional=optional or None,
         )
         return Fault(self, result["fault"])
 

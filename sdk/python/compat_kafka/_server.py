@@ -29,6 +29,10 @@ class CompatError(Exception):
     """The server did not start, or an operation failed. An unmet expectation raises AssertionError instead."""
 
 
+class CompatWarning(UserWarning):
+    """A test may prove less than it seems to, for example because a fault never hit."""
+
+
 def find_binary() -> str:
     name = "compat.exe" if sys.platform == "win32" else "compat"
     return os.environ.get("COMPAT_BINARY") or str(Path(__file__).with_name(name))
@@ -38,7 +42,48 @@ def cannot_run(binary: str, error: OSError) -> str:
     return f"Cannot run {binary}: {error.strerror}. {REMEDY}"
 
 
-class Server:
+def _to_json(data: object) -> object:
+    if isinstance(data, Mapping):
+        return dict(data)
+    raise TypeError(f"{data!r} is not JSON data. A predicate or regular expression must be the whole key or value.")
+
+
+class Client:
+    """A client of the HTTP API."""
+
+    def __init__(self, url: str, token: str) -> None:
+        self._address = urlsplit(url).netloc
+        self._headers = {"Authorization": f"Bearer {token}", "Content-Type": "application/json"}
+
+    def request(self, method: str, path: str, body: Mapping[str, Any] | None = None, within_ms: int = 0) -> Any:
+        members = {name: value for name, value in (body or {}).items() if value is not None}
+        text = json.dumps(members, separators=(",", ":"), ensure_ascii=False, allow_nan=False, default=_to_json)
+        content = text.encode()
+        timeout = RESPONSE_SECONDS + max(members.get("withinMs", within_ms), 0) / 1000
+        try:
+            # Unlike urllib, http.client ignores HTTP_PROXY.
+            with closing(HTTPConnection(self._address, timeout=timeout)) as connection:
+                connection.request(method, path, content if members else None, self._headers)
+                response = connection.getresponse()
+                result = json.load(response)
+        except (OSError, HTTPException, ValueError) as error:
+            raise CompatError(f"The test server did not answer {method} {path}: {error}") from None
+        if response.status == 200:
+            return result
+        if result["error"] == "assertion":
+            raise AssertionError(result["message"])
+        raise CompatError(result["message"])
+
+
+def find_attached() -> tuple[Client, str]:
+    """Returns the API and the cluster id of the surrounding `compat run`."""
+    url, token, cluster = map(os.environ.get, ("COMPAT_CONTROL_URL", "COMPAT_CONTROL_TOKEN", "COMPAT_CLUSTER"))
+    if not (url and token and cluster):
+        raise CompatError("There is no cluster to attach to. Start the tests with: compat run -- COMMAND")
+    return Client(url, token), cluster
+
+
+class Server(Client):
     """The process exits when its standard input closes, so it also ends when this process is killed."""
 
     def __init__(self) -> None:
@@ -52,8 +97,7 @@ class Server:
         except BaseException:
             self.close()
             raise
-        self._address = urlsplit(greeting["url"]).netloc
-        self._headers = {"Authorization": f"Bearer {greeting['token']}", "Content-Type": "application/json"}
+        super().__init__(greeting["url"], greeting["token"])
         atexit.register(self.close)
 
     def _read_greeting(self, binary: str) -> Any:
@@ -79,24 +123,6 @@ class Server:
                 self.process.wait(EXIT_SECONDS)
             except subprocess.TimeoutExpired:
                 self.process.kill()
-
-    def request(self, method: str, path: str, body: Mapping[str, Any] | None = None) -> Any:
-        members = {name: value for name, value in (body or {}).items() if value is not None}
-        content = json.dumps(members, separators=(",", ":"), ensure_ascii=False, allow_nan=False).encode()
-        timeout = RESPONSE_SECONDS + max(members.get("withinMs", 0), 0) / 1000
-        try:
-            # Unlike urllib, http.client ignores HTTP_PROXY.
-            with closing(HTTPConnection(self._address, timeout=timeout)) as connection:
-                connection.request(method, path, content if members else None, self._headers)
-                response = connection.getresponse()
-                result = json.load(response)
-        except (OSError, HTTPException, ValueError) as error:
-            raise CompatError(f"The test server did not answer {method} {path}: {error}") from None
-        if response.status == 200:
-            return result
-        if result["error"] == "assertion":
-            raise AssertionError(result["message"])
-        raise CompatError(result["message"])
 
 
 _lock = threading.Lock()

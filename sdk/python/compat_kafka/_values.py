@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 from base64 import b64decode, b64encode
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import timedelta
+from functools import cached_property
 from typing import Any, Union
 
 Data = Union[str, bytes, float, Mapping[str, Any], Sequence[Any], None]
@@ -23,6 +24,15 @@ class Broker:
     running: bool
     paused: bool
     isolated: bool
+
+
+@dataclass(frozen=True)
+class Listener:
+    """A client in a container or behind a proxy needs the `advertised` addresses."""
+
+    protocol: str
+    bootstrap_servers: str
+    advertised: str
 
 
 @dataclass(frozen=True)
@@ -60,6 +70,33 @@ class Request:
     answered: bool
     fault: str | None
     timestamp: int
+
+
+class LazyRecords(Sequence[Record]):
+    """Stands in for the list of a large count, and reads the records at first use."""
+
+    def __init__(self, length: int, read: Callable[[], list[Record]]) -> None:
+        self._length = length
+        self._read = read
+
+    @cached_property
+    def _records(self) -> list[Record]:
+        return self._read()
+
+    def __len__(self) -> int:
+        return self._length
+
+    def __getitem__(self, index: Any) -> Any:
+        return self._records[index]
+
+    def __eq__(self, other: object) -> bool:
+        return self._records == other
+
+    def __add__(self, other: Sequence[Record]) -> list[Record]:
+        return [*self, *other]
+
+    def sort(self, **options: Any) -> None:
+        self._records.sort(**options)
 
 
 def milliseconds(duration: Duration | None) -> int | None:

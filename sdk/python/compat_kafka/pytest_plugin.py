@@ -10,8 +10,15 @@ import pytest
 from ._kafka import TestKafka
 
 
+def pytest_addoption(parser: pytest.Parser) -> None:
+    parser.addini("kafka_strict", "a warning of the fixture `kafka` fails its test", type="bool", default=False)
+
+
 def pytest_configure(config: pytest.Config) -> None:
     config.addinivalue_line("markers", "kafka(**options): the arguments of TestKafka for the fixture `kafka`")
+    # A general `filterwarnings = error` must not act like the option `strict`.
+    if not any("CompatWarning" in line for line in config.getini("filterwarnings")):
+        config.addinivalue_line("filterwarnings", "always::compat_kafka.CompatWarning")
 
 
 @pytest.fixture
@@ -23,6 +30,7 @@ def kafka(request: pytest.FixtureRequest) -> Iterator[TestKafka]:
         if marker.args:
             raise TypeError("The marker kafka takes only keyword arguments, such as brokers=3")
         options = {**marker.kwargs, **options}
+    options.setdefault("strict", request.config.getini("kafka_strict"))
     with TestKafka(**options) as cluster:
         yield cluster
 

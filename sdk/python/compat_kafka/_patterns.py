@@ -1,0 +1,81 @@
+"""Divides a pattern into data that the server compares, and conditions that run in the test."""
+
+from __future__ import annotations
+
+import inspect
+import json
+import re
+from collections.abc import Callable
+from enum import Enum
+from typing import Any, Union
+
+from ._values import Data, Record
+
+
+class Default(Enum):
+    ANY = "any"
+
+
+Pattern = Union[Data, re.Pattern[str], Callable[[Any], object], Default]
+Predicate = Callable[[Record], object]
+
+
+class Conditions:
+    """The predicates and regular expressions of one expectation."""
+
+    def __init__(self, where: Predicate | None) -> None:
+        self._predicates: list[Predicate] = []
+        self.descriptions: list[str] = []
+        if where is not None:
+            self._add(where, _describe(where))
+
+    def split(self, part: str, pattern: Pattern) -> Data:
+        """Keeps the pattern of "key" or "value" if it is a condition, and returns it if it is data."""
+        if isinstance(pattern, Default):
+            return None
+        if isinstance(pattern, re.Pattern):
+            self._add_for_text(part, pattern.search, repr(pattern))
+            return None
+        if callable(pattern):
+            predicate = pattern
+            parse = _PARSERS[part]
+            self._add_for_text(part, lambda text: predicate(parse(text)), _describe(predicate))
+            return None
+        return pattern
+
+    def accept(self, record: Record) -> bool:
+        for predicate in self._predicates:
+            result = predicate(record)
+            if inspect.isawaitable(result) or inspect.isgenerator(result):
+                raise TypeError(f"A predicate must return true or false, but returned {result!r}")
+            if not result:
+                return False
+        return True
+
+    def _add(self, predicate: Predicate, description: str) -> None:
+        self._predicates.append(predicate)
+        self.descriptions.append(description)
+
+    def _add_for_text(self, part: str, test: Callable[[str], object], description: str) -> None:
+        def predicate(record: Record) -> object:
+            text = getattr(record, part)
+            return text is not None and test(text)
+
+        self._add(predicate, f"{part}: {description}")
+
+
+def _describe(predicate: object) -> str:
+    # A class is callable too, and its instances are usually true.
+    if isinstance(predicate, type) or not callable(predicate):
+        raise TypeError(f"A predicate must be a function, but is {predicate!r}")
+    return getattr(predicate, "__name__", repr(predicate))
+
+
+def _json_or_text(text: str) -> object:
+    try:
+        return json.loads(text)
+    except ValueError:
+        return text
+
+
+_PARSERS: dict[str, Callable[[str], object]] = {"key": str, "value": _json_or_text}
