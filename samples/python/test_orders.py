@@ -15,6 +15,16 @@ def publish_order(bootstrap_servers: str, order_id: int) -> None:
     assert producer.flush(30) == 0
 
 
+def read_order(bootstrap_servers: str) -> object:
+    consumer = Consumer(
+        {"bootstrap.servers": bootstrap_servers, "group.id": "billing", "auto.offset.reset": "earliest"}
+    )
+    consumer.subscribe(["orders"])
+    message = consumer.poll(30)
+    consumer.close()
+    return json.loads(message.value())
+
+
 def test_order_is_stored_once_when_the_response_is_lost(kafka: TestKafka) -> None:
     fault = kafka.add_fault("Produce", lose_answer=True, times=1)
 
@@ -27,13 +37,7 @@ def test_order_is_stored_once_when_the_response_is_lost(kafka: TestKafka) -> Non
 
 def test_consumer_commits_the_order_that_it_read(kafka: TestKafka) -> None:
     kafka.send("orders", {"id": 42})
-    consumer = Consumer(
-        {"bootstrap.servers": kafka.bootstrap_servers, "group.id": "billing", "auto.offset.reset": "earliest"}
-    )
-    consumer.subscribe(["orders"])
 
-    message = consumer.poll(30)
-    consumer.close()
+    assert read_order(kafka.bootstrap_servers) == {"id": 42}
 
-    assert json.loads(message.value()) == {"id": 42}
     kafka.expect_caught_up("billing", "orders")

@@ -91,3 +91,9 @@ class Go(Project):
         self.run("go", "mod", "init", "scenarios")
         self.run("go", "get", "-modcacherw", self.module)
         self.run("go", "test", "-c", "-vet=off")
+
+    @cached_property
+    def with_sarama(self) -> dict[str, str]:
+        """The variables of a build with Debian's sarama. That is in a GOPATH, so the installed module joins it."""
+        self.copy(self.home / f"go/pkg/mod/{self.module}@v{VERSION}", f"gopath/src/{self.module}")
+        return {"GO111MODULE": "off", "GOPATH": f"/usr/share/gocode:{self.folder}/gopath"}

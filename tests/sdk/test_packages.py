@@ -91,6 +91,15 @@ def test_python_sample_passes_with_confluent_kafka_on_two_workers(python: Python
     assert "2 passed" in python.run(*python.pytest, "-n", "2", "sample")
 
 
+def test_python_features_pass_and_show_a_warning(python: Python) -> None:
+    output = python.run(*python.pytest, "-o", "filterwarnings=error", "features.py")
+    assert re.search("test_missed_fault\n.*CompatWarning: .*never hit", output)
+
+
+def test_python_strict_setting_turns_the_warning_into_a_failure(python: Python) -> None:
+    assert "never hit" in python.fail(*python.pytest, "-o", "kafka_strict=true", "features.py::test_missed_fault")
+
+
 def test_uvx_runs_a_broker_and_a_tool(python: Python) -> None:
     uvx = [
         conda_tool("uvx"),
@@ -112,12 +121,37 @@ def test_node_sample_passes_with_kafkajs(node: Node) -> None:
     assert "pass 2" in node.run("npm", "--prefix", "sample", "test")
 
 
+def test_node_features_pass(node: Node) -> None:
+    assert "pass 8" in node.run("node", "features.mjs")
+
+
+@pytest.mark.parametrize("library", ["msw", "nock"])
+def test_node_works_while_a_mock_blocks_http(node: Node, library: str) -> None:
+    assert "paid" in node.run("node", "blocked-http.js", library, NODE_PATH=str(NODE_MODULES))
+
+
 def test_jest_passes_and_exits(node: Node) -> None:
-    assert "1 passed" in node.run(NODE_MODULES / ".bin/jest", "--cacheDirectory", node.home / "jest", "jest.spec")
+    options = ["--detectOpenHandles", "--cacheDirectory", str(node.home / "jest")]
+    output = node.run(NODE_MODULES / ".bin/jest", *options, "jest.spec")
+    assert "1 passed" in output
+    assert "never hit" in output
+    assert "open handle" not in output
 
 
 def test_vitest_passes_and_exits(node: Node) -> None:
-    assert "1 passed" in node.run(NODE_MODULES / ".bin/vitest", "run", "--globals", "vitest.spec")
+    output = node.run(NODE_MODULES / ".bin/vitest", "run", "--globals", "vitest.spec")
+    assert "1 passed" in output
+    assert "never hit" in output
+
+
+@pytest.mark.parametrize(
+    ("language", "launcher"), [("python", "venv/bin/compat"), ("node", "node_modules/.bin/compat")]
+)
+def test_killed_launcher_leaves_no_process(request: Any, language: str, launcher: str) -> None:
+    project = request.getfixturevalue(language)
+    code, _ = project.attempt("sh", "-c", f'exec {launcher} run -- sh -c "kill -9 $$; exec sleep 100"')
+    assert code == -signal.SIGKILL
+    expect_no_process(project.folder)
 
 
 def test_npx_runs_a_broker_and_a_tool_and_returns_the_exit_code(node: Node) -> None:
@@ -189,7 +223,9 @@ def test_java_names_a_missing_or_mismatched_platform_jar(java: Java, tmp_path: P
 
 
 def test_go_sample_passes_with_sarama(go: Go) -> None:
-    # Debian's sarama is in a GOPATH, so the installed module joins it there.
-    go.copy(go.home / f"go/pkg/mod/{go.module}@v{VERSION}", f"gopath/src/{go.module}")
-    gopath = f"/usr/share/gocode:{go.folder}/gopath"
-    assert "--- PASS" in go.run("go", "test", "-v", "-vet=off", "./sample", GO111MODULE="off", GOPATH=gopath)
+    assert "--- PASS" in go.run("go", "test", "-v", "-vet=off", "./sample", **go.with_sarama)
+
+
+def test_go_features_pass_and_show_a_warning(go: Go) -> None:
+    output = go.run("./scenarios.test", "-test.run=^TestFeature", FEATURES="1")
+    assert re.search("TestFeatureMissedFault: Kafka warning: .*never hit", output)

@@ -41,17 +41,21 @@ func (r *recorder) Fatal(arguments ...any) {
 	runtime.Goexit()
 }
 
-func failsWith(t *testing.T, text string, action func(testing.TB)) {
-	t.Helper()
+// failureOf runs the action in the background. The result is its fatal message, or empty.
+func failureOf(t *testing.T, action func(testing.TB)) <-chan string {
 	failure := &recorder{TB: t}
-	done := make(chan struct{})
+	message := make(chan string, 1)
 	go func() {
-		defer close(done)
+		defer func() { message <- failure.message }()
 		action(failure)
 	}()
-	<-done
-	if !strings.Contains(failure.message, text) {
-		t.Fatalf("the failure %q lacks %q", failure.message, text)
+	return message
+}
+
+func failsWith(t *testing.T, text string, action func(testing.TB)) {
+	t.Helper()
+	if message := <-failureOf(t, action); !strings.Contains(message, text) {
+		t.Fatalf("the failure %q lacks %q", message, text)
 	}
 }
 

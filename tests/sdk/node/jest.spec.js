@@ -8,4 +8,9 @@ test('a cluster works under fake timers', () => withKafka(async (kafka) => {
 
     expect((await kafka.expectRecord('orders')).value).toBe('hi');
     await expect(kafka.expectCount('orders', 2, { withinMs: 50 })).rejects.toThrow('orders');
+
+    await kafka.send('orders', { value: { id: 1 } });
+    expect((await kafka.expectRecord('orders', { value: expect.objectContaining({ id: 1 }) })).offset).toBe(1);
+    await expect(kafka.expectRecord('orders', { value: { id: expect.any(String) } })).rejects.toThrow('value.id');
+    await kafka.addFault({ api: 'Produce', drop: true });
 }), 60_000);

@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 from compat_kafka import TestKafka
+from compat_kafka._server import shared_server
 from confluent_kafka import Producer
 
 
@@ -18,7 +19,7 @@ def test_order(kafka: TestKafka, number: int) -> None:
     assert [record.value for record in kafka.expect_count("orders", 1)] == [str(number)]
     assert producer.flush(30) == 0
 
-    server = Path(f"/proc/{kafka._server.process.pid}")
+    server = Path(f"/proc/{shared_server().process.pid}")
     resident_pages = int((server / "statm").read_text().split()[1])
     sample = {
         "megabytes": resident_pages * os.sysconf("SC_PAGESIZE") / 1e6,

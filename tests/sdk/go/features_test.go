@@ -1,0 +1,143 @@
+package scenarios
+
+import (
+	"encoding/json"
+	"fmt"
+	"log"
+	"os"
+	"regexp"
+	"runtime"
+	"runtime/pprof"
+	"strings"
+	"testing"
+	"time"
+
+	. "compat.example/compattest"
+)
+
+var (
+	shared *Kafka
+	missed = Fault{API: "Produce", Drop: true}
+)
+
+// TestMain starts a cluster for the tests of this file if FEATURES is set, and checks that no goroutine outlives them.
+func TestMain(m *testing.M) {
+	if os.Getenv("FEATURES") == "" {
+		os.Exit(m.Run())
+	}
+	var err error
+	if shared, err = Open(Options{}); err != nil {
+		log.Fatal(err)
+	}
+	m.Run()
+	if err := shared.Close(); err != nil {
+		log.Fatal(err)
+	}
+	for deadline := time.Now().Add(30 * time.Second); runtime.NumGoroutine() > 1; time.Sleep(time.Millisecond) {
+		if time.Now().After(deadline) {
+			_ = pprof.Lookup("goroutine").WriteTo(os.Stderr, 1)
+			log.Fatal("a goroutine outlived the tests")
+		}
+	}
+}
+
+func useShared(t *testing.T) *Kafka {
+	if shared == nil {
+		t.Skip("FEATURES is not set")
+	}
+	return shared.Use(t)
+}
+
+type order struct {
+	ID     int  `json:"id,omitempty"`
+	Paid   bool `json:"paid,omitempty"`
+	status string
+}
+
+func TestFeatureLossyPatternIsRefused(t *testing.T) {
+	kafka := useShared(t)
+	kafka.Send("orders", Message{Value: `{"id":1,"paid":true,"status":"failed","lines":[{"id":1,"status":"lost"}]}`})
+	for cause, value := range map[string]any{
+		"only unexported fields":                struct{ id int }{2},
+		"Value.status was not compared":         &order{ID: 1, status: "sent"},
+		"Value.id was not compared":             struct{ order }{},
+		"Value.lines.0.status was not compared": map[string]any{"lines": []order{{ID: 1, status: "sent"}}},
+		"regular expression":                    map[string]any{"status": regexp.MustCompile("sent")},
+		"Match.Where":                           func() bool { return false },
+	} {
+		failsWith(t, cause, func(t testing.TB) { kafka.For(t).ExpectRecord("orders", Match{Value: value}) })
+	}
+}
+
+type logRecorder struct {
+	testing.TB
+	text string
+}
+
+func (r *logRecorder) Log(arguments ...any) { r.text += fmt.Sprint(arguments...) }
+
+func TestFeaturePartialStructWarnsOnlyIfTheRecordDiffers(t *testing.T) {
+	logged := &logRecorder{TB: t}
+	kafka := useShared(t).For(logged)
+	kafka.Send("orders", Message{Value: `{"id":1,"paid":false}`})
+	kafka.Send("orders", Message{Value: order{ID: 2, Paid: true}})
+	kafka.ExpectRecord("orders", Match{Value: order{ID: 1}})
+	equal(t, logged.text, "")
+	kafka.ExpectRecord("orders", Match{Value: order{ID: 2}})
+	equal(t, strings.Contains(logged.text, "Value.paid was not compared"), true)
+}
+
+func TestFeatureBytesFormatsAndTimes(t *testing.T) {
+	type payload []byte
+	kafka := useShared(t)
+	at := time.UnixMilli(1769853600000)
+	kafka.Send("values", Message{Key: "bytes", Value: payload{0, 255}})
+	kafka.Send("values", Message{Key: "time", Value: map[string]any{"id": 1, "at": at.UnixMilli()}})
+	kafka.Send("values", Message{Value: 7, ValueFormat: "int"})
+	equal(t, kafka.ExpectRecord("values", Match{Value: payload{0, 255}}).ValueBytes, []byte{0, 255})
+	equal(t, kafka.ExpectRecord("values", Match{Value: json.RawMessage(`{"id": 1}`)}).Key, "time")
+	equal(t, kafka.ExpectRecord("values", Match{Value: map[string]any{"at": at}}).Key, "time")
+	equal(t, kafka.ExpectRecord("values", Match{NoKey: true}).ValueBytes, []byte{0, 0, 0, 7})
+	equal(t, kafka.ExpectRecord("values", Match{Where: func(record Record) bool { return record.Offset == 1 }}).Key, "time")
+}
+
+func TestFeatureSharedClusterIsReset(t *testing.T) {
+	kafka := useShared(t)
+	t.Run("first", func(t *testing.T) {
+		view := kafka.Use(t, "countries")
+		view.Send("orders", Message{Value: "old"})
+		view.Send("countries", Message{Value: "NL"})
+	})
+	equal(t, len(kafka.Read("orders")), 0)
+	equal(t, len(kafka.Read("countries")), 1)
+	kafka.EmptyTopic("countries")
+	equal(t, len(kafka.Read("countries")), 0)
+	kafka.DeleteTopic("countries")
+	equal(t, kafka.EndOffsets("countries"), []int64{})
+}
+
+// test_packages.py expects this warning in the output.
+func TestFeatureMissedFault(t *testing.T) {
+	Start(t).AddFault(missed)
+}
+
+func TestFeatureStrict(t *testing.T) {
+	kafka := StartWith(t, Options{Strict: true})
+	kafka.AddFault(Fault{API: "Produce", Drop: true, Optional: true})
+	kafka.Reset()
+	kafka.AddFault(missed)
+	failsWith(t, "never hit", func(t testing.TB) { kafka.For(t).CheckWarnings() })
+	kafka.AddFault(missed)
+	equal(t, strings.Contains(fmt.Sprint(kafka.Close()), "never hit"), true)
+}
+
+func TestFeatureListener(t *testing.T) {
+	kafka := useShared(t)
+	equal(t, kafka.Listener("plaintext").Advertised, kafka.BootstrapServers)
+	failsWith(t, "no listener DOCKER", func(t testing.TB) { kafka.For(t).Listener("DOCKER") })
+}
+
+func TestFeatureAttachingNeedsCompatRunAndNoOptions(t *testing.T) {
+	failsWith(t, "compat run -- COMMAND", func(t testing.TB) { StartWith(t, Options{Attach: true}) })
+	failsWith(t, "only the option Strict", func(t testing.TB) { StartWith(t, Options{Attach: true, Brokers: 3}) })
+}

@@ -1,0 +1,146 @@
+// Patterns, warnings, shared clusters and large counts. The type checker also verifies each @ts-expect-error.
+import assert from 'node:assert/strict';
+import { Buffer } from 'node:buffer';
+import { test } from 'node:test';
+import { startKafka, withKafka } from 'compat-kafka';
+
+const missed = /** @type {const} */ ({ api: 'Produce', drop: true });
+
+class Hidden {
+    #id = 2;
+    get id() {
+        return this.#id;
+    }
+}
+
+class Order {
+    id = 2;
+    describe = () => `Order ${this.id}`;
+}
+
+test('a pattern that JSON would lose is refused', () => withKafka(async (kafka) => {
+    await kafka.send('orders', { value: { id: 1 } });
+    /** @type {import('compat-kafka').Match[]} */
+    const matches = [
+        // @ts-expect-error
+        { value: new Map([['id', 2]]) },
+        // @ts-expect-error
+        { value: Promise.resolve({ id: 2 }) },
+        // @ts-expect-error
+        { value: { id: () => false } },
+        // @ts-expect-error
+        { value: { customer: { name: /a/ } } },
+        // @ts-expect-error
+        { value: { tags: new Set(['a']) } },
+        // @ts-expect-error
+        { key: Symbol('id') },
+        // @ts-expect-error
+        { value: { id: 2n } },
+        // @ts-expect-error
+        { headers: { trace: /a/ } },
+        // @ts-expect-error
+        { headers: () => false },
+        // @ts-expect-error
+        { value: { toJSON: () => undefined } },
+        { value: { lines: [{ name: /a/ }] } },
+        { value: NaN },
+        { value: new Date('never') },
+        { value: new Hidden() },
+        { value: new Error('failed') },
+        { where: undefined },
+    ];
+    for (const match of matches) {
+        await assert.rejects(kafka.expectRecord('orders', match), TypeError);
+        await assert.rejects(kafka.expectNoRecord('orders', { ...match, withinMs: 0 }), TypeError);
+    }
+
+    // @ts-expect-error
+    await assert.rejects(kafka.expectRecord('orders', /paid/), TypeError);
+    await assert.rejects(kafka.send('orders', { value: new Map() }), TypeError);
+}));
+
+test('patterns select their record', () => withKafka(async (kafka) => {
+    const at = new Date('2026-01-31T10:00:00Z');
+    const order = { id: 2, at, customer: { note: undefined } };
+    await kafka.send('orders', { key: '0', value: null });
+    await kafka.send('orders', { key: '1', value: { id: 1, customer: { note: 'a' } } });
+    await kafka.send('orders', { key: '2', value: { ...order, at: at.getTime() } });
+    await kafka.send('orders', { value: 7, valueFormat: 'int' });
+    /** @type {import('compat-kafka').Match[]} */
+    const matches = [
+        { value: order },
+        { value: /** @type {import('compat-kafka').Data} */ (order) },
+        { value: /** @type {Record<string, unknown>} */ (order) },
+        { value: { id: /** @type {unknown} */ (2) } },
+        { value: { customer: { note: undefined } } },
+        { value: { at } },
+        { value: new Order() },
+        { value: async ({ id }) => id === 2 },
+        { key: /\d/g, value: /"id":2/ },
+        { key: (key) => key === '2' },
+    ];
+    for (const match of matches) {
+        assert.equal((await kafka.expectRecord('orders', match)).offset, 2);
+    }
+
+    assert.deepEqual((await kafka.expectRecord('orders', { noKey: true })).valueBytes, Buffer.from([0, 0, 0, 7]));
+    await assert.rejects(kafka.expectNoRecord('orders', { value: (value) => value.missing.id === 1, withinMs: 0 }), TypeError);
+}));
+
+test('null and undefined hide no record', () => withKafka({ strict: true }, async (kafka) => {
+    await kafka.send('orders', { key: '1', value: { id: 1 } });
+    await assert.rejects(kafka.expectRecord('orders', { value: { id: undefined }, withinMs: 50 }), /value.id is undefined/);
+    await assert.rejects(kafka.expectRecord('orders', { key: undefined }), /key: undefined matched '1'/);
+    for (const value of [null, undefined, { id: undefined }]) {
+        await assert.rejects(kafka.expectNoRecord('orders', { value, withinMs: 0 }), assert.AssertionError);
+    }
+}));
+
+test('a missed fault warns, or fails a strict test', async (t) => {
+    const warn = t.mock.method(console, 'warn', () => {});
+    await withKafka((kafka) => kafka.addFault(missed));
+    assert.match(warn.mock.calls[0].arguments[0], /never hit/);
+    await assert.rejects(withKafka({ strict: true }, (kafka) => kafka.addFault(missed)), /never hit/);
+    await withKafka({ strict: true }, (kafka) => kafka.addFault({ ...missed, optional: true }));
+});
+
+test('reset empties topics and warns', () => withKafka({ strict: true }, async (kafka) => {
+    await kafka.send('orders', { value: 'old' });
+    await kafka.send('countries', { value: 'NL' });
+    await kafka.addFault(missed);
+    await assert.rejects(kafka.reset({ keep: ['countries'] }), /never hit/);
+    assert.deepEqual(await kafka.read('orders'), []);
+    await kafka.expectCount('countries', 1);
+    await kafka.emptyTopic('countries');
+    assert.deepEqual(await kafka.read('countries'), []);
+    await kafka.deleteTopic('countries');
+    await kafka.expectCount('countries', 0);
+    await assert.rejects(kafka.checkWarnings(), /countries/);
+}));
+
+test('a large count reads only the counted records at first use', () => withKafka(async (kafka) => {
+    await kafka.send('large', { value: 'before' });
+    const from = await kafka.endOffsets('large');
+    const offsets = [];
+    while (offsets.length < 35) {
+        offsets.push((await kafka.send('large', { value: 'x'.repeat(1_000_000) })).offset);
+    }
+
+    const used = await kafka.expectCount('large', 35, { from });
+    const unused = await kafka.expectCount('large', 35, { from });
+    await kafka.send('large', { value: 'after' });
+    assert.deepEqual(used.map((record) => record.offset), offsets);
+    assert.equal((await kafka.expectRecord('large', { where: (record) => record.offset === 5 })).offset, 5);
+    await kafka.emptyTopic('large');
+    assert.equal(unused.length, 35);
+    assert.throws(() => unused[0], /are gone/);
+}));
+
+test('a listener has its addresses', () => withKafka((kafka) => {
+    assert.equal(kafka.listeners.PLAINTEXT.advertised, kafka.bootstrapServers);
+}));
+
+test('attaching needs compat run and no options', async () => {
+    await assert.rejects(startKafka({ attach: true }), /compat run -- COMMAND/);
+    await assert.rejects(startKafka({ attach: true, brokers: 3 }), /only the option strict/);
+});

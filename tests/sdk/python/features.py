@@ -1,0 +1,115 @@
+"""Patterns, warnings, shared clusters and large counts."""
+
+import re
+from datetime import datetime
+from types import MappingProxyType
+from typing import Any
+from unittest.mock import ANY
+
+import pytest
+from compat_kafka import CompatError, CompatWarning, TestKafka
+
+
+class Pending:
+    def __await__(self) -> Any:
+        yield
+
+
+@pytest.mark.parametrize(
+    "pattern",
+    [{"id": lambda _: True}, [re.compile("1")], {1}, datetime.min, ANY, dict, float("nan"), lambda _: Pending()],
+)
+def test_pattern_is_refused(kafka: TestKafka, pattern: Any) -> None:
+    kafka.send("orders", {"id": 1})
+    with pytest.raises((TypeError, ValueError), match=r"JSON|predicate"):
+        kafka.expect_record("orders", pattern)
+    with pytest.raises((TypeError, ValueError), match=r"JSON|predicate"):
+        kafka.expect_no_record("orders", pattern, within=0)
+
+
+def test_patterns_select_their_record(kafka: TestKafka) -> None:
+    kafka.send("orders", None, key="1")
+    kafka.send("orders", {"id": 2}, key="2")
+    kafka.send("orders", "text")
+    assert kafka.send("orders", 7, value_format="int").offset == 3
+    assert kafka.expect_record("orders", lambda order: order["id"] == 2).offset == 1
+    assert kafka.expect_record("orders", MappingProxyType({"id": 2})).offset == 1
+    assert kafka.expect_record("orders", key=lambda key: key == "2").offset == 1
+    assert kafka.expect_record("orders", lambda value: value == "text").offset == 2
+    assert kafka.expect_record("orders", no_key=True).offset == 2
+    assert kafka.expect_record("orders", 7, value_format="int").value_bytes == b"\0\0\0\7"
+    with pytest.raises(KeyError):
+        kafka.expect_no_record("orders", lambda order: order["di"], within=0)
+
+
+def test_none_hides_no_record(kafka: TestKafka) -> None:
+    kafka.send("users", "active", key="1")
+    kafka.expect_no_record("users", tombstone=True, within=0)
+    with pytest.raises(AssertionError, match="active"):
+        kafka.expect_no_record("users", None, key=None, within=0)
+    with pytest.warns(CompatWarning, match="no_key"):
+        kafka.expect_record("users", key=None)
+
+
+def test_missed_fault(kafka: TestKafka) -> None:
+    """test_packages.py expects this warning in pytest's output."""
+    kafka.add_fault("Produce", drop=True)
+
+
+def test_strict_fails_but_keeps_the_first_failure() -> None:
+    with pytest.raises(AssertionError, match="never hit"), TestKafka(strict=True) as kafka:
+        kafka.add_fault("Produce", drop=True)
+    with pytest.raises(KeyError), TestKafka(strict=True) as kafka:
+        kafka.add_fault("Produce", drop=True)
+        raise KeyError
+    with TestKafka(strict=True) as kafka:
+        kafka.add_fault("Produce", drop=True, optional=True)
+
+
+def test_reset_empties_topics_and_warns(kafka: TestKafka) -> None:
+    kafka.send("orders", "old")
+    kafka.send("countries", "NL")
+    kafka.add_fault("Produce", drop=True)
+    with pytest.warns(CompatWarning, match="never hit"):
+        kafka.reset(keep=["countries"])
+    assert (len(kafka.read("orders")), len(kafka.read("countries"))) == (0, 1)
+    kafka.empty_topic("countries")
+    assert kafka.read("countries") == []
+    kafka.delete_topic("countries")
+    kafka.expect_count("countries", 0)
+    with pytest.warns(CompatWarning, match="countries"):
+        kafka.check_warnings()
+
+
+def test_large_count_reads_only_the_counted_records_at_first_use(kafka: TestKafka) -> None:
+    kafka.send("large", "before")
+    before = kafka.end_offsets("large")
+    for _ in range(35):
+        kafka.send("large", "x" * 1_000_000)
+    used, unused = (kafka.expect_count("large", 35, since=before) for _ in range(2))
+    kafka.send("large", "after")
+    assert [record.offset for record in used] == list(range(1, 36))
+    assert kafka.expect_record("large", where=lambda record: record.offset == 5).offset == 5
+    kafka.empty_topic("large")
+    assert len(unused) == 35
+    with pytest.raises(CompatError, match="are gone"):
+        list(unused)
+
+
+@pytest.mark.kafka(
+    settings={
+        "listeners": "PLAINTEXT://localhost:0,DOCKER://localhost:0",
+        "advertised.listeners": "PLAINTEXT://localhost:0,DOCKER://127.0.0.1:0",
+        "listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,DOCKER:PLAINTEXT",
+    }
+)
+def test_listeners_have_their_own_addresses(kafka: TestKafka) -> None:
+    assert kafka.listeners["PLAINTEXT"].bootstrap_servers == kafka.bootstrap_servers
+    assert kafka.listeners["DOCKER"].advertised.startswith("127.0.0.1:")
+
+
+def test_attaching_needs_compat_run_and_no_options() -> None:
+    with pytest.raises(CompatError, match="compat run -- COMMAND"):
+        TestKafka(attach=True)
+    with pytest.raises(TypeError, match="only the option strict"):
+        TestKafka(attach=True, brokers=3)
