@@ -15,9 +15,9 @@ IS_BROKEN = "BROKEN" in os.environ
 CLUSTER: dict[str, object] = {"bootstrap.servers": os.environ["KAFKA_BOOTSTRAP_SERVERS"]}
 
 
-def subscribe(group: str, topic: str) -> Consumer:
+def subscribe(group: str) -> Consumer:
     consumer = Consumer({**CLUSTER, "group.id": group, "auto.offset.reset": "earliest", "enable.auto.commit": False})
-    consumer.subscribe([topic])
+    consumer.subscribe(["orders"])
     return consumer
 
 
@@ -42,8 +42,8 @@ def main() -> None:
     producer = Producer({**CLUSTER, "enable.idempotence": True})
     produce(producer)
 
-    shipping = subscribe("shipping", "oders" if IS_BROKEN else "orders")
-    billing = subscribe("billing", "orders")
+    shipping = subscribe("shiping" if IS_BROKEN else "shipping")
+    billing = subscribe("billing")
     message = billing.poll(60)
     assert message.error() is None
     if not IS_BROKEN:

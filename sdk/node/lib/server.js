@@ -37,6 +37,7 @@ class Server {
         this.#child = spawn(binary, ['test-server'], { stdio: ['pipe', 'pipe', 'inherit'], windowsHide: true });
         this.#child.on('exit', () => this.#end());
         this.#child.unref();
+        /** @type {import('node:net').Socket} */ (this.#child.stdin).unref();
         this.client = readGreeting(this.#child, binary).then(({ url, token }) => new Client(url, token));
         this.client.catch(() => this.#end());
     }
