@@ -149,7 +149,10 @@ def test_vitest_passes_and_exits(node: Node) -> None:
 )
 def test_killed_launcher_leaves_no_process(request: Any, language: str, launcher: str) -> None:
     project = request.getfixturevalue(language)
-    code, _ = project.attempt("sh", "-c", f'exec {launcher} run -- sh -c "kill -9 $$; exec sleep 100"')
+    # `compat run` has started once it has two children: the command and its watchdog.
+    started = 'until [ $(grep -ls "^PPid:.$PPID$" /proc/[0-9]*/status | wc -l) -ge 2 ]; do sleep 0.05; done'
+    command = f"{started}; kill -9 $0; exec sleep 100"
+    code, _ = project.attempt("sh", "-c", 'exec "$0" run -- sh -c "$1" $$', launcher, command)
     assert code == -signal.SIGKILL
     expect_no_process(project.folder)
 
@@ -224,6 +227,10 @@ def test_java_names_a_missing_or_mismatched_platform_jar(java: Java, tmp_path: P
 
 def test_go_sample_passes_with_sarama(go: Go) -> None:
     assert "--- PASS" in go.run("go", "test", "-v", "-vet=off", "./sample", **go.with_sarama)
+
+
+def test_go_replaces_a_server_that_has_exited(go: Go) -> None:
+    assert "--- PASS" in go.run("./scenarios.test", "-test.v", "-test.run=^TestServerStartsAgain$", KILL_SERVER="1")
 
 
 def test_go_features_pass_and_show_a_warning(go: Go) -> None:

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"log"
 	"os"
+	"os/exec"
 	"regexp"
 	"runtime"
 	"runtime/pprof"
@@ -129,6 +130,22 @@ func TestFeatureStrict(t *testing.T) {
 	failsWith(t, "never hit", func(t testing.TB) { kafka.For(t).CheckWarnings() })
 	kafka.AddFault(missed)
 	equal(t, strings.Contains(fmt.Sprint(kafka.Close()), "never hit"), true)
+}
+
+// This ends the shared server, so test_packages.py runs it alone.
+func TestServerStartsAgain(t *testing.T) {
+	if os.Getenv("KILL_SERVER") == "" {
+		t.Skip("KILL_SERVER is not set")
+	}
+	equal(t, Start(t).Close(), nil)
+	const killServer = `for status in $(grep -ls "^PPid:.$PPID$" /proc/[0-9]*/status); do
+		id=$(echo $status | cut -d/ -f3)
+		[ $id = $$ ] && continue
+		kill -9 $id
+		until grep -q zombie $status && grep -q "^Threads:.1$" $status; do sleep 0.05; done
+	done`
+	equal(t, exec.Command("sh", "-c", killServer).Run(), nil)
+	equal(t, len(Start(t).Brokers()), 1)
 }
 
 func TestFeatureListener(t *testing.T) {
