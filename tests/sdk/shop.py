@@ -12,11 +12,11 @@ from confluent_kafka import Consumer, Producer
 from confluent_kafka.admin import AdminClient, NewTopic
 
 IS_BROKEN = "BROKEN" in os.environ
-CLUSTER: dict[str, object] = {"bootstrap.servers": os.environ["KAFKA_BOOTSTRAP_SERVERS"]}
+CLUSTER = {"bootstrap.servers": os.environ["KAFKA_BOOTSTRAP_SERVERS"]}
 
 
 def subscribe(group: str) -> Consumer:
-    consumer = Consumer({**CLUSTER, "group.id": group, "auto.offset.reset": "earliest", "enable.auto.commit": False})
+    consumer = Consumer({**CLUSTER, "group.id": group, "auto.offset.reset": "earliest", "enable.auto.commit": "false"})
     consumer.subscribe(["orders"])
     return consumer
 
@@ -39,7 +39,7 @@ def main() -> None:
     topics = [NewTopic(name, 1, 1) for name in ("orders", "users", "prices", "dead-letters")]
     for creation in admin.create_topics(topics).values():
         creation.result()
-    producer = Producer({**CLUSTER, "enable.idempotence": True})
+    producer = Producer({**CLUSTER, "enable.idempotence": "true"})
     produce(producer)
 
     shipping = subscribe("shiping" if IS_BROKEN else "shipping")
