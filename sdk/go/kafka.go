@@ -137,15 +137,18 @@ func (k *Kafka) RegisterSchema(schema Schema) int {
 	return k.call("register-schema", schema).ID
 }
 
-// ExpectRecord waits until an old or new record matches. A typed nil value, such as []byte(nil), means a tombstone.
+// ExpectRecord waits until an old or new record matches. Beside a key, a nil slice or pointer, such as []byte(nil), means a tombstone.
 func (k *Kafka) ExpectRecord(topic string, match Match) Record {
 	k.t.Helper()
-	match.Tombstone = match.Tombstone || isTypedNil(match.Value)
+	match.Tombstone = match.Tombstone || impliesTombstone(match)
 	record, inspected := k.search("expect-record", topic, match)
 	warnings, err := inspected.verify(record)
 	k.check(err)
 	if isTypedNil(match.Key) && record.KeyBytes != nil {
 		warnings = append(warnings, fmt.Sprintf("the nil Key matched %q; omit it, or use NoKey", record.Key))
+	}
+	if isTypedNil(match.Value) && record.ValueBytes != nil {
+		warnings = append(warnings, fmt.Sprintf("the nil Value matched %.100q; omit it, or use Tombstone", record.Value))
 	}
 	k.check(k.warn(warnings))
 	return record

@@ -88,11 +88,12 @@ func (p *pattern) walkStruct(path []string, value reflect.Value) error {
 	hasExported, hasCompared := false, false
 	// A generated Protobuf message keeps its bookkeeping in unexported fields.
 	_, isGenerated := reflect.PointerTo(value.Type()).MethodByName("ProtoReflect")
-	for _, field := range fieldsOf(value) {
+	fields := fieldsOf(value)
+	for _, field := range fields {
 		fieldPath := extend(path, field.name)
 		hasExported = hasExported || field.isExported
 		switch {
-		case !field.isExported && isGenerated:
+		case !field.isExported && (isGenerated || exportsName(fields, field.name)):
 		case !field.isExported:
 			omissions = append(omissions, omission{fieldPath, field.value, "is unexported", !field.value.IsZero()})
 		case field.omitsEmpty && isEmpty(field.value):
@@ -165,6 +166,16 @@ func fieldsOf(value reflect.Value) []structField {
 	return fields
 }
 
+// exportsName is true if the record's member of that name belongs to an exported field.
+func exportsName(fields []structField, name string) bool {
+	for _, field := range fields {
+		if field.isExported && strings.EqualFold(field.name, name) {
+			return true
+		}
+	}
+	return false
+}
+
 func marshalsItself(value reflect.Value) bool {
 	kind := value.Type()
 	if value.CanAddr() {
@@ -182,6 +193,12 @@ func isBytes(value reflect.Value) bool {
 func isTypedNil(data any) bool {
 	encoded, _ := json.Marshal(data)
 	return data != nil && string(encoded) == "null"
+}
+
+// impliesTombstone is false for a nil map, which is a pattern without members, as in a row of a table-driven test.
+func impliesTombstone(match Match) bool {
+	hasKey := match.Key != nil && !isTypedNil(match.Key)
+	return hasKey && isTypedNil(match.Value) && reflect.ValueOf(match.Value).Kind() != reflect.Map
 }
 
 func isEmpty(value reflect.Value) bool {

@@ -150,7 +150,7 @@ export interface Formats {
 
 export interface Match extends Range, Formats {
     key?: DataPattern | RegExp | ((key: string) => boolean | Promise<boolean>);
-    /** Null means a tombstone. A RegExp searches the text. A function gets the parsed JSON, or else the text. */
+    /** Beside a key, null means a tombstone. A RegExp searches the text. A function gets the parsed JSON, or else the text. */
     value?: DataPattern | RegExp | ((value: any) => boolean | Promise<boolean>);
     headers?: Record<string, DataPattern> | Iterable<[string, DataPattern]>;
     where?: (record: KafkaRecord) => boolean | Promise<boolean>;
@@ -158,7 +158,10 @@ export interface Match extends Range, Formats {
     noKey?: boolean;
 }
 
-/** Text, bytes or JSON. An undefined member must be absent or null. A nested Date matches each notation of its instant. */
+/**
+ * Text, bytes or JSON. A nested Date matches each notation of its instant.
+ * An undefined member warns if the record has it. If all members are undefined, they must be absent or null.
+ */
 export type DataPattern = string | number | boolean | null | Uint8Array | DataObject | { [member: string]: DataPattern | undefined };
 
 /** An array, or a value of an interface or class. This excludes functions, RegExp, Map, Set and Promise, which JSON loses. */

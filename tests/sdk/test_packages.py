@@ -92,7 +92,7 @@ def test_python_sample_passes_with_confluent_kafka_on_two_workers(python: Python
 
 
 def test_python_features_pass_and_show_a_warning(python: Python) -> None:
-    output = python.run(*python.pytest, "-o", "filterwarnings=error", "features.py")
+    output = python.run(*python.pytest, "-W", "error", "features.py")
     assert re.search("test_missed_fault\n.*CompatWarning: .*never hit", output)
 
 
@@ -122,7 +122,7 @@ def test_node_sample_passes_with_kafkajs(node: Node) -> None:
 
 
 def test_node_features_pass(node: Node) -> None:
-    assert "pass 8" in node.run("node", "features.mjs")
+    assert "pass 9" in node.run("node", "features.mjs")
 
 
 @pytest.mark.parametrize("library", ["msw", "nock"])

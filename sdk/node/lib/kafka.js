@@ -4,7 +4,7 @@ const { AssertionError } = require('node:assert');
 const { resolve } = require('node:path');
 const { CompatError } = require('./binary.js');
 const { Client } = require('./client.js');
-const { Pattern, describeWildcards } = require('./pattern.js');
+const { Pattern } = require('./pattern.js');
 const { decodeRecord, encodeRecord, lazyRecords } = require('./records.js');
 const { Server } = require('./server.js');
 
@@ -140,8 +140,9 @@ function connect(client, cluster, end, strict) {
         registerSchema: async (subject, schema, options) => (await call('register-schema', { subject, schema, ...options })).id,
 
         async expectRecord(topic, match = {}) {
-            const record = decodeRecord(await search('expect-record', new Pattern(topic, match, { isWanted: true }), match));
-            warn({ warnings: describeWildcards(match, record) });
+            const pattern = new Pattern(topic, match, { isWanted: true });
+            const record = decodeRecord(await search('expect-record', pattern, match));
+            warn({ warnings: pattern.describeWildcards(record) });
             return record;
         },
         async expectNoRecord(topic, match) {

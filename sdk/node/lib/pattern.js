@@ -7,8 +7,12 @@ const { checkRecord, encodeRecord, hasJsonForm, kindOf } = require('./records.js
 class Pattern {
     /** @type {{ text: string, test: (record: Api.KafkaRecord) => unknown }[]} */
     #conditions = [];
+    /** @type {{ part: 'key' | 'value', path: string[] }[]} */
+    #undefinedMembers = [];
+    /** @type {Set<'key' | 'value'>} */
+    #comparedParts = new Set();
     #hasDate = false;
-    #isWanted;
+    #match;
 
     /**
      * @param {string} topic
@@ -17,7 +21,7 @@ class Pattern {
      */
     constructor(topic, match, { isWanted }) {
         checkRecord(match);
-        this.#isWanted = isWanted;
+        this.#match = match;
         const key = this.#split('key', match.key);
         const value = this.#split('value', match.value);
         if ('where' in match) {
@@ -28,7 +32,11 @@ class Pattern {
             this.#conditions.push({ text: String(match.where), test: match.where });
         }
 
-        const wantsTombstone = isWanted && match.value === null;
+        if (isWanted) {
+            this.#requireUndefinedMembers();
+        }
+
+        const wantsTombstone = isWanted && match.value === null && (match.key ?? null) !== null;
         this.body = {
             ...encodeRecord(topic, { ...match, key, value, headers: match.headers }),
             tombstone: match.tombstone ?? (wantsTombstone || undefined),
@@ -49,6 +57,34 @@ class Pattern {
         }
 
         return undefined;
+    }
+
+    /**
+     * Returns a warning for each null or undefined that matched data. It may be an optional argument, or a misspelt property.
+     * @param {Api.KafkaRecord} record
+     */
+    describeWildcards(record) {
+        const match = this.#match;
+        const warnings = /** @type {const} */ (['key', 'value'])
+            .filter((part) => part in match && (match[part] ?? null) === null && record[part] !== null)
+            .map((part) => `${part}: ${match[part]} matched ${show(record[part])}. Omit it, or use noKey or tombstone.`);
+        for (const { part, path } of this.#undefinedMembers) {
+            const actual = memberAt(record[part] ?? '', path);
+            if (actual !== null) {
+                warnings.push(`${part}.${path.join('.')}: undefined matched ${show(actual)}. Omit it, or use a predicate.`);
+            }
+        }
+
+        return warnings;
+    }
+
+    /** Undefined members alone would match every object. Beside data, as in `{ ...order, time: undefined }`, they ignore a member. */
+    #requireUndefinedMembers() {
+        for (const { part, path } of this.#undefinedMembers) {
+            if (!this.#comparedParts.has(part)) {
+                this.#addForText(part, `${part}.${path.join('.')} is undefined`, (text) => memberAt(text, path) === null);
+            }
+        }
     }
 
     /** @param {Api.KafkaRecord} record */
@@ -90,10 +126,7 @@ class Pattern {
     #checkData(part, path, given) {
         const name = [part, ...path].join('.');
         if (given === undefined) {
-            if (this.#isWanted) {
-                this.#addForText(part, `${name} is undefined`, (text) => memberAt(jsonOrText(text), path) === null);
-            }
-
+            this.#undefinedMembers.push({ part, path });
             return;
         }
 
@@ -104,6 +137,7 @@ class Pattern {
 
         this.#hasDate ||= types.isDate(given);
         if (typeof data !== 'object' || data === null) {
+            this.#comparedParts.add(part);
             return;
         }
 
@@ -156,11 +190,11 @@ function isPlain(data) {
 }
 
 /**
- * @param {any} data
+ * @param {string} text
  * @param {string[]} path
  */
-function memberAt(data, path) {
-    return path.reduce((parent, key) => parent?.[key], data) ?? null;
+function memberAt(text, path) {
+    return path.reduce((parent, key) => parent?.[key], jsonOrText(text)) ?? null;
 }
 
 /** @param {string} text */
@@ -172,15 +206,9 @@ function jsonOrText(text) {
     }
 }
 
-/**
- * An undefined key or value may be an optional argument of a test's helper, or a misspelt property. So it only causes a warning.
- * @param {Api.Match} match
- * @param {Api.KafkaRecord} record
- */
-function describeWildcards(match, record) {
-    return /** @type {const} */ (['key', 'value'])
-        .filter((part) => part in match && (match[part] ?? null) === null && record[part] !== null)
-        .map((part) => `${part}: ${match[part]} matched ${inspect(record[part], { maxStringLength: 100 })}. Omit it, or use noKey or tombstone.`);
+/** @param {unknown} data */
+function show(data) {
+    return inspect(data, { maxStringLength: 100, breakLength: Infinity });
 }
 
-module.exports = { Pattern, describeWildcards };
+module.exports = { Pattern };

@@ -4,15 +4,14 @@ from __future__ import annotations
 
 import os
 import sys
-import warnings
 from collections.abc import Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from datetime import datetime, timezone
 from typing import Any, Literal, cast
 
-from ._patterns import Conditions, Default, Pattern, Predicate
-from ._server import CompatError, CompatWarning, find_attached, shared_server
+from ._patterns import ANY, Conditions, Pattern, Predicate
+from ._server import CompatError, find_attached, shared_server
 from ._values import (
     Broker,
     Data,
@@ -29,6 +28,7 @@ from ._values import (
     known_members,
     milliseconds,
 )
+from ._warnings import CompatWarning, warn
 
 # pytest leaves this module's frames out of a failure.
 __tracebackhide__ = True
@@ -129,7 +129,7 @@ class TestKafka:
         if self._strict and texts:
             raise AssertionError("\n".join(texts))
         for text in texts:
-            warnings.warn(text, CompatWarning, stacklevel=3)
+            warn(text)
 
     def _call(self, operation: str, **body: object) -> Any:
         return self._server.request("POST", f"{self._path}/{operation}", body)
@@ -226,9 +226,9 @@ class TestKafka:
     def expect_record(
         self,
         topic: str,
-        value: Pattern = Default.ANY,
+        value: Pattern = ANY,
         *,
-        key: Pattern = Default.ANY,
+        key: Pattern = ANY,
         headers: Headers = (),
         where: Predicate | None = None,
         tombstone: bool | None = None,
@@ -241,10 +241,10 @@ class TestKafka:
     ) -> Record:
         """Waits until an old or new record matches. A dict matches JSON that has at least its members.
 
-        The value None means a tombstone, as in `send`. A compiled regular expression searches the text.
+        Beside a key, the value None means a tombstone, as in `send`. A compiled regular expression searches the text.
         A predicate gets the key's text, or the value's parsed JSON or else its text. `where` gets the Record.
         """
-        if value is None and tombstone is None:
+        if value is None and tombstone is None and key not in (None, ANY):
             tombstone = True
         conditions = Conditions(where)
         body = encode_record(topic, conditions.split("key", key), conditions.split("value", value), headers)
@@ -253,14 +253,16 @@ class TestKafka:
         record = decode_record(self._search("record", within, conditions, body))
         if key is None and record.key is not None:
             self._warn([f"key=None matched the key {record.key!r}. Omit it, or use no_key=True."])
+        if value is None and tombstone is None and record.value is not None:
+            self._warn([f"value=None matched the value {record.value[:100]!r}. Omit it, or use tombstone=True."])
         return record
 
     def expect_no_record(
         self,
         topic: str,
-        value: Pattern = Default.ANY,
+        value: Pattern = ANY,
         *,
-        key: Pattern = Default.ANY,
+        key: Pattern = ANY,
         headers: Headers = (),
         where: Predicate | None = None,
         tombstone: bool | None = None,

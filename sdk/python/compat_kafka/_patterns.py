@@ -16,6 +16,9 @@ class Default(Enum):
     ANY = "any"
 
 
+ANY = Default.ANY
+"""Matches each key or value. A function that passes on an optional pattern can use it as its default."""
+
 Pattern = Union[Data, re.Pattern[str], Callable[[Any], object], Default]
 Predicate = Callable[[Record], object]
 

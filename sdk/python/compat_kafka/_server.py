@@ -29,10 +29,6 @@ class CompatError(Exception):
     """The server did not start, or an operation failed. An unmet expectation raises AssertionError instead."""
 
 
-class CompatWarning(UserWarning):
-    """A test may prove less than it seems to, for example because a fault never hit."""
-
-
 def find_binary() -> str:
     name = "compat.exe" if sys.platform == "win32" else "compat"
     return os.environ.get("COMPAT_BINARY") or str(Path(__file__).with_name(name))

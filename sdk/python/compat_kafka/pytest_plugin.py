@@ -16,9 +16,6 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 def pytest_configure(config: pytest.Config) -> None:
     config.addinivalue_line("markers", "kafka(**options): the arguments of TestKafka for the fixture `kafka`")
-    # A general `filterwarnings = error` must not act like the option `strict`.
-    if not any("CompatWarning" in line for line in config.getini("filterwarnings")):
-        config.addinivalue_line("filterwarnings", "always::compat_kafka.CompatWarning")
 
 
 @pytest.fixture

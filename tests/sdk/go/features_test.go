@@ -88,6 +88,25 @@ func TestFeaturePartialStructWarnsOnlyIfTheRecordDiffers(t *testing.T) {
 	equal(t, strings.Contains(logged.text, "Value.paid was not compared"), true)
 }
 
+func TestFeatureUnexportedFieldMayShareAnExportedName(t *testing.T) {
+	kafka := StartWith(t, Options{Strict: true})
+	value := struct {
+		Status string
+		status int
+	}{"paid", 2}
+	kafka.Send("orders", Message{Value: value})
+	equal(t, kafka.ExpectRecord("orders", Match{Value: value}).Value, `{"Status":"paid"}`)
+}
+
+func TestFeatureNilMapAndNilWithoutKeyMatchWithAWarning(t *testing.T) {
+	logged := &logRecorder{TB: t}
+	kafka := useShared(t).For(logged)
+	kafka.Send("users", Message{Key: "1", Value: "active"})
+	kafka.ExpectRecord("users", Match{Key: "1", Value: map[string]any(nil)})
+	kafka.ExpectRecord("users", Match{Value: []byte(nil)})
+	equal(t, strings.Count(logged.text, `the nil Value matched "active"`), 2)
+}
+
 func TestFeatureBytesFormatsAndTimes(t *testing.T) {
 	type payload []byte
 	kafka := useShared(t)

@@ -96,6 +96,16 @@ test('null and undefined hide no record', () => withKafka({ strict: true }, asyn
     }
 }));
 
+test('undefined beside data, and null without a key, match with a warning', (t) => withKafka(async (kafka) => {
+    const warn = t.mock.method(console, 'warn', () => {});
+    await kafka.send('orders', { value: { id: 1, time: 5 } });
+    await kafka.expectRecord('orders', { value: { id: 1, time: undefined, note: undefined } });
+    await kafka.expectRecord('orders', { value: null });
+    assert.equal(warn.mock.callCount(), 2);
+    assert.match(warn.mock.calls[0].arguments[0], /value.time: undefined matched 5/);
+    assert.match(warn.mock.calls[1].arguments[0], /value: null matched/);
+}));
+
 test('a missed fault warns, or fails a strict test', async (t) => {
     const warn = t.mock.method(console, 'warn', () => {});
     await withKafka((kafka) => kafka.addFault(missed));

@@ -4,10 +4,10 @@ import re
 from datetime import datetime
 from types import MappingProxyType
 from typing import Any
-from unittest.mock import ANY
+from unittest import mock
 
 import pytest
-from compat_kafka import CompatError, CompatWarning, TestKafka
+from compat_kafka import ANY, CompatError, CompatWarning, TestKafka
 
 
 class Pending:
@@ -17,7 +17,7 @@ class Pending:
 
 @pytest.mark.parametrize(
     "pattern",
-    [{"id": lambda _: True}, [re.compile("1")], {1}, datetime.min, ANY, dict, float("nan"), lambda _: Pending()],
+    [{"id": lambda _: True}, [re.compile("1")], {1}, datetime.min, mock.ANY, dict, float("nan"), lambda _: Pending()],
 )
 def test_pattern_is_refused(kafka: TestKafka, pattern: Any) -> None:
     kafka.send("orders", {"id": 1})
@@ -49,6 +49,20 @@ def test_none_hides_no_record(kafka: TestKafka) -> None:
         kafka.expect_no_record("users", None, key=None, within=0)
     with pytest.warns(CompatWarning, match="no_key"):
         kafka.expect_record("users", key=None)
+
+
+def test_none_without_a_key_matches_any_value(kafka: TestKafka) -> None:
+    kafka.send("users", "active", key="1")
+    assert kafka.expect_record("users", ANY, key="1").value == "active"
+    with pytest.warns(CompatWarning, match="tombstone=True"):
+        assert kafka.expect_record("users", None).value == "active"
+
+
+@pytest.mark.filterwarnings("error::compat_kafka.CompatWarning")
+def test_filter_that_names_the_warning_raises_it(kafka: TestKafka) -> None:
+    kafka.add_fault("Produce", drop=True)
+    with pytest.raises(CompatWarning, match="never hit"):
+        kafka.check_warnings()
 
 
 def test_missed_fault(kafka: TestKafka) -> None:
