@@ -11,9 +11,9 @@ namespace Compat.Schemas.Avro;
 
 /// <summary>
 /// Turns Avro's JSON encoding into its binary encoding. It also takes a union's value without the branch's name if only one branch fits,
-/// and a record without the fields that have defaults. The form says whether it takes logical values.
+/// and a record without the fields that have defaults. The form says whether it takes logical values and omitted nulls.
 /// </summary>
-internal sealed class AvroEncoder(IBufferWriter<byte> payload, ValueForm form)
+internal sealed class AvroEncoder(IBufferWriter<byte> payload, ValueForm form, AvroDoubts? doubts = null)
 {
     private readonly ValuePath _path = new();
     private AvroDefaults? _defaults;
@@ -30,6 +30,40 @@ internal sealed class AvroEncoder(IBufferWriter<byte> payload, ValueForm form)
         // Confluent's serializers write no length if the whole schema is "bytes".
         _omitsLength = root.Kind == AvroKind.Bytes;
         Write(root, value);
+    }
+
+    /// <summary>Writes the next field of a record. Null stands for a missing member.</summary>
+    public void WriteField(AvroField field, JsonValue? member)
+    {
+        _path.EnterField(field.Name);
+        if (member is not null)
+        {
+            Write(field.Type, member);
+        }
+        else if (field.Default is null && NullBranchOf(field) is >= 0 and var branch)
+        {
+            WriteLong(branch);
+        }
+        else
+        {
+            WriteDefault(field);
+        }
+
+        _path.Leave();
+    }
+
+    /// <summary>Returns the number of bytes, which is at most 10.</summary>
+    public static int WriteVarint(long number, Span<byte> bytes)
+    {
+        int length = 0;
+        ulong zigzag = (ulong)((number << 1) ^ (number >> 63));
+        for (; zigzag >= 0x80; zigzag >>= 7)
+        {
+            bytes[length++] = (byte)(zigzag | 0x80);
+        }
+
+        bytes[length++] = (byte)zigzag;
+        return length;
     }
 
     /// <summary>Whether a value fits a type, without a look at the values inside it.</summary>
@@ -79,6 +113,15 @@ internal sealed class AvroEncoder(IBufferWriter<byte> payload, ValueForm form)
 
     private static bool HasFieldsOf(AvroType record, JsonValue value) =>
         UnknownMember(record, value) is null && Array.TrueForAll(record.Fields, field => field.Default is not null || value[field.Name] is not null);
+
+    /// <summary>The branch for an omitted field, or -1. Confluent's tools demand every field.</summary>
+    private int NullBranchOf(AvroField field) =>
+        form != ValueForm.Underlying && field.Type.Kind == AvroKind.Union ? field.Type.PositionOf("null") : -1;
+
+    private ValueForm FormOfBytes(AvroType type, JsonValue value) =>
+        doubts is not null && form == ValueForm.Either && value.IsString && type.Logical.Kind is LogicalKind.Decimal or LogicalKind.BigDecimal
+            ? doubts.FormOfDecimal(type.Logical, value, _path)
+            : form;
 
     private void Write(AvroType type, JsonValue value)
     {
@@ -157,10 +200,13 @@ internal sealed class AvroEncoder(IBufferWriter<byte> payload, ValueForm form)
             case AvroKind.Int or AvroKind.Long when value.Number is null:
                 WriteLong(Temporals.Parse(type.Logical, value.Text));
                 return true;
-            case AvroKind.Bytes when LogicalBytes.Parse(type, value, form) is { } bytes:
+            case AvroKind.Int or AvroKind.Long when TryGetWhole(value, out long count):
+                doubts?.CheckUnit(type.Logical, count, _path);
+                return false;
+            case AvroKind.Bytes when LogicalBytes.Parse(type, value, FormOfBytes(type, value)) is { } bytes:
                 WriteSized(bytes);
                 return true;
-            case AvroKind.Fixed when LogicalBytes.Parse(type, value, form) is { } bytes:
+            case AvroKind.Fixed when LogicalBytes.Parse(type, value, FormOfBytes(type, value)) is { } bytes:
                 WriteBytes(bytes);
                 return true;
             case AvroKind.Record when Decimals.NumberOf(value) is { } number:
@@ -245,17 +291,20 @@ internal sealed class AvroEncoder(IBufferWriter<byte> payload, ValueForm form)
                 throw Mismatch($"the {record} has no field {SchemaJson.Quote(unknown.Name)}, and its field {SchemaJson.Quote(field.Name)} is missing");
             }
 
-            _path.EnterField(field.Name);
-            if (member is null)
-            {
-                WriteDefault(field);
-            }
-            else
-            {
-                Write(field.Type, member);
-            }
+            WriteField(field, member);
+        }
 
-            _path.Leave();
+        if (unknown is null)
+        {
+            return;
+        }
+
+        foreach (JsonValue member in value.Children)
+        {
+            if (record.PositionOf(member.Name) < 0)
+            {
+                doubts?.NoteDropped(record, member.Name);
+            }
         }
     }
 
@@ -320,15 +369,7 @@ internal sealed class AvroEncoder(IBufferWriter<byte> payload, ValueForm form)
     private void WriteLong(long number)
     {
         Span<byte> bytes = stackalloc byte[10];
-        int length = 0;
-        ulong zigzag = (ulong)((number << 1) ^ (number >> 63));
-        for (; zigzag >= 0x80; zigzag >>= 7)
-        {
-            bytes[length++] = (byte)(zigzag | 0x80);
-        }
-
-        bytes[length++] = (byte)zigzag;
-        WriteBytes(bytes[..length]);
+        WriteBytes(bytes[..WriteVarint(number, bytes)]);
     }
 
     private void WriteSized(byte[] bytes)

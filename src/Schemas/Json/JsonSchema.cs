@@ -33,6 +33,8 @@ public sealed class JsonSchema : ParsedSchema
     /// <inheritdoc/>
     public override string? Name => _root.Json.StringAt("title");
 
+    internal Subschema Root => _root;
+
     /// <summary>Parses and checks a schema.</summary>
     /// <exception cref="SchemaException">The schema is invalid, or exceeds a limit.</exception>
     public static ParsedSchema Parse(SchemaSource source) =>

@@ -1,4 +1,6 @@
 using System.Globalization;
+using System.Text;
+using System.Text.Json;
 using System.Text.RegularExpressions;
 
 namespace Compat.Schemas.Logical;
@@ -91,6 +93,60 @@ internal static partial class Temporals
 
         int Number(string name) => parts[name].Success ? int.Parse(parts[name].ValueSpan, CultureInfo.InvariantCulture) : 0;
     }
+
+    /// <summary>A faster <see cref="Parse"/> for a date, or a timestamp with seconds. Null leaves the text to that method.</summary>
+    public static long? ParseUsual(LogicalType type, ReadOnlySpan<byte> text)
+    {
+        const int MaxBytes = 32;
+        Span<char> characters = stackalloc char[MaxBytes];
+        if (!Encoding.UTF8.TryGetChars(text, characters, out int length) || !HasUsualSyntax(type.Kind, characters[..length]))
+        {
+            return null;
+        }
+
+        // The JSON reader has the library's only fast parser for ISO 8601 with a fraction of any length.
+        Span<byte> json = stackalloc byte[length + 2];
+        json.Fill((byte)'"');
+        text.CopyTo(json[1..]);
+        json.Replace((byte)' ', (byte)'T');
+        var reader = new Utf8JsonReader(json);
+        reader.Read();
+        if (TicksOf(reader, hasZone: type.Kind == LogicalKind.Timestamp) is not { } ticks || type.Scale == LogicalType.Nanos)
+        {
+            return null;
+        }
+
+        (long count, long rest) = Math.DivRem(ticks - DateTime.UnixEpoch.Ticks, NanosPerUnit(type) / TimeSpan.NanosecondsPerTick);
+        return rest == 0 ? count : null;
+    }
+
+    public static long UnitsPerSecond(LogicalType type) => NanosPerSecond / NanosPerUnit(type);
+
+    private static long? TicksOf(Utf8JsonReader reader, bool hasZone)
+    {
+        if (hasZone)
+        {
+            return reader.TryGetDateTimeOffset(out DateTimeOffset instant) ? instant.UtcTicks : null;
+        }
+
+        return reader.TryGetDateTime(out DateTime local) ? local.Ticks : null;
+    }
+
+    private static bool HasUsualSyntax(LogicalKind kind, ReadOnlySpan<char> text)
+    {
+        LogicalKind written = text switch
+        {
+            _ when text.Length == DateFormat.Length => LogicalKind.Date,
+            [.., 'Z'] or [.., '+' or '-', _, _, ':', _, _] => LogicalKind.Timestamp,
+            _ => LogicalKind.LocalTimestamp,
+        };
+        return kind == written && UsualSyntax().IsMatch(text);
+    }
+
+    [GeneratedRegex(
+        @"\A[0-9]{4}-[0-9]{2}-[0-9]{2}([T ][0-9]{2}:[0-9]{2}:[0-5][0-9](\.[0-9]{1,6})?(Z|[-+][0-9]{2}:[0-9]{2})?)?\z",
+        RegexOptions.ExplicitCapture)]
+    private static partial Regex UsualSyntax();
 
     private static long NanosPerUnit(LogicalType type) => type.Scale switch
     {

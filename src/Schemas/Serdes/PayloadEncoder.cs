@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using Compat.Schemas.Avro;
 using Compat.Schemas.Formats;
+using Compat.Schemas.Values;
 
 namespace Compat.Schemas.Serdes;
 
@@ -23,6 +24,9 @@ public sealed class PayloadEncoder
 
     /// <summary>Whether values are checked against a JSON schema. Unchecked values stay as they are written.</summary>
     public bool ValidatesJson { get; init; } = true;
+
+    /// <summary>Judges the Avro values of a whole input. Without it, each value is judged alone and nothing is reported.</summary>
+    internal AvroDoubts? Doubts { get; init; }
 
     /// <summary>
     /// The bytes after the schema id; null for Avro's null, as in Confluent's serializer. They are valid until the next call.
@@ -51,6 +55,9 @@ public sealed class PayloadEncoder
         byte[] quoted = Encoding.UTF8.GetBytes(new StringBuilder().AppendJsonString(Encoding.UTF8.GetString(text)).ToString());
         bool prefersString = start.SequenceEqual("null"u8) && schema is AvroSchema avro
             && Array.Exists(avro.Root.Branches, branch => branch.Kind == AvroKind.String);
+
+        // An exception for each key of a large file would be slow.
+        prefersString |= start is not [(byte)'"', ..] && schema is AvroSchema { Root.Kind: AvroKind.String };
         try
         {
             return EncodeJson(schema, prefersString ? quoted : text, messageName, form);
@@ -75,6 +82,10 @@ public sealed class PayloadEncoder
         if (schema.Type == SchemaType.Json && !ValidatesJson)
         {
             _payload.Write(json);
+        }
+        else if (schema is AvroSchema avro)
+        {
+            new AvroEncoder(_payload, form, Doubts).Encode(avro.Root, JsonValue.From(value));
         }
         else
         {

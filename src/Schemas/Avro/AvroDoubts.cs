@@ -1,0 +1,96 @@
+using System.Text;
+using Compat.Schemas.Formats;
+using Compat.Schemas.Logical;
+using Compat.Schemas.Values;
+
+namespace Compat.Schemas.Avro;
+
+/// <summary>Finds the values of one input that Avro would store as something that their author did not mean.</summary>
+/// <param name="warn">Receives a cause, which is the same for all values of a field, and its message.</param>
+internal sealed class AvroDoubts(Action<string, string> warn)
+{
+    // A time of this century in a unit that is too large is above the first number, and falls before the second.
+    private const long SmallestLikelyCount = 100_000_000;
+    private const long SecondsUntilMarch1970 = 5_000_000;
+
+    private const long SecondsUntilYear10000 = 253_402_300_800;
+    private const long DaysUntilYear10000 = 2_932_897;
+
+    private bool _hasQuotedNumbers;
+    private bool _hasBytes;
+
+    /// <summary>Whether the value was printed from a stored record, so that its times and decimals are exact.</summary>
+    public bool IsPrinted { get; set; }
+
+    public static bool HasWrongUnit(LogicalType type, long count)
+    {
+        if (type.Kind is not (LogicalKind.Timestamp or LogicalKind.LocalTimestamp))
+        {
+            return type.Kind == LogicalKind.Date && count >= DaysUntilYear10000;
+        }
+
+        return count >= SmallestLikelyCount && count / Temporals.UnitsPerSecond(type) is < SecondsUntilMarch1970 or >= SecondsUntilYear10000;
+    }
+
+    /// <summary>Prepares for another pass over the input.</summary>
+    public void Restart()
+    {
+        _hasQuotedNumbers = false;
+        _hasBytes = false;
+    }
+
+    public void NoteDropped(AvroType record, string member)
+    {
+        string text = $"The member {SchemaJson.Quote(member)} is dropped, because the {record} has no such field.";
+        warn(text, text);
+    }
+
+    public void CheckUnit(LogicalType type, long count, ValuePath path)
+    {
+        if (IsPrinted || !HasWrongUnit(type, count))
+        {
+            return;
+        }
+
+        string unit = type.Scale switch
+        {
+            LogicalType.Millis => "milliseconds",
+            LogicalType.Micros => "microseconds",
+            LogicalType.Nanos => "nanoseconds",
+            _ => "days",
+        };
+        string meaning = Temporals.Print(type, count) ?? "a time after the year 9999";
+        warn($"unit {path}", $"The field {path} counts {unit} since 1970, so {count} means {meaning}. Convert it, or write ISO 8601.");
+    }
+
+    /// <summary>Whether a decimal in quotes is a number, or has a character for each byte as in Avro's JSON encoding.</summary>
+    /// <exception cref="FormatException">It may be either. The message continues a sentence about the value.</exception>
+    public ValueForm FormOfDecimal(LogicalType type, JsonValue value, ValuePath path)
+    {
+        if (IsPrinted)
+        {
+            return ValueForm.Either;
+        }
+
+        if (Decimals.NumberOf(value) is not null)
+        {
+            _hasQuotedNumbers |= !_hasBytes;
+            return _hasBytes ? ValueForm.Either : ValueForm.Logical;
+        }
+
+        bool isBinary = value.Text.Any(char.IsControl) && !string.IsNullOrWhiteSpace(value.Text);
+        if (_hasQuotedNumbers || (!_hasBytes && !isBinary && Ascii.IsValid(value.Text)))
+        {
+            throw new FormatException("is not a decimal such as 19.99. If all decimals are bytes, choose the format avro-json");
+        }
+
+        _hasBytes |= isBinary;
+        if (!isBinary && Encoding.Latin1.GetBytes(value.Text) is var bytes && Encoding.Latin1.GetString(bytes) == value.Text)
+        {
+            warn($"bytes {path}", $"The text {value} in {path} is taken as bytes, which mean {LogicalBytes.Print(type, bytes)}. "
+                + "Write a number, or confirm it with the format avro-json.");
+        }
+
+        return ValueForm.Either;
+    }
+}
