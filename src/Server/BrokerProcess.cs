@@ -53,6 +53,7 @@ internal static class BrokerProcess
                 {
                     null => Task.FromResult(true),
                     { ChecksHealth: true } line => HealthCommand.RunAsync(LoadConfigs(line, BrokerSettingsReader.Read(line).Inputs, temporary: null, SecureOf(line))[0], output, HostMachine.Time),
+                    { IsDryRun: true } line => Task.FromResult(PrintSeedPlan(line, output)),
                     var line => RunBrokerAsync(line, output, onMachine),
                 },
             };
@@ -76,6 +77,13 @@ internal static class BrokerProcess
         {
             // Standard error is a file on a full device. The exit code still reports the failure.
         }
+    }
+
+    private static bool PrintSeedPlan(CommandLine line, TextWriter output)
+    {
+        ImageSettings image = BrokerSettingsReader.Read(line);
+        SeedDryRun.Print(LoadConfigs(line, image.Inputs, temporary: null, SecureOf(line)), line.From, image.Topics, output);
+        return true;
     }
 
     private static async Task<bool> RunBrokerAsync(CommandLine line, TextWriter output, Func<BrokerOptions, BrokerOptions>? onMachine)

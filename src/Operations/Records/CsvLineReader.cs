@@ -1,7 +1,6 @@
 using System.Text;
 using System.Text.Json;
 using Compat.Client.Producing;
-using Compat.Schemas.Registry;
 using Compat.Text.Times;
 
 namespace Compat.Operations.Records;
@@ -29,6 +28,13 @@ public sealed class CsvLineReader(Stream input, TimeText times) : RecordLineRead
     private byte _separator;
     private ItemKind _items;
 
+    // The names after renaming, from the first data row on.
+    private string[] _names = [];
+    private int _keyColumn = -1;
+
+    // The first name as the file has it, by which a repeated row of names is found quickly.
+    private byte[] _firstName = [];
+
     // The line of the names, until the first event has been compared with them.
     private long? _namesLine;
 
@@ -40,6 +46,8 @@ public sealed class CsvLineReader(Stream input, TimeText times) : RecordLineRead
 
     // Whether the current row has a sign outside quotes that could be the real separator.
     private bool _hasOtherSeparator;
+
+    private string NamesAdvice => $"If the row is data, give the names with {Options.Spell(RecordFileOptions.ColumnsName, "A,B")}.";
 
     /// <inheritdoc/>
     public override RecordLine? Read()
@@ -123,7 +131,7 @@ public sealed class CsvLineReader(Stream input, TimeText times) : RecordLineRead
             }
             else
             {
-                _hasOtherSeparator |= plain.IndexOfAny(_columns.Count == 0 ? ";\t"u8 : ",;\t|"u8) >= 0;
+                _hasOtherSeparator |= _columns.Count <= 1 && plain.IndexOfAny(_columns.Count == 0 ? ";\t"u8 : ",;\t|"u8) >= 0;
                 bool isBlankRow = isLast && _cells.Count == 0 && plain.Trim((byte)' ').IsEmpty;
                 _cells.Add(plain.IsEmpty || isBlankRow ? null : plain.ToArray());
             }
@@ -166,7 +174,15 @@ public sealed class CsvLineReader(Stream input, TimeText times) : RecordLineRead
         if (_columns.Count == 0)
         {
             ReadColumns();
-            return null;
+            if (Options.Columns is null || _columns.Count == 0)
+            {
+                return null;
+            }
+        }
+
+        if (_width == 0)
+        {
+            ReadLayout();
         }
 
         CheckWidth();
@@ -183,18 +199,19 @@ public sealed class CsvLineReader(Stream input, TimeText times) : RecordLineRead
             return;
         }
 
-        List<string> lowered = names.ConvertAll(name => name.ToLowerInvariant());
-        _items = StatedItems ?? ItemNames.KindOf(lowered, IsRecordColumn);
-        _isPadded = _items == ItemKind.Events && _cells.Count > 1 && _cells.Skip(1).All(cell => cell is [(byte)' ', ..]);
+        names = Options.Columns?.ToList() ?? names;
+        _items = StatedItems ?? ItemNames.KindOf(names.ConvertAll(name => NewNameOf(name).ToLowerInvariant()), IsRecordColumn);
+        _isPadded = Options.Columns is null && _items == ItemKind.Events
+            && _cells.Count > 1 && _cells.Skip(1).All(cell => cell is [(byte)' ', ..]);
         if (_isPadded)
         {
             names = names.ConvertAll(WithoutQuotes);
         }
 
-        _columns.AddRange(_items == ItemKind.Events ? names : lowered);
+        _columns.AddRange(names);
         _namesLine = Line;
         HashSet<string> seen = [];
-        foreach (string name in _columns.Where(name => name != ""))
+        foreach (string name in _columns.Select(FinalNameOf).Where(name => name != ""))
         {
             if (_items == ItemKind.Events)
             {
@@ -219,6 +236,10 @@ public sealed class CsvLineReader(Stream input, TimeText times) : RecordLineRead
         }
     }
 
+    private string NewNameOf(string column) => Options.Renamed?.GetValueOrDefault(column) ?? column;
+
+    private string FinalNameOf(string column) => _items == ItemKind.Events ? NewNameOf(column) : NewNameOf(column).ToLowerInvariant();
+
     /// <summary>The first row is split before its padding is known, so a name after a blank still has its quotes.</summary>
     private static string WithoutQuotes(string name) =>
         name is ['"', .., '"'] ? name[1..^1].Replace("\"\"", "\"", StringComparison.Ordinal) : name;
@@ -232,10 +253,10 @@ public sealed class CsvLineReader(Stream input, TimeText times) : RecordLineRead
             throw Error("The first row has several kinds of separator. Put quotes around a name that contains one.");
         }
 
-        if (LooksLikeData(name) && Options.Items is null)
+        if (LooksLikeData(name) && Options is { Items: null, Columns: null })
         {
-            throw Error($"The first row must name the columns, but {Quote(name)} looks like data. Add a row of names. "
-                + $"If it is a name, use {Options.Spell(RecordFileOptions.ItemsName, "events")}.");
+            throw Error($"The first row must name the columns, but {Quote(name)} looks like data. {NamesAdvice} "
+                + $"If it does name them, use {Options.Spell(RecordFileOptions.ItemsName, "events")}.");
         }
     }
 
@@ -246,29 +267,59 @@ public sealed class CsvLineReader(Stream input, TimeText times) : RecordLineRead
     /// <summary>Only a number below a name, or an option, shows that the first row is no event.</summary>
     private void WarnOfUncertainNames(long line)
     {
-        bool isConfirmed = Options.Items is not null || Options.KeyField is not null;
+        bool isConfirmed = Options is not { Items: null, KeyField: null, Columns: null, Renamed: null };
         if (isConfirmed || _cells.Exists(cell => LooksLikeData(Encoding.UTF8.GetString(cell ?? []))))
         {
             return;
         }
 
-        string names = string.Join(", ", _columns.Take(MaxNamedColumns).Select(name => Quote(name)));
-        string more = _columns.Count > MaxNamedColumns ? " and more" : "";
-        Options.Warn?.Invoke(line, $"The first row is taken as the column names: {names}{more}. If it is data, add a row of names. "
+        Options.Warn?.Invoke(line, $"The first row is taken as the column names: {ListedNames()}. {NamesAdvice} "
             + $"Otherwise {Options.Spell(RecordFileOptions.ItemsName, "events")} turns off this warning.");
     }
 
-    private void CheckWidth()
+    /// <summary>Completes the columns with what the first data row shows.</summary>
+    private void ReadLayout()
     {
-        if (_width == 0)
+        bool hasAllNamed = _cells.Count > _columns.FindLastIndex(name => name != "");
+        _width = hasAllNamed && _cells.Skip(_columns.Count).All(cell => cell is null) ? _cells.Count : _columns.Count;
+        _firstName = Encoding.UTF8.GetBytes(_columns[0]);
+        if (_columns[0] == "" && _cells[0] is [_, ..])
         {
-            bool hasAllNamed = _cells.Count > _columns.FindLastIndex(name => name != "");
-            _width = hasAllNamed && _cells.Skip(_columns.Count).All(cell => cell is null) ? _cells.Count : _columns.Count;
+            // pandas has the same second choice.
+            _columns[0] = _columns.Contains(CsvRow.IndexColumn) ? "level_0" : CsvRow.IndexColumn;
         }
 
+        if (Options.Renamed?.Keys.FirstOrDefault(name => !_columns.Contains(name)) is { } missing)
+        {
+            throw Error($"There is no column {Quote(missing)} to rename. The file has {ListedNames()}.");
+        }
+
+        _names = [.. _columns.Select(FinalNameOf)];
+        if (_names[0] != "" && Array.LastIndexOf(_names, _names[0]) > 0)
+        {
+            throw Error($"The column {Quote(_names[0])} is repeated. Give the first column another name.");
+        }
+
+        if (Options.KeyField is [_, ..] key)
+        {
+            string[] similar = Array.FindAll(_names, name => name != "" && CsvRow.LooseName(name) == CsvRow.LooseName(key));
+            _keyColumn = Array.IndexOf(_names, similar is [var only] ? only : key);
+        }
+    }
+
+    private string ListedNames() =>
+        string.Join(", ", _columns.Take(MaxNamedColumns).Select(Quote)) + (_columns.Count > MaxNamedColumns ? " and more" : "");
+
+    private bool RepeatsNames() => _columns.Count > 1
+        && _cells[0].AsSpan().TrimStart(" \uFEFF"u8).TrimEnd((byte)' ').SequenceEqual(_firstName)
+        && _columns.Zip(_cells).Skip(1).All(pair => Encoding.UTF8.GetString(pair.Second ?? []).Trim(' ') == pair.First);
+
+    private void CheckWidth()
+    {
         if (_cells.Count != _width)
         {
-            throw Error($"The row has {_cells.Count} cells, but the rows above have {_width}. {QuoteAdvice}");
+            string expected = Options.Columns is null ? $"the rows above have {_width}" : $"{_columns.Count} columns are named";
+            throw Error($"The row has {_cells.Count} cells, but {expected}. {QuoteAdvice}");
         }
 
         for (int i = 0; i < _cells.Count; i++)
@@ -287,22 +338,7 @@ public sealed class CsvLineReader(Stream input, TimeText times) : RecordLineRead
             throw Error($"The row has a separator, but the first row names one column. Remove a title above the names. {QuoteAdvice}");
         }
 
-        JsonBuffer json = new JsonBuffer().Open('{');
-        bool repeatsNames = _columns.Count > 1;
-        foreach ((string name, byte[]? cell) in _columns.Zip(_cells).Where(pair => pair.First != ""))
-        {
-            repeatsNames = repeatsNames && Encoding.UTF8.GetString(cell ?? []).Trim(' ', '\uFEFF') == name;
-            if (cell is null)
-            {
-                json.Name(name).Raw("null"u8);
-            }
-            else
-            {
-                json.Name(name).Value(cell);
-            }
-        }
-
-        if (repeatsNames)
+        if (RepeatsNames())
         {
             throw Error("The row repeats the names of the columns. Remove it.");
         }
@@ -313,8 +349,14 @@ public sealed class CsvLineReader(Stream input, TimeText times) : RecordLineRead
             WarnOfUncertainNames(namesLine);
         }
 
-        var record = RecordLine.OfEvent(Line, json.Close('}').Written);
-        record.Value.IsRow = true;
+        var record = new RecordLine { Line = Line, IsEvent = true, Value = { IsGiven = true, IsRow = true, Row = new(_names, [.. _cells]) } };
+        if (_keyColumn >= 0)
+        {
+            record.KeyField = _names[_keyColumn];
+            record.Key.IsGiven = true;
+            record.Key.Bytes = ProducerRecord.BytesOf(_cells[_keyColumn]);
+        }
+
         return record;
     }
 
@@ -326,8 +368,11 @@ public sealed class CsvLineReader(Stream input, TimeText times) : RecordLineRead
             Topic = Text("topic"),
             Partition = Text("partition") is { } partition ? ParsePartition(partition) : null,
             Timestamp = Text("timestamp") is { } timestamp ? ParseTimestamp(timestamp) : null,
-            IsVoid = Text("state") is "aborted" or "marker",
+            Ignored = Array.Find(["offset", CsvRow.IndexColumn], column => Cell(column) is not null),
         };
+        record.SetState(Text("state"));
+        record.Key.Decoded = Unguarded("key_decoded");
+        record.Value.Decoded = Unguarded("value_decoded");
         ReadPart(record.Key, "key", "key_encoding");
         ReadPart(record.Value, "value", "value_encoding");
         try
@@ -346,7 +391,7 @@ public sealed class CsvLineReader(Stream input, TimeText times) : RecordLineRead
     {
         byte[]? cell = Cell(column);
         ReadOnlyMemory<byte> bytes = cell.AsMemory(CsvLineWriter.GuardOf(cell));
-        part.IsGiven = _columns.Contains(column);
+        part.IsGiven = Array.IndexOf(_names, column) >= 0;
         part.Bytes = Text(encodingColumn) switch
         {
             null when cell is null => ProducerRecord.BytesOf(null),
@@ -357,7 +402,9 @@ public sealed class CsvLineReader(Stream input, TimeText times) : RecordLineRead
         };
     }
 
-    private byte[]? Cell(string column) => _columns.IndexOf(column) is >= 0 and var index ? _cells[index] : null;
+    private byte[]? Cell(string column) => Array.IndexOf(_names, column) is >= 0 and var index ? _cells[index] : null;
+
+    private byte[]? Unguarded(string column) => Cell(column) is { } cell ? cell[CsvLineWriter.GuardOf(cell)..] : null;
 
     private string? Text(string column)
     {

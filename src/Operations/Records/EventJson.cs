@@ -96,6 +96,7 @@ public static class EventJson
 
         var reader = new Utf8JsonReader(field.Span);
         reader.Read();
+        record.KeyField = path;
         record.Key.IsGiven = true;
         record.Key.Bytes = reader.TokenType switch
         {

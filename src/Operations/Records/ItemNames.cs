@@ -17,6 +17,12 @@ internal static class ItemNames
     /// </summary>
     public static ItemKind KindOf(List<string> names, Predicate<string> isKnown)
     {
+        // An export that has a state or a broker also says where its record is.
+        if (HasAny(names, Values) && HasAny(names, ["state", "broker"]) && !HasAny(names, [.. Addresses, "offset"]))
+        {
+            return ItemKind.Events;
+        }
+
         bool isRecord = HasValueAndAddress(names) || names.TrueForAll(name => isKnown(name) || IsMisspelt(name));
         return isRecord ? ItemKind.Records : ItemKind.Events;
     }

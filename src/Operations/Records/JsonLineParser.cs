@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using System.Text.Unicode;
 using Compat.Client.Producing;
 using Compat.Schemas.Registry;
 using Compat.Schemas.Serdes;
@@ -72,7 +73,7 @@ internal ref struct JsonLineParser(RecordLineReader source, ReadOnlySpan<byte> t
                     _json.Skip();
                     break;
                 case "state":
-                    record.IsVoid = ReadScalar(name) is "aborted" or "marker";
+                    record.SetState(ReadScalar(name));
                     break;
                 case "keySubject" or "valueSubject":
                     part.Subject = ReadScalar(name);
@@ -93,8 +94,14 @@ internal ref struct JsonLineParser(RecordLineReader source, ReadOnlySpan<byte> t
                 case "keyStored" or "valueStored":
                     part.Stored = ReadBase64();
                     break;
+                case "keyDecoded" or "valueDecoded":
+                    part.Decoded = ReadRaw().ToArray();
+                    break;
+                case "offset" or "broker" or "tstype":
+                    record.Ignored = name;
+                    _json.Skip();
+                    break;
                 case "keyLogical" or "valueLogical" or "keyWindow":
-                case "offset" or "broker" or "tstype" or "keyDecoded" or "valueDecoded":
                     _json.Skip();
                     break;
                 default:
@@ -288,9 +295,7 @@ internal ref struct JsonLineParser(RecordLineReader source, ReadOnlySpan<byte> t
             return _json.TokenType == JsonTokenType.Null ? ProducerRecord.BytesOf(null) : ReadString();
         }
 
-        int start = (int)_json.TokenStartIndex;
-        _json.Skip();
-        ReadOnlySpan<byte> written = _text[start..Consumed];
+        ReadOnlySpan<byte> written = ReadRaw();
         bool mayBeBase64 = written[0] == '{' && written[1..].TrimStart(WhiteSpace) is [(byte)'"', (byte)'b' or (byte)'\\', ..];
         if (mayBeBase64 && new JsonLineParser(source, written).ReadOnlyBase64() is { } decoded)
         {
@@ -298,6 +303,27 @@ internal ref struct JsonLineParser(RecordLineReader source, ReadOnlySpan<byte> t
         }
 
         return written.ToArray();
+    }
+
+    private ReadOnlySpan<byte> ReadRaw()
+    {
+        int start = (int)_json.TokenStartIndex;
+        _json.Skip();
+        return _text[start..Consumed];
+    }
+
+    /// <summary>kcat escapes only ASCII, and copies all other bytes. Latin-1 carries them through the JSON reader.</summary>
+    private readonly byte[] ReadBinaryString()
+    {
+        var reader = new Utf8JsonReader(Encoding.UTF8.GetBytes($"\"{Encoding.Latin1.GetString(_json.ValueSpan)}\""));
+        reader.Read();
+        string characters = reader.GetString()!;
+        if (characters.AsSpan().ContainsAnyExceptInRange('\0', '\u00FF'))
+        {
+            throw source.Error("A string has both raw bytes and escaped Unicode. Give it as base 64.");
+        }
+
+        return Encoding.Latin1.GetBytes(characters);
     }
 
     /// <summary>Reads a text that holds one object; null unless its only member is the string base64.</summary>
@@ -324,10 +350,14 @@ internal ref struct JsonLineParser(RecordLineReader source, ReadOnlySpan<byte> t
     {
         try
         {
-            // The callers have checked that the text is UTF-8.
             if (!_json.ValueIsEscaped)
             {
                 return _json.ValueSpan.ToArray();
+            }
+
+            if (!Utf8.IsValid(_json.ValueSpan))
+            {
+                return ReadBinaryString();
             }
 
             byte[] bytes = new byte[_json.ValueSpan.Length];

@@ -35,7 +35,7 @@ public sealed class JsonLineReader(Stream input, TimeText times) : RecordLineRea
                 if (reader.Read() && reader.TrySkip())
                 {
                     ReadOnlySpan<byte> text = Rest[..(int)reader.BytesConsumed];
-                    DemandUtf8(text, "Save the file as UTF-8, or give such bytes as value_base64 or key_base64.");
+                    CheckEncoding(text);
                     _items ??= StatedItems ?? ItemNames.KindOf(EventJson.NamesOf(text.ToArray()), IsMember);
                     RecordLine record = _items == ItemKind.Events ? ReadEvent(text) : new JsonLineParser(this, text).ReadRecord();
                     Consume(text.Length);
@@ -57,6 +57,16 @@ public sealed class JsonLineReader(Stream input, TimeText times) : RecordLineRea
         }
 
         return null;
+    }
+
+    private void CheckEncoding(ReadOnlySpan<byte> text)
+    {
+        // kcat -J copies binary keys and values into its strings.
+        bool isFromKcat = text.StartsWith("{\"topic\":"u8) && text.IndexOf(",\"tstype\":"u8) >= 0;
+        if (!isFromKcat || (_items ?? StatedItems) == ItemKind.Events)
+        {
+            DemandUtf8(text, "Save the file as UTF-8, or give such bytes as value_base64 or key_base64.");
+        }
     }
 
     private bool IsMember(string name) => JsonLineParser.IsMember(this, name);

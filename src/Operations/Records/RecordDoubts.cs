@@ -8,6 +8,7 @@ internal sealed class RecordDoubts(RecordFileOptions options)
 {
     private bool _hasWarnedOfUnit;
     private bool _hasWarnedOfMeasurement;
+    private bool _hasWarnedOfIgnored;
 
     private string Choices => $"If the file has events, use {options.Spell(RecordFileOptions.ItemsName, "events")}. "
         + $"Otherwise use {options.Spell(RecordFileOptions.ItemsName, "records")}.";
@@ -24,6 +25,12 @@ internal sealed class RecordDoubts(RecordFileOptions options)
         {
             _hasWarnedOfUnit = true;
             options.Warn?.Invoke(record.Line, warning);
+        }
+
+        if (!_hasWarnedOfIgnored && options.Items is null && record is { Ignored: { } ignored, Partition: null })
+        {
+            _hasWarnedOfIgnored = true;
+            options.Warn?.Invoke(record.Line, $"The file is read as records, so {RecordLineReader.Quote(ignored)} is dropped. {Choices}");
         }
 
         if (options.Items is not null || record is not { Key.IsGiven: false, Topic: null, Partition: null, Headers: null })

@@ -26,6 +26,18 @@ public sealed record RecordFileOptions(RecordFormat Format)
     /// <summary>The name of <see cref="KeySeparator"/> for users.</summary>
     public const string KeySeparatorName = "keySeparator";
 
+    /// <summary>The name of <see cref="Columns"/> for users.</summary>
+    public const string ColumnsName = "columns";
+
+    /// <summary>The name of <see cref="Renamed"/> for users.</summary>
+    public const string RenameName = "rename";
+
+    /// <summary>The names for CSV that has no row of names.</summary>
+    public IReadOnlyList<string>? Columns { get; init; }
+
+    /// <summary>The new names of CSV columns. An empty one drops its column.</summary>
+    public IReadOnlyDictionary<string, string>? Renamed { get; init; }
+
     /// <summary>Null lets the names in the first object or row decide.</summary>
     public ItemKind? Items { get; init; }
 
@@ -63,6 +75,14 @@ public sealed record RecordFileOptions(RecordFormat Format)
             options = options with { Format = RecordFormat.Lines, KeySeparator = separator == @"\t" ? "\t" : separator };
         }
 
+        options = options with { Columns = find(ColumnsName)?.Split(',', StringSplitOptions.TrimEntries), Renamed = PairsOf(find(RenameName)) };
+        if (options.Columns is not null || options.Renamed is not null)
+        {
+            Demand(options.Format is RecordFormat.Csv or RecordFormat.Auto, "Only CSV has columns to name or rename.");
+            Demand(options.Columns?.Contains("") != true, "Each column needs a name, as in id,name,price.");
+            options = options with { Format = RecordFormat.Csv };
+        }
+
         if (options.Items == ItemKind.Records)
         {
             Demand(options.KeyField is null, "Records have their own keys. A key field is for events.");
@@ -70,6 +90,23 @@ public sealed record RecordFileOptions(RecordFormat Format)
         }
 
         return options;
+    }
+
+    private static Dictionary<string, string>? PairsOf(string? text)
+    {
+        if (text is null)
+        {
+            return null;
+        }
+
+        Dictionary<string, string> pairs = [];
+        foreach (string pair in text.Split(','))
+        {
+            bool isValid = pair.Split('=', StringSplitOptions.TrimEntries) is [[_, ..] old, var name] && pairs.TryAdd(old, name);
+            Demand(isValid, $"Rename each column once, as in OLD=NEW, or drop it with OLD=; got {RecordLineReader.Quote(pair)}.");
+        }
+
+        return pairs;
     }
 
     private static ItemKind? ItemsNamed(string? name) => name switch

@@ -9,7 +9,7 @@ public enum RecordFormat
     /// <summary>JSON objects, one after the other or in an array. Lines of a key and a JSON object count too.</summary>
     Json,
 
-    /// <summary>CSV whose first row names the columns.</summary>
+    /// <summary>CSV whose first row, or an option, names the columns.</summary>
     Csv,
 
     /// <summary>One value on each line, after its key if there is a key separator.</summary>
@@ -57,7 +57,7 @@ public static class RecordFiles
         var doubts = new RecordDoubts(options);
         foreach (RecordLine record in options.Format == RecordFormat.Whole ? [ReadWhole(input)] : ReadText(input, options, times))
         {
-            if (options.KeyField is { } field)
+            if (options.KeyField is { } field && record.KeyField is null)
             {
                 EventJson.SetKey(record, field);
             }

@@ -1,6 +1,7 @@
 using System.Text;
 using Compat.Client.Producing;
 using Compat.Schemas.Serdes;
+using Compat.Wire;
 using Compat.Wire.Records;
 
 namespace Compat.Operations.Records;
@@ -37,6 +38,12 @@ public sealed class RecordLine
     /// <summary>Whether the file has only its value and perhaps its key, as an application sees them.</summary>
     public bool IsEvent { get; init; }
 
+    /// <summary>A member or column that has data which only an export may lose.</summary>
+    internal string? Ignored { get; set; }
+
+    /// <summary>The field or column that the key was taken from.</summary>
+    internal string? KeyField { get; set; }
+
     /// <summary>The record of an event.</summary>
     public static RecordLine OfEvent(long line, ReadOnlyMemory<byte> value) =>
         new() { Line = line, IsEvent = true, Value = { Bytes = value, IsGiven = true } };
@@ -57,6 +64,16 @@ public sealed class RecordLine
         static int Varint(long value) => (int)(long.Log2((2 * value) | 1) / 7) + 1;
     }
 
+    /// <summary>Takes the state of an exported record.</summary>
+    internal void SetState(string? state)
+    {
+        IsVoid = state is "aborted" or "marker";
+        if (state is not null)
+        {
+            Ignored = "state";
+        }
+    }
+
     /// <summary>The record for a producer.</summary>
     public ProducerRecord ToRecord(string topic) =>
         new(topic, Key.Bytes, Value.Bytes) { Partition = Partition, Timestamp = Timestamp, Headers = Headers };
@@ -65,6 +82,8 @@ public sealed class RecordLine
 /// <summary>The key or the value of a <see cref="RecordLine"/>.</summary>
 public sealed class LinePart
 {
+    private ReadOnlyMemory<byte>? _bytes;
+
     /// <summary>Whether the record mentions it, also as null.</summary>
     public bool IsGiven { get; set; }
 
@@ -72,7 +91,15 @@ public sealed class LinePart
     public bool IsRow { get; set; }
 
     /// <summary>The bytes, or null.</summary>
-    public ReadOnlyMemory<byte>? Bytes { get; set; }
+    public ReadOnlyMemory<byte>? Bytes
+    {
+        get => _bytes ??= Row?.ToJson();
+        set
+        {
+            _bytes = value;
+            Row = null;
+        }
+    }
 
     /// <summary>The subject whose latest schema is to serialize the bytes, which are then JSON.</summary>
     public string? Subject { get; set; }
@@ -94,6 +121,17 @@ public sealed class LinePart
 
     /// <summary>The bytes that the text was decoded from. They are sent unless the text was edited.</summary>
     public ReadOnlyMemory<byte>? Stored { get; set; }
+
+    /// <summary>The JSON that an export has beside the stored bytes. It shows what their schema id meant.</summary>
+    internal byte[]? Decoded { get; set; }
+
+    /// <summary>The cells of <see cref="Bytes"/>, whose JSON is built only on demand.</summary>
+    internal CsvRow? Row { get; set; }
+
+    /// <summary>Whether the text was printed from a stored record, and not written by a person or an application.</summary>
+    internal bool IsPrinted { get; set; }
+
+    internal bool IsNull => Row is null && _bytes is null;
 }
 
 /// <summary>A record in the input is malformed. The message names its line.</summary>
@@ -104,4 +142,10 @@ public sealed class LineException(long line, string reason) : FormatException($"
 
     /// <summary>The message without the line.</summary>
     public string Reason => reason;
+
+    /// <summary>The error that a broker has for it.</summary>
+    public ErrorCode Error { get; init; } = ErrorCode.InvalidRecord;
+
+    /// <summary>The topic's setting that refuses it, if any.</summary>
+    public string? Setting { get; init; }
 }

@@ -12,7 +12,7 @@ namespace Compat.Operations.Sending;
 /// Finds the partitions that hold keys, by reading the topic. Clients have different partitioners, and adding partitions moves keys, so a
 /// tombstone that follows Java's partitioner may delete nothing.
 /// </summary>
-public sealed class KeyPartitions
+internal sealed class KeyPartitions
 {
     /// <summary>The keys that it remembers, which take about 70 MB.</summary>
     public const int MaxKeys = 500_000;
@@ -78,15 +78,21 @@ public sealed class KeyPartitions
     }
 
     /// <summary>Why one tombstone may not delete a key; null if it does.</summary>
-    public string? Warning(ReadOnlySpan<byte> key)
+    public string? Warning(ReadOnlySpan<byte> key) => WarningOf(_places.GetValueOrDefault(XxHash128.HashToUInt128(key)));
+
+    /// <summary>The first <see cref="Warning"/> for the wanted keys. Those beyond the limit have no place.</summary>
+    public string? FirstWarning() =>
+        _places.Values.Select(WarningOf).OfType<string>().FirstOrDefault() ?? (_places.Count == MaxKeys ? WarningOf(null) : null);
+
+    private string? WarningOf(Place? place)
     {
-        if (_places.GetValueOrDefault(XxHash128.HashToUInt128(key)) is { WithValue: [_, _, ..] partitions })
+        if (place is { WithValue: [_, _, ..] partitions })
         {
             return $"A key has values in {partitions.Count} partitions, and its tombstone goes only to partition {partitions.Min()}. "
                 + "Send it again for each of the others.";
         }
 
-        return _problem is null || PartitionOf(key) is not null
+        return _problem is null || place?.Last is not null
             ? null
             : $"The search for a key's partition is incomplete ({_problem}). Its tombstone goes where Java's producer puts the key. "
                 + "If another client wrote the key, name the partition.";

@@ -1,5 +1,6 @@
 using Compat.Operations.Records;
 using Compat.Operations.Values;
+using Compat.Schemas.Avro;
 using Compat.Schemas.Formats;
 using Compat.Schemas.Logical;
 using Compat.Schemas.Remote;
@@ -13,60 +14,89 @@ namespace Compat.Operations.Sending;
 /// Encodes the keys and values that name a schema or a format. Each schema is looked up once, so all records get the same version.
 /// Lookups block, and one thread at a time may use it.
 /// </summary>
-public sealed class RecordEncoder(RemoteSchemas? registry, string topic)
+public sealed class RecordEncoder
 {
     private const int MaxSchemas = 1000;
     private const int InvalidNameStatus = 422;
 
-    private readonly Dictionary<string, NumberedSchema> _schemas = [];
-    private readonly PayloadEncoder _encoder = new();
+    private readonly Dictionary<(string? Id, string? Subject, bool IsKey), WriterSchema> _schemas = [];
+    private readonly Func<RemoteSchemas?> _registry;
+    private readonly string _topic;
+    private readonly WriteWarnings _warnings;
+    private readonly AvroDoubts _doubts;
+    private long _line;
 
-    private RemoteSchemas Registry => registry ?? throw new SchemaException("No schema registry is in use.");
+    /// <summary>An encoder that reports only errors.</summary>
+    public RecordEncoder(RemoteSchemas? registry, string topic)
+        : this(() => registry, topic, WriteWarnings.Silent())
+    {
+    }
+
+    internal RecordEncoder(Func<RemoteSchemas?> registry, string topic, WriteWarnings warnings)
+    {
+        _registry = registry;
+        _topic = topic;
+        _warnings = warnings;
+        _doubts = new AvroDoubts((cause, text) => warnings.Add(_line, cause, text));
+    }
+
+    private RemoteSchemas Registry => _registry() ?? throw new SchemaException("No schema registry is in use.");
+
+    private PayloadEncoder Validating => field ??= new() { Doubts = _doubts };
+
+    private PayloadEncoder Unchecked => field ??= new() { ValidatesJson = false };
 
     /// <summary>Replaces the text of a key or value that names a schema by its stored form.</summary>
     /// <exception cref="LineException">The schema does not exist, or the text does not fit it.</exception>
     /// <exception cref="RegistryClientException">The registry cannot be asked, or refuses to answer.</exception>
     public void Encode(RecordLine record)
     {
-        Encode(record, record.Key, isKey: true);
-        Encode(record, record.Value, isKey: false);
+        Encode(record, record.Key, schema: null);
+        Encode(record, record.Value, schema: null);
     }
 
-    private void Encode(RecordLine record, LinePart part, bool isKey)
+    /// <inheritdoc cref="AvroDoubts.Restart"/>
+    internal void Restart() => _doubts.Restart();
+
+    /// <summary>Uses the schema, or else what the part names. Returns a description of the encoding; null for none.</summary>
+    internal string? Encode(RecordLine record, LinePart part, WriterSchema? schema)
     {
-        if (part.Format == PayloadFormat.Unprefixed)
+        bool isKey = part == record.Key;
+        if (schema is null && part.Format == PayloadFormat.Unprefixed)
         {
-            part.Subject ??= WireFormat.SubjectOf(topic, isKey);
+            part.Subject ??= WireFormat.SubjectOf(_topic, isKey);
         }
 
-        string? schemaName = part.SchemaId ?? part.Subject;
-        if (schemaName is null && part.Format == PayloadFormat.Auto && part.Suffix is null)
+        bool hasSchema = schema is not null || (part.SchemaId ?? part.Subject) is not null;
+        if (!hasSchema && part.Format == PayloadFormat.Auto && part.Suffix is null)
         {
-            return;
+            return null;
         }
 
         try
         {
-            if (schemaName is not null && part.Format.IsPlain())
+            if (hasSchema && part.Format.IsPlain())
             {
                 throw new SchemaException($"The format {part.Format.Name()} uses no schema. Leave out one of the two.");
             }
 
             PayloadDecoder? original = DecodeStored(record, part, isKey, out bool isUnchanged);
-            if (isUnchanged)
+            if (isUnchanged || part.IsNull)
             {
-                part.Bytes = part.Stored;
+                part.Bytes = isUnchanged ? part.Stored : null;
+                return null;
             }
-            else if (part.Bytes is { } text)
-            {
-                byte[]? encoded = schemaName is null ? EncodePlain(part, text.Span, original) : EncodeWithSchema(record, part, original);
-                part.Bytes = Append(encoded, part.Suffix ?? InheritedSuffix(part, original));
-            }
+
+            schema ??= hasSchema ? Find(part, isKey) : null;
+            byte[]? encoded = schema is null
+                ? EncodePlain(part, part.Bytes!.Value.Span, original)
+                : EncodeWithSchema(record, part, schema, original);
+            part.Bytes = Append(encoded, part.Suffix ?? InheritedSuffix(part, original));
+            return schema?.Describe(part.Format) ?? (part.Format is PayloadFormat.Auto or PayloadFormat.Text ? null : part.Format.Name());
         }
         catch (Exception e) when (e is SchemaException || (e is RegistryClientException refusal && IsWrongName(refusal)))
         {
-            string kind = part.SchemaId is null ? "subject" : "schema";
-            string means = schemaName is null ? "" : $" with the {kind} {SchemaJson.Quote(schemaName)}";
+            string means = hasSchema ? $" with {schema?.Name ?? WriterSchema.NameOf(part.SchemaId, part.Subject)}" : "";
             throw new LineException(record.Line, $"The {(isKey ? "key" : "value")} cannot be serialized{means}. {e.Message}");
         }
     }
@@ -91,32 +121,40 @@ public sealed class RecordEncoder(RemoteSchemas? registry, string topic)
             ? ConnectEnvelope.Encode(text, part.Stored!.Value.Span)
             : PlainFormats.Encode(part.Format, text);
 
-    private byte[]? EncodeWithSchema(RecordLine record, LinePart part, PayloadDecoder? original)
+    private static CsvRow? RowOf(RecordLine record, LinePart part, WriterSchema schema, string? message)
     {
-        bool isKey = part == record.Key;
-        NumberedSchema found = Find(part, isKey);
-        string? message = part.Message ?? InheritedMessage(part, original);
         if (part.IsRow)
         {
-            part.Bytes = found.Cells.Apply(part.Bytes!.Value, message);
-            part.Format = part.Format == PayloadFormat.Unprefixed ? part.Format : PayloadFormat.Schema;
+            return part.Row ?? CsvRow.Parse(part.Bytes!.Value.Span);
         }
 
-        ValueSyntax syntax = part.IsJson ? ValueSyntax.Json : ValueSyntax.JsonOrString;
-        ReadOnlyMemory<byte>? encoded = _encoder.Encode(found.Schema, part.Bytes!.Value.Span, message, syntax, part.Format.Form());
+        ReadOnlySpan<byte> text = part.Bytes!.Value.Span;
+        return part == record.Key && record.KeyField is { } path && text is not [(byte)'{', ..] ? schema.RowOfKey(path, text, message) : null;
+    }
 
-        // A consumer would prefer an id in a copied header to the one before the payload.
-        if (record.Headers is { } headers)
+    private byte[]? EncodeWithSchema(RecordLine record, LinePart part, WriterSchema schema, PayloadDecoder? original)
+    {
+        _line = record.Line;
+        _doubts.IsPrinted = part.IsPrinted;
+        string? message = part.Message ?? InheritedMessage(part, original) ?? schema.Message;
+        PayloadEncoder encoder = schema.ValidatesJson ? Validating : Unchecked;
+        ValueForm form = part.Format.Form();
+        ReadOnlyMemory<byte>? encoded;
+        if (RowOf(record, part, schema, message) is { } row)
         {
-            record.Headers = Array.FindAll(headers, header => header.Key != (isKey ? "__key_schema_id" : "__value_schema_id"));
+            RowEncoder rows = schema.EncoderOf(row, message, part.IsRow ? record.KeyField : null);
+            rows.CheckDropped(row, record.Line, _warnings);
+            encoded = rows.Encode(row, encoder, form == ValueForm.Either ? ValueForm.Logical : form);
         }
-
-        if (part.Format == PayloadFormat.Unprefixed && encoded is { } unprefixed)
+        else
         {
-            return WireFormat.WithoutPrefix(found.Schema.Type, unprefixed.Span);
+            // Printed JSON may have decimals as bytes, which must not be read as numbers in quotes.
+            form = part.IsPrinted && form == ValueForm.Logical ? ValueForm.Either : form;
+            ValueSyntax syntax = part.IsJson ? ValueSyntax.Json : ValueSyntax.JsonOrString;
+            encoded = encoder.Encode(schema.Schema, part.Bytes!.Value.Span, message, syntax, form);
         }
 
-        return encoded is { } payload ? WireFormat.WithPrefix(found.Id, payload.Span) : null;
+        return encoded is { } payload ? schema.Frame(payload.Span, record, part) : null;
     }
 
     /// <summary>An edited record keeps its Protobuf message. The only message of a file is kept within the file's subjects.</summary>
@@ -127,7 +165,7 @@ public sealed class RecordEncoder(RemoteSchemas? registry, string topic)
             return original?.MessageName;
         }
 
-        bool isSameSubject = Registry.SubjectsOf(original.Id!, WireFormat.SubjectOf(topic, original.IsKey)).Contains(part.Subject);
+        bool isSameSubject = Registry.SubjectsOf(original.Id!, WireFormat.SubjectOf(_topic, original.IsKey)).Contains(part.Subject);
         return isSameSubject ? original.Schema.Name : null;
     }
 
@@ -143,7 +181,7 @@ public sealed class RecordEncoder(RemoteSchemas? registry, string topic)
         using var batch = new RecordBatchBuilder();
         batch.Append(0, isKey ? part.Stored : null, isKey ? null : part.Stored, line.Headers);
         bool hasNoId = part.Format.IsPlain() || part.Format == PayloadFormat.Unprefixed;
-        var decoder = new PayloadDecoder(registry, topic, isKey, hasNoId ? part.Format : PayloadFormat.Schema);
+        var decoder = new PayloadDecoder(_registry(), _topic, isKey, hasNoId ? part.Format : PayloadFormat.Schema);
         foreach (Record stored in new RecordBatch(batch.Build()).Records())
         {
             decoder.Decode(stored);
@@ -170,7 +208,7 @@ public sealed class RecordEncoder(RemoteSchemas? registry, string topic)
         return IsSameJson(text, original.Text) || (part.Format != PayloadFormat.Schema && IsSameJson(text, original.Underlying(stored)));
     }
 
-    private static bool IsSameJson(ReadOnlySpan<byte> text, ReadOnlySpan<byte> json)
+    internal static bool IsSameJson(ReadOnlySpan<byte> text, ReadOnlySpan<byte> json)
     {
         if (text.SequenceEqual(json) || (PayloadLines.ContentOfString(json) is { } content && text.SequenceEqual(content)))
         {
@@ -184,10 +222,10 @@ public sealed class RecordEncoder(RemoteSchemas? registry, string topic)
 
     private static bool IsWrongName(RegistryClientException refusal) => refusal.IsNotFound || refusal.Status == InvalidNameStatus;
 
-    private NumberedSchema Find(LinePart part, bool isKey)
+    private WriterSchema Find(LinePart part, bool isKey)
     {
-        string key = $"{part.SchemaId} {part.Subject}";
-        if (_schemas.TryGetValue(key, out NumberedSchema? found))
+        var key = (part.SchemaId, part.Subject, isKey);
+        if (_schemas.TryGetValue(key, out WriterSchema? found))
         {
             return found;
         }
@@ -203,7 +241,7 @@ public sealed class RecordEncoder(RemoteSchemas? registry, string topic)
             throw new SchemaException("It has no id.");
         }
 
-        found = new NumberedSchema(Registry.Parse(schema), schema.Id);
+        found = new WriterSchema(Registry.Parse(schema), schema.Id, part.SchemaId is null ? part.Subject : null);
         _schemas[key] = found;
         return found;
     }
@@ -218,14 +256,9 @@ public sealed class RecordEncoder(RemoteSchemas? registry, string topic)
 
         if (int.TryParse(id, out int number))
         {
-            return client.Get(new SchemaId(number), part.Subject ?? WireFormat.SubjectOf(topic, isKey));
+            return client.Get(new SchemaId(number), part.Subject ?? WireFormat.SubjectOf(_topic, isKey));
         }
 
         return client.Get(new SchemaId(0, id), subject: null) with { Id = client.NumberOf(id, out _) };
-    }
-
-    private sealed record NumberedSchema(ParsedSchema Schema, int Id)
-    {
-        public CellTypes Cells { get; } = new(Schema);
     }
 }

@@ -1,189 +1,177 @@
 using System.Buffers;
 using System.Text;
-using System.Text.Json;
 using System.Text.RegularExpressions;
 using Compat.Operations.Records;
 using Compat.Schemas.Avro;
 using Compat.Schemas.Formats;
 using Compat.Schemas.Registry;
+using Compat.Schemas.Serdes;
+using Compat.Schemas.Values;
 
 namespace Compat.Operations.Sending;
 
 /// <summary>
-/// Gives the cells of CSV rows the JSON types that a schema expects. A cell that does not fit stays a string, so the encoder reports it.
+/// Encodes the rows of one CSV file with one schema. It matches columns to fields, and gives each cell its field's type. A cell that does
+/// not fit stays a string, so the schema's encoder reports it.
 /// </summary>
-public sealed partial class CellTypes(ParsedSchema schema)
+internal sealed partial class RowEncoder
 {
-    private const int MaxCachedColumns = 10_000;
+    private const int Unmatched = -1;
 
-    private readonly Dictionary<(string? Message, string Column), Forms> _columns = [];
-    private JsonElement? _jsonSchema;
+    private readonly ArrayBufferWriter<byte> _payload = new();
+    private readonly JsonBuffer _json = new();
+    private readonly ParsedSchema _schema;
+    private readonly string? _message;
+    private readonly string[] _columns;
+    private readonly SchemaField[] _fields;
+    private readonly int[] _columnOfField;
+    private readonly int[] _fieldOfColumn;
+    private readonly List<int> _unreported = [];
 
-    [Flags]
-    private enum Forms
+    /// <summary>The column of the key is not lost if the schema lacks it.</summary>
+    public RowEncoder(ParsedSchema schema, string? message, string[] columns, string? keyColumn)
     {
-        None = 0,
-        Null = 1,
-        Boolean = 2,
-        Number = 4,
-        Text = 8,
-        Container = 16,
-    }
-
-    private JsonElement JsonSchemaRoot => _jsonSchema ??= SchemaJson.Parse(schema.Text);
-
-    /// <summary>Converts an object whose members are strings or null.</summary>
-    /// <param name="row">The object.</param>
-    /// <param name="message">The full name of the Protobuf message, or null for the file's first.</param>
-    public ReadOnlyMemory<byte> Apply(ReadOnlyMemory<byte> row, string? message)
-    {
-        JsonBuffer json = new JsonBuffer().Open('{');
-        foreach (JsonProperty cell in SchemaJson.Parse(row.Span, "The row").EnumerateObject())
+        _schema = schema;
+        _message = message;
+        _columns = columns;
+        _fields = SchemaFields.Of(schema, message);
+        _columnOfField = Array.ConvertAll(_fields, _ => Unmatched);
+        _fieldOfColumn = Array.ConvertAll(columns, _ => Unmatched);
+        Match(field => [field.Name], name => name);
+        Match(field => field.Aliases, name => name);
+        Match(field => [field.Name, .. field.Aliases], CsvRow.LooseName);
+        if (!KeepsOtherColumns)
         {
-            Write(json, cell.Name, cell.Value.GetString(), FormsOf(cell.Name, message));
-        }
-
-        return json.Close('}').Written;
-    }
-
-    /// <summary>Adds quotes to a whole key or value, unless it has them or is other JSON that the schema takes.</summary>
-    public ReadOnlyMemory<byte> ApplyToWhole(ReadOnlyMemory<byte> text)
-    {
-        if (schema.Type == SchemaType.Protobuf || text.Span.TrimStart(" \t\r\n"u8) is [(byte)'{' or (byte)'[' or (byte)'"', ..])
-        {
-            return text;
-        }
-
-        Forms forms = schema is AvroSchema avro ? OfAvro(avro.Root) : OfJsonSchema(JsonSchemaRoot);
-        return LiteralOf(Encoding.UTF8.GetString(text.Span), forms) is null ? new JsonBuffer().Value(text.Span).Written : text;
-    }
-
-    private static void Write(JsonBuffer json, string name, string? cell, Forms forms)
-    {
-        bool isEmpty = cell is null || (!forms.HasFlag(Forms.Text) && string.IsNullOrWhiteSpace(cell));
-        if (isEmpty && forms.HasFlag(Forms.Null))
-        {
-            json.Name(name).Raw("null"u8);
-        }
-        else if (forms.HasFlag(Forms.Text))
-        {
-            json.Name(name).Value(cell ?? "");
-        }
-        else if (isEmpty)
-        {
-            // The member is left out, so the field gets its default.
-        }
-        else if (LiteralOf(cell!.Trim(), forms) is { } literal)
-        {
-            json.Name(name).Raw(Encoding.UTF8.GetBytes(literal));
-        }
-        else
-        {
-            json.Name(name).Value(cell);
+            _unreported.AddRange(Enumerable.Range(0, columns.Length).Where(column => IsFree(column) && columns[column] != keyColumn));
         }
     }
 
-    private static string? LiteralOf(string cell, Forms forms)
+    private bool KeepsOtherColumns => _schema.Type == SchemaType.Json || _fields.Length == 0;
+
+    public bool IsFor(CsvRow row, string? message) =>
+        message == _message && (row.Columns == _columns || row.Columns.AsSpan().SequenceEqual(_columns));
+
+    /// <summary>Reports each column without a field at its first cell with text.</summary>
+    /// <exception cref="SchemaException">A field lacks a column too, so the column probably has another name.</exception>
+    public void CheckDropped(CsvRow row, long line, WriteWarnings warnings)
     {
-        if (forms.HasFlag(Forms.Boolean) && bool.TryParse(cell, out bool flag))
+        for (int i = _unreported.Count - 1; i >= 0; i--)
+        {
+            if (row.Cells[_unreported[i]] is [_, ..])
+            {
+                warnings.Add(line, DescribeDropped(_columns[_unreported[i]], warnings));
+                _unreported.RemoveAt(i);
+            }
+        }
+    }
+
+    /// <summary>The bytes after the schema id, which are valid until the next call.</summary>
+    /// <exception cref="SchemaException">A cell does not fit.</exception>
+    public ReadOnlyMemory<byte>? Encode(CsvRow row, PayloadEncoder encoder, ValueForm form)
+    {
+        if (form == ValueForm.Logical && _schema is AvroSchema { Root.Fields: [_, ..] fields })
+        {
+            return EncodeAvro(fields, row, encoder.Doubts);
+        }
+
+        _json.Restart().Open('{');
+        for (int column = 0; column < _columns.Length; column++)
+        {
+            SchemaField? field = _fieldOfColumn[column] == Unmatched ? null : _fields[_fieldOfColumn[column]];
+            bool isKept = field is not null || (KeepsOtherColumns && IsFree(column));
+            if (isKept && JsonOf(row.Cells[column], field?.Forms ?? CellForms.None) is { } json)
+            {
+                _json.Name(field?.Name ?? _columns[column]).Raw(Encoding.UTF8.GetBytes(json));
+            }
+        }
+
+        return encoder.Encode(_schema, _json.Close('}').Written.Span, _message, ValueSyntax.Json, form);
+    }
+
+    /// <summary>Null leaves the member out, so the field gets its default.</summary>
+    private static string? JsonOf(byte[]? cell, CellForms forms)
+    {
+        string text = Encoding.UTF8.GetString(cell ?? []);
+        bool isText = forms.HasFlag(CellForms.Text);
+        bool isEmpty = cell is null || (!isText && string.IsNullOrWhiteSpace(text));
+        if (isEmpty && forms.HasFlag(CellForms.Null))
+        {
+            return "null";
+        }
+
+        if (isEmpty && !isText)
+        {
+            return null;
+        }
+
+        return (isText ? null : LiteralOf(text.Trim(), forms)) ?? new StringBuilder().AppendJsonString(text).ToString();
+    }
+
+    private static string? LiteralOf(string cell, CellForms forms)
+    {
+        if (forms.HasFlag(CellForms.Boolean) && bool.TryParse(cell, out bool flag))
         {
             return flag ? "true" : "false";
         }
 
-        bool isJson = (forms.HasFlag(Forms.Number) && JsonNumber().IsMatch(cell))
-            || (forms.HasFlag(Forms.Container) && EventJson.IsContainer(Encoding.UTF8.GetBytes(cell)));
+        bool isJson = (forms.HasFlag(CellForms.Number) && NumberSyntax().IsMatch(cell))
+            || (forms.HasFlag(CellForms.Container) && EventJson.IsContainer(Encoding.UTF8.GetBytes(cell)));
         return isJson ? cell : null;
     }
 
     [GeneratedRegex(@"\A-?(0|[1-9][0-9]*)(\.[0-9]+)?([eE][-+]?[0-9]+)?\z")]
-    private static partial Regex JsonNumber();
+    private static partial Regex NumberSyntax();
 
-    private static Forms OfAvro(AvroType type) => type.Kind switch
-    {
-        AvroKind.Null => Forms.Null,
-        AvroKind.Boolean => Forms.Boolean,
-        AvroKind.Int or AvroKind.Long or AvroKind.Float or AvroKind.Double => Forms.Number,
-        AvroKind.String => Forms.Text,
-        AvroKind.Array or AvroKind.Map or AvroKind.Record => Forms.Container,
-        AvroKind.Union => type.Branches.Aggregate(Forms.None, (forms, branch) => forms | OfAvro(branch)),
-        _ => Forms.None,
-    };
+    private bool IsFree(int column) => _fieldOfColumn[column] == Unmatched && _columns[column] != "";
 
-    /// <summary>The forms of a subschema, a type's name, or a list of either.</summary>
-    private static Forms OfJsonSchema(JsonElement node) => node.ValueKind switch
+    /// <summary>Pairs the remaining columns and fields whose names agree, unless one of them has several candidates.</summary>
+    private void Match(Func<SchemaField, string[]> namesOf, Func<string, string> normalize)
     {
-        JsonValueKind.Array => node.EnumerateArray().Aggregate(Forms.None, (forms, item) => forms | OfJsonSchema(item)),
-        JsonValueKind.Object => node.EnumerateObject()
-            .Where(keyword => keyword.Name is "type" or "oneOf" or "anyOf")
-            .Aggregate(Forms.None, (forms, keyword) => forms | OfJsonSchema(keyword.Value)),
-        JsonValueKind.String => node.GetString() switch
+        ILookup<string, int> fields = Enumerable.Range(0, _fields.Length)
+            .Where(field => _columnOfField[field] == Unmatched)
+            .SelectMany(field => namesOf(_fields[field]).Select(normalize).Distinct(), (field, name) => (Field: field, Name: name))
+            .ToLookup(entry => entry.Name, entry => entry.Field);
+        foreach (var columns in Enumerable.Range(0, _columns.Length).Where(IsFree).ToLookup(column => normalize(_columns[column])))
         {
-            "null" => Forms.Null,
-            "boolean" => Forms.Boolean,
-            "integer" or "number" => Forms.Number,
-            "string" => Forms.Text,
-            _ => Forms.Container,
-        },
-        _ => Forms.None,
-    };
-
-    private static JsonElement MemberOf(JsonElement node, string name) =>
-        node.ValueKind == JsonValueKind.Object && node.TryGetProperty(name, out JsonElement member) ? member : default;
-
-    private Forms FormsOf(string column, string? message)
-    {
-        if (_columns.TryGetValue((message, column), out Forms forms))
-        {
-            return forms;
+            if (columns.ToList() is [int column] && fields[columns.Key].ToList() is [int field] && _columnOfField[field] == Unmatched)
+            {
+                _columnOfField[field] = column;
+                _fieldOfColumn[column] = field;
+            }
         }
-
-        if (_columns.Count == MaxCachedColumns)
-        {
-            _columns.Clear();
-        }
-
-        forms = FindForms(column, message);
-        _columns[(message, column)] = forms;
-        return forms;
     }
 
-    private Forms FindForms(string column, string? message)
+    private string DescribeDropped(string column, WriteWarnings warnings)
     {
-        if (schema is AvroSchema avro)
+        string shown = SchemaJson.Printable(column, maxLength: 100);
+        string drop = warnings.Spell(RecordFileOptions.RenameName, $"{shown}=");
+        if (column != CsvRow.IndexColumn && Array.IndexOf(_columnOfField, Unmatched) is >= 0 and var unfilled)
         {
-            return Array.Find(avro.Root.Fields, field => field.Name == column) is { } found ? OfAvro(found.Type) : Forms.None;
+            throw new SchemaException($"The schema has no field {SchemaJson.Quote(column)}, and no column fills its field "
+                + $"{SchemaJson.Quote(_fields[unfilled].Name)}. To match the column, use "
+                + $"{warnings.Spell(RecordFileOptions.RenameName, $"{shown}=FIELD")}. To drop it, leave FIELD empty.");
         }
 
-        if (schema.Type == SchemaType.Json)
-        {
-            return OfJsonSchema(MemberOf(MemberOf(JsonSchemaRoot, "properties"), column));
-        }
-
-        // Protobuf's JSON takes numbers as strings. Only a field that refuses arbitrary text may need another form.
-        return Accepts(column, "\"?\""u8, message) ? Forms.None : OtherProtobufForms(column, message);
+        return $"The column {SchemaJson.Quote(column)} is dropped, because the schema has no such field. To confirm that, use {drop}.";
     }
 
-    private Forms OtherProtobufForms(string column, string? message)
+    private ReadOnlyMemory<byte> EncodeAvro(AvroField[] fields, CsvRow row, AvroDoubts? doubts)
     {
-        if (Accepts(column, "true"u8, message))
+        _payload.ResetWrittenCount();
+        AvroEncoder? general = null;
+        for (int i = 0; i < fields.Length; i++)
         {
-            return Forms.Boolean;
+            int column = _columnOfField[i];
+            if (column != Unmatched && AvroCells.TryWrite(fields[i].Type, row.Cells[column], _payload))
+            {
+                continue;
+            }
+
+            string? json = column == Unmatched ? null : JsonOf(row.Cells[column], _fields[i].Forms);
+            general ??= new AvroEncoder(_payload, ValueForm.Logical, doubts);
+            general.WriteField(fields[i], json is null ? null : JsonValue.From(SchemaJson.Parse(json, "The cell")));
         }
 
-        return Accepts(column, "{}"u8, message) || Accepts(column, "[]"u8, message) ? Forms.Container : Forms.None;
-    }
-
-    private bool Accepts(string column, ReadOnlySpan<byte> value, string? message)
-    {
-        try
-        {
-            JsonBuffer sample = new JsonBuffer().Open('{').Name(column).Raw(value).Close('}');
-            schema.Encode(SchemaJson.Parse(sample.Written.Span), new ArrayBufferWriter<byte>(), message);
-            return true;
-        }
-        catch (SchemaException)
-        {
-            return false;
-        }
+        return _payload.WrittenMemory;
     }
 }

@@ -1,41 +1,55 @@
+using Compat.Client.Cluster;
 using Compat.Client.Producing;
-using Compat.Operations.Sending;
+using Compat.Operations.Records;
 
-namespace Compat.Tools.Producing;
+namespace Compat.Operations.Sending;
 
-/// <summary>Gives the tombstones of a file or pipe the partitions that hold their keys. It blocks while it reads the topic.</summary>
-internal sealed class FileTombstones(RecordSender sender, TimeProvider time, Action<long, string> warn)
+/// <summary>Gives the tombstones of a write the partitions that hold their keys. It blocks while it reads the topic.</summary>
+public sealed class TombstonePlacement(
+    KafkaClient client, string topic, TimeProvider time, WriteWarnings warnings, CancellationToken cancellation)
 {
     private readonly KeyPartitions _keys = new();
-    private bool _knowsKeys;
+    private long? _firstExpected;
     private bool _hasSearched;
-    private bool _hasWarned;
 
-    /// <summary>Takes a record of a file's check. The values of a deleted key then go to the partition of its tombstone.</summary>
-    public void Expect(in ProducerRecord record)
+    /// <summary>Waits for the sent records, because the search must see the values that a pipe had before its first tombstone.</summary>
+    public Func<Task>? Flush { get; init; }
+
+    /// <summary>Whether a tombstone may miss its key.</summary>
+    public bool HasWarned { get; private set; }
+
+    /// <summary>Takes a record of the first pass. The values of a deleted key then go to the partition of its tombstone.</summary>
+    public void Expect(RecordLine record)
     {
-        if (record is { Partition: null, Value: null, Key: { } key })
+        if (record is { Partition: null, Value.IsNull: true, Key.Bytes: { } key })
         {
             _keys.Want(key.Span);
-            _knowsKeys = true;
+            _firstExpected ??= record.Line;
         }
     }
 
-    public ProducerRecord Place(ProducerRecord record, long line, CancellationToken cancellation)
+    /// <summary>Ends the first pass, and searches for the expected keys.</summary>
+    public void Complete()
     {
-        if (record is { Partition: null, Key: { } key } && (_knowsKeys || record.Value is null))
+        if (_firstExpected is { } line)
         {
-            SearchOnce(cancellation);
-            if (!_hasWarned && record.Value is null && _keys.Warning(key.Span) is { } warning)
-            {
-                _hasWarned = true;
-                warn(line, warning);
-            }
+            SearchOnce();
+            Warn(line, _keys.FirstWarning());
+        }
+    }
 
+    /// <summary>The record for a producer. Without a first pass, the first tombstone starts a search for all keys.</summary>
+    public ProducerRecord Place(RecordLine line)
+    {
+        ProducerRecord record = line.ToRecord(topic);
+        if (record is { Partition: null, Key: { } key } && (_firstExpected is not null || record.Value is null))
+        {
+            SearchOnce();
+            Warn(line.Line, record.Value is null ? _keys.Warning(key.Span) : null);
             record = record with { Partition = _keys.PartitionOf(key.Span) };
         }
 
-        if (_hasSearched && !_knowsKeys)
+        if (_hasSearched && _firstExpected is null)
         {
             _keys.NoteSent(record);
         }
@@ -43,16 +57,24 @@ internal sealed class FileTombstones(RecordSender sender, TimeProvider time, Act
         return record;
     }
 
-    private void SearchOnce(CancellationToken cancellation)
+    private void Warn(long line, string? warning)
+    {
+        if (!HasWarned && warning is not null)
+        {
+            HasWarned = true;
+            warnings.Add(line, warning);
+        }
+    }
+
+    private void SearchOnce()
     {
         if (_hasSearched)
         {
             return;
         }
 
-        // The search must see the values that a pipe had before its first tombstone.
-        sender.FlushAsync().GetAwaiter().GetResult();
-        _keys.SearchAsync(sender.Client, sender.Topic, time, cancellation).GetAwaiter().GetResult();
+        Flush?.Invoke().GetAwaiter().GetResult();
+        _keys.SearchAsync(client, topic, time, cancellation).GetAwaiter().GetResult();
         _hasSearched = true;
     }
 }

@@ -41,7 +41,7 @@ public static class DeclarationFiles
 
             if (invalidJson.Find(each => !set.Files.ContainsKey(each.Path)) is ({ } path, { } error))
             {
-                string entry = DeclaredFile.Default(path).Options.Spell(RecordFileOptions.ItemsName, "events");
+                string entry = DeclaredFile.Default(path).Options.File.Spell(RecordFileOptions.ItemsName, "events");
                 throw new SeedException($"{error.Message} (if the file has events, use {entry})", error);
             }
 

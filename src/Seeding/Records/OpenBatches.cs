@@ -47,7 +47,7 @@ internal sealed class OpenBatches(SeedTarget target, long nowMs) : IDisposable
             throw new LineException(record.Line, $"The topic {topic.Name} has no partition {partition}. Declare its number of partitions.");
         }
 
-        if (open.Builders[partition]?.UncompressedSize + record.BatchSize() > Math.Min(BatchBytes, topic.MaxBatchBytes))
+        if (open.Builders[partition]?.UncompressedSize + record.BatchSize() > Math.Min(BatchBytes, topic.Rules.MaxBatchBytes))
         {
             Write(open, partition);
         }

@@ -1,6 +1,7 @@
 using Compat.Operations.Records;
-using Compat.Operations.States;
+using Compat.Operations.Sending;
 using Compat.Replication.Metadata;
+using Compat.Schemas.Serdes;
 using Compat.Seeding.Declarations;
 using Compat.Seeding.Sources;
 using Compat.Text.Times;
@@ -55,7 +56,7 @@ internal sealed class RecordSource(DeclarationSet declarations, SeedSchemas sche
             if (existing.Count < source.Topics.Count)
             {
                 long before = batches.Records;
-                Read(source, source.Entry.Options, FindChecked, batches.Add, cancellation);
+                Read(source, WriteWarnings.Silent(), FindChecked, Write, cancellation);
                 long count = batches.Records - before;
                 string encoding = source.Subject is null ? "" : $" with the schema {source.Subject}";
                 context.Inform($"{source.File.Path}: loaded {count} {(count == 1 ? "record" : "records")}{encoding}");
@@ -66,16 +67,43 @@ internal sealed class RecordSource(DeclarationSet declarations, SeedSchemas sche
 
         batches.Flush();
         return Task.CompletedTask;
+
+        void Write(TopicWrite write, RecordLine record)
+        {
+            write.Plan.Prepare(record);
+            batches.Add(write.Topic, record);
+        }
+    }
+
+    /// <summary>A line for each checked file and topic.</summary>
+    public IEnumerable<string> Describe() => _files.SelectMany(source => source.Descriptions);
+
+    /// <inheritdoc/>
+    public void Compare(SeedTarget target, CancellationToken cancellation)
+    {
+        foreach (RecordFile source in _files)
+        {
+            if (source.JsonTopics.Find(HasSchema) is { } found)
+            {
+                context.Warn($"{source.File.Path}: the values stay JSON, although the registry has {found.ValueSubject}. "
+                    + $"To encode them, use {source.Entry.Options.File.Spell("schema", "FILE")}");
+            }
+        }
+
+        bool HasSchema(RecordTopic topic) => target.IsNew(topic.Name) && schemas.WillHave(topic.ValueSubject, target, cancellation);
     }
 
     private void Check(RecordFile source, HashSet<string> filled, CancellationToken cancellation)
     {
         string path = source.File.Path;
-        RecordFileOptions options = source.Entry.Options with { Warn = (line, text) => context.Warn($"{path}:{line}: {text}") };
-        bool hasJson = false;
-        Read(source, options, Find, Take, cancellation);
-        string? schema = source.Topics.Select(schemas.FileResembling).OfType<string>().FirstOrDefault();
-        if (hasJson && source.Subject is null && schema is not null)
+        RecordFileOptions options = source.Entry.Options.File;
+        var warnings = new WriteWarnings((line, text) => context.Warn($"{path}:{line}: {text}"), options.Spell);
+        foreach (TopicWrite write in Read(source, warnings, Find, Take, cancellation))
+        {
+            Complete(source, write);
+        }
+
+        if (source.JsonTopics.Select(schemas.FileResembling).OfType<string>().FirstOrDefault() is { } schema)
         {
             string relative = Path.GetRelativePath(Path.GetDirectoryName(Path.GetFullPath(path))!, schema);
             context.Warn($"{path}: the values stay JSON. To encode them, use {options.Spell("schema", relative)}");
@@ -103,11 +131,24 @@ internal sealed class RecordSource(DeclarationSet declarations, SeedSchemas sche
             return topic;
         }
 
-        void Take(RecordTopic topic, RecordLine record)
+        static void Take(TopicWrite write, RecordLine record)
         {
-            topic.Check(record, options);
-            source.Subject ??= record.Value.Subject;
-            hasJson |= record.Value.Bytes is { Span: [(byte)'{', ..] };
+            write.Plan.Add(record);
+            write.HasJson |= record.Value.Bytes is { Span: [(byte)'{', ..] };
+        }
+    }
+
+    private static void Complete(RecordFile source, TopicWrite write)
+    {
+        write.Plan.Complete();
+        write.Topic.GrowTo(write.Plan.NeededPartitions);
+        source.Subject ??= write.Target.UsedSubject;
+        string load = $"{source.File.Path}: Load {WritePlan.Counted(write.Plan.Count, "record")} into {write.Topic.Name}.";
+        source.Descriptions.Add(string.Join(' ', write.Plan.Describe().Prepend(load)));
+        bool isUndecided = write.Target is { UsedSubject: null, Options.Value.Format: PayloadFormat.Auto };
+        if (write.HasJson && isUndecided && !write.Target.HasSchemaFile(isKey: false))
+        {
+            source.JsonTopics.Add(write.Topic);
         }
     }
 
@@ -125,42 +166,47 @@ internal sealed class RecordSource(DeclarationSet declarations, SeedSchemas sche
         };
         if (problem is not null)
         {
-            string advice = name == source.File.Stem ? $" Rename the file, or use {source.Entry.Options.Spell("topic", "NAME")}." : "";
+            string advice = name == source.File.Stem ? $" Rename the file, or use {source.Entry.Options.File.Spell("topic", "NAME")}." : "";
             throw new LineException(record.Line, $"{problem}.{advice}");
         }
 
         return new RecordTopic(name, declarations.Find(name), $"{source.File.Path}:{record.Line}", context.Config);
     }
 
-    private void Read(
+    /// <summary>Each pass has its own plans, because the schemas get their final ids between the passes.</summary>
+    private List<TopicWrite> Read(
         RecordFile source,
-        RecordFileOptions options,
+        WriteWarnings warnings,
         Func<string, RecordLine, RecordTopic> find,
-        Action<RecordTopic, RecordLine> take,
+        Action<TopicWrite, RecordLine> take,
         CancellationToken cancellation)
     {
         SeedFile file = source.File;
         try
         {
-            using Stream text = options.Format == RecordFormat.Whole ? file.Open() : Unpacked.Open(file.Open());
-            RecordTopic? topic = null;
-            foreach (RecordLine record in RecordFiles.Read(text, options, new TimeText(_nowMs)))
+            Dictionary<string, TopicWrite> writes = [];
+            foreach (RecordLine record in source.Entry.Options.ReadRecords(file.Open(), new TimeText(_nowMs), warnings))
             {
                 cancellation.ThrowIfCancellationRequested();
                 if (record.IsVoid)
                 {
+                    warnings.Add(record.Line, WritePlan.SkippedWarning);
                     continue;
                 }
 
                 string name = source.Entry.Topic ?? record.Topic ?? file.Stem;
-                if (name != topic?.Name)
+                if (!writes.TryGetValue(name, out TopicWrite? write))
                 {
-                    topic = find(name, record);
+                    RecordTopic topic = find(name, record);
+                    var target = new SeedWriteTarget(topic, source.Entry, schemas);
+                    write = new TopicWrite(topic, target, new WritePlan(target, target.Options, warnings, _nowMs));
+                    writes[name] = write;
                 }
 
-                schemas.Encode(record, topic, source.Entry);
-                take(topic, record);
+                take(write, record);
             }
+
+            return [.. writes.Values];
         }
         catch (LineException e)
         {
@@ -170,6 +216,11 @@ internal sealed class RecordSource(DeclarationSet declarations, SeedSchemas sche
         {
             throw SeedException.At(file.Path, 0, e.Message, e);
         }
+    }
+
+    private sealed record TopicWrite(RecordTopic Topic, SeedWriteTarget Target, WritePlan Plan)
+    {
+        public bool HasJson { get; set; }
     }
 
     private sealed class RecordFile(SeedFile file, DeclaredFile entry)
@@ -182,6 +233,11 @@ internal sealed class RecordSource(DeclarationSet declarations, SeedSchemas sche
 
         /// <summary>The topics that no earlier file has.</summary>
         public List<string> FirstNamed { get; } = [];
+
+        public List<string> Descriptions { get; } = [];
+
+        /// <summary>The topics that get JSON without a schema file or a chosen format.</summary>
+        public List<RecordTopic> JsonTopics { get; } = [];
 
         /// <summary>The subject of its first encoded value.</summary>
         public string? Subject { get; set; }

@@ -1,12 +1,10 @@
 using Compat.Brokers.Configuration;
-using Compat.Operations.Records;
 using Compat.Operations.Sending;
 using Compat.Schemas.Formats;
 using Compat.Schemas.Registry;
 using Compat.Schemas.Registry.Merging;
 using Compat.Schemas.Remote;
 using Compat.Schemas.Serdes;
-using Compat.Seeding.Declarations;
 using Compat.Seeding.Sources;
 using Compat.Seeding.States;
 
@@ -27,6 +25,7 @@ internal sealed class SeedSchemas : ISeedSource
     private readonly SeedContext _context;
     private readonly Func<string, IEnumerable<string>> _list;
     private Scratch? _scratch;
+    private RemoteSchemas? _present;
 
     public SeedSchemas(
         IEnumerable<SeedFile> files, States.SchemaSource states, SeedContext context, Func<string, IEnumerable<string>> list)
@@ -41,26 +40,51 @@ internal sealed class SeedSchemas : ISeedSource
     /// <inheritdoc/>
     public IEnumerable<string> Topics => [];
 
+    public RemoteSchemas Registered => Registry.Schemas;
+
     private Scratch Registry => _scratch ??= CreateScratch(new SchemaSet());
 
     /// <summary>The schema file with a name like the topic's, such as <c>PageView.avsc</c> for <c>page-views</c>.</summary>
     public string? FileResembling(RecordTopic topic) => _byLooseName[LooseNameOf(topic.ValueSubject)].FirstOrDefault()?.Path;
 
-    /// <summary>Encodes an event with its topic's schema files, and any record with those that it or its file's entry names.</summary>
-    /// <exception cref="LineException">The record does not fit, or no file has its schema.</exception>
+    public bool HasFile(string subject) => _bySubject.Contains(subject);
+
+    /// <summary>Registers the declared file of a subject, or else the file with its name.</summary>
+    /// <exception cref="SchemaException">No file has the subject.</exception>
     /// <exception cref="SeedException">The schema is invalid.</exception>
-    public void Encode(RecordLine record, RecordTopic topic, DeclaredFile entry)
+    public void Provide(string subject, string? declaredPath)
     {
-        Choose(record, record.Key, topic.KeySubject, entry.KeySchema);
-        Choose(record, record.Value, topic.ValueSubject, entry.Schema);
-        record.Value.Message ??= entry.Message;
-        if (!Registry.Encoders.TryGetValue(topic, out RecordEncoder? encoder))
+        if (declaredPath is not null)
         {
-            encoder = new RecordEncoder(Registry.Schemas, topic.Name);
-            Registry.Encoders[topic] = encoder;
+            Add(subject, new Choice(declaredPath, IsOptional: false));
+            return;
         }
 
-        encoder.Encode(record);
+        if (!_chosen.ContainsKey(subject) && !HasFile(subject))
+        {
+            throw new SchemaException($"The record or its entry names a schema, but no file has {SchemaJson.Quote(subject)}. "
+                + "Add a schema file with that name, give the bytes as value_base64 or key_base64, or use compat pull.");
+        }
+
+        foreach (SeedFile file in _bySubject[subject])
+        {
+            Add(subject, new Choice(file.Path, IsOptional: false));
+        }
+    }
+
+    /// <summary>Whether the broker, a state or another file's entry gives a subject a schema.</summary>
+    public bool WillHave(string subject, SeedTarget target, CancellationToken cancellation)
+    {
+        try
+        {
+            _present ??= CreateScratch(_states.Predict(target, cancellation)).Schemas;
+            return _chosen.ContainsKey(subject) || _present.TryFindLatest(subject, out _) is not null;
+        }
+        catch (SeedException)
+        {
+            // Only a source that needs the registry stops the start for it.
+            return false;
+        }
     }
 
     /// <summary>Checks the files that no record has used. One that others import gets no subject of its own.</summary>
@@ -119,38 +143,6 @@ internal sealed class SeedSchemas : ISeedSource
     private static string LooseNameOf(string subject) =>
         string.Concat(subject.ToLowerInvariant().Replace("s-value", "value", StringComparison.Ordinal).Where(char.IsLetterOrDigit));
 
-    private bool Has(string subject) => _chosen.ContainsKey(subject) || _bySubject.Contains(subject);
-
-    private void Choose(RecordLine record, LinePart part, string topicSubject, string? declaredPath)
-    {
-        bool namesSchema = (part.Subject ?? part.SchemaId) is not null;
-        if (part.Bytes is null || !(namesSchema || declaredPath is not null || (record.IsEvent && _bySubject.Contains(topicSubject))))
-        {
-            return;
-        }
-
-        // An id, also one in stored bytes, belongs to the registry that the record was read from.
-        part.Stored = null;
-        part.SchemaId = null;
-        part.Subject ??= topicSubject;
-        if (declaredPath is not null && part.Subject == topicSubject)
-        {
-            Add(topicSubject, new Choice(declaredPath, IsOptional: false));
-            return;
-        }
-
-        if (!Has(part.Subject))
-        {
-            throw new LineException(record.Line, $"The record names a schema, but no file has {SchemaJson.Quote(part.Subject)}. "
-                + "Add a schema file with that name, give the bytes as value_base64 or key_base64, or use compat pull.");
-        }
-
-        foreach (SeedFile file in _bySubject[part.Subject])
-        {
-            Add(part.Subject, new Choice(file.Path, IsOptional: false));
-        }
-    }
-
     private void Add(string subject, Choice choice)
     {
         if (_chosen.TryGetValue(subject, out Choice? earlier))
@@ -196,11 +188,10 @@ internal sealed class SeedSchemas : ISeedSource
             MaxRecordBytes = SchemasTopic.MaxRecordBytes,
         });
         var client = new RegistryClient(store);
-        return new Scratch(store, new SchemaFiles(client, _context.Files, _list), new RemoteSchemas(client, _context.Time), []);
+        return new Scratch(store, new SchemaFiles(client, _context.Files, _list), new RemoteSchemas(client, _context.Time));
     }
 
     private sealed record Choice(string Path, bool IsOptional);
 
-    private sealed record Scratch(
-        OfflineRegistry Store, SchemaFiles Files, RemoteSchemas Schemas, Dictionary<RecordTopic, RecordEncoder> Encoders);
+    private sealed record Scratch(OfflineRegistry Store, SchemaFiles Files, RemoteSchemas Schemas);
 }

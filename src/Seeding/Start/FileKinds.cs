@@ -61,6 +61,11 @@ internal static class FileKinds
             members[name] = value;
         }
 
+        if (ResemblesTopic(path, members))
+        {
+            return SeedKind.Declarations;
+        }
+
         bool isSingle = items.Count == 1;
         if (IsResource(members) || members.Keys.All(GitOpsReader.IsKnownKey) || (isSingle && members.Any(ResemblesSection)))
         {
@@ -94,6 +99,16 @@ internal static class FileKinds
     private static bool IsResource(Dictionary<string, ReadOnlyMemory<byte>> members) => members.ContainsKey("apiVersion")
         || (members.ContainsKey("kind") && members.Keys.All(name => name is "kind" or "metadata" or "spec" or "items"))
         || TextOf(members, "kind") is "KafkaTopic" or "KafkaUser";
+
+    /// <summary>A list of topics without the key <c>topics</c> must be an error, instead of filling a topic.</summary>
+    private static bool ResemblesTopic(string path, Dictionary<string, ReadOnlyMemory<byte>> members)
+    {
+        string[] names = [.. members.Keys.Select(name => string.Concat(name.ToLowerInvariant().Where(char.IsLetter)))];
+        int settings = names.Count(name =>
+            name is "partitions" or "numpartitions" or "partitionscount" or "replication" or "replicationfactor" or "configs");
+        bool isAboutTopics = settings == names.Length - 1 || Path.GetFileName(path).Contains("topic", StringComparison.OrdinalIgnoreCase);
+        return settings > 0 && isAboutTopics && names.Any(name => name is "name" or "topic" or "topicname");
+    }
 
     /// <summary>A declaration with a misspelt key must stay an error.</summary>
     private static bool ResemblesSection(KeyValuePair<string, ReadOnlyMemory<byte>> member) =>

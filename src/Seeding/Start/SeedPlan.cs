@@ -2,6 +2,7 @@ using Compat.Brokers.Configuration;
 using Compat.Brokers.Hosting;
 using Compat.Platform.Files;
 using Compat.Seeding.Declarations;
+using Compat.Seeding.Records;
 using Compat.Seeding.Sources;
 using Microsoft.Extensions.Logging;
 
@@ -110,6 +111,12 @@ public sealed class SeedPlan
             _context.Warn(warning);
         }
     }
+
+    /// <summary>After <see cref="Check"/>, says what each file would do to an empty broker.</summary>
+    public IEnumerable<string> Describe() => _files.Found
+        .Where(file => file.Kind != SeedKind.Records)
+        .Select(file => $"{file.Path}: Read it as {(file.Kind == SeedKind.Declarations ? "" : "a ")}{file.Kind.ToString().ToLowerInvariant()}.")
+        .Concat(_sources.OfType<RecordSource>().SelectMany(source => source.Describe()));
 
     /// <summary>Applies everything or nothing.</summary>
     /// <param name="brokers">The started brokers, in the order of their settings.</param>

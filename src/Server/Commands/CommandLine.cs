@@ -20,6 +20,8 @@ internal sealed record CommandLine
 
     public IReadOnlyList<string> From { get; private init; } = [];
 
+    public bool IsDryRun { get; private init; }
+
     public bool IsEphemeral { get; private init; }
 
     public bool IsDurable { get; private init; }
@@ -85,6 +87,7 @@ internal sealed record CommandLine
 
         CommandLine line = Of(new ClusterArguments(parsed)) with
         {
+            IsDryRun = parsed.Has("dry-run"),
             ChecksHealth = isStatus || parsed.Has("health"),
             ImageCommand = [.. arguments.Skip(own)],
         };

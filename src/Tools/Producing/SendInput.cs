@@ -1,7 +1,7 @@
+using System.Text;
 using Compat.Client.Producing;
 using Compat.Operations.Records;
 using Compat.Operations.Sending;
-using Compat.Operations.States;
 using Compat.Schemas.Remote;
 using Compat.Schemas.Serdes;
 using Compat.Text.Times;
@@ -10,220 +10,208 @@ using Compat.Tools.Registry;
 
 namespace Compat.Tools.Producing;
 
-/// <summary>The record file of <c>compat send</c>.</summary>
-internal sealed class SentFile
+/// <summary>Passes the file, the arguments or the lines of <c>compat send</c> through its <see cref="WritePlan"/>. Calls block.</summary>
+internal sealed class SendInput
 {
-    private const string StandardInput = "-";
-
-    private static readonly string[] Selecting = ["file", "format", "as", "key-field", "ignore-partitions", "ignore-timestamps"];
-
     private readonly ToolRun _run;
+    private readonly RecordSender _sender;
     private readonly ProducerRecord _template;
-    private readonly string _path;
-    private readonly RecordFileOptions _options;
-    private readonly FormatOptions _formats;
+    private readonly WriteOptions _options;
+    private readonly SendTarget _target;
+    private readonly WriteWarnings _warnings;
+    private readonly TombstonePlacement _tombstones;
     private readonly TimeText _times;
-    private readonly Lazy<RecordEncoder> _encoder;
-    private readonly Lazy<RecordSerializer?> _serializer;
-    private readonly HashSet<string> _warnings = [];
+    private readonly LineFormat? _keyedLines;
+    private readonly string? _path;
+    private readonly bool _isTombstone;
 
-    /// <param name="run">The command.</param>
-    /// <param name="template">The topic, and what the options give to every record.</param>
-    /// <param name="registry">Finds the schemas that records name.</param>
-    /// <param name="serializer">Encodes the other records. It is created late, because the topic needs a schema only for those.</param>
-    public SentFile(ToolRun run, ProducerRecord template, Func<RemoteSchemas> registry, Func<RecordSerializer?> serializer)
+    /// <summary>The template has what the options give to every record.</summary>
+    public SendInput(ToolRun run, RecordSender sender, ProducerRecord template, WriteOptions options, SendTarget target)
     {
-        if (run.Arguments.Words.Count > 1 || run.Arguments.Has("tombstone"))
-        {
-            throw new UsageException($"--{Array.Find(Selecting, run.Arguments.Has)} takes its records from a file, without a VALUE or "
-                + "--tombstone, as in: compat send orders --file orders.json");
-        }
-
+        long nowMs = run.Time.GetUtcNow().ToUnixTimeMilliseconds();
         _run = run;
+        _sender = sender;
         _template = template;
-        _path = run.Arguments.Text("file") ?? StandardInput;
-        _formats = FormatOptions.Of(run.Arguments);
-        _times = new TimeText(run.Time.GetUtcNow().ToUnixTimeMilliseconds());
-        _encoder = new(() => new RecordEncoder(registry(), template.Topic));
-        _serializer = new(serializer);
+        _options = options;
+        _target = target;
+        _path = SendOptions.FileOf(run.Arguments);
+        _isTombstone = run.Arguments.Has("tombstone");
+        _times = new TimeText(nowMs);
+        _warnings = new WriteWarnings(Warn, options.File.Spell);
+        _tombstones = new TombstonePlacement(sender.Client, sender.Topic, run.Time, _warnings, run.Interrupted) { Flush = sender.FlushAsync };
+        Plan = new WritePlan(target, options, _warnings, nowMs);
+        IsDryRun = run.Arguments.Has("dry-run");
+        if (options.File.KeySeparator is { } separator)
+        {
+            _keyedLines = new LineFormat(new Dictionary<string, string> { ["parse.key"] = "true", ["key.separator"] = separator });
+        }
+    }
+
+    public WritePlan Plan { get; }
+
+    public List<string> Warnings { get; } = [];
+
+    public bool IsDryRun { get; }
+
+    public bool IsFile => _path is not null;
+
+    /// <summary>Whether each line of standard input is a value, which <see cref="SendLine"/> takes.</summary>
+    public bool IsLines => !IsFile && _run.Arguments.Words.Count == 1 && !(_isTombstone && _template.Key is not null);
+
+    private string? Name => _path == SendOptions.StandardInput ? "standard input" : _path;
+
+    /// <summary>A blank line is no value in JSON or as a number.</summary>
+    private bool TakesBlankLines => _options.Value.Format is PayloadFormat.Text or PayloadFormat.Hex
+        || (_options.Value.Format == PayloadFormat.Auto && !_target.EnforcesSchemas);
+
+    /// <summary>Sends a file or the arguments, after it has checked them all. A pipe can be read only once.</summary>
+    /// <exception cref="ToolException">The file or a record is invalid.</exception>
+    public void SendAll(Action<ProducerRecord> send, CancellationToken cancellation)
+    {
         try
         {
-            var defaults = new RecordFileOptions(RecordFiles.FormatOfFile(_path)) { Spell = Spell, Warn = Warn };
-            _options = defaults.With(name => run.Arguments.Text(OptionOf(name)));
+            Stream? file = Open();
+            bool isPipe = _path == SendOptions.StandardInput || file is { CanSeek: false };
+            bool sendsAtOnce = isPipe && !IsDryRun;
+            foreach (RecordLine record in Read(file, cancellation).Where(Plan.Add))
+            {
+                Take(record, sendsAtOnce ? send : null);
+            }
+
+            Complete();
+            if (isPipe || IsDryRun)
+            {
+                return;
+            }
+
+            foreach (RecordLine record in Read(Open(), cancellation).Where(Plan.Prepare))
+            {
+                send(_tombstones.Place(record));
+            }
         }
-        catch (FormatException e)
+        catch (Exception e) when (e is LineException or IOException or RegistryClientException)
         {
-            throw new UsageException(e.Message);
+            throw Describe(e);
         }
     }
 
-    private string Name => _path == StandardInput ? "standard input" : _path;
-
-    public static Option[] Options() =>
-    [
-        Option.Value("file", "FILE", "send JSON events, CSV, lines of key and value, or the JSON of compat read; - is standard input")
-            .Short('f'),
-        Option.Value("format", "FORMAT", "json, csv, lines, or whole for one record; by default the file's ending and first line decide")
-            .Suggests("json", "csv", "lines", "whole"),
-        Option.Value("as", "KIND", "events if each object or row is a value, records if it has key and value; by default its names decide")
-            .Suggests("events", "records"),
-        Option.Value("key-field", "FIELD", "the field or column of each event that is its key, such as customer.id").Excludes("key"),
-        Option.Flag("ignore-partitions", "let the keys choose the partitions, instead of those in the file"),
-        Option.Flag("ignore-timestamps", "give the records the current time, instead of that in the file"),
-    ];
-
-    public static bool IsSelected(ParsedArguments arguments) => Array.Exists(Selecting, arguments.Has);
-
-    /// <summary>Passes each record on, and blocks. A file is checked completely before that. A pipe can be read only once.</summary>
-    /// <exception cref="ToolException">The file or a record is invalid.</exception>
-    public void Send(RecordSender sender, Action<ProducerRecord> send, CancellationToken cancellation)
+    /// <exception cref="ToolException">The line is invalid.</exception>
+    public void SendLine(ReadOnlyMemory<byte> line, long number, Action<ProducerRecord> send)
     {
-        var tombstones = new FileTombstones(sender, _run.Time, (line, text) => Warn(line, OutputWriter.Escape(text)));
-        Stream input = _path == StandardInput ? _run.Context.Input : _run.Files.OpenRead(_path);
-        if (_path != StandardInput && input.CanSeek)
+        if (!TakesBlankLines && !RecordSerializer.HasText(ref line))
         {
-            Check(input, sender, tombstones, cancellation);
-            input = _run.Files.OpenRead(_path);
+            return;
         }
 
-        Read(input, (record, line) => send(tombstones.Place(record, line, cancellation)), cancellation);
+        try
+        {
+            RecordLine record = RecordOf(line, number);
+            ApplyTemplate(record);
+            Plan.Add(record);
+            Take(record, IsDryRun ? null : send);
+        }
+        catch (Exception e) when (e is LineException or RegistryClientException)
+        {
+            throw Describe(e);
+        }
     }
 
-    private static string OptionOf(string name) => name switch
+    /// <summary>Ends the first pass.</summary>
+    public void Complete()
     {
-        RecordFileOptions.KeyFieldName => "key-field",
-        RecordFileOptions.KeySeparatorName => "key-separator",
-        _ => name,
-    };
+        Plan.Complete();
+        _tombstones.Complete();
+    }
 
-    private static string Spell(string name, string value) => $"--{OptionOf(name)} {(value.All(char.IsLetter) ? value : $"'{value}'")}";
+    private string PlaceOf(long line) => IsFile ? $"{Name}:{line}" : $"line {line}";
+
+    private ToolException Describe(Exception error) => new(error switch
+    {
+        LineException invalid => $"{PlaceOf(invalid.Line)}: {invalid.Reason}",
+        _ when IsFile => $"{Name}: {error.Message}",
+        _ => error.Message,
+    });
 
     private void Warn(long line, string text)
     {
-        if (_warnings.Add(text))
+        Warnings.Add($"{PlaceOf(line)}: {text}");
+        _run.Error.WriteLine($"compat send: {PlaceOf(line)}: {OutputWriter.Escape(text)}");
+    }
+
+    /// <summary>Sends a record of the first pass, or notes it for the second.</summary>
+    private void Take(RecordLine record, Action<ProducerRecord>? send)
+    {
+        if (send is not null)
         {
-            _run.Error.WriteLine($"compat send: {Name}:{line}: {text}");
+            send(_tombstones.Place(record));
+            return;
+        }
+
+        _tombstones.Expect(record);
+        long size = RecordSender.SizeOf(record.ToRecord(_sender.Topic));
+        if (size > _sender.MaxLineBytes)
+        {
+            throw new LineException(record.Line, $"The record needs {size} bytes, and max.request.size allows {_sender.MaxLineBytes}.");
         }
     }
 
-    private void Check(Stream input, RecordSender sender, FileTombstones tombstones, CancellationToken cancellation)
+    private Stream? Open() => _path switch
     {
-        var partitions = new Lazy<int?>(
-            () => sender.Client.FindTopicAsync(_template.Topic, cancellation).GetAwaiter().GetResult()?.Partitions.Count);
-        Read(input, CheckRecord, cancellation);
+        null => null,
+        SendOptions.StandardInput => _run.Context.Input,
+        _ => _run.Files.OpenRead(_path),
+    };
 
-        void CheckRecord(ProducerRecord record, long line)
+    private IEnumerable<RecordLine> Read(Stream? file, CancellationToken cancellation)
+    {
+        foreach (RecordLine record in file is null ? ReadArguments() : _options.ReadRecords(file, _times, _warnings))
         {
-            if (record.Partition > 0 && record.Partition >= partitions.Value)
-            {
-                string advice = _template.Partition is null ? " With --ignore-partitions, the keys choose the partitions." : "";
-                throw new LineException(line, $"The topic {record.Topic} has no partition {record.Partition}.{advice}");
-            }
-
-            tombstones.Expect(record);
-            long size = RecordSender.SizeOf(record);
-            if (size > sender.MaxLineBytes)
-            {
-                throw new LineException(line, $"The record needs {size} bytes, and max.request.size allows {sender.MaxLineBytes}.");
-            }
+            cancellation.ThrowIfCancellationRequested();
+            ApplyTemplate(record);
+            yield return record;
         }
     }
 
-    private void Read(Stream input, Action<ProducerRecord, long> take, CancellationToken cancellation)
-    {
-        try
-        {
-            using Stream content = _options.Format == RecordFormat.Whole ? input : Unpacked.Open(input);
-            foreach (RecordLine line in RecordFiles.Read(content, _options, _times))
-            {
-                cancellation.ThrowIfCancellationRequested();
-                if (line.IsVoid)
-                {
-                    Warn(line.Line, "Aborted records and transaction markers are left out.");
-                    continue;
-                }
+    /// <summary>Without a value, the only record is the tombstone for <c>--key</c>.</summary>
+    private IEnumerable<RecordLine> ReadArguments() => _run.Arguments.Words.Count == 1
+        ? [NewRecord(1)]
+        : _run.Arguments.Words.Skip(1).Select((word, index) => RecordOf(Encoding.UTF8.GetBytes(word), index + 1));
 
-                ApplyOptions(line);
-                take(Encode(line), line.Line);
-            }
-        }
-        catch (LineException e)
+    /// <summary>A typed value states its own bytes, unless the user asks for a schema.</summary>
+    private RecordLine NewRecord(long number) => new() { Line = number, IsEvent = _target.EnforcesSchemas, Value = { IsJson = true } };
+
+    private RecordLine RecordOf(ReadOnlyMemory<byte> text, long number)
+    {
+        RecordLine record = NewRecord(number);
+        if (_isTombstone)
         {
-            throw new ToolException($"{Name}:{e.Line}: {e.Reason}");
+            record.Key.Bytes = text;
         }
-        catch (Exception e) when (e is IOException or RegistryClientException)
+        else if (_keyedLines?.Parse(_sender.Topic, text, number) is { } split)
         {
-            throw new ToolException($"{Name}: {e.Message}");
+            record.Key.Bytes = split.Key;
+            record.Value.Bytes = split.Value;
         }
+        else
+        {
+            record.Value.Bytes = text;
+        }
+
+        return record;
     }
 
-    private void ApplyOptions(RecordLine line)
+    private void ApplyTemplate(RecordLine record)
     {
-        if (_template.Key is not null && line.Key.Bytes is not null)
+        if (_template.Key is not null && record.Key.Bytes is not null && !record.IsVoid)
         {
-            throw new LineException(line.Line, "The record has a key of its own. Leave out --key.");
+            throw new LineException(record.Line, "The record has a key of its own. Leave out --key.");
         }
 
-        line.Key.Bytes ??= _template.Key;
-        if (_template.Partition is not null || _run.Arguments.Has("ignore-partitions"))
-        {
-            line.Partition = _template.Partition;
-        }
-
-        if (_run.Arguments.Has("ignore-timestamps"))
-        {
-            line.Timestamp = null;
-        }
-
+        record.Key.Bytes ??= _template.Key;
+        record.Partition = _template.Partition ?? record.Partition;
         if (_template.Headers is { } headers)
         {
-            line.Headers = [.. line.Headers ?? [], .. headers];
+            record.Headers = [.. record.Headers ?? [], .. headers];
         }
-    }
-
-    private static bool NamesEncoding(LinePart part) =>
-        part is not { SchemaId: null, Subject: null, Format: PayloadFormat.Auto, Suffix: null };
-
-    private void ApplyFormat(LinePart part, PayloadFormat format, bool isKey)
-    {
-        if (part.Format == PayloadFormat.Auto)
-        {
-            part.Format = format;
-        }
-
-        if (part.Format.NeedsSchema() && part.SchemaId is null)
-        {
-            part.Subject ??= WireFormat.SubjectOf(_template.Topic, isKey);
-        }
-    }
-
-    private ProducerRecord EncodeByOptions(RecordLine line)
-    {
-        if (NamesEncoding(line.Key) || line.Value.Message is not null)
-        {
-            throw new LineException(line.Line, "The record names its key's encoding or its Protobuf message. Leave out --schema.");
-        }
-
-        return _serializer.Value?.Serialize(line, _template.Topic) ?? line.ToRecord(_template.Topic);
-    }
-
-    private ProducerRecord Encode(RecordLine line)
-    {
-        if (line.IsEvent || _run.Arguments.Has("schema"))
-        {
-            return EncodeByOptions(line);
-        }
-
-        ApplyFormat(line.Key, _formats.Key, isKey: true);
-        ApplyFormat(line.Value, _formats.Value, isKey: false);
-
-        // Such a value has its stored bytes, as compat read prints them.
-        if (_run.Arguments.Has("registry") && line.Value.Bytes is not null && !NamesEncoding(line.Value))
-        {
-            Warn(line.Line, "Records that name no schema are sent as they are. --value-format schema encodes them.");
-        }
-
-        _encoder.Value.Encode(line);
-        return line.ToRecord(_template.Topic);
     }
 }

@@ -3,8 +3,6 @@ using Compat.Client.Producing;
 using Compat.Operations.Records;
 using Compat.Operations.Sending;
 using Compat.Platform.Shells;
-using Compat.Schemas.Formats;
-using Compat.Schemas.Serdes;
 using Compat.Tools.Framework;
 using Compat.Tools.Registry;
 using Compat.Wire;
@@ -13,20 +11,16 @@ using Compat.Wire.Records;
 namespace Compat.Tools.Producing;
 
 /// <summary>compat send: sends values, and stops with exit code 1 at the first record that fails.</summary>
-internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord template, LineFormat? format, RecordSerializer? serializer, CancellationTokenSource stop)
+internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord template, SendInput input, CancellationTokenSource stop)
 {
-    private readonly bool _isTyped = run.Context.InputIsTerminal && run.Arguments.Words.Count == 1;
-    private readonly bool _reports = (run.Out.IsTerminal && !SentFile.IsSelected(run.Arguments)) || run.IsJson;
+    private readonly bool _reports = (run.Out.IsTerminal && !input.IsFile) || run.IsJson;
     private readonly DeliveryTally _tally = new();
     private Action<Delivery>? _onDelivered;
     private long _lineNumber;
     private long _read;
-    private bool _hasReadFile;
+    private bool _hasReadAll;
+    private bool _isInLine;
     private ToolException? _failure;
-    private KeyPartitions? _keys;
-    private bool _hasWarned;
-
-    private SentFile? File { get; init; }
 
     public static Command Declare() => new(
         Dialect.Own,
@@ -35,13 +29,11 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
         RunAsync)
     {
         Words = "TOPIC [VALUE...]",
-        HelpExitCode = 0,
-        Version = null,
         FinishesAfterInterrupt = true,
         OnFailure = ReportFailure,
         Options =
         [
-            .. SentFile.Options(),
+            .. SendOptions.DeclareForFiles(),
             Option.Value("key", "KEY", "the key of every record").Short('k').Excludes("key-separator"),
             Option.Value("key-separator", "TEXT", @"each value begins with its key and this text; \t is a tab").Short('K'),
             Option.Value("header", "NAME=VALUE", "a header for every record").Short('H').Repeated(),
@@ -50,8 +42,10 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
                 .Excludes("key-separator"),
             RegistrySetup.RegistryOption("values are JSON, and are encoded with the topic's latest schema; so are keys, if the topic has a key schema"),
             Option.Value("schema", "FILE", "register this schema for the values, and encode them with it; implies --registry").Excludes("tombstone"),
+            Option.Value("key-schema", "FILE", "the same for keys"),
             Option.Value("schema-type", "TYPE", "avro, json or protobuf; by default the file's ending .avsc, .json or .proto decides").Suggests("avro", "json", "protobuf"),
-            .. FormatOptions.Declare(),
+            .. SendOptions.DeclareForFormats(),
+            Option.Flag("dry-run", "print what would be encoded, dropped, expired or refused, and change nothing"),
             .. Connection.OwnCommandOptions(),
             Option.Output(),
         ],
@@ -64,56 +58,17 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
     {
         ParsedArguments arguments = run.Arguments;
         ProducerRecord template = TemplateOf(arguments);
-        LineFormat? format = arguments.Text("key-separator") switch
-        {
-            null => null,
-            "" => throw new UsageException("--key-separator must not be empty"),
-            var separator => new(new Dictionary<string, string> { ["parse.key"] = "true", ["key.separator"] = separator == @"\t" ? "\t" : separator }),
-        };
+        WriteOptions options = SendOptions.Read(arguments);
 
         // A person waits for this command, so it gives up sooner than Kafka's tools.
         Dictionary<string, string> properties = run.OwnCommandProperties();
         properties.TryAdd("client.id", "compat-send");
         properties.TryAdd("max.block.ms", "10000");
         properties.TryAdd("delivery.timeout.ms", "30000");
-        SentFile? file = SentFile.IsSelected(arguments)
-            ? new SentFile(run, template, () => run.RegistryOfCommand(properties), () => SerializerOf(run, properties, template.Topic))
-            : null;
-        RecordSerializer? serializer = file is null ? SerializerOf(run, properties, template.Topic) : null;
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(run.Interrupted);
         RecordSender sender = await RecordSender.CreateAsync(run, properties, template.Topic);
-        return await new SendTool(run, sender, template, format, serializer, stop) { File = file }.SendAllAsync();
-    }
-
-    private static RecordSerializer? SerializerOf(ToolRun run, Dictionary<string, string> properties, string topic)
-    {
-        ParsedArguments arguments = run.Arguments;
-        var formats = FormatOptions.Of(arguments);
-        if (arguments.Count("registry", "schema", "schema-type") == 0 && !formats.NeedsSchema)
-        {
-            return RecordSerializer.ForFormats(formats);
-        }
-
-        if (arguments.Has("schema") && formats.Value.IsPlain())
-        {
-            throw new UsageException($"--value-format {formats.Value.Name()} uses no schema. Leave out --schema.");
-        }
-
-        if (arguments.Text("schema") is { } file)
-        {
-            properties = new(properties) { ["value.schema.file"] = file };
-        }
-
-        string? ending = Path.GetExtension(properties.GetValueOrDefault("value.schema.file"));
-        SchemaType type = (arguments.Text("schema-type") ?? ending)?.ToLowerInvariant() switch
-        {
-            null or "avro" or ".avsc" => SchemaType.Avro,
-            "json" or ".json" => SchemaType.Json,
-            "protobuf" or ".proto" => SchemaType.Protobuf,
-            _ => throw new UsageException("--schema-type must be avro, json or protobuf, unless the schema's file ends with .avsc, .json or .proto."),
-        };
-        bool hasKeys = arguments.Count("key", "key-separator", "tombstone") > 0 || SentFile.IsSelected(arguments);
-        return RecordSerializer.ForSend(run, properties, type, topic, hasKeys, hasValues: !arguments.Has("tombstone"));
+        var input = new SendInput(run, sender, template, options, new SendTarget(run, properties, options, sender));
+        return await new SendTool(run, sender, template, input, stop).SendAllAsync();
     }
 
     private static ProducerRecord TemplateOf(ParsedArguments arguments)
@@ -147,7 +102,7 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
         try
         {
             await sender.Client.ConnectAsync(run.Interrupted);
-            await (File is null ? SendValuesAsync() : SendFileAsync(File));
+            await (input.IsLines ? SendLinesAsync() : SendRecordsAsync());
         }
         catch (OperationCanceledException)
         {
@@ -163,10 +118,15 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
             await sender.DisposeAsync();
         }
 
-        bool isCutShort = File is not null && !_hasReadFile;
+        // Ctrl+C is a usual end of typed lines.
+        bool isCutShort = !_hasReadAll && (!input.IsLines || input.IsDryRun || (_isInLine && _failure is null));
         if (_tally.Delivered == _read && !isCutShort)
         {
-            if (_hasReadFile && run.Out.IsTerminal && !run.IsJson)
+            if (input.IsDryRun)
+            {
+                PrintPlan();
+            }
+            else if (input.IsFile && run.Out.IsTerminal && !run.IsJson)
             {
                 run.Out.WriteLine($"Sent {_read} record(s) to {template.Topic}");
             }
@@ -188,15 +148,17 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
         throw new ToolException(_failure?.Message ?? "interrupted", _failure?.JavaClass ?? ToolException.Kafka) { Advice = count };
     }
 
-    private async Task SendFileAsync(SentFile file)
+    private async Task SendRecordsAsync()
     {
         var sending = new Lock();
-        CancellationToken stopped = stop.Token;
+
+        // After a failure, the remaining arguments are still counted.
+        CancellationToken stopped = input.IsFile ? stop.Token : run.Interrupted;
         try
         {
             // A read from a pipe blocks and cannot be cancelled, so it gets a thread that may be left behind.
-            await LineReader.RunOnThread(() => file.Send(sender, Send, stopped)).WaitAsync(stopped);
-            _hasReadFile = true;
+            await LineReader.RunOnThread(() => input.SendAll(Send, stopped)).WaitAsync(stopped);
+            _hasReadAll = true;
         }
         catch (ToolException e) when (_read > 0)
         {
@@ -218,105 +180,46 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
         }
     }
 
-    private async Task SendValuesAsync()
+    private async Task SendLinesAsync()
     {
-        bool isTombstone = run.Arguments.Has("tombstone");
-        if (isTombstone && template.Key is not null)
+        if (run.Context.InputIsTerminal)
         {
-            ProducerRecord tombstone = serializer?.Serialize(template, 1) ?? template;
-            await FindKeysAsync([tombstone]);
-            await SendAsync(tombstone);
-            return;
+            string item = run.Arguments.Has("tombstone") ? "key" : "value";
+            run.Error.WriteLine($"Type one {item} per line. {HostShell.EndOfInputKeys} ends the input.");
         }
 
-        if (run.Arguments.Words.Count > 1)
-        {
-            // All arguments are checked before the first is sent.
-            var records = new ProducerRecord[run.Arguments.Words.Count - 1];
-            for (int i = 0; i < records.Length; i++)
-            {
-                records[i] = RecordOf(Encoding.UTF8.GetBytes(run.Arguments.Words[i + 1]), i + 1);
-            }
-
-            await FindKeysAsync(records);
-            foreach (ProducerRecord record in records)
-            {
-                await SendAsync(record);
-            }
-
-            return;
-        }
-
-        await FindKeysAsync([]);
-        if (_isTyped)
-        {
-            run.Error.WriteLine($"Type one {(isTombstone ? "key" : "value")} per line. {HostShell.EndOfInputKeys} ends the input.");
-        }
-
+        Action<ProducerRecord> send = record => SendAsync(record).GetAwaiter().GetResult();
         await new LineReader(new MarkedTextStream(run.Context.Input), sender.MaxLineBytes, SendLine, Refuse).ReadAsync(stop.Token);
+        input.Complete();
+        _hasReadAll = true;
 
         void SendLine(ReadOnlyMemory<byte> line)
         {
             _lineNumber++;
-            if (serializer is null or { TakesBlankLines: true } || RecordSerializer.HasText(ref line))
-            {
-                SendAsync(RecordOf(line, _lineNumber)).GetAwaiter().GetResult();
-            }
-        }
-
-        ProducerRecord RecordOf(ReadOnlyMemory<byte> text, long number)
-        {
-            ProducerRecord record = isTombstone ? template with { Key = text }
-                : format?.Parse(template.Topic, text, number) is { } split ? template with { Key = split.Key, Value = split.Value }
-                : template with { Value = text };
-            return serializer?.Serialize(record, number) ?? record;
+            _isInLine = true;
+            input.SendLine(line, _lineNumber, send);
+            _isInLine = false;
         }
     }
 
-    /// <summary>Looks for the partitions of the tombstones' keys, or of all keys if the tombstones are not known yet.</summary>
-    private async Task FindKeysAsync(ProducerRecord[] tombstones)
+    private void PrintPlan()
     {
-        if (!run.Arguments.Has("tombstone") || template.Partition is not null)
+        WritePlan plan = input.Plan;
+        string[] sentences = [$"Send {WritePlan.Counted(plan.Count, "record")} to {template.Topic}.", .. plan.Describe()];
+        run.Print($"{string.Join('\n', sentences)}\nThis is a dry run. Nothing was sent.", new()
         {
-            return;
-        }
-
-        _keys = new KeyPartitions();
-        foreach (ProducerRecord tombstone in tombstones)
-        {
-            _keys.Want(tombstone.Key.GetValueOrDefault().Span);
-        }
-
-        try
-        {
-            await _keys.SearchAsync(sender.Client, template.Topic, run.Time, run.Interrupted);
-        }
-        catch (OperationCanceledException)
-        {
-            throw new ToolException("interrupted. Nothing was sent.");
-        }
-    }
-
-    private ProducerRecord Placed(in ProducerRecord record)
-    {
-        if (_keys is null || record.Key is not { } key)
-        {
-            return record;
-        }
-
-        if (!_hasWarned && _keys.Warning(key.Span) is { } warning)
-        {
-            _hasWarned = true;
-            run.Error.WriteLine($"compat send: {OutputWriter.Escape(warning)}");
-        }
-
-        return record with { Partition = _keys.PartitionOf(key.Span) };
+            ["topic"] = template.Topic,
+            ["count"] = plan.Count,
+            ["skipped"] = plan.Skipped,
+            ["plan"] = string.Join(' ', sentences),
+            ["warnings"] = input.Warnings,
+        });
     }
 
     private Task SendAsync(in ProducerRecord record)
     {
         _read++;
-        return _failure is null ? sender.SendAsync(Placed(record), _onDelivered!) : Task.CompletedTask;
+        return _failure is null ? sender.SendAsync(record, _onDelivered!) : Task.CompletedTask;
     }
 
     private void Refuse(long length)

@@ -1,10 +1,7 @@
 using System.Text;
 using Compat.Client.Producing;
-using Compat.Operations.Records;
-using Compat.Operations.Values;
 using Compat.Schemas.Formats;
 using Compat.Schemas.Remote;
-using Compat.Schemas.Serdes;
 using Compat.Tools.Framework;
 using Compat.Wire.Records;
 
@@ -17,7 +14,6 @@ internal sealed class RecordSerializer
 
     private SchemaSerializer? _key;
     private SchemaSerializer? _value;
-    private FormatOptions _formats;
 
     // The size of a key that is a number; 0 for text.
     private int _keyBytes;
@@ -42,34 +38,6 @@ internal sealed class RecordSerializer
         }
     }
 
-    /// <summary>Takes the topic's latest schemas unless the properties give others. Keys stay text if they have no schema.</summary>
-    public static RecordSerializer ForSend(ToolRun run, Dictionary<string, string> properties, SchemaType type, string topic, bool hasKeys, bool hasValues)
-    {
-        RemoteSchemas schemas = run.RegistryOfCommand(properties);
-        var formats = FormatOptions.Of(run.Arguments);
-        var serializer = new RecordSerializer { _formats = formats };
-        if (hasValues && !formats.Value.IsPlain())
-        {
-            var settings = new SerializerSettings(properties, isKey: false) { Form = formats.Value.Form() };
-            serializer._value = Create(run, settings, type, schemas, topic, isOptional: false);
-        }
-
-        if (hasKeys && !formats.Key.IsPlain())
-        {
-            var settings = new SerializerSettings(properties, isKey: true) { Form = formats.Key.Form() };
-            serializer._key = Create(run, settings, type, schemas, topic, isOptional: formats.Key == PayloadFormat.Auto);
-        }
-
-        return serializer;
-    }
-
-    /// <summary>For formats without a registry; null if none is chosen.</summary>
-    public static RecordSerializer? ForFormats(FormatOptions formats) => formats == default ? null : new() { _formats = formats };
-
-    /// <summary>Whether a blank line is a value, which it is not in JSON or as a number.</summary>
-    public bool TakesBlankLines =>
-        _formats != default && (_key ?? _value) is null && _formats.Value is PayloadFormat.Auto or PayloadFormat.Text or PayloadFormat.Hex;
-
     /// <summary>Removes the byte-order mark that Windows puts before a first line. False for a blank line, which is no JSON value and is skipped.</summary>
     public static bool HasText(ref ReadOnlyMemory<byte> line)
     {
@@ -86,9 +54,9 @@ internal sealed class RecordSerializer
         {
             ReadOnlyMemory<byte>? key = _keyBytes > 0 && record.Key is { } digits
                 ? NumberOf(digits.Span)
-                : SerializePart(record.Key, _key, _formats.Key, ref headers);
+                : SerializePart(record.Key, _key, ref headers);
             part = "value";
-            ReadOnlyMemory<byte>? value = SerializePart(record.Value, _value, _formats.Value, ref headers);
+            ReadOnlyMemory<byte>? value = SerializePart(record.Value, _value, ref headers);
             return record with { Key = key, Value = value, Headers = headers };
         }
         catch (SchemaException e)
@@ -97,31 +65,11 @@ internal sealed class RecordSerializer
         }
     }
 
-    /// <inheritdoc cref="Serialize(in ProducerRecord, long)"/>
-    public ProducerRecord Serialize(RecordLine line, string topic)
-    {
-        if (line.Value.IsRow && _formats.Value == PayloadFormat.Auto)
-        {
-            _value?.Form = ValueForm.Logical;
-        }
+    private static ReadOnlyMemory<byte>? SerializePart(ReadOnlyMemory<byte>? given, SchemaSerializer? schema, ref RecordHeader[]? headers) =>
+        given is { } text && schema is not null ? ProducerRecord.BytesOf(schema.Serialize(text, ref headers)) : given;
 
-        line.Key.Bytes = _key?.JsonOf(line.Key) ?? line.Key.Bytes;
-        line.Value.Bytes = _value?.JsonOf(line.Value) ?? line.Value.Bytes;
-        return Serialize(line.ToRecord(topic), line.Line);
-    }
-
-    private static ReadOnlyMemory<byte>? SerializePart(
-        ReadOnlyMemory<byte>? given, SchemaSerializer? schema, PayloadFormat format, ref RecordHeader[]? headers)
-    {
-        if (given is not { } text)
-        {
-            return null;
-        }
-
-        return ProducerRecord.BytesOf(schema is null ? PlainFormats.Encode(format, text.Span) : schema.Serialize(text, ref headers));
-    }
-
-    private static SchemaSerializer? Create(ToolRun run, SerializerSettings settings, SchemaType type, RemoteSchemas schemas, string topic, bool isOptional)
+    /// <summary>Null if an optional schema is neither given nor registered.</summary>
+    public static SchemaSerializer? Create(ToolRun run, SerializerSettings settings, SchemaType type, RemoteSchemas schemas, string topic, bool isOptional)
     {
         try
         {

@@ -1,4 +1,3 @@
-using Compat.Operations.Records;
 using Compat.Operations.Sending;
 using Compat.Schemas.Formats;
 using Compat.Schemas.Remote;
@@ -20,7 +19,6 @@ internal sealed class SchemaSerializer
     private readonly string? _messageName;
     private readonly bool _usesHeader;
     private RemoteSchema? _registered;
-    private CellTypes? _cellTypes;
 
     /// <param name="settings">The properties.</param>
     /// <param name="given">The user's schema; null for the registry's.</param>
@@ -31,12 +29,11 @@ internal sealed class SchemaSerializer
     public SchemaSerializer(SerializerSettings settings, RemoteSchema? given, RemoteSchemas schemas, string topic)
     {
         _settings = settings;
-        Form = settings.Form;
         _client = schemas.Client;
         _messageName = settings.MessageName;
         _usesHeader = settings.UsesHeader;
         ParsedSchema? own = given is null ? null : schemas.Parse(given);
-        _subject = settings.SubjectOf(topic, own, _client);
+        _subject = settings.Subject ?? settings.SubjectOf(topic, own, _client);
 
         // As in Confluent's serializers, automatic registration has priority.
         if (given is null || (!settings.Registers && (settings.UsesLatest || settings.UsedId is not null)))
@@ -53,20 +50,19 @@ internal sealed class SchemaSerializer
         }
     }
 
-    /// <summary>How the text states logical types.</summary>
-    public ValueForm Form { get; set; }
-
-    /// <summary>The JSON of a record file's key or value, whose strings have no quotes and whose CSV cells have no types.</summary>
-    public ReadOnlyMemory<byte>? JsonOf(LinePart part)
+    /// <summary>The schema for a <see cref="WritePlan"/>. In a dry run it is not registered.</summary>
+    public WriterSchema ToWriterSchema(bool isDryRun)
     {
-        _cellTypes ??= new CellTypes(_schema);
-        return part.Bytes switch
+        SchemaFraming frame = isDryRun ? (payload, ref _) => WireFormat.WithPrefix(0, payload) : Frame;
+        return new WriterSchema(_schema, $"the subject {SchemaJson.Quote(_subject)}", frame)
         {
-            { } row when part.IsRow => _cellTypes.Apply(row, _messageName),
-            { } text => _cellTypes.ApplyToWhole(text),
-            null => part.Bytes,
+            Message = _messageName,
+            ValidatesJson = _encoder.ValidatesJson,
         };
     }
+
+    /// <summary>Registers the schema, unless that is done.</summary>
+    public void EnsureRegistered() => _registered ??= Register();
 
     /// <summary>The key or value; null for Avro's null, as in Confluent's serializer.</summary>
     /// <param name="json">The user's text.</param>
@@ -74,15 +70,17 @@ internal sealed class SchemaSerializer
     /// <exception cref="SchemaException">The text does not fit the schema.</exception>
     public byte[]? Serialize(ReadOnlyMemory<byte> json, ref RecordHeader[]? headers)
     {
-        if (_encoder.Encode(_schema, json.Span, _messageName, ValueSyntax.Json, Form) is not { } payload)
-        {
-            return null;
-        }
+        // Confluent's tools take logical types only as their underlying types.
+        ReadOnlyMemory<byte>? encoded = _encoder.Encode(_schema, json.Span, _messageName, ValueSyntax.Json, ValueForm.Underlying);
+        return encoded is { } payload ? Frame(payload.Span, ref headers) : null;
+    }
 
+    private byte[] Frame(ReadOnlySpan<byte> payload, ref RecordHeader[]? headers)
+    {
         _registered ??= Register();
         if (!_usesHeader)
         {
-            return WireFormat.WithPrefix(_registered.Id, payload.Span);
+            return WireFormat.WithPrefix(_registered.Id, payload);
         }
 
         if (!Guid.TryParse(_registered.Guid, out Guid guid))
@@ -91,7 +89,7 @@ internal sealed class SchemaSerializer
                 $"The registry gave the schema no GUID, which a header needs. Remove {_settings.Part}.schema.id.serializer.");
         }
 
-        byte[] data = WireFormat.WithHeader(guid, _schema.Type, payload.Span, _settings.IsKey, out RecordHeader header);
+        byte[] data = WireFormat.WithHeader(guid, _schema.Type, payload, _settings.IsKey, out RecordHeader header);
         headers = [.. headers ?? [], header];
         return data;
     }

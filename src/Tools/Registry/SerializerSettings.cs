@@ -21,8 +21,11 @@ internal sealed class SerializerSettings(Dictionary<string, string> properties, 
 
     public bool IsKey => isKey;
 
-    /// <summary>Confluent's tools take logical types only as their underlying types.</summary>
-    public ValueForm Form { get; init; } = ValueForm.Underlying;
+    /// <summary>The subject that replaces the name strategy.</summary>
+    public string? Subject { get; init; }
+
+    /// <summary>Whether a property changes how a registered schema is found or applied.</summary>
+    public bool IsCustomized => UsedId is not null || UsesHeader || !ValidatesJson || (MessageName ?? Own("subject.name.strategy")) is not null;
 
     public string Part => isKey ? "key" : "value";
 

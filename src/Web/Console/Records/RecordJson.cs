@@ -9,6 +9,7 @@ namespace Compat.Web.Console.Records;
 [JsonSerializable(typeof(RecordPage))]
 [JsonSerializable(typeof(Bounds))]
 [JsonSerializable(typeof(SendReply))]
+[JsonSerializable(typeof(RecordTemplate))]
 internal sealed partial class RecordJson : JsonSerializerContext;
 
 /// <summary>A page of a topic's records.</summary>
@@ -66,7 +67,16 @@ internal sealed record SendReply(string Topic, long Count, long Skipped) : PlanR
     /// <summary>The first 1,000, in the order of the input. A dry run has none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<RecordPlace>? Records { get; init; }
+
+    /// <summary>The warnings, if there are any. The plan ends with them too.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Warnings { get; init; }
 }
+
+/// <summary>A new record's key and value; null for one without a schema.</summary>
+internal sealed record RecordTemplate(PartTemplate? Key, PartTemplate? Value);
+
+internal sealed record PartTemplate(string Format, string? Subject, int SchemaId, string? Message, string Text);
 
 internal sealed record RecordPlace(int Partition, long Offset);
 

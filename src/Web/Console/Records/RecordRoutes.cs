@@ -19,6 +19,7 @@ internal static class RecordRoutes
         routes.Get(One + "/value", call => OneRecord.DownloadAsync(call, "value"));
         routes.Get(One + "/headers/{index}", call => OneRecord.DownloadAsync(call, "header"));
         routes.Get("topics/{topic}/bounds", TopicBounds.GetAsync);
+        routes.Get("topics/{topic}/template", SendRoutes.GetTemplateAsync);
         routes.Post(Records, SendRoutes.SendAsync).MaxBodyBytes = SendRoutes.MaxBodyBytes;
         routes.Post(One + "/resend", SendRoutes.ResendAsync).MaxBodyBytes = SendRoutes.MaxBodyBytes;
         routes.Get("topics/{topic}/" + LeaderScan.Route, call => LeaderScan.AnswerAsync(call, scans)).IsForBrokers = true;

@@ -2,10 +2,12 @@ using System.Runtime.InteropServices;
 using Compat.Client.Producing;
 using Compat.Log;
 using Compat.Operations.Records;
+using Compat.Operations.Sending;
 using Compat.Replication.Metadata;
 using Compat.Schemas.Serdes;
 using Compat.Text.Times;
 using Compat.Web.Console.Api;
+using Compat.Web.Console.Records.Scanning;
 using Compat.Web.Console.Records.Sending;
 using Compat.Wire;
 using Compat.Wire.Records;
@@ -19,20 +21,28 @@ internal static class SendRoutes
 
     public static Task SendAsync(ConsoleCall call)
     {
-        HashSet<string> warnings = [];
-        RecordFileOptions options = OptionsOf(call) with { Warn = (line, text) => warnings.Add($"Line {line}: {text}") };
+        WriteOptions options = OptionsOf(call);
         TimeText times = ListRequest.TimesOf(call);
-        string? keySubject = call.Query("keySubject");
-        string? valueSubject = call.Query("valueSubject");
-        string? valueMessage = call.Query("valueMessage");
-        return RecordImporter.SendAsync(call, call.Path("topic"), () => ReadBody(call, options, times).Select(AddSchemas), warnings);
+        var target = new ConsoleWriteTarget(call, call.Path("topic"));
+        return RecordImporter.SendAsync(call, target, options, warnings => options.ReadRecords(OpenBody(call), times, warnings));
+    }
 
-        RecordLine AddSchemas(RecordLine record)
+    public static async Task GetTemplateAsync(ConsoleCall call)
+    {
+        var target = new ConsoleWriteTarget(call, call.Path("topic"));
+        RecordTemplate template = await Worker.Compute(() => RecordImporter.Check(() => new RecordTemplate(Of(isKey: true), Of(isKey: false))));
+        await call.ReplyAsync(template, RecordJson.Default.RecordTemplate);
+
+        PartTemplate? Of(bool isKey)
         {
-            record.Key.Subject ??= keySubject;
-            record.Value.Subject ??= valueSubject;
-            record.Value.Message ??= valueMessage;
-            return record;
+            if (!call.Host.HasSchemas || target.Decide(isKey, default) is not { Schema: { } schema } format)
+            {
+                return null;
+            }
+
+            string name = (format.HasPrefix ? PayloadFormat.Schema : PayloadFormat.Unprefixed).Name();
+            string text = SchemaTemplate.Of(schema, format.Message, call.Host.Time.GetUtcNow());
+            return new PartTemplate(name, format.Subject, format.SchemaId, format.Message, text);
         }
     }
 
@@ -52,7 +62,7 @@ internal static class SendRoutes
         }
 
         string topic = RecordImporter.Check(() => ReadChanges(call, times)).Topic ?? source.Name;
-        await RecordImporter.SendAsync(call, topic, () =>
+        await RecordImporter.SendAsync(call, new ConsoleWriteTarget(call, topic) { IsCopy = true }, OptionsOf(call), _ =>
         {
             RecordLine record = ReadChanges(call, times);
             Complete(record.Key, copy.Key);
@@ -101,7 +111,8 @@ internal static class SendRoutes
     private static RecordLine ReadChanges(ConsoleCall call, TimeText times)
     {
         RecordLine? changes = null;
-        foreach (RecordLine record in ReadBody(call, new RecordFileOptions(RecordFormat.Json) { Items = ItemKind.Records }, times))
+        var options = new RecordFileOptions(RecordFormat.Json) { Items = ItemKind.Records };
+        foreach (RecordLine record in RecordFiles.Read(OpenBody(call), options, times))
         {
             if (changes is not null)
             {
@@ -114,19 +125,19 @@ internal static class SendRoutes
         return changes ?? new RecordLine { Line = 1 };
     }
 
-    private static IEnumerable<RecordLine> ReadBody(ConsoleCall call, RecordFileOptions options, TimeText times)
+    private static MemoryStream OpenBody(ConsoleCall call)
     {
         ArraySegment<byte> body = MemoryMarshal.TryGetArray(call.Body, out ArraySegment<byte> array) ? array : call.Body.ToArray();
-        return RecordFiles.Read(new MemoryStream(body.Array ?? [], body.Offset, body.Count, writable: false), options, times);
+        return new MemoryStream(body.Array ?? [], body.Offset, body.Count, writable: false);
     }
 
-    private static RecordFileOptions OptionsOf(ConsoleCall call)
+    private static WriteOptions OptionsOf(ConsoleCall call)
     {
         bool isCsv = call.Http.Request.ContentType?.StartsWith("text/csv", StringComparison.OrdinalIgnoreCase) ?? false;
         RecordFormat byType = isCsv ? RecordFormat.Csv : RecordFormat.Json;
         try
         {
-            return new RecordFileOptions(call.Query("file") is { } name ? RecordFiles.FormatOfFile(name) : byType).With(call.Query);
+            return WriteOptions.Read(new(call.Query("file") is { } name ? RecordFiles.FormatOfFile(name) : byType), call.Query);
         }
         catch (FormatException e)
         {

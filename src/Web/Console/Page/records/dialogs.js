@@ -166,8 +166,16 @@ export function ImportDialog({ topic, onClose, onDone }) {
     const [keySeparator, setKeySeparator] = useState('');
     const [valueSubject, setValueSubject] = useState('');
     const [keySubject, setKeySubject] = useState('');
+    const [columns, setColumns] = useState('');
+    const [rename, setRename] = useState('');
+    const [valueFormat, setValueFormat] = useState('');
+    const [keyFormat, setKeyFormat] = useState('');
+    const [valueMessage, setValueMessage] = useState('');
+    const [keyMessage, setKeyMessage] = useState('');
+    const encodings = [{ value: '', label: 'Automatic' }, ...FORMATS];
     const query = {
-        file: file?.name, format, as: items, keyField, keySeparator, valueSubject, keySubject,
+        file: file?.name, format, as: items, keyField, keySeparator, columns, rename,
+        valueFormat, valueSubject, valueMessage, keyFormat, keySubject, keyMessage,
         keepPartitions: !keepsPartitions && 'false', keepTimestamps: !keepsTimes && 'false',
     };
     return html`
@@ -183,9 +191,20 @@ export function ImportDialog({ topic, onClose, onDone }) {
                     <${Field} label="Format" value=${format} onChange=${setFormat} options=${IMPORT_FORMATS} />
                     <${Field} label="Read as" value=${items} onChange=${setItems} options=${IMPORT_ITEMS} />
                     <${Field} mono label="Key separator" value=${keySeparator} onChange=${setKeySeparator} />
-                    <${Field} mono label="Subject of the values" hint=${`Its latest schema encodes them, such as ${topic}-value`}
-                        value=${valueSubject} onChange=${setValueSubject} />
-                    <${Field} mono label="Subject of the keys" value=${keySubject} onChange=${setKeySubject} />
+                    <${Field} mono label="Columns" hint="For CSV without a row of names, such as id,name,price"
+                        value=${columns} onChange=${setColumns} />
+                    <${Field} mono label="Rename" hint="Such as Total=price. Note= drops a column." value=${rename} onChange=${setRename} />
+                    <div class="records-draft">
+                        <${Field} label="Value format" value=${valueFormat} onChange=${setValueFormat} options=${encodings} />
+                        <${Field} mono label="Value subject" placeholder=${`${topic}-value`}
+                            value=${valueSubject} onChange=${setValueSubject} />
+                        <${Field} mono label="Value message" placeholder="for Protobuf" value=${valueMessage} onChange=${setValueMessage} />
+                    </div>
+                    <div class="records-draft">
+                        <${Field} label="Key format" value=${keyFormat} onChange=${setKeyFormat} options=${encodings} />
+                        <${Field} mono label="Key subject" placeholder=${`${topic}-key`} value=${keySubject} onChange=${setKeySubject} />
+                        <${Field} mono label="Key message" placeholder="for Protobuf" value=${keyMessage} onChange=${setKeyMessage} />
+                    </div>
                 </div>
             </details>
             <${Field} label="Keep the partitions" value=${keepsPartitions} onChange=${setKeepsPartitions} />

@@ -27,6 +27,14 @@ export interface OffsetState {
     dueAt?: number;
 }
 
+export interface PartTemplate {
+    format: string;
+    subject: string | null;
+    schemaId: number;
+    message: string | null;
+    text: string;
+}
+
 export interface PartitionBounds {
     partition: number;
     start: number;
@@ -61,6 +69,11 @@ export interface RecordPlace {
     offset: number;
 }
 
+export interface RecordTemplate {
+    key: PartTemplate | null;
+    value: PartTemplate | null;
+}
+
 export interface SendReply {
     dryRun: boolean;
     plan: string;
@@ -69,4 +82,5 @@ export interface SendReply {
     count: number;
     skipped: number;
     records?: RecordPlace[];
+    warnings?: string[];
 }

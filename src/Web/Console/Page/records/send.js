@@ -1,4 +1,4 @@
-import { ActionDialog, Button, Dialog, Field, formatBytes, html, InlineError, parseTime, Pending, useState } from '../ui/index.js';
+import { ActionDialog, Button, Dialog, Field, formatBytes, html, InlineError, parseTime, path, Pending, usePoll, useState } from '../ui/index.js';
 import { FORMATS, formatsOf } from './formats.js';
 import { useRecord } from './pane.js';
 import { isScalar, spaced } from './text.js';
@@ -27,14 +27,17 @@ const NULL_FORM = { value: 'null', label: 'Null' };
 const isEncoded = form => !['text', 'hex', 'null'].includes(form);
 
 /** @param {string} form */
-const usesSchema = form => form === 'schema' || form === 'avro-json';
+const usesSchema = form => ['schema', 'avro-json', 'unprefixed'].includes(form);
 
 /**
  * @param {Payload} payload
  * @param {string} chosen The format that it was read with.
  */
 function formOf(payload, chosen) {
-    if (['avro', 'protobuf', 'json-schema'].includes(payload.format)) return usesSchema(chosen) ? chosen : 'schema';
+    if (['avro', 'protobuf', 'json-schema'].includes(payload.format)) {
+        if (!payload.schemaId) return 'unprefixed';
+        return chosen === 'avro-json' ? chosen : 'schema';
+    }
     return isScalar(payload) || ['hex', 'connect'].includes(payload.format) ? payload.format : 'text';
 }
 
@@ -48,6 +51,16 @@ function draftOf(payload, chosen = '') {
     const draft = { form, schemaId: usesSchema(form) ? payload.schemaId : undefined, message, window, suffix };
     if (payload.cut) return { ...draft, text: '', size: payload.size };
     return { ...draft, text: form === 'hex' ? spaced(payload.text) : payload.text };
+}
+
+/**
+ * @param {import('./json.js').PartTemplate | null | undefined} template
+ * @returns {Draft | undefined}
+ */
+function draftOfTemplate(template) {
+    if (!template) return undefined;
+    const { format, text, subject, schemaId, message } = template;
+    return { form: format, text, subject: subject ?? undefined, schemaId: String(schemaId), message: message ?? undefined };
 }
 
 /** @param {string} digits */
@@ -105,8 +118,13 @@ export function SendDialog({ topic, original, like, onClose, onDone }) {
         if (original) return draft;
         return isEncoded(draft.form) ? { form: draft.form, text: '', schemaId: draft.schemaId, message: draft.message } : { form, text: '' };
     };
-    const [key, setKey] = useState(() => initial('key', 'null'));
-    const [value, setValue] = useState(() => initial('value', 'text'));
+    const [ownKey, setKey] = useState(() => initial('key', 'null'));
+    const [ownValue, setValue] = useState(() => initial('value', 'text'));
+    /** @type {{data?: import('./json.js').RecordTemplate}} */
+    const { data: template } = usePoll(original ? null : path`topics/${topic}/template`, {}, { every: 0, quiet: true });
+    // A template that arrives late must not replace what the user has typed.
+    const key = ownKey.isChanged ? ownKey : draftOfTemplate(template?.key) ?? ownKey;
+    const value = ownValue.isChanged ? ownValue : draftOfTemplate(template?.value) ?? ownValue;
     const [firstHeaders] = useState(() => (original?.headers ?? []).map(([name, payload]) => ({ name, value: draftOf(payload) })));
     const [headers, setHeaders] = useState(firstHeaders);
     const [target, setTarget] = useState(topic);
@@ -132,9 +150,10 @@ export function SendDialog({ topic, original, like, onClose, onDone }) {
     const setHeader = (/** @type {number} */ index, /** @type {object} */ change) => setHeaders(headers.with(index, { ...headers[index], ...change }));
     return html`
         <${ActionDialog} title=${original ? `Send ${placeOf(original)} again` : 'New record'} verb="Send" request=${request} onClose=${onClose} onDone=${onDone}>
-            <${DraftField} label="Key" absent="no key" subject=${`${target}-key`} draft=${key}
+            <${DraftField} label="Key" absent="no key" subject=${`${target}-key`} draft=${key} rows=${template?.key ? 3 : undefined}
                 onChange=${(/** @type {Draft} */ draft) => setKey(key.text && !draft.text && draft.form === 'text' ? { ...draft, form: 'null' } : draft)} />
-            <${DraftField} label="Value" absent="no value (tombstone)" subject=${`${target}-value`} draft=${value} onChange=${setValue} rows="5" hint="Ctrl Enter sends." />
+            <${DraftField} label="Value" absent="no value (tombstone)" subject=${`${target}-value`} draft=${value} onChange=${setValue}
+                rows=${template?.value ? 10 : 5} hint="Ctrl Enter sends." />
             ${areHeadersFixed ? html`<small>The headers are too many or too long to edit. They are sent unchanged.</small>` : html`
                 ${headers.map((header, index) => html`
                     <div class="records-draft">

@@ -98,7 +98,7 @@ export function ActionDialog({ title, verb, request, onClose, onDone, details, d
             <form class="stack" onSubmit=${act} onKeyDown=${(/** @type {KeyboardEvent} */ event) => event.key === 'Enter' && (event.ctrlKey || event.metaKey) && act(event)}>
                 ${children}
                 <div class="stack" aria-live="polite" aria-busy=${request !== null && tried.curl !== curl}>
-                    ${plan && html`<${Notice} tone=${danger ? 'wait' : 'quiet'}>${plan.plan}<//>${details?.(plan)}`}
+                    ${plan && html`<${Notice} tone=${danger || 'warnings' in plan ? 'wait' : 'quiet'}>${plan.plan}<//>${details?.(plan)}`}
                     ${request && !tried.curl && html`<p class="pending">Waiting for the plan…</p>`}
                     <${InlineError} error=${failure ?? error} />
                 </div>

@@ -3,6 +3,7 @@ using Compat.Client.Admin;
 using Compat.Client.Cluster;
 using Compat.Operations.Records;
 using Compat.Operations.Sending;
+using Compat.Schemas.Formats;
 using Compat.Schemas.Remote;
 using Compat.Web.Console.Api;
 using Compat.Web.Console.Records.Scanning;
@@ -10,45 +11,41 @@ using Compat.Wire;
 
 namespace Compat.Web.Console.Records.Sending;
 
-/// <summary>Runs a <see cref="RecordImport"/> for a request, and answers it.</summary>
+/// <summary>Runs a <see cref="WritePlan"/> for a request, and answers it.</summary>
 internal static class RecordImporter
 {
+    /// <summary>The records are read twice, and must be new objects each time.</summary>
     public static async Task SendAsync(
-        ConsoleCall call, string topic, Func<IEnumerable<RecordLine>> read, IEnumerable<string>? warnings = null)
+        ConsoleCall call, ConsoleWriteTarget target, WriteOptions options, Func<WriteWarnings, IEnumerable<RecordLine>> read)
     {
-        var target = new SendPlan(call, topic);
-        var import = new RecordImport(topic, read, new RecordEncoder(new CallSchemas(call).Schemas, topic))
-        {
-            KeepsPartitions = call.Flag("keepPartitions", fallback: true),
-            KeepsTimestamps = call.Flag("keepTimestamps", fallback: true),
-        };
-        ImportPlan plan = await Worker.Compute(() => Check(() => import.Plan(target.Add, call.Aborted)));
+        target.DemandWritable();
+        List<string> lines = [];
+        var warnings = new WriteWarnings((line, text) => lines.Add($"Line {line}: {text}"), options.File.Spell);
+        var plan = new WritePlan(target, options, warnings, call.NowMs);
+        var tombstones = new TombstonePlacement(call.Client, target.Topic, call.Host.Time, warnings, call.Aborted);
+        RecordLine? first = await Worker.Compute(() => Check(() => CheckAll(read(warnings), plan, tombstones, call.Aborted)));
         if (plan.Count + plan.Skipped == 0)
         {
             throw ConsoleException.BadRequest("""The body has no record. One looks like {"key":"42","value":"hello"}.""");
         }
 
-        if (!target.CreatesTopic && target.Partitions > 1)
-        {
-            target.TombstoneWarning = await Worker.Compute(() => import.PlaceTombstones(call.Client, call.Host.Time, call.Aborted));
-        }
-
-        var reply = new SendReply(topic, plan.Count, plan.Skipped);
+        var reply = new SendReply(target.Topic, plan.Count, plan.Skipped) { Warnings = lines.Count > 0 ? lines : null };
         if (!call.DryRun)
         {
-            KafkaClient client = call.Client;
             if (target.CreatesTopic)
             {
-                await CreateTopicAsync(client, target);
+                await CreateTopicAsync(call.Client, target.Topic, PartitionsOf(target, plan));
             }
 
-            ImportResult result = await Worker.Compute(() => import.Apply(client, plan));
+            ImportResult result = await Worker.Compute(
+                () => RecordImport.Apply(call.Client, target.Topic, plan, read(warnings).Where(plan.Prepare).Select(tombstones.Place)));
             ThrowIfFailed(result.Tally, plan);
             reply = reply with { Records = [.. result.First.Select(each => new RecordPlace(each.Partition.Partition, each.Offset))] };
         }
 
-        string sentence = string.Join(' ', (warnings ?? []).Prepend(target.Sentence(plan)));
-        await call.ReplyPlanAsync(sentence, target.Command(plan, call.Bootstrap), reply, RecordJson.Default.SendReply);
+        string[] sentences = [Summarize(target, plan, tombstones.HasWarned ? null : first), .. plan.Describe(), .. lines];
+        List<string>? command = SendCommand.Of(target.Topic, plan, first, call.Bootstrap);
+        await call.ReplyPlanAsync(string.Join(' ', sentences), command, reply, RecordJson.Default.SendReply);
     }
 
     /// <summary>Runs a step before the first record is sent, and turns its errors into the console's.</summary>
@@ -60,7 +57,11 @@ internal static class RecordImporter
         }
         catch (LineException e)
         {
-            throw ConsoleException.Of(ErrorCode.InvalidRecord, $"{e.Message} Nothing was sent.");
+            throw ConsoleException.Of(e.Error, $"{e.Message} Nothing was sent.", e.Setting);
+        }
+        catch (Exception e) when (e is IOException or SchemaException)
+        {
+            throw ConsoleException.BadRequest(e.Message);
         }
         catch (RegistryClientException e) when (e.Status == 403)
         {
@@ -72,11 +73,48 @@ internal static class RecordImporter
         }
     }
 
-    private static async Task CreateTopicAsync(KafkaClient client, SendPlan target)
+    /// <summary>Returns the first record to send.</summary>
+    private static RecordLine? CheckAll(
+        IEnumerable<RecordLine> records, WritePlan plan, TombstonePlacement tombstones, CancellationToken cancellation)
+    {
+        RecordLine? first = null;
+        foreach (RecordLine record in records)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            if (plan.Add(record))
+            {
+                tombstones.Expect(record);
+                first ??= record;
+            }
+        }
+
+        plan.Complete();
+        tombstones.Complete();
+        return first;
+    }
+
+    private static int PartitionsOf(ConsoleWriteTarget target, WritePlan plan) => Math.Max(target.Partitions, plan.NeededPartitions);
+
+    private static string Summarize(ConsoleWriteTarget target, WritePlan plan, RecordLine? first)
+    {
+        string records = Wording.Count(plan.Count, "record");
+        string sentence = target.CreatesTopic
+            ? $"Create the topic {target.Topic} with {Wording.Count(PartitionsOf(target, plan), "partition")}, and send {records} to it."
+            : $"Send {records} to {target.Topic}.";
+        if (plan.Count != 1 || first is not { Value.Bytes: null } || !target.Rules.IsCompacted)
+        {
+            return sentence;
+        }
+
+        string where = first.Partition is { } partition && target.Partitions > 1 ? $" in partition {partition}" : "";
+        return $"{sentence} It has no value, so it deletes its key{where}.";
+    }
+
+    private static async Task CreateTopicAsync(KafkaClient client, string topic, int partitions)
     {
         try
         {
-            await client.CreateTopicAsync(target.Topic, target.Partitions);
+            await client.CreateTopicAsync(topic, partitions);
         }
         catch (KafkaException e) when (e.Error == ErrorCode.TopicAlreadyExists)
         {
@@ -84,7 +122,7 @@ internal static class RecordImporter
         }
     }
 
-    private static void ThrowIfFailed(DeliveryTally tally, ImportPlan plan)
+    private static void ThrowIfFailed(DeliveryTally tally, WritePlan plan)
     {
         if (tally.Error is not { } error)
         {

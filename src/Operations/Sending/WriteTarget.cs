@@ -1,0 +1,48 @@
+using Compat.Operations.Records;
+using Compat.Operations.Values;
+using Compat.Schemas.Remote;
+
+namespace Compat.Operations.Sending;
+
+/// <summary>What an entry point knows about the topic of a <see cref="WritePlan"/>. Members may block, and are used only if needed.</summary>
+/// <param name="topic">The topic.</param>
+public abstract class WriteTarget(string topic)
+{
+    /// <summary>The topic.</summary>
+    public string Topic => topic;
+
+    /// <summary>What the topic refuses or deletes.</summary>
+    public abstract TopicRules Rules { get; }
+
+    /// <summary>The registry for the schemas that records and options name.</summary>
+    public abstract RemoteSchemas Registry { get; }
+
+    /// <summary>The registry that gives the ids in stored bytes their meaning; null if it is not known.</summary>
+    public abstract RemoteSchemas? RegistryOfIds { get; }
+
+    /// <summary>Whether the registry is being filled, so that every schema id in the input belongs to another one.</summary>
+    public virtual bool IsNewRegistry => false;
+
+    /// <summary>Whether the input is a record of the same cluster, so that its schema ids belong to this registry.</summary>
+    public bool IsCopy { get; init; }
+
+    /// <summary>Whether the user has asked for the topic's schemas. Otherwise an event that does not fit is sent as it is written.</summary>
+    public virtual bool EnforcesSchemas => false;
+
+    /// <summary>The error for an event whose topic has no value schema; null if it needs none.</summary>
+    public virtual string? MissingSchemaError => null;
+
+    /// <summary>Calls <see cref="TopicFormat.Decide"/> with the registry and the stored records.</summary>
+    public abstract TopicFormat Decide(bool isKey, FormatChoice choice);
+
+    /// <summary>A schema that the user gives with the input. It replaces the schema that a record names.</summary>
+    public virtual WriterSchema? GivenSchema(RecordLine record, bool isKey) => null;
+
+    /// <summary>Whether the topic will get a schema that is not registered yet.</summary>
+    public virtual bool HasSchemaFile(bool isKey) => false;
+
+    /// <summary>Makes the <see cref="Registry"/> ready for a subject that a record names.</summary>
+    public virtual void Provide(string subject)
+    {
+    }
+}

@@ -1,0 +1,155 @@
+using Compat.Client.Cluster;
+using Compat.Operations.Records;
+using Compat.Operations.Sending;
+using Compat.Operations.Values;
+using Compat.Schemas.Formats;
+using Compat.Schemas.Registry;
+using Compat.Schemas.Registry.Merging;
+using Compat.Schemas.Remote;
+using Compat.Schemas.Serdes;
+using Compat.Tools.Framework;
+using Compat.Tools.Registry;
+
+namespace Compat.Tools.Producing;
+
+/// <summary>The topic of <c>compat send</c>, as the cluster, the registry and the command line describe it.</summary>
+internal sealed class SendTarget(ToolRun run, Dictionary<string, string> properties, WriteOptions options, RecordSender sender)
+    : WriteTarget(sender.Topic)
+{
+    private const int DefaultBrokerPort = 9092;
+
+    private readonly bool _isDryRun = run.Arguments.Has("dry-run");
+    private readonly bool _hasSchemaFile = run.Arguments.Has("schema");
+    private readonly bool _hasKeySchemaFile = run.Arguments.Has("key-schema");
+    private readonly Dictionary<bool, WriterSchema?> _given = [];
+    private Lazy<RemoteSchemas?>? _unasked;
+    private StoredSample? _sample;
+
+    public override TopicRules Rules => field ??= ReadRules();
+
+    public override RemoteSchemas Registry => field ??= run.RegistryOfCommand(properties);
+
+    public override RemoteSchemas? RegistryOfIds => EnforcesSchemas ? Registry : (_unasked ??= new(FindUnaskedRegistry)).Value;
+
+    public override bool EnforcesSchemas { get; } = run.Arguments.Count("key-schema", "key-subject", "value-subject") > 0
+        || NeedsValueSchema(run.Arguments, options);
+
+    public override string? MissingSchemaError { get; } = NeedsValueSchema(run.Arguments, options)
+        ? $"The registry has no subject {WireFormat.SubjectOf(sender.Topic, isKey: false)}. --schema FILE registers the topic's first schema."
+        : null;
+
+    public override TopicFormat Decide(bool isKey, FormatChoice choice)
+    {
+        _sample ??= StoredSample.ReadAsync(sender.Client, Topic, run.Time, run.Interrupted).GetAwaiter().GetResult();
+        if (EnforcesSchemas && choice.Subject is null && !choice.Format.IsPlain())
+        {
+            choice = choice with { Subject = Registry.Client.AssociatedSubject(Topic, isKey) };
+        }
+
+        return TopicFormat.Decide(RegistryOfIds, Topic, isKey, choice, _sample);
+    }
+
+    public override WriterSchema? GivenSchema(RecordLine record, bool isKey)
+    {
+        if (!EnforcesSchemas || !(record.IsEvent || _hasSchemaFile || (isKey && _hasKeySchemaFile)))
+        {
+            return null;
+        }
+
+        if (!_given.TryGetValue(isKey, out WriterSchema? schema))
+        {
+            schema = ReadGivenSchema(isKey);
+            _given[isKey] = schema;
+        }
+
+        return schema;
+    }
+
+    private static bool NeedsValueSchema(ParsedArguments arguments, WriteOptions options) =>
+        arguments.Count("registry", "schema", "schema-type") > 0 || options.Key.Format.NeedsSchema() || options.Value.Format.NeedsSchema();
+
+    /// <summary>The broker judges single values itself, so they need no further requests.</summary>
+    private TopicRules ReadRules()
+    {
+        if (SendOptions.FileOf(run.Arguments) is null && !_isDryRun)
+        {
+            return new TopicRules();
+        }
+
+        TopicRules rules = TopicRules.ReadAsync(sender.Client, Topic, run.Interrupted).GetAwaiter().GetResult();
+        bool compresses = properties.GetValueOrDefault("compression.type", "none") != "none";
+        return compresses ? rules with { MaxBatchBytes = long.MaxValue } : rules;
+    }
+
+    /// <summary>The registry of the client settings, or the default one of a default broker. Any other may belong to another cluster.</summary>
+    private RemoteSchemas? FindUnaskedRegistry()
+    {
+        bool isNamed = properties.ContainsKey(RegistrySettings.UrlSetting);
+        var brokers = new ClientSettings(properties).Addresses("bootstrap.servers");
+        if (!isNamed && brokers is not [{ Host: "localhost" or "127.0.0.1" or "::1", Port: DefaultBrokerPort }, ..])
+        {
+            return null;
+        }
+
+        try
+        {
+            RemoteSchemas registry = run.RegistryOfCommand(new(properties)
+            {
+                ["max.retries"] = "0",
+                ["http.connect.timeout.ms"] = isNamed ? "3000" : "500",
+            });
+            if (!isNamed)
+            {
+                // A broker need not have a registry, so only a named one is missed with a warning.
+                registry.FetchLatest(WireFormat.SubjectOf(Topic, isKey: false));
+            }
+
+            return registry;
+        }
+        catch (Exception e) when (e is FormatException or RegistryClientException or SchemaException)
+        {
+            return null;
+        }
+    }
+
+    private WriterSchema? ReadGivenSchema(bool isKey)
+    {
+        string side = isKey ? "key" : "value";
+        FormatChoice choice = isKey ? options.Key : options.Value;
+        Dictionary<string, string> all = new(properties);
+        if (run.Arguments.Text(isKey ? "key-schema" : "schema") is { } file)
+        {
+            all[$"{side}.schema.file"] = file;
+        }
+
+        var settings = new SerializerSettings(all, isKey) { Subject = choice.Subject };
+        if (choice.Format.IsPlain() || !(settings.HasSchema || settings.IsCustomized || _hasSchemaFile))
+        {
+            return null;
+        }
+
+        // Reading a schema file registers its imports, so a dry run has a registry in memory.
+        string? path = all.GetValueOrDefault($"{side}.schema.file");
+        bool isOffline = _isDryRun && path is not null && settings.Registers && !all.ContainsKey($"{side}.refs");
+        RemoteSchemas registry = isOffline ? new(new RegistryClient(new OfflineRegistry(new SchemaSet(), new RegistryOptions())), run.Time) : Registry;
+        SchemaType type = TypeOf(path ?? run.Arguments.Text("schema") ?? all.GetValueOrDefault("value.schema.file"));
+        bool isOptional = isKey && choice is { Format: PayloadFormat.Auto, Subject: null };
+        SchemaSerializer? serializer = RecordSerializer.Create(run, settings, type, registry, Topic, isOptional);
+        if (choice.Format == PayloadFormat.Unprefixed && !_isDryRun)
+        {
+            // Such records need no id, but readers need the schema.
+            serializer?.EnsureRegistered();
+        }
+
+        return serializer?.ToWriterSchema(_isDryRun);
+    }
+
+    private SchemaType TypeOf(string? path) => (run.Arguments.Text("schema-type") ?? Path.GetExtension(path))?.ToLowerInvariant() switch
+    {
+        null or "avro" or ".avsc" => SchemaType.Avro,
+        "json" or ".json" => SchemaType.Json,
+        "protobuf" or ".proto" => SchemaType.Protobuf,
+        _ => throw new UsageException(
+            "--schema-type must be avro, json or protobuf, unless the schema's file ends with .avsc, .json or .proto."),
+    };
+}

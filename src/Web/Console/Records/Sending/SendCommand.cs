@@ -1,0 +1,38 @@
+using System.Text;
+using Compat.Operations.Records;
+using Compat.Operations.Sending;
+using Compat.Wire.Records;
+
+namespace Compat.Web.Console.Records.Sending;
+
+/// <summary>The command line that the console shows for a write.</summary>
+internal static class SendCommand
+{
+    private const int MaxCommandBytes = 4096;
+
+    /// <summary>The words of <c>compat send</c>; null if it cannot send the same.</summary>
+    public static List<string>? Of(string topic, WritePlan plan, RecordLine? first, string bootstrap)
+    {
+        bool isOneShortRecord = plan is { Count: 1, LargestBytes: <= MaxCommandBytes };
+        if (!isOneShortRecord || first is not { Timestamp: null } record || (record.Key.Bytes ?? record.Value.Bytes) is null)
+        {
+            return null;
+        }
+
+        List<string?> words = ["compat", "send", topic, "--bootstrap-server", bootstrap];
+        Add(record.Key.Bytes is not null, "--key", TextOf(record.Key.Bytes));
+        Add(record.Partition is not null, "--partition", $"{record.Partition}");
+        foreach (RecordHeader header in record.Headers ?? [])
+        {
+            Add(true, "--header", TextOf(header.Value) is { } value && !header.Key.Contains('=') ? $"{header.Key}={value}" : null);
+        }
+
+        words.AddRange(record.Value.Bytes is null ? ["--tombstone"] : ["--", TextOf(record.Value.Bytes)]);
+        return words.Contains(null) ? null : words.ConvertAll(word => word!);
+
+        // The equals sign keeps a value that begins with a dash from being an option.
+        void Add(bool isNeeded, string option, string? value) => words.AddRange(!isNeeded ? [] : value is ['-', ..] ? [$"{option}={value}"] : [option, value]);
+    }
+
+    private static string? TextOf(ReadOnlyMemory<byte>? bytes) => bytes is { } text && RecordLineWriter.IsText(text.Span) ? Encoding.UTF8.GetString(text.Span) : null;
+}
