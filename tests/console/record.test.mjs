@@ -164,6 +164,32 @@ test('a new record has text, bytes, null and headers, and an export can be impor
     assert.equal(await consume('copy', '%p %k %s %h %T;'), await consume('source', '%p %k %s %h %T;'));
 });
 
+test('a new record begins with a template of the schema, and an import says what it drops', async t => {
+    const broker = await startBroker(t, { settings: { 'schema.registry.listeners': 'http://127.0.0.1:0' } });
+    const registry = await until('the registry', () => /registry on (http:\/\/[\w.]+:\d+)/.exec(broker.log())?.[1] ?? assert.fail());
+    await createTopic(broker, 'typed', 1);
+    const schema = { type: 'record', name: 'Order', fields: [{ name: 'id', type: 'long' }, { name: 'item', type: 'string' }] };
+    const body = JSON.stringify({ schema: JSON.stringify(schema) });
+    await fetch(`${registry}/subjects/typed-value/versions`, { method: 'POST', headers: { 'Content-Type': 'application/json' }, body });
+    const page = await openPage(t, broker, '#/topics/typed?new=true');
+    await page.getByText('Encode 1 value as Avro').waitFor();
+    const value = page.getByRole('textbox', { name: /^Value/ });
+    assert.deepEqual(JSON.parse(await value.inputValue()), { id: 0, item: '' });
+    await value.fill('{"id":7,"item":"lamp"}');
+    await page.getByRole('button', { name: 'Send', exact: true }).click();
+    await page.getByText('Sent as').waitFor();
+
+    await page.goto(`${broker.url}#/topics/typed`);
+    await page.keyboard.press('i');
+    await page.getByLabel('File').setInputFiles({ name: 'orders.csv', mimeType: 'text/csv', buffer: Buffer.from('7,lamp,SPRING') });
+    await page.getByText('Format and schemas').click();
+    await page.getByRole('textbox', { name: /^Columns/ }).fill('ID,item,coupon');
+    await page.getByText('"coupon" is dropped').waitFor();
+    await page.getByRole('button', { name: 'Import', exact: true }).click();
+    await page.getByRole('dialog').waitFor({ state: 'detached' });
+    assert.equal(await broker.kcat(['-C', '-t', 'typed', '-e', '-q', '-f', '%S;']), '11;11;');
+});
+
 test('an offset without a record is explained, and its record appears once it is written', async t => {
     await createTopic(broker, 'missing', 1, [{ value: 'a' }]);
     await broker.api('POST', 'topics/missing/empty', {});

@@ -246,7 +246,7 @@ public sealed class SchemaToolsTests(SharedKafka shared) : IAsyncLifetime
         (await shared.RunAsync("send", _topic, "--command-property", $"schema.registry.url={Url}", "-k", "a", "--registry", """{"id":2}""")).Succeeded();
         ToolResult refused = await shared.RunAsync("send", _topic, "--registry", Url, """{"id":3}""", """{"id":"x"}""");
 
-        Assert.StartsWith("compat send: The value on line 2 cannot be serialized.", refused.Error);
+        Assert.StartsWith("compat send: line 2: The value cannot be serialized with the subject", refused.Error);
         Assert.Equal("""={"id":1} a={"id":2} """, (await shared.RunAsync("read", _topic, "--registry", Url, "--format", "%k=%s ")).Succeeded());
     }
 

@@ -267,6 +267,12 @@ public sealed class CsvLineReader(Stream input, TimeText times) : RecordLineRead
     /// <summary>Only a number below a name, or an option, shows that the first row is no event.</summary>
     private void WarnOfUncertainNames(long line)
     {
+        if (Options.Columns is null && Array.Exists(_names, LooksLikeData))
+        {
+            Options.Warn?.Invoke(line, $"The first row is taken as the column names: {ListedNames()}. {NamesAdvice}");
+            return;
+        }
+
         bool isConfirmed = Options is not { Items: null, KeyField: null, Columns: null, Renamed: null };
         if (isConfirmed || _cells.Exists(cell => LooksLikeData(Encoding.UTF8.GetString(cell ?? []))))
         {

@@ -27,7 +27,8 @@ internal sealed class RecordDoubts(RecordFileOptions options)
             options.Warn?.Invoke(record.Line, warning);
         }
 
-        if (!_hasWarnedOfIgnored && options.Items is null && record is { Ignored: { } ignored, Partition: null })
+        bool hasContent = record.Key.IsGiven || record.Value.IsGiven;
+        if (!_hasWarnedOfIgnored && hasContent && options.Items is null && record is { Ignored: { } ignored, Partition: null })
         {
             _hasWarnedOfIgnored = true;
             options.Warn?.Invoke(record.Line, $"The file is read as records, so {RecordLineReader.Quote(ignored)} is dropped. {Choices}");

@@ -66,7 +66,8 @@ internal sealed class PartPlan(WriteTarget target, bool isKey, FormatChoice choi
                 return EncodeNamed(record, part);
             }
 
-            return IsStoredForm(part) ? CheckStored(record, part) : EncodeText(record, part);
+            bool mustBeText = record.IsEvent && target.EnforcesSchemas;
+            return !mustBeText && IsStoredForm(part) ? CheckStored(record, part) : EncodeText(record, part);
         }
         catch (SchemaException e)
         {
@@ -195,13 +196,17 @@ internal sealed class PartPlan(WriteTarget target, bool isKey, FormatChoice choi
                 warnings.Add(_line, warning);
             }
         }
-        else if (target.HasSchemaFile(isKey) || Format.HasPrefix || !_evidence.Explains(Format.Schema!, part.Bytes ?? default, json: null))
+        else if (!FitsUnprefixedTopic(part))
         {
             _hasJudgedText = true;
             warnings.Add(_line, $"The {_side} is stored as written, although the topic has a schema. Its consumers may fail. "
                 + $"To encode it, use {warnings.Spell($"{_side}Format", "schema")}. The format text turns off this warning.");
         }
     }
+
+    private bool FitsUnprefixedTopic(LinePart part) => !target.HasSchemaFile(isKey)
+        && Format is { Schema: { } schema, HasPrefix: false }
+        && _evidence.ExplainsUnprefixed(schema, part.Bytes ?? default, json: null);
 
     private bool HasIdInHeader(RecordLine record) => record.Headers?.Any(header => header.Key == WriterSchema.HeaderOf(isKey)) == true;
 
@@ -276,7 +281,7 @@ internal sealed class PartPlan(WriteTarget target, bool isKey, FormatChoice choi
     {
         AdoptFormat(part, schema);
         byte[] json = part.Bytes?.ToArray() ?? [.. "null"u8];
-        if (part.Stored is { } stored && SchemaEvidence.IdOf(stored.Span) is not null && _evidence.Explains(schema.Schema, stored, json))
+        if (part.Stored is { } stored && _evidence.Explains(schema.Schema, stored, json))
         {
             return ReplaceId(record, part, stored, schema);
         }
@@ -341,11 +346,16 @@ internal sealed class PartPlan(WriteTarget target, bool isKey, FormatChoice choi
     private string? Convert(RecordLine record, LinePart part, WriterSchema schema, bool isAskedFor)
     {
         ReadOnlyMemory<byte> bytes = part.Bytes!.Value;
-        bool hasId = SchemaEvidence.IdOf(bytes.Span) is not null;
         AdoptFormat(part, schema);
-        if ((hasId || part.Format == PayloadFormat.Unprefixed) && _evidence.Explains(schema.Schema, bytes, part.Decoded))
+        bool mayLackId = part.Format == PayloadFormat.Unprefixed || !isAskedFor;
+        if (mayLackId && _evidence.ExplainsUnprefixed(schema.Schema, bytes, part.Decoded))
         {
-            return hasId ? ReplaceId(record, part, bytes, schema) : null;
+            return null;
+        }
+
+        if (_evidence.Explains(schema.Schema, bytes, part.Decoded))
+        {
+            return ReplaceId(record, part, bytes, schema);
         }
 
         string problem = $"The {_side} has bytes that do not fit {schema.Name}.";
@@ -396,6 +406,11 @@ internal sealed class PartPlan(WriteTarget target, bool isKey, FormatChoice choi
                 WarnOfText(record, part);
             }
 
+            return;
+        }
+
+        if (FitsUnprefixedTopic(part))
+        {
             return;
         }
 

@@ -62,11 +62,16 @@ internal sealed class SchemaEvidence(string topic, bool isKey) : ISchemaLookup
         }
     }
 
-    /// <summary>Whether a schema decodes stored bytes as the given JSON. Without JSON, it must explain every byte.</summary>
-    public bool Explains(ParsedSchema schema, ReadOnlyMemory<byte> bytes, byte[]? json)
+    /// <summary>Whether a schema decodes the bytes after an id as the given JSON. Without JSON, it must explain every byte.</summary>
+    public bool Explains(ParsedSchema schema, ReadOnlyMemory<byte> bytes, byte[]? json) =>
+        IdOf(bytes.Span) is not null && Decode(Prefixed, schema, bytes, json) && Prefixed.Id is not null;
+
+    /// <summary>The same for bytes without an id, which may begin like one.</summary>
+    public bool ExplainsUnprefixed(ParsedSchema schema, ReadOnlyMemory<byte> bytes, byte[]? json) => Decode(Unprefixed, schema, bytes, json);
+
+    private bool Decode(PayloadDecoder decoder, ParsedSchema schema, ReadOnlyMemory<byte> bytes, byte[]? json)
     {
         _candidate = schema;
-        PayloadDecoder decoder = IdOf(bytes.Span) is null ? Unprefixed : Prefixed;
         using var batch = new RecordBatchBuilder();
         batch.Append(0, isKey ? bytes : default, isKey ? default : bytes, []);
         bool explains = false;

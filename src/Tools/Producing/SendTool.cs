@@ -19,7 +19,7 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
     private long _lineNumber;
     private long _read;
     private bool _hasReadAll;
-    private bool _isInLine;
+    private bool _hasUncountedLine;
     private ToolException? _failure;
 
     public static Command Declare() => new(
@@ -119,7 +119,7 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
         }
 
         // Ctrl+C is a usual end of typed lines.
-        bool isCutShort = !_hasReadAll && (!input.IsLines || input.IsDryRun || (_isInLine && _failure is null));
+        bool isCutShort = !_hasReadAll && (!input.IsLines || input.IsDryRun || (_hasUncountedLine && _failure is null));
         if (_tally.Delivered == _read && !isCutShort)
         {
             if (input.IsDryRun)
@@ -188,7 +188,11 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
             run.Error.WriteLine($"Type one {item} per line. {HostShell.EndOfInputKeys} ends the input.");
         }
 
-        Action<ProducerRecord> send = record => SendAsync(record).GetAwaiter().GetResult();
+        Action<ProducerRecord> send = record =>
+        {
+            _hasUncountedLine = false;
+            SendAsync(record).GetAwaiter().GetResult();
+        };
         await new LineReader(new MarkedTextStream(run.Context.Input), sender.MaxLineBytes, SendLine, Refuse).ReadAsync(stop.Token);
         input.Complete();
         _hasReadAll = true;
@@ -196,9 +200,9 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
         void SendLine(ReadOnlyMemory<byte> line)
         {
             _lineNumber++;
-            _isInLine = true;
+            _hasUncountedLine = true;
             input.SendLine(line, _lineNumber, send);
-            _isInLine = false;
+            _hasUncountedLine = false;
         }
     }
 

@@ -101,7 +101,9 @@ public sealed class RecordFileTests(SharedKafka shared) : IDisposable
         string topic = await shared.CreateTopicAsync();
         string registry = $"--registry={shared.Kafka.SchemaRegistryUrl}";
 
-        (await shared.RunAsync("send", topic, "-f", file, "--schema", schemaFile, registry)).Succeeded();
+        ToolResult sent = await shared.RunAsync("send", topic, "-f", file, "--schema", schemaFile, registry);
+        Assert.Equal(0, sent.ExitCode);
+        Assert.Matches(schema == AvroDecimal ? "^(.*column .* is dropped.*\n){2}$" : "^$", sent.Error);
         Assert.Null(await ImportAsync(topic, file, $"valueSubject={topic}-value"));
         await using TestKafka seeded = await TestKafka.StartAsync(new() { From = [_folder.Directory] }, Cancellation);
 
@@ -198,7 +200,8 @@ public sealed class RecordFileTests(SharedKafka shared) : IDisposable
         string registry = $"--registry={shared.Kafka.SchemaRegistryUrl}";
         string schema = Write("a.avsc", Encoding.UTF8.GetBytes(Avro));
         await shared.Kafka.Topic(source).ProduceBytesAsync([0xFF], null, [new("a", "1"), new("a", null)]);
-        (await shared.RunAsync("send", source, "-k", "k", "--schema", schema, registry, """{"id":1,"zip":"2","paid":true}""")).Succeeded();
+        const string Value = """{"id":1,"zip":"2","paid":true}""";
+        (await shared.RunAsync("send", source, "-k", "k", "--key-format=text", "--schema", schema, registry, Value)).Succeeded();
         using var send = new ToolCall { Input = (await shared.RunAsync("read", source, registry, "--output", "json")).Out };
 
         (await send.StartAsync("send", "-b", shared.Address, copy, registry, "--file", "-")).Succeeded();

@@ -94,6 +94,7 @@ public sealed class SchemaFileTests : IDisposable
     [InlineData("orders-value.avsc", "\"int\"", "also the schema of orders-value")]
     [InlineData("seed.yaml", "files: { none.csv: }", "seed.yaml:1: there is no file")]
     [InlineData("topics.json", """{"topcs":{"a":{}}}""", "did you mean topics")]
+    [InlineData("topics.json", """[{"name":"a","partitions":3}]""", "topics.json:1: unknown .*name")]
     public async Task A_wrong_file_stops_the_start(string name, string text, string pattern)
     {
         Write("orders.avsc", Order);
@@ -102,6 +103,20 @@ public sealed class SchemaFileTests : IDisposable
         Write(name, text);
 
         Assert.Matches(pattern, (await Assert.ThrowsAsync<BrokerStartException>(() => StartAsync())).Message);
+    }
+
+    [Fact]
+    public async Task JSON_for_a_topic_whose_schema_only_the_broker_has_is_a_warning()
+    {
+        Write("items.avsc", Item);
+        await (await StartAsync(_data.Path)).DisposeAsync();
+        File.Delete(Path.Combine(_folder.Path, "items.avsc"));
+        Write("items.csv", "7,8");
+        Write("seed.yaml", "files: { items.csv: { columns: [a, b], rename: { a: n, b: null } } }");
+        await using TestKafka kafka = await StartAsync(_data.Path);
+
+        Assert.Equal("""{"n":"7"}""", Assert.Single(await kafka.Topic("items").ReadAsync()).Value);
+        Assert.Contains(_log, line => line.Contains("although the registry has items-value", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -1,0 +1,166 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using Compat.Tools.Tests;
+
+namespace Compat.Operations.Tests.EntryPoints;
+
+/// <summary>Seeding, compat send and the console store the same records and give the same messages.</summary>
+public sealed class WritePlanTests(SharedKafka shared)
+{
+    private const string Order = """
+        {"type":"record","name":"Order","fields":[{"name":"order_id","type":"long"},{"name":"note","type":["null","string"]}]}
+        """;
+
+    private const string Customer = """
+        {"type":"record","name":"Customer","fields":[{"name":"age","type":"int"},{"name":"name","type":["null","string"]}]}
+        """;
+
+    private const string Offer = """
+        {"type":"record","name":"Offer","fields":[
+          {"name":"price","type":["null",{"type":"bytes","logicalType":"decimal","precision":10,"scale":2}]}]}
+        """;
+
+    private const string Visit = """
+        {"type":"record","name":"Visit","fields":[{"name":"at","type":{"type":"long","logicalType":"timestamp-millis"}}]}
+        """;
+
+    private const string Proto = """syntax = "proto3"; message Order { int32 order_id = 1; }""";
+    private const string Referring = """{"properties":{"n":{"$ref":"#/definitions/count"}},"definitions":{"count":{"type":"integer"}}}""";
+
+    [Theory]
+    [InlineData(Order, "jsonl", "", """{"order_id":7}""", "->#0E00", "^$")]
+    [InlineData(Order, "csv", "", "Order ID,NOTE\n7,a", "->#0E020261", "^$")]
+    [InlineData(Order, "csv", "columns=order_id,note", "7,a\n8,", "->#0E020261 ->#1000", "^$")]
+    [InlineData(Order, "csv", "rename=No=order_id,x=", "No,x\n7,a", "->#0E00", "^$")]
+    [InlineData(Order, "csv", "", ",order_id\n0,7.0", "->#0E00", "\"index\" is dropped")]
+    [InlineData(Order, "csv", "", "order_id,note,coupon\n7,,\n8,,A", "->#0E00 ->#1000", "^Line 3: .*\"coupon\" is dropped")]
+    [InlineData(Proto, "csv", "", "OrderId,coupon\n7,A", "->#000807", "\"coupon\" is dropped")]
+    [InlineData(Order, "jsonl", "", """{"order_id":7,"note":null,"coupon":1}""", "->#0E00", "\"coupon\" is dropped")]
+    [InlineData(Order, "csv", "", "order_id,remark\n7,a", "", "^refused .*no column fills its field \"note\"")]
+    [InlineData(Order, "csv", "rename=x=note", "order_id\n7", "", "^refused .*no column \"x\"")]
+    [InlineData(Order, "csv", "columns=order_id,note", "7,a,b", "", "^refused .*2 columns are named")]
+    [InlineData(Order, "csv", "keyField=K&keyFormat=int", "k,order_id\n1,7", "00000001>#0E00", "^$")]
+    [InlineData(Order, "jsonl", "", """{"value":"a"}""", "->61", "stored as written, although")]
+    [InlineData(Order, "jsonl", "valueFormat=text", """{"value":"a"}""", "->61", "^$")]
+    [InlineData(Order, "jsonl", "", """{"value_base64":"AAAnD/8OAA=="}""", "->0000270FFF0E00", "keeps the schema id")]
+    [InlineData(Order, "jsonl", "valueFormat=schema", """{"value_base64":"AAAnD/8OAA=="}""", "->#0E00", "^$")]
+    [InlineData(Proto, "csv", "valueFormat=unprefixed", "order_id\n7", "->0807", "^$")]
+    [InlineData(Referring, "csv", "", "n\n7", "->#7B226E223A377D", "^$")]
+    [InlineData(Offer, "jsonl", "", """{"price":"9.99"} {"price":"5"}""", "->#020403E7 ->#020401F4", "^$")]
+    [InlineData(Offer, "jsonl", "", """{"price":"\u0007\u00CF"}""", "->#020407CF", "^$")]
+    [InlineData(Offer, "jsonl", "", """{"price":"é"}""", "->#0202E9", "taken as bytes, which mean -0.23")]
+    [InlineData(Visit, "csv", "", "at\n1769860800", "->#80BBEF970D", "milliseconds .* means 1970-01-21")]
+    [InlineData(null, "csv", "", "State,Value\nA,1", "->7B225374617465223A2241222C2256616C7565223A2231227D", "^$")]
+    [InlineData(null, "csv", "", "key,value,state\na,1,Ohio", "61>31", "\"state\" is dropped")]
+    [InlineData(null, "csv", "as=events", "1\n2", "->7B2231223A2232227D", "taken as the column names")]
+    [InlineData(null, "csv", "", "Offset,Value\n3,1", "->31", "\"offset\" is dropped")]
+    public async Task A_file_has_one_outcome(string? schema, string ending, string options, string text, string records, string said)
+    {
+        using var scene = new WriteScene(shared, schema);
+
+        WriteOutcome outcome = await scene.WriteEverywhereAsync(ending, text, options);
+
+        Assert.Matches(said, outcome.Said);
+        Assert.Equal(records, outcome.Records);
+    }
+
+    [Theory]
+    [InlineData("""{"price":"n/a"}""")]
+    [InlineData("""{"price":"-"}""")]
+    [InlineData("""{"price":"5"} {"price":"\u0007\u00CF"}""")]
+    [InlineData("""{"price":"\u0007\u00CF"} {"price":"5"}""")]
+    public async Task Text_never_becomes_a_price(string values)
+    {
+        using var scene = new WriteScene(shared, Offer);
+        string topic = await scene.CreateTopicAsync();
+
+        ToolResult result = await shared.RunAsync("send", [topic, scene.RegistrySetting, "--registry", .. values.Split(' ')]);
+
+        Assert.Matches("not a decimal|ambiguous", result.Error);
+        Assert.Equal((1, 0L), (result.ExitCode, shared.Kafka.EndOf(topic)));
+    }
+
+    [Theory]
+    [InlineData("csv", "order_id\n7")]
+    [InlineData("jsonl", """{"order_id":7}""")]
+    public async Task A_key_field_fills_a_key_schema_that_is_a_record(string ending, string text)
+    {
+        using var scene = new WriteScene(shared, Proto, keySchema: Order);
+
+        Assert.Equal(new("#0E00>#000807", ""), await scene.WriteEverywhereAsync(ending, text, "keyField=order_id"));
+    }
+
+    [Fact]
+    public async Task Binary_output_of_kcat_keeps_its_bytes()
+    {
+        const string Line = """{"topic":"t","partition":0,"offset":0,"tstype":"create","ts":5,"key":"ÿ","payload":"\u0000þ\"Ã©"}""";
+        using var scene = new WriteScene(shared, valueSchema: null);
+
+        Assert.Equal(new("FF>00FE22C3A9", ""), await scene.WriteEverywhereAsync("jsonl", Line, encoding: Encoding.Latin1));
+    }
+
+    [Theory]
+    [InlineData("""{"topic":"t","partition":0,"value":{"base64":"BYTES"},"valueDecoded":{"order_id":7,"note":null}}""")]
+    [InlineData("""{"topic":"t","partition":0,"value":{"base64":"BYTES"},"valueDecoded":{"note":null,"order_id":7}}""")]
+    [InlineData("""{"topic":"t","partition":0,"value":{"order_id":7,"note":null},"valueSchemaId":ID}""")]
+    public async Task An_id_of_another_registry_is_replaced(string line)
+    {
+        using var scene = new WriteScene(shared, Order);
+        int id = await scene.RegisterAsync("customers-value", Customer);
+        string export = line.Replace("ID", $"{id}").Replace("BYTES", Convert.ToBase64String(Convert.FromHexString($"00{id:X8}0E00")));
+
+        Assert.Equal(new("->#0E00", ""), await scene.WriteEverywhereAsync("jsonl", export));
+    }
+
+    [Theory]
+    [InlineData("""{"a":1}""")]
+    [InlineData("--file=-")]
+    public async Task A_script_can_send_an_invalid_value_and_is_warned(string argument)
+    {
+        using var scene = new WriteScene(shared, Order);
+        string topic = await scene.CreateTopicAsync();
+        using var call = new ToolCall { Input = """{"a":1}""" };
+
+        ToolResult result = await call.StartAsync("send", "-b", shared.Address, topic, scene.RegistrySetting, argument);
+
+        Assert.Contains("stored as written", result.Error);
+        Assert.Equal((0, "->7B2261223A317D"), (result.ExitCode, await scene.StoredAsync(shared.Kafka, topic)));
+    }
+
+    [Fact]
+    public async Task A_dry_run_prints_the_plan_and_changes_nothing()
+    {
+        using var scene = new WriteScene(shared, valueSchema: null);
+        await shared.Kafka.CreateTopicAsync("dry-orders", settings: new Dictionary<string, string> { ["retention.ms"] = "60000" });
+        using var call = new ToolCall { Input = """{"value":{"part":{}},"timestamp":"-2h"} {"state":"aborted"}""" };
+        call.Files["a.proto"] = "import 'dry-part.proto'; message A { optional Part part = 1; }";
+        call.Files["dry-part.proto"] = "message Part {}";
+
+        ToolResult result = await call.StartAsync(
+            "send", "-b", shared.Address, "dry-orders", scene.RegistrySetting, "--file=-", "--schema=a.proto", "--dry-run");
+
+        Assert.Matches("^Send 1 record.*\nEncode 1 value as Protobuf.*\nLeave out 1 .*\nRetention may soon delete 1 record", result.Out);
+        Assert.Contains("--ignore-timestamps", result.Error);
+        Assert.Equal((0, 0L), (result.ExitCode, shared.Kafka.EndOf("dry-orders")));
+        Assert.DoesNotContain("dry-", await scene.SubjectsAsync());
+    }
+
+    [Theory]
+    [InlineData(Order, "note")]
+    [InlineData(Offer, "price")]
+    [InlineData(Visit, "at")]
+    [InlineData(Referring, "n")]
+    [InlineData("""{"type":"record","name":"Node","fields":[{"name":"next","type":["null","Node"]}]}""", "next")]
+    [InlineData("""syntax = "proto3"; message N { repeated N more = 1; oneof o { int32 a = 2; bool b = 3; } }""", "more")]
+    public async Task The_template_of_a_schema_can_be_sent(string schema, string field)
+    {
+        using var scene = new WriteScene(shared, schema);
+        string topic = await scene.CreateTopicAsync();
+
+        string text = (string)JsonNode.Parse(await scene.GetAsync($"{topic}/template"))!["value"]!["text"]!;
+
+        Assert.True(JsonNode.Parse(text)!.AsObject().ContainsKey(field), text);
+        Assert.Equal("", await scene.PostAsync($"{topic}/records", Encoding.UTF8.GetBytes(text)));
+        Assert.StartsWith("->#", await scene.StoredAsync(shared.Kafka, topic));
+    }
+}
