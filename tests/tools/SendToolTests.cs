@@ -56,8 +56,8 @@ public sealed class SendToolTests(SharedKafka shared)
 
     [Theory]
     [InlineData("-k a", "compat send: Name a topic, as in: compat send orders hello")]
-    [InlineData("t v -H x", "compat send: --header is NAME=VALUE, not x")]
-    [InlineData("t v -p -1", "compat send: --partition is 0 or more, not -1")]
+    [InlineData("t v -H x", "compat send: --header must be NAME=VALUE; got \"x\"")]
+    [InlineData("t v -p -1", "compat send: --partition must be 0 or more; got \"-1\"")]
     [InlineData("t v -k a --tombstone", "compat send: A tombstone has no value. Leave out --key to use the words after the topic as keys.")]
     [InlineData("t a:1 b -K :", "compat send: No key separator found on line number 2: 'b'")]
     public async Task Wrong_use_is_refused(string arguments, string message)

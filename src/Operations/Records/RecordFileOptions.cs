@@ -75,7 +75,8 @@ public sealed record RecordFileOptions(RecordFormat Format)
             options = options with { Format = RecordFormat.Lines, KeySeparator = separator == @"\t" ? "\t" : separator };
         }
 
-        options = options with { Columns = find(ColumnsName)?.Split(',', StringSplitOptions.TrimEntries), Renamed = PairsOf(find(RenameName)) };
+        options =
+            options with { Columns = find(ColumnsName)?.Split(',', StringSplitOptions.TrimEntries), Renamed = PairsOf(find(RenameName)) };
         if (options.Columns is not null || options.Renamed is not null)
         {
             Demand(options.Format is RecordFormat.Csv or RecordFormat.Auto, "Only CSV has columns to name or rename.");

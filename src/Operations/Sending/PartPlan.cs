@@ -14,9 +14,11 @@ namespace Compat.Operations.Sending;
 /// <remarks>The methods that encode return a description of the encoding, or null if the bytes stay as they are written.</remarks>
 internal sealed class PartPlan(WriteTarget target, bool isKey, FormatChoice choice, WriteWarnings warnings)
 {
+    private const string KeepAdvice = "The format text turns off this warning.";
+
     private readonly string _side = isKey ? "key" : "value";
     private readonly RecordEncoder _encoder = new(() => target.Registry, target.Topic, warnings);
-    private readonly SchemaEvidence _evidence = new(target.Topic, isKey);
+    private readonly ImportedIds _ids = new(target.Topic, isKey);
     private readonly Dictionary<string, long> _counts = [];
     private WriterSchema? _topicSchema;
     private long _line;
@@ -28,7 +30,7 @@ internal sealed class PartPlan(WriteTarget target, bool isKey, FormatChoice choi
 
     private TopicFormat Format => field ??= Decide();
 
-    private string KeepAdvice => $"To confirm these bytes, use {warnings.Spell($"{_side}Format", "text")}.";
+    private string SchemaOption => warnings.Spell($"{_side}Format", "schema");
 
     public void Add(RecordLine record)
     {
@@ -176,7 +178,7 @@ internal sealed class PartPlan(WriteTarget target, bool isKey, FormatChoice choi
             _misfits++;
             _lastMisfit = _line;
             warnings.Add(_line, $"misfit {_side}", $"{e.Reason} It is stored as written. "
-                + $"To refuse such input, use {warnings.Spell($"{_side}Format", "schema")}.");
+                + $"To refuse such input, use {SchemaOption}.");
             return null;
         }
     }
@@ -200,13 +202,13 @@ internal sealed class PartPlan(WriteTarget target, bool isKey, FormatChoice choi
         {
             _hasJudgedText = true;
             warnings.Add(_line, $"The {_side} is stored as written, although the topic has a schema. Its consumers may fail. "
-                + $"To encode it, use {warnings.Spell($"{_side}Format", "schema")}. The format text turns off this warning.");
+                + $"To encode it, use {SchemaOption}. {KeepAdvice}");
         }
     }
 
     private bool FitsUnprefixedTopic(LinePart part) => !target.HasSchemaFile(isKey)
         && Format is { Schema: { } schema, HasPrefix: false }
-        && _evidence.ExplainsUnprefixed(schema, part.Bytes ?? default, json: null);
+        && _ids.ExplainsUnprefixed(schema, part.Bytes ?? default, json: null);
 
     private bool HasIdInHeader(RecordLine record) => record.Headers?.Any(header => header.Key == WriterSchema.HeaderOf(isKey)) == true;
 
@@ -258,12 +260,12 @@ internal sealed class PartPlan(WriteTarget target, bool isKey, FormatChoice choi
         }
 
         var id = new SchemaId(number);
-        if (_evidence.Find(target.Registry, id) is null)
+        if (_ids.Find(target.Registry, id) is null)
         {
             return part.IsPrinted ? FindSchema(record) : null;
         }
 
-        if (_evidence.UnrelatedSubject(target.Registry, id, record.Topic) is not { } unrelated)
+        if (_ids.UnrelatedSubject(target.Registry, id, record.Topic) is not { } unrelated)
         {
             return null;
         }
@@ -281,7 +283,7 @@ internal sealed class PartPlan(WriteTarget target, bool isKey, FormatChoice choi
     {
         AdoptFormat(part, schema);
         byte[] json = part.Bytes?.ToArray() ?? [.. "null"u8];
-        if (part.Stored is { } stored && _evidence.Explains(schema.Schema, stored, json))
+        if (part.Stored is { } stored && _ids.Explains(schema.Schema, stored, json))
         {
             return ReplaceId(record, part, stored, schema);
         }
@@ -293,7 +295,7 @@ internal sealed class PartPlan(WriteTarget target, bool isKey, FormatChoice choi
     private string ReplaceId(RecordLine record, LinePart part, ReadOnlyMemory<byte> stored, WriterSchema schema)
     {
         AdoptFormat(part, schema);
-        part.Bytes = schema.Frame(stored.Span[SchemaEvidence.PrefixBytes..], record, part);
+        part.Bytes = schema.Frame(stored.Span[ImportedIds.PrefixBytes..], record, part);
         return schema.Describe(part.Format);
     }
 
@@ -307,7 +309,7 @@ internal sealed class PartPlan(WriteTarget target, bool isKey, FormatChoice choi
         }
 
         bool isAskedFor = IsSchemaChosen || target.GivenSchema(record, isKey) is not null;
-        SchemaId? id = SchemaEvidence.IdOf(bytes.Span);
+        SchemaId? id = ImportedIds.IdOf(bytes.Span);
         if (id is not null && !isAskedFor && IsConfirmed(id, record, part))
         {
             return null;
@@ -330,14 +332,14 @@ internal sealed class PartPlan(WriteTarget target, bool isKey, FormatChoice choi
             return false;
         }
 
-        if (_evidence.Find(registry, id) is not { } schema || !_evidence.Explains(schema, part.Bytes!.Value, part.Decoded))
+        if (_ids.Find(registry, id) is not { } schema || !_ids.Explains(schema, part.Bytes!.Value, part.Decoded))
         {
             return false;
         }
 
         // Another topic's schema may happen to have the same fields.
         bool isFromElsewhere = part.Decoded is null && record.Topic is not null && !target.IsCopy;
-        return (Format.Subject is null && !isFromElsewhere) || _evidence.UnrelatedSubject(registry, id, record.Topic) is null;
+        return (Format.Subject is null && !isFromElsewhere) || _ids.UnrelatedSubject(registry, id, record.Topic) is null;
     }
 
     private static bool MayBeNumber(LinePart part) =>
@@ -348,12 +350,12 @@ internal sealed class PartPlan(WriteTarget target, bool isKey, FormatChoice choi
         ReadOnlyMemory<byte> bytes = part.Bytes!.Value;
         AdoptFormat(part, schema);
         bool mayLackId = part.Format == PayloadFormat.Unprefixed || !isAskedFor;
-        if (mayLackId && _evidence.ExplainsUnprefixed(schema.Schema, bytes, part.Decoded))
+        if (mayLackId && _ids.ExplainsUnprefixed(schema.Schema, bytes, part.Decoded))
         {
             return null;
         }
 
-        if (_evidence.Explains(schema.Schema, bytes, part.Decoded))
+        if (_ids.Explains(schema.Schema, bytes, part.Decoded))
         {
             return ReplaceId(record, part, bytes, schema);
         }
@@ -418,7 +420,7 @@ internal sealed class PartPlan(WriteTarget target, bool isKey, FormatChoice choi
         if (hasSchema || (canMislead && !MayBeNumber(part)))
         {
             warnings.Add(_line, $"foreign {_side}", $"The {_side} keeps the schema id {id}, which may have another meaning here, or none. "
-                + $"To give it the topic's schema, use {warnings.Spell($"{_side}Format", "schema")}. The format text turns off this warning.");
+                + $"To give it the topic's schema, use {SchemaOption}. {KeepAdvice}");
         }
     }
 }

@@ -129,7 +129,9 @@ public sealed class RecordEncoder
         }
 
         ReadOnlySpan<byte> text = part.Bytes!.Value.Span;
-        return part == record.Key && record.KeyField is { } path && text is not [(byte)'{', ..] ? schema.RowOfKey(path, text, message) : null;
+        return part == record.Key && record.KeyField is { } path && text is not [(byte)'{', ..]
+            ? schema.RowOfKey(path, text, message)
+            : null;
     }
 
     private byte[]? EncodeWithSchema(RecordLine record, LinePart part, WriterSchema schema, PayloadDecoder? original)

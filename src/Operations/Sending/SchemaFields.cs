@@ -35,14 +35,18 @@ internal static class SchemaFields
     /// <exception cref="SchemaException">The Protobuf message does not exist.</exception>
     public static SchemaField[] Of(ParsedSchema schema, string? message) => schema switch
     {
-        AvroSchema avro => Array.ConvertAll(WithoutNull(avro.Root).Fields, field => new SchemaField(field.Name, field.Aliases, FormsOf(field.Type))),
+        AvroSchema avro =>
+            Array.ConvertAll(WithoutNull(avro.Root).Fields, field => new SchemaField(field.Name, field.Aliases, FormsOf(field.Type))),
         JsonSchema json => [.. PropertiesOf(json.Root).Select(property => new SchemaField(property.Key, [], FormsOf(property)))],
         _ => [.. MessageOf((ProtobufSchema)schema, message).Index.Fields.Select(FieldOf)],
     };
 
-    public static AvroType WithoutNull(AvroType type) => type.IsOptional ? type.Branches.First(branch => branch.Kind != AvroKind.Null) : type;
+    public static AvroType WithoutNull(AvroType type) => type.IsOptional
+        ? type.Branches.First(branch => branch.Kind != AvroKind.Null)
+        : type;
 
-    public static Message MessageOf(ProtobufSchema schema, string? name) => MessageIndexes.Write(new ProtoWriter(), schema.Files.Effective, name);
+    public static Message MessageOf(ProtobufSchema schema, string? name) =>
+        MessageIndexes.Write(new ProtoWriter(), schema.Files.Effective, name);
 
     public static ILookup<string, Subschema> PropertiesOf(Subschema schema) =>
         Expand(schema).SelectMany(each => each["properties"]?.Named ?? []).ToLookup(property => property.Key, property => property.Value);
@@ -66,7 +70,9 @@ internal static class SchemaFields
     public static IEnumerable<string> TypesOf(Subschema schema) =>
         schema["type"]?.Value is { } type ? (type.IsArray ? type.Children : [type]).Select(name => name.Text) : [];
 
-    public static JsonValue[] ConstantsOf(Subschema schema) => schema["const"] is { } only ? [only.Value] : schema["enum"]?.Value.Children ?? [];
+    public static JsonValue[] ConstantsOf(Subschema schema) => schema["const"] is { } only
+        ? [only.Value]
+        : schema["enum"]?.Value.Children ?? [];
 
     private static CellForms FormsOf(AvroType type) => type.Kind switch
     {

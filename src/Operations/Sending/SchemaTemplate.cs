@@ -47,7 +47,8 @@ public sealed class SchemaTemplate
 
     private static string ObjectOf(IEnumerable<(string Name, string? Json)> members)
     {
-        IEnumerable<string> lines = members.Where(member => member.Json is not null).Select(member => $"\n{Quoted(member.Name)}: {member.Json}");
+        IEnumerable<string> lines =
+            members.Where(member => member.Json is not null).Select(member => $"\n{Quoted(member.Name)}: {member.Json}");
         string content = string.Join(',', lines).Replace("\n", "\n  ", StringComparison.Ordinal);
         return content == "" ? "{}" : $"{{{content}\n}}";
     }
@@ -116,7 +117,8 @@ public sealed class SchemaTemplate
     private string? OfMessage(Message type) => Expand(type, () => WellKnown.Of(type)?.Name switch
     {
         null when WellKnown.IsDecimal(type) => "0",
-        null => ObjectOf(type.Index.Fields.DistinctBy(field => (object?)field.Oneof ?? field).Select(field => (field.JsonName, OfField(field)))),
+        null =>
+            ObjectOf(type.Index.Fields.DistinctBy(field => (object?)field.Oneof ?? field).Select(field => (field.JsonName, OfField(field)))),
         "Timestamp" => Now(new(LogicalKind.Timestamp, LogicalType.Millis)),
         "Duration" => "\"0s\"",
         "BoolValue" => "false",

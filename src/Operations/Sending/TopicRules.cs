@@ -81,26 +81,31 @@ public sealed record TopicRules
         if (IsCompacted && record.Key.IsNull)
         {
             string advice = record.IsEvent ? $" Use {spell(RecordFileOptions.KeyFieldName, "FIELD")}." : "";
-            throw Refusal(ErrorCode.InvalidRecord, "cleanup.policy", $"The topic {topic} is compacted, so each record needs a key.{advice}");
+            throw Refusal(
+                ErrorCode.InvalidRecord, "cleanup.policy", $"The topic {topic} is compacted, so each record needs a key.{advice}");
         }
 
         if (size > MaxBatchBytes)
         {
             const string Setting = "max.message.bytes";
-            throw Refusal(ErrorCode.MessageTooLarge, Setting, $"The record needs {size} bytes, and the topic's {Setting} allows {MaxBatchBytes}.");
+            throw Refusal(
+                ErrorCode.MessageTooLarge, Setting, $"The record needs {size} bytes, and the topic's {Setting} allows {MaxBatchBytes}.");
         }
 
         if (UsesTimestamps && record.Timestamp is >= 0 and { } time && (time - nowMs > MaxFutureMs || nowMs - time > MaxPastMs))
         {
             string setting = time > nowMs ? "message.timestamp.after.max.ms" : "message.timestamp.before.max.ms";
-            throw Refusal(ErrorCode.InvalidTimestamp, setting, $"The timestamp {time} is further from now than the topic's {setting} allows. "
-                + $"With {spell(WriteOptions.KeepTimestampsName, "false")}, records get the current time.");
+            string reason = $"The timestamp {time} is further from now than the topic's {setting} allows. "
+                + $"With {spell(WriteOptions.KeepTimestampsName, "false")}, records get the current time.";
+            throw Refusal(ErrorCode.InvalidTimestamp, setting, reason);
         }
 
-        LineException Refusal(ErrorCode error, string setting, string reason) => new(record.Line, reason) { Error = error, Setting = setting };
+        LineException Refusal(ErrorCode error, string setting, string reason) =>
+            new(record.Line, reason) { Error = error, Setting = setting };
     }
 
-    private static async Task<Dictionary<string, string?>> ReadSettingsAsync(KafkaClient client, string? topic, CancellationToken cancellation)
+    private static async Task<Dictionary<string, string?>> ReadSettingsAsync(
+        KafkaClient client, string? topic, CancellationToken cancellation)
     {
         Dictionary<string, string?> settings = [];
         try

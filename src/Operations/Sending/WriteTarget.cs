@@ -4,7 +4,9 @@ using Compat.Schemas.Remote;
 
 namespace Compat.Operations.Sending;
 
-/// <summary>What an entry point knows about the topic of a <see cref="WritePlan"/>. Members may block, and are used only if needed.</summary>
+/// <summary>
+/// What an entry point knows about the topic of a <see cref="WritePlan"/>. Members may block, and are used only if needed.
+/// </summary>
 /// <param name="topic">The topic.</param>
 public abstract class WriteTarget(string topic)
 {
@@ -26,7 +28,9 @@ public abstract class WriteTarget(string topic)
     /// <summary>Whether the input is a record of the same cluster, so that its schema ids belong to this registry.</summary>
     public bool IsCopy { get; init; }
 
-    /// <summary>Whether the user has asked for the topic's schemas. Otherwise an event that does not fit is sent as it is written.</summary>
+    /// <summary>
+    /// Whether the user has asked for the topic's schemas. Otherwise an event that does not fit is sent as it is written.
+    /// </summary>
     public virtual bool EnforcesSchemas => false;
 
     /// <summary>The error for an event whose topic has no value schema; null if it needs none.</summary>

@@ -48,7 +48,9 @@ public sealed class WriterSchema(ParsedSchema schema, string name, SchemaFraming
     {
         // A consumer would prefer an id in a copied header to the one before the payload.
         RecordHeader[]? headers = record.Headers is { } copied ? Without(copied, HeaderOf(part == record.Key)) : null;
-        byte[] bytes = part.Format == PayloadFormat.Unprefixed ? WireFormat.WithoutPrefix(schema.Type, payload) : frame(payload, ref headers);
+        byte[] bytes = part.Format == PayloadFormat.Unprefixed
+            ? WireFormat.WithoutPrefix(schema.Type, payload)
+            : frame(payload, ref headers);
         record.Headers = headers;
         return bytes;
 

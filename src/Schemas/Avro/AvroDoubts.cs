@@ -29,7 +29,8 @@ internal sealed class AvroDoubts(Action<string, string> warn)
             return type.Kind == LogicalKind.Date && count >= DaysUntilYear10000;
         }
 
-        return count >= SmallestLikelyCount && count / Temporals.UnitsPerSecond(type) is < SecondsUntilMarch1970 or >= SecondsUntilYear10000;
+        return count >= SmallestLikelyCount
+            && count / Temporals.UnitsPerSecond(type) is < SecondsUntilMarch1970 or >= SecondsUntilYear10000;
     }
 
     /// <summary>Prepares for another pass over the input.</summary>

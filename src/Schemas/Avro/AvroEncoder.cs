@@ -119,7 +119,8 @@ internal sealed class AvroEncoder(IBufferWriter<byte> payload, ValueForm form, A
         form != ValueForm.Underlying && field.Type.Kind == AvroKind.Union ? field.Type.PositionOf("null") : -1;
 
     private ValueForm FormOfBytes(AvroType type, JsonValue value) =>
-        doubts is not null && form == ValueForm.Either && value.IsString && type.Logical.Kind is LogicalKind.Decimal or LogicalKind.BigDecimal
+        doubts is not null && form == ValueForm.Either && value.IsString
+        && type.Logical.Kind is LogicalKind.Decimal or LogicalKind.BigDecimal
             ? doubts.FormOfDecimal(type.Logical, value, _path)
             : form;
 

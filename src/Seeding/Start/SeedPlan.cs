@@ -115,7 +115,7 @@ public sealed class SeedPlan
     /// <summary>After <see cref="Check"/>, says what each file would do to an empty broker.</summary>
     public IEnumerable<string> Describe() => _files.Found
         .Where(file => file.Kind != SeedKind.Records)
-        .Select(file => $"{file.Path}: Read it as {(file.Kind == SeedKind.Declarations ? "" : "a ")}{file.Kind.ToString().ToLowerInvariant()}.")
+        .Select(file => $"{file.Path}: Load the {file.Kind.ToString().ToLowerInvariant()}.")
         .Concat(_sources.OfType<RecordSource>().SelectMany(source => source.Describe()));
 
     /// <summary>Applies everything or nothing.</summary>

@@ -38,7 +38,8 @@ internal sealed class SendInput
         _isTombstone = run.Arguments.Has("tombstone");
         _times = new TimeText(nowMs);
         _warnings = new WriteWarnings(Warn, options.File.Spell);
-        _tombstones = new TombstonePlacement(sender.Client, sender.Topic, run.Time, _warnings, run.Interrupted) { Flush = sender.FlushAsync };
+        _tombstones =
+            new TombstonePlacement(sender.Client, sender.Topic, run.Time, _warnings, run.Interrupted) { Flush = sender.FlushAsync };
         Plan = new WritePlan(target, options, _warnings, nowMs);
         IsDryRun = run.Arguments.Has("dry-run");
         if (options.File.KeySeparator is { } separator)

@@ -52,6 +52,8 @@ internal static class SendOptions
                 + "--tombstone, as in: compat send orders --file orders.json");
         }
 
+        // A wrong format gets the same error as in compat read.
+        FormatOptions.Of(arguments);
         try
         {
             var defaults = new RecordFileOptions(RecordFiles.FormatOfFile(path ?? "")) { Spell = Spell };

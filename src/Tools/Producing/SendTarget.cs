@@ -35,7 +35,8 @@ internal sealed class SendTarget(ToolRun run, Dictionary<string, string> propert
         || NeedsValueSchema(run.Arguments, options);
 
     public override string? MissingSchemaError { get; } = NeedsValueSchema(run.Arguments, options)
-        ? $"The registry has no subject {WireFormat.SubjectOf(sender.Topic, isKey: false)}. --schema FILE registers the topic's first schema."
+        ? $"The registry has no subject {WireFormat.SubjectOf(sender.Topic, isKey: false)}. "
+            + "--schema FILE registers the topic's first schema."
         : null;
 
     public override TopicFormat Decide(bool isKey, FormatChoice choice)
@@ -81,7 +82,9 @@ internal sealed class SendTarget(ToolRun run, Dictionary<string, string> propert
         return compresses ? rules with { MaxBatchBytes = long.MaxValue } : rules;
     }
 
-    /// <summary>The registry of the client settings, or the default one of a default broker. Any other may belong to another cluster.</summary>
+    /// <summary>
+    /// The registry of the client settings, or the default one of a default broker. Any other may belong to another cluster.
+    /// </summary>
     private RemoteSchemas? FindUnaskedRegistry()
     {
         bool isNamed = properties.ContainsKey(RegistrySettings.UrlSetting);
@@ -131,7 +134,9 @@ internal sealed class SendTarget(ToolRun run, Dictionary<string, string> propert
         // Reading a schema file registers its imports, so a dry run has a registry in memory.
         string? path = all.GetValueOrDefault($"{side}.schema.file");
         bool isOffline = _isDryRun && path is not null && settings.Registers && !all.ContainsKey($"{side}.refs");
-        RemoteSchemas registry = isOffline ? new(new RegistryClient(new OfflineRegistry(new SchemaSet(), new RegistryOptions())), run.Time) : Registry;
+        RemoteSchemas registry = isOffline
+            ? new(new RegistryClient(new OfflineRegistry(new SchemaSet(), new RegistryOptions())), run.Time)
+            : Registry;
         SchemaType type = TypeOf(path ?? run.Arguments.Text("schema") ?? all.GetValueOrDefault("value.schema.file"));
         bool isOptional = isKey && choice is { Format: PayloadFormat.Auto, Subject: null };
         SchemaSerializer? serializer = RecordSerializer.Create(run, settings, type, registry, Topic, isOptional);

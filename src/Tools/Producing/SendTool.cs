@@ -85,12 +85,12 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
         {
             headers[i] = given[i].Split('=', 2) is [var name, var value]
                 ? new RecordHeader(name, BytesOf(value))
-                : throw new UsageException($"--header is NAME=VALUE, not {given[i]}");
+                : throw UsageException.BadValue("header", "NAME=VALUE", given[i]);
         }
 
         int? partition = arguments.Int("partition");
         return partition < 0
-            ? throw new UsageException($"--partition is 0 or more, not {partition}")
+            ? throw UsageException.BadValue("partition", "0 or more", $"{partition}")
             : new ProducerRecord(topic, BytesOf(arguments.Text("key")), null) { Partition = partition, Headers = headers.Length > 0 ? headers : null };
     }
 

@@ -65,11 +65,13 @@ internal sealed class RecordSerializer
         }
     }
 
-    private static ReadOnlyMemory<byte>? SerializePart(ReadOnlyMemory<byte>? given, SchemaSerializer? schema, ref RecordHeader[]? headers) =>
+    private static ReadOnlyMemory<byte>? SerializePart(
+        ReadOnlyMemory<byte>? given, SchemaSerializer? schema, ref RecordHeader[]? headers) =>
         given is { } text && schema is not null ? ProducerRecord.BytesOf(schema.Serialize(text, ref headers)) : given;
 
     /// <summary>Null if an optional schema is neither given nor registered.</summary>
-    public static SchemaSerializer? Create(ToolRun run, SerializerSettings settings, SchemaType type, RemoteSchemas schemas, string topic, bool isOptional)
+    public static SchemaSerializer? Create(
+        ToolRun run, SerializerSettings settings, SchemaType type, RemoteSchemas schemas, string topic, bool isOptional)
     {
         try
         {

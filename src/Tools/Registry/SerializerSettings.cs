@@ -25,7 +25,8 @@ internal sealed class SerializerSettings(Dictionary<string, string> properties, 
     public string? Subject { get; init; }
 
     /// <summary>Whether a property changes how a registered schema is found or applied.</summary>
-    public bool IsCustomized => UsedId is not null || UsesHeader || !ValidatesJson || (MessageName ?? Own("subject.name.strategy")) is not null;
+    public bool IsCustomized =>
+        UsedId is not null || UsesHeader || !ValidatesJson || (MessageName ?? Own("subject.name.strategy")) is not null;
 
     public string Part => isKey ? "key" : "value";
 

@@ -15,7 +15,9 @@ namespace Compat.Operations.Tests.EntryPoints;
 /// <param name="Said">The warnings or the refusal, without the file's name, and with OPTION for each option.</param>
 internal sealed record WriteOutcome(string Records, string Said);
 
-/// <summary>Writes one file through seeding, compat send and the console. The topic's schemas have another id in the seeded broker.</summary>
+/// <summary>
+/// Writes one file through seeding, compat send and the console. The topic's schemas have another id in the seeded broker.
+/// </summary>
 internal sealed partial class WriteScene(SharedKafka shared, string? valueSchema, string? keySchema = null) : IDisposable
 {
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
@@ -60,7 +62,8 @@ internal sealed partial class WriteScene(SharedKafka shared, string? valueSchema
     public async Task<int> RegisterAsync(string subject, string schema)
     {
         string url = $"{shared.Kafka.SchemaRegistryUrl}/subjects/{subject}/versions";
-        using HttpResponseMessage response = await _http.PostAsJsonAsync(url, new { schema, schemaType = KindOf(schema).Type }, Cancellation);
+        using HttpResponseMessage response =
+            await _http.PostAsJsonAsync(url, new { schema, schemaType = KindOf(schema).Type }, Cancellation);
         return (int)JsonNode.Parse(await response.Content.ReadAsStringAsync(Cancellation))!["id"]!;
     }
 
@@ -79,7 +82,8 @@ internal sealed partial class WriteScene(SharedKafka shared, string? valueSchema
 
     public async Task<string> StoredAsync(TestKafka kafka, string topic)
     {
-        string records = string.Concat((await kafka.Topic(topic).ReadAsync()).Select(each => $" {Hex(each.KeyBytes)}>{Hex(each.ValueBytes)}"));
+        string records =
+            string.Concat((await kafka.Topic(topic).ReadAsync()).Select(each => $" {Hex(each.KeyBytes)}>{Hex(each.ValueBytes)}"));
         foreach ((string side, _) in Schemas)
         {
             string latest = await _http.GetStringAsync($"{kafka.SchemaRegistryUrl}/subjects/{topic}-{side}/versions/latest", Cancellation);
@@ -101,7 +105,8 @@ internal sealed partial class WriteScene(SharedKafka shared, string? valueSchema
 
     private static string Normalize(string said, string file, string topic)
     {
-        string placed = said.Replace("compat send: ", "").Replace($"{file}:", "Line ").Replace(" Nothing was sent.", "").Replace(topic, "t");
+        string placed =
+            said.Replace("compat send: ", "").Replace($"{file}:", "Line ").Replace(" Nothing was sent.", "").Replace(topic, "t");
         return SpelledOption().Replace(placed, "OPTION").Trim();
     }
 
@@ -124,7 +129,8 @@ internal sealed partial class WriteScene(SharedKafka shared, string? valueSchema
         try
         {
             await using TestKafka kafka = await TestKafka.StartAsync(new() { From = [folder], Log = log.Enqueue }, Cancellation);
-            IEnumerable<Match> warnings = log.Select(line => Regex.Match(line, $@"{Regex.Escape(file)}:\d.*")).Where(match => match.Success);
+            IEnumerable<Match> warnings =
+                log.Select(line => Regex.Match(line, $@"{Regex.Escape(file)}:\d.*")).Where(match => match.Success);
             return new WriteOutcome(await StoredAsync(kafka, "t"), Normalize(string.Join('\n', warnings), file, "t"));
         }
         catch (BrokerStartException e)

@@ -80,6 +80,23 @@ public sealed class CommandTests : IDisposable
     }
 
     [Fact]
+    public async Task A_dry_run_describes_the_seed_files_and_creates_no_data()
+    {
+        string data = Path.Combine(_directory.Path, "data");
+        string events = Path.Combine(_directory.Path, "t.csv");
+        string[] arguments = ["--from", _directory.Path, "--dry-run", "--override", $"log.dirs={data}"];
+        File.WriteAllText(Path.Combine(_directory.Path, "t.proto"), "message T { optional int32 id = 1; }");
+        File.WriteAllText(events, "id,coupon\n1,A");
+
+        (int code, string output, _) = await RunAsync(arguments);
+
+        Assert.Equal((0, false), (code, Directory.Exists(data)));
+        Assert.Matches("(?s)coupon.* is dropped.*Load 1 record into t. Encode 1 value as Protobuf", output);
+        File.WriteAllText(events, "id\n1\nx");
+        await AssertRefusedAsync("t.csv:3: ", arguments);
+    }
+
+    [Fact]
     public void A_suggested_port_begins_a_free_range()
     {
         Assert.Equal(9192, PortOption.Suggest(refused: null, count: 1, port => port != 9195));

@@ -30,7 +30,8 @@ internal static class SendRoutes
     public static async Task GetTemplateAsync(ConsoleCall call)
     {
         var target = new ConsoleWriteTarget(call, call.Path("topic"));
-        RecordTemplate template = await Worker.Compute(() => RecordImporter.Check(() => new RecordTemplate(Of(isKey: true), Of(isKey: false))));
+        RecordTemplate template =
+            await Worker.Compute(() => RecordImporter.Check(() => new RecordTemplate(Of(isKey: true), Of(isKey: false))));
         await call.ReplyAsync(template, RecordJson.Default.RecordTemplate);
 
         PartTemplate? Of(bool isKey)

@@ -1,4 +1,6 @@
-import { ActionDialog, Button, Dialog, Field, formatBytes, html, InlineError, parseTime, path, Pending, usePoll, useState } from '../ui/index.js';
+import {
+    ActionDialog, Button, Dialog, Field, formatBytes, html, InlineError, parseTime, path, Pending, usePoll, useState,
+} from '../ui/index.js';
 import { FORMATS, formatsOf } from './formats.js';
 import { useRecord } from './pane.js';
 import { isScalar, spaced } from './text.js';

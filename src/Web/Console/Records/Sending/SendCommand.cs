@@ -31,8 +31,10 @@ internal static class SendCommand
         return words.Contains(null) ? null : words.ConvertAll(word => word!);
 
         // The equals sign keeps a value that begins with a dash from being an option.
-        void Add(bool isNeeded, string option, string? value) => words.AddRange(!isNeeded ? [] : value is ['-', ..] ? [$"{option}={value}"] : [option, value]);
+        void Add(bool isNeeded, string option, string? value) =>
+            words.AddRange(!isNeeded ? [] : value is ['-', ..] ? [$"{option}={value}"] : [option, value]);
     }
 
-    private static string? TextOf(ReadOnlyMemory<byte>? bytes) => bytes is { } text && RecordLineWriter.IsText(text.Span) ? Encoding.UTF8.GetString(text.Span) : null;
+    private static string? TextOf(ReadOnlyMemory<byte>? bytes) =>
+        bytes is { } text && RecordLineWriter.IsText(text.Span) ? Encoding.UTF8.GetString(text.Span) : null;
 }

@@ -9,7 +9,7 @@ using Compat.Wire.Records;
 namespace Compat.Operations.Sending;
 
 /// <summary>Tests whether a schema id in the input means here what it meant where the record was read.</summary>
-internal sealed class SchemaEvidence(string topic, bool isKey) : ISchemaLookup
+internal sealed class ImportedIds(string topic, bool isKey) : ISchemaLookup
 {
     public const int PrefixBytes = 1 + sizeof(int);
 
@@ -67,7 +67,8 @@ internal sealed class SchemaEvidence(string topic, bool isKey) : ISchemaLookup
         IdOf(bytes.Span) is not null && Decode(Prefixed, schema, bytes, json) && Prefixed.Id is not null;
 
     /// <summary>The same for bytes without an id, which may begin like one.</summary>
-    public bool ExplainsUnprefixed(ParsedSchema schema, ReadOnlyMemory<byte> bytes, byte[]? json) => Decode(Unprefixed, schema, bytes, json);
+    public bool ExplainsUnprefixed(ParsedSchema schema, ReadOnlyMemory<byte> bytes, byte[]? json) =>
+        Decode(Unprefixed, schema, bytes, json);
 
     private bool Decode(PayloadDecoder decoder, ParsedSchema schema, ReadOnlyMemory<byte> bytes, byte[]? json)
     {
