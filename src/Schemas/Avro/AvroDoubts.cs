@@ -16,6 +16,10 @@ internal sealed class AvroDoubts(Action<string, string> warn)
     private const long SecondsUntilYear10000 = 253_402_300_800;
     private const long DaysUntilYear10000 = 2_932_897;
 
+    // Spreadsheets count days from 1900.
+    private const long SpreadsheetYear2000 = 36_526;
+    private const long SpreadsheetYear2050 = 54_789;
+
     private bool _hasQuotedNumbers;
     private bool _hasBytes;
 
@@ -26,7 +30,7 @@ internal sealed class AvroDoubts(Action<string, string> warn)
     {
         if (type.Kind is not (LogicalKind.Timestamp or LogicalKind.LocalTimestamp))
         {
-            return type.Kind == LogicalKind.Date && count >= DaysUntilYear10000;
+            return type.Kind == LogicalKind.Date && count is >= DaysUntilYear10000 or (>= SpreadsheetYear2000 and < SpreadsheetYear2050);
         }
 
         return count >= SmallestLikelyCount

@@ -24,6 +24,7 @@ public sealed class WritePlanTests(SharedKafka shared)
         {"type":"record","name":"Visit","fields":[{"name":"at","type":{"type":"long","logicalType":"timestamp-millis"}}]}
         """;
 
+    private const string Day = """{"type":"record","name":"Day","fields":[{"name":"on","type":{"type":"int","logicalType":"date"}}]}""";
     private const string Proto = """syntax = "proto3"; message Order { int32 order_id = 1; }""";
     private const string Referring = """{"properties":{"n":{"$ref":"#/definitions/count"}},"definitions":{"count":{"type":"integer"}}}""";
 
@@ -50,6 +51,7 @@ public sealed class WritePlanTests(SharedKafka shared)
     [InlineData(Offer, "jsonl", "", """{"price":"\u0007\u00CF"}""", "->#020407CF", "^$")]
     [InlineData(Offer, "jsonl", "", """{"price":"é"}""", "->#0202E9", "taken as bytes, which mean -0.23")]
     [InlineData(Visit, "csv", "", "at\n1769860800", "->#80BBEF970D", "milliseconds .* means 1970-01-21")]
+    [InlineData(Day, "csv", "", "on\n46053", "->#CACF05", "days .* means 2096-02-02")]
     [InlineData(null, "csv", "", "State,Value\nA,1", "->7B225374617465223A2241222C2256616C7565223A2231227D", "^$")]
     [InlineData(null, "csv", "", "key,value,state\na,1,Ohio", "61>31", "\"state\" is dropped")]
     [InlineData(null, "csv", "as=events", "1\n2", "->7B2231223A2232227D", "taken as the column names")]
