@@ -32,6 +32,16 @@ public class RecordFilterTests
         Assert.All(others, filter => Assert.False(Matches(filter, Order)));
     }
 
+    [Theory]
+    [InlineData("2026-05-01T09:00:00Z", "at=2026-05-01 at<=2026-05-01 at>=2026-05-01 -at>2026-05-01 -at<2026-05-01 -at!=2026-05-01")]
+    [InlineData("2026-05-02T00:00:00Z", "at>2026-05-01 -at=2026-05-01")]
+    [InlineData("2026-05-31 23:59:59.999", "at=2026-05 at<=2026-05 at<2026-06 -at>2026-05")]
+    [InlineData("2026-05-02T01:00:00+02:00", "at=2026-05-01 at=2026-05-01T23:00Z at<2026-05-01T19:00-05:00")]
+    [InlineData("2026-05-01T12:00+02:00[Europe/Paris]", "at=2026-05-01T10:00:00.000Z")]
+    [InlineData("2026-05-01-draft", "at!=2026-05-01 at:2026-05-01")]
+    public void Times_in_plain_JSON_compare_as_times(string time, string terms) =>
+        Assert.All(terms.Split(' '), term => Assert.True(Matches(term, $$"""{"at":"{{time}}"}""")));
+
     [Fact]
     public void A_term_without_its_field_is_text_and_a_word_is_found_anywhere_in_a_large_value()
     {

@@ -102,7 +102,7 @@ public sealed class FieldPath : IFieldVisitor
                 }
 
                 bool isWanted = isAnyHeader || header.Key.SequenceEqual(_path);
-                if (isWanted && visitor.Visit(header.Value, header.IsValueNull ? FieldKind.Null : FieldKind.Text))
+                if (isWanted && visitor.Visit(NumericHeaders.TextOf(header), header.IsValueNull ? FieldKind.Null : FieldKind.Text))
                 {
                     return true;
                 }
@@ -127,6 +127,13 @@ public sealed class FieldPath : IFieldVisitor
 
         _visitor = visitor;
         _type = payload.Type;
+        if (payload.Decoder.DoubtedSchema is { } doubted)
+        {
+            // A long has no fields, so the user's path is the missing evidence.
+            json = payload.Decoder.DoubtedText;
+            _type = doubted.Type;
+        }
+
         return Walk(json[JsonText.SkipSeparators(json, json is [0xEF, 0xBB, 0xBF, ..] ? 3 : 0)..], _path, 0);
     }
 

@@ -3,7 +3,6 @@ using System.Globalization;
 using System.Text;
 using Compat.Operations.Values;
 using Compat.Schemas.Formats;
-using Compat.Schemas.Logical;
 using Compat.Wire.Records;
 
 namespace Compat.Operations.Filtering;
@@ -11,7 +10,6 @@ namespace Compat.Operations.Filtering;
 /// <summary>One condition of a <see cref="RecordFilter"/>.</summary>
 internal sealed class FilterTerm : IFieldVisitor
 {
-    private const int MaxTimeBytes = 40;
     private const int LastYear = 9999;
     private const long LeastStoredTime = 1_000_000_000;
 
@@ -24,7 +22,7 @@ internal sealed class FilterTerm : IFieldVisitor
     private readonly bool _isQuoted;
     private readonly bool _isOffset;
     private readonly long? _integer;
-    private readonly Moment? _moment;
+    private readonly TimeOperand? _time;
     private bool _hasField;
     private bool _meansStoredForm;
 
@@ -42,7 +40,7 @@ internal sealed class FilterTerm : IFieldVisitor
         _isQuoted = isQuoted;
         _isNumber = JsonText.CompareNumbers(_operand, _operand) is not null;
         _integer = long.TryParse(operand, CultureInfo.InvariantCulture, out long integer) ? integer : null;
-        _moment = Temporals.Read(operand);
+        _time = TimeOperand.Parse(operand);
         _path = name is null ? null : new FieldPath(name);
         _asWord = _path is { IsField: true } ? new TextSearch(name + sign + operand) : null;
         if ((IsPartition || _isOffset) && !_isNumber)
@@ -96,7 +94,7 @@ internal sealed class FilterTerm : IFieldVisitor
 
         foreach (RecordHeaderView header in record.Headers)
         {
-            if (word.IsIn(header.Value) || word.IsIn(header.Key))
+            if (word.IsIn(NumericHeaders.TextOf(header)) || word.IsIn(header.Key))
             {
                 return true;
             }
@@ -148,27 +146,17 @@ internal sealed class FilterTerm : IFieldVisitor
         if (_isNumber)
         {
             // In at:2026, the number is a part of the time's text.
-            return MayBeTime(text, kind) && (_sign != ":" || (_integer > LastYear && !_search.IsIn(text)));
+            return MayBeLogicalTime(text, kind) && (_sign != ":" || (_integer > LastYear && !_search.IsIn(text)));
         }
 
         bool isNumberField = kind == FieldKind.Json && text is [(byte)'-' or (>= (byte)'0' and <= (byte)'9'), ..];
         return isNumberField && _sign is "=" or "!=" && !IsKeyword("null"u8);
     }
 
-    private bool MayBeTime(ReadOnlySpan<byte> text, FieldKind kind) =>
-        _path is { HasSchema: true } && kind == FieldKind.Text && text.Length <= MaxTimeBytes
-        && text is [_, _, _, _, (byte)'-', ..] or [_, _, (byte)':', ..];
+    private bool MayBeLogicalTime(ReadOnlySpan<byte> text, FieldKind kind) =>
+        _path is { HasSchema: true } && kind == FieldKind.Text && TimeOperand.MayBeTime(text);
 
-    /// <summary>Offsets and decimal places do not count. A time without an offset is UTC.</summary>
-    private int? CompareTimes(ReadOnlySpan<byte> text, FieldKind kind)
-    {
-        if (_moment is null || !MayBeTime(text, kind) || Temporals.Read(Encoding.UTF8.GetString(text)) is not { } time)
-        {
-            return null;
-        }
-
-        return time.HasDate == _moment.HasDate ? time.Nanos.CompareTo(_moment.Nanos) : null;
-    }
+    private int? CompareTimes(ReadOnlySpan<byte> text, FieldKind kind) => kind == FieldKind.Text ? _time?.Locate(text) : null;
 
     private bool Holds(in Record record, RecordText text)
     {

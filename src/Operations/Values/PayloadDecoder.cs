@@ -46,6 +46,7 @@ public sealed class PayloadDecoder(ISchemaLookup? schemas, string topic, bool is
     private readonly string _subject = WireFormat.SubjectOf(topic, isKey);
     private RecordDecoder? _decoder;
     private RecordDecoder? _underlying;
+    private RecordDecoder? _brief;
     private SchemaIdEvidence? _evidence;
     private byte[] _text = [];
 
@@ -85,6 +86,9 @@ public sealed class PayloadDecoder(ISchemaLookup? schemas, string topic, bool is
     /// <summary>The decoded text, unless the kind is <see cref="PayloadKind.Stored"/>.</summary>
     public ReadOnlySpan<byte> Text => Kind == PayloadKind.Schema ? _decoder!.Json : _text;
 
+    /// <summary>Whether <see cref="Brief"/> differs from <see cref="Text"/>.</summary>
+    public bool HasBriefForm => Kind == PayloadKind.Schema && format != PayloadFormat.AvroJson && _decoder!.Result.NamesOptionalBranch;
+
     /// <summary>Larger payloads are not decoded.</summary>
     internal int MaxBytes { get; init; } = int.MaxValue;
 
@@ -92,6 +96,12 @@ public sealed class PayloadDecoder(ISchemaLookup? schemas, string topic, bool is
     public bool TrustsSchemaIds { get; set; }
 
     internal int CutAfterBytes { get; set; } = int.MaxValue;
+
+    /// <summary>Another topic's schema that eight undecoded bytes fit exactly.</summary>
+    internal ParsedSchema? DoubtedSchema { get; private set; }
+
+    /// <summary>The JSON by the <see cref="DoubtedSchema"/>.</summary>
+    internal ReadOnlySpan<byte> DoubtedText => _text;
 
     internal bool IsCut => Kind == PayloadKind.Schema && _decoder!.IsCut;
 
@@ -105,6 +115,7 @@ public sealed class PayloadDecoder(ISchemaLookup? schemas, string topic, bool is
         Kind = PayloadKind.Stored;
         Id = null;
         Schema = null;
+        DoubtedSchema = null;
         Suffix = default;
         Window = null;
         Problem = null;
@@ -164,6 +175,7 @@ public sealed class PayloadDecoder(ISchemaLookup? schemas, string topic, bool is
         if (MayBeUnprefixed(bytes) && DecodeUnprefixed(bytes) is null)
         {
             Id = null;
+            DoubtedSchema = null;
             Problem = null;
         }
         else if (Id is null && format == PayloadFormat.Auto)
@@ -230,20 +242,37 @@ public sealed class PayloadDecoder(ISchemaLookup? schemas, string topic, bool is
             return Text;
         }
 
-        ReadOnlySpan<byte> bytes = BytesOf(record)[..^Suffix.Length];
         if (Schema is null)
         {
-            return bytes;
+            return BytesOf(record);
         }
 
         _underlying ??= new RecordDecoder(schemas!, isKey);
+        return DecodeAgain(record, Schema, _underlying);
+    }
+
+    /// <summary>The text of the last record without the branches of optional Avro values.</summary>
+    public ReadOnlySpan<byte> Brief(in Record record)
+    {
+        if (!HasBriefForm)
+        {
+            return Text;
+        }
+
+        _brief ??= new RecordDecoder(schemas!, isKey) { Form = ValueForm.Brief };
+        return DecodeAgain(record, Schema!, _brief);
+    }
+
+    private ReadOnlySpan<byte> DecodeAgain(in Record record, ParsedSchema schema, RecordDecoder decoder)
+    {
+        ReadOnlySpan<byte> bytes = BytesOf(record)[..^Suffix.Length];
         if (Id is null)
         {
-            return _underlying.DecodeUnprefixed(Schema, bytes, MessageName) is null ? _underlying.Json : Text;
+            return decoder.DecodeUnprefixed(schema, bytes, MessageName) is null ? decoder.Json : Text;
         }
 
         WireFormat.Read(bytes, record.Headers, isKey, out ReadOnlySpan<byte> payload);
-        return _underlying.DecodePayload(Schema, payload) is null ? _underlying.Json : Text;
+        return decoder.DecodePayload(schema, payload) is null ? decoder.Json : Text;
     }
 
     private void DecodeChosen(ReadOnlySpan<byte> bytes)
@@ -345,6 +374,11 @@ public sealed class PayloadDecoder(ISchemaLookup? schemas, string topic, bool is
         {
             Schema = schema;
             Kind = PayloadKind.Schema;
+        }
+        else if (Suffix.IsEmpty && _evidence!.IsForSamePart(id))
+        {
+            DoubtedSchema = schema;
+            _text = _decoder!.Json.ToArray();
         }
     }
 

@@ -43,6 +43,10 @@ internal sealed class SchemaIdEvidence(ISchemaLookup schemas, string topic, bool
         return null;
     }
 
+    /// <summary>Whether some topic has the schema for the same part of its records.</summary>
+    public bool IsForSamePart(SchemaId id) =>
+        schemas.SubjectsOf(id, _subject).Any(subject => subject.EndsWith(_ending, StringComparison.Ordinal));
+
     /// <summary>Dead-letter topics and mirrors hold the records of a topic whose name is part of theirs.</summary>
     private bool IsForOtherData(string subject)
     {

@@ -18,6 +18,7 @@ internal ref struct AvroDecoder
     private readonly ValueForm _form;
     private ReadOnlySpan<byte> _rest;
     private bool _dependsOnForm;
+    private bool _namesOptionalBranch;
 
     private AvroDecoder(ReadOnlySpan<byte> payload, Utf8JsonWriter json, ValueForm form)
     {
@@ -50,7 +51,10 @@ internal ref struct AvroDecoder
         }
 
         decoder.CheckSize(0);
-        return new DecodeResult(decoder._rest.Length, MessageName: null, decoder._dependsOnForm);
+        return new DecodeResult(decoder._rest.Length, MessageName: null, decoder._dependsOnForm)
+        {
+            NamesOptionalBranch = decoder._namesOptionalBranch,
+        };
     }
 
     private void Read(AvroType type)
@@ -155,18 +159,23 @@ internal ref struct AvroDecoder
     {
         // The name of an underlying type would only mislead, as in {"bytes":19.99}.
         AvroType branch = union.Branches[ReadPosition(union, union.Branches.Length, "branch")];
-        if (branch.Kind == AvroKind.Null || (union.IsOptional && ShowsMeaning(branch)))
+        bool needsNoName = union.IsOptional && !MayResembleBranch(branch);
+        if (branch.Kind == AvroKind.Null || (union.IsOptional && ShowsMeaning(branch)) || (needsNoName && _form == ValueForm.Brief))
         {
             Read(branch);
             return;
         }
 
+        _namesOptionalBranch |= needsNoName;
         CheckDepth();
         _json.WriteStartObject();
         _json.WritePropertyName(branch.FullName);
         Read(branch);
         _json.WriteEndObject();
     }
+
+    /// <summary>An encoder could take an object with one member for the name of a branch and its value.</summary>
+    private static bool MayResembleBranch(AvroType type) => type is { Kind: AvroKind.Map } or { Kind: AvroKind.Record, Fields: [_] };
 
     private void ReadRecord(AvroType record)
     {

@@ -11,6 +11,9 @@ public enum ValueForm
 
     /// <summary>Input may have either form, and is refused if it could be both. Output is logical.</summary>
     Either,
+
+    /// <summary>For output only: logical, and an optional Avro value names no branch.</summary>
+    Brief,
 }
 
 /// <summary>What decoding has found besides the JSON.</summary>
@@ -18,4 +21,8 @@ public enum ValueForm
 /// <param name="MessageName">The full name of the Protobuf message, unless it is the only one of its file.</param>
 /// <param name="DependsOnForm">Whether the value has parts whose JSON depends on the <see cref="ValueForm"/>.</param>
 /// <param name="HasUnknownFields">Whether a Protobuf message has fields that its schema does not declare.</param>
-public readonly record struct DecodeResult(int UnreadBytes, string? MessageName, bool DependsOnForm, bool HasUnknownFields = false);
+public readonly record struct DecodeResult(int UnreadBytes, string? MessageName, bool DependsOnForm, bool HasUnknownFields = false)
+{
+    /// <summary>Whether the JSON names a branch that <see cref="ValueForm.Brief"/> leaves out.</summary>
+    public bool NamesOptionalBranch { get; init; }
+}

@@ -78,6 +78,21 @@ public sealed class RegistryClient(IRegistryConnection connection) : IDisposable
         return versions;
     }
 
+    /// <summary>The latest version of each subject. Empty if the registry does not list them.</summary>
+    internal List<RemoteSchema> ListLatest(int limit)
+    {
+        try
+        {
+            using JsonDocument json = connection.Send($"/schemas?latestOnly=true&limit={limit}");
+            JsonElement list = json.RootElement;
+            return list.ValueKind == JsonValueKind.Array ? [.. list.EnumerateArray().Take(limit).Select(RemoteSchema.Read)] : [];
+        }
+        catch (Exception e) when (e is JsonException or RegistryClientException)
+        {
+            return [];
+        }
+    }
+
     /// <summary>Registers a schema unless the subject has it. The result has the id.</summary>
     public RemoteSchema Register(string subject, RemoteSchema schema, bool normalize) => Send($"{PathOf(subject)}/versions{QueryOf(normalize)}", schema.ToRequest());
 

@@ -1,11 +1,12 @@
 using Compat.Schemas.Formats;
 using Compat.Schemas.Parsing;
+using Compat.Schemas.Protobuf;
 using Compat.Schemas.Registry;
 using Compat.Schemas.Serdes;
 
 namespace Compat.Schemas.Remote;
 
-/// <summary>Fetches schemas with their references, parses them and caches them. One thread at a time may use it.</summary>
+/// <summary>Fetches schemas with their references, parses them and caches them. One thread at a time may use it and its schemas.</summary>
 /// <param name="client">The registry.</param>
 /// <param name="time">The clock.</param>
 public sealed class RemoteSchemas(RegistryClient client, TimeProvider time) : ISchemaLookup
@@ -25,6 +26,7 @@ public sealed class RemoteSchemas(RegistryClient client, TimeProvider time) : IS
     private readonly Dictionary<string, Entry> _cache = [];
     private long _characters;
     private Entry? _outage;
+    private RegisteredMessages? _messages;
 
     /// <summary>The registry.</summary>
     public RegistryClient Client => client;
@@ -164,7 +166,14 @@ public sealed class RemoteSchemas(RegistryClient client, TimeProvider time) : IS
         }
 
         // The registry decides what is valid. Parsing here only has to understand the schema.
-        return SchemaParser.Parse(schema.Type, new SchemaSource(schema.Text, texts, IsStrict: false));
+        ParsedSchema parsed = SchemaParser.Parse(schema.Type, new SchemaSource(schema.Text, texts, IsStrict: false));
+        if (parsed is ProtobufSchema protobuf)
+        {
+            _messages ??= new RegisteredMessages(this);
+            protobuf.Files.FindRegistered = _messages.Find;
+        }
+
+        return parsed;
     }
 
     private RemoteSchema Referenced(string subject, RemoteReference reference)

@@ -1,7 +1,9 @@
 using System.Globalization;
 using System.Text;
 using System.Text.Unicode;
+using Compat.Operations.Records;
 using Compat.Operations.Values;
+using Compat.Schemas.Serdes;
 using Compat.Tools.Framework;
 using Compat.Tools.Registry;
 using Compat.Wire.Records;
@@ -45,22 +47,36 @@ internal sealed class ReadableFormatter(bool isColoured, LenientDecoder decoder)
         output.Write(record.Offset);
         Colour(Plain, output);
         output.WriteRaw("\t"u8);
-        WriteField(Shown(decoder.Key, record.Key), record.IsKeyNull, "\e[36m"u8, output);
+        WriteField(TextOf(decoder.Key, record, output), record.IsKeyNull, "\e[36m"u8, output);
         output.WriteRaw("\t"u8);
-        WriteField(Shown(decoder.Value, record.Value), record.IsValueNull, default, output);
+        WriteField(TextOf(decoder.Value, record, output), record.IsValueNull, default, output);
         ReadOnlySpan<byte> separator = "\t"u8;
         foreach (RecordHeaderView header in record.Headers)
         {
             output.WriteRaw(separator);
             WriteField(header.Key, isNull: false, "\e[33m"u8, output);
             output.WriteRaw("="u8);
-            WriteField(header.Value, header.IsValueNull, default, output);
+            WriteField(NumericHeaders.TextOf(header), header.IsValueNull, default, output);
             separator = ", "u8;
         }
 
         WriteMessageName(decoder.Key, output);
         WriteMessageName(decoder.Value, output);
         output.WriteRaw("\n"u8);
+    }
+
+    private static ReadOnlySpan<byte> TextOf(PayloadDecoder part, in Record record, OutputWriter output)
+    {
+        ReadOnlySpan<byte> bytes = part.IsKey ? record.Key : record.Value;
+        if (part is { Kind: PayloadKind.Connect, Format: PayloadFormat.Auto })
+        {
+            // With logical values it would still look like an envelope, and would be sent again as written.
+            return bytes;
+        }
+
+        // Scripts may rely on the names of branches.
+        bool isBrief = output.IsTerminal && part.HasBriefForm;
+        return isBrief ? DecodedPayload.WithSuffix(part.Brief(record), part.Suffix.Span, part.Window) : Shown(part, bytes);
     }
 
     private void WriteMessageName(PayloadDecoder part, OutputWriter output)

@@ -199,6 +199,89 @@ public sealed class ValueTests(SharedKafka shared) : IDisposable
         Assert.Empty(await RowsAsync(topic, "q=-payload.price=B88="));
         Assert.Empty(await RowsAsync(topic, "q=payload.price!=B88="));
         Assert.Equal(envelope + envelope, (await shared.RunAsync("read", topic, "--format=%s")).Succeeded());
+        Assert.EndsWith($"\t{envelope}\n", (await shared.RunAsync("read", topic)).Succeeded());
+        Assert.EndsWith($"\t{shown}\n", (await shared.RunAsync("read", topic, "--value-format=connect")).Succeeded());
+    }
+
+    [Theory]
+    [InlineData(Order, "023500", "price=0.53")]
+    [InlineData(Order, "0600000100", "price=0.01")]
+    [InlineData(Events, "0A0161", "id=a")]
+    [InlineData("""syntax = "proto3"; message A { int32 n = 1; } message B { string id = 2; }""", "120161", "id=a")]
+    public async Task An_unprefixed_value_is_found_by_its_fields_and_sent_again_with_its_bytes(string schema, string hex, string filter)
+    {
+        string topic = await shared.CreateTopicAsync();
+        await shared.Kafka.Topic(topic).ProduceBytesAsync(null, Convert.FromHexString(hex));
+        await RegisterAsync($"{topic}-value", schema);
+
+        await PostAsync(topic, "", (await shared.RunAsync("read", topic, Registry, "--output=json")).Succeeded());
+
+        Assert.Equal(2, (await RowsAsync(topic, $"q={filter}")).Count);
+        Assert.Equal(hex, await LastValueAsync(topic));
+    }
+
+    [Fact]
+    public async Task A_short_key_of_another_topic_is_decoded_by_its_value_or_its_neighbours_and_always_found()
+    {
+        string topic = await shared.CreateTopicAsync();
+        int key = await RegisterAsync("buyers-key", """{"type":"record","name":"BuyerKey","fields":[{"name":"id","type":"int"}]}""");
+        int value = await RegisterAsync("buyers-value", Order);
+        byte[] shortKey = Convert.FromHexString($"00{key:X8}808001");
+        await shared.Kafka.Topic(topic).ProduceBytesAsync(shortKey, Convert.FromHexString($"00{value:X8}023500"));
+        await shared.Kafka.Topic(topic).ProduceBytesAsync(shortKey, null);
+
+        Assert.Equal(["avro", "avro"], (await RowsAsync(topic, "from=oldest")).Select(row => (string?)row!["key"]!["format"]));
+        Assert.Single(await RowsAsync(topic, "from=1&q=key.id=8192"));
+    }
+
+    [Theory]
+    [InlineData("\"string\"", "044445", "\"DE\"")]
+    [InlineData("\"bytes\"", "0241", "\"A\"")]
+    [InlineData("\"double\"", "000000000000F83F", "1.5")]
+    [InlineData(Order, "023500", """{"price":0.53,"at":null}""")]
+    public async Task An_optional_Avro_value_has_a_brief_form_that_gives_the_same_bytes(string type, string hex, string json)
+    {
+        string schema = $$"""{"type":"record","name":"R","fields":[{"name":"a","type":["null",{{type}}]}]}""";
+        string topic = await CreateWithValueAsync(schema, $"02{hex}");
+        string stored = await LastValueAsync(topic);
+
+        string brief = (string)(await RowsAsync(topic, ""))[0]!["value"]!["brief"]!;
+        (await shared.RunAsync("send", topic, Registry, brief)).Succeeded();
+
+        Assert.Equal($$"""{"a":{{json}}}""", brief);
+        Assert.Equal(stored, await LastValueAsync(topic));
+    }
+
+    [Theory]
+    [InlineData("0A0161", "\"sku\":\"a\"")]
+    [InlineData("0A01FF", "\"value\":\"CgH/\"")]
+    public async Task An_Any_is_decoded_if_it_fits_a_type_of_another_subject(string content, string member)
+    {
+        await RegisterAsync("packed-value", """syntax = "proto3"; package q; message Z { string sku = 1; }""");
+        const string Box = """syntax = "proto3"; import "google/protobuf/any.proto"; message Box { google.protobuf.Any item = 1; }""";
+        string topic = await CreateWithValueAsync(Box, $"000A0B0A042F712E5A1203{content}");
+        string stored = await LastValueAsync(topic);
+
+        string shown = (string)(await RowsAsync(topic, ""))[0]!["value"]!["text"]!;
+        (await shared.RunAsync("send", topic, Registry, shown)).Succeeded();
+
+        Assert.Contains(member, shown);
+        Assert.Equal(stored, await LastValueAsync(topic));
+        Assert.Contains("\"value\":\"Cg", (await shared.RunAsync("read", topic, Registry, "--output=json")).Succeeded());
+    }
+
+    [Theory]
+    [InlineData("kafka_dlt-original-offset", "0000000000001267", "4711")]
+    [InlineData("retry_topic-backoff-timestamp", "018BCFE56800", "1700000000000")]
+    [InlineData("x-original-offset", "34373131", "4711")]
+    public async Task A_numeric_header_of_Spring_is_a_number_in_text_columns_and_filters(string name, string hex, string number)
+    {
+        string topic = await shared.CreateTopicAsync();
+        string bytes = Convert.ToBase64String(Convert.FromHexString(hex));
+        await PostAsync(topic, "", $$"""{"value":"v","headers":[["{{name}}",{"base64":"{{bytes}}"}]]}""");
+
+        Assert.EndsWith($"{name}={number}\n", (await shared.RunAsync("read", topic)).Succeeded());
+        Assert.Equal(number, (string?)(await RowsAsync(topic, $"fields=header.{name}&q=header.{name}%3E4000"))[0]!["fields"]![0]);
     }
 
     [Fact]

@@ -24,6 +24,9 @@ internal sealed class FileSet
 
     public ProtoFile Main { get; }
 
+    /// <summary>Finds the type of an Any that these files do not declare, by its URL. Only a registry's client sets it.</summary>
+    public Func<string, Message?>? FindRegistered { get; set; }
+
     public Scope Root { get; } = new(BuiltInFiles.FindPackage);
 
     /// <summary>The file whose messages records contain. A file with nothing but one public import stands for the imported file.</summary>

@@ -16,6 +16,7 @@ internal sealed class MessageDecoder(FileSet files, byte[] data, Utf8JsonWriter 
     private readonly int _maxDepth = json.CurrentDepth + SchemaLimits.MaxDepth;
     private bool _dependsOnForm;
     private bool _hasUnknownFields;
+    private bool _isTrial;
 
     public static DecodeResult Decode(
         FileSet files, ReadOnlySpan<byte> payload, Utf8JsonWriter json, bool usesJsonNames, ValueForm form = ValueForm.Underlying)
@@ -191,7 +192,7 @@ internal sealed class MessageDecoder(FileSet files, byte[] data, Utf8JsonWriter 
         if (url != "" || Bytes(content).Length > 0)
         {
             json.WriteString("@type", url);
-            if (WellKnown.Find(files, url) is not { } type)
+            if ((WellKnown.Find(files, url) ?? FindRegistered(url, content)) is not { } type)
             {
                 json.WriteBase64String("value", Bytes(content));
             }
@@ -207,6 +208,35 @@ internal sealed class MessageDecoder(FileSet files, byte[] data, Utf8JsonWriter 
         }
 
         json.WriteEndObject();
+    }
+
+    /// <summary>The type from another subject, if the content fits it. Confluent's tools do not look there.</summary>
+    private Message? FindRegistered(string url, Occurrence[] content)
+    {
+        if (form == ValueForm.Underlying || _isTrial || files.FindRegistered?.Invoke(url) is not { } type)
+        {
+            return null;
+        }
+
+        try
+        {
+            var values = new FieldValues(data, type, content);
+            if (values.Printed().ToList() is [Field { JsonName: "value" }])
+            {
+                // An encoder would take that member for base 64.
+                return null;
+            }
+
+            using var discarded = new Utf8JsonWriter(Stream.Null);
+            new MessageDecoder(files, data, discarded, usesJsonNames, form) { _isTrial = true }.WriteMessage(type, content);
+        }
+        catch (SchemaException)
+        {
+            return null;
+        }
+
+        _dependsOnForm = true;
+        return type;
     }
 
     private ReadOnlySpan<byte> Bytes(IReadOnlyList<Occurrence> values) => values is not [.., var last] ? default

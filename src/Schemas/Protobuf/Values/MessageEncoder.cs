@@ -300,8 +300,9 @@ internal sealed class MessageEncoder(FileSet files, ValueForm form)
 
         string url = (value.ValueKind == JsonValueKind.Object && value.TryGetProperty("@type"u8, out var name) ? Text(name) : null)
             ?? throw Mismatch(place, "an object with the member \"@type\"", value);
-        var type = WellKnown.Find(files, url);
         bool hasValue = value.TryGetProperty("value"u8, out var content);
+        bool isEncoded = content.ValueKind == JsonValueKind.String && value.EnumerateObject().Count() == 2;
+        var type = WellKnown.Find(files, url) ?? (isEncoded ? null : files.FindRegistered?.Invoke(url));
         _out.Text(1, url == "" ? null : url);
         if (type == null)
         {

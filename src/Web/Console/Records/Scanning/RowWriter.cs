@@ -63,11 +63,10 @@ internal sealed class RowWriter(RecordText text, string fields, bool isDetail = 
         }
 
         text.Reset();
-        int shownBytes = isDetail ? DetailBytes : ListBytes;
         json.WritePropertyName("key"u8);
-        WritePayload(json, text.Key.StartOf(record, shownBytes), record.IsKeyNull ? -1 : record.Key.Length, shownBytes, text.Key);
+        WritePart(json, record, text.Key, record.IsKeyNull ? -1 : record.Key.Length);
         json.WritePropertyName("value"u8);
-        WritePayload(json, text.Value.StartOf(record, shownBytes), record.IsValueNull ? -1 : record.Value.Length, shownBytes, text.Value);
+        WritePart(json, record, text.Value, record.IsValueNull ? -1 : record.Value.Length);
         WriteHeaders(json, record.Headers);
         if (_fields.Length > 0)
         {
@@ -97,7 +96,7 @@ internal sealed class RowWriter(RecordText text, string fields, bool isDetail = 
         json.WriteNumber("headerCount"u8, 0);
     }
 
-    private static void WritePayload(Utf8JsonWriter json, ReadOnlySpan<byte> bytes, int size, int maxBytes, PayloadText? decoded = null)
+    private void WritePart(Utf8JsonWriter json, in Record record, PayloadText part, int size)
     {
         if (size < 0)
         {
@@ -105,6 +104,37 @@ internal sealed class RowWriter(RecordText text, string fields, bool isDetail = 
             return;
         }
 
+        int maxBytes = isDetail ? DetailBytes : ListBytes;
+        json.WriteStartObject();
+        WritePayload(json, part.StartOf(record, maxBytes), size, maxBytes, part);
+        if (part.Decoder.HasBriefForm)
+        {
+            json.WriteString("brief"u8, Encoding.UTF8.GetString(Cut(part.Decoder.Brief(record), maxBytes)));
+        }
+
+        json.WriteEndObject();
+    }
+
+    private static void WriteHeaderValue(Utf8JsonWriter json, RecordHeaderView header, int maxBytes)
+    {
+        if (header.IsValueNull)
+        {
+            json.WriteNullValue();
+            return;
+        }
+
+        json.WriteStartObject();
+        WritePayload(json, header.Value, header.Value.Length, maxBytes);
+        if (NumericHeaders.NumberOf(header) is { } number)
+        {
+            json.WriteString("brief"u8, number);
+        }
+
+        json.WriteEndObject();
+    }
+
+    private static void WritePayload(Utf8JsonWriter json, ReadOnlySpan<byte> bytes, int size, int maxBytes, PayloadText? decoded = null)
+    {
         // The same bytes decide the format in a list and for one record.
         ReadOnlySpan<byte> start = Cut(bytes, DetailBytes);
         PayloadDecoder? decoder = decoded?.Decoder;
@@ -123,7 +153,6 @@ internal sealed class RowWriter(RecordText text, string fields, bool isDetail = 
         };
         bool isBinary = format == "hex" && !isDecoded;
         ReadOnlySpan<byte> shown = isBinary ? bytes[..Math.Min(bytes.Length, maxBytes / 2)] : Cut(bytes, maxBytes);
-        json.WriteStartObject();
         json.WriteNumber("size"u8, size);
         json.WriteString("format"u8, format);
         json.WriteString("text"u8, isBinary ? Convert.ToHexStringLower(shown) : Encoding.UTF8.GetString(shown));
@@ -150,8 +179,6 @@ internal sealed class RowWriter(RecordText text, string fields, bool isDetail = 
         {
             json.WriteString("problem"u8, SchemaJson.Printable(problem, ListBytes));
         }
-
-        json.WriteEndObject();
     }
 
     private static void WriteDetails(Utf8JsonWriter json, PayloadDecoder decoder, int maxBytes)
@@ -225,7 +252,7 @@ internal sealed class RowWriter(RecordText text, string fields, bool isDetail = 
 
             json.WriteStartArray();
             json.WriteStringValue(Encoding.UTF8.GetString(Cut(header.Key, maxBytes)));
-            WritePayload(json, header.Value, header.IsValueNull ? -1 : header.Value.Length, maxBytes);
+            WriteHeaderValue(json, header, maxBytes);
             json.WriteEndArray();
         }
 
