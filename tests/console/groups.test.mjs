@@ -55,11 +55,11 @@ os._exit(1)
 `);
     await until('the crash loop', async () => JSON.stringify(await broker.api('GET', 'overview')).includes('crash-loop'));
     const page = await openPage(t, broker, '#/groups/billing');
-    const finding = page.getByText(/worker stopped .* without committing offset 1 of orders 0/);
+    const finding = page.getByText(/worker stopped .* without committing orders 0@1/);
     await finding.waitFor();
 
     await page.getByRole('link', { name: 'Skip the record' }).click();
-    await page.getByRole('dialog').getByText('Move billing past offset 1 of orders 0').waitFor();
+    await page.getByRole('dialog').getByText('Move billing past orders 0@1').waitFor();
     await page.getByRole('dialog').getByRole('button', { name: 'Skip', exact: true }).click();
 
     await finding.waitFor({ state: 'detached' });

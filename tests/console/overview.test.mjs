@@ -45,7 +45,7 @@ test('the first visit ends with the own client on the page', async t => {
     await clients.filter({ hasText: 'python-app' }).waitFor();
 });
 
-test('a later visit shows problems with their remedies, then what changed last', async t => {
+test('a later visit shows problems with their remedies, the lag once, and one time axis', async t => {
     const broker = await startBroker(t);
     await broker.kcat(['-P', '-t', 'old'], 'a\n');
     await broker.kcat(['-P', '-t', 'orders'], 'a\nb\nc\n');
@@ -54,11 +54,17 @@ test('a later visit shows problems with their remedies, then what changed last',
     const page = await openPage(t, broker);
 
     await page.getByText('No problems').waitFor();
-    await page.getByRole('row', { name: /billing.*2 behind/ }).waitFor();
-    const topics = page.getByRole('region', { name: 'Topics' });
-    await topics.getByRole('row', { name: /^old/ }).waitFor();
-    assert.deepEqual(await topics.locator('.name').allInnerTexts(), ['orders', 'old']);
-    await topics.getByRole('img', { name: /Records written: at most (?!0\/s)/ }).waitFor();
+    const lag = page.locator('main').getByText(/behind|up to date/).and(page.locator(':not(.unseen *)')).filter({ visible: true });
+    await page.getByRole('list', { name: 'Groups' }).getByRole('listitem').filter({ hasText: /billing.*2 behind/ }).waitFor();
+    assert.deepEqual(await lag.allInnerTexts(), ['2 behind']);
+    assert.deepEqual(await page.getByRole('list', { name: 'Topics' }).locator('> li > .name').allInnerTexts(), ['orders', 'old']);
+    const history = page.getByRole('region', { name: 'Last 5 minutes' });
+    await history.getByRole('img', { name: /Total lag.*at most 2/ }).waitFor();
+    assert.deepEqual([await history.locator('.axis').count(), await history.locator('.legend').count()], [1, 0]);
+    await history.getByRole('img', { name: /Records written: at most (?!0\/s)/ }).hover();
+    await history.locator('.legend').waitFor();
+    const [upper, lower] = await history.getByText(/^at \d/).allInnerTexts();
+    assert.equal(upper, lower);
 
     const producer = broker.python(t, `
 from confluent_kafka import Producer

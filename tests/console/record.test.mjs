@@ -81,7 +81,7 @@ test('find a topic, copy a value and send it again, without a mouse', async t =>
     await press('Control+a');
     await page.keyboard.type('other');
     await press('Enter');
-    await page.getByText('Sent as 0:3').waitFor();
+    await page.getByText('Sent as 0@3').waitFor();
     assert.ok((await consume('keyboard', '%k=%s|%h;')).endsWith(';other=line\r\n1|trace=t1;'));
 
     await press('Escape');
@@ -123,7 +123,7 @@ for n in range(20): p.produce('large', value, str(n)); p.flush()`);
     await pane(page).getByText(value.slice(-8)).waitFor();
     await page.keyboard.press('r');
     await page.getByRole('button', { name: 'Send', exact: true }).click();
-    await page.getByText('Sent as 0:20').waitFor();
+    await page.getByText('Sent as 0@20').waitFor();
     assert.ok(value === await (await fetch(`${large.url}api/v1/topics/large/records/0/20/value`)).text());
 });
 
@@ -142,7 +142,7 @@ test('a new record has text, bytes, null and headers, and an export can be impor
     await page.getByRole('textbox', { name: 'Header 1 value' }).fill('=1');
     await page.getByRole('textbox', { name: 'Partition' }).fill('1');
     await send.click();
-    await page.getByText('Sent as 1:0').waitFor();
+    await page.getByText('Sent as 1@0').waitFor();
     await page.keyboard.press('n');
     await page.getByRole('textbox', { name: 'Key' }).fill('gone');
     await page.getByLabel('Format of the value').selectOption('null');

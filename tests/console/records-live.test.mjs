@@ -54,13 +54,13 @@ p.flush(); print('last', n)`);
     producer.child.stdin.write('\n');
     const last = Number((await producer.printed(/last (\d+)/))[1]);
     await page.keyboard.press('t');
-    await until('the last record', async () => (await rows(page))[0][1] === `0:${last}`);
+    await until('the last record', async () => (await rows(page))[0][1] === `0@${last}`);
     t.diagnostic(`${last} records; the longest task took ${await page.evaluate(() => document.body.dataset.longest ?? 'less than 50')} ms`);
 
     let next = last;
     for (const cells of await scrollThrough(page, 1200)) {
         const leftOut = /^([\d,]+) records? left out/.exec(cells[0]);
-        if (!leftOut) assert.equal(cells[1], `0:${next}`);
+        if (!leftOut) assert.equal(cells[1], `0@${next}`);
         next -= leftOut ? Number(leftOut[1].replaceAll(',', '')) : 1;
     }
 });

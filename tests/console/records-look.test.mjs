@@ -42,6 +42,20 @@ test('selected text holds a live list', async t => {
     await shows(page, 3, ['second', 'first']);
 });
 
+test('a pressed mouse button holds a live list before the drag begins', async t => {
+    await createTopic(broker, 'pressed', 1, [{ value: 'first' }]);
+    const page = await openPage(t, broker, '#/topics/pressed'), cell = grid(page).getByText('first');
+    await cell.hover({ position: { x: 100, y: 12 } });
+    await page.mouse.down();
+    await broker.kcat(['-P', '-t', 'pressed'], 'second');
+    await page.getByRole('button', { name: '1 new' }).waitFor();
+    await cell.hover({ position: { x: 2, y: 12 } });
+    await page.mouse.up();
+    assert.equal(await page.evaluate(() => String(getSelection())), 'first');
+    await page.evaluate(() => getSelection()?.removeAllRanges());
+    await shows(page, 3, ['second', 'first']);
+});
+
 test('a topic that is created again between two polls replaces the open record and a paused list', async t => {
     await createTopic(broker, 'again', 1, [{ value: 'first run' }]);
     const page = await openPage(t, broker, '#/topics/again/0/0?live=false');

@@ -58,7 +58,7 @@ test('a search of a million records shows progress, stops and continues', async 
 
     await page.unrouteAll({ behavior: 'ignoreErrors' });
     await page.getByRole('button', { name: 'Continue' }).click();
-    await shows(page, 1, ['1:10']);
+    await shows(page, 1, ['1@10']);
     await progress(page).getByText('1 match in 1,000,000 offsets; all read').waitFor();
     t.diagnostic(await progress(page).innerText());
 });

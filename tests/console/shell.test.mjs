@@ -186,7 +186,7 @@ test('read-only mode hides the actions, and the menu has only what applies', asy
     await page.getByText('Read-only', { exact: true }).waitFor();
     await page.getByRole('row', { name: 'orders' }).waitFor();
     assert.equal(await page.getByRole('button', { name: /New topic/ }).count(), 0);
-    assert.deepEqual(await page.getByRole('navigation').getByRole('link').allTextContents(), ['Overview', 'Topics', 'Groups', 'Clients', 'Connect', 'Broker']);
+    assert.deepEqual(await page.getByRole('navigation').getByRole('link').allTextContents(), ['Overview', 'Topics', 'Groups', 'Clients', 'Examples', 'Broker']);
 
     await page.keyboard.press('Control+k');
     await page.keyboard.type('New topic');

@@ -60,7 +60,7 @@ public sealed class LookToolTests(SharedKafka shared) : IAsyncDisposable
             return text.Contains("OUTAGE", StringComparison.Ordinal);
         });
 
-        Assert.Matches($"OUTAGE: {group}: app stopped 3 times .* offset 3 of {topic} 1", text);
+        Assert.Matches($"OUTAGE: {group}: app stopped 3 times .* {topic} 1@3", text);
         Assert.DoesNotContain("OUTAGE", (await shared.RunAsync("look", other)).Succeeded());
         using var json = JsonDocument.Parse((await shared.RunAsync("look", topic, "--output", "json")).Succeeded());
         Assert.Equal("crash-loop", json.RootElement.EnumerateArray().Last().GetProperty("code").GetString());

@@ -66,6 +66,10 @@ internal sealed partial class ConnectionActivity
 
                 FetchTarget target = plan.Targets[i];
                 topic.CountFetch(receivedAt);
+                if (data.Records.Size > 0)
+                {
+                    position.CountDelivery(target.FetchOffset, receivedAt);
+                }
 
                 // Any other offset is a seek, which leaves the estimate.
                 topic.Read += target.FetchOffset > position.Start && target.FetchOffset <= position.Limit ? target.FetchOffset - position.End : 0;
@@ -160,7 +164,13 @@ internal sealed partial class ConnectionActivity
             {
                 foreach ((int partition, Position position) in use.Positions)
                 {
-                    report.Positions.Add(new PositionReport(partition, position.End, now.TimeOf(position.FetchedAt)) { FirstOffset = position.First });
+                    report.Positions.Add(new PositionReport(partition, position.End, now.TimeOf(position.FetchedAt))
+                    {
+                        FirstOffset = position.First,
+                        AdvancedAt = now.TimeOf(position.AdvancedAt),
+                        RepeatedOffset = position.RepeatedOffset,
+                        Repeats = position.Repeats,
+                    });
                 }
             }
         }
@@ -206,10 +216,32 @@ internal sealed partial class ConnectionActivity
     /// <summary>The last response for a partition: it began at Start, probably ended at End, and cannot have gone beyond Limit.</summary>
     private sealed class Position
     {
+        private long _lastDelivered = -1;
+        private long _highestDelivered = -1;
+
         public long First { get; set; } = -1;
         public long Start { get; set; }
         public long End { get; set; }
         public long Limit { get; set; }
         public long FetchedAt { get; set; }
+        public long AdvancedAt { get; private set; }
+        public long RepeatedOffset { get; private set; }
+        public long Repeats { get; private set; }
+
+        public void CountDelivery(long offset, long receivedAt)
+        {
+            if (offset <= _lastDelivered)
+            {
+                Repeats = offset == RepeatedOffset ? Repeats + 1 : 1;
+                RepeatedOffset = offset;
+            }
+            else if (offset > _highestDelivered)
+            {
+                _highestDelivered = offset;
+                AdvancedAt = receivedAt;
+            }
+
+            _lastDelivered = offset;
+        }
     }
 }

@@ -143,6 +143,15 @@ public sealed class PositionReport(int partition, long offset, long fetchedAt)
     /// <summary>The offset from which it has fetched without a gap.</summary>
     public long FirstOffset { get; init; }
 
+    /// <summary>When it was last sent records that it had not been sent before; 0 if never.</summary>
+    public long AdvancedAt { get; init; }
+
+    /// <summary>The offset to which it went back last.</summary>
+    public long RepeatedOffset { get; init; }
+
+    /// <summary>How often in a row it went back to <see cref="RepeatedOffset"/>.</summary>
+    public long Repeats { get; init; }
+
     /// <summary>When it last fetched the partition.</summary>
     public long FetchedAt => fetchedAt;
 }

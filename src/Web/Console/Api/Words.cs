@@ -1,3 +1,5 @@
+using Compat.Wire;
+
 namespace Compat.Web.Console.Api;
 
 /// <summary>Durations and names in sentences.</summary>
@@ -18,4 +20,7 @@ internal static class Words
     /// <summary>The first three names, and how many others there are.</summary>
     public static string List(List<string> names) =>
         names.Count <= 3 ? string.Join(", ", names) : $"{string.Join(", ", names.GetRange(0, 3))} and {names.Count - 3} more";
+
+    /// <summary>A record's place, as in the page and in <c>compat read</c>: "orders 0@5".</summary>
+    public static string Place(TopicPartition partition, long offset) => $"{partition.Topic} {partition.Partition}@{offset}";
 }

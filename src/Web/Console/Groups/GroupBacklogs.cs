@@ -41,10 +41,14 @@ internal sealed class GroupBacklogs
             topics.UnionWith(group.Members.SelectMany(member => member.Holds).Select(held => held.Topic));
             HashSet<string> formerTopics = mayLoop ? countedTopics : topics;
             formerTopics.UnionWith(group.Departures.SelectMany(departure => departure.Held).Select(held => held.Topic));
+
+            // Beside an offset that may stall, the age of the other partitions' next records shows whether those keep up.
+            bool hasOldOffset = group.Members.Count > 0 && group.Offsets.Exists(stored => nowMs - stored.MovedMs >= Stall.MinMs);
+            long sinceOfMoving = hasOldOffset ? 0 : -1;
             foreach (OffsetReport stored in group.Offsets.Where(stored => stored.Offset >= 0))
             {
                 bool mayStall = group.Members.Count > 0 && nowMs - stored.MovedMs >= Stall.MinMs;
-                long sinceMs = mayLoop || mayStall ? stored.MovedMs : -1;
+                long sinceMs = mayLoop || mayStall ? stored.MovedMs : sinceOfMoving;
                 offsets[stored] = new() { Topic = stored.Topic, Partition = stored.Partition, Offset = stored.Offset, SinceMs = sinceMs };
             }
         }

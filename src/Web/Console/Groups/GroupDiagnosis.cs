@@ -176,13 +176,13 @@ internal sealed class GroupDiagnosis(GroupEntry entry, GroupFindings findings, T
             return null;
         }
 
-        string behind = $"{Wording.Count(lag, "record")} behind and growing";
+        const string Growing = "its lag keeps growing";
         if (Group.Members.Count == 0)
         {
             const string Remedy = "Start a consumer, or delete the group if it is no longer used.";
-            return findings.Create("growing-lag", $"{behind}, and it has no members.", Remedy);
+            return findings.Create("growing-lag", $"{Growing}, and it has no members.", Remedy);
         }
 
-        return findings.Create("growing-lag", $"{behind}.", "Check that its consumers commit. Add consumers, or make them faster.");
+        return findings.Create("growing-lag", $"{Growing}.", "Check that its consumers commit. Add consumers, or make them faster.");
     }
 }

@@ -53,8 +53,7 @@ internal sealed class GroupPage(LagHistory history)
             Lag = JsonNumbers.Known(lag),
             LagAccuracy = GroupEntry.AccuracyOf(readers),
             Problem = findings.FindProblem(),
-            StuckAt = findings.CrashLoops.ConvertAll(
-                loop => new StuckRecord(loop.Partition.Topic, loop.Partition.Partition, loop.Offset, findings.SkipOf(loop))),
+            StuckAt = findings.ListStuckRecords(),
             Departures = [.. report.Departures.Select(ToListed).Reverse()],
             Rebalance = rebalance,
             RebalanceEnds = isRebalancing ? JsonNumbers.Known(group.RebalanceEndsMs) : null,
@@ -66,7 +65,7 @@ internal sealed class GroupPage(LagHistory history)
             Members = LimitMembers(group.Members).ConvertAll(ToListed),
             Offset = first,
             PartitionCount = partitions.Count,
-            Partitions = [.. partitions.Skip(first).Take(limit).Select(partition => ToListed(group, partition, backlogs, isRebalancing))],
+            Partitions = [.. partitions.Skip(first).Take(limit).Select(partition => ToListed(group, partition, findings, isRebalancing))],
             After = (long)first + limit < partitions.Count ? $"{first + limit}" : null,
             History = seesAllTopics ? history.SamplesOf(group.Id) : [],
         };
@@ -103,8 +102,9 @@ internal sealed class GroupPage(LagHistory history)
         BlockedUntil = JsonNumbers.Known(member.BlockedUntilMs),
     };
 
-    private static ConsumedPartition ToListed(GroupDetail group, GroupPartition partition, GroupBacklogs backlogs, bool isRebalancing)
+    private static ConsumedPartition ToListed(GroupDetail group, GroupPartition partition, GroupFindings findings, bool isRebalancing)
     {
+        GroupBacklogs backlogs = findings.Evidence.Backlogs;
         Member? holder = partition.Holder;
         bool awaitsHolder = isRebalancing && group.Subscribed.Contains(partition.Topic);
         MemberStatus withoutHolder = awaitsHolder ? MemberStatus.Rebalancing : MemberStatus.NoHolder;
@@ -121,7 +121,7 @@ internal sealed class GroupPage(LagHistory history)
 
             // Any live member of a share group reads the partition, and the group also assigns it to members that join.
             Next = partition.Next is { } next && !group.IsShare && next != holder ? KeyOf(next) : null,
-            Status = holder?.Status ?? withoutHolder,
+            Status = findings.StalledPartitions.ContainsKey(partition.Id) ? MemberStatus.Stalled : holder?.Status ?? withoutHolder,
             BlockedUntil = JsonNumbers.Known(holder?.BlockedUntilMs),
             Missing = ExplainMissing(partition, backlogs),
         };

@@ -3,7 +3,7 @@ using Compat.Web.Console.Api;
 
 namespace Compat.Web.Console.Groups;
 
-/// <summary>What a member is doing. A partition has the status of its holder.</summary>
+/// <summary>What a member is doing. A partition has the status of its holder, unless it stalls alone.</summary>
 [JsonConverter(typeof(KebabCaseConverter<MemberStatus>))]
 internal enum MemberStatus
 {

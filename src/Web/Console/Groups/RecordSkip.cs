@@ -42,7 +42,7 @@ internal sealed class RecordSkip(GroupIndexReader groupIndex)
 
         string[] plan =
         [
-            $"Move {Words.Clip(report.Id)} past offset {offset} of {topic.Name} {index}. The record stays in the topic.",
+            $"Move {Words.Clip(report.Id)} past {Words.Place(partition, offset)}. The record stays in the topic.",
             "All members are removed from the group. They join again, and repeat the records after the group's offsets.",
             .. others.Describe(),
             "Kafka's tool skips the record only while the consumers are stopped.",

@@ -51,7 +51,7 @@ internal sealed class UncommittedPartitions
     {
         if (Starts.Count > 0)
         {
-            string starts = Words.List(Starts.ConvertAll(each => $"offset {each.Offset} of {NameOf(each.Partition)}"));
+            string starts = Words.List(Starts.ConvertAll(each => Words.Place(each.Partition, each.Offset!.Value)));
             yield return $"Where the group has no offset, it gets the one at which its member began to read: {starts}.";
         }
 

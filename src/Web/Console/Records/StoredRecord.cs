@@ -101,7 +101,7 @@ internal sealed class StoredRecord(long offset) : IDisposable
     private static ConsoleException Compacted(long offset) => ConsoleException.NotFound($"Compaction has removed the record at offset {offset}.");
 
     private static ConsoleException Unreadable(int partition, long offset, string reason) =>
-        new(422, "CORRUPT_MESSAGE", $"The batch at offset {offset} of partition {partition} cannot be read. {reason}");
+        new(422, "CORRUPT_MESSAGE", $"The batch at {partition}@{offset} cannot be read. {reason}");
 
     private void AddPiece(BrokerReply reply)
     {

@@ -32,7 +32,7 @@ internal static partial class Reasons
         var partition = new TopicPartition(record.Topic, record.Partition);
         if (findings?.CrashLoops.Find(each => each.Partition == partition && each.Offset <= record.Offset) is not { } loop)
         {
-            return null;
+            return findings is null ? null : FindStalledPartition(partition, record.Offset, findings);
         }
 
         bool isBehind = loop.Offset < record.Offset;
@@ -42,6 +42,17 @@ internal static partial class Reasons
             Remedy = "Read the consumer's log. Fix the consumer, or skip the record on the group's page.",
             BehindOffset = isBehind ? loop.Offset : -1,
         };
+    }
+
+    private static Reason? FindStalledPartition(TopicPartition partition, long offset, GroupFindings findings)
+    {
+        if (!findings.StalledPartitions.TryGetValue(partition, out Stall? stall) || stall.Offset > offset)
+        {
+            return null;
+        }
+
+        (string message, string remedy) = findings.Explain(stall);
+        return new("stalled", message) { Remedy = remedy, Member = stall.Member, BehindOffset = stall.Offset < offset ? stall.Offset : -1 };
     }
 
     private static Reason FindInConsumerGroup(RecordFacts record, GroupDetail group, GroupPartition? partition, Member? holder, long nowMs)

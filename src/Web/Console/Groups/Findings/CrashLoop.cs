@@ -20,6 +20,9 @@ internal sealed record CrashLoop(TopicPartition Partition, long Offset, List<Dep
 
     private const long MinQuietMs = 120_000;
 
+    /// <summary>Whether every member closed in order, as a job does that has finished.</summary>
+    public bool EndsCleanly => Attempts.TrueForAll(run => run.Cause is DepartureCauses.Left or DepartureCauses.Closed);
+
     /// <summary>The loops in the topics that the caller may see, the longest first.</summary>
     public static List<CrashLoop> FindAll(GroupEvidence evidence)
     {

@@ -12,6 +12,8 @@ internal sealed class GroupFindings
 {
     private readonly GroupEvidence _evidence;
     private readonly Func<string, bool> _maySkipIn;
+    private readonly PollTimeout? _timeout;
+    private readonly CrashLoop? _runsWithoutCommits;
 
     /// <summary>Applies the rules, and gives stalled members their status.</summary>
     /// <param name="evidence">The group.</param>
@@ -21,8 +23,20 @@ internal sealed class GroupFindings
         _evidence = evidence;
         _maySkipIn = maySkipIn;
         CrashLoops = CrashLoop.FindAll(evidence);
-        Stalls = [.. evidence.Group.Members.Select(member => Stall.Find(evidence, member)).OfType<Stall>()];
-        foreach (Stall stall in Stalls.Where(stall => stall.HasCommit))
+        _timeout = PollTimeout.Find(evidence);
+        bool neverCommits = !evidence.Report.Offsets.Exists(stored => stored.Offset >= 0);
+        if (neverCommits && _timeout is null && CrashLoops.TrueForAll(loop => loop.EndsCleanly))
+        {
+            _runsWithoutCommits = CrashLoops.FirstOrDefault();
+            CrashLoops.Clear();
+        }
+
+        Stalls = [.. evidence.Group.Members.SelectMany(member => Stall.FindAll(evidence, member))];
+        StalledPartitions = Stalls
+            .Where(stall => stall.IsTrouble && (stall.OthersAdvance || stall.Repeats > 0))
+            .DistinctBy(stall => stall.Partition)
+            .ToDictionary(stall => stall.Partition);
+        foreach (Stall stall in Stalls.Where(stall => stall.HasCommit && !stall.OthersAdvance))
         {
             stall.Member.MarkStalled(evidence.NowMs - stall.SinceMs);
         }
@@ -33,6 +47,9 @@ internal sealed class GroupFindings
     public List<CrashLoop> CrashLoops { get; }
 
     public List<Stall> Stalls { get; }
+
+    /// <summary>The stalls whose cause is in their own partition.</summary>
+    public Dictionary<TopicPartition, Stall> StalledPartitions { get; }
 
     private GroupDetail Group => _evidence.Group;
 
@@ -52,7 +69,7 @@ internal sealed class GroupFindings
     /// <summary>The finding that explains most. A poll timeout can cause a crash loop, and both cause rebalances.</summary>
     public Problem? FindProblem()
     {
-        if (PollTimeout.Find(_evidence) is { } timeout)
+        if (_timeout is { } timeout)
         {
             return Describe(timeout);
         }
@@ -62,19 +79,58 @@ internal sealed class GroupFindings
             return Describe(loop);
         }
 
+        if (_runsWithoutCommits is { } runs)
+        {
+            return DescribeRunsWithoutCommits(runs);
+        }
+
         if (RebalanceLoop.Find(_evidence) is { } rebalances)
         {
             return Describe(rebalances);
         }
 
+        if (StalledPartitions.Values.MaxBy(stall => stall.Repeats) is { } stalled)
+        {
+            return DescribePartition(stalled);
+        }
+
         return Stalls.MaxBy(stall => stall.HasCommit) is { } first ? Describe(first) : null;
     }
 
-    /// <summary>Null if the caller may not skip the record.</summary>
-    public ProblemAction? SkipOf(CrashLoop loop)
+    /// <summary>The records that the group does not get past.</summary>
+    public List<StuckRecord> ListStuckRecords() => CrashLoops.Count > 0
+        ? CrashLoops.ConvertAll(loop => new StuckRecord(loop.Partition.Topic, loop.Partition.Partition, loop.Offset, SkipOf(loop)))
+        : [.. StalledPartitions.Select(each => new StuckRecord(each.Key.Topic, each.Key.Partition, each.Value.Offset, SkipOf(each.Value)))];
+
+    /// <summary>The sentence and the remedy for one of the <see cref="StalledPartitions"/>.</summary>
+    public (string Message, string Remedy) Explain(Stall stall)
     {
-        string query = $"skip={loop.Offset}&topic={Uri.EscapeDataString(loop.Partition.Topic)}&partition={loop.Partition.Partition}";
-        return _maySkipIn(loop.Partition.Topic) ? new("Skip the record…", $"{Problem.LinkTo("groups", Group.Id)}?{query}") : null;
+        string others = stall.OthersAdvance ? ", while its other partitions advance" : "";
+        string message = $"{stall.Member.Name} has been stuck at {Words.Place(stall.Partition, stall.Offset)} "
+            + $"for {Since(stall.SinceMs)}{others}.";
+        if (stall.Repeats == 0)
+        {
+            return (message, "Check whether the application has paused this partition, or its worker hangs. More consumers do not help.");
+        }
+
+        return ($"{message} It has fetched that record {stall.Repeats + 1} times.",
+            "It probably fails on this record and retries without a limit. Read the consumer's log, then fix it or skip the record.");
+    }
+
+    private ProblemAction? SkipOf(CrashLoop loop) => SkipOf(loop.Partition, loop.Offset);
+
+    /// <summary>Only retries point to the record itself, and only the group's next record can be skipped.</summary>
+    private ProblemAction? SkipOf(Stall stall)
+    {
+        bool isNext = _evidence.Backlogs.After(_evidence.OffsetOf(stall.Partition))?.Next == stall.Offset;
+        return stall.Repeats > 0 && isNext ? SkipOf(stall.Partition, stall.Offset) : null;
+    }
+
+    /// <summary>Null if the caller may not skip the record.</summary>
+    private ProblemAction? SkipOf(TopicPartition partition, long offset)
+    {
+        string query = $"skip={offset}&topic={Uri.EscapeDataString(partition.Topic)}&partition={partition.Partition}";
+        return _maySkipIn(partition.Topic) ? new("Skip the record…", $"{Problem.LinkTo("groups", Group.Id)}?{query}") : null;
     }
 
     /// <summary>Such as "worker stopped 5 times in the last 20 s".</summary>
@@ -92,7 +148,7 @@ internal sealed class GroupFindings
     private string Since(long timeMs) => Words.Duration(Group.NowMs - timeMs);
 
     private LinkedName NameRecord(TopicPartition partition, long offset) => new(
-        $"offset {offset} of {partition.Topic} {partition.Partition}",
+        Words.Place(partition, offset),
         $"{Problem.LinkTo("topics", partition.Topic)}/{partition.Partition}/{offset}?group={Uri.EscapeDataString(Group.Id)}");
 
     private Problem Describe(CrashLoop loop)
@@ -119,20 +175,39 @@ internal sealed class GroupFindings
         };
     }
 
+    private Problem DescribeRunsWithoutCommits(CrashLoop runs)
+    {
+        LinkedName record = NameRecord(runs.Partition, runs.Offset);
+        string message = $"{DescribeAttempts(runs)} and never committed. The first record is {record.Text}.";
+        const string Remedy = "That is normal for a consumer that reads everything at each start. Otherwise read its log.";
+        return Create("no-commits", message, Remedy, record) with { Severity = Severity.Hint };
+    }
+
+    private Problem DescribePartition(Stall stall)
+    {
+        (string message, string remedy) = Explain(stall);
+        if (StalledPartitions.Count > 1)
+        {
+            message += $" The group is also stuck in {Wording.Count(StalledPartitions.Count - 1, "other partition")}.";
+        }
+
+        return Create("stalled", message, remedy, NamesOf(stall)) with { Action = SkipOf(stall) };
+    }
+
+    private LinkedName[] NamesOf(Stall stall)
+    {
+        LinkedName record = NameRecord(stall.Partition, stall.Offset);
+        return stall.Member.Activity is { } client ? [new(stall.Member.Name, Problem.LinkTo("clients", client.Link)), record] : [record];
+    }
+
     private Problem Describe(Stall stall)
     {
         LinkedName record = NameRecord(stall.Partition, stall.Offset);
-        LinkedName[] names = [record];
-        if (stall.Member.Activity is { } activity)
-        {
-            names = [new(stall.Member.Name, Problem.LinkTo("clients", activity.Link)), record];
-        }
-
         string message = $"{stall.Member.Name} has committed no progress for {Since(stall.SinceMs)}, although {record.Text} waits.";
         string lookAlike = stall.HasCommit ? "a pause or a long batch" : "a consumer that never commits";
         string remedy = "Its library sends heartbeats, but the application may hang. Take a thread dump, or restart it. "
             + $"The broker cannot tell a hang from {lookAlike}.";
-        return Create("stalled", message, remedy, names) with { Severity = stall.HasCommit ? Severity.Warning : Severity.Hint };
+        return Create("stalled", message, remedy, NamesOf(stall)) with { Severity = stall.HasCommit ? Severity.Warning : Severity.Hint };
     }
 
     private Problem Describe(PollTimeout timeout)

@@ -95,6 +95,9 @@ export interface PositionReport {
     partition: number;
     offset: number;
     firstOffset: number;
+    advancedAt: number;
+    repeatedOffset: number;
+    repeats: number;
     fetchedAt: number;
 }
 

@@ -3,5 +3,5 @@ import { Connect } from './connect.js';
 /** @type {import('../ui/area.js').Area} */
 export default {
     routes: { connect: Connect },
-    menu: { label: 'Connect', path: 'connect' },
+    menu: { label: 'Examples', path: 'connect' },
 };

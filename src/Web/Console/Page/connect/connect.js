@@ -6,7 +6,7 @@ export function Connect() {
     const topic = route.query.get('topic') ?? '';
     const poll = useAccess(topic);
     return html`
-        <${Header} title="Connect" facts=${[poll.data?.bootstrap, poll.data?.protocol]}>
+        <${Header} title="Client examples" facts=${[poll.data?.bootstrap, poll.data?.protocol]}>
             <${Field} inline label="Topic" placeholder="first" value=${topic} onChange=${(/** @type {string} */ topic) => setQuery({ topic })} />
         <//>
         <div class="connect-layout">

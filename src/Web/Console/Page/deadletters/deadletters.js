@@ -83,7 +83,7 @@ function SendBack({ choice: { topic, count, cause }, onClose, onDone }) {
                 <thead><tr><th>Dead letter</th><th>Goes to</th><th class="number">Was offset</th><th>Cause</th></tr></thead>
                 <tbody>${letters.slice(0, SHOWN_LETTERS).map(letter => html`
                     <tr>
-                        <td><a href=${path`#/topics/${topic}/${letter.partition}/${letter.offset}`}>${letter.partition}:${letter.offset}</a></td>
+                        <td><a href=${path`#/topics/${topic}/${letter.partition}/${letter.offset}`}>${letter.partition}@${letter.offset}</a></td>
                         <td>${letter.problem ? html`<${Status} tone="bad">${letter.problem}<//>` : `${letter.source} ${letter.sourcePartition}`}</td>
                         <td class="number">${formatCount(letter.sourceOffset)}</td>
                         <td>${describe(letter)}</td>

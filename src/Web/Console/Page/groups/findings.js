@@ -14,18 +14,20 @@ const CAUSES = {
     replaced: 'another member took its instance id',
 };
 
+const TONES = { outage: 'bad', warning: 'wait', hint: undefined };
+
 /** The group's problem, with the records that it does not get past. @param {{group: GroupReply}} props */
 export function Finding({ group: { id, problem, stuckAt } }) {
     if (!problem) return null;
     return html`
-        <${Notice} tone=${problem.severity === 'outage' ? 'bad' : 'wait'}>
+        <${Notice} tone=${TONES[problem.severity]}>
             <p>${problem.message}</p>
             <p>${problem.remedy}</p>
             ${stuckAt.length > 0 && html`
                 <ul class="groups-stuck" aria-label="Records that the group does not get past">
                     ${stuckAt.map(({ topic, partition, offset, action }) => html`
                         <li>
-                            <a href=${path`#/topics/${topic}/${partition}/${offset}?group=${id}`}>${topic} ${partition}, offset ${offset}</a>
+                            <a href=${path`#/topics/${topic}/${partition}/${offset}?group=${id}`}>${topic} ${partition}@${offset}</a>
                             ${action && html`<a class="button" href=${`#/${action.link}`}>${action.label}</a>`}
                         </li>`)}
                 </ul>`}

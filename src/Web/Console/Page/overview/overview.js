@@ -24,8 +24,8 @@ export function Overview() {
     const facts = [
         html`${isHealthy ? 'Ready at' : 'At'} <code>${summary.bootstrap}</code>`,
         summary.brokers < summary.registeredBrokers ? `${summary.brokers} of ${brokers}` : summary.brokers > 1 && brokers,
-        plural(summary.topics, 'topic'),
-        summary.groups > 0 && plural(summary.groups, 'group'),
+        html`<a href="#/topics">${plural(summary.topics, 'topic')}</a>`,
+        summary.groups > 0 && html`<a href="#/groups">${plural(summary.groups, 'group')}</a>`,
         !isStart && isHealthy && html`<${Status} tone="good">No problems<//>`,
     ];
     return html`
@@ -37,5 +37,5 @@ export function Overview() {
             <${Problems} summary=${summary} isExpanded=${isExpanded}
                 onExpand=${(/** @type {boolean} */ problems) => setQuery({ problems })} />`}
         ${!isStart && html`<${Flow} problems=${summary.problems} />`}
-        ${isStart ? html`<${FirstSteps} hasTopics=${!isEmpty} />` : html`<${Activity} lag=${summary.lag} />`}`;
+        ${isStart ? html`<${FirstSteps} hasTopics=${!isEmpty} />` : html`<${Activity} lag=${summary.lag} hasGroups=${summary.groups > 0} />`}`;
 }

@@ -27,7 +27,8 @@ export function useLog(topic, rows, onBounds) {
     useRepeat(async signal => {
         const ends = new Map(bounds?.partitions.map(({ partition, end }) => [partition, end]));
         const positions = readers.flatMap(({ places }) => places.filter(({ partition, offset }) => offset < (ends.get(partition) ?? 0)).slice(0, MOST_PLACES));
-        const next = await get(path`topics/${topic}/bounds`, { offsets: [...rows(), ...positions].map(placeOf).join(',') }, signal);
+        const offsets = [...rows(), ...positions].map(place => `${place.partition}:${place.offset}`).join(',');
+        const next = await get(path`topics/${topic}/bounds`, { offsets }, signal);
         onBounds(next);
         if (JSON.stringify(next) !== JSON.stringify(bounds)) setBounds(next);
     }, [topic]);

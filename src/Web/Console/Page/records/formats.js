@@ -11,7 +11,8 @@ export const SCALAR_FORMATS = [
 /** The formats of PayloadFormat.cs. */
 export const FORMATS = [
     { value: 'text', label: 'Text' }, { value: 'hex', label: 'Hex' }, { value: 'schema', label: 'Schema' },
-    { value: 'avro-json', label: 'Avro JSON' }, { value: 'connect', label: 'Connect' }, ...SCALAR_FORMATS,
+    { value: 'avro-json', label: 'Avro JSON' }, { value: 'unprefixed', label: 'Schema, no prefix' },
+    { value: 'connect', label: 'Connect' }, ...SCALAR_FORMATS,
 ];
 
 /**

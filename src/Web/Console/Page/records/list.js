@@ -127,18 +127,28 @@ export function Records({ view, place, maySend }) {
         ${dialog.name === 'import' && html`<${ImportDialog} ...${shared} />`}`;
 }
 
-/** Whether text in the rows is selected. New rows would move it away before it is copied. */
+/** Whether text in the rows is selected, or a pressed button may begin a selection. New rows would move it away before it is copied. */
 function useSelectedText() {
     const [isSelected, setSelected] = useState(false);
+    const [isPressed, setPressed] = useState(false);
     useLayoutEffect(() => {
         const update = () => {
             const selection = getSelection(), rows = document.querySelector('.records-rows [role=rowgroup]');
             setSelected(!!rows && selection?.isCollapsed === false && selection.getRangeAt(0).intersectsNode(rows));
         };
-        document.addEventListener('selectionchange', update);
-        return () => document.removeEventListener('selectionchange', update);
+        const press = (/** @type {PointerEvent} */ { button, target }) =>
+            setPressed(button === 0 && target instanceof Element && !!target.closest('.records-rows [role=rowgroup]'));
+        const release = () => {
+            update();
+            setPressed(false);
+        };
+        const stop = new AbortController(), { signal } = stop;
+        document.addEventListener('selectionchange', update, { signal });
+        addEventListener('pointerdown', press, { signal });
+        for (const name of ['pointerup', 'pointercancel', 'blur']) addEventListener(name, release, { signal });
+        return () => stop.abort();
     }, []);
-    return isSelected;
+    return isSelected || isPressed;
 }
 
 /** @param {{topic: string, sent: Sent}} props */

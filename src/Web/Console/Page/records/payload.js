@@ -1,5 +1,5 @@
 import { apiUrl, Button, copy, fetchApi, FoldedJson, formatBytes, formatCount, html, InlineError, Notice, useMemo, useRepeat, useState } from '../ui/index.js';
-import { detailOf, hexOf, indent, isDecoded, isJson, note, spaced, startOf, visible } from './text.js';
+import { blockText, detailOf, hexOf, isDecoded, isJson, note, spaced, startOf, visible } from './text.js';
 
 /** @typedef {import('./record.js').Payload} Payload */
 /** @typedef {{payload: Payload | null, path: string, formats?: import('./formats.js').Formats}} Part A key, value or header, and the API path of its bytes. */
@@ -13,9 +13,13 @@ const SHOWN_CHARACTERS = 16_384, DUMP_BYTES = 2048, DUMP_WIDTH = 8, MOST_COPIED_
  */
 export async function copyPart({ payload, path, formats }, what) {
     if (!payload) throw new Error(`Nothing was copied: ${what} is null.`);
-    if (!payload.cut) return copy(payload.text, payload.format === 'hex' ? `${what} as hex` : what);
+    // With logical values, a Connect envelope would be sent again as another record.
+    const isRewritten = payload.format === 'connect';
+    if (payload.brief && !payload.cut) return copy(payload.brief, what);
+    if (!payload.cut && !isRewritten) return copy(payload.text, payload.format === 'hex' ? `${what} as hex` : what);
     if (payload.size > MOST_COPIED_BYTES) throw new Error(`Nothing was copied: ${what} is larger than ${formatBytes(MOST_COPIED_BYTES)}. Download it.`);
-    const bytes = new Uint8Array(await (await fetchApi({ path, query: { decoded: isDecoded(payload), ...formats } })).arrayBuffer());
+    const query = { decoded: isDecoded(payload) && !isRewritten, ...formats };
+    const bytes = new Uint8Array(await (await fetchApi({ path, query })).arrayBuffer());
     const text = payload.format === 'hex' ? undefined : strictText(bytes);
     if (text === undefined && bytes.length > MOST_COPIED_BYTES / 32) throw new Error(`Nothing was copied: ${what} is large and not text. Download it.`);
     return copy(text ?? hexOf(bytes), text === undefined ? `${what} as hex` : what);
@@ -55,8 +59,7 @@ export function PartTools({ part, what, title, children }) {
  */
 export function PartText({ part: { payload, path, formats }, absent, label, isIndented, step = SHOWN_CHARACTERS }) {
     const [length, setLength] = useState(step);
-    const text = useMemo(() => !payload ? '' : payload.format === 'hex' ? spaced(payload.text) : isIndented && isJson(payload) ? indent(payload.text) : payload.text,
-        [payload?.text, payload?.format, isIndented]);
+    const text = useMemo(() => payload ? blockText(payload, isIndented) : '', [payload?.text, payload?.brief, payload?.format, isIndented]);
     const hasFolds = isIndented && !!payload && isJson(payload);
     const content = useMemo(() => {
         const start = startOf(text, length), escape = (/** @type {string} */ part) => visible(part, true);
@@ -64,14 +67,15 @@ export function PartText({ part: { payload, path, formats }, absent, label, isIn
     }, [text, length, hasFolds]);
     if (!payload || payload.format === 'empty') return html`<p class="records-text" role="group" aria-label=${label}>${note(payload ? 'empty' : absent)}</p>`;
     return html`
-        ${payload.problem && html`<${Notice}>${payload.problem}<//>`}
+        ${payload.problem && !payload.brief && html`<${Notice}>${payload.problem}<//>`}
+        ${payload.format === 'connect' && html`<small>Dates and decimals are decoded. Copy and Download give the stored JSON.</small>`}
         <pre class="records-text" tabindex="0" role="group" aria-label=${label}>${content}</pre>
         ${detailOf(payload) && html`<small>${detailOf(payload)}</small>`}
         ${(text.length > length || payload.cut) && html`
             <div class="toolbar records-small">
                 <small>This is the start of ${formatBytes(payload.size)}.</small>
                 ${text.length > length ? html`<${Button} onClick=${() => setLength(length + Math.max(length, SHOWN_CHARACTERS))}>Show more<//>`
-                : html`<a href=${apiUrl(path, { decoded: isDecoded(payload), ...formats })} download>Download all of it</a>`}
+                : html`<a href=${apiUrl(path, { decoded: isDecoded(payload) && payload.format !== 'connect', ...formats })} download>Download all of it</a>`}
             </div>`}`;
 }
 

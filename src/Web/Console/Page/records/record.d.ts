@@ -74,6 +74,8 @@ export interface Payload {
     | 'short' | 'int' | 'long' | 'float' | 'double' | 'uuid';
   /** In a list at most 1 KB; for one record at most 256 KB. */
   text: string;
+  /** For display: `text` without the branches of optional Avro values, or the number in one of Spring's headers. */
+  brief?: string;
   /** `text` is only the start. */
   cut?: true;
   /** The schema's number or GUID, also if decoding failed. */

@@ -34,7 +34,7 @@ export function columnsOf(view, sample) {
                 : !isTime(item.timestamp) ? note(item.timestamp === -1 ? 'no time' : String(item.timestamp))
                 : [hasDate && html`<span class="records-date">${formatDate(item.timestamp)} </span>`, formatTime(item.timestamp), hasOffset && html`<span class="quiet">${formatOffset(item.timestamp)}</span>`],
         },
-        { title: 'Offset', width: characters(longest), mono: true, number: true, optional: true, cell: ofRecord(row => html`<span class="quiet">${row.partition}:</span>${row.offset}`) },
+        { title: 'Offset', width: characters(longest), mono: true, number: true, optional: true, cell: ofRecord(row => html`<span class="quiet">${row.partition}@</span>${row.offset}`) },
         {
             title: 'Key', width: `min(${characters(longestKey)} + var(--records-key-padding), 38%)`, mono: true,
             cell: ofRecord(row => row.marker || row.problem ? null : preview(row.key, 'no key', KEY_LENGTH)),

@@ -55,10 +55,10 @@ export const isDecoded = payload => isJson(payload) && payload.format !== 'json'
  * What the text of a payload leaves out.
  * @param {Payload} payload
  */
-export function detailOf({ window, suffix, suffixSize, number, size }) {
+export function detailOf({ window, suffix, suffixSize, number, size, brief }) {
     if (window) return `window ${window}`;
     if (suffix) return `and ${suffixSize} unread ${suffixSize === 1 ? 'byte' : 'bytes'}: ${spaced(suffix.slice(0, 64))}`;
-    return number ? `${number} as Java's ${size === 8 ? 'long' : 'int'}` : '';
+    return number && !brief ? `${number} as Java's ${size === 8 ? 'long' : 'int'}` : '';
 }
 
 /** @param {string} digits */
@@ -110,12 +110,23 @@ const tagOf = payload => longOf(payload) ? 'as long' : payload.message?.split('.
  */
 function previewText(payload, length) {
     if (payload.format === 'hex') return longOf(payload) ?? spaced(payload.text.slice(0, length));
+    if (payload.brief) return payload.brief;
     return isJson(payload) ? payload.text.replace(/\r?\n[ \t]*/g, ' ') : payload.text;
 }
 
 /** @param {{text: string, length: number}} props */
 const JsonLine = ({ text, length }) =>
     useMemo(() => [colourJson(startOf(text, length), visible), text.length > length && '…'], [text, length]);
+
+/**
+ * A payload as a block of text.
+ * @param {Payload} payload
+ */
+export function blockText(payload, isIndented = false) {
+    if (payload.format === 'hex') return payload.brief ?? spaced(payload.text);
+    const text = payload.brief ?? payload.text;
+    return isIndented && isJson(payload) ? indent(text) : text;
+}
 
 /**
  * Indents JSON, or the start of it. Only the white space between tokens changes, so digits, escapes and repeated names stay.

@@ -63,7 +63,7 @@ export function addressOf(topic, record, changes) {
 export const recordsPath = (topic, record) => path`topics/${topic}/records` + (record ? path`/${record.partition}/${record.offset}` : '');
 
 /** `0:16069` @param {{partition: number | string, offset: number | string}} record */
-export const placeOf = record => `${record.partition}:${record.offset}`;
+export const placeOf = record => `${record.partition}@${record.offset}`;
 
 /**
  * A producer can set any timestamp. Those from 1970 to the year 9987 are shown as times.

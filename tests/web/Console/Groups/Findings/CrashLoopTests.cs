@@ -18,6 +18,13 @@ public sealed class CrashLoopTests
     public async Task A_crash_loop_names_its_record_and_a_skip_ends_it(int brokers, GroupProtocol protocol, long offset, string severity)
     {
         await using ConsumerScene scene = await StartAsync(brokers);
+        if (offset == 0)
+        {
+            // A group without any commit would look like a cache loader.
+            await scene.Fixture.CreateTopicAsync("refunds");
+            await new TestMember(scene.Fixture, "billing", "worker").CommitAsync("refunds", 0, 0);
+        }
+
         for (int run = 0; run < 4; run++)
         {
             await scene.RunUntilAsync(offset, protocol);
@@ -26,7 +33,7 @@ public sealed class CrashLoopTests
         for (int broker = 0; broker < brokers; broker++)
         {
             JsonElement problem = await scene.ProblemAsync("crash-loop", broker);
-            Assert.Matches($"billing: worker stopped [34] times .* offset {offset} of orders 0", problem.Show("message"));
+            Assert.Matches($"billing: worker stopped [34] times .* orders 0@{offset}", problem.Show("message"));
             Assert.Equal(severity, problem.Show("severity"));
             Assert.Equal($"{Page}?skip={offset}&topic=orders&partition=0", problem.GetProperty("action").Show("link"));
         }
@@ -51,6 +58,19 @@ public sealed class CrashLoopTests
         JsonElement after = await http.UntilAsync(Page, group => group.Show("lag") != "-");
         Assert.Equal($"{19 - offset} -", after.Show("lag", "problem"));
         Assert.Equal(HttpStatusCode.Conflict, (await http.AskAsync("POST", Skip, record)).Status);
+    }
+
+    [Fact]
+    public async Task A_loader_that_closes_without_ever_committing_gets_only_a_hint()
+    {
+        await using ConsumerScene scene = await StartAsync();
+        for (int run = 0; run < 5; run++)
+        {
+            await scene.RunUntilAsync(0);
+        }
+
+        Assert.Equal("hint -", (await scene.ProblemAsync("no-commits")).Show("severity", "action"));
+        Assert.Empty((await scene.ReadPageAsync()).ShowAll("stuckAt", "offset"));
     }
 
     [Fact]
@@ -113,7 +133,7 @@ public sealed class CrashLoopTests
 
         JsonElement done = await fixture.Http.JsonAsync("POST", Skip, new { topic = "orders", partition = 1, offset = 0 });
 
-        Assert.Matches($"offset {start} of orders 0. Warning: the group has no offset in orders 2. .*auto.offset.reset", done.Show("plan"));
+        Assert.Matches($"orders 0@{start}. Warning: the group has no offset in orders 2. .*auto.offset.reset", done.Show("plan"));
         var offsets = await fixture.Client.CommittedOffsetsAsync("billing");
         Assert.Equal([(0, start), (1, 1L), (3, 0L)], offsets.Select(each => (each.Key.Partition, each.Value)).Order());
     }

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Confluent.Kafka;
 using static Compat.Web.Tests.Console.Groups.ConsumerScene;
 
@@ -16,10 +17,39 @@ public sealed class StallTests
         // Automatic commits may repeat the offset.
         await BlockAsync(() => consumer.Commit([new TopicPartitionOffset("orders", 0, 3)]));
 
-        Assert.Contains("although offset 3 of orders 0 waits", (await scene.ProblemAsync("stalled")).Show("message"));
+        Assert.Contains("although orders 0@3 waits", (await scene.ProblemAsync("stalled")).Show("message"));
         Assert.Equal(["stalled"], (await scene.ReadPageAsync()).ShowAll("members", "status"));
         Assert.Equal("stalled", (await scene.Http.JsonAsync("topics/orders/records/0/3/why?group=billing")).Show("reason"));
         await ProcessAsync(consumer, 1);
+        await scene.AssertHealthyAsync();
+    }
+
+    [Theory]
+    [InlineData(5, 1, "jobs 0@1 for .* other partitions advance. It has fetched that record 5 times.$")]
+    [InlineData(1, 3, "jobs 0@1 for .* other partitions advance.$")]
+    public async Task One_partition_is_stalled_if_its_member_retries_or_keeps_up_elsewhere(int fetches, long otherOffset, string message)
+    {
+        await using ConsumerScene scene = await StartAsync();
+        TestMember member = await AdvanceOnePartitionAsync(scene, fetches, otherOffset);
+
+        JsonElement problem = await scene.ProblemAsync("stalled");
+        Assert.Matches(message, problem.Show("message"));
+        Assert.Equal(fetches > 1, problem.Show("action") != "-");
+        JsonElement page = await scene.ReadPageAsync();
+        Assert.Equal([true, false], page.ShowAll("partitions", "status").Select(status => status == "stalled"));
+        Assert.Equal(["0 1"], page.ShowAll("stuckAt", "partition", "offset"));
+        Assert.Equal("stalled 1", (await scene.Http.JsonAsync("topics/jobs/records/0/2/why?group=billing")).Show("reason", "behind"));
+        await member.CommitAsync("jobs", 0, 2);
+        await scene.AssertHealthyAsync();
+    }
+
+    [Fact]
+    public async Task A_slow_consumer_that_takes_its_partitions_in_turn_is_not_stalled()
+    {
+        await using ConsumerScene scene = await StartAsync();
+
+        await AdvanceOnePartitionAsync(scene, fetches: 1, otherOffset: 1);
+
         await scene.AssertHealthyAsync();
     }
 
@@ -75,7 +105,7 @@ public sealed class StallTests
 
         Assert.Equal("-", (await scene.ReadPageAsync()).Show("problem"));
         await scene.PassAsync(61);
-        Assert.Contains("although offset 20 of orders 0 waits", (await scene.ProblemAsync("stalled")).Show("message"));
+        Assert.Contains("although orders 0@20 waits", (await scene.ProblemAsync("stalled")).Show("message"));
     }
 
     [Fact]
@@ -94,5 +124,24 @@ public sealed class StallTests
         scene.Clock.Advance(TimeSpan.FromSeconds(61));
 
         await scene.AssertHealthyAsync();
+    }
+
+    /// <summary>Both partitions have three records. Partition 0 stays at offset 1 for a minute, and then the other is committed.</summary>
+    private static async Task<TestMember> AdvanceOnePartitionAsync(ConsumerScene scene, int fetches, long otherOffset)
+    {
+        await scene.Fixture.CreateTopicAsync("jobs", partitions: 2);
+        await scene.Fixture.ProduceAsync("jobs", 0, "a", "b", "c");
+        await scene.Fixture.ProduceAsync("jobs", 1, "a", "b", "c");
+        var member = new TestMember(scene.Fixture, "billing", "worker");
+        await member.HoldAsync("jobs", 0, 1);
+        await member.CommitAsync("jobs", 0, 1);
+        for (int fetch = 0; fetch < fetches; fetch++)
+        {
+            await member.FetchAsync("jobs", 1);
+        }
+
+        scene.Clock.Advance(TimeSpan.FromSeconds(61));
+        await member.CommitAsync("jobs", 1, otherOffset);
+        return member;
     }
 }
