@@ -82,10 +82,10 @@ public sealed class ReadToolTests(SharedKafka shared)
     [InlineData("--follow", "Name exactly one topic, as in: compat read orders")]
     [InlineData("never-created", "compat read: topic never-created does not exist")]
     [InlineData("TOPIC -p 1", "compat read: topic TOPIC has no partition 1; its last one is 0")]
-    [InlineData("TOPIC --last -1", "--last needs a whole number from 0 on, not -1")]
-    [InlineData("TOPIC --since noon", "--since needs an age such as 15m")]
+    [InlineData("TOPIC --last -1", "--last must be a whole number from 0 on; got \"-1\"")]
+    [InlineData("TOPIC --since noon", "--since must be an age such as 15m")]
     [InlineData("TOPIC --format %x", "compat read: The format has the unknown sequence %x.")]
-    [InlineData("TOPIC --output xml", "--output is text or json, not xml")]
+    [InlineData("TOPIC --output xml", "--output must be text or json; got \"xml\"")]
     public async Task Wrong_use_fails(string arguments, string message)
     {
         string topic = await shared.CreateTopicAsync();

@@ -186,7 +186,8 @@ public sealed class PayloadDecoder(ISchemaLookup? schemas, string topic, bool is
 
     /// <summary>Short text fits many schemas by chance. But a line feed is also Protobuf's tag for a string in field 1.</summary>
     private bool MayBeUnprefixed(ReadOnlySpan<byte> bytes) =>
-        schemas is not null && bytes.Length <= MaxBytes && (bytes is [(byte)'\n', _, ..] || !RecordLineWriter.IsText(bytes));
+        schemas is not null && bytes.Length <= MaxBytes && !bytes.StartsWith("{\""u8)
+        && (bytes is [(byte)'\n', _, ..] || !RecordLineWriter.IsText(bytes));
 
     /// <summary>Returns why the subject's latest schema does not decode the bytes; null if it does.</summary>
     private string? DecodeUnprefixed(ReadOnlySpan<byte> bytes)

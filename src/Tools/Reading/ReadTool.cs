@@ -21,8 +21,6 @@ internal static class ReadTool
         RunAsync)
     {
         Words = "TOPIC",
-        HelpExitCode = 0,
-        Version = null,
         OnFailure = (run, error) => run.Fail($"compat read: {error.Message}"),
         Options =
         [
@@ -176,11 +174,11 @@ internal static class ReadTool
         ({ } format, _) => new TemplateFormatter(format, decoder),
         (_, "json") => new JsonFormatter(decoder),
         (_, null or "text") => new ReadableFormatter(run.UsesColor, decoder),
-        (_, var other) => throw new UsageException($"--output is text or json, not {other}"),
+        (_, var other) => throw UsageException.BadValue("output", "text or json", other),
     };
 
     internal static long? CountOf(ParsedArguments arguments, string option) =>
-        arguments.Text(option) is not { } text ? null : JavaText.TryParse(text, min: 0) ?? throw new UsageException($"--{option} needs a whole number from 0 on, not {text}");
+        arguments.Text(option) is not { } text ? null : JavaText.TryParse(text, min: 0) ?? throw UsageException.BadValue(option, "a whole number from 0 on", text);
 
     internal static long? TimeOf(ToolRun run, string option)
     {
@@ -189,8 +187,8 @@ internal static class ReadTool
             return null;
         }
 
-        long ms = new TimeText(run.Time.GetUtcNow().ToUnixTimeMilliseconds()).ParseBound(text) ?? throw new UsageException(
-            $"--{option} needs an age such as 15m, a time such as 2026-01-31T12:00, or milliseconds since 1970, not {text}");
+        long ms = new TimeText(run.Time.GetUtcNow().ToUnixTimeMilliseconds()).ParseBound(text) ?? throw UsageException.BadValue(
+            option, "an age such as 15m, a time such as 2026-01-31T12:00, or milliseconds since 1970", text);
         if (TimeText.WrongUnitOf(ms) is { } warning)
         {
             run.Error.WriteLine($"--{option}: {warning}");
