@@ -66,6 +66,22 @@ os._exit(1)
     await until('the last commit', async () => (await broker.api('GET', 'groups/billing')).lag === 0);
 });
 
+test('a stalled partition is marked although its holder reads', async t => {
+    const broker = await startBroker(t);
+    await broker.api('POST', 'topics', { name: 'orders', partitions: 2 });
+    broker.python(t, worker('worker-1'));
+    const page = await openPage(t, broker, '#/groups/billing'), rows = page.getByRole('grid', { name: 'Partitions' }).getByRole('row');
+    await rows.filter({ hasText: 'waits for records' }).first().waitFor();
+
+    // A real stall takes a minute. StallTests.cs covers the broker's part.
+    const group = await broker.api('GET', 'groups/billing');
+    group.partitions[0].status = 'stalled';
+    await page.route(/api\/v1\/groups\/billing/, route => route.fulfill({ json: group }));
+
+    await rows.filter({ hasText: 'no progress' }).waitFor();
+    assert.equal(await rows.filter({ hasText: 'waits for records' }).count(), 1);
+});
+
 test('moving offsets waits for the members to stop, shows old and new, and has a command that does the same', async t => {
     const broker = await startBroker(t);
     await broker.kcat(['-P', '-t', 'orders'], 'a\nb\nc\nd\ne\n');

@@ -164,7 +164,7 @@ internal sealed class FlowRoute(FigureReader figureReader, GroupIndexReader grou
             // A client can commit any offset, and Sum would throw at an overflow.
             long progress = reader.Offsets.Aggregate(0L, (sum, offset) => sum + offset.Offset + offset.Finished);
             double? rate = reader.Offsets.Count > 0 ? _commits.Measure(counter, progress, readMs) : null;
-            reads.Add(new FlowRead(reader.Topic, Round(rate), LagOf(reader), IsGrowing(reader)));
+            reads.Add(new FlowRead(reader.Topic, Round(rate), LagOf(reader), reader.Accuracy, IsGrowing(reader)));
         }
 
         return new FlowGroup(readers.Key, readers.First().Members, reads);

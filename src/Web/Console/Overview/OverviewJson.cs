@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Compat.Web.Console.Groups;
 using Compat.Web.Console.Problems;
 
 namespace Compat.Web.Console.Overview;
@@ -64,4 +65,4 @@ internal sealed record FlowTopic(string Name, double? Rate, int UnavailableParti
 internal sealed record FlowGroup(string Id, int Members, IReadOnlyList<FlowRead> Reads);
 
 /// <summary>The rate is that at which the group's committed offsets advance.</summary>
-internal sealed record FlowRead(string Topic, double? Rate, long? Lag, bool Growing);
+internal sealed record FlowRead(string Topic, double? Rate, long? Lag, LagAccuracy LagAccuracy, bool Growing);

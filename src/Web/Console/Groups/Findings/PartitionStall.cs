@@ -23,7 +23,11 @@ internal static class PartitionStall
             .ToList();
         bool keepsUp = moving.Count > 0 && moving.TrueForAll(stored => KeepsUp(evidence, stored));
         long deliveredMs = moving.Select(stored => DeliveryOf(member, stored)).DefaultIfEmpty().Max();
+
+        // An application may read one of its topics without commits.
+        HashSet<string> committedTopics = [.. moving.Select(stored => stored.Topic)];
         return overdue
+            .Where(stall => stall.HasCommit || committedTopics.Contains(stall.Partition.Topic))
             .Where(stall => stall.Repeats > 0 || (keepsUp && deliveredMs - stall.SinceMs >= Stall.MinMs / 2))
             .Select(stall => stall with { OthersAdvance = true });
     }

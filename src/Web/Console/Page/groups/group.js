@@ -28,6 +28,7 @@ function partitionColumns({ members, now, type }) {
         {
             title: 'Now', width: '2fr', cell: row => {
                 const member = holder(row), next = byId.get(row.next ?? '');
+                if (row.status === 'stalled') return html`<${Status} tone="wait">no progress<//>`;
                 return row.missing ? html`<${Status} tone="bad">${row.missing}<//>`
                     : next && !member?.blockedUntil ? html`<${Status} tone="wait">moves to ${nameOf(next)}<//>`
                     : member ? statusOf(member, now)

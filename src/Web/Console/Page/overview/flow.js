@@ -59,9 +59,11 @@ function rateOf(edges) {
 /** @param {Edge[]} edges */
 function lagOf(edges) {
     if (edges.every(edge => edge.lag === undefined)) return null;
-    const lag = edges.reduce((sum, edge) => sum + Number(edge.lag), 0), isPartial = edges.some(edge => edge.lag === null);
+    const lag = edges.reduce((sum, edge) => sum + Number(edge.lag), 0);
+    const isPartial = edges.some(edge => edge.lag === null || edge.lagAccuracy === 'at-least');
+    const estimate = edges.some(edge => edge.lagAccuracy === 'about') ? 'about ' : '';
     if (lag === 0) return html`<span class="quiet">${isPartial ? 'lag unknown' : 'up to date'}</span>`;
-    const words = `${isPartial ? '≥ ' : ''}${formatCount(lag)} behind`;
+    const words = `${isPartial ? '≥ ' : estimate}${formatCount(lag)} behind`;
     if (!edges.some(edge => edge.growing)) return html`<span>${words}</span>`;
     return html`<${Status} tone="wait">${words}<span class="unseen">, growing</span><//>`;
 }
@@ -102,6 +104,7 @@ function Diagram({ flow, problems }) {
     const traced = (/** @type {Party} */ party) => party.edges.filter(edge => party.link === pointed || linkOf(edge.topic) === pointed);
     const tracedTopics = new Set([...producers, ...groups].flatMap(traced).map(edge => edge.topic));
     const outages = new Set(problems.filter(problem => problem.severity === 'outage').map(problem => problem.link.split('?')[0]));
+    const stalled = new Set(problems.filter(({ code, severity }) => code === 'stalled' && severity !== 'hint').map(({ link }) => link));
     const outageSign = (/** @type {string} */ link) =>
         outages.has(link) && html`<${Status} tone="bad"><span class="unseen">Outage: </span><//>`;
 
@@ -121,6 +124,7 @@ function Diagram({ flow, problems }) {
             <li ...${nodeProps(party.link, party.row, [edges.length > 0 && 'is-traced', !party.isActive && 'is-absent'])}>
                 ${outageSign(party.link)}
                 <${Name} text=${party.name} href="#/${party.link}" /> <small>${party.note}</small>
+                ${stalled.has(party.link) && html`<${Status} tone="wait">stuck<//>`}
                 ${' '}${figuresOf(edges.length > 0 ? edges : party.edges)}
                 <span class="unseen">${party.edges.map(edge => html`; ${edge.topic}: ${lagOf([edge])} ${rateOf([edge])}`)}</span>
             </li>`;

@@ -18,6 +18,7 @@ export interface FlowRead {
     topic: string;
     rate: number | null;
     lag: number | null;
+    lagAccuracy: import('../groups/json.js').LagAccuracy;
     growing: boolean;
 }
 
