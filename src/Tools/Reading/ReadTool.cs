@@ -178,7 +178,8 @@ internal static class ReadTool
     };
 
     internal static long? CountOf(ParsedArguments arguments, string option) =>
-        arguments.Text(option) is not { } text ? null : JavaText.TryParse(text, min: 0) ?? throw UsageException.BadValue(option, "a whole number from 0 on", text);
+        arguments.Text(option) is not { } text ? null
+        : JavaText.TryParse(text, min: 0) ?? throw UsageException.BadValue(option, "a whole number from 0 on", text);
 
     internal static long? TimeOf(ToolRun run, string option)
     {

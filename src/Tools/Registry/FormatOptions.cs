@@ -10,7 +10,7 @@ internal readonly record struct FormatOptions(PayloadFormat Key, PayloadFormat V
 
     public static Option[] Declare() =>
     [
-        Option.Value("key-format", "FORMAT", $"{string.Join(", ", PayloadFormats.Names)}; schema, avro-json and unprefixed imply --registry")
+        Option.Value("key-format", "FORMAT", $"{string.Join(", ", PayloadFormats.Names)}; those with a schema imply --registry")
             .Suggests([.. PayloadFormats.Names]),
         Option.Value("value-format", "FORMAT", "the same for values").Suggests([.. PayloadFormats.Names]),
     ];
