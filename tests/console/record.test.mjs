@@ -81,7 +81,7 @@ test('find a topic, copy a value and send it again, without a mouse', async t =>
     await press('Control+a');
     await page.keyboard.type('other');
     await press('Enter');
-    await page.getByText('Sent as 0:3').waitFor();
+    await page.getByText('Sent as 0@3').waitFor();
     assert.ok((await consume('keyboard', '%k=%s|%h;')).endsWith(';other=line\r\n1|trace=t1;'));
 
     await press('Escape');
@@ -123,7 +123,7 @@ for n in range(20): p.produce('large', value, str(n)); p.flush()`);
     await pane(page).getByText(value.slice(-8)).waitFor();
     await page.keyboard.press('r');
     await page.getByRole('button', { name: 'Send', exact: true }).click();
-    await page.getByText('Sent as 0:20').waitFor();
+    await page.getByText('Sent as 0@20').waitFor();
     assert.ok(value === await (await fetch(`${large.url}api/v1/topics/large/records/0/20/value`)).text());
 });
 
@@ -142,7 +142,7 @@ test('a new record has text, bytes, null and headers, and an export can be impor
     await page.getByRole('textbox', { name: 'Header 1 value' }).fill('=1');
     await page.getByRole('textbox', { name: 'Partition' }).fill('1');
     await send.click();
-    await page.getByText('Sent as 1:0').waitFor();
+    await page.getByText('Sent as 1@0').waitFor();
     await page.keyboard.press('n');
     await page.getByRole('textbox', { name: 'Key' }).fill('gone');
     await page.getByLabel('Format of the value').selectOption('null');
@@ -162,6 +162,32 @@ test('a new record has text, bytes, null and headers, and an export can be impor
     await page.getByRole('button', { name: 'Import', exact: true }).click();
     await page.getByText('Sent 2 records').waitFor();
     assert.equal(await consume('copy', '%p %k %s %h %T;'), await consume('source', '%p %k %s %h %T;'));
+});
+
+test('a new record begins with a template of the schema, and an import says what it drops', async t => {
+    const broker = await startBroker(t, { settings: { 'schema.registry.listeners': 'http://127.0.0.1:0' } });
+    const registry = await until('the registry', () => /registry on (http:\/\/[\w.]+:\d+)/.exec(broker.log())?.[1] ?? assert.fail());
+    await createTopic(broker, 'typed', 1);
+    const schema = { type: 'record', name: 'Order', fields: [{ name: 'id', type: 'long' }, { name: 'item', type: 'string' }] };
+    const body = JSON.stringify({ schema: JSON.stringify(schema) });
+    await fetch(`${registry}/subjects/typed-value/versions`, { method: 'POST', headers: { 'Content-Type': 'application/json' }, body });
+    const page = await openPage(t, broker, '#/topics/typed?new=true');
+    await page.getByText('Encode 1 value as Avro').waitFor();
+    const value = page.getByRole('textbox', { name: /^Value/ });
+    assert.deepEqual(JSON.parse(await value.inputValue()), { id: 0, item: '' });
+    await value.fill('{"id":7,"item":"lamp"}');
+    await page.getByRole('button', { name: 'Send', exact: true }).click();
+    await page.getByText('Sent as').waitFor();
+
+    await page.goto(`${broker.url}#/topics/typed`);
+    await page.keyboard.press('i');
+    await page.getByLabel('File').setInputFiles({ name: 'orders.csv', mimeType: 'text/csv', buffer: Buffer.from('7,lamp,SPRING') });
+    await page.getByText('Format and schemas').click();
+    await page.getByRole('textbox', { name: /^Columns/ }).fill('ID,item,coupon');
+    await page.getByText('"coupon" is dropped').waitFor();
+    await page.getByRole('button', { name: 'Import', exact: true }).click();
+    await page.getByRole('dialog').waitFor({ state: 'detached' });
+    assert.equal(await broker.kcat(['-C', '-t', 'typed', '-e', '-q', '-f', '%S;']), '11;11;');
 });
 
 test('an offset without a record is explained, and its record appears once it is written', async t => {
