@@ -52,11 +52,9 @@ public sealed class Check(CheckOptions options, Action<string> print, Action<str
 
         cancellation.ThrowIfCancellationRequested();
         var report = new Report(string.Join(' ', options.Command), _observed, _scenarios);
-        bool showsNotes = options.Scenarios.Count > 0;
-        foreach (ScenarioReport scenario in _scenarios.Where(each => each.NeedsAttention || (showsNotes && each.Findings.Count > 0)))
+        foreach (string line in TextReport.ProblemsOf(report, showsNotes: options.Scenarios.Count > 0))
         {
-            print("");
-            TextReport.DetailsOf(scenario).ForEach(print);
+            print(line);
         }
 
         print("");
@@ -105,7 +103,9 @@ public sealed class Check(CheckOptions options, Action<string> print, Action<str
         History history = await new BaselineRun(stage, text => status($"{Report.BaselineName}: {text}")).RecordAsync();
         var baseline = new Baseline(history, options);
         string? problem = history.Problem ?? baseline.FindProblem();
-        Finding? finding = problem is null ? new Judge(history, baseline, new Reading(), options).JudgeOrder() : Finding.NotJudged(problem);
+        Finding? finding = problem is null
+            ? new Judge(history, baseline, new Reading(), options).JudgeOrder()
+            : Finding.NotJudged(Diagnosis.Explain(problem, history, stage.Application.Log.ToString()));
         Add(await ReportAsync(Report.BaselineName, BaselineDescription, stage, history, finding is null ? [] : [finding]));
         if (problem is not null)
         {
@@ -182,7 +182,7 @@ public sealed class Check(CheckOptions options, Action<string> print, Action<str
         }
 
         string stem = Path.Combine(options.Artifacts, report.Name);
-        report = report with { Log = CapturedText.LastLines(log, LogLines) };
+        report = report with { Log = CapturedText.LastLines(log, LogLines), LogExcerpt = LogExcerpt.Of(log) };
         try
         {
             IStorage storage = HostMachine.CreateStorage();

@@ -1,10 +1,11 @@
 using System.Text;
+using System.Text.RegularExpressions;
 using Compat.Checking.Setup;
 
 namespace Compat.Checking.Applications;
 
 /// <summary>What processes print. Beyond its limit, it keeps the start and the end. It is thread-safe.</summary>
-internal sealed class CapturedText(int maxLength = 1 << 20)
+internal sealed partial class CapturedText(int maxLength = 1 << 20)
 {
     private const int MaxLineLength = 400;
 
@@ -17,7 +18,7 @@ internal sealed class CapturedText(int maxLength = 1 << 20)
     public static List<string> LastLines(string text, int count) =>
     [
         .. text.Split(['\r', '\n'], StringSplitOptions.RemoveEmptyEntries).TakeLast(count)
-            .Select(line => Wording.Shorten(line, MaxLineLength)),
+            .Select(line => Wording.Shorten(Color().Replace(line, ""), MaxLineLength)),
     ];
 
     public void Append(ReadOnlySpan<char> text)
@@ -58,4 +59,7 @@ internal sealed class CapturedText(int maxLength = 1 << 20)
             return $"{_start}{_text}";
         }
     }
+
+    [GeneratedRegex(@"\e\[[0-9;]*m")]
+    private static partial Regex Color();
 }

@@ -20,6 +20,12 @@ internal sealed record ClientFacts
 
     public bool CommitsInTransactions { get; init; }
 
+    /// <summary>The topics that it has asked for in vain, without allowing their creation.</summary>
+    public IReadOnlyList<string> MissingTopics { get; init; } = [];
+
+    /// <summary>A sentence for each API whose last response had an error that no retry cures.</summary>
+    public IReadOnlyList<string> Refusals { get; init; } = [];
+
     public IReadOnlyList<string> Reads { get; init; } = [];
 
     public IReadOnlyList<string> Writes { get; init; } = [];

@@ -26,6 +26,15 @@ internal sealed record FindingReport(
     private const int FirstSteps = 12;
     private const int LastSteps = 4;
 
+    internal Cause? Cause { get; private init; }
+
+    internal ClientLibrary? Library { get; private init; }
+
+    /// <summary>What the scenario's row shows. A run that is not judged gives its reason there, long before the check ends.</summary>
+    internal string Headline => this is { Verdict: Verdict.NotJudged, Records: [] }
+        ? Wording.Shorten(Evidence.Split(". ")[0].TrimEnd('.'), MaxTextLength)
+        : Title;
+
     public static FindingReport Of(Finding finding, History history, ClientLibrary? library)
     {
         string verdict = finding.Verdict == Verdict.NotJudged ? "not judged" : Report.NameOf(finding.Verdict);
@@ -36,9 +45,13 @@ internal sealed record FindingReport(
             finding.Inputs.Count == 0 ? verdict : $"{finding.Inputs.Count} of {sent} records {verdict}",
             finding.Evidence,
             finding.Cause?.Text,
-            finding.Cause?.FixFor(library),
+            finding.Cause is null ? null : Advice.For(library, finding.Cause),
             [.. finding.Inputs.Select(input => RecordOf(input, history.InputTopic))],
-            finding.Inputs is [var first, ..] ? TimelineOf(first, history) : []);
+            finding.Inputs is [var first, ..] ? TimelineOf(first, history) : [])
+        {
+            Cause = finding.Cause,
+            Library = library,
+        };
     }
 
     private static RecordReport RecordOf(Input input, string topic) =>

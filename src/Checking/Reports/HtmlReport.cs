@@ -15,7 +15,7 @@ internal static class HtmlReport
         <style>
         :root { color-scheme: light dark; --line: #8885; --soft: #8881; --muted: light-dark(#59636e, #9ea7b1); }
         body { font: 15px/1.5 system-ui, sans-serif; max-width: 62rem; margin: 2rem auto; padding: 0 1rem; overflow-wrap: break-word; }
-        h1 { margin: 0; } h2 { margin: 2.5rem 0 0; } h2 + p { margin-top: 0; }
+        h1 { margin: 0; } h2 { margin: 2.5rem 0 0; font-size: 1.2rem; } h2 + p { margin-top: 0; }
         pre, code, time { font: 13px/1.5 ui-monospace, monospace; }
         pre { white-space: pre-wrap; overflow-wrap: anywhere; background: var(--soft); padding: .6rem .8rem; border-radius: 6px; }
         .scroll { overflow-x: auto; } table { border-collapse: collapse; width: 100%; }
@@ -48,9 +48,10 @@ internal static class HtmlReport
         }
 
         page.Add($"</table></div>");
-        foreach (ScenarioReport scenario in report.Scenarios.Where(each => each.Findings.Count > 0).OrderBy(each => !each.NeedsAttention))
+        HashSet<string> anchors = [];
+        foreach (ProblemReport problem in report.Problems)
         {
-            AddSection(page, scenario);
+            AddProblem(page, problem, anchors);
         }
 
         page.Add($"</main></html>");
@@ -73,12 +74,39 @@ internal static class HtmlReport
         page.Add($"""<td class="muted">{scenario.Description}</td><td>{scenario.Headline}</td></tr>""");
     }
 
-    private static void AddSection(Markup page, ScenarioReport scenario)
+    private static void AddProblem(Markup page, ProblemReport problem, HashSet<string> anchors)
     {
-        page.Add($"""<section id="{scenario.Name}"><h2>{scenario.Name}</h2><p class="muted">{scenario.Description}</p>""");
-        foreach (FindingReport finding in scenario.Findings)
+        string level = Report.NameOf(problem.Level);
+        string title = problem.LikelyCause is { } cause ? $"Likely cause: {cause}" : problem.Example.Finding.Headline;
+        page.Add($"""<section><h2>{title}</h2><p><b class="{level}">{level}</b> in {string.Join(", ", problem.Scenarios)}</p>""");
+        if (problem.Fix is not null)
         {
-            AddFinding(page, finding);
+            page.Add($"<dl><dt>Fix</dt><dd>{problem.Fix}</dd></dl>");
+        }
+
+        foreach (Occurrence occurrence in problem.Occurrences)
+        {
+            if (anchors.Add(occurrence.Scenario.Name))
+            {
+                page.Add($"""<div id="{occurrence.Scenario.Name}"></div>""");
+            }
+
+            AddOccurrence(page, occurrence, isOpen: occurrence == problem.Example && problem.Level != Level.Note);
+        }
+
+        page.Add($"</section>");
+    }
+
+    private static void AddOccurrence(Markup page, Occurrence occurrence, bool isOpen)
+    {
+        (ScenarioReport scenario, FindingReport finding) = occurrence;
+        string level = Report.NameOf(finding.Level);
+        page.Add($"""<details {(isOpen ? "open" : "")}><summary>{scenario.Name}: <b class="{level}">{finding.Title}</b>""");
+        page.Add($"""<span class="muted">{level}</span></summary>""");
+        AddFinding(page, finding);
+        if (occurrence.ShowsLog)
+        {
+            page.Add($"<pre>{string.Join('\n', scenario.LogExcerpt)}</pre>");
         }
 
         if (scenario.Log.Count > 0)
@@ -91,14 +119,11 @@ internal static class HtmlReport
         AddCode(page, "Log", scenario.LogFile);
         AddCode(page, "State for compat --ephemeral --from", scenario.StateFile);
         AddCode(page, "Not saved", scenario.FileProblem);
-        page.Add($"</dl></section>");
+        page.Add($"</dl></details>");
     }
 
     private static void AddFinding(Markup page, FindingReport finding)
     {
-        string level = Report.NameOf(finding.Level);
-        string open = finding.Level == Level.Note ? "" : "open";
-        page.Add($"""<details {open}><summary><b class="{level}">{finding.Title}</b> <span class="muted">{level}</span></summary>""");
         if (finding.Records is [var first, ..])
         {
             page.Add($"""<pre>{first.ToString()}</pre><ol aria-label="Timeline">""");
@@ -112,18 +137,11 @@ internal static class HtmlReport
         }
 
         page.Add($"<p>{finding.Evidence}</p>");
-        if (finding.LikelyCause is not null)
-        {
-            page.Add($"<dl><dt>Likely cause</dt><dd>{finding.LikelyCause}</dd><dt>Fix</dt><dd>{finding.Fix}</dd></dl>");
-        }
-
         if (finding.Records.Count > 1)
         {
             page.Add($"<details><summary>All {finding.Records.Count} records</summary>");
             page.Add($"<pre>{string.Join('\n', finding.Records)}</pre></details>");
         }
-
-        page.Add($"</details>");
     }
 
     private static void AddCode(Markup page, string label, string? text)

@@ -15,7 +15,7 @@ internal static class JUnitReport
         foreach (ScenarioReport scenario in report.Scenarios)
         {
             xml.Add($"""<testcase classname="compat.check" name="{scenario.Name}" time="{scenario.Seconds}">""");
-            AddOutcome(xml, scenario);
+            AddOutcome(xml, scenario, report);
             xml.Add($"</testcase>");
         }
 
@@ -23,9 +23,9 @@ internal static class JUnitReport
         return xml.ToString();
     }
 
-    private static void AddOutcome(Markup xml, ScenarioReport scenario)
+    private static void AddOutcome(Markup xml, ScenarioReport scenario, Report report)
     {
-        string details = string.Join('\n', TextReport.DetailsOf(scenario));
+        string details = string.Join('\n', TextReport.DetailsOf(scenario, report));
         switch (scenario.Outcome)
         {
             case Outcome.Failed:

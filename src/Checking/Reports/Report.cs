@@ -41,6 +41,8 @@ internal sealed record Report(string Command, IReadOnlyList<string> Observed, IR
         _ => $"The check could not judge the application{Others}.",
     };
 
+    public IReadOnlyList<ProblemReport> Problems => ProblemReport.Of(Scenarios);
+
     // A scenario that was selected but skipped has an entry too.
     private bool IsBaselineOnly => Scenarios is [{ Name: BaselineName }];
 
@@ -86,12 +88,15 @@ internal sealed record ScenarioReport(string Name, string Description, Outcome O
     /// <summary>The last lines of the application's log.</summary>
     public IReadOnlyList<string> Log { get; init; } = [];
 
+    /// <summary>The few lines of the log that are most likely to explain a failure.</summary>
+    public IReadOnlyList<string> LogExcerpt { get; init; } = [];
+
     [JsonIgnore]
     public string Headline
     {
         get
         {
-            List<string> parts = [.. Findings.Where(each => each.Records.Count > 0).Select(each => each.Title)];
+            List<string> parts = [.. Findings.Select(each => each.Level == Level.Note ? $"note: {each.Headline}" : each.Headline)];
             if (Kills is not null)
             {
                 parts.Add(Kills.ToString());

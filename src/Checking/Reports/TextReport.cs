@@ -7,13 +7,10 @@ namespace Compat.Checking.Reports;
 /// <summary>The report as lines. They contain the user's text, so the caller must escape them.</summary>
 internal static class TextReport
 {
-    private const int LogLines = 10;
-
     public static string RowOf(ScenarioReport scenario)
     {
         string time = scenario.Outcome == Outcome.Skipped ? "" : $"{scenario.Seconds:0.0} s";
-        string note = scenario is { Outcome: Outcome.Passed, Findings.Count: > 0 } ? "note: " : "";
-        return $"{scenario.Name,-19} {Report.NameOf(scenario.Outcome),-10} {time,7}  {note}{scenario.Headline}".TrimEnd();
+        return $"{scenario.Name,-19} {Report.NameOf(scenario.Outcome),-10} {time,7}  {scenario.Headline}".TrimEnd();
     }
 
     /// <summary>The counts matter, because a record that is always lost looks like a filtered one.</summary>
@@ -31,38 +28,68 @@ internal static class TextReport
             + $"A missing output gets {Wording.Seconds(baseline.Settle)}.";
     }
 
-    public static List<string> DetailsOf(ScenarioReport scenario)
+    /// <summary>Each problem once, after an empty line.</summary>
+    public static IEnumerable<string> ProblemsOf(Report report, bool showsNotes) => report.Problems
+        .Where(problem => problem.Level != Level.Note || (showsNotes && problem.Occurrences.Any(each => !each.Scenario.NeedsAttention)))
+        .SelectMany(problem => DetailsOf(problem).Prepend(""));
+
+    /// <summary>A scenario's findings. One whose problem is explained in another scenario refers to that one.</summary>
+    public static List<string> DetailsOf(ScenarioReport scenario, Report report)
     {
         List<string> lines = [];
-        foreach (FindingReport finding in scenario.Findings.Where(each => each.Level != Level.Note || !scenario.NeedsAttention))
+        foreach (ProblemReport problem in report.Problems)
         {
-            lines.Add($"{scenario.Name}: {finding.Title}");
-            Add("Record", finding.Records is [var first, ..] ? first.ToString() : null);
-            lines.AddRange(finding.Timeline.Select(step => $"  {step.Seconds,7:0.00} s  {step.Text}"));
-            lines.Add($"  {finding.Evidence}");
-            Add("Likely cause", finding.LikelyCause);
-            Add("Fix", finding.Fix);
-        }
-
-        if (scenario.Log.Count > 0 && scenario.Findings.Any(finding => finding.Verdict is Verdict.Stuck or Verdict.NotJudged))
-        {
-            lines.Add("  End of the application's log:");
-            lines.AddRange(scenario.Log.TakeLast(LogLines).Select(line => $"    | {line}"));
-        }
-
-        Add("Fault", scenario.Kills?.ToString());
-        Add("Repeat", scenario.Repeat);
-        Add("Log", scenario.LogFile);
-        Add("State for compat --ephemeral --from", scenario.StateFile);
-        Add("Not saved", scenario.FileProblem);
-        return lines;
-
-        void Add(string label, string? text)
-        {
-            if (text is not null)
+            foreach (Occurrence occurrence in problem.Occurrences.Where(each => each.Scenario == scenario))
             {
-                lines.Add($"  {label}: {text}");
+                lines.AddRange(occurrence == problem.Example ? DetailsOf(problem) : ReferenceTo(problem, occurrence));
             }
         }
+
+        return [.. lines, .. Line("Fault", scenario.Kills?.ToString())];
     }
+
+    private static List<string> DetailsOf(ProblemReport problem)
+    {
+        IEnumerable<string> others = problem.Occurrences.Skip(1).Select(each => $"  Also in {each.Scenario.Name}: {each.Finding.Title}");
+        return
+        [
+            .. EvidenceOf(problem.Example),
+            .. others,
+            .. Line("Likely cause", problem.LikelyCause),
+            .. Line("Fix", problem.Fix),
+            .. FilesOf(problem.Example.Scenario),
+        ];
+    }
+
+    private static List<string> ReferenceTo(ProblemReport problem, Occurrence occurrence) =>
+        [.. EvidenceOf(occurrence), .. Line("Same problem as in", problem.Example.Scenario.Name), .. FilesOf(occurrence.Scenario)];
+
+    private static List<string> EvidenceOf(Occurrence occurrence)
+    {
+        (ScenarioReport scenario, FindingReport finding) = occurrence;
+        List<string> lines =
+        [
+            $"{scenario.Name}: {finding.Title}",
+            .. Line("Record", finding.Records is [var first, ..] ? first.ToString() : null),
+            .. finding.Timeline.Select(step => $"  {step.Seconds,7:0.00} s  {step.Text}"),
+            $"  {finding.Evidence}",
+        ];
+        if (occurrence.ShowsLog)
+        {
+            lines.Add("  From the application's log:");
+            lines.AddRange(scenario.LogExcerpt.Select(line => $"    | {line}"));
+        }
+
+        return lines;
+    }
+
+    private static List<string> FilesOf(ScenarioReport scenario) =>
+    [
+        .. Line("Repeat", scenario.Repeat),
+        .. Line("Log", scenario.LogFile),
+        .. Line("State for compat --ephemeral --from", scenario.StateFile),
+        .. Line("Not saved", scenario.FileProblem),
+    ];
+
+    private static string[] Line(string label, string? text) => text is null ? [] : [$"  {label}: {text}"];
 }

@@ -14,6 +14,11 @@ internal sealed partial class ApplicationStart(Stage stage, Baseline? baseline, 
     private static readonly TimeSpan EvidentAfter = TimeSpan.FromSeconds(8);
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(50);
 
+    // Many consumers open an HTTP port shortly before they subscribe.
+    private static readonly TimeSpan SubscribesWithin = TimeSpan.FromSeconds(15);
+
+    private TimeSpan? _listensSince;
+
     private ClientFacts Client => stage.Client;
 
     private bool IsConnected => stage.Traffic.Requests > 0;
@@ -61,13 +66,31 @@ internal sealed partial class ApplicationStart(Stage stage, Baseline? baseline, 
             return false;
         }
 
+        _listensSince = OnlyServesHttp() ? _listensSince ?? stage.Timeline.Now : null;
+        if (stage.Timeline.Now - _listensSince > SubscribesWithin)
+        {
+            return true;
+        }
+
         return IsConnected
             ? ReadsOtherTopics || stage.Traffic.CloseReason is not null
             : FailedConnection().IsMatch(stage.Application.Log.ToString());
     }
 
+    private bool OnlyServesHttp()
+    {
+        string log = stage.Application.Log.ToString();
+        return !stage.Traffic.Profile.UsesGroup && Client.Reads.Count == 0 && Listening().IsMatch(log) && !FailedConnection().IsMatch(log);
+    }
+
     private string Explain(string waited)
     {
+        if (OnlyServesHttp())
+        {
+            return $"The application opened a port, but read no topic within {waited}. If its inputs are requests, add --post URL or "
+                + "--send COMMAND. The broker's address is in KAFKA_BOOTSTRAP_SERVERS; --env 'NAME={bootstrap}' sets another variable.";
+        }
+
         if (!IsConnected)
         {
             return $"The application did not connect within {waited}. The broker's address is in KAFKA_BOOTSTRAP_SERVERS, and it needs "
@@ -86,9 +109,13 @@ internal sealed partial class ApplicationStart(Stage stage, Baseline? baseline, 
         }
 
         return $"The application did not read {stage.Topic} within {waited}. It asked for {Wording.List(Client.Names)}. "
-            + "The input topic is the name of the --input file, or the member \"topic\" of its records. --from creates other topics.";
+            + "The input topic is the name of the --input file, or the member \"topic\" of its records. --from creates other topics. "
+            + "If its inputs are requests, add --post URL or --send COMMAND.";
     }
 
     [GeneratedRegex("connection refused|ECONNREFUSED|ENOTFOUND|failed to resolve|could not be established", RegexOptions.IgnoreCase)]
     private static partial Regex FailedConnection();
+
+    [GeneratedRegex("listening (on|at) (port|http)|listening on: |started on port|running (on|at):? http", RegexOptions.IgnoreCase)]
+    private static partial Regex Listening();
 }

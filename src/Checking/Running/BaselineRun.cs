@@ -18,15 +18,17 @@ internal sealed class BaselineRun(Stage stage, Action<string> status)
 
     public Task<History> RecordAsync() => _supervisor.RecordAsync(async () =>
     {
+        var obstacles = new ObstacleWatch(stage);
         await stage.Inputs.SendAsync(InputPlan.WarmUp);
 
         // Inputs that directly follow a periodic commit show its whole interval.
-        bool commits = stage.Traffic.Profile.UsesGroup && await _supervisor.WatchAsync("the first commit", CommitLimit, IsCommitted);
+        bool commits = stage.Traffic.Profile.UsesGroup
+            && await _supervisor.WatchAsync("the first commit", CommitLimit, obstacles.Guard(IsCommitted));
         await stage.Inputs.SendAsync(InputPlan.Total - InputPlan.WarmUp);
         await _supervisor.WatchAsync(
             "outputs and commits",
             Durations.Longest(OutputLimit, stage.Options.Settle ?? default),
-            history => (!commits || IsCommitted(history)) && IsAtRest(history));
+            obstacles.Guard(history => (!commits || IsCommitted(history)) && IsAtRest(history)));
     });
 
     // An application that commits one too low never commits a partition's last record.

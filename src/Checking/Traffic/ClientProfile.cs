@@ -18,6 +18,8 @@ internal sealed class ClientProfile(string inputTopic, TopicNames names)
     private readonly Lock _lock = new();
     private readonly Dictionary<string, Join> _joins = [];
     private readonly Dictionary<string, int> _assignments = [];
+    private readonly RefusalLedger _refusals = new();
+    private ClientLibrary? _consumerLibrary;
 
     public ClientFacts Facts { get; private set; } = new();
 
@@ -52,7 +54,6 @@ internal sealed class ClientProfile(string inputTopic, TopicNames names)
     public void OnRequest(HookedRequest request, List<Commit> commits, List<WrittenBatch> batches)
     {
         var named = new RequestNames(request.Body, request.Context.ApiVersion, names.Of);
-        string? assignor = (request.Body as JoinGroupRequest)?.Protocols.FirstOrDefault()?.Name;
         lock (_lock)
         {
             TransactionalIds = Union(TransactionalIds, named.TransactionalIds);
@@ -60,12 +61,8 @@ internal sealed class ClientProfile(string inputTopic, TopicNames names)
             Facts = Facts with { Names = Union(Facts.Names, named.Topics) };
             if (request.Body is FetchRequest or ShareFetchRequest or JoinGroupRequest)
             {
-                Facts = Facts with
-                {
-                    Reads = Union(Facts.Reads, named.Topics),
-                    Library = Facts.Library
-                        ?? ClientLibrary.Recognize(request.Context.Connection.SoftwareName, request.Context.ClientId, assignor),
-                };
+                _consumerLibrary ??= LibraryOf(request);
+                Facts = Facts with { Reads = Union(Facts.Reads, named.Topics), Library = _consumerLibrary ?? Facts.Library };
             }
 
             if (commits.Find(commit => commit.Partition.Topic == inputTopic) is { } ofInput)
@@ -76,6 +73,7 @@ internal sealed class ClientProfile(string inputTopic, TopicNames names)
 
             if (request.Body is ProduceRequest produce)
             {
+                Facts = Facts with { Library = Facts.Library ?? LibraryOf(request) };
                 OnProduce(produce, batches, named.Topics);
             }
 
@@ -84,6 +82,15 @@ internal sealed class ClientProfile(string inputTopic, TopicNames names)
                 Facts = Facts with { GroupType = Facts.GroupType ?? type };
                 _joins.TryAdd(group, new Join(group, Detach(request.Body)));
             }
+        }
+    }
+
+    public void OnResponse(ApiKey api, IRequest request, IResponse response)
+    {
+        lock (_lock)
+        {
+            _refusals.OnResponse(api, request, response);
+            Facts = Facts with { MissingTopics = [.. _refusals.MissingTopics], Refusals = [.. _refusals.Refusals] };
         }
     }
 
@@ -114,6 +121,12 @@ internal sealed class ClientProfile(string inputTopic, TopicNames names)
             bool isTransactional = !string.IsNullOrEmpty(produce.TransactionalId);
             Facts = Facts with { Acks = produce.Acks, IsIdempotent = first.IsIdempotent, UsesTransactions = isTransactional };
         }
+    }
+
+    private static ClientLibrary? LibraryOf(HookedRequest request)
+    {
+        string? assignor = (request.Body as JoinGroupRequest)?.Protocols.FirstOrDefault()?.Name;
+        return ClientLibrary.Recognize(request.Context.Connection.SoftwareName, request.Context.ClientId, assignor);
     }
 
     private static string? TypeJoinedBy(IRequest request) => request switch

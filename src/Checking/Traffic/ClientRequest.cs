@@ -32,6 +32,7 @@ internal sealed class ClientRequest(HookedRequest hooked, ClientTraffic traffic,
             return Body is ProduceRequest { Acks: 0 };
         }
 
+        traffic.Profile.OnResponse(Api, Body, Response);
         if (Response.FindErrors() is [var error, ..])
         {
             NoteFailure(error.Code);

@@ -99,16 +99,16 @@ internal sealed partial class Baseline
 
     private string ExplainMissingIds(string where)
     {
-        string advice = "An output must contain the value of the placeholder. For outputs outside Kafka, use --results.";
-        if (_seenPlaces.Count > 0)
+        string seen = $"No id of an input appeared in {where}. "
+            + $"The application read {Wording.List(Client.Reads)} and wrote {Wording.List(Client.Writes)}.";
+        if (_seenPlaces.Count == 0)
         {
-            advice = _seenPlaces.All(IsNamedDeadLetterTopic)
-                ? $"The records went to {Wording.List(_seenPlaces)}, so the application does not accept the samples."
-                : $"The ids appeared in {Wording.List(_seenPlaces)}; --output names the output topic.";
+            return seen;
         }
 
-        return $"No id of an input appeared in {where}. The application read {Wording.List(Client.Reads)} "
-            + $"and wrote {Wording.List(Client.Writes)}. {advice} For late outputs, raise --settle.";
+        return _seenPlaces.All(IsNamedDeadLetterTopic)
+            ? $"{seen} The records went to {Wording.List(_seenPlaces)}, so the application does not accept the samples."
+            : $"{seen} The ids appeared in {Wording.List(_seenPlaces)}; --output names the output topic. For late outputs, raise --settle.";
     }
 
     private IEnumerable<int> CountsOf(Input input, string place) =>

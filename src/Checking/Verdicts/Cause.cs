@@ -1,83 +1,37 @@
-using Compat.Checking.Histories;
-using static Compat.Checking.Histories.ClientLibrary;
-
 namespace Compat.Checking.Verdicts;
 
-/// <summary>The table of likely causes. Each has a fix for any client, and the exact change for some libraries.</summary>
-internal sealed class Cause(string text, string generalFix, Dictionary<ClientLibrary, string>? fixes = null)
+/// <summary>A likely cause, and the rule that cures it in any client. Methods and settings belong in <see cref="Advice"/>.</summary>
+internal sealed class Cause(string text, string rule, Cause? root = null)
 {
     public static readonly Cause EarlyCommit = new(
         "Offsets are committed before the work is finished.",
-        "Commit an offset only after the record's outputs are acknowledged.",
-        new()
-        {
-            [Librdkafka] = "Set enable.auto.offset.store=false, and store each offset after a successful delivery report.",
-            [Dotnet] = "Set EnableAutoOffsetStore = false, await ProduceAsync, and then call StoreOffset.",
-            [Java] = "Set enable.auto.commit=false, wait with send(...).get(), and then call commitSync.",
-            [Spring] = "Wait with send(...).get() before the listener returns.",
-            [KafkaJs] = "Await producer.send and all other work before eachMessage returns.",
-            [KafkaPython] = "Set enable_auto_commit=False, wait with send(...).get(), and then call commit.",
-            [Aiokafka] = "Set enable_auto_commit=False, await send_and_wait, and then await commit.",
-            [Sarama] = "Call MarkMessage only after SyncProducer.SendMessage has succeeded.",
-            [KafkaGo] = "Replace ReadMessage with FetchMessage, and call CommitMessages after WriteMessages has succeeded.",
-            [FranzGo] = "Use ProduceSync, and check its error before the next poll.",
-        });
+        "Commit an offset only after the record's outputs are acknowledged. After an error, retry or exit without a commit.");
 
     public static readonly Cause UncheckedDelivery = new(
         "An output fails, and its input is committed nevertheless.",
         "Check the result of every send. After an error, retry or exit without a commit.",
-        new()
-        {
-            [Librdkafka] = "Read each delivery report, because flush also returns after a failure. Store or commit only after a success.",
-            [Dotnet] = "Set EnableAutoOffsetStore = false, await ProduceAsync, retry after a ProduceException, and then call StoreOffset.",
-            [Java] = "Wait with send(...).get(), and then call commitSync. Set enable.auto.commit=false, or close commits the whole poll.",
-            [Spring] = "Wait with send(...).get(), and let its exception leave the listener.",
-            [KafkaJs] = "Await producer.send, and let its error leave eachMessage.",
-            [KafkaPython] = "Set enable_auto_commit=False, and commit only after send(...).get() has succeeded.",
-            [Aiokafka] = "Set enable_auto_commit=False, and commit only after send_and_wait has succeeded.",
-            [Sarama] = "Check the error of SendMessage. After an error, retry or exit without MarkMessage.",
-            [KafkaGo] = "Use FetchMessage, and check the error of WriteMessages. After an error, retry or exit without CommitMessages.",
-            [FranzGo] = "Use ProduceSync, and check its error before the next poll.",
-        });
+        EarlyCommit);
 
     public static readonly Cause WeakAcks = new(
         "The producer does not wait until all replicas have its records.",
-        "Set acks=all, and commit only after the acknowledgement.",
-        new()
-        {
-            [Sarama] = "Set Producer.RequiredAcks = WaitForAll, and call MarkMessage only after SendMessage has succeeded.",
-            [KafkaGo] = "Set RequiredAcks: RequireAll, and call CommitMessages only after WriteMessages has succeeded.",
-        });
+        "Require the acknowledgement of all replicas, and commit only after it.");
 
     public static readonly Cause ReusedSequence = new(
         "The idempotent producer gave a new record the sequence number of an earlier one.",
-        "Update the client library. After a failed send, create a new producer.",
-        new() { [KafkaJs] = "Give each record a key or a partition, because a retry chooses the partition again." });
+        "Update the client library. After a failed send, create a new producer.");
 
     public static readonly Cause ResetToLatest = new(
         "The group had no committed offset yet, so the consumer started again at the end of the partition.",
-        "Set auto.offset.reset=earliest.",
-        new()
-        {
-            [Dotnet] = "Set AutoOffsetReset = AutoOffsetReset.Earliest.",
-            [Spring] = "Set spring.kafka.consumer.auto-offset-reset=earliest.",
-            [KafkaJs] = "Subscribe with fromBeginning: true.",
-            [KafkaPython] = "Set auto_offset_reset='earliest'.",
-            [Aiokafka] = "Set auto_offset_reset='earliest'.",
-            [Sarama] = "Set Consumer.Offsets.Initial = OffsetOldest.",
-            [KafkaGo] = "Set StartOffset: FirstOffset.",
-            [FranzGo] = "Set ConsumeResetOffset(NewOffset().AtStart()).",
-        });
+        "Let a group without offsets start at the earliest offset.");
 
     public static readonly Cause CommitAtStop = new(
         "The application stops with records that are committed but not finished.",
         "At SIGTERM, finish the current records and wait for their outputs. Commit only finished records.",
-        new() { [KafkaJs] = "With eachBatch, set eachBatchAutoResolve: false, and call resolveOffset after each record's awaited work." });
+        EarlyCommit);
 
     public static readonly Cause SwallowedError = new(
         "The work fails, and the record is committed nevertheless.",
-        "Retry until the work succeeds, or write the record to a dead-letter topic. Commit only after that.",
-        new() { [Spring] = "Give DefaultErrorHandler an unlimited back-off. By default it skips a record after ten attempts." });
+        "Retry until the work succeeds, or write the record to a dead-letter topic. Commit only after that.");
 
     public static readonly Cause SkippedWithPoison = new(
         "An invalid record ends the work on other records, and they are committed nevertheless.",
@@ -85,7 +39,7 @@ internal sealed class Cause(string text, string generalFix, Dictionary<ClientLib
 
     public static readonly Cause EarlyAcceptance = new(
         "The share consumer accepts records whose work has not succeeded.",
-        "Set share.acknowledgement.mode=explicit. Accept a record after its outputs are acknowledged, and release it after an error.");
+        "Acknowledge explicitly. Accept a record after its outputs are acknowledged, and release it after an error.");
 
     public static readonly Cause DeliveryLimit = new(
         "The record has reached the share group's delivery limit.",
@@ -97,25 +51,14 @@ internal sealed class Cause(string text, string generalFix, Dictionary<ClientLib
 
     public static readonly Cause NoCommitAtStop = new(
         "The application does not commit its finished work when it stops.",
-        "At SIGTERM, finish the current records, commit them, and close the consumer.",
-        new() { [FranzGo] = "At SIGTERM, finish the current poll, and call CommitUncommittedOffsets before Close." });
+        "At SIGTERM, finish the current records, commit them, and close the consumer.");
 
     public static readonly Cause NoIdempotence = new(
         "The producer is not idempotent, so a retry writes its records again.",
-        "Set enable.idempotence=true.",
-        new()
-        {
-            [Dotnet] = "Set EnableIdempotence = true.",
-            [KafkaJs] = "Create the producer with idempotent: true, and give each record a key or a partition.",
-            [KafkaPython] = "Set enable_idempotence=True, which needs kafka-python 2.2 or later.",
-            [Aiokafka] = "Set enable_idempotence=True.",
-            [Sarama] = "Set Producer.Idempotent = true, Producer.RequiredAcks = WaitForAll and Net.MaxOpenRequests = 1.",
-            [KafkaGo] = "Its writer has no idempotence, so the readers of the output must ignore repeated ids.",
-            [FranzGo] = "Remove DisableIdempotentWrite.",
-        });
+        "Enable the producer's idempotence, together with acknowledgements from all replicas.");
 
     public static readonly Cause OvertakenRetry =
-        NoIdempotence.WithText("The producer is not idempotent, so later records overtake a retry.");
+        new("The producer is not idempotent, so later records overtake a retry.", NoIdempotence.Rule, NoIdempotence);
 
     public static readonly Cause ConcurrentWork = new(
         "Records with the same key are processed or retried independently.",
@@ -127,31 +70,15 @@ internal sealed class Cause(string text, string generalFix, Dictionary<ClientLib
 
     public static readonly Cause Redelivery = new(
         "Work that was not yet committed is repeated, as at-least-once delivery allows.",
-        "Make the work idempotent, for example with a unique key, or write outputs and offsets in one transaction.",
-        new() { [Streams] = "Set processing.guarantee=exactly_once_v2." });
+        "Make the work idempotent, for example with a unique key, or write outputs and offsets in one transaction.");
 
     public static readonly Cause ReadUncommitted = new(
         "The consumer reads the records of aborted transactions.",
-        "Set isolation.level=read_committed.",
-        new()
-        {
-            [Dotnet] = "Set IsolationLevel = IsolationLevel.ReadCommitted.",
-            [KafkaJs] = "Remove readUncommitted: true.",
-            [KafkaPython] = "Set isolation_level='read_committed', which needs kafka-python 2.2 or later.",
-            [Aiokafka] = "Set isolation_level='read_committed'.",
-            [Sarama] = "Set Consumer.IsolationLevel = ReadCommitted.",
-            [KafkaGo] = "Its reader returns aborted records even with ReadCommitted. Use another library for transactional inputs.",
-            [FranzGo] = "Add FetchIsolationLevel(ReadCommitted()).",
-        });
+        "Set the consumer's isolation level so that it reads only committed records.");
 
     public static readonly Cause Poison = new(
         "An invalid record fails at every attempt, and blocks the records after it.",
-        "Catch decoding and validation errors, also for null keys and values. Write the record to a dead-letter topic, and continue.",
-        new()
-        {
-            [Spring] = "Wrap the deserializers in ErrorHandlingDeserializer, and add a DeadLetterPublishingRecoverer.",
-            [Streams] = "Set deserialization.exception.handler to LogAndContinueExceptionHandler, and filter null values.",
-        });
+        "Catch decoding and validation errors, also for null keys and values. Write the record to a dead-letter topic, and continue.");
 
     public static readonly Cause NoRecovery = new(
         "An error has ended or blocked the consuming loop.",
@@ -159,8 +86,8 @@ internal sealed class Cause(string text, string generalFix, Dictionary<ClientLib
 
     public string Text => text;
 
-    public string FixFor(ClientLibrary? library) =>
-        library is not null && fixes?.GetValueOrDefault(library) is { } fix ? $"{library.Name}: {fix}" : generalFix;
+    public string Rule => rule;
 
-    private Cause WithText(string other) => new(other, generalFix, fixes);
+    /// <summary>The cause that also explains this one, if the same check has found it. Its rule must cover both.</summary>
+    public Cause? Root => root;
 }

@@ -14,7 +14,8 @@ public sealed class DefaultWorkerTests
         check.AssertFinding("kill-before-output", "lost", "Confluent.Kafka: Set EnableAutoOffsetStore = false");
         check.AssertFinding("response-lost", "duplicated", "EnableIdempotence");
         check.AssertFinding("output-refused", "lost", "ProduceException");
-        Assert.Contains("Repeat: compat check --scenario output-refused --strict --input", check.Output);
+        Assert.Contains("Also in output-refused", check.Output);
+        Assert.Contains("Repeat: compat check --scenario kill-before-output --strict --input", check.Output);
         Assert.Contains("authorization failed", File.ReadAllText(check.PathOf("output-refused.log")));
         Assert.True(File.Exists(check.PathOf("output-refused.tar.zst")));
         Assert.Contains("TOPIC_AUTHORIZATION_FAILED", File.ReadAllText(check.PathOf("report.html")));

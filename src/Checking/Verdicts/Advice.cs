@@ -1,0 +1,99 @@
+using Compat.Checking.Histories;
+using static Compat.Checking.Histories.ClientLibrary;
+using static Compat.Checking.Verdicts.Cause;
+
+namespace Compat.Checking.Verdicts;
+
+/// <summary>
+/// The table of changes that name a method or setting. Add a row only after an application with that change has passed the scenario.
+/// A framework does not inherit its library's rows, because it hides those methods and has other defaults.
+/// </summary>
+internal static class Advice
+{
+    private static readonly Cause[] Unawaited = [EarlyCommit, UncheckedDelivery];
+    private static readonly Cause[] Retries = [NoIdempotence, OvertakenRetry];
+
+    private static readonly Change[] Changes =
+    [
+        new(Librdkafka, "Set enable.auto.offset.store=false, and store each offset after the work.", EarlyCommit),
+        new(Librdkafka, "Read each delivery report, because flush also returns after a failure.", UncheckedDelivery),
+        new(Librdkafka, "Set auto.offset.reset=earliest.", ResetToLatest),
+        new(Librdkafka, "Set enable.idempotence=true.", Retries),
+        new(Librdkafka, "Set isolation.level=read_committed.", ReadUncommitted),
+
+        new(Dotnet, "Set EnableAutoOffsetStore = false, await ProduceAsync or the other work, and then call StoreOffset.", Unawaited),
+        new(Dotnet, "Retry after a ProduceException.", UncheckedDelivery),
+        new(Dotnet, "Set AutoOffsetReset = AutoOffsetReset.Earliest.", ResetToLatest),
+        new(Dotnet, "Set EnableIdempotence = true.", Retries),
+        new(Dotnet, "Set IsolationLevel = IsolationLevel.ReadCommitted.", ReadUncommitted),
+
+        new(Wolverine, "Add ProcessInline() to the listener and SendInline() to the publishing rule.", [.. Unawaited, CommitAtStop]),
+
+        new(KafkaFlow, "Retry the send inside the handler.", UncheckedDelivery),
+
+        new(Java, "Set enable.auto.commit=false, wait with send(...).get(), and then call commitSync.", Unawaited),
+
+        new(Spring, "Wait with send(...).get() in the listener. With @SendTo, set spring.kafka.producer.transaction-id-prefix.", Unawaited),
+        new(
+            Spring,
+            "DefaultErrorHandler skips a record after ten attempts. Give it an unlimited back-off, "
+                + "and pass validation errors to addNotRetryableExceptions.",
+            SwallowedError,
+            UncheckedDelivery),
+        new(Spring, "Wrap the deserializers in ErrorHandlingDeserializer, and pass validation errors to addNotRetryableExceptions.", Poison),
+
+        new(SpringCloudStream, "Set spring.cloud.stream.kafka.default.producer.sync=true.", Unawaited),
+
+        new(Quarkus, "Set both enable.idempotence=true and acks=all under mp.messaging.outgoing.CHANNEL.", Retries),
+        new(
+            Quarkus,
+            "Set fail-on-deserialization-failure=false and failure-strategy=dead-letter-queue under mp.messaging.incoming.CHANNEL, "
+                + "and rebuild.",
+            Poison),
+
+        new(Streams, "Set processing.guarantee=exactly_once_v2.", [.. Unawaited, Redelivery]),
+        new(
+            Streams,
+            "Set deserialization.exception.handler to LogAndContinueExceptionHandler, "
+                + "and processing.exception.handler to LogAndContinueProcessingExceptionHandler.",
+            Poison),
+        new(Streams, "Exit from a state listener when the state is ERROR.", NoRecovery),
+
+        new(KafkaJs, "Await producer.send and all other work in the handler, and let their errors leave it.", Unawaited),
+        new(KafkaJs, "With eachBatch, set eachBatchAutoResolve: false, and call resolveOffset after each record's work.", CommitAtStop),
+        new(KafkaJs, "Subscribe with fromBeginning: true.", ResetToLatest),
+        new(KafkaJs, "Create the producer with idempotent: true.", Retries),
+        new(KafkaJs, "Give each record a key or a partition, because a retry chooses the partition again.", [.. Retries, ReusedSequence]),
+
+        new(NestJs, "Write await lastValueFrom(client.emit(...)).", [.. Unawaited, CommitAtStop]),
+        new(NestJs, "Call app.enableShutdownHooks().", CommitAtStop, NoCommitAtStop),
+
+        new(Aiokafka, "Set enable_auto_commit=False, await send_and_wait, and then await commit.", Unawaited),
+        new(Aiokafka, "Set enable_idempotence=True.", Retries),
+
+        new(FastStream, "Give the subscriber a group_id and ack_policy=AckPolicy.NACK_ON_ERROR, and handle invalid records.", Unawaited),
+
+        new(Sarama, "Set Consumer.Offsets.Initial = OffsetOldest.", ResetToLatest),
+        new(Sarama, "Set Producer.Idempotent = true, Producer.RequiredAcks = WaitForAll and Net.MaxOpenRequests = 1.", Retries),
+
+        new(KafkaGo, "Set RequiredAcks: RequireAll.", [.. Unawaited, WeakAcks]),
+        new(KafkaGo, "Replace ReadMessage with FetchMessage, and call CommitMessages after a successful write.", [.. Unawaited, WeakAcks]),
+        new(KafkaGo, "Its writer has no idempotence, so the readers of the output must ignore repeated ids.", Retries),
+        new(KafkaGo, "Its reader returns aborted records at every isolation level, so use another library.", ReadUncommitted),
+
+        new(FranzGo, "Use ProduceSync, and check its error before the next poll.", Unawaited),
+    ];
+
+    /// <summary>The rule of a cause, and the library's changes for that cause and for its effects.</summary>
+    public static string For(ClientLibrary? library, Cause cause, params Cause[] effects)
+    {
+        List<string> changes =
+        [
+            .. Changes.Where(change => change.Library == library && change.Cures.Intersect([cause, .. effects]).Any())
+                .Select(change => change.Text),
+        ];
+        return changes.Count == 0 ? cause.Rule : $"{cause.Rule} {library!.Name}: {string.Join(' ', changes)}";
+    }
+
+    private sealed record Change(ClientLibrary Library, string Text, params Cause[] Cures);
+}

@@ -1,0 +1,68 @@
+using System.Text.RegularExpressions;
+using Compat.Checking.Histories;
+using Compat.Checking.Setup;
+
+namespace Compat.Checking.Verdicts;
+
+/// <summary>Explains a run without faults that allows no verdict: what the broker saw, and which option is probably missing.</summary>
+internal static partial class Diagnosis
+{
+    private const string TypeHeaderAdvice = """Add the header to each sample: {"headers": {"NAME": "TYPE"}, "value": ...}. """
+        + "Its name is __TypeId__ in Spring, Message-Type in KafkaFlow and message-type in Wolverine.";
+
+    private const string FormatAdvice = "For Avro or Protobuf with a registry, register the schema with --from.";
+
+    /// <summary>The problem, followed by its evident reasons. Without any, it lists the usual ones.</summary>
+    public static string Explain(string problem, History history, string log)
+    {
+        List<string> reasons = Obstacles(history.Client, log);
+        if (reasons.Count == 0 && history is { Problem: null, FatalExits: 0, Sightings: [] })
+        {
+            reasons.Add(UsualReasons(history));
+        }
+
+        return string.Join(' ', [problem, .. reasons]);
+    }
+
+    /// <summary>What evidently hinders the application, each with its remedy.</summary>
+    public static List<string> Obstacles(ClientFacts client, string log)
+    {
+        List<string> found = [.. client.Refusals];
+        if (client.MissingTopics is [var first, ..] missing)
+        {
+            found.Add($"It asked for {Wording.List(missing)}, which the broker does not have and was not asked to create. "
+                + $"For an output, add --output {first}. --dead-letters and --from create other topics.");
+        }
+
+        if (MissingType().IsMatch(log))
+        {
+            found.Add($"Its log says that a record has no type header. {TypeHeaderAdvice}");
+        }
+        else if (WrongFormat().IsMatch(log))
+        {
+            found.Add($"Its log says that it cannot decode a record. Compare the samples with real records. {FormatAdvice}");
+        }
+
+        return found;
+    }
+
+    private static string UsualReasons(History history)
+    {
+        if (history.Client.Writes.Count > 0)
+        {
+            return $"Put the placeholder into a field that the application copies to its output. {FormatAdvice}";
+        }
+
+        int committed = history.Inputs.Count(input => input.State == InputState.Committed);
+        return $"It committed {committed} of {history.Inputs.Count} inputs. For outputs outside Kafka, --results must print the ids. "
+            + $"A framework may skip records without a type header. {TypeHeaderAdvice} {FormatAdvice} For late outputs, raise --settle.";
+    }
+
+    [GeneratedRegex("No type information in headers|no Message or MessageType name")]
+    private static partial Regex MissingType();
+
+    [GeneratedRegex(
+        "magic byte|InvalidProtocolBufferException|invalid wire[- ](type|format)|Error parsing message|Error deserializing",
+        RegexOptions.IgnoreCase)]
+    private static partial Regex WrongFormat();
+}

@@ -1,0 +1,58 @@
+using Compat.Checking.Histories;
+using Compat.Checking.Traffic;
+using Compat.Checking.Verdicts;
+using Compat.Wire;
+using Compat.Wire.Messages;
+
+namespace Compat.Checking.Tests.Verdicts;
+
+public sealed class DiagnosisTests
+{
+    private static readonly ClientFacts Silent = Planted.Client with { Writes = [] };
+
+    [Fact]
+    public void Missing_topic_is_named_with_its_option_and_without_guesses()
+    {
+        string text = Explain(Silent with { MissingTopics = ["invoices"] });
+        Assert.Contains("add --output invoices", text);
+        Assert.DoesNotContain("header", text);
+    }
+
+    [Theory]
+    [InlineData("IllegalStateException: No type information in headers", "has no type header")]
+    [InlineData("Google.Protobuf.InvalidProtocolBufferException", "cannot decode")]
+    [InlineData("", "Message-Type")]
+    public void Application_that_writes_nothing_gets_no_advice_about_placeholders(string log, string advice)
+    {
+        Assert.Contains(advice, Explain(Silent, log));
+        Assert.DoesNotContain("placeholder", Explain(Silent, log));
+    }
+
+    [Fact]
+    public void Outputs_without_ids_get_advice_about_placeholders() => Assert.Contains("placeholder", Explain(Planted.Client));
+
+    [Fact]
+    public void Topic_is_missing_until_the_application_tries_to_create_it_and_a_refusal_lasts_until_a_success()
+    {
+        var ledger = new RefusalLedger();
+        var unknown = new MetadataResponse { Topics = [new() { Name = "invoices", ErrorCode = ErrorCode.UnknownTopicOrPartition }] };
+        ledger.OnResponse(ApiKey.Metadata, new MetadataRequest { AllowAutoTopicCreation = true }, unknown);
+        Assert.Empty(ledger.MissingTopics);
+        ledger.OnResponse(ApiKey.Metadata, new MetadataRequest { AllowAutoTopicCreation = false }, unknown);
+        Assert.Equal(["invoices"], ledger.MissingTopics);
+
+        Create(ErrorCode.InvalidReplicationFactor);
+        Assert.Empty(ledger.MissingTopics);
+        Assert.Equal(["The broker refused its CreateTopics for invoices with INVALID_REPLICATION_FACTOR."], ledger.Refusals);
+        Create(ErrorCode.None);
+        Assert.Empty(ledger.Refusals);
+
+        void Create(ErrorCode error) => ledger.OnResponse(
+            ApiKey.CreateTopics,
+            new CreateTopicsRequest { Topics = [new() { Name = "invoices" }] },
+            new CreateTopicsResponse { Topics = [new() { Name = "invoices", ErrorCode = error }] });
+    }
+
+    private static string Explain(ClientFacts client, string log = "") =>
+        Diagnosis.Explain("No output.", Planted.Outputs() with { Client = client }, log);
+}
