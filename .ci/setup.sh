@@ -7,7 +7,7 @@ readonly packages=(
     gcc-aarch64-linux-gnu libc6-dev-arm64-cross qemu-user wine
     buildah debootstrap dnsmasq-base iproute2 iptables shellcheck
     zookeeper krb5-kdc krb5-admin-server libsasl2-modules-gssapi-mit
-    valgrind chromium-headless-shell
+    valgrind chromium-headless-shell sqlite3
     g++ librdkafka++1 golang-github-xdg-go-scram-dev
     python3-pip python3-pytest python3-pytest-xdist python3-mypy
     default-jdk-headless junit5 checkstyle maven libmaven-compiler-plugin-java libmaven-resources-plugin-java libsurefire-java
