@@ -30,4 +30,9 @@ public sealed record ChildCommand(IReadOnlyList<string> Words)
     public static ChildCommand InShell(string line) => OperatingSystem.IsWindows()
         ? new ChildCommand([WindowsShell]) { WindowsArguments = $"/d /s /c \"{line}\"" }
         : new ChildCommand(["/bin/sh", "-c", line]);
+
+    /// <summary>A line whose standard input is a file.</summary>
+    public static ChildCommand InShell(string line, string inputFile) => OperatingSystem.IsWindows()
+        ? InShell($"({line}) <\"{inputFile}\"")
+        : new ChildCommand(["/bin/sh", "-c", $"exec <\"$1\"; shift; {line}", "sh", inputFile]);
 }

@@ -39,7 +39,7 @@ public static class ProcessCounters
         return count == 0 ? null : (count, TimeSpan.FromTicks(nanoseconds / TimeSpan.NanosecondsPerTick));
     }
 
-    private static string? TryRead(string path)
+    internal static string? TryRead(string path)
     {
         try
         {

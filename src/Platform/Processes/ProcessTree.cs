@@ -63,12 +63,14 @@ public abstract class ProcessTree : IAsyncDisposable
     /// <summary>Signals all its processes. Windows has no such signals, and ends the processes.</summary>
     public abstract void Signal(ChildSignal signal);
 
-    /// <summary>Asks its processes to shut down. False if the request could not be sent.</summary>
-    public virtual bool TryRequestStop()
-    {
-        Signal(ChildSignal.Terminate);
-        return true;
-    }
+    /// <summary>Asks it to shut down. On Unix only the first process is asked, as in a container. False if that was not possible.</summary>
+    public abstract bool TryRequestStop();
+
+    /// <summary>Asks every process to shut down. False, and without effect, if <see cref="TryRequestStop"/> already does that.</summary>
+    public virtual bool TryRequestStopOfAll() => false;
+
+    /// <summary>Passes the request on to processes whose launcher has exited. Returns whether there were new ones.</summary>
+    public virtual bool ForwardStopRequest() => false;
 
     /// <summary>Kills all its processes, waits for the first one and closes the streams.</summary>
     public async ValueTask DisposeAsync()

@@ -11,6 +11,7 @@ internal sealed class UnixProcessTree : ProcessTree
     private readonly bool _sharesTerminal;
     private readonly AnonymousPipeServerStream _watchdogInput = new(PipeDirection.Out);
     private readonly int _watchdog;
+    private readonly HashSet<int> _askedToStop = [];
     private volatile bool _isGone;
 
     public UnixProcessTree(ChildCommand command)
@@ -68,6 +69,35 @@ internal sealed class UnixProcessTree : ProcessTree
         }
     }
 
+    public override bool TryRequestStop()
+    {
+        if (!Exited.IsCompleted)
+        {
+            RequestStop(Id);
+        }
+
+        return true;
+    }
+
+    public override bool TryRequestStopOfAll()
+    {
+        _askedToStop.Add(Target);
+        Signal(ChildSignal.Terminate);
+        return true;
+    }
+
+    public override bool ForwardStopRequest()
+    {
+        if (!Exited.IsCompleted || !HasProcesses || _askedToStop.Contains(Target))
+        {
+            return false;
+        }
+
+        List<int> orphans = [.. (ProcessGroups.RootsOf(Id) ?? [Target]).Except(_askedToStop)];
+        orphans.ForEach(RequestStop);
+        return orphans.Count > 0;
+    }
+
     private protected override void Release()
     {
         _isGone = true;
@@ -78,6 +108,12 @@ internal sealed class UnixProcessTree : ProcessTree
         }
 
         _watchdogInput.Dispose();
+    }
+
+    private void RequestStop(int target)
+    {
+        _askedToStop.Add(target);
+        _ = UnixProcesses.Kill(target, (int)ChildSignal.Terminate);
     }
 
     private bool TrySignal(int signal)
