@@ -27,7 +27,8 @@ public sealed class Check(CheckOptions options, Action<string> print, Action<str
 
     private readonly List<ScenarioReport> _scenarios = [];
     private readonly List<string> _observed = [];
-    private bool _hasSurvivor;
+    private string? _reasonToSkipRest;
+    private bool _hasConfirmedLoss;
 
     /// <summary>Runs the check once.</summary>
     public async Task<CheckResult> RunAsync()
@@ -36,7 +37,7 @@ public sealed class Check(CheckOptions options, Action<string> print, Action<str
         {
             List<Scenario> scenarios = SelectScenarios();
             Samples samples = ReadSamples();
-            if (await RunBaselineAsync(samples) is { } baseline)
+            if (await RunBaselineAsync(samples) is { } baseline && await IsStateRepeatableAsync(samples, baseline))
             {
                 foreach (Scenario scenario in scenarios)
                 {
@@ -82,8 +83,9 @@ public sealed class Check(CheckOptions options, Action<string> print, Action<str
 
     private Samples ReadSamples()
     {
-        var samples = Samples.Read(options.Input);
-        if (options.Outputs.Concat(options.DeadLetters).Contains(samples.Topic) || options.Outputs.Intersect(options.DeadLetters).Any())
+        var samples = Samples.Read(options.Input, needsIds: options.State is null);
+        bool writesInput = !options.HasRequests && options.Outputs.Concat(options.DeadLetters).Contains(samples.Topic);
+        if (writesInput || options.Outputs.Intersect(options.DeadLetters).Any())
         {
             throw new CheckException($"The input topic ({samples.Topic}), --output and --dead-letters must be different topics.");
         }
@@ -119,7 +121,43 @@ public sealed class Check(CheckOptions options, Action<string> print, Action<str
             Observe([$"Only {used} of the sample records are used."]);
         }
 
+        int partitions = stage.Kafka.PartitionsOf(stage.Topic);
+        int reached = history.Inputs.DistinctBy(input => input.Partition).Count();
+        if (reached < partitions)
+        {
+            string advice = reached < InputPlan.Partitions ? " Add samples with other keys or partitions." : "";
+            Observe([$"The inputs reach only {reached} of the {partitions} partitions.{advice}"]);
+        }
+
+        if (baseline.Targets.Except(baseline.Places).Except(history.Client.Reads).ToList() is [_, ..] uncounted)
+        {
+            Observe([$"Ids also appeared in {Wording.List(uncounted)}. Losses there count only with --output."]);
+        }
+
         return baseline;
+    }
+
+    private async Task<bool> IsStateRepeatableAsync(Samples samples, Baseline baseline)
+    {
+        if (options.State is null)
+        {
+            return true;
+        }
+
+        await using Stage stage = await Stage.StartAsync(options, samples, brokers: 1, cancellation);
+        History history = await new BaselineRun(stage, text => status($"{Report.BaselineName}, again: {text}")).RecordAsync();
+        if (history.Problem is null && history.StateChanges > 0 && new Comparison(history, baseline).HasSameState)
+        {
+            Observe([$"Two runs ended with the same state of {Wording.Count(history.State!.Count, "line")}."]);
+            return true;
+        }
+
+        string difference = history.StateChanges == 0 ? "Its inputs changed nothing." : StateDifference.Of(history, baseline.History);
+        string problem = history.Problem ?? $"A second run without faults was different. {difference} Clear the state with --reset, "
+            + "or keep it in {dir}. Leave out timestamps, generated ids, and values that depend on the order between partitions.";
+        _scenarios.Clear();
+        Add(await ReportAsync(Report.BaselineName, BaselineDescription, stage, history, [Finding.NotJudged(problem)]));
+        return false;
     }
 
     private void Observe(IEnumerable<string> lines)
@@ -133,9 +171,7 @@ public sealed class Check(CheckOptions options, Action<string> print, Action<str
 
     private async Task<ScenarioReport> RunAsync(Scenario scenario, Samples samples, Baseline baseline, Action<string> show)
     {
-        string? skipReason = _hasSurvivor
-            ? "an earlier instance still runs"
-            : Array.Find(scenario.Needs, need => !need.IsMet(baseline, options))?.SkipReason;
+        string? skipReason = _reasonToSkipRest ?? Array.Find(scenario.Needs, need => !need.IsMet(baseline, options))?.SkipReason;
         if (skipReason is not null)
         {
             return new ScenarioReport(scenario.Name, scenario.Description, Outcome.Skipped) { SkipReason = skipReason };
@@ -143,22 +179,69 @@ public sealed class Check(CheckOptions options, Action<string> print, Action<str
 
         try
         {
-            await using Stage stage = await Stage.StartAsync(options, samples, scenario.Brokers, cancellation);
-            var run = new FaultRun(stage, baseline, show);
-            History history = await run.RecordAsync(scenario.Fault);
-            _hasSurvivor = stage.HasSurvivor;
-            List<Finding> findings = new Judge(history, baseline, scenario.Reading, options).Decide();
-            if (run.Untested is { } untested)
-            {
-                findings.Add(Finding.NotJudged(untested) with { Level = options.IsStrict ? Level.Unknown : Level.Warning });
-            }
-
-            return await ReportAsync(scenario.Name, scenario.Description, stage, history, findings);
+            return await RunForEachTargetAsync(scenario, samples, baseline, show);
         }
         catch (Exception e) when (Supervisor.IsExpected(e))
         {
             return NotStarted(scenario.Name, scenario.Description, e);
         }
+    }
+
+    // The report shows the run with the gravest finding.
+    private async Task<ScenarioReport> RunForEachTargetAsync(Scenario scenario, Samples samples, Baseline baseline, Action<string> show)
+    {
+        ScenarioReport? report = null;
+        Level? gravest = null;
+        TimeSpan total = TimeSpan.Zero;
+        foreach (string? target in scenario.TargetsFor(baseline))
+        {
+            await using Stage stage = await Stage.StartAsync(options, samples, scenario.Brokers, cancellation);
+            var run = new FaultRun(stage, baseline, show)
+            {
+                Target = target,
+                HasNewGroup = scenario.HasNewGroup,
+                ConfirmsLoss = options.Settle is null && !_hasConfirmedLoss,
+            };
+            History history = await run.RecordAsync(scenario.Fault);
+            List<Finding> findings = Conclude(run, history, scenario.Reading);
+            Level? level = findings.Max(finding => (Level?)finding.Level);
+            total += stage.Timeline.Now;
+            if (report is null || Nullable.Compare(level, gravest) > 0)
+            {
+                gravest = level;
+                report = await ReportAsync(scenario.Name, scenario.Description, stage, history, findings);
+            }
+
+            if (report.Outcome == Outcome.Failed || _reasonToSkipRest is not null)
+            {
+                break;
+            }
+        }
+
+        return report! with { Seconds = Math.Round(total.TotalSeconds, 3) };
+    }
+
+    /// <summary>Judges a run, and notes what it means for the later ones.</summary>
+    private List<Finding> Conclude(FaultRun run, History history, Reading reading)
+    {
+        List<Finding> findings = new Judge(history, run.Baseline, reading, options).Decide();
+        if (run.Untested is { } untested)
+        {
+            findings.Add(Finding.Untested(untested, options.IsStrict));
+        }
+
+        // Once the long wait was in vain, the application evidently has no slow recovery.
+        _hasConfirmedLoss |= history.Settle > run.Baseline.Settle && findings.Exists(finding => finding.Level >= Level.Unknown);
+        if (run.Stage.HasSurvivor)
+        {
+            _reasonToSkipRest = "an earlier instance still runs";
+        }
+        else if (run.HasFailedEarly)
+        {
+            _reasonToSkipRest = "the application did not work with a new broker";
+        }
+
+        return findings;
     }
 
     private async Task<ScenarioReport> ReportAsync(string name, string description, Stage stage, History history, List<Finding> findings)

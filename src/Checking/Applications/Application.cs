@@ -8,6 +8,7 @@ namespace Compat.Checking.Applications;
 internal sealed class Application(ChildCommand command, Timeline timeline, CancellationToken cancellation) : IAsyncDisposable
 {
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan IgnoredAfter = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan LastOutput = TimeSpan.FromSeconds(1);
 
     // In a container without an init process, children that have ended stay in their group forever.
@@ -27,6 +28,9 @@ internal sealed class Application(ChildCommand command, Timeline timeline, Cance
     /// <summary>Why the last stop did not run the shutdown code as SIGTERM would; null if it did.</summary>
     public string? StopProblem { get; private set; }
 
+    /// <summary>Whether every process must be asked to stop, because the first one ignores the request. Null until that is known.</summary>
+    public bool? NeedsGroupSignal { get; set; }
+
     public void Start()
     {
         StopProblem = null;
@@ -38,7 +42,8 @@ internal sealed class Application(ChildCommand command, Timeline timeline, Cance
 
     public void Terminate()
     {
-        _isStopForced = _process?.TryRequestStop() == false;
+        bool isRequested = NeedsGroupSignal == true && _process?.TryRequestStopOfAll() == true;
+        _isStopForced = !isRequested && _process?.TryRequestStop() == false;
         if (_isStopForced)
         {
             _process?.Signal(ChildSignal.Kill);
@@ -50,15 +55,25 @@ internal sealed class Application(ChildCommand command, Timeline timeline, Cance
         Note($"The application was sent {ProcessTree.StopRequestName}.");
     }
 
+    /// <summary>Passes <see cref="Terminate"/> on to the children of a launcher that has exited. Returns whether there were any.</summary>
+    public bool ForwardStop() => _process?.ForwardStopRequest() == true;
+
     /// <summary>Waits for the end after <see cref="Terminate"/>. Returns false if it needed a kill.</summary>
     public async Task<bool> WaitForStopAsync(TimeSpan limit, Func<bool> isConnected)
     {
         TimeSpan deadline = timeline.Now + limit;
+        TimeSpan ignoredAt = timeline.Now + IgnoredAfter;
         TimeSpan lastAlive = timeline.Now;
 
         // A launcher such as npm exits before its child has finished.
         while (_process is not null && (!HasExited || _process.HasProcesses))
         {
+            ForwardStop();
+            if (NeedsGroupSignal is null && timeline.Now > ignoredAt)
+            {
+                NeedsGroupSignal = _process.TryRequestStopOfAll();
+            }
+
             if (!HasExited || !_reading.IsCompleted || isConnected())
             {
                 lastAlive = timeline.Now;

@@ -3,7 +3,7 @@ using Compat.Platform.Processes;
 
 namespace Compat.Checking.Applications;
 
-/// <summary>Runs the commands of <c>--reset</c>, <c>--outage</c> and <c>--results</c> for one run.</summary>
+/// <summary>Runs the user's actions and queries for one run.</summary>
 internal sealed class ShellCommands(IReadOnlyDictionary<string, string> variables, CancellationToken cancellation) : IAsyncDisposable
 {
     private const int MaxResultLength = 64 << 20;

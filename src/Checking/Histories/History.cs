@@ -6,6 +6,12 @@ internal sealed record History
     /// <summary>The place of the lines of <c>--results</c>. No topic can have this name.</summary>
     public const string Results = "the results";
 
+    /// <summary>The place of the requests to <c>{http}</c>.</summary>
+    public const string Http = "the HTTP requests";
+
+    /// <summary>The <see cref="InputTopic"/> of inputs that are requests.</summary>
+    public const string Requests = "the requests";
+
     public required string InputTopic { get; init; }
 
     public IReadOnlyList<Input> Inputs { get; init; } = [];
@@ -33,6 +39,37 @@ internal sealed record History
 
     /// <summary>Whether the final stop needed a kill, so that the application could not write what it still held.</summary>
     public bool IsStopForced { get; init; }
+
+    /// <summary>Whether the first process neither obeyed nor forwarded the request to stop.</summary>
+    public bool NeedsGroupSignal { get; init; }
+
+    /// <summary>When requests with new offsets of the input arrived.</summary>
+    public IReadOnlyList<TimeSpan> CommitTimes { get; init; } = [];
+
+    /// <summary>The groups that have committed inputs.</summary>
+    public IReadOnlyList<string> Groups { get; init; } = [];
+
+    /// <summary>The offset at which the application began to read each input partition.</summary>
+    public IReadOnlyDictionary<int, long> StartOffsets { get; init; } = new Dictionary<int, long>();
+
+    /// <summary>Whether the application's group had committed offsets from the start.</summary>
+    public bool HadOffsets { get; init; }
+
+    /// <summary>The first input that was sent a whole settling time after the fault; null if the run did not wait so long.</summary>
+    public int? FirstLateInput { get; init; }
+
+    /// <summary>The records in the topics of <c>--dead-letters</c> that have no recognizable id.</summary>
+    public int UnreadableDeadLetters { get; init; }
+
+    /// <summary>The sorted lines of <c>--state</c>; null if there is no reading.</summary>
+    public IReadOnlyList<string>? State { get; init; }
+
+    /// <summary>How often <see cref="State"/> has changed since the first input.</summary>
+    public int StateChanges { get; init; }
+
+    public static bool IsTopic(string place) => place is not (Results or Http);
+
+    public static bool IsChangelog(string place) => place.EndsWith("-changelog", StringComparison.Ordinal);
 }
 
 /// <summary>How many of a scenario's planned kills have happened.</summary>
@@ -41,7 +78,7 @@ internal sealed record KillCount(int Hit, int Planned)
     public override string ToString() => $"{Hit} of {Planned} kills hit";
 }
 
-/// <summary>A record that the check has sent. Numbers ascend in the order of sending.</summary>
+/// <summary>A record or request that the check has sent. Numbers ascend in the order of sending.</summary>
 internal sealed record Input(int Number, int Sample, int Partition, long Offset)
 {
     public string? Key { get; init; }
@@ -54,14 +91,29 @@ internal sealed record Input(int Number, int Sample, int Partition, long Offset)
     public string? Poison { get; init; }
 
     public InputState State { get; init; }
+
+    /// <summary>Whether the application has fetched the record, or an attempt of the request has ended.</summary>
+    public bool HasArrived { get; init; }
+
+    /// <summary>Whether the consumer has jumped over the record without fetching it.</summary>
+    public bool IsSkipped { get; init; }
+
+    /// <summary>Whether the request got an error after which it is not repeated.</summary>
+    public bool IsRefused { get; init; }
+
+    /// <summary>How often the request was sent. Each attempt may have its own outputs.</summary>
+    public int Attempts { get; init; } = 1;
+
+    /// <summary>How the request's last attempt ended, such as "got status 503".</summary>
+    public string? Response { get; init; }
 }
 
 internal enum InputState
 {
-    /// <summary>Kafka would deliver it again.</summary>
+    /// <summary>Kafka would deliver it again, or its caller knows that the request may have failed.</summary>
     Uncommitted,
 
-    /// <summary>Every group has committed past it, or a share group is done with it.</summary>
+    /// <summary>Every group has committed past it, a share group is done with it, or the request was accepted.</summary>
     Committed,
 
     /// <summary>A share consumer has rejected it.</summary>

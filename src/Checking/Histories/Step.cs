@@ -8,7 +8,7 @@ internal enum StepKind
     Output,
     Commit,
 
-    /// <summary>A consumer without a committed offset has jumped to the end of a partition.</summary>
+    /// <summary>A consumer has jumped to the end of a partition.</summary>
     Reset,
 
     /// <summary>The broker has acknowledged an output without appending it, because it had the sequence number of another.</summary>

@@ -25,6 +25,8 @@ internal sealed record Placeholders(string Id, string Uuid, string Number)
 /// <summary>Finds the inputs whose ids a text contains, in one pass for each kind of id. Any thread may search.</summary>
 internal sealed partial class InputIds(Random random)
 {
+    private static readonly Regex[] Patterns = [Id(), Uuid(), Number()];
+
     private readonly ConcurrentDictionary<string, int> _inputs = new(StringComparer.OrdinalIgnoreCase);
 
     public Placeholders Add(int input)
@@ -45,11 +47,12 @@ internal sealed partial class InputIds(Random random)
     public HashSet<int> FindIn(string text)
     {
         HashSet<int> found = [];
-        foreach (Regex pattern in (Regex[])[Id(), Uuid(), Number()])
+        string searched = string.Join('\n', EmbeddedBytes.In(text).Prepend(text));
+        foreach (Regex pattern in Patterns)
         {
-            foreach (ValueMatch match in pattern.EnumerateMatches(text))
+            foreach (ValueMatch match in pattern.EnumerateMatches(searched))
             {
-                if (_inputs.TryGetValue(text.Substring(match.Index, match.Length), out int input))
+                if (_inputs.TryGetValue(searched.Substring(match.Index, match.Length), out int input))
                 {
                     found.Add(input);
                 }
@@ -58,6 +61,11 @@ internal sealed partial class InputIds(Random random)
 
         return found;
     }
+
+    /// <summary>Replaces each id with its input's number, which is the same in every run.</summary>
+    public string ReplaceIn(string text) => Patterns.Aggregate(text, (result, pattern) => pattern.Replace(result, NameOf));
+
+    private string NameOf(Match id) => _inputs.TryGetValue(id.Value, out int input) ? $"<input {input + 1}>" : id.Value;
 
     [GeneratedRegex("chk[0-9a-f]{12}", RegexOptions.IgnoreCase)]
     private static partial Regex Id();

@@ -26,17 +26,21 @@ internal static class InputPlan
         return hasFixedKey && encoded.Key.Bytes is { } key ? Partitioner.PartitionOf(key.Span, partitions) : null;
     }
 
-    public static List<PlannedInput> Create(IReadOnlyList<int?> homes, int partitions)
+    /// <param name="homes">The result of <see cref="HomeOf"/> for each sample.</param>
+    /// <param name="partitions">The partitions of the topic.</param>
+    /// <param name="spreads">Whether a partition that no sample belongs to gets copies of all.</param>
+    public static List<PlannedInput> Create(IReadOnlyList<int?> homes, int partitions, bool spreads = false)
     {
-        IEnumerable<int> free = homes.Contains(null) ? Enumerable.Range(0, partitions) : [];
+        IEnumerable<int> free = spreads || homes.Contains(null) ? Enumerable.Range(0, partitions) : [];
         int[] used = [.. homes.OfType<int>().Concat(free).Distinct().Take(Partitions)];
+        List<int> all = [.. Enumerable.Range(0, homes.Count)];
         int[] copies = new int[homes.Count];
         List<PlannedInput> plan = [];
         while (plan.Count < Total)
         {
             int partition = used[plan.Count % used.Length];
-            int sample = Enumerable.Range(0, homes.Count).Where(each => (homes[each] ?? partition) == partition)
-                .MinBy(each => copies[each]);
+            List<int> own = all.FindAll(each => (homes[each] ?? partition) == partition);
+            int sample = (own.Count > 0 ? own : all).MinBy(each => copies[each]);
             copies[sample]++;
             plan.Add(new PlannedInput(sample, partition));
         }

@@ -2,6 +2,7 @@ using System.Text;
 using Compat.Checking.Setup;
 using Compat.Operations.Records;
 using Compat.Operations.Sending;
+using Compat.Operations.Values;
 using Compat.Platform.Processes;
 using Compat.Schemas.Formats;
 using Compat.Schemas.Remote;
@@ -17,20 +18,25 @@ internal sealed class RecordCodec : IDisposable
 {
     private readonly Lock _lock = new();
     private readonly string _inputTopic;
-    private readonly Dictionary<string, bool> _hasSubject = [];
+    private readonly PayloadFormat _valueFormat;
     private readonly RegistryClient _registry;
+    private readonly RemoteSchemas _schemas;
     private readonly RecordEncoder _encoder;
-    private readonly RecordDecoder[] _decoders;
 
-    public RecordCodec(string registryUrl, string inputTopic, CancellationToken cancellation)
+    // The limit for the application's topics bounds it.
+    private readonly Dictionary<string, PayloadDecoder[]> _decoders = [];
+    private TopicFormat? _keys;
+    private TopicFormat? _values;
+
+    public RecordCodec(string registryUrl, string inputTopic, PayloadFormat valueFormat, CancellationToken cancellation)
     {
         var settings =
             new RegistrySettings(new Dictionary<string, string> { [RegistrySettings.UrlSetting] = registryUrl }, HostMachine.Time);
         _inputTopic = inputTopic;
         _registry = new RegistryClient(settings, HostMachine.Time, cancellation);
-        var schemas = new RemoteSchemas(_registry, HostMachine.Time);
-        _encoder = new RecordEncoder(schemas, inputTopic);
-        _decoders = [new(schemas, isKey: true), new(schemas, isKey: false)];
+        _valueFormat = valueFormat;
+        _schemas = new RemoteSchemas(_registry, HostMachine.Time);
+        _encoder = new RecordEncoder(_schemas, inputTopic);
     }
 
     public InputIds Ids { get; } = new(HostMachine.CreateRandom());
@@ -41,19 +47,15 @@ internal sealed class RecordCodec : IDisposable
         {
             lock (_lock)
             {
-                if (record.IsEvent)
-                {
-                    record.Key.Subject ??= FindTopicSubject(isKey: true);
-                    record.Value.Subject ??= FindTopicSubject(isKey: false);
-                }
-
+                ApplyTopicFormats(record);
                 _encoder.Encode(record);
                 return record;
             }
         }
-        catch (LineException e)
+        catch (Exception e) when (e is LineException or SchemaException)
         {
-            throw new CheckException($"--input, line {e.Line}: {e.Reason} Each scenario has a new registry; --from or --reset fills it.");
+            string reason = (e as LineException)?.Reason ?? e.Message;
+            throw new CheckException($"--input, line {record.Line}: {reason} Each scenario has a new registry; --from or --reset fills it.");
         }
     }
 
@@ -68,9 +70,16 @@ internal sealed class RecordCodec : IDisposable
             text.AppendLine(Encoding.UTF8.GetString(header.Value));
         }
 
-        foreach (RecordDecoder decoder in _decoders)
+        lock (_lock)
         {
-            text.AppendLine(Decode(decoder, record, topic));
+            foreach (PayloadDecoder decoder in DecodersOf(topic))
+            {
+                decoder.Decode(record);
+                if (decoder.Kind != PayloadKind.Stored)
+                {
+                    text.AppendLine(Encoding.UTF8.GetString(decoder.Text));
+                }
+            }
         }
 
         return Ids.FindIn(text.ToString());
@@ -78,45 +87,43 @@ internal sealed class RecordCodec : IDisposable
 
     public void Dispose() => _registry.Dispose();
 
-    // As in seed data, a plain event gets its topic's schema if there is one.
-    private string? FindTopicSubject(bool isKey)
+    // As in seed data, a plain event gets its topic's schema if there is one. A whole record gets it only on request.
+    private void ApplyTopicFormats(RecordLine record)
     {
-        string subject = WireFormat.SubjectOf(_inputTopic, isKey);
-        if (!_hasSubject.TryGetValue(subject, out bool exists))
+        if (record.IsEvent)
         {
-            exists = IsRegistered(subject);
-            _hasSubject[subject] = exists;
+            _keys ??= TopicFormat.Decide(_schemas, _inputTopic, isKey: true);
+            _keys.ApplyTo(record.Key);
         }
 
-        return exists ? subject : null;
-    }
-
-    private bool IsRegistered(string subject)
-    {
-        try
+        LinePart value = record.Value;
+        if (value.Format == PayloadFormat.Auto)
         {
-            _registry.Get(subject, RegistryClient.Latest);
-            return true;
+            value.Format = _valueFormat;
         }
-        catch (RegistryClientException e) when (e.IsNotFound)
+
+        if (value is { Subject: null, SchemaId: null } && (record.IsEvent || value.Format.NeedsSchema()))
         {
-            return false;
+            _values ??= TopicFormat.Decide(_schemas, _inputTopic, isKey: false, new FormatChoice(value.Format));
+            _values.ApplyTo(value);
         }
     }
 
-    private string? Decode(RecordDecoder decoder, in Record record, string topic)
+    private PayloadDecoder[] DecodersOf(string topic)
     {
-        try
+        if (_decoders.TryGetValue(topic, out PayloadDecoder[]? known))
         {
-            lock (_lock)
-            {
-                return decoder.TryDecode(record, topic) ? Encoding.UTF8.GetString(decoder.Json) : null;
-            }
+            return known;
         }
-        catch (SchemaException)
-        {
-            // Other binary formats may also begin with a zero.
-            return null;
-        }
+
+        _decoders[topic] =
+        [
+            new(_schemas, topic, isKey: true, PayloadFormat.Auto) { TrustsSchemaIds = true },
+            new(_schemas, topic, isKey: false, PayloadFormat.Auto) { TrustsSchemaIds = true },
+
+            // Retry and dead-letter topics hold inputs, which may have no schema id.
+            new(_schemas, _inputTopic, isKey: false, PayloadFormat.Auto),
+        ];
+        return _decoders[topic];
     }
 }

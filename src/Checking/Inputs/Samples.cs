@@ -18,7 +18,7 @@ internal sealed class Samples
     private readonly List<bool> _hasFixedKey = [];
 
     /// <exception cref="CheckException">The records are not usable.</exception>
-    public Samples(string path, string text)
+    public Samples(string path, string text, bool needsIds = true)
     {
         _path = path;
         _text = text;
@@ -33,7 +33,7 @@ internal sealed class Samples
         Topic = records[0].Topic ?? Path.GetFileNameWithoutExtension(path);
         foreach (RecordLine record in records.Take(MaxCount))
         {
-            Validate(record, ids);
+            Validate(record, ids, needsIds);
             _hasFixedKey.Add(TextOf(record.Key.Bytes) is { } key && ids.FindIn(key).Count == 0);
         }
     }
@@ -46,7 +46,7 @@ internal sealed class Samples
 
     public bool HasAnyFixedKey => _hasFixedKey.Contains(true);
 
-    public static Samples Read(string path) => new(path, SavedText.Decode(HostMachine.ReadFile("--input", path)));
+    public static Samples Read(string path, bool needsIds) => new(path, SavedText.Decode(HostMachine.ReadFile("--input", path)), needsIds);
 
     public static string? TextOf(ReadOnlyMemory<byte>? bytes) => bytes is { } known ? Encoding.UTF8.GetString(known.Span) : null;
 
@@ -55,7 +55,7 @@ internal sealed class Samples
 
     public RecordLine Copy(int sample, Placeholders values) => Parse(values, sample + 1)[sample];
 
-    private void Validate(RecordLine record, InputIds ids)
+    private void Validate(RecordLine record, InputIds ids, bool needsIds)
     {
         if ((record.Topic ?? Topic) != Topic)
         {
@@ -64,7 +64,7 @@ internal sealed class Samples
         }
 
         ReadOnlyMemory<byte>?[] parts = [record.Key.Bytes, record.Value.Bytes, .. (record.Headers ?? []).Select(header => header.Value)];
-        if (ids.FindIn(string.Join('\n', parts.Select(TextOf))).Count == 0)
+        if (needsIds && ids.FindIn(string.Join('\n', parts.Select(TextOf))).Count == 0)
         {
             throw new CheckException($"{_path}, line {record.Line}: the record has no placeholder, so its outputs cannot be recognized. "
                 + """Put {id}, {uuid} or {number} into a field that the application copies to its output: {"value": {"id": "{id}"}}""");

@@ -6,7 +6,9 @@ namespace Compat.Checking.Reports;
 
 internal sealed record RecordReport(string Topic, int Partition, long Offset, string? Key, string? Value)
 {
-    public override string ToString() => $"{Topic}-{Partition} offset {Offset}, key {Key ?? "null"}, value {Value ?? "null"}";
+    public override string ToString() => Topic == History.Requests
+        ? $"request {Offset + 1}, value {Value ?? "null"}"
+        : $"{Topic}-{Partition} offset {Offset}, key {Key ?? "null"}, value {Value ?? "null"}";
 }
 
 internal sealed record StepReport(double Seconds, StepKind Kind, string Text);
@@ -28,12 +30,18 @@ internal sealed record FindingReport(
 
     public static FindingReport Of(Finding finding, History history, ClientLibrary? library)
     {
-        string verdict = finding.Verdict == Verdict.NotJudged ? "not judged" : Report.NameOf(finding.Verdict);
+        string verdict = finding.Verdict switch
+        {
+            Verdict.NotJudged => "not judged",
+            Verdict.StateDiffers => "state differs",
+            _ => Report.NameOf(finding.Verdict),
+        };
+        string noun = history.InputTopic == History.Requests ? "request" : "record";
         int sent = history.Inputs.Count(input => input.Poison is null);
         return new FindingReport(
             finding.Verdict,
             finding.Level,
-            finding.Inputs.Count == 0 ? verdict : $"{finding.Inputs.Count} of {sent} records {verdict}",
+            finding.Inputs.Count == 0 ? verdict : $"{finding.Inputs.Count} of {sent} {noun}s {verdict}",
             finding.Evidence,
             finding.Cause?.Text,
             finding.Cause?.FixFor(library),

@@ -23,11 +23,18 @@ internal static class TextReport
         ClientFacts client = baseline.Client;
         string group = client.Group is null ? "no commits" : $"group {client.Group} ({client.GroupType ?? "manual assignment"})";
         yield return $"Client: {client.Library?.Name ?? "not recognized"}, {group}{(client.UsesTransactions ? ", transactions" : "")}.";
+        if (baseline.Places.Count == 0)
+        {
+            yield break;
+        }
+
+        bool hasRequests = history.InputTopic == History.Requests;
         IEnumerable<string> counts = history.Inputs.GroupBy(baseline.OutputsOf).OrderBy(inputs => inputs.Key)
             .Select(inputs => $"{inputs.Count()} had {Wording.Count(inputs.Key, "output")}");
-        yield return $"Of {history.Inputs.Count} records in {history.InputTopic}, "
+        yield return $"Of {history.Inputs.Count} {(hasRequests ? "requests" : $"records in {history.InputTopic}")}, "
             + $"{string.Join(", ", counts)} in {Wording.List(baseline.Places)}.";
-        yield return $"Outputs took up to {Wording.Seconds(baseline.OutputDelay)}, and commits {Wording.Seconds(baseline.CommitInterval)}. "
+        string commits = hasRequests ? "" : $", and commits {Wording.Seconds(baseline.CommitInterval)}";
+        yield return $"Outputs took up to {Wording.Seconds(baseline.OutputDelay)}{commits}. "
             + $"A missing output gets {Wording.Seconds(baseline.Settle)}.";
     }
 

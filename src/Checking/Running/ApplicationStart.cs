@@ -10,7 +10,8 @@ internal sealed partial class ApplicationStart(Stage stage, Baseline? baseline, 
 {
     private const string SlowAdvice = "If it only starts slowly, set --start-timeout.";
 
-    private static readonly TimeSpan DefaultLimit = TimeSpan.FromMinutes(1);
+    public static readonly TimeSpan DefaultLimit = TimeSpan.FromMinutes(1);
+
     private static readonly TimeSpan EvidentAfter = TimeSpan.FromSeconds(8);
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(50);
 
@@ -38,18 +39,20 @@ internal sealed partial class ApplicationStart(Stage stage, Baseline? baseline, 
             }
 
             TimeSpan now = stage.Timeline.Now;
-            if (!LooksWrong())
+            if (stage.Options.HasRequests || !LooksWrong())
             {
                 lastPlausible = now;
             }
 
             if (now - start > limit || now - lastPlausible > EvidentAfter)
             {
-                throw new CheckException($"{Explain(Wording.Seconds(now - start))} {SlowAdvice}");
+                string waited = Wording.Seconds(now - start);
+                string reason = stage.Options.Post is { } url ? $"Nothing listened at {url.Authority} within {waited}." : Explain(waited);
+                throw new CheckException($"{reason} {SlowAdvice}");
             }
 
             string awaited = IsConnected ? $"a fetch from {stage.Topic}" : "a connection to KAFKA_BOOTSTRAP_SERVERS";
-            status($"waiting up to {Wording.Seconds(limit)} for {awaited}");
+            status($"waiting up to {Wording.Seconds(limit)} for {stage.Options.Post?.Authority ?? awaited}");
             await stage.DelayAsync(Poll);
         }
     }

@@ -11,6 +11,7 @@ internal sealed class BaselineRun(Stage stage, Action<string> status)
     // Kafka Streams commits every 30 s, and each of its caches may hold an output that long.
     private static readonly TimeSpan CommitLimit = TimeSpan.FromSeconds(35);
     private static readonly TimeSpan OutputLimit = TimeSpan.FromSeconds(65);
+    private static readonly TimeSpan SecondOutputLimit = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan AfterAllOutputs = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan AfterSomeOutputs = TimeSpan.FromSeconds(5);
 
@@ -18,11 +19,15 @@ internal sealed class BaselineRun(Stage stage, Action<string> status)
 
     public Task<History> RecordAsync() => _supervisor.RecordAsync(async () =>
     {
+        // The inputs must change the state, so it is read before them.
+        await stage.Outputs.PollAsync();
         await stage.Inputs.SendAsync(InputPlan.WarmUp);
+        await RequireAcceptanceAsync();
 
         // Inputs that directly follow a periodic commit show its whole interval.
         bool commits = stage.Traffic.Profile.UsesGroup && await _supervisor.WatchAsync("the first commit", CommitLimit, IsCommitted);
         await stage.Inputs.SendAsync(InputPlan.Total - InputPlan.WarmUp);
+        await RequireAcceptanceAsync();
         await _supervisor.WatchAsync(
             "outputs and commits",
             Durations.Longest(OutputLimit, stage.Options.Settle ?? default),
@@ -33,24 +38,43 @@ internal sealed class BaselineRun(Stage stage, Action<string> status)
     private static bool IsCommitted(History history) => history.Inputs.GroupBy(input => input.Partition)
         .All(partition => partition.Count(input => input.State == InputState.Uncommitted) <= 1);
 
+    private async Task RequireAcceptanceAsync()
+    {
+        if (!stage.Options.HasRequests)
+        {
+            return;
+        }
+
+        // Only the failures of a command show that the application is still starting.
+        TimeSpan limit = stage.Options.StartTimeout ?? (stage.Options.Send is null ? Baseline.DefaultSettle : ApplicationStart.DefaultLimit);
+        await _supervisor.WatchAsync(
+            "accepted requests", limit, history => history.Inputs.All(input => input.IsRefused || input.State == InputState.Committed));
+        if (stage.Inputs.Sent.FirstOrDefault(input => input.State != InputState.Committed) is { } failed)
+        {
+            throw new CheckException($"Without any fault, a request with sample {failed.Sample + 1} {failed.Response ?? "was not sent"}. "
+                + "Check its address, value and headers. Put a placeholder into every field that must be unique. "
+                + "If the application needs a topic to exist, name it with --output.");
+        }
+    }
+
     private bool IsAtRest(History history) =>
         _supervisor.Quiet > AfterAllOutputs && !history.Sightings.Any(seen => seen.IsPending) && _supervisor.Quiet > RestTime(history);
 
     private TimeSpan RestTime(History history)
     {
-        // Outputs that look complete may still be followed by a second one for each input.
-        if (stage.Options.Settle is { } settle)
-        {
-            return settle;
-        }
-
         var baseline = new Baseline(history, stage.Options);
         bool isUsable = baseline.FindProblem() is null;
         bool isEven =
             baseline.Places.All(place => history.Inputs.All(input => baseline.Fewest(input, place) == baseline.Most(input, place)));
-        if (isUsable && isEven && history.Inputs.All(input => baseline.OutputsOf(input) > 0))
+        if (isUsable && isEven && (baseline.Places.Count == 0 || history.Inputs.All(input => baseline.OutputsOf(input) > 0)))
         {
-            return AfterAllOutputs;
+            // Outputs that look complete may still be followed by a second one for each input.
+            return Durations.Shorter(stage.Options.Settle ?? AfterAllOutputs, SecondOutputLimit);
+        }
+
+        if (stage.Options.Settle is { } settle)
+        {
+            return settle;
         }
 
         bool hasNoOutput = history.Inputs.All(input => baseline.OutputsOf(input) == 0);

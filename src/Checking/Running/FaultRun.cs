@@ -3,6 +3,8 @@ using Compat.Checking.Inputs;
 using Compat.Checking.Setup;
 using Compat.Checking.Traffic;
 using Compat.Checking.Verdicts;
+using Compat.Client.Admin;
+using Compat.Wire;
 
 namespace Compat.Checking.Running;
 
@@ -14,11 +16,8 @@ internal sealed class FaultRun(Stage stage, Baseline baseline, Action<string> st
     // The pauses grow, so that the inputs cover faults from one second to 40 s.
     private const double PauseGrowth = 1.15;
 
-    // A record in a retry topic gets this many settling times.
-    private const int PendingFactor = 4;
-
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan WavePause = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan LastPause = TimeSpan.FromSeconds(2);
 
     private Input[] _warmUp = [];
     private bool _hasHit;
@@ -29,26 +28,50 @@ internal sealed class FaultRun(Stage stage, Baseline baseline, Action<string> st
 
     public Supervisor Supervisor { get; } = new(stage, baseline, status);
 
+    /// <summary>The place whose outputs the fault hits; null for any.</summary>
+    public string? Target { get; init; }
+
+    /// <summary>Whether the fault comes before any input and commit. Otherwise the group has offsets, like a deployed one.</summary>
+    public bool HasNewGroup { get; init; }
+
+    /// <summary>Whether an apparent loss gets a much longer wait.</summary>
+    public bool ConfirmsLoss { get; init; }
+
+    /// <summary>Whether the application did not work even before the fault.</summary>
+    public bool HasFailedEarly { get; private set; }
+
+    /// <summary>The inputs that remain before the closing waves.</summary>
+    public int MainLeft => Math.Max(0, InputPlan.WarmUp + InputPlan.Main - stage.Inputs.Sent.Count(input => input.Poison is null));
+
     /// <summary>A fault with a series of kills counts them here, because the application may not reach them all.</summary>
     public KillCount? Kills { get; set; }
 
     /// <summary>What the fault could not test on this system. Such a run never passes.</summary>
     public string? Untested { get; set; }
 
-    /// <summary>The limit for a step that the application has to take. A short <c>--settle</c> does not shorten it.</summary>
-    public TimeSpan StepLimit => Durations.Longest(Baseline.DefaultSettle, baseline.Settle, 2 * baseline.CommitInterval);
+    public TimeSpan StepLimit => baseline.StepLimit;
 
     public async Task<History> RecordAsync(Func<FaultRun, Task> fault)
     {
-        History history = await Supervisor.RecordAsync(async () =>
+        var recovery = new Recovery(stage, baseline, Supervisor, ConfirmsLoss);
+        History history = await Supervisor.RecordAsync(RunAsync, CommitStartOffsetsAsync);
+        return history with
+        {
+            HasFaultHit = _hasHit,
+            Kills = Kills,
+            Settle = recovery.Waited,
+            FirstLateInput = recovery.FirstLateInput,
+            HadOffsets = !HasNewGroup && history.Groups.Intersect(baseline.History.Groups).Any(),
+        };
+
+        async Task RunAsync()
         {
             await WarmUpAsync();
             await fault(this);
             Supervisor.Forgive();
-            await stage.Inputs.SendAsync(stage.Inputs.MainLeft);
-            await CloseAsync();
-        });
-        return history with { HasFaultHit = _hasHit, Kills = Kills, Settle = baseline.Settle };
+            await stage.Inputs.SendAsync(MainLeft);
+            await recovery.RunAsync();
+        }
     }
 
     /// <summary>Records that the fault has taken effect. A run without this is not judged.</summary>
@@ -58,45 +81,55 @@ internal sealed class FaultRun(Stage stage, Baseline baseline, Action<string> st
         stage.Timeline.Add(StepKind.Fault, text);
     }
 
-    /// <summary>A Produce with an output of an input after the warm-up.</summary>
-    public bool IsOutput(ClientRequest request) => request.Batches.Exists(
-        batch => baseline.Places.Contains(batch.Partition.Topic) && batch.Inputs.Exists(input => input >= InputPlan.WarmUp));
+    /// <summary>A request with an output of an input after the warm-up.</summary>
+    public bool IsOutput(HeldRequest request) =>
+        request.Writes.Any(write => IsTarget(write.Place) && write.Inputs.Any(input => input >= InputPlan.WarmUp));
 
     /// <summary>
     /// A request that commits such an input: OffsetCommit, an acknowledgement, or EndTxn if the offsets are transactional.
     /// </summary>
-    public bool IsCommit(ClientRequest request) => stage.Traffic.Commits.EffectOf(request.Body, request.Offsets).Exists(IsAfterWarmUp);
+    public bool IsCommit(HeldRequest request) => CommitsOf(request).Exists(IsAfterWarmUp);
+
+    public List<Commit> CommitsOf(HeldRequest request) =>
+        request is ClientRequest kafka ? stage.Traffic.Commits.EffectOf(kafka.Body, kafka.Offsets) : [];
 
     /// <summary>A request that sends the offset of such an input to its group.</summary>
-    public bool HasOffsets(ClientRequest request) => request.Offsets.Exists(IsAfterWarmUp);
+    public bool HasOffsets(HeldRequest request) => request is ClientRequest kafka && kafka.Offsets.Exists(IsAfterWarmUp);
 
-    /// <summary>An output, or a commit if the outputs are outside Kafka.</summary>
-    public bool IsWork(ClientRequest request) => baseline.HasOutputTopic ? IsOutput(request) : IsCommit(request);
+    /// <summary>An output, or a commit if no output can be held.</summary>
+    public bool IsWork(HeldRequest request) => baseline.Targets.Count > 0 ? IsOutput(request) : IsCommit(request);
+
+    /// <summary>A Produce with an output, or a commit if the outputs are outside Kafka.</summary>
+    public bool IsBrokerWork(HeldRequest request) =>
+        baseline.HasOutputTopic ? request is ClientRequest && IsOutput(request) : IsCommit(request);
 
     /// <summary>Sends the main inputs, and holds the first request that matches. One wave remains for the moment after the fault.</summary>
-    public async Task<ClientRequest> CatchAsync(Func<ClientRequest, bool> matches) =>
-        await TryCatchAsync(matches, stage.Inputs.MainLeft - InputPlan.Wave)
+    public async Task<HeldRequest> CatchAsync(Func<HeldRequest, bool> matches) =>
+        await TryCatchAsync(matches, _ => stage.Inputs.SendAsync(MainLeft - InputPlan.Wave))
         ?? throw new CheckException($"The fault never hit: the request that it needs did not come within {Wording.Seconds(StepLimit)}.");
 
-    /// <summary>Sends some inputs, and holds the first request that matches; null if none comes.</summary>
-    public async Task<ClientRequest?> TryCatchAsync(Func<ClientRequest, bool> matches, int inputs)
+    /// <summary>Holds the first request that matches; null if none comes.</summary>
+    /// <param name="matches">Selects the request, on any thread.</param>
+    /// <param name="send">Sends the inputs. Its argument ends when the request is held.</param>
+    public async Task<HeldRequest?> TryCatchAsync(Func<HeldRequest, bool> matches, Func<Task, Task> send)
     {
-        Task<ClientRequest?> caught = stage.Traffic.Arm(matches);
+        RequestGate gate = stage.Traffic.Gate;
+        Task<HeldRequest?> caught = gate.Arm(matches);
         try
         {
-            await stage.Inputs.SendAsync(inputs);
-            await Supervisor.WaitAsync("the request that the fault hits", StepLimit, () => caught.IsCompleted);
+            await send(caught);
+            await Supervisor.WaitAsync("the request that the fault hits", StepLimit, caught);
         }
         catch
         {
             // A request that stayed held would delay the broker's shutdown.
-            stage.Traffic.Disarm();
-            ClientRequest? held = await caught;
+            gate.Disarm();
+            HeldRequest? held = await caught;
             held?.Dispose();
             throw;
         }
 
-        stage.Traffic.Disarm();
+        gate.Disarm();
         return await caught;
     }
 
@@ -109,15 +142,13 @@ internal sealed class FaultRun(Stage stage, Baseline baseline, Action<string> st
         {
             Supervisor.Forgive();
             await Supervisor.KeepRunningAsync();
-            await stage.Inputs.SendAsync(Math.Min(1, stage.Inputs.MainLeft));
+            await stage.Inputs.SendAsync(Math.Min(1, MainLeft));
             await await Task.WhenAny(fault, stage.DelayAsync(pause));
-            pause = stage.Inputs.MainLeft > 0 ? pause * PauseGrowth : WavePause;
+            pause = MainLeft > 0 ? pause * PauseGrowth : LastPause;
         }
 
         await fault;
     }
-
-    public Task<bool> WaitForReadingAsync() => Supervisor.WaitAsync("the application to read again", StepLimit, () => stage.IsReading);
 
     public Task<bool> WaitForFetchAsync(List<Input> inputs) =>
         Supervisor.WaitAsync("a fetch", StepLimit, () => inputs.Exists(stage.Traffic.Fetches.HasFetched));
@@ -127,55 +158,44 @@ internal sealed class FaultRun(Stage stage, Baseline baseline, Action<string> st
         && commit.Offset > last.Offset + 1
         && stage.Traffic.Commits.Advances(commit);
 
-    private bool IsComplete(History history) => new Comparison(history, baseline).Missing().Count == 0;
+    private bool IsTarget(string place) => Target is null ? baseline.Targets.Contains(place) : place == Target;
 
-    // The last inputs may have no outputs. Their fetch then shows that the application has passed the fault.
-    private bool IsFinished(History history) =>
-        IsComplete(history) && history.Inputs.TakeLast(InputPlan.Wave).All(stage.Traffic.Fetches.HasFetched);
+    private bool IsWarm(History history)
+    {
+        var comparison = new Comparison(history, baseline);
+        return history.Inputs.All(input => input.HasArrived) && comparison.Missing().Count == 0 && comparison.Unaccepted().Count == 0;
+    }
+
+    // Waiting for the application's own first commit would add a commit interval to every scenario.
+    private async Task CommitStartOffsetsAsync()
+    {
+        var offsets = baseline.History.StartOffsets.ToDictionary(start => new TopicPartition(stage.Topic, start.Key), start => start.Value);
+        if (HasNewGroup || offsets.Count == 0)
+        {
+            return;
+        }
+
+        foreach (string group in baseline.History.Groups)
+        {
+            await stage.Kafka.Client.Requests.CommitOffsetsAsync(group, offsets, cancellation: stage.Cancellation);
+        }
+    }
 
     private async Task WarmUpAsync()
     {
+        if (HasNewGroup)
+        {
+            return;
+        }
+
         await stage.Inputs.SendAsync(InputPlan.WarmUp);
         _warmUp = [.. stage.Inputs.Sent];
-        if (!await Supervisor.WatchAsync("the first outputs", StepLimit, IsComplete))
+        HasFailedEarly = !await Supervisor.WatchAsync("the first outputs", StepLimit, IsWarm);
+        if (HasFailedEarly)
         {
             throw new CheckException(stage.Outputs.ResultsProblem
                 ?? "Outputs were missing before the fault. Each scenario has a new broker, "
                 + "whose offsets start at 0. If the application stores offsets, clear them with --reset, or keep them in {dir}.");
         }
-    }
-
-    // A client may need several attempts to recover. Only a later commit tells a loss from a stall.
-    private async Task CloseAsync()
-    {
-        for (int wave = 0; wave < InputPlan.ClosingWaves; wave++)
-        {
-            await WaitForReadingAsync();
-            await Supervisor.WatchAsync("outputs", WavePause, IsComplete);
-            await stage.Inputs.SendAsync(InputPlan.Wave);
-        }
-
-        // A stop before the next commit would make a loss look like a stall.
-        if (!await Supervisor.WatchAsync("missing outputs", baseline.Settle, IsFinished))
-        {
-            bool hadPending = HasPending(stage.Observe());
-            await Supervisor.WatchAsync("a commit", 2 * baseline.CommitInterval, history => !HasUncommitted(history));
-            await Supervisor.WatchAsync("records in retry topics", PendingFactor * baseline.Settle, history => !HasPending(history));
-            if (hadPending && !HasPending(stage.Observe()))
-            {
-                // The commit in a retry topic may come before the output, so the settling time starts again.
-                Supervisor.Forgive();
-                await Supervisor.WatchAsync("outputs of retried records", baseline.Settle, IsComplete);
-            }
-        }
-    }
-
-    private bool HasUncommitted(History history) =>
-        new Comparison(history, baseline).Missing().Exists(input => input.State == InputState.Uncommitted);
-
-    private bool HasPending(History history)
-    {
-        var comparison = new Comparison(history, baseline);
-        return comparison.Missing().Exists(input => comparison.PendingTopicOf(input) is not null);
     }
 }

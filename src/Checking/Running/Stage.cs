@@ -1,7 +1,10 @@
+using System.Text.RegularExpressions;
 using Compat.Brokers.Requests;
 using Compat.Checking.Applications;
 using Compat.Checking.Histories;
 using Compat.Checking.Inputs;
+using Compat.Checking.Outputs;
+using Compat.Checking.Sending;
 using Compat.Checking.Setup;
 using Compat.Checking.Traffic;
 using Compat.Client.Admin;
@@ -9,14 +12,14 @@ using Compat.Client.Cluster;
 using Compat.Platform.Files;
 using Compat.Platform.Processes;
 using Compat.Testing;
-using Compat.Wire;
 using Compat.Wire.Messages;
 
 namespace Compat.Checking.Running;
 
 /// <summary>The parts of one run: a new cluster, a new folder, the application and what observes it.</summary>
-internal sealed class Stage : IAsyncDisposable
+internal sealed partial class Stage : IAsyncDisposable
 {
+    private const int SessionTimeoutMs = 15_000;
     private const int TransactionTimeoutMs = 60_000;
 
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(20);
@@ -31,17 +34,20 @@ internal sealed class Stage : IAsyncDisposable
     {
         Kafka = kafka;
         Options = options;
-        Topic = samples.Topic;
+        Topic = options.HasRequests ? History.Requests : samples.Topic;
         Cancellation = cancellation;
-        IReadOnlyDictionary<string, string> variables = options.Variables(kafka, _folder);
-        _codec = new RecordCodec(kafka.SchemaRegistryUrl, Topic, cancellation);
+        string applicationFolder = Path.Combine(_folder, "dir");
+        var placeholders = new Dictionary<string, string> { ["dir"] = applicationFolder, ["http"] = options.Http?.Url ?? "" };
+        IReadOnlyDictionary<string, string> variables = options.Variables(kafka, placeholders);
+        _codec = new RecordCodec(kafka.SchemaRegistryUrl, samples.Topic, options.ValueFormat, cancellation);
         Traffic = new ClientTraffic(Topic, new TopicNames(kafka), _codec, Timeline);
         Commands = new ShellCommands(variables, cancellation);
-        Application = new Application(new ChildCommand(options.Command) { Variables = variables }, Timeline, cancellation);
-        Inputs = new InputSender(kafka, samples, _codec, Timeline, cancellation);
-        Outputs = new OutputReader(kafka, _codec, Commands, options.Results, Timeline);
+        var command = new ChildCommand([.. options.Command.Select(FillAddresses)]) { Variables = variables };
+        Application = new Application(command, Timeline, cancellation);
+        Inputs = CreateInputs(samples, variables);
+        Outputs = new OutputReader(CreateOutputs());
         Members = new GroupMembers(kafka.Client.Requests, cancellation);
-        _storage.CreateDirectory(_folder);
+        _storage.CreateDirectory(applicationFolder);
     }
 
     public TestKafka Kafka { get; }
@@ -60,7 +66,7 @@ internal sealed class Stage : IAsyncDisposable
 
     public Application Application { get; }
 
-    public InputSender Inputs { get; }
+    public IInputs Inputs { get; }
 
     public OutputReader Outputs { get; }
 
@@ -71,11 +77,7 @@ internal sealed class Stage : IAsyncDisposable
 
     public ClientFacts Client => Traffic.Profile.Facts;
 
-    /// <summary>Whether the application has a position in every input partition. Many consumers start at the end.</summary>
-    public bool IsReading => Application.IsStarted && Traffic.Fetches.Partitions >= Kafka.PartitionsOf(Topic);
-
-    /// <summary>A share group's dead letters are written by the broker.</summary>
-    public IEnumerable<string> WrittenTopics => Client.Writes.Union(Options.DeadLetters);
+    public bool IsReading => Application.IsStarted && Inputs.IsReady;
 
     public static async Task<Stage> StartAsync(CheckOptions options, Samples samples, int brokers, CancellationToken cancellation)
     {
@@ -119,7 +121,8 @@ internal sealed class Stage : IAsyncDisposable
             await Commands.RunAsync("--reset", reset);
         }
 
-        foreach (string topic in Options.Outputs.Concat(Options.DeadLetters).Append(Topic).Where(name => Kafka.PartitionsOf(name) == 0))
+        string[] inputTopics = Options.HasRequests ? [] : [Topic];
+        foreach (string topic in Options.Outputs.Concat(Options.DeadLetters).Concat(inputTopics).Where(IsMissing))
         {
             try
             {
@@ -131,7 +134,10 @@ internal sealed class Stage : IAsyncDisposable
             }
         }
 
+        await Inputs.ExpectInstanceAsync();
         _isObserving = true;
+
+        bool IsMissing(string topic) => Kafka.PartitionsOf(topic) == 0;
     }
 
     public Task DelayAsync(TimeSpan time) => Task.Delay(time, HostMachine.Time, Cancellation);
@@ -142,7 +148,6 @@ internal sealed class Stage : IAsyncDisposable
     public async Task ClearInstanceAsync()
     {
         await RequireSilenceAsync();
-        Traffic.Fetches.ForgetInstance();
         await Members.RemoveAllAsync();
         foreach (string id in Traffic.Profile.TransactionalIds)
         {
@@ -158,17 +163,18 @@ internal sealed class Stage : IAsyncDisposable
         }
     }
 
-    public InputState StateOf(Input input) => Traffic.Commits.StateOf(new TopicPartition(Topic, input.Partition), input.Offset);
-
     /// <summary>What is known so far.</summary>
-    public History Observe() => new()
+    public History Observe() => Outputs.AddTo(new History
     {
         InputTopic = Topic,
-        Inputs = [.. Inputs.Sent.Select(input => input with { State = StateOf(input) })],
-        Sightings = [.. Outputs.Sightings.Where(seen => !IsInput(seen)).Select(seen => seen with { IsPending = IsPending(seen) })],
+        Inputs = Inputs.Sent,
+        CommitTimes = Traffic.Commits.Times,
+        Groups = Traffic.Commits.Groups(),
+        StartOffsets = Traffic.Fetches.StartOffsets(),
+        NeedsGroupSignal = Application.NeedsGroupSignal == true,
         Steps = Timeline.Copy(),
         Client = Client,
-    };
+    });
 
     public async ValueTask DisposeAsync()
     {
@@ -208,17 +214,63 @@ internal sealed class Stage : IAsyncDisposable
             }
         }
 
+        // These groups hold no request while a dead member has the partitions, so its session must end within the settling time.
+        if (!settings.Keys.Any(name => name.EndsWith(".session.timeout.ms", StringComparison.Ordinal)))
+        {
+            foreach (string type in (string[])[GroupView.Consumer, GroupView.Streams])
+            {
+                settings[$"group.{type}.min.session.timeout.ms"] = $"{SessionTimeoutMs}";
+                settings[$"group.{type}.session.timeout.ms"] = $"{SessionTimeoutMs}";
+            }
+        }
+
         return settings;
     }
 
-    // An application may retry a record by appending it to the input topic.
-    private bool IsInput(Sighting seen) =>
-        seen.Place == Topic
-            && Inputs.Sent.Any(input => input.Number == seen.Input && input.Partition == seen.Partition && input.Offset >= seen.Offset);
+    // Other braces stay, because a command may contain a script.
+    [GeneratedRegex(@"(?<!\$)\{(bootstrap|http)\}")]
+    private static partial Regex AddressPlaceholder();
 
-    private bool IsPending(Sighting seen) => Client.Reads.Contains(seen.Place)
-        && !seen.Place.EndsWith("-changelog", StringComparison.Ordinal)
-        && Traffic.Commits.StateOf(new TopicPartition(seen.Place, seen.Partition), seen.Offset) == InputState.Uncommitted;
+    private string FillAddresses(string word) =>
+        AddressPlaceholder().Replace(word, found => found.Value == HttpStub.Placeholder ? Options.Http!.Url : Kafka.BootstrapServers);
+
+    private IInputs CreateInputs(Samples samples, IReadOnlyDictionary<string, string> variables)
+    {
+        if (Options.HasRequests)
+        {
+            ICaller caller = Options.Post is { } url ? new HttpCaller(url) : new CommandCaller(Options.Send!, variables, _folder);
+            return new RequestInputs(caller, samples, _codec.Ids, Timeline, Cancellation);
+        }
+
+        // State may depend on the order of a key's records, and seed data may be joined by partition.
+        return new TopicInputs(Kafka, samples, _codec, Traffic, Timeline, Cancellation)
+        {
+            KeepsKeysTogether = Options.State is not null || Options.Cluster.From.Any(),
+        };
+    }
+
+    private List<IOutputs> CreateOutputs()
+    {
+        List<IOutputs> kinds = [new TopicOutputs(Kafka, _codec, Traffic, Options.DeadLetters, Timeline)];
+        if (Options.Results is { } results)
+        {
+            kinds.Add(new ResultOutputs(results, Commands, _codec.Ids, Timeline));
+        }
+
+        if (Options.State is { } state)
+        {
+            kinds.Add(new StateOutputs(state, Commands, _codec.Ids, Timeline));
+        }
+
+        if (Options.Http is { } stub)
+        {
+            var requests = new HttpOutputs(_codec.Ids, Traffic.Gate, Timeline);
+            stub.Handler = requests.DecideAsync;
+            kinds.Add(requests);
+        }
+
+        return kinds;
+    }
 
     private async Task RequireSilenceAsync()
     {

@@ -1,4 +1,5 @@
 using Compat.Checking.Histories;
+using Compat.Checking.Inputs;
 using Compat.Checking.Setup;
 using Compat.Checking.Verdicts;
 using Compat.Client.Admin;
@@ -21,17 +22,25 @@ internal sealed class Supervisor(Stage stage, Baseline? baseline, Action<string>
 
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(40);
     private static readonly TimeSpan RestartPause = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan LongestRestartPause = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan ReadLimit = TimeSpan.FromSeconds(3);
 
+    // It is more than the default rebalance timeout.
+    private TimeSpan _groupWaitLeft = TimeSpan.FromMinutes(6);
     private TimeSpan _activeAt;
+    private TimeSpan _startedAt;
+    private TimeSpan _firstExitAt;
     private int _progress;
     private int _exits;
     private bool _isStarting;
 
-    /// <summary>The time since the last progress, input or start.</summary>
-    public TimeSpan Quiet => stage.Timeline.Now - Durations.Longest(_activeAt, stage.Inputs.Sent is [.., var last] ? last.SentAt : default);
+    /// <summary>The time since the last progress, input or start, without the time for which a broker has held a join.</summary>
+    public TimeSpan Quiet => stage.Timeline.Now - Durations.Longest(stage.Inputs.Sent.Select(input => input.SentAt).Append(_activeAt));
 
-    private bool IsCrashLoop => _exits >= (stage.Client.GroupType == GroupView.Share ? MaxExitsInShareGroup : MaxExits);
+    // A database may need the whole settling time to come back, so the last instance must have started after that.
+    private bool IsCrashLoop => !stage.Application.IsStarted
+        && _exits >= (stage.Client.GroupType == GroupView.Share ? MaxExitsInShareGroup : MaxExits)
+        && _startedAt - _firstExitAt >= (baseline?.Settle ?? TimeSpan.Zero);
 
     private TimeSpan StopLimit => Durations.Longest(Baseline.DefaultSettle, baseline?.Settle ?? stage.Options.Settle ?? default);
 
@@ -40,13 +49,17 @@ internal sealed class Supervisor(Stage stage, Baseline? baseline, Action<string>
         or TimeoutException or BrokerStartException or RegistryClientException or ConfigException;
 
     /// <summary>Starts the application, runs the steps, stops the application and reads its outputs.</summary>
-    public async Task<History> RecordAsync(Func<Task> steps)
+    public async Task<History> RecordAsync(Func<Task> steps, Func<Task>? beforeStart = null)
     {
         try
         {
             await stage.PrepareAsync();
+            await (beforeStart?.Invoke() ?? Task.CompletedTask);
+            stage.Application.NeedsGroupSignal = baseline?.History.NeedsGroupSignal;
             await new ApplicationStart(stage, baseline, status).RunAsync();
             await steps();
+            await stage.Inputs.FinishAsync();
+            int fatalExits = IsCrashLoop ? _exits : 0;
             status("stopping the application");
             bool isClean = await StopAsync();
             await ReadAllOutputsAsync();
@@ -54,7 +67,7 @@ internal sealed class Supervisor(Stage stage, Baseline? baseline, Action<string>
             return stage.Observe() with
             {
                 Client = stage.Client with { Library = stage.Client.Library?.Refine(stage.Application.Log.ToString()) },
-                FatalExits = IsCrashLoop ? _exits : 0,
+                FatalExits = fatalExits,
                 IsStopForced = !isClean,
             };
         }
@@ -70,9 +83,13 @@ internal sealed class Supervisor(Stage stage, Baseline? baseline, Action<string>
     public Task<bool> WaitAsync(string what, TimeSpan limit, Func<bool> condition) =>
         WaitAsync(what, limit, _ => condition(), () => Task.CompletedTask);
 
+    /// <summary>Waits for a task, and returns as soon as it ends.</summary>
+    public Task<bool> WaitAsync(string what, TimeSpan limit, Task end) =>
+        WaitAsync(what, limit, _ => end.IsCompleted, () => Task.CompletedTask, end);
+
     /// <summary>Waits, and reads the outputs meanwhile.</summary>
     public Task<bool> WatchAsync(string what, TimeSpan limit, Func<History, bool> condition) =>
-        WaitAsync(what, limit, condition, () => stage.Outputs.PollAsync(stage.WrittenTopics));
+        WaitAsync(what, limit, condition, stage.Outputs.PollAsync);
 
     /// <summary>Starts the application again if it has ended.</summary>
     public async Task KeepRunningAsync()
@@ -81,14 +98,17 @@ internal sealed class Supervisor(Stage stage, Baseline? baseline, Action<string>
         if (stage.Application.HasExited)
         {
             await stage.Application.RemoveExitedAsync();
+            _firstExitAt = _exits == 0 ? stage.Timeline.Now : _firstExitAt;
             _exits++;
-            await stage.DelayAsync(RestartPause * Math.Min(_exits, MaxExits));
+            await stage.DelayAsync(Durations.Shorter(RestartPause * _exits, LongestRestartPause));
         }
 
         if (!stage.Application.IsStarted && !IsCrashLoop)
         {
             await stage.ClearInstanceAsync();
+            await stage.Inputs.ExpectInstanceAsync();
             stage.Application.Start();
+            _startedAt = stage.Timeline.Now;
             _isStarting = true;
             _activeAt = stage.Timeline.Now;
         }
@@ -107,14 +127,18 @@ internal sealed class Supervisor(Stage stage, Baseline? baseline, Action<string>
         _activeAt = stage.Timeline.Now;
     }
 
+    public Task<bool> WaitForReadingAsync() =>
+        WaitAsync("the application to read again", baseline?.StepLimit ?? Baseline.DefaultSettle, () => stage.IsReading);
+
     public Task<bool> WaitForStopAsync() => stage.Application.WaitForStopAsync(StopLimit, () => stage.Traffic.HasConnections);
 
-    private async Task<bool> WaitAsync(string what, TimeSpan limit, Func<History, bool> condition, Func<Task> read)
+    private async Task<bool> WaitAsync(string what, TimeSpan limit, Func<History, bool> condition, Func<Task> read, Task? end = null)
     {
         status($"waiting up to {Wording.Seconds(limit)} for {what}");
         while (true)
         {
             await KeepRunningAsync();
+            TimeSpan lookedAt = stage.Timeline.Now;
 
             // The last look starts after the limit, so that a slow look accuses nobody.
             TimeSpan allowed = _isStarting ? limit + (2 * (baseline?.StartTime ?? default)) : limit;
@@ -132,13 +156,26 @@ internal sealed class Supervisor(Stage stage, Baseline? baseline, Action<string>
                 return false;
             }
 
-            await stage.DelayAsync(Quiet > ReadLimit ? 4 * Poll : Poll);
+            Task pause = stage.DelayAsync(Quiet > ReadLimit ? 4 * Poll : Poll);
+            await await Task.WhenAny(pause, end ?? pause);
+            ExcuseGroupWait(stage.Timeline.Now - lookedAt);
+        }
+    }
+
+    private void ExcuseGroupWait(TimeSpan time)
+    {
+        if (stage.Traffic.IsWaitingForGroup && _groupWaitLeft > TimeSpan.Zero)
+        {
+            _groupWaitLeft -= time;
+            _activeAt = stage.Timeline.Now - Durations.Longest(TimeSpan.Zero, Quiet - time);
         }
     }
 
     private bool NoteProgress(History history)
     {
-        int progress = history.Inputs.Count(input => input.State != InputState.Uncommitted) + CountOutputs(history);
+        int progress = history.Inputs.Count(input => input.State != InputState.Uncommitted)
+            + CountOutputs(history)
+            + Math.Min(history.StateChanges, InputPlan.Total);
         if (progress <= _progress)
         {
             return false;
@@ -168,7 +205,7 @@ internal sealed class Supervisor(Stage stage, Baseline? baseline, Action<string>
     private async Task ReadAllOutputsAsync()
     {
         TimeSpan deadline = stage.Timeline.Now + ReadLimit;
-        while (await stage.Outputs.ReadAllAsync(stage.WrittenTopics) is { } problem)
+        while (await stage.Outputs.ReadAllAsync() is { } problem)
         {
             if (stage.Timeline.Now > deadline)
             {

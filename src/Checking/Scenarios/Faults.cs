@@ -1,9 +1,11 @@
 using Compat.Checking.Histories;
 using Compat.Checking.Inputs;
 using Compat.Checking.Running;
+using Compat.Checking.Sending;
 using Compat.Checking.Setup;
 using Compat.Checking.Traffic;
 using Compat.Platform.Processes;
+using Compat.Replication.Metadata;
 using Compat.Testing;
 using Compat.Testing.Cluster;
 using Compat.Wire;
@@ -17,15 +19,23 @@ internal static class Faults
 
     private static readonly TimeSpan Hold = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(10);
-    private static readonly TimeSpan SlowCommits = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan ShortestOutage = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan OutageBeforeCommit = TimeSpan.FromSeconds(2);
+
+    // Frameworks give up after a few attempts, within about three seconds.
+    private static readonly TimeSpan LongRefusal = TimeSpan.FromSeconds(10);
 
     public static async Task RestartAsync(FaultRun run)
     {
-        using ClientRequest held = await run.CatchAsync(run.IsWork);
-        run.Hit($"The broker delayed the application's {held.Api} by {Wording.Seconds(Hold)}.");
+        using HeldRequest held = await run.CatchAsync(run.IsWork);
+        run.Hit($"The application's {held.Name} was delayed by {Wording.Seconds(Hold)}.");
         run.Stage.Application.Terminate();
-        await run.Stage.DelayAsync(Hold);
+        do
+        {
+            await run.Stage.DelayAsync(Hold);
+        }
+        while (run.Stage.Application.ForwardStop() && run.Stage.Traffic.HasConnections);
+
         await held.PassAsync();
         await run.Supervisor.WaitForStopAsync();
         if (run.Stage.Application.StopProblem is { } problem)
@@ -36,80 +46,94 @@ internal static class Faults
 
     public static async Task KillBeforeOutputAsync(FaultRun run)
     {
-        using ClientRequest held = await run.CatchAsync(run.IsOutput);
-        held.NoteBatches("was held, without an acknowledgement");
-        List<Input> inputs = [.. run.Stage.Inputs.Sent.Where(input => held.Batches.Exists(batch => batch.Inputs.Contains(input.Number)))];
+        using HeldRequest held = await run.CatchAsync(run.IsOutput);
+        held.NoteWrites("was held, without an acknowledgement");
+        HashSet<int> numbers = [.. held.Writes.SelectMany(write => write.Inputs)];
         TimeSpan limit = Hold + (HeldCommitIntervals * run.Baseline.CommitInterval);
-        await WaitAsync(run, limit, () => inputs.Exists(input => run.Stage.StateOf(input) == InputState.Committed));
+        await WaitAsync(run, limit, () => run.Stage.Inputs.Sent.Any(IsCommitted));
         await run.Stage.Application.KillAsync();
-        run.Hit("The application was killed, and the held Produce was discarded.");
+        run.Hit($"The application was killed, and the held {held.Name} was discarded.");
+
+        bool IsCommitted(Input input) => numbers.Contains(input.Number) && input.State == InputState.Committed;
     }
 
-    public static async Task KillAfterCommitAsync(FaultRun run)
+    public static async Task KillAfterOutputAsync(FaultRun run)
     {
-        // Small waves give several commits also if the application commits a whole poll at once.
-        int[] fatal = run.Baseline.CommitInterval > SlowCommits ? [1] : [1, 3, 7];
-        run.Kills = new KillCount(Hit: 0, Planned: fatal.Length);
-        for (int commit = 1; commit <= fatal[^1] && await run.WaitForReadingAsync(); commit++)
+        using HeldRequest held = await run.CatchAsync(run.IsOutput);
+        if (await held.ApplyAsync())
         {
-            using ClientRequest? held = await run.TryCatchAsync(run.IsCommit, InputPlan.Main / fatal[^1]);
-            if (held is null)
-            {
-                return;
-            }
-
-            if (await held.ApplyAsync() && fatal.Contains(commit))
-            {
-                await run.Stage.Application.KillAsync();
-                run.Hit($"The application was killed directly after its {held.Api}.");
-                run.Kills = run.Kills with { Hit = run.Kills.Hit + 1 };
-            }
-
-            held.Respond();
+            await run.Stage.Application.KillAsync();
+            run.Hit($"The application was killed before it got the response to its {held.Name}.");
         }
     }
 
+    public static async Task KillAfterInputAsync(FaultRun run)
+    {
+        await run.Stage.Inputs.SendAsync(InputPlan.Main / 2);
+        if (await WaitAsync(run, run.StepLimit, () => CountMainArrivals(run) >= InputPlan.Wave))
+        {
+            await KillBetweenInputsAsync(run, "The application was killed directly after it had received inputs.");
+        }
+    }
+
+    public static Task KillNewGroupAsync(FaultRun run) =>
+        KillBetweenInputsAsync(run, "The application was killed before its group had committed an input.");
+
+    public static Task KillAfterCommitAsync(FaultRun run) => new CommitKills(run).RunAsync();
+
     public static async Task KillBeforeCommitAsync(FaultRun run)
     {
-        using ClientRequest held = await run.CatchAsync(run.IsCommit);
+        using HeldRequest held = await run.CatchAsync(run.IsCommit);
         await run.Stage.Application.KillAsync();
-        run.Hit($"The application was killed, and its {held.Api} was discarded.");
+        run.Hit($"The application was killed, and its {held.Name} was discarded.");
     }
 
     public static async Task LoseResponseAsync(FaultRun run)
     {
-        using ClientRequest held = await run.CatchAsync(run.IsOutput);
+        using HeldRequest held = await run.CatchAsync(run.IsOutput);
         if (await held.ApplyAsync())
         {
-            run.Hit("The broker appended a Produce, and closed the connection without a response.");
+            run.Hit($"One {held.Name} took effect, and its connection was closed without a response.");
         }
     }
 
     public static async Task FailTemporarilyAsync(FaultRun run)
     {
-        using ClientRequest held = await run.CatchAsync(run.IsOutput);
+        using HeldRequest held = await run.CatchAsync(run.IsOutput);
         await run.Stage.DelayAsync(Hold);
-        run.Hit($"The broker refused one Produce with a temporary error, after {Wording.Seconds(Hold)}.");
-        held.Refuse(ErrorCode.NotEnoughReplicas);
+        run.Hit($"One {held.Name} was refused with a temporary error, after {Wording.Seconds(Hold)}.");
+        await held.RefuseAsync(run.Target!, Refusal.Retriable);
     }
 
     public static async Task RefuseAsync(FaultRun run)
     {
-        using ClientRequest held = await run.CatchAsync(run.IsOutput);
-        run.Hit("The broker refused one Produce with an error that clients do not retry.");
-        held.Refuse(ErrorCode.TopicAuthorizationFailed);
+        using HeldRequest held = await run.CatchAsync(run.IsOutput);
+        run.Hit($"One {held.Name} was refused with an error that clients do not retry.");
+        await held.RefuseAsync(run.Target!, Refusal.Final);
+    }
+
+    public static async Task KeepRefusingAsync(FaultRun run)
+    {
+        RequestGate gate = run.Stage.Traffic.Gate;
+        using HeldRequest held = await run.CatchAsync(run.IsOutput);
+        gate.RefusedPlace = run.Target;
+        run.Hit($"All outputs in {run.Target} were refused for the next {Wording.Seconds(LongRefusal)}.");
+        await held.RefuseAsync(run.Target!, Refusal.Final);
+        await run.SendSlowlyAsync(run.Stage.DelayAsync(LongRefusal));
+        gate.RefusedPlace = null;
+        run.Stage.Timeline.Add(StepKind.Fault, "The refusal ended.");
     }
 
     public static Task RebalanceAsync(FaultRun run) => run.SendSlowlyAsync(JoinAndLeaveAsync(run));
 
     public static async Task EvictAsync(FaultRun run)
     {
-        using ClientRequest held = await run.CatchAsync(run.HasOffsets);
+        using var held = (ClientRequest)await run.CatchAsync(run.HasOffsets);
         string group = held.Offsets[0].Group;
         int assignments = run.Stage.Traffic.Profile.AssignmentsIn(group);
         if (await run.Stage.Members.RemoveAllAsync(group) > 0)
         {
-            run.Hit($"The application was removed from group {group} just before its {held.Api}, as after a long pause.");
+            run.Hit($"The application was removed from group {group} just before its {held.Name}, as after a long pause.");
         }
 
         await held.PassAsync();
@@ -121,41 +145,36 @@ internal static class Faults
 
     public static async Task PoisonAsync(FaultRun run)
     {
-        List<Input> poison = await run.Stage.Inputs.SendWithPoisonAsync(InputPlan.Main);
+        List<Input> poison = await ((TopicInputs)run.Stage.Inputs).SendWithPoisonAsync(InputPlan.Main);
         if (await run.WaitForFetchAsync(poison))
         {
             run.Hit($"The inputs included {Wording.Count(poison.Count, "poison record")}.");
         }
     }
 
-    public static async Task OutageAsync(FaultRun run)
-    {
-        Stage stage = run.Stage;
-        TimeSpan start = stage.Timeline.Now;
-        stage.Timeline.Add(StepKind.Fault, "The command of --outage was started.");
-        await run.SendSlowlyAsync(stage.Commands.RunAsync("--outage", stage.Options.Outage!));
-        if (stage.Timeline.Now - start < ShortestOutage)
-        {
-            throw new CheckException("The command of --outage ended at once. It must stop the database, wait, and start it again.");
-        }
+    public static Task OutageAsync(FaultRun run) => run.SendSlowlyAsync(RunOutageAsync(run));
 
-        if (stage.Inputs.Sent.Skip(InputPlan.WarmUp).Any(stage.Traffic.Fetches.HasFetched))
-        {
-            run.Hit("The command of --outage ended.");
-        }
+    public static async Task KillInOutageAsync(FaultRun run)
+    {
+        await CommitKills.ApproachAsync(run, OutageBeforeCommit);
+        Task outage = RunOutageAsync(run);
+        await run.SendSlowlyAsync(Task.WhenAny(outage, run.Stage.DelayAsync(OutageBeforeCommit + Hold)));
+        await run.Stage.Application.KillAsync();
+        run.Stage.Timeline.Add(StepKind.Fault, "The application was killed.");
+        await run.SendSlowlyAsync(outage);
     }
 
     public static async Task FailOverAsync(FaultRun run)
     {
         TestKafka kafka = run.Stage.Kafka;
-        using ClientRequest held = await run.CatchAsync(run.IsWork);
+        using var held = (ClientRequest)await run.CatchAsync(run.IsBrokerWork);
         await held.ApplyAsync();
         KafkaBroker broker = kafka.Broker(held.Broker);
         Task killed = broker.KillAsync();
         held.Disconnect();
-        run.Hit($"Broker {broker.Id} died before it responded to the application's {held.Api}.");
+        run.Hit($"Broker {broker.Id} died before it responded to the application's {held.Name}.");
         await killed;
-        if (!await WaitAsync(run, run.StepLimit, () => run.Stage.WrittenTopics.Append(run.Stage.Topic).All(HasLeaders)))
+        if (!await WaitAsync(run, run.StepLimit, () => run.Stage.Client.Writes.Append(run.Stage.Topic).All(HasLeaders)))
         {
             throw new CheckException($"The test cluster elected no new leaders within {Wording.Seconds(run.StepLimit)}.");
         }
@@ -164,15 +183,46 @@ internal static class Faults
         await broker.StartAsync(run.Stage.Cancellation).WaitAsync(run.StepLimit, HostMachine.Time);
         run.Stage.Timeline.Add(StepKind.Fault, $"Other brokers took over, and broker {broker.Id} came back.");
 
-        bool HasLeaders(string topic) => kafka.PartitionsOf(topic) == 0 || kafka.LogsOf(topic) is not null;
+        // A partition with one replica has no leader until its broker is back.
+        bool HasLeaders(string name) => !kafka.Client.Image.Topics.TryGet(name, out TopicImage? topic)
+            || topic.Partitions.Index().All(each => each.Item.Replicas.Length == 1 || kafka.LeaderReplicaOf(topic, each.Index) is not null);
     }
 
     public static async Task AbortInputsAsync(FaultRun run)
     {
-        List<Input> inputs = await run.Stage.Inputs.SendAfterAbortAsync(2 * InputPlan.Wave);
+        List<Input> inputs = await ((TopicInputs)run.Stage.Inputs).SendAfterAbortAsync(2 * InputPlan.Wave);
         if (await run.WaitForFetchAsync(inputs))
         {
             run.Hit($"{Wording.Count(inputs.Count, "input")} were written in an aborted transaction, and again in a committed one.");
+        }
+    }
+
+    private static int CountMainArrivals(FaultRun run) => run.Stage.Inputs.Sent.Skip(InputPlan.WarmUp).Count(input => input.HasArrived);
+
+    // The remaining inputs follow before the restart. The dead instance's last fetch must not get them.
+    private static async Task KillBetweenInputsAsync(FaultRun run, string text)
+    {
+        await run.Stage.Application.KillAsync();
+        run.Hit(text);
+        await run.Stage.ClearInstanceAsync();
+        await run.Stage.DelayAsync(Hold);
+    }
+
+    private static async Task RunOutageAsync(FaultRun run)
+    {
+        Stage stage = run.Stage;
+        TimeSpan start = stage.Timeline.Now;
+        stage.Timeline.Add(StepKind.Fault, "The command of --outage was started.");
+        await stage.Commands.RunAsync("--outage", stage.Options.Outage!);
+        if (stage.Timeline.Now - start < ShortestOutage)
+        {
+            throw new CheckException("The command of --outage ended at once. It must stop the database, wait, and start it again.");
+        }
+
+        // A request may get no response until the outage is over.
+        if (stage.Options.HasRequests || CountMainArrivals(run) > 0)
+        {
+            run.Hit("The command of --outage ended.");
         }
     }
 

@@ -16,8 +16,11 @@ internal sealed record Scenario(string Name, string Description, Func<FaultRun, 
             Reading = new() { Loss = Cause.CommitAtStop, Duplicate = Cause.NoCommitAtStop, WarnsOf = Verdict.Duplicated },
         },
         new("kill-before-output", "a crash before an output is written", Faults.KillBeforeOutputAsync, Need.Producer),
+        new("kill-after-output", "a crash directly after an output", Faults.KillAfterOutputAsync, Need.NoCommits, Need.Producer),
+        new("kill-after-input", "a crash directly after inputs have arrived", Faults.KillAfterInputAsync, Need.NoCommits),
         new("kill-after-commit", "crashes directly after commits", Faults.KillAfterCommitAsync, Need.Commits),
         new("kill-before-commit", "a crash before a commit takes effect", Faults.KillBeforeCommitAsync, Need.Commits),
+        new("new-group", "a crash before the group's first commit", Faults.KillNewGroupAsync, Need.Commits) { HasNewGroup = true },
         new("response-lost", "an output is written, but its response is lost", Faults.LoseResponseAsync, Need.Producer)
         {
             Reading = new() { Loss = Cause.UncheckedDelivery, Duplicate = Cause.NoIdempotence, WarnsOf = Verdict.Duplicated },
@@ -30,9 +33,13 @@ internal sealed record Scenario(string Name, string Description, Func<FaultRun, 
         {
             Reading = new() { Loss = Cause.UncheckedDelivery },
         },
-        new("rebalance", "another member joins the group and leaves", Faults.RebalanceAsync, Need.Membership),
+        new("output-down", "outputs fail for longer than frameworks retry them", Faults.KeepRefusingAsync, Need.Producer)
+        {
+            Reading = new() { Loss = Cause.RetriesExhausted },
+        },
+        new("rebalance", "another member joins the group and leaves", Faults.RebalanceAsync, Need.InputTopic, Need.Membership),
         new("evicted", "the member is removed just before its commit", Faults.EvictAsync, Need.Membership, Need.Commits),
-        new("poison", "invalid records among the valid ones", Faults.PoisonAsync)
+        new("poison", "invalid records among the valid ones", Faults.PoisonAsync, Need.InputTopic)
         {
             Reading = new() { Loss = Cause.SkippedWithPoison },
         },
@@ -40,12 +47,13 @@ internal sealed record Scenario(string Name, string Description, Func<FaultRun, 
         {
             Reading = new() { Loss = Cause.SwallowedError },
         },
-        new("leader-failover", "one of three brokers dies during the work", Faults.FailOverAsync, Need.Work)
+        new("kill-in-outage", "a crash while the database is unavailable", Faults.KillInOutageAsync, Need.OutageCommand),
+        new("leader-failover", "one of three brokers dies during the work", Faults.FailOverAsync, Need.BrokerWork)
         {
             Brokers = 3,
             Reading = new() { Loss = Cause.WeakAcks, Duplicate = Cause.NoIdempotence },
         },
-        new("aborted-input", "inputs are aborted and then sent again", Faults.AbortInputsAsync, Need.OwnIsolation)
+        new("aborted-input", "inputs are aborted and then sent again", Faults.AbortInputsAsync, Need.InputTopic, Need.OwnIsolation)
         {
             Reading = new() { Duplicate = Cause.ReadUncommitted },
         },
@@ -54,18 +62,29 @@ internal sealed record Scenario(string Name, string Description, Func<FaultRun, 
     public int Brokers { get; init; } = 1;
 
     public Reading Reading { get; init; } = new();
+
+    /// <inheritdoc cref="FaultRun.HasNewGroup"/>
+    public bool HasNewGroup { get; init; }
+
+    /// <summary>The <see cref="FaultRun.Target"/> of each of its runs.</summary>
+    public List<string?> TargetsFor(Baseline baseline) => Needs.Contains(Need.Producer) ? [.. baseline.Targets] : [null];
 }
 
 /// <summary>A condition without which a scenario is skipped.</summary>
 internal sealed record Need(string SkipReason, Func<Baseline, CheckOptions, bool> IsMet)
 {
-    public static readonly Need Producer = new("there is no output topic", (baseline, _) => baseline.HasOutputTopic);
+    public static readonly Need Producer = new("there is no output topic", (baseline, _) => baseline.Targets.Count > 0);
     public static readonly Need Commits = new("the application commits no offsets", (baseline, _) => baseline.Client.Group is not null);
+    public static readonly Need NoCommits = new("the kills at commits cover it", (baseline, _) => baseline.Client.Group is null);
+    public static readonly Need InputTopic = new("the inputs are requests", (_, options) => !options.HasRequests);
     public static readonly Need Membership = new("the application joins no group", (baseline, _) => baseline.Client.GroupType is not null);
     public static readonly Need OutageCommand = new("it needs --outage", (_, options) => options.Outage is not null);
 
     public static readonly Need Work = new(
-        "the application neither produces nor commits", (baseline, _) => baseline.HasOutputTopic || baseline.Client.Group is not null);
+        "the application neither produces nor commits", (baseline, _) => baseline.Targets.Count > 0 || baseline.Client.Group is not null);
+
+    public static readonly Need BrokerWork = new(
+        Work.SkipReason, (baseline, _) => baseline.HasOutputTopic || baseline.Client.Group is not null);
 
     public static readonly Need OwnIsolation = new(
         "a share group's isolation level is a setting of the cluster", (baseline, _) => baseline.Client.GroupType != GroupView.Share);

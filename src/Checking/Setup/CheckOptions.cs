@@ -1,3 +1,4 @@
+using Compat.Schemas.Serdes;
 using Compat.Testing;
 
 namespace Compat.Checking.Setup;
@@ -11,8 +12,8 @@ public sealed record CheckOptions
     /// <summary>The file of sample records.</summary>
     public required string Input { get; init; }
 
-    /// <summary>The variables of all commands, for a scenario's cluster and folder.</summary>
-    public required Func<TestKafka, string, IReadOnlyDictionary<string, string>> Variables { get; init; }
+    /// <summary>The variables of all commands, for a scenario's cluster and further placeholders.</summary>
+    public required Func<TestKafka, IReadOnlyDictionary<string, string>, IReadOnlyDictionary<string, string>> Variables { get; init; }
 
     /// <summary>The folder for the log and the saved state of each failure. It is created when it is needed.</summary>
     public required string Artifacts { get; init; }
@@ -22,6 +23,24 @@ public sealed record CheckOptions
 
     /// <summary>The basis of each scenario's cluster.</summary>
     public TestKafkaOptions Cluster { get; init; } = new();
+
+    /// <summary>The URL to which the inputs are posted.</summary>
+    public Uri? Post { get; init; }
+
+    /// <summary>A shell command that reads one input, and exits with 0 if the application has accepted it.</summary>
+    public string? Send { get; init; }
+
+    /// <summary>Whether the inputs are requests, and not records of a topic.</summary>
+    public bool HasRequests => Post is not null || Send is not null;
+
+    /// <summary>The format of the input topic's values.</summary>
+    public PayloadFormat ValueFormat { get; init; }
+
+    /// <summary>The server behind <c>{http}</c>; null if the application does not get that URL.</summary>
+    public HttpStub? Http { get; init; }
+
+    /// <summary>A shell command that prints state without ids.</summary>
+    public string? State { get; init; }
 
     /// <summary>The output topics. Without them and <see cref="Results"/>, they are learned from the run without faults.</summary>
     public IReadOnlyList<string> Outputs { get; init; } = [];

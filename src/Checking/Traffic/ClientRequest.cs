@@ -5,14 +5,16 @@ using Compat.Wire.Messages;
 
 namespace Compat.Checking.Traffic;
 
-/// <summary>A request of the application that waits for a decision. Disposing closes its connection unless it was answered.</summary>
-internal sealed class ClientRequest(HookedRequest hooked, ClientTraffic traffic, Timeline timeline) : IDisposable
+/// <summary>A request of the application to a broker.</summary>
+internal sealed class ClientRequest(HookedRequest hooked, ClientTraffic traffic, Timeline timeline) : HeldRequest(timeline)
 {
     public IRequest Body => hooked.Body;
 
     public int Broker => hooked.Broker;
 
-    public ApiKey Api => hooked.Context.ApiKey;
+    public override string Name => $"{hooked.Context.ApiKey}";
+
+    public override IEnumerable<Write> Writes => Batches.Select(WriteOf);
 
     public required List<WrittenBatch> Batches { get; init; }
 
@@ -21,70 +23,90 @@ internal sealed class ClientRequest(HookedRequest hooked, ClientTraffic traffic,
 
     private IResponse? Response => hooked.Response;
 
-    /// <summary>Lets the request take effect, without a response to the client. Returns whether it succeeded.</summary>
-    public async Task<bool> ApplyAsync()
+    public override async Task<bool> ApplyAsync()
     {
         await hooked.HandleAsync();
         traffic.Fetches.OnResponse(Body, Response);
         if (Response is null)
         {
-            NoteBatches("got no acknowledgement");
+            NoteWrites("got no acknowledgement");
             return Body is ProduceRequest { Acks: 0 };
         }
 
+        Batches.ForEach(OnAnswered);
         if (Response.FindErrors() is [var error, ..])
         {
-            NoteFailure(error.Code);
+            NoteFailedCommit(error.Code);
             return false;
         }
 
-        NoteBatches("was accepted");
-        Batches.ForEach(traffic.Sequences.OnAcknowledged);
         traffic.Commits.OnSuccess(Body, Offsets);
         traffic.Profile.OnSuccess(Body, Response);
         return true;
     }
 
-    /// <summary>Handles the request normally.</summary>
-    public async Task PassAsync()
-    {
-        await ApplyAsync();
-        Respond();
-    }
+    public override void Respond() => hooked.Respond(Response);
 
-    public void Respond() => hooked.Respond(Response);
-
-    public void Refuse(ErrorCode error)
+    public override async Task RefuseAsync(string place, Refusal refusal)
     {
-        NoteFailure(error);
-        if (Body is ProduceRequest { Acks: 0 })
+        ErrorCode error = refusal == Refusal.Retriable ? ErrorCode.NotEnoughReplicas : ErrorCode.TopicAuthorizationFailed;
+        var produce = (ProduceRequest)Body;
+        var refused = new ProduceRequest
+        {
+            Acks = produce.Acks,
+            TopicData = produce.TopicData.FindAll(topic => traffic.Names.Of(topic.Name, topic.TopicId) == place),
+        };
+        produce.TopicData.RemoveAll(refused.TopicData.Contains);
+        foreach (WrittenBatch batch in Batches.FindAll(each => each.Partition.Topic == place))
+        {
+            Note(WriteOf(batch), $"failed with {error.KafkaName()}");
+            Batches.Remove(batch);
+        }
+
+        if (produce.TopicData.Count > 0)
+        {
+            await ApplyAsync();
+        }
+
+        if (produce.Acks == 0)
         {
             // Kafka has no other way to report an error to such a producer.
             Disconnect();
             return;
         }
 
-        hooked.Respond((IResponse)Body.ErrorResponse(hooked.Context.ApiVersion, error));
+        var response = (ProduceResponse)((IRequest)refused).ErrorResponse(hooked.Context.ApiVersion, error);
+        response.Responses.AddRange((Response as ProduceResponse)?.Responses ?? []);
+        hooked.Respond(response);
     }
 
-    public void Disconnect() => hooked.Disconnect();
+    public override void Disconnect() => hooked.Disconnect();
 
-    public void NoteBatches(string outcome)
+    private static Write WriteOf(WrittenBatch batch) =>
+        new(batch.Partition.Topic, batch.Inputs, $"A Produce with its output for {batch.Partition}");
+
+    private void OnAnswered(WrittenBatch batch)
     {
-        foreach (WrittenBatch batch in Batches)
+        IEnumerable<ErrorCode> errors =
+            from topic in ((ProduceResponse)Response!).Responses
+            from part in topic.PartitionResponses
+            where new TopicPartition(traffic.Names.Of(topic.Name, topic.TopicId), part.Index) == batch.Partition
+            select part.ErrorCode;
+        if (errors.FirstOrDefault() is not ErrorCode.None and var error)
         {
-            timeline.Add(StepKind.Output, $"A Produce with its output for {batch.Partition} {outcome}.", inputs: batch.Inputs);
+            Note(WriteOf(batch), $"failed with {error.KafkaName()}");
+            return;
         }
+
+        Note(WriteOf(batch), "was accepted");
+        traffic.Sequences.OnAcknowledged(batch);
     }
 
-    public void Dispose() => Disconnect();
-
-    private void NoteFailure(ErrorCode error)
+    private void NoteFailedCommit(ErrorCode error)
     {
-        NoteBatches($"failed with {error.KafkaName()}");
         if (Offsets.Count > 0)
         {
-            timeline.Add(StepKind.Fault, $"The application's {Api} failed with {error.KafkaName()}.");
+            Timeline.Add(StepKind.Fault, $"The application's {Name} failed with {error.KafkaName()}.");
         }
     }
 }

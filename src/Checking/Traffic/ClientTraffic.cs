@@ -14,17 +14,16 @@ internal sealed class ClientTraffic
     // Some clients neither stop nor send heartbeats during a fetch, which may wait 5 s.
     private const int MaxFetchWaitMs = 250;
 
-    private readonly TopicNames _names;
     private readonly RecordCodec _codec;
     private readonly Timeline _timeline;
     private readonly ConcurrentDictionary<ConnectionInfo, bool> _connections = new();
-    private Trap? _trap;
+    private readonly ConcurrentDictionary<ConnectionInfo, bool> _joining = new();
     private ExceptionDispatchInfo? _failure;
     private long _requests;
 
     public ClientTraffic(string inputTopic, TopicNames names, RecordCodec codec, Timeline timeline)
     {
-        _names = names;
+        Names = names;
         _codec = codec;
         _timeline = timeline;
         Profile = new ClientProfile(inputTopic, names);
@@ -32,6 +31,10 @@ internal sealed class ClientTraffic
         Fetches = new FetchLedger(inputTopic, names, Commits, timeline);
         Sequences = new SequenceLedger(timeline);
     }
+
+    public TopicNames Names { get; }
+
+    public RequestGate Gate { get; } = new();
 
     public ClientProfile Profile { get; }
 
@@ -48,36 +51,32 @@ internal sealed class ClientTraffic
 
     public bool HasConnections => !_connections.IsEmpty;
 
+    /// <summary>Whether a broker holds a JoinGroup or SyncGroup, for example until a dead member's session ends.</summary>
+    public bool IsWaitingForGroup => _joining.Keys.Any(_connections.ContainsKey);
+
     /// <summary>It leaves the network thread, because a schema lookup blocks.</summary>
     public void Accept(HookedRequest request) => _ = Task.Run(() => HandleAsync(request));
-
-    /// <summary>Holds the next request that matches, and returns it; null after <see cref="Disarm"/>.</summary>
-    public Task<ClientRequest?> Arm(Func<ClientRequest, bool> matches)
-    {
-        var trap = new Trap(matches, new(TaskCreationOptions.RunContinuationsAsynchronously));
-        Volatile.Write(ref _trap, trap);
-        return trap.Caught.Task;
-    }
-
-    public void Disarm() => Interlocked.Exchange(ref _trap, null)?.Caught.TrySetResult(null);
 
     /// <summary>A request that could not be recorded makes the history unreliable.</summary>
     public void ThrowIfFailed() => _failure?.Throw();
 
     private async Task HandleAsync(HookedRequest hooked)
     {
+        ConnectionInfo connection = hooked.Context.Connection;
+        bool isJoining = hooked.Body is JoinGroupRequest or SyncGroupRequest && _joining.TryAdd(connection, true);
         try
         {
-            ClientRequest request = Record(hooked);
-            if (Volatile.Read(ref _trap) is not { } trap || !trap.Matches(request) || !trap.Caught.TrySetResult(request))
-            {
-                await request.PassAsync();
-            }
+            await Gate.RouteAsync(Record(hooked));
         }
         catch (Exception e)
         {
             _failure ??= ExceptionDispatchInfo.Capture(e);
             hooked.Disconnect();
+        }
+
+        if (isJoining)
+        {
+            _joining.TryRemove(connection, out _);
         }
     }
 
@@ -97,8 +96,8 @@ internal sealed class ClientTraffic
 
         var request = new ClientRequest(hooked, this, _timeline)
         {
-            Batches = WrittenBatch.In(hooked.Body, _names, _codec),
-            Offsets = [.. Commit.In(hooked.Body, _names)],
+            Batches = WrittenBatch.In(hooked.Body, Names, _codec),
+            Offsets = [.. Commit.In(hooked.Body, Names)],
         };
         if (hooked.Body is ShareFetchRequest share && request.Offsets.Count > 0)
         {
@@ -107,6 +106,7 @@ internal sealed class ClientTraffic
         }
 
         Profile.OnRequest(hooked, request.Offsets, request.Batches);
+        Commits.OnRequest(request.Offsets);
         Fetches.OnRequest(hooked.Body);
         return request;
     }
@@ -116,6 +116,4 @@ internal sealed class ClientTraffic
         _connections.TryRemove(first.Context.Connection, out _);
         CloseReason ??= first.CloseReason;
     }
-
-    private sealed record Trap(Func<ClientRequest, bool> Matches, TaskCompletionSource<ClientRequest?> Caught);
 }

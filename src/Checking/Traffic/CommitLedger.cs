@@ -8,10 +8,35 @@ namespace Compat.Checking.Traffic;
 /// <summary>The commits that the brokers have confirmed. It is thread-safe, and holds no more than the brokers do.</summary>
 internal sealed class CommitLedger(string inputTopic, Timeline timeline)
 {
+    private const int MaxTimes = 1000;
+
     private readonly Lock _lock = new();
     private readonly Dictionary<string, Dictionary<TopicPartition, long>> _offsets = [];
     private readonly HashSet<Commit> _acknowledged = [];
     private readonly Dictionary<string, HashSet<Commit>> _inTransactions = [];
+
+    /// <summary>When the first requests with new offsets of the input arrived.</summary>
+    public IReadOnlyList<TimeSpan> Times { get; private set; } = [];
+
+    /// <summary>The groups that have committed inputs.</summary>
+    public List<string> Groups()
+    {
+        lock (_lock)
+        {
+            return [.. _offsets.Keys.Where(group => _offsets[group].Keys.Any(partition => partition.Topic == inputTopic))];
+        }
+    }
+
+    public void OnRequest(List<Commit> contained)
+    {
+        lock (_lock)
+        {
+            if (Times.Count < MaxTimes && contained.Exists(commit => commit.Partition.Topic == inputTopic && Advances(commit)))
+            {
+                Times = [.. Times, timeline.Now];
+            }
+        }
+    }
 
     /// <summary>The commits that take effect if a request succeeds. Those of a transaction do so at its end.</summary>
     public List<Commit> EffectOf(IRequest request, List<Commit> contained)
@@ -65,11 +90,12 @@ internal sealed class CommitLedger(string inputTopic, Timeline timeline)
         }
     }
 
-    public bool HasOffset(TopicPartition partition)
+    /// <summary>The highest committed offset of any group; 0 if there is none.</summary>
+    public long OffsetOf(TopicPartition partition)
     {
         lock (_lock)
         {
-            return _offsets.Values.Any(offsets => offsets.ContainsKey(partition));
+            return _offsets.Values.Select(offsets => offsets.GetValueOrDefault(partition)).DefaultIfEmpty().Max();
         }
     }
 

@@ -14,6 +14,8 @@ internal sealed class FetchLedger(string inputTopic, TopicNames names, CommitLed
     private readonly Dictionary<int, long> _positions = [];
     private readonly Dictionary<int, long> _fetchedEnds = [];
     private readonly HashSet<int> _askedForEnd = [];
+    private readonly Dictionary<int, long> _startOffsets = [];
+    private readonly HashSet<OffsetRange> _skipped = [];
 
     /// <summary>The number of input partitions that the current instance reads.</summary>
     public int Partitions
@@ -32,6 +34,24 @@ internal sealed class FetchLedger(string inputTopic, TopicNames names, CommitLed
         lock (_lock)
         {
             return _fetchedEnds.GetValueOrDefault(input.Partition) > input.Offset;
+        }
+    }
+
+    /// <summary>Whether the application has jumped over an input to the end of the partition, and has never fetched it.</summary>
+    public bool HasSkipped(Input input)
+    {
+        lock (_lock)
+        {
+            return _skipped.Any(range => range.Contains(input));
+        }
+    }
+
+    /// <summary>Where the first instance began to read each partition.</summary>
+    public Dictionary<int, long> StartOffsets()
+    {
+        lock (_lock)
+        {
+            return new(_startOffsets);
         }
     }
 
@@ -55,7 +75,9 @@ internal sealed class FetchLedger(string inputTopic, TopicNames names, CommitLed
             }
             else if (request is FetchRequest fetch)
             {
-                fetch.Topics.Find(topic => names.Of(topic.Topic, topic.TopicId) == inputTopic)?.Partitions.ForEach(Move);
+                // A request may name a topic several times.
+                fetch.Topics.FindAll(topic => names.Of(topic.Topic, topic.TopicId) == inputTopic)
+                    .ForEach(topic => topic.Partitions.ForEach(Move));
             }
         }
     }
@@ -72,9 +94,10 @@ internal sealed class FetchLedger(string inputTopic, TopicNames names, CommitLed
             else if (response is ShareFetchResponse { ErrorCode: ErrorCode.None } share && request is ShareFetchRequest asked)
             {
                 // A share partition has its start offset only after its first fetch.
-                asked.Topics.Find(topic => names.Of(topic.TopicId) == inputTopic)?.Partitions
-                    .ForEach(part => _positions.TryAdd(part.PartitionIndex, 0));
-                share.Responses.Find(topic => names.Of(topic.TopicId) == inputTopic)?.Partitions.ForEach(OnAcquired);
+                asked.Topics.FindAll(topic => names.Of(topic.TopicId) == inputTopic)
+                    .ForEach(topic => topic.Partitions.ForEach(part => _positions.TryAdd(part.PartitionIndex, 0)));
+                share.Responses.FindAll(topic => names.Of(topic.TopicId) == inputTopic)
+                    .ForEach(topic => topic.Partitions.ForEach(OnAcquired));
             }
         }
     }
@@ -87,10 +110,12 @@ internal sealed class FetchLedger(string inputTopic, TopicNames names, CommitLed
         bool isJump = isFirst || offset > _fetchedEnds.GetValueOrDefault(part.Partition);
         var passed = new OffsetRange(part.Partition, 0, offset);
         _positions[part.Partition] = offset;
-        if (_askedForEnd.Remove(part.Partition) && isJump && offset > 0 && !commits.HasOffset(partition))
+        _startOffsets.TryAdd(part.Partition, offset);
+        long committed = commits.OffsetOf(partition);
+        if (_askedForEnd.Remove(part.Partition) && isJump && offset > committed)
         {
-            timeline.Add(
-                StepKind.Reset, $"The application had no committed offset, and went to the end of {partition} at {offset}.", passed);
+            _skipped.Add(passed with { From = _fetchedEnds.GetValueOrDefault(part.Partition) });
+            timeline.Add(StepKind.Reset, $"The application went to the end of {partition} at {offset}.", passed with { From = committed });
         }
         else if (isFirst && offset > 0)
         {
@@ -117,6 +142,7 @@ internal sealed class FetchLedger(string inputTopic, TopicNames names, CommitLed
 
     private void Add(OffsetRange range)
     {
+        _skipped.RemoveWhere(skipped => skipped.Partition == range.Partition && range.From < skipped.To);
         _fetchedEnds[range.Partition] = Math.Max(range.To, _fetchedEnds.GetValueOrDefault(range.Partition));
         timeline.Add(StepKind.Fetch, $"The application fetched {range} of {inputTopic}-{range.Partition}.", range);
     }

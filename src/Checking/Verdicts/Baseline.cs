@@ -9,6 +9,10 @@ internal sealed partial class Baseline
 {
     public static readonly TimeSpan DefaultSettle = TimeSpan.FromSeconds(30);
 
+    private static readonly TimeSpan ShortestPeriod = TimeSpan.FromMilliseconds(400);
+    private static readonly TimeSpan PeriodUnit = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan PeriodJitter = TimeSpan.FromMilliseconds(150);
+
     private readonly CheckOptions _options;
     private readonly OutputCounts _counts;
     private readonly ILookup<int, Input> _copies;
@@ -22,6 +26,7 @@ internal sealed partial class Baseline
         _copies = history.Inputs.ToLookup(input => input.Sample);
         _seenPlaces = [.. history.Sightings.Select(sighting => sighting.Place)];
         Places = FindPlaces();
+        Targets = [.. Places.Union(_seenPlaces.Where(IsOnTheWay).Order(StringComparer.Ordinal)).Except([History.Results])];
         OutputDelay = Durations.Longest(
             history.Sightings.Join(history.Inputs, seen => seen.Input, input => input.Number, (seen, input) => seen.At - input.SentAt));
         CommitInterval = MeasureCommitInterval(history);
@@ -31,8 +36,11 @@ internal sealed partial class Baseline
 
     public ClientFacts Client => History.Client;
 
-    /// <summary>Where outputs are counted: topics, or the results.</summary>
+    /// <summary>Where outputs are counted: topics, the results, or HTTP requests.</summary>
     public IReadOnlyList<string> Places { get; }
+
+    /// <summary>The places that faults hit. They include topics with ids that are not counted, such as repartition topics.</summary>
+    public IReadOnlyList<string> Targets { get; }
 
     /// <summary>The longest time from an input to its output.</summary>
     public TimeSpan OutputDelay { get; }
@@ -40,16 +48,26 @@ internal sealed partial class Baseline
     /// <summary>The longest time without a commit while an input was uncommitted.</summary>
     public TimeSpan CommitInterval { get; }
 
+    /// <summary>The time between periodic commits; null if commits directly follow the work.</summary>
+    public TimeSpan? CommitPeriod => CommitInterval > ShortestPeriod ? MeasureCommitPeriod() : null;
+
     /// <summary>The time until the application read its input.</summary>
     public TimeSpan StartTime => History.Inputs[0].SentAt;
 
     public TimeSpan Settle => _options.Settle ?? Durations.Longest(DefaultSettle, 2 * OutputDelay, 2 * CommitInterval);
 
-    public bool HasOutputTopic => Places.Any(place => place != History.Results);
+    /// <summary>The limit for a step that the application has to take. A short <c>--settle</c> does not shorten it.</summary>
+    public TimeSpan StepLimit => Durations.Longest(DefaultSettle, Settle, 2 * OutputDelay, 2 * CommitInterval);
+
+    public bool HasOutputTopic => Targets.Any(History.IsTopic);
 
     /// <summary>Whether the group's last commit of every partition names the last record instead of the next one.</summary>
     public bool CommitsTooLow => History.Inputs.GroupBy(input => input.Partition)
         .All(partition => partition.Count(input => input.State == InputState.Uncommitted) == 1);
+
+    /// <summary>Whether a run has committed its inputs, as far as this application ever does.</summary>
+    public bool IsCommitted(History run) => run.Inputs.Where(input => input.State == InputState.Uncommitted)
+        .CountBy(input => input.Partition).All(uncommitted => uncommitted.Value == 1 && CommitsTooLow);
 
     public int OutputsOf(Input input) => Places.Sum(place => _counts.Of(input, place));
 
@@ -76,7 +94,7 @@ internal sealed partial class Baseline
         }
 
         List<string> empty = [.. Places.Where(place => !_seenPlaces.Contains(place))];
-        if (Places.Count == 0 || empty.Count > 0)
+        if ((Places.Count == 0 && _options.State is null) || empty.Count > 0)
         {
             return ExplainMissingIds(Places.Count == 0 ? "any output" : Wording.List(empty));
         }
@@ -87,11 +105,32 @@ internal sealed partial class Baseline
             {
                 return $"Without any fault, copies of sample record {input.Sample + 1} had {Fewest(input, place)} to {Most(input, place)} "
                     + $"outputs in {place}. The application loses or repeats records by itself, aggregates them, or drops those with "
-                    + "a repeated field. Put a placeholder into every field that must be unique. For late outputs, raise --settle.";
+                    + "a repeated field. Put a placeholder into every field that must be unique. For late outputs, raise --settle."
+                    + SpreadAdvice(input);
             }
         }
 
-        return null;
+        return _options.State is not null && History.StateChanges == 0
+            ? "The inputs did not change what the command of --state prints. Check the command and the samples."
+            : null;
+    }
+
+    private string SpreadAdvice(Input input) =>
+        input.Key is not null && History.Inputs.Any(other => other.Key == input.Key && other.Partition != input.Partition)
+            ? " Copies with the same key went to several partitions; the member \"partition\" in a sample prevents that."
+            : "";
+
+    // A changelog is written only when a cache is flushed.
+    private bool IsOnTheWay(string place) =>
+        !History.IsChangelog(place) && !IsNamedDeadLetterTopic(place) && History.Inputs.Any(input => Fewest(input, place) > 0);
+
+    // Configured intervals are round numbers.
+    private TimeSpan MeasureCommitPeriod()
+    {
+        TimeSpan gap = Durations.Longest(History.CommitTimes.Zip(History.CommitTimes.Skip(1), (earlier, later) => later - earlier));
+        TimeSpan measured = gap > ShortestPeriod ? gap : CommitInterval;
+        TimeSpan rounded = PeriodUnit * Math.Round(measured / PeriodUnit);
+        return (rounded - measured).Duration() < PeriodJitter ? rounded : measured;
     }
 
     private bool IsUnpredictable(Input input, string place) =>
@@ -116,24 +155,33 @@ internal sealed partial class Baseline
 
     private List<string> FindPlaces()
     {
-        List<string> given = [.. _options.Outputs.Distinct()];
+        List<string> places = [.. _options.Outputs.Distinct()];
+        if (places.Count == 0 && (_options.Results is null || _options.HasRequests))
+        {
+            List<string> topics =
+                [.. _seenPlaces.Where(place => History.IsTopic(place) && !IsNamedDeadLetterTopic(place)).Order(StringComparer.Ordinal)];
+
+            // A service often consumes its own events.
+            places = topics.FindAll(topic => _options.HasRequests ? !History.IsChangelog(topic) : !IsInternal(topic, Client));
+        }
+
         if (_options.Results is not null)
         {
-            given.Add(History.Results);
+            places.Add(History.Results);
         }
 
-        if (given.Count > 0)
+        if (_options.Http is not null)
         {
-            return given;
+            places.Add(History.Http);
         }
 
-        return [.. _seenPlaces.Where(place => !IsInternal(place, Client) && !IsNamedDeadLetterTopic(place)).Order(StringComparer.Ordinal)];
+        return places;
     }
 
     private bool IsNamedDeadLetterTopic(string place) => IsDeadLetterTopic(place) || DeadLetterName().IsMatch(place);
 
     private static bool IsInternal(string topic, ClientFacts client) =>
-        client.Reads.Contains(topic) || topic.EndsWith("-changelog", StringComparison.Ordinal);
+        client.Reads.Contains(topic) || History.IsChangelog(topic);
 
     private static TimeSpan MeasureCommitInterval(History history)
     {

@@ -153,6 +153,42 @@ internal sealed class Cause(string text, string generalFix, Dictionary<ClientLib
             [Streams] = "Set deserialization.exception.handler to LogAndContinueExceptionHandler, and filter null values.",
         });
 
+    public static readonly Cause IgnoredCommits = new(
+        "The consumer starts at the end of the partition, although its group has a committed offset.",
+        "Start at the committed offset.");
+
+    public static readonly Cause NoCommits = new(
+        "The consumer commits no offsets, and starts at the end of the partition.",
+        "Give the consumer a fixed group, and commit each record after its work.");
+
+    public static readonly Cause RetriesExhausted = new(
+        "The application gives up on an output that keeps failing, and commits its input.",
+        "Retry without a limit, exit without a commit, or write the record to a dead-letter topic.");
+
+    public static readonly Cause EarlyResponse = new(
+        "The service reports success before its outputs are safe.",
+        "Respond with success only after the outputs are acknowledged, or after they are stored in an outbox.");
+
+    public static readonly Cause DualWrite = new(
+        "The service writes a row and a record separately, and only the row succeeds.",
+        "Store the record in an outbox table, in the row's transaction. Send it from there until it is acknowledged.");
+
+    public static readonly Cause StateNotAtomic = new(
+        "An input changes the state twice, or not at all.",
+        "Store each input's id in the transaction that changes the state, and skip known ids. Commit or respond after that.");
+
+    public static readonly Cause IgnoredStatus = new(
+        "An HTTP request fails, and its input counts as finished nevertheless.",
+        "Check the status of every response. Retry after a network error or a status of 500 or more, until the request succeeds.");
+
+    public static readonly Cause NoReconnect = new(
+        "After one error, the application treats every record as invalid.",
+        "Open a new connection after an error, or exit. Write only invalid records to the dead-letter topic.");
+
+    public static readonly Cause NoAcceptance = new(
+        "An error has left the service unable to handle requests.",
+        "After an error that a client cannot recover from, create a new client, or exit, so that the process restarts.");
+
     public static readonly Cause NoRecovery = new(
         "An error has ended or blocked the consuming loop.",
         "Catch a failed commit and keep polling. After an error that the client cannot recover from, exit, so that the process restarts.");

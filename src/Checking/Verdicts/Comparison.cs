@@ -11,10 +11,53 @@ internal sealed class Comparison(History history, Baseline baseline)
     private readonly OutputCounts _counts = new(history);
     private readonly ILookup<int, Sighting> _sightings = history.Sightings.ToLookup(seen => seen.Input);
 
+    public bool HasSameState => (history.State ?? []).SequenceEqual(baseline.History.State ?? []);
+
+    private bool HasRequests => history.InputTopic == History.Requests;
+
     private IEnumerable<Input> Valid => history.Inputs.Where(input => input.Poison is null);
 
     /// <summary>The inputs that lack an output, and that the application has not set aside.</summary>
-    public List<Input> Missing() => [.. Valid.Where(input => PlaceWithTooFew(input) is not null && !IsSetAside(input))];
+    public List<Input> Missing() => [.. Valid.Where(IsMissing)];
+
+    /// <summary>The requests without a successful response. They need no outputs.</summary>
+    public List<Input> Unaccepted() => [.. Valid.Where(IsUnaccepted)];
+
+    /// <summary>The requests that have left a row without its record, whatever their response was.</summary>
+    public List<Input> Inconsistent()
+    {
+        if (!HasRequests || !baseline.Places.Contains(History.Results))
+        {
+            return [];
+        }
+
+        return [.. Valid.Where(input => !IsMissing(input) && !IsSetAside(input) && TopicBehindRows(input) is not null)];
+    }
+
+    /// <summary>A topic with fewer records for each row than without faults.</summary>
+    public string? TopicBehindRows(Input input)
+    {
+        int usualRows = baseline.Most(input, History.Results);
+        int rows = usualRows == 0 ? 0 : CountOf(input, History.Results);
+
+        // The service's own consumer may write a row twice for one record.
+        bool mayBeRedelivered = baseline.Places.Any(place => history.Client.Reads.Contains(place) && CountOf(input, place) > 0);
+        int owed = Math.Min(rows, usualRows * (mayBeRedelivered ? 1 : Math.Max(1, input.Attempts)));
+        return baseline.Places.Where(History.IsTopic)
+            .FirstOrDefault(topic => owed * baseline.Fewest(input, topic) > CountOf(input, topic) * usualRows);
+    }
+
+    /// <summary>Whether the application has accepted none of these inputs, or has set all of them aside.</summary>
+    public bool TurnsAway(List<Input> inputs)
+    {
+        if (inputs.TrueForAll(IsUnaccepted))
+        {
+            return inputs.Count > 0;
+        }
+
+        List<Input> withWork = inputs.FindAll(input => baseline.OutputsOf(input) > 0);
+        return withWork.Count > 0 && withWork.TrueForAll(input => PlaceWithTooFew(input) is not null && IsSetAside(input));
+    }
 
     public List<Input> SetAside() => [.. Valid.Where(input => PlaceWithTooFew(input) is not null && IsSetAside(input))];
 
@@ -27,7 +70,8 @@ internal sealed class Comparison(History history, Baseline baseline)
 
     /// <summary>A sample without an output in the baseline may have had a late one, so its outputs prove nothing.</summary>
     public string? PlaceWithTooMany(Input input) =>
-        baseline.Places.FirstOrDefault(place => baseline.Most(input, place) is > 0 and var most && CountOf(input, place) > most);
+        baseline.Places.FirstOrDefault(
+            place => baseline.Most(input, place) is > 0 and var most && CountOf(input, place) > most * Math.Max(1, input.Attempts));
 
     public string? DeadLetterTopicOf(Input input) =>
         _sightings[input.Number].FirstOrDefault(seen => baseline.IsDeadLetterTopic(seen.Place))?.Place;
@@ -69,6 +113,10 @@ internal sealed class Comparison(History history, Baseline baseline)
         List<Sighting> outputs = [.. _counts.SightingsOf(input, place)];
         return outputs.TrueForAll(output => output.Partition == outputs[0].Partition) ? outputs.MinBy(output => output.Offset) : null;
     }
+
+    private bool IsUnaccepted(Input input) => HasRequests && input.State == InputState.Uncommitted;
+
+    private bool IsMissing(Input input) => !IsUnaccepted(input) && PlaceWithTooFew(input) is not null && !IsSetAside(input);
 
     private bool IsSetAside(Input input) => input.State == InputState.Rejected || DeadLetterTopicOf(input) is not null;
 }

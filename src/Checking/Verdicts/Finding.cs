@@ -9,6 +9,8 @@ internal enum Verdict
     Duplicated,
     Reordered,
     DeadLettered,
+    Inconsistent,
+    StateDiffers,
     NotJudged,
 }
 
@@ -25,6 +27,10 @@ internal enum Level
 internal sealed record Finding(Verdict Verdict, Level Level, IReadOnlyList<Input> Inputs, string Evidence, Cause? Cause = null)
 {
     public static Finding NotJudged(string reason) => new(Verdict.NotJudged, Level.Unknown, [], reason);
+
+    /// <summary>Something that the run could not test, through no fault of the application or the setup.</summary>
+    public static Finding Untested(string reason, bool isStrict) =>
+        NotJudged(reason) with { Level = isStrict ? Level.Unknown : Level.Warning };
 }
 
 /// <summary>How a scenario's findings are read, unless the evidence points to another cause.</summary>

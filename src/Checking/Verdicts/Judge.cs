@@ -1,4 +1,5 @@
 using Compat.Checking.Histories;
+using Compat.Checking.Inputs;
 using Compat.Checking.Setup;
 using Compat.Client.Admin;
 using Compat.Platform.Processes;
@@ -8,6 +9,8 @@ namespace Compat.Checking.Verdicts;
 /// <summary>The verdicts on a run, as a pure function of its history. Where the evidence has two readings, it does not accuse.</summary>
 internal sealed class Judge(History history, Baseline baseline, Reading reading, CheckOptions options)
 {
+    private const string LateAdvice = " If the application sends it later from its own store, raise --settle.";
+
     private readonly Comparison _comparison = new(history, baseline);
 
     private ClientFacts Client => baseline.Client;
@@ -25,7 +28,15 @@ internal sealed class Judge(History history, Baseline baseline, Reading reading,
             return [Finding.NotJudged("The fault never hit, because the application did not send the request that it waits for.")];
         }
 
-        Finding?[] findings = [.. JudgeMissing(), JudgeDuplicates(), JudgeOrder(), JudgeSetAside()];
+        List<Finding?> findings =
+            [.. JudgeMissing(), JudgeConsistency(), JudgeAcceptance(), JudgeDuplicates(), JudgeOrder(), JudgeSetAside()];
+
+        // Any other failure already explains a different state.
+        if (!findings.Exists(finding => finding?.Level == Level.Failure))
+        {
+            findings.Add(JudgeState());
+        }
+
         return [.. findings.OfType<Finding>().OrderByDescending(finding => finding.Level)];
     }
 
@@ -50,7 +61,7 @@ internal sealed class Judge(History history, Baseline baseline, Reading reading,
             isFromRetry ? Cause.OvertakenRetry : Cause.ConcurrentWork);
 
         bool HadOrder(string place) =>
-            place != History.Results && Client.GroupType != GroupView.Share && withoutFaults.Overtakings(place).Count == 0;
+            History.IsTopic(place) && Client.GroupType != GroupView.Share && withoutFaults.Overtakings(place).Count == 0;
     }
 
     private IEnumerable<Finding> JudgeMissing()
@@ -67,12 +78,13 @@ internal sealed class Judge(History history, Baseline baseline, Reading reading,
 
         // The report explains the first record, and one whose output reached the broker has the clearest timeline.
         List<Input> certain = [.. missing.Where(input => DoubtAbout(input) is null).OrderByDescending(WasProduced)];
-        List<Input> committed = certain.FindAll(input => input.State == InputState.Committed);
+        List<Input> committed = certain.FindAll(IsPassed);
         if (committed.FindAll(input => _comparison.PossibleDeadLetterTopicOf(input) is null) is [var first, ..] lost)
         {
             string place = _comparison.PlaceWithTooFew(first)!;
+            string finality = options.HasRequests ? "although the request was accepted" : "and Kafka will not deliver the record again";
             string evidence = $"{Counts(first, place, baseline.Fewest(first, place))} Nothing more came within {waited} or at the stop, "
-                + "and Kafka will not deliver the record again.";
+                + $"{finality}.{(first.IsSkipped ? "" : LateAdvice)}";
             yield return new Finding(Verdict.Lost, Level.Failure, lost, evidence, CauseOfLoss(first));
         }
 
@@ -82,7 +94,7 @@ internal sealed class Judge(History history, Baseline baseline, Reading reading,
             yield return new Finding(Verdict.DeadLettered, Level.Warning, diverted, evidence);
         }
 
-        if (certain.FindAll(input => input.State == InputState.Uncommitted) is [_, ..] stuck)
+        if (certain.FindAll(input => !IsPassed(input)) is [_, ..] stuck)
         {
             yield return Stuck(stuck, $"It is not committed, and the application made no progress for {waited}. It might recover later.");
         }
@@ -93,6 +105,84 @@ internal sealed class Judge(History history, Baseline baseline, Reading reading,
             yield return Finding.NotJudged(reason) with { Inputs = open };
         }
     }
+
+    private static bool IsPassed(Input input) => input.State == InputState.Committed || input.IsSkipped;
+
+    private Finding? JudgeConsistency()
+    {
+        if (history.FatalExits > 0 || _comparison.Inconsistent() is not [var first, ..] inputs)
+        {
+            return null;
+        }
+
+        string topic = _comparison.TopicBehindRows(first)!;
+        string evidence = $"After {Wording.Count(first.Attempts, "attempt")}, it has "
+            + $"{Wording.Count(_comparison.CountOf(first, History.Results), "row")} in {History.Results}, but "
+            + $"{Wording.Count(_comparison.CountOf(first, topic), "record")} in {topic}. "
+            + $"No further record came within {Wording.Seconds(history.Settle)} or at the stop.{LateAdvice}";
+        return new Finding(Verdict.Inconsistent, Level.Failure, inputs, evidence, Cause.DualWrite);
+    }
+
+    // Earlier requests prove nothing, because a service may refuse the repetition of one that has taken effect.
+    private Finding? JudgeAcceptance()
+    {
+        List<Input> unaccepted = _comparison.Unaccepted();
+        if (!history.Inputs.TakeLast(InputPlan.Wave).All(unaccepted.Contains))
+        {
+            return null;
+        }
+
+        string evidence = $"The service accepted none of the last requests, and made no progress for {Wording.Seconds(baseline.Settle)}.";
+        return new Finding(Verdict.Stuck, Level.Failure, unaccepted, evidence, Cause.NoAcceptance);
+    }
+
+    private Finding? JudgeState()
+    {
+        if (_comparison.HasSameState)
+        {
+            return null;
+        }
+
+        string evidence = StateDifference.Of(history, baseline.History);
+        List<Input> open = [.. history.Inputs.Where(input => input.Poison is null && !IsPassed(input))];
+        if (open.Count > 0 && (history.FatalExits > 0 || (Client.Group is not null && !baseline.IsCommitted(history))))
+        {
+            return Stuck(open, $"It is not committed, and the application made no progress for {Wording.Seconds(history.Settle)}.");
+        }
+
+        if (DoubtAboutState() is { } doubt)
+        {
+            return Finding.Untested($"{evidence} That may be right, because {doubt}.", options.IsStrict);
+        }
+
+        if (reading.Duplicate == Cause.ReadUncommitted)
+        {
+            return new Finding(Verdict.StateDiffers, options.IsExactlyOnce ? Level.Failure : Level.Note, [], evidence, reading.Duplicate);
+        }
+
+        Cause cause = history.Inputs.Any(input => input.IsSkipped) ? CauseOfJump() : Cause.StateNotAtomic;
+        return new Finding(Verdict.StateDiffers, Level.Failure, [], $"{evidence} If it catches up later, raise --settle.", cause);
+    }
+
+    private string? DoubtAboutState()
+    {
+        if (history.Inputs.Any(input => input.Poison is not null))
+        {
+            return "the application may have counted invalid records";
+        }
+
+        // The first requests are repeated only while the application starts.
+        if (_comparison.Unaccepted().Count > 0 || history.Inputs.Skip(InputPlan.WarmUp).Any(input => input.Attempts > 1))
+        {
+            return "requests failed or were repeated";
+        }
+
+        return CountDeadLetters(history) > CountDeadLetters(baseline.History) ? "the application wrote dead letters" : null;
+    }
+
+    private int CountDeadLetters(History run) => run.UnreadableDeadLetters
+        + run.Inputs.Count(input => input.State == InputState.Rejected)
+        + run.Sightings.Where(seen => baseline.MayHoldDeadLetters(seen.Place, run.Client)).DistinctBy(seen => seen.Input).Count();
 
     private string DeadLetterAdvice(Input input) => _comparison.PossibleDeadLetterTopicOf(input) is { } topic
         ? $" Its id appeared in {topic}. If that is a dead-letter topic, add --dead-letters {topic}."
@@ -109,7 +199,17 @@ internal sealed class Judge(History history, Baseline baseline, Reading reading,
             return $"the record still waits in {topic}, which the application reads. Raise --settle.";
         }
 
-        if (Client.Group is null)
+        if (input.IsSkipped)
+        {
+            return null;
+        }
+
+        if (input.State == InputState.Committed && MayAllBeDeadLetters())
+        {
+            return "the dead letters include records without a readable id. Copy the record's id into a header of its dead letter.";
+        }
+
+        if (Client.Group is null && !options.HasRequests)
         {
             return "the application commits no offsets to Kafka, so it may or may not read the record again.";
         }
@@ -120,6 +220,22 @@ internal sealed class Judge(History history, Baseline baseline, Reading reading,
         }
 
         return null;
+    }
+
+    private bool MayAllBeDeadLetters()
+    {
+        int explained = baseline.History.UnreadableDeadLetters + history.Inputs.Count(input => input.Poison is not null);
+        return history.UnreadableDeadLetters - explained >= _comparison.Missing().Count(IsPassed);
+    }
+
+    private Cause CauseOfJump()
+    {
+        if (Client.Group is null)
+        {
+            return Cause.NoCommits;
+        }
+
+        return history.HadOffsets ? Cause.IgnoredCommits : Cause.ResetToLatest;
     }
 
     private Finding Stuck(List<Input> inputs, string evidence)
@@ -143,7 +259,13 @@ internal sealed class Judge(History history, Baseline baseline, Reading reading,
 
         if (HasStep(StepKind.Reset, input))
         {
-            return Cause.ResetToLatest;
+            return CauseOfJump();
+        }
+
+        bool isOutputFault = reading.Loss == Cause.UncheckedDelivery || reading.Loss == Cause.RetriesExhausted;
+        if (isOutputFault && _comparison.PlaceWithTooFew(input) == History.Http && WasProduced(input))
+        {
+            return Cause.IgnoredStatus;
         }
 
         if (Client.GroupType == GroupView.Share)
@@ -153,12 +275,16 @@ internal sealed class Judge(History history, Baseline baseline, Reading reading,
         }
 
         // With acks=0, a closed connection also drops requests that the broker has never read.
-        if (Client.Acks == 0 && (WasProduced(input) || reading.Loss == Cause.UncheckedDelivery))
+        if (Client.Acks == 0 && (WasProduced(input) || isOutputFault))
         {
             return Cause.WeakAcks;
         }
 
-        return reading.Loss == Cause.WeakAcks && Client.Acks is not (0 or 1) ? Cause.UncheckedDelivery : reading.Loss;
+        Cause cause = reading.Loss == Cause.WeakAcks && Client.Acks is not (0 or 1) ? Cause.UncheckedDelivery : reading.Loss;
+
+        // A service that has written the record has lost it in its own consumer.
+        bool isHandedOver = history.Client.Reads.Any(topic => _comparison.CountOf(input, topic) > 0);
+        return options.HasRequests && cause != Cause.WeakAcks && !isHandedOver ? Cause.EarlyResponse : cause;
     }
 
     private Finding? JudgeDuplicates()
@@ -168,15 +294,15 @@ internal sealed class Judge(History history, Baseline baseline, Reading reading,
             return null;
         }
 
-        Cause cause = CauseOfDuplicate();
+        string place = _comparison.PlaceWithTooMany(first)!;
+        Cause cause = CauseOfDuplicate(place);
         bool hasNoCure = cause == Cause.Redelivery || (cause == Cause.NoIdempotence && Client.Library == ClientLibrary.KafkaGo);
         Level level = hasNoCure ? Level.Note : LevelOf(Verdict.Duplicated);
-        string place = _comparison.PlaceWithTooMany(first)!;
         string evidence = Counts(first, place, baseline.Most(first, place));
         return new Finding(Verdict.Duplicated, options.IsExactlyOnce ? Level.Failure : level, inputs, evidence, cause);
     }
 
-    private Cause CauseOfDuplicate()
+    private Cause CauseOfDuplicate(string place)
     {
         Cause cause = reading.Duplicate;
         if (cause == Cause.NoCommitAtStop && baseline.CommitsTooLow)
@@ -184,7 +310,12 @@ internal sealed class Judge(History history, Baseline baseline, Reading reading,
             return Cause.CommitTooLow;
         }
 
-        bool isRefuted = cause == Cause.NoIdempotence && (Client.IsIdempotent || !baseline.HasOutputTopic);
+        if (cause == Cause.NoCommitAtStop && options.HasRequests)
+        {
+            return Cause.Redelivery;
+        }
+
+        bool isRefuted = cause == Cause.NoIdempotence && (Client.IsIdempotent || !baseline.HasOutputTopic || place == History.Http);
         if (cause != Cause.Redelivery && !isRefuted)
         {
             return cause;
@@ -201,7 +332,14 @@ internal sealed class Judge(History history, Baseline baseline, Reading reading,
         }
 
         string action = _comparison.DeadLetterTopicOf(first) is { } topic ? $"wrote it to {topic}" : "rejected it";
-        return new Finding(Verdict.DeadLettered, Level.Note, inputs, $"The record is valid, but the application {action}.");
+        string evidence = $"The record is valid, but the application {action}.";
+        if (!_comparison.TurnsAway([.. history.Inputs.Where(input => input.Poison is null && input.Number >= history.FirstLateInput)]))
+        {
+            return new Finding(Verdict.DeadLettered, Level.Note, inputs, evidence);
+        }
+
+        string lasting = $"It did the same with all records that came {Wording.Seconds(baseline.Settle)} after the fault.";
+        return new Finding(Verdict.DeadLettered, Level.Warning, inputs, $"{evidence} {lasting}", Cause.NoReconnect);
     }
 
     private Level LevelOf(Verdict verdict) => reading.WarnsOf == verdict ? Level.Warning : Level.Note;

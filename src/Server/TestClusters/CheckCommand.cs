@@ -1,8 +1,12 @@
+using Compat.Brokers.Hosting;
 using Compat.Checking;
 using Compat.Checking.Setup;
+using Compat.Platform.Processes;
 using Compat.Platform.Shells;
+using Compat.Schemas.Serdes;
 using Compat.Text.Times;
 using Compat.Tools.Framework;
+using Compat.Web;
 
 namespace Compat.Server.TestClusters;
 
@@ -11,6 +15,7 @@ internal sealed class CheckCommand(ToolRun run)
 {
     // A line that wraps cannot be overwritten.
     private const int MaxStatusLength = 79;
+    private const int MaxStubConnections = 1000;
 
     private readonly Dictionary<string, Func<CheckResult, string>> _formats = new()
     {
@@ -61,16 +66,25 @@ internal sealed class CheckCommand(ToolRun run)
             UsageException.ThrowIf(Arguments.All(option).Contains(""), $"--{option} needs a value");
         }
 
+        UsageException.ThrowIf(Arguments.Has("post") && Arguments.Has("send"), "takes either --post or --send");
+        UsageException.ThrowIf(
+            (Arguments.Has("post") || Arguments.Has("send")) && (Arguments.Has("ordered") || Arguments.Has("value-format")),
+            "--ordered and --value-format need an input topic, so they do not work with --post or --send");
         var variables = new CommandVariables(Arguments.All("env"));
         string artifacts = Arguments.Text("artifacts") ?? Path.Combine(Path.GetTempPath(), $"check-report-{Path.GetRandomFileName()}");
         return new CheckOptions
         {
             Command = Arguments.Words,
             Input = Arguments.Text("input")!,
-            Variables = (kafka, folder) => variables.For(kafka, new Dictionary<string, string> { ["dir"] = folder }),
+            Variables = variables.For,
             Artifacts = run.Files.FullPath(artifacts),
             Repeat = RepeatCommand,
             Cluster = ProgramCluster.OptionsOf(new ClusterArguments(Arguments)),
+            Post = ParseUrl(),
+            Send = Arguments.Text("send"),
+            ValueFormat = ParseFormat(),
+            Http = OpenStub(),
+            State = Arguments.Text("state"),
             Outputs = Arguments.All("output"),
             DeadLetters = Arguments.All("dead-letters"),
             Results = Arguments.Text("results"),
@@ -83,6 +97,34 @@ internal sealed class CheckCommand(ToolRun run)
             IsOrdered = Arguments.Has("ordered"),
             IsStrict = Arguments.Has("strict"),
         };
+    }
+
+    private Uri? ParseUrl()
+    {
+        if (Arguments.Text("post") is not { } text)
+        {
+            return null;
+        }
+
+        return Uri.TryCreate(text, UriKind.Absolute, out Uri? url) && url.Scheme is "http" or "https"
+            ? url
+            : throw UsageException.BadValue("post", "a URL such as http://localhost:8080/orders", text);
+    }
+
+    private PayloadFormat ParseFormat()
+    {
+        string name = Arguments.Text("value-format") ?? PayloadFormat.Auto.Name();
+        return PayloadFormats.Parse(name) ?? throw new UsageException(PayloadFormats.Unknown("--value-format", name));
+    }
+
+    private HttpStub? OpenStub()
+    {
+        if (!Arguments.All("env").Concat(Arguments.Words).Any(text => text.Contains(HttpStub.Placeholder, StringComparison.Ordinal)))
+        {
+            return null;
+        }
+
+        return new HttpStub(decide => SitePort.OpenOnLoopback(() => StubSite.Create(decide), MaxStubConnections, HostMachine.Time));
     }
 
     private TimeSpan? ParseTime(string option)

@@ -1,3 +1,4 @@
+using Compat.Schemas.Serdes;
 using Compat.Tools.Framework;
 
 namespace Compat.Tools.TestClusters;
@@ -23,15 +24,21 @@ internal static class CheckTool
         Options =
         [
             Option.Value("input", "FILE", "sample records with {id}, {uuid} or {number}; the file's name is the input topic"),
+            Option.Value("post", "URL", "send the samples as HTTP requests, and not to a topic"),
+            Option.Value("send", "COMMAND", "send each sample to this command's standard input; exit code 0 means accepted"),
+            Option.Value("value-format", "FORMAT", "the input topic's format; unprefixed is Avro or Protobuf without a schema id")
+                .Suggests([.. PayloadFormats.Names]),
             Option.Value("output", "TOPIC", "a topic of outputs; default: those of the run without faults").Repeated(),
             Option.Value("results", "COMMAND", "prints one line for each output, such as a database query"),
+            Option.Value("state", "COMMAND", "prints state without ids, such as totals, which faults must not change"),
             Option.Value("dead-letters", "TOPIC", "an input in this topic is reported, but not lost").Repeated(),
             Option.Flag("exactly-once", "every duplicate fails"),
             Option.Flag("ordered", "every change in the order of a key's records fails"),
             Option.Flag("strict", "warnings fail too"),
             Option.Value("outage", "COMMAND", "keeps the application's database unavailable while it runs"),
             Option.Value("reset", "COMMAND", "runs before each scenario"),
-            Option.Value("env", "NAME=VALUE", "a variable, as for compat run; {dir} is a new folder for each scenario").Repeated(),
+            Option.Value("env", "NAME=VALUE", "a variable, as for compat run; {dir} is a new folder, {http} a URL for outputs")
+                .Repeated(),
             ClusterOptions.Port("a free one"),
             ClusterOptions.Override(),
             ClusterOptions.From(),

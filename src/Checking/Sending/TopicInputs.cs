@@ -1,4 +1,6 @@
 using Compat.Checking.Histories;
+using Compat.Checking.Inputs;
+using Compat.Checking.Traffic;
 using Compat.Client.Cluster;
 using Compat.Client.Producing;
 using Compat.Operations.Records;
@@ -6,11 +8,11 @@ using Compat.Platform.Processes;
 using Compat.Testing;
 using Compat.Wire;
 
-namespace Compat.Checking.Inputs;
+namespace Compat.Checking.Sending;
 
-/// <summary>Sends the inputs of one run. An input counts only after its acknowledgement.</summary>
-internal sealed class InputSender(TestKafka kafka, Samples samples, RecordCodec codec, Timeline timeline, CancellationToken cancellation)
-    : IAsyncDisposable
+/// <summary>Sends the inputs of one run to a topic. An input counts only after its acknowledgement.</summary>
+internal sealed class TopicInputs(
+    TestKafka kafka, Samples samples, RecordCodec codec, ClientTraffic traffic, Timeline timeline, CancellationToken cancellation) : IInputs
 {
     private static readonly PoisonKind[] PoisonKinds =
     [
@@ -22,19 +24,35 @@ internal sealed class InputSender(TestKafka kafka, Samples samples, RecordCodec 
     ];
 
     private readonly Producer _producer = new(kafka.Client.Requests, new ProducerOptions());
-    private readonly List<Input> _sent = [];
+    private volatile Input[] _sent = [];
     private List<PlannedInput>? _plan;
     private int _planned;
 
-    public IReadOnlyList<Input> Sent => _sent;
+    /// <summary>Whether a key must stay in its own partition, even if other partitions then get no inputs.</summary>
+    public required bool KeepsKeysTogether { get; init; }
 
-    /// <summary>The inputs that remain before the closing waves.</summary>
-    public int MainLeft => Math.Max(0, InputPlan.WarmUp + InputPlan.Main - _planned);
+    public IReadOnlyList<Input> Sent => Array.ConvertAll(_sent, input => input with
+    {
+        State = traffic.Commits.StateOf(new TopicPartition(samples.Topic, input.Partition), input.Offset),
+        HasArrived = traffic.Fetches.HasFetched(input),
+        IsSkipped = traffic.Fetches.HasSkipped(input),
+    });
+
+    /// <summary>It needs a position in every partition, because many consumers start at the end.</summary>
+    public bool IsReady => traffic.Fetches.Partitions >= kafka.PartitionsOf(samples.Topic);
 
     // Keys may need a schema that the application registers at its start.
     private List<PlannedInput> Plan => _plan ??= CreatePlan();
 
-    public async Task SendAsync(int count) => _sent.AddRange(await DeliverAsync(_producer, Prepare(count)));
+    public Task ExpectInstanceAsync()
+    {
+        traffic.Fetches.ForgetInstance();
+        return Task.CompletedTask;
+    }
+
+    public Task FinishAsync() => Task.CompletedTask;
+
+    public async Task SendAsync(int count) => Add(await DeliverAsync(_producer, Prepare(count)));
 
     /// <summary>Sends inputs as a transactional producer does that fails once: aborted first, and then committed.</summary>
     public async Task<List<Input>> SendAfterAbortAsync(int count)
@@ -46,7 +64,7 @@ internal sealed class InputSender(TestKafka kafka, Samples samples, RecordCodec 
         await producer.AbortAsync(cancellation);
         List<Input> committed = await DeliverAsync(producer, records);
         await producer.CommitAsync(cancellation);
-        _sent.AddRange(committed);
+        Add(committed);
         return committed;
     }
 
@@ -65,11 +83,13 @@ internal sealed class InputSender(TestKafka kafka, Samples samples, RecordCodec 
         }
 
         records.InsertRange(count / 2, poison);
-        _sent.AddRange(await DeliverAsync(_producer, records));
-        return _sent.FindAll(input => input.Poison is not null);
+        Add(await DeliverAsync(_producer, records));
+        return [.. _sent.Where(input => input.Poison is not null)];
     }
 
     public ValueTask DisposeAsync() => _producer.DisposeAsync();
+
+    private void Add(List<Input> inputs) => _sent = [.. _sent, .. inputs];
 
     // Such a topic refuses records without a key.
     private bool IsCompacted() => kafka.LogsOf(samples.Topic) is [{ Config.CleanupCompact: true }, ..];
@@ -79,9 +99,9 @@ internal sealed class InputSender(TestKafka kafka, Samples samples, RecordCodec 
     private List<PlannedInput> CreatePlan()
     {
         int partitions = kafka.PartitionsOf(samples.Topic);
-        IEnumerable<int?> homes = Enumerable.Range(0, samples.Count)
-            .Select(sample => InputPlan.HomeOf(UntrackedCopy(sample), samples.HasFixedKey(sample), partitions));
-        return InputPlan.Create([.. homes], partitions);
+        List<RecordLine> copies = [.. Enumerable.Range(0, samples.Count).Select(UntrackedCopy)];
+        IEnumerable<int?> homes = copies.Select((copy, sample) => InputPlan.HomeOf(copy, samples.HasFixedKey(sample), partitions));
+        return InputPlan.Create([.. homes], partitions, spreads: !KeepsKeysTogether && copies.TrueForAll(copy => copy.Partition is null));
     }
 
     private List<Prepared> Prepare(int count)
