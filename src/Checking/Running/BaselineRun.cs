@@ -21,17 +21,19 @@ internal sealed class BaselineRun(Stage stage, Action<string> status)
     {
         // The inputs must change the state, so it is read before them.
         await stage.Outputs.PollAsync();
+        var obstacles = new ObstacleWatch(stage);
         await stage.Inputs.SendAsync(InputPlan.WarmUp);
         await RequireAcceptanceAsync();
 
         // Inputs that directly follow a periodic commit show its whole interval.
-        bool commits = stage.Traffic.Profile.UsesGroup && await _supervisor.WatchAsync("the first commit", CommitLimit, IsCommitted);
+        bool commits = stage.Traffic.Profile.UsesGroup
+            && await _supervisor.WatchAsync("the first commit", CommitLimit, obstacles.Guard(IsCommitted));
         await stage.Inputs.SendAsync(InputPlan.Total - InputPlan.WarmUp);
         await RequireAcceptanceAsync();
         await _supervisor.WatchAsync(
             "outputs and commits",
             Durations.Longest(OutputLimit, stage.Options.Settle ?? default),
-            history => (!commits || IsCommitted(history)) && IsAtRest(history));
+            obstacles.Guard(history => (!commits || IsCommitted(history)) && IsAtRest(history)));
     });
 
     // An application that commits one too low never commits a partition's last record.

@@ -34,6 +34,7 @@ internal sealed class ClientRequest(HookedRequest hooked, ClientTraffic traffic,
         }
 
         Batches.ForEach(OnAnswered);
+        traffic.Profile.OnResponse(hooked.Context.ApiKey, Body, Response);
         if (Response.FindErrors() is [var error, ..])
         {
             NoteFailedCommit(error.Code);
