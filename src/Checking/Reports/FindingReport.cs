@@ -45,7 +45,7 @@ internal sealed record FindingReport(
             Verdict.StateDiffers => "state differs",
             _ => Report.NameOf(finding.Verdict),
         };
-        string noun = history.InputTopic == History.Requests ? "request" : "record";
+        string noun = NounOf(history);
         int sent = history.Inputs.Count(input => input.Poison is null);
         return new FindingReport(
             finding.Verdict,
@@ -62,6 +62,8 @@ internal sealed record FindingReport(
         };
     }
 
+    private static string NounOf(History history) => history.InputTopic == History.Requests ? "request" : "record";
+
     private static RecordReport RecordOf(Input input, string topic) =>
         new(topic, input.Partition, input.Offset, Cut(input.Key), Cut(input.Value));
 
@@ -72,7 +74,7 @@ internal sealed record FindingReport(
         List<StepReport> steps =
         [
             .. history.Steps.Where(step => step.Concerns(input))
-                .Append(new Step(input.SentAt, StepKind.Input, "The record was sent."))
+                .Append(new Step(input.SentAt, StepKind.Input, $"The {NounOf(history)} was sent."))
                 .OrderBy(step => step.At)
                 .Select(step => new StepReport(Math.Round(step.At.TotalSeconds, 3), step.Kind, step.Text)),
         ];

@@ -44,6 +44,7 @@ internal sealed class ProblemReport
                 .OrderByDescending(problem => problem.Level),
         ];
 
-        Cause? RootOf(Cause? cause) => cause?.Root is { } root && all.Exists(each => each.Finding.Cause == root) ? root : cause;
+        Cause? RootOf(Cause? cause) =>
+            cause?.Root is { } root && all.Exists(each => each.Finding.Cause == root) ? RootOf(root) : cause;
     }
 }

@@ -39,8 +39,8 @@ internal sealed partial class ApplicationStart(Stage stage, Baseline? baseline, 
             if (stage.Application.HasExited)
             {
                 int exitCode = await stage.Application.RemoveExitedAsync();
-                throw new CheckException($"The application exited with {exitCode} before it read {stage.Topic}. "
-                    + "The command must run in the foreground until it is stopped.");
+                string advice = exitCode == 0 ? " The command must run in the foreground until it is stopped." : "";
+                throw new CheckException($"The application exited with {exitCode} before it read {stage.Topic}.{advice}");
             }
 
             TimeSpan now = stage.Timeline.Now;

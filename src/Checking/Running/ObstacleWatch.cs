@@ -27,7 +27,8 @@ internal sealed class ObstacleWatch(Stage stage)
     private void ThrowIfObstructed(History history)
     {
         TimeSpan now = stage.Timeline.Now;
-        if (history.Sightings.Count > 0 || stage.Options.Settle is not null || now - _lastLook < Interval)
+        bool hasOutput = history.Sightings.Count > 0 || history.StateChanges > 0;
+        if (hasOutput || stage.Options.Settle is not null || now - _lastLook < Interval)
         {
             return;
         }

@@ -59,6 +59,9 @@ internal sealed class ClientProfile(string inputTopic, TopicNames names)
             TransactionalIds = Union(TransactionalIds, named.TransactionalIds);
             UsesGroup |= request.Body is FindCoordinatorRequest { KeyType: 0 };
             Facts = Facts with { Names = Union(Facts.Names, named.Topics) };
+
+            // Some services only produce, and some clients name their software only on their first connection.
+            Facts = Facts with { Library = Facts.Library ?? LibraryOf(request) };
             if (request.Body is FetchRequest or ShareFetchRequest or JoinGroupRequest)
             {
                 _consumerLibrary ??= LibraryOf(request);
@@ -73,7 +76,6 @@ internal sealed class ClientProfile(string inputTopic, TopicNames names)
 
             if (request.Body is ProduceRequest produce)
             {
-                Facts = Facts with { Library = Facts.Library ?? LibraryOf(request) };
                 OnProduce(produce, batches, named.Topics);
             }
 
@@ -126,7 +128,8 @@ internal sealed class ClientProfile(string inputTopic, TopicNames names)
     private static ClientLibrary? LibraryOf(HookedRequest request)
     {
         string? assignor = (request.Body as JoinGroupRequest)?.Protocols.FirstOrDefault()?.Name;
-        return ClientLibrary.Recognize(request.Context.Connection.SoftwareName, request.Context.ClientId, assignor);
+        string software = (request.Body as ApiVersionsRequest)?.ClientSoftwareName ?? request.Context.Connection.SoftwareName;
+        return ClientLibrary.Recognize(software, request.Context.ClientId, assignor);
     }
 
     private static string? TypeJoinedBy(IRequest request) => request switch

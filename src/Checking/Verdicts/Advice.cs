@@ -16,18 +16,26 @@ internal static class Advice
     private static readonly Change[] Changes =
     [
         new(Librdkafka, "Set enable.auto.offset.store=false, and store each offset after the work.", EarlyCommit),
-        new(Librdkafka, "Read each delivery report, because flush also returns after a failure.", UncheckedDelivery),
+        new(Librdkafka, "Read each delivery report, because flush also returns after a failure.", UncheckedDelivery, EarlyResponse),
         new(Librdkafka, "Set auto.offset.reset=earliest.", ResetToLatest),
         new(Librdkafka, "Set enable.idempotence=true.", Retries),
         new(Librdkafka, "Set isolation.level=read_committed.", ReadUncommitted),
 
         new(Dotnet, "Set EnableAutoOffsetStore = false, await ProduceAsync or the other work, and then call StoreOffset.", Unawaited),
         new(Dotnet, "Retry after a ProduceException.", UncheckedDelivery),
+        new(Dotnet, "Await ProduceAsync before the response.", EarlyResponse),
         new(Dotnet, "Set AutoOffsetReset = AutoOffsetReset.Earliest.", ResetToLatest),
         new(Dotnet, "Set EnableIdempotence = true.", Retries),
         new(Dotnet, "Set IsolationLevel = IsolationLevel.ReadCommitted.", ReadUncommitted),
 
         new(Wolverine, "Add ProcessInline() to the listener and SendInline() to the publishing rule.", [.. Unawaited, CommitAtStop]),
+        new(
+            Wolverine,
+            "Even SendInline() discards a message after three attempts. Configure a message store, "
+                + "and use UseDurableOutbox() instead, with ProcessInline() on the listener.",
+            RetriesExhausted),
+        new(Wolverine, "In ConfigureConsumers, set AutoOffsetReset = AutoOffsetReset.Earliest.", ResetToLatest),
+        new(Wolverine, "In ConfigureProducers, set EnableIdempotence = true.", Retries),
 
         new(KafkaFlow, "Retry the send inside the handler.", UncheckedDelivery),
 
@@ -39,7 +47,7 @@ internal static class Advice
             "DefaultErrorHandler skips a record after ten attempts. Give it an unlimited back-off, "
                 + "and pass validation errors to addNotRetryableExceptions.",
             SwallowedError,
-            UncheckedDelivery),
+            RetriesExhausted),
         new(Spring, "Wrap the deserializers in ErrorHandlingDeserializer, and pass validation errors to addNotRetryableExceptions.", Poison),
 
         new(SpringCloudStream, "Set spring.cloud.stream.kafka.default.producer.sync=true.", Unawaited),
@@ -67,11 +75,26 @@ internal static class Advice
 
         new(NestJs, "Write await lastValueFrom(client.emit(...)).", [.. Unawaited, CommitAtStop]),
         new(NestJs, "Call app.enableShutdownHooks().", CommitAtStop, NoCommitAtStop),
+        new(NestJs, "Add subscribe: { fromBeginning: true } to the microservice's options.", ResetToLatest),
+        new(NestJs, "Add producer: { idempotent: true } to the client's options, and emit each record with a key.", Retries),
+
+        new(Platformatic, "Consume with autocommit: false, await producer.send, and then await message.commit().", Unawaited),
+        new(Platformatic, "Set mode: 'committed'.", [.. Unawaited, IgnoredCommits, ResetToLatest]),
+        new(Platformatic, "Set fallbackMode: 'earliest'.", ResetToLatest),
+        new(Platformatic, "Create the producer with idempotent: true.", Retries),
+
+        new(KafkaPython, "Set enable_auto_commit=False, wait with send(...).get(), and then call commit.", Unawaited),
+        new(KafkaPython, "Set auto_offset_reset='earliest'.", ResetToLatest),
+        new(KafkaPython, "Set enable_idempotence=True, which needs version 2.2 or later.", Retries),
+        new(KafkaPython, "Set isolation_level='read_committed', which needs version 2.2 or later.", ReadUncommitted),
 
         new(Aiokafka, "Set enable_auto_commit=False, await send_and_wait, and then await commit.", Unawaited),
+        new(Aiokafka, "Set auto_offset_reset='earliest'.", ResetToLatest),
+        new(Aiokafka, "Set isolation_level='read_committed'.", ReadUncommitted),
         new(Aiokafka, "Set enable_idempotence=True.", Retries),
 
-        new(FastStream, "Give the subscriber a group_id and ack_policy=AckPolicy.NACK_ON_ERROR, and handle invalid records.", Unawaited),
+        new(FastStream, "Give the subscriber a group_id.", NoCommits),
+        new(FastStream, "Set ack_policy=AckPolicy.NACK_ON_ERROR, and add a handler for invalid records.", [.. Unawaited, NoCommits]),
 
         new(Sarama, "Set Consumer.Offsets.Initial = OffsetOldest.", ResetToLatest),
         new(Sarama, "Set Producer.Idempotent = true, Producer.RequiredAcks = WaitForAll and Net.MaxOpenRequests = 1.", Retries),

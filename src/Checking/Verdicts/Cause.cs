@@ -5,11 +5,11 @@ internal sealed class Cause(string text, string rule, Cause? root = null)
 {
     public static readonly Cause EarlyCommit = new(
         "Offsets are committed before the work is finished.",
-        "Commit an offset only after the record's outputs are acknowledged. After an error, retry or exit without a commit.");
+        "Commit an offset only after the record's outputs are acknowledged. Retry a failed one without a limit, or exit without a commit.");
 
     public static readonly Cause UncheckedDelivery = new(
         "An output fails, and its input is committed nevertheless.",
-        "Check the result of every send. After an error, retry or exit without a commit.",
+        "Check the result of every send. Retry a failed one without a limit, or exit without a commit.",
         EarlyCommit);
 
     public static readonly Cause WeakAcks = new(
@@ -90,7 +90,8 @@ internal sealed class Cause(string text, string rule, Cause? root = null)
 
     public static readonly Cause RetriesExhausted = new(
         "The application gives up on an output that keeps failing, and commits its input.",
-        "Retry without a limit, exit without a commit, or write the record to a dead-letter topic.");
+        "Retry without a limit, exit without a commit, or write the record to a dead-letter topic.",
+        UncheckedDelivery);
 
     public static readonly Cause EarlyResponse = new(
         "The service reports success before its outputs are safe.",
@@ -102,7 +103,7 @@ internal sealed class Cause(string text, string rule, Cause? root = null)
 
     public static readonly Cause StateNotAtomic = new(
         "An input changes the state twice, or not at all.",
-        "Store each input's id in the transaction that changes the state, and skip known ids. Commit or respond after that.");
+        "Store each input's id in the transaction that changes the state, and skip known ids. Commit or respond only if it succeeds.");
 
     public static readonly Cause IgnoredStatus = new(
         "An HTTP request fails, and its input counts as finished nevertheless.",
@@ -118,7 +119,7 @@ internal sealed class Cause(string text, string rule, Cause? root = null)
 
     public static readonly Cause NoRecovery = new(
         "An error has ended or blocked the consuming loop.",
-        "Catch a failed commit and keep polling. After an error that the client cannot recover from, exit, so that the process restarts.");
+        "Keep consuming after a temporary error, such as a failed commit. After any other error, exit, so that the process restarts.");
 
     public string Text => text;
 

@@ -10,13 +10,14 @@ internal static partial class Diagnosis
     private const string TypeHeaderAdvice = """Add the header to each sample: {"headers": {"NAME": "TYPE"}, "value": ...}. """
         + "Its name is __TypeId__ in Spring, Message-Type in KafkaFlow and message-type in Wolverine.";
 
-    private const string FormatAdvice = "For Avro or Protobuf with a registry, register the schema with --from.";
+    private const string FormatAdvice =
+        "For Avro or Protobuf, give the schema with --from. If the application uses no registry, add --value-format unprefixed.";
 
     /// <summary>The problem, followed by its evident reasons. Without any, it lists the usual ones.</summary>
     public static string Explain(string problem, History history, string log)
     {
         List<string> reasons = Obstacles(history.Client, log);
-        if (reasons.Count == 0 && history is { Problem: null, FatalExits: 0, Sightings: [] })
+        if (reasons.Count == 0 && history is { Problem: null, FatalExits: 0, Sightings: [], State: null })
         {
             reasons.Add(UsualReasons(history));
         }
@@ -53,8 +54,13 @@ internal static partial class Diagnosis
             return $"Put the placeholder into a field that the application copies to its output. {FormatAdvice}";
         }
 
+        if (history.InputTopic == History.Requests)
+        {
+            return "Check that it takes the broker's address from KAFKA_BOOTSTRAP_SERVERS or --env. For late outputs, raise --settle.";
+        }
+
         int committed = history.Inputs.Count(input => input.State == InputState.Committed);
-        return $"It committed {committed} of {history.Inputs.Count} inputs. For outputs outside Kafka, --results must print the ids. "
+        return $"It committed {committed} of {history.Inputs.Count} inputs. For outputs outside Kafka, use --results, --state or {{http}}. "
             + $"A framework may skip records without a type header. {TypeHeaderAdvice} {FormatAdvice} For late outputs, raise --settle.";
     }
 

@@ -44,6 +44,15 @@ public sealed class FirstUseTests
     }
 
     [Fact]
+    [Trait("Needs", "Time")]
+    public async Task Output_topic_that_the_client_does_not_create_ends_the_first_run_early()
+    {
+        using var check = new CheckCall();
+        await check.RunAsync(2, Worker("creates-no-topics"));
+        Assert.Matches("no output within .* add --output invoices", check.Output);
+    }
+
+    [Fact]
     public async Task Interrupt_ends_the_application_and_its_children()
     {
         SystemFeatures.RequireProcFiles();

@@ -34,6 +34,13 @@ public sealed class ProblemReportTests
         ReportOf(Loss, library: null, "restart", "output-refused").Problems.Select(problem => problem.LikelyCause));
 
     [Fact]
+    public void Loss_in_a_long_refusal_is_its_own_problem_only_if_one_refusal_is_handled()
+    {
+        Assert.Single(ReportOf(Loss, library: null, "kill-before-output", "output-refused", "output-down").Problems);
+        Assert.Equal(2, ReportOf(Loss, library: null, "kill-before-output", "output-down").Problems.Count);
+    }
+
+    [Fact]
     public void Framework_without_a_tested_change_gets_only_the_rule() =>
         Assert.Equal(Cause.EarlyCommit.Rule, Assert.Single(ReportOf(Loss, ClientLibrary.KafkaFlow, "kill-before-output").Problems).Fix);
 

@@ -22,6 +22,7 @@ internal sealed class Worker(string[] traits, CancellationToken stopping) : IDis
         EnableIdempotence = true,
         TransactionalId = traits.Contains("transactions") ? "billing" : null,
         LingerMs = 0,
+        AllowAutoCreateTopics = !traits.Contains("creates-no-topics"),
     }).Build();
 
     public void Run()
