@@ -68,6 +68,9 @@ public sealed class Check(CheckOptions options, Action<string> print, Action<str
         Findings = [FindingReport.Of(Finding.NotJudged(cause.Message), new History { InputTopic = "" }, library: null)],
     };
 
+    private static ScenarioReport Skipped(Scenario scenario, string reason) =>
+        new(scenario.Name, scenario.Description, Outcome.Skipped) { SkipReason = reason };
+
     private List<Scenario> SelectScenarios()
     {
         List<string> names = [Report.BaselineName, .. Scenario.All.Select(scenario => scenario.Name)];
@@ -81,7 +84,7 @@ public sealed class Check(CheckOptions options, Action<string> print, Action<str
 
     private Samples ReadSamples()
     {
-        var samples = Samples.Read(options.Input, needsIds: options.State is null);
+        var samples = Samples.Read(options.Input, needsIds: options.State is null || options.HasRequests);
         bool writesInput = !options.HasRequests && options.Outputs.Concat(options.DeadLetters).Contains(samples.Topic);
         if (writesInput || options.Outputs.Intersect(options.DeadLetters).Any())
         {
@@ -174,7 +177,7 @@ public sealed class Check(CheckOptions options, Action<string> print, Action<str
         string? skipReason = _reasonToSkipRest ?? Array.Find(scenario.Needs, need => !need.IsMet(baseline, options))?.SkipReason;
         if (skipReason is not null)
         {
-            return new ScenarioReport(scenario.Name, scenario.Description, Outcome.Skipped) { SkipReason = skipReason };
+            return Skipped(scenario, skipReason);
         }
 
         try
@@ -205,6 +208,11 @@ public sealed class Check(CheckOptions options, Action<string> print, Action<str
             History history = await run.RecordAsync(scenario.Fault);
             List<Finding> findings = Conclude(run, history, scenario.Reading);
             Level? level = findings.Max(finding => (Level?)finding.Level);
+            if (run.SkipReason is { } reason && level is null or Level.Note)
+            {
+                return Skipped(scenario, reason);
+            }
+
             total += stage.Timeline.Now;
             if (report is null || Nullable.Compare(level, gravest) > 0)
             {
@@ -231,7 +239,8 @@ public sealed class Check(CheckOptions options, Action<string> print, Action<str
         }
 
         // Once the long wait was in vain, the application evidently has no slow recovery.
-        _hasConfirmedLoss |= history.Settle > run.Baseline.Settle && findings.Exists(finding => finding.Level >= Level.Unknown);
+        _hasConfirmedLoss |= history.Settle > run.Baseline.Settle && history.FatalExits == 0
+            && findings.Exists(finding => finding.Level >= Level.Unknown);
         if (run.Stage.HasSurvivor)
         {
             _reasonToSkipRest = "an earlier instance still runs";

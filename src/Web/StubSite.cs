@@ -44,7 +44,10 @@ public static class StubSite
         private static async Task<string> ReadAsync(HttpRequest request)
         {
             using var body = new StreamReader(request.Body, leaveOpen: true);
-            return $"{request.Path}{request.QueryString}\n{string.Join('\n', request.Headers.Values)}\n{await body.ReadToEndAsync()}";
+            string content = await body.ReadToEndAsync();
+            string target = Uri.UnescapeDataString($"{request.Path}{request.QueryString}");
+            string text = request.HasFormContentType ? Uri.UnescapeDataString(content) : content;
+            return $"{target}\n{string.Join('\n', request.Headers.Values)}\n{text}";
         }
     }
 }

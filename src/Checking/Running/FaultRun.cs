@@ -46,6 +46,9 @@ internal sealed class FaultRun(Stage stage, Baseline baseline, Action<string> st
     /// <summary>A fault with a series of kills counts them here, because the application may not reach them all.</summary>
     public KillCount? Kills { get; set; }
 
+    /// <summary>Why the fault turned out not to apply.</summary>
+    public string? SkipReason { get; set; }
+
     /// <summary>What the fault could not test on this system. Such a run never passes.</summary>
     public string? Untested { get; set; }
 
@@ -193,9 +196,20 @@ internal sealed class FaultRun(Stage stage, Baseline baseline, Action<string> st
         HasFailedEarly = !await Supervisor.WatchAsync("the first outputs", StepLimit, IsWarm);
         if (HasFailedEarly)
         {
-            throw new CheckException(stage.Outputs.ResultsProblem
-                ?? "Outputs were missing before the fault. Each scenario has a new broker, "
-                + "whose offsets start at 0. If the application stores offsets, clear them with --reset, or keep them in {dir}.");
+            throw new CheckException(stage.Outputs.ResultsProblem ?? ExplainEarlyFailure());
         }
+
+        // The service's own consumer needs offsets too.
+        if (stage.Options.HasRequests && !HasPending(baseline.History))
+        {
+            await Supervisor.WatchAsync("the first commit", StepLimit, history => !HasPending(history));
+        }
+
+        static bool HasPending(History history) => history.Sightings.Any(seen => seen.IsPending);
     }
+
+    private string ExplainEarlyFailure() => new Comparison(stage.Observe(), baseline).Unaccepted() is [var first, ..]
+        ? $"Before the fault, a request {first.Response ?? "was not sent"}. If data of earlier runs is in the way, clear it with --reset."
+        : "Outputs were missing before the fault. Each scenario has a new broker, "
+            + "whose offsets start at 0. If the application stores offsets, clear them with --reset, or keep them in {dir}.";
 }

@@ -75,7 +75,14 @@ internal sealed class Recovery(Stage stage, Baseline baseline, Supervisor superv
 
     private Comparison Compare(History history) => new(history, baseline);
 
-    private bool IsWorking(History history) => !Compare(history).TurnsAway([.. history.Inputs.TakeLast(InputPlan.Wave)]);
+    // After dead letters, only a finished wave shows that the application works again.
+    private bool IsWorking(History history)
+    {
+        Comparison comparison = Compare(history);
+        List<Input> wave = [.. history.Inputs.TakeLast(InputPlan.Wave)];
+        bool isUndecided = comparison.SetAside().Count > 0 && comparison.Missing().Exists(wave.Contains);
+        return !isUndecided && !comparison.TurnsAway(wave);
+    }
 
     private bool IsComplete(History history)
     {

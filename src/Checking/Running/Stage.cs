@@ -3,7 +3,7 @@ using Compat.Brokers.Requests;
 using Compat.Checking.Applications;
 using Compat.Checking.Histories;
 using Compat.Checking.Inputs;
-using Compat.Checking.Outputs;
+using Compat.Checking.Observing;
 using Compat.Checking.Sending;
 using Compat.Checking.Setup;
 using Compat.Checking.Traffic;

@@ -23,6 +23,7 @@ internal sealed class Supervisor(Stage stage, Baseline? baseline, Action<string>
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(40);
     private static readonly TimeSpan RestartPause = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan LongestRestartPause = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan ConsumerLimit = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan ReadLimit = TimeSpan.FromSeconds(3);
 
     // It is more than the default rebalance timeout.
@@ -57,6 +58,7 @@ internal sealed class Supervisor(Stage stage, Baseline? baseline, Action<string>
             await (beforeStart?.Invoke() ?? Task.CompletedTask);
             stage.Application.NeedsGroupSignal = baseline?.History.NeedsGroupSignal;
             await new ApplicationStart(stage, baseline, status).RunAsync();
+            await WaitForOwnConsumerAsync();
             await steps();
             await stage.Inputs.FinishAsync();
             int fatalExits = IsCrashLoop ? _exits : 0;
@@ -159,6 +161,16 @@ internal sealed class Supervisor(Stage stage, Baseline? baseline, Action<string>
             Task pause = stage.DelayAsync(Quiet > ReadLimit ? 4 * Poll : Poll);
             await await Task.WhenAny(pause, end ?? pause);
             ExcuseGroupWait(stage.Timeline.Now - lookedAt);
+        }
+    }
+
+    // A service may open its port before its consumer has a position. But that consumer's topic may not exist before the first request.
+    private async Task WaitForOwnConsumerAsync()
+    {
+        if (stage.Options.HasRequests && baseline?.Client.Reads is not [])
+        {
+            Forgive();
+            await WaitAsync("a consumer in the service", ConsumerLimit, () => stage.Traffic.HasFetched);
         }
     }
 

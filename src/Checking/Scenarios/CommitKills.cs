@@ -50,7 +50,7 @@ internal sealed class CommitKills(FaultRun run)
 
     public async Task RunAsync()
     {
-        int rounds = run.Baseline.CommitInterval > SlowCommits ? 1 : Rounds;
+        int rounds = run.Baseline.CommitPeriod > SlowCommits ? 1 : Rounds;
         await KillInRoundsAsync(rounds);
         run.Kills = new KillCount(_hits, Math.Max(rounds, _hits));
     }

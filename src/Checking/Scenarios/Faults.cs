@@ -159,6 +159,13 @@ internal static class Faults
         await CommitKills.ApproachAsync(run, OutageBeforeCommit);
         Task outage = RunOutageAsync(run);
         await run.SendSlowlyAsync(Task.WhenAny(outage, run.Stage.DelayAsync(OutageBeforeCommit + Hold)));
+        if (outage.IsCompleted)
+        {
+            run.SkipReason = $"it needs an outage of more than {Wording.Seconds(OutageBeforeCommit + Hold)}";
+            await outage;
+            return;
+        }
+
         await run.Stage.Application.KillAsync();
         run.Stage.Timeline.Add(StepKind.Fault, "The application was killed.");
         await run.SendSlowlyAsync(outage);

@@ -49,6 +49,8 @@ internal sealed class ClientTraffic
     /// <summary>Why a broker has first closed a connection, such as an unsupported request version.</summary>
     public string? CloseReason { get; private set; }
 
+    public bool HasFetched { get; private set; }
+
     public bool HasConnections => !_connections.IsEmpty;
 
     /// <summary>Whether a broker holds a JoinGroup or SyncGroup, for example until a dead member's session ends.</summary>
@@ -91,6 +93,7 @@ internal sealed class ClientTraffic
 
         if (hooked.Body is FetchRequest fetch)
         {
+            HasFetched = true;
             fetch.MaxWaitMs = Math.Min(fetch.MaxWaitMs, MaxFetchWaitMs);
         }
 

@@ -99,6 +99,13 @@ internal sealed partial class Baseline
             return ExplainMissingIds(Places.Count == 0 ? "any output" : Wording.List(empty));
         }
 
+        // Otherwise a service whose records go to another broker would pass.
+        if (_options.HasRequests && Targets.Count == 0)
+        {
+            return $"No id of a request appeared in a topic. The application wrote {Wording.List(Client.Writes)}. The broker's address "
+                + "is in KAFKA_BOOTSTRAP_SERVERS. Put a placeholder into a field that the record gets. For late records, raise --settle.";
+        }
+
         foreach (string place in Places)
         {
             if (History.Inputs.FirstOrDefault(input => IsUnpredictable(input, place)) is { } input)
@@ -125,10 +132,15 @@ internal sealed partial class Baseline
         !History.IsChangelog(place) && !IsNamedDeadLetterTopic(place) && History.Inputs.Any(input => Fewest(input, place) > 0);
 
     // Configured intervals are round numbers.
-    private TimeSpan MeasureCommitPeriod()
+    private TimeSpan? MeasureCommitPeriod()
     {
         TimeSpan gap = Durations.Longest(History.CommitTimes.Zip(History.CommitTimes.Skip(1), (earlier, later) => later - earlier));
-        TimeSpan measured = gap > ShortestPeriod ? gap : CommitInterval;
+        TimeSpan measured = History.CommitTimes.Count > 1 ? gap : CommitInterval;
+        if (measured < ShortestPeriod)
+        {
+            return null;
+        }
+
         TimeSpan rounded = PeriodUnit * Math.Round(measured / PeriodUnit);
         return (rounded - measured).Duration() < PeriodJitter ? rounded : measured;
     }

@@ -116,6 +116,10 @@ internal sealed class Cause(string text, string rule, Cause? root = null)
         "An error has left the service unable to handle requests.",
         "After an error that a client cannot recover from, create a new client, or exit, so that the process restarts.");
 
+    public static readonly Cause ChangingGroup = new(
+        "The consumer has a new group at each start, and starts at the end of the partition.",
+        "Give the consumer a fixed group id.");
+
     public static readonly Cause NoRecovery = new(
         "An error has ended or blocked the consuming loop.",
         "Catch a failed commit and keep polling. After an error that the client cannot recover from, exit, so that the process restarts.");

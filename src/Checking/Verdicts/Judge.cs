@@ -235,6 +235,11 @@ internal sealed class Judge(History history, Baseline baseline, Reading reading,
             return Cause.NoCommits;
         }
 
+        if (history.Groups.Except(baseline.History.Groups).Any())
+        {
+            return Cause.ChangingGroup;
+        }
+
         return history.HadOffsets ? Cause.IgnoredCommits : Cause.ResetToLatest;
     }
 
@@ -284,7 +289,13 @@ internal sealed class Judge(History history, Baseline baseline, Reading reading,
 
         // A service that has written the record has lost it in its own consumer.
         bool isHandedOver = history.Client.Reads.Any(topic => _comparison.CountOf(input, topic) > 0);
-        return options.HasRequests && cause != Cause.WeakAcks && !isHandedOver ? Cause.EarlyResponse : cause;
+        if (!options.HasRequests || cause == Cause.WeakAcks || isHandedOver)
+        {
+            return cause;
+        }
+
+        // If only repeated requests are lost, the service took the first attempt's row for the whole work.
+        return _comparison.Missing().TrueForAll(each => each.Attempts > 1) ? Cause.DualWrite : Cause.EarlyResponse;
     }
 
     private Finding? JudgeDuplicates()

@@ -1,3 +1,6 @@
+using System.Buffers.Text;
+using System.Text;
+using System.Text.Json;
 using Compat.Checking.Inputs;
 using Compat.Checking.Setup;
 
@@ -30,5 +33,29 @@ public sealed class InputTests
         List<PlannedInput> plan = InputPlan.Create([2, null], partitions: 3);
         Assert.All(plan.Chunk(InputPlan.Wave), wave => Assert.Equal([0, 1, 2], wave.Select(input => input.Partition).Order()));
         Assert.Equal([2], plan.Where(input => input.Sample == 0).Select(input => input.Partition).Distinct());
+    }
+
+    [Theory]
+    [InlineData(true, 3)]
+    [InlineData(false, 1)]
+    public void One_key_reaches_every_partition_if_it_may_be_spread(bool spreads, int partitions) =>
+        Assert.Equal(partitions, InputPlan.Create([1], partitions: 3, spreads).DistinctBy(input => input.Partition).Count());
+
+    [Theory]
+    [InlineData(">>>???")]
+    [InlineData(">>>???.")]
+    [InlineData(">>>???..")]
+    public void Ids_are_found_in_encoded_bytes(string prefix)
+    {
+        var ids = new InputIds(new Random(1));
+        byte[] bytes = Encoding.UTF8.GetBytes(prefix + ids.Add(7).Id);
+        string[] envelopes =
+        [
+            JsonSerializer.Serialize(Convert.ToBase64String(bytes)),
+            Base64Url.EncodeToString(bytes),
+            $@"\x{Convert.ToHexString(bytes)}",
+            $"[{string.Join(", ", bytes)}]",
+        ];
+        Assert.All(envelopes, envelope => Assert.Equal(7, Assert.Single(ids.FindIn(envelope))));
     }
 }

@@ -8,6 +8,7 @@ public sealed class BugTests
 {
     [Theory]
     [InlineData("commits-first", "kill-after-commit", "lost", "StoreOffset")]
+    [InlineData("unchecked-shipments", "output-refused", "lost", "")]
     [InlineData("commits-too-low", "restart", "duplicated", "plus 1")]
     [InlineData("rejects-null", "poison", "stuck", "null keys and values")]
     [InlineData("isolation.level=read_uncommitted", "aborted-input", "duplicated", "ReadCommitted")]
@@ -15,7 +16,7 @@ public sealed class BugTests
     public async Task Worker_with_a_bug_gets_its_verdict_and_fix(string traits, string scenario, string verdict, string fix)
     {
         using var check = new CheckCall();
-        string[] options = verdict == "lost" ? ["--settle", "10s"] : ["--exactly-once"];
+        string[] options = verdict is "lost" or "stuck" ? ["--settle", "10s"] : ["--exactly-once"];
         await check.RunAsync(1, [.. Only(scenario), .. options, .. Worker(traits.Split(' '))]);
         check.AssertFinding(scenario, verdict, fix);
     }
@@ -31,6 +32,13 @@ public sealed class GroupTypeTests
         string[] scenarios = Only("kill-before-commit", "rebalance", "evicted");
         await check.RunAsync(0, [.. scenarios, "--exactly-once", .. Worker("transactions", "group.protocol=consumer")]);
         Assert.Contains("group billing (consumer), transactions", check.Output);
+    }
+
+    [Fact]
+    public async Task Worker_whose_topic_has_one_replica_is_judged_in_a_failover()
+    {
+        using var check = new CheckCall();
+        await check.RunAsync(0, [.. Only("leader-failover"), .. Worker("one-replica")]);
     }
 
     [Fact]
@@ -75,6 +83,14 @@ public sealed class ResultsTests
     }
 
     [Fact]
+    public async Task Worker_that_exits_until_a_slow_database_is_back_is_not_stuck()
+    {
+        const string Outage = """mv "$DB" "$DB.off"; sleep 2; { sleep 12; mv "$DB.off" "$DB"; } &""";
+        using var check = new CheckCall();
+        await check.RunAsync(0, [.. Database.TakeWhile(word => word != "--outage"), "--outage", Outage, .. Only("outage"), .. Worker()]);
+    }
+
+    [Fact]
     public async Task Failing_results_command_is_not_judged()
     {
         using var check = new CheckCall();
@@ -94,6 +110,19 @@ public sealed class RegistryFormatTests
         using var check = new CheckCall { Samples = """{"id": {number}}""" };
         await check.RunAsync(0, [.. Only("kill-before-output", "kill-before-commit"), .. Worker("avro")]);
         check.AssertFinding("kill-before-commit", "duplicated", "idempotent");
+    }
+
+    [Theory]
+    [Trait("Needs", "Time")]
+    [InlineData("orders.avsc", """{"type": "record", "name": "Order", "fields": [{"name": "id", "type": "long"}]}""", 5)]
+    [InlineData("orders.proto", """syntax = "proto3"; message Order { int64 id = 1; }""", 6)]
+    public async Task Numeric_ids_are_found_in_values_without_a_schema_id(string file, string schema, int size)
+    {
+        using var check = new CheckCall { Samples = """{"id": {number}}""" };
+        File.WriteAllText(check.PathOf(file), schema);
+        string[] format = ["--from", check.PathOf(file), "--value-format", "unprefixed", "--env", $"VALUE_SIZE={size}"];
+        await check.RunAsync(0, [.. Only("no-faults"), .. format, .. Worker()]);
+        Assert.Contains("45 had 1 output in invoices", check.Output);
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using Compat.Checking.Histories;
+using Compat.Checking.Scenarios;
 using Compat.Checking.Verdicts;
 using static Compat.Checking.Tests.Planted;
 
@@ -43,4 +44,34 @@ public sealed class BaselineTests
     [Fact]
     public void Outputs_without_ids_are_explained_with_the_topics_in_use() =>
         Assert.Contains("read orders and wrote invoices", new Baseline(Outputs(), Options).FindProblem());
+
+    [Fact]
+    public void Faults_also_hit_topics_that_the_ids_only_pass_through()
+    {
+        History history = Complete.AlsoIn("by-key", 0, 2).AlsoIn("store-changelog", 0, 2).AlsoIn("orders.DLT", 1, 3);
+        Assert.Equal(["invoices", "by-key"], new Baseline(history, Options with { Outputs = ["invoices"] }).Targets);
+    }
+
+    [Fact]
+    public void State_that_the_inputs_do_not_change_prevents_a_verdict()
+    {
+        Assert.Contains("did not change", new Baseline(Outputs(), Options with { State = "query" }).FindProblem());
+        Assert.Null(new Baseline(Outputs() with { StateChanges = 1 }, Options with { State = "query" }).FindProblem());
+    }
+
+    [Theory]
+    [InlineData("billing", "kill-after-commit")]
+    [InlineData(null, "kill-after-input")]
+    public void Application_without_output_topics_still_meets_a_crash(string? group, string scenario)
+    {
+        var baseline = new Baseline(Outputs() with { Client = new() { Group = group } }, Options);
+        Assert.All(Scenario.All.Single(each => each.Name == scenario).Needs, need => Assert.True(need.IsMet(baseline, Options)));
+    }
+
+    [Fact]
+    public void Service_that_writes_only_rows_gets_no_verdict()
+    {
+        var baseline = new Baseline(Outputs().AlsoIn(History.Results, 0, 1, 2, 3), Options with { Send = "call", Results = "query" });
+        Assert.Contains("No id of a request appeared in a topic", baseline.FindProblem());
+    }
 }

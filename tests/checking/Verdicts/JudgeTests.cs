@@ -1,4 +1,5 @@
 using Compat.Checking.Histories;
+using Compat.Checking.Setup;
 using Compat.Checking.Traffic;
 using Compat.Checking.Verdicts;
 using static Compat.Checking.Tests.Planted;
@@ -160,6 +161,83 @@ public sealed class JudgeTests
         Assert.Empty(history.Change(1, input => input with { Key = "b" }).Judged());
         Assert.Empty((history with { Sightings = [.. history.Sightings.Select(seen => seen with { Partition = seen.Input })] }).Judged());
         Assert.Empty(history.Judged(baseline: Outputs(1, 0, 2, 3)));
+    }
+
+    [Fact]
+    public void Jump_over_a_record_is_a_loss_also_without_commits_or_despite_them()
+    {
+        History history = Outputs(1, 2, 3).Uncommitted(0).Change(0, input => input with { IsSkipped = true });
+        history = history with { Steps = [new(default, StepKind.Reset, "", new OffsetRange(0, 0, 1))] };
+        Expect("Lost Failure 0", (history with { Client = Planted.Client with { Group = null } }).Judged(), Cause.NoCommits);
+        Expect("Lost Failure 0", (history with { HadOffsets = true }).Judged(), Cause.IgnoredCommits);
+        Expect("Lost Failure 0", (history with { Groups = ["random"] }).Judged(), Cause.ChangingGroup);
+    }
+
+    [Fact]
+    public void Unreadable_dead_letters_prevent_a_verdict_only_if_they_can_explain_every_loss()
+    {
+        Expect("NotJudged Unknown 3", (Outputs(0, 1, 2) with { UnreadableDeadLetters = 1 }).Judged());
+        Expect("Lost Failure 2,3", (Outputs(0, 1) with { UnreadableDeadLetters = 1 }).Judged(), Cause.EarlyCommit);
+    }
+
+    [Fact]
+    public void Dead_letters_are_a_warning_if_they_outlast_the_settling_time()
+    {
+        CheckOptions options = Options with { DeadLetters = ["dead"] };
+        History recovered = Outputs(0, 1, 3).AlsoIn("dead", 2) with { FirstLateInput = 3 };
+        History broken = Outputs(0, 1).AlsoIn("dead", 2, 3) with { FirstLateInput = 3 };
+        Expect("DeadLettered Note 2", recovered.Judged(options: options));
+        Expect("DeadLettered Warning 2,3", broken.Judged(options: options), Cause.NoReconnect);
+    }
+
+    [Fact]
+    public void Request_without_an_output_is_lost_only_if_it_was_accepted()
+    {
+        Expect("Lost Failure 0", AsRequests(Outputs(1, 2, 3)), Cause.EarlyResponse);
+        Expect("Lost Failure 0", AsRequests(Repeated(Outputs(1, 2, 3))), Cause.DualWrite);
+        Assert.Empty(AsRequests(Outputs(1, 2, 3).Uncommitted(0)));
+    }
+
+    [Fact]
+    public void Each_attempt_of_a_request_may_have_an_output()
+    {
+        Assert.Empty(AsRequests(Repeated(Outputs(0, 0, 1, 2, 3))));
+        Expect("Duplicated Note 0", AsRequests(Repeated(Outputs(0, 0, 0, 1, 2, 3))), Cause.Redelivery);
+    }
+
+    [Fact]
+    public void Service_that_accepts_nothing_after_the_fault_is_stuck() =>
+        Expect("Stuck Failure 1,2,3", AsRequests(Outputs(0).Uncommitted(1).Uncommitted(2).Uncommitted(3)), Cause.NoAcceptance);
+
+    [Fact]
+    public void Row_without_its_record_is_inconsistent_whatever_the_response_was()
+    {
+        Expect("Inconsistent Failure 0", AsRequests(Outputs(1, 2, 3).Uncommitted(0), rows: [0, 1, 2, 3]), Cause.DualWrite);
+        Expect("Inconsistent Failure 0", AsRequests(Repeated(Complete), rows: [0, 0, 1, 2, 3]), Cause.DualWrite);
+        Assert.Empty(AsRequests(Repeated(Outputs(0, 0, 1, 2, 3)), rows: [0, 1, 2, 3]));
+    }
+
+    [Fact]
+    public void Different_state_fails_unless_something_else_explains_it()
+    {
+        History baseline = Outputs() with { State = ["ada 4"] };
+        History history = baseline with { State = ["ada 5"] };
+        Assert.Empty(baseline.Judged(baseline: baseline));
+        Expect("StateDiffers Failure", history.Judged(baseline: baseline), Cause.StateNotAtomic);
+        Expect("Stuck Failure 3", history.Uncommitted(3).Judged(baseline: baseline), Cause.NoRecovery);
+        Expect("NotJudged Warning", history.AlsoIn("orders.dlq", 3).Judged(baseline: baseline));
+        Expect("NotJudged Warning", history.Change(3, input => input with { Poison = "{}" }).Judged(baseline: baseline));
+    }
+
+    private static History Repeated(History history) => history.Change(0, input => input with { Attempts = 2 });
+
+    private static List<Finding> AsRequests(History history, int[]? rows = null)
+    {
+        CheckOptions options = Options with { Send = "call", Results = rows is null ? null : "query" };
+        return Convert(history, rows ?? []).Judged("kill-before-output", Convert(Complete, [0, 1, 2, 3]), options);
+
+        static History Convert(History run, int[] inResults) =>
+            run.AlsoIn(History.Results, inResults) with { InputTopic = History.Requests, Client = new() { Acks = -1 } };
     }
 
     private static void Expect(string expected, List<Finding> findings, Cause? cause = null)

@@ -10,11 +10,13 @@ namespace Compat.CheckedWorker;
 internal sealed class Worker(string[] traits, CancellationToken stopping) : IDisposable
 {
     private const int PollMs = 50;
+    private const int PostAttempts = 10;
     private const int WriteAttempts = 200;
 
     private static readonly string Servers = Environment.GetEnvironmentVariable("KAFKA_BOOTSTRAP_SERVERS")!;
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
 
+    private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
     private readonly AvroCopier? _avro = traits.Contains("avro") ? new() : null;
     private readonly IProducer<byte[]?, byte[]> _producer = new ProducerBuilder<byte[]?, byte[]>(new ProducerConfig
     {
@@ -30,13 +32,28 @@ internal sealed class Worker(string[] traits, CancellationToken stopping) : IDis
             .ToDictionary(pair => pair[0], pair => pair[1]);
         settings["bootstrap.servers"] = Servers;
         settings["group.id"] = "billing";
+        if (traits.Contains("one-replica"))
+        {
+            using IAdminClient admin = new DependentAdminClientBuilder(_producer.Handle).Build();
+            Task created = admin.CreateTopicsAsync([new() { Name = "invoices", NumPartitions = 1, ReplicationFactor = 1 }]);
+
+            // After a restart, the topic exists.
+            created.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing).GetAwaiter().GetResult();
+        }
+
         if (traits.Contains("share"))
         {
             ConsumeShared(settings);
         }
+        else if (Environment.GetEnvironmentVariable("QUEUE") is { } queue)
+        {
+            ConsumeFiles(queue);
+        }
         else
         {
-            Consume(new ConsumerConfig(settings) { EnableAutoCommit = false, AutoOffsetReset = AutoOffsetReset.Earliest });
+            settings.TryAdd("enable.auto.commit", "false");
+            settings.TryAdd("auto.offset.reset", "earliest");
+            Consume(new ConsumerConfig(settings));
         }
     }
 
@@ -44,6 +61,7 @@ internal sealed class Worker(string[] traits, CancellationToken stopping) : IDis
     {
         _producer.Dispose();
         _avro?.Dispose();
+        _http.Dispose();
     }
 
     private void Consume(ConsumerConfig config)
@@ -90,6 +108,10 @@ internal sealed class Worker(string[] traits, CancellationToken stopping) : IDis
             _producer.SendOffsetsToTransaction(next, consumer.ConsumerGroupMetadata, Limit);
             _producer.CommitTransaction();
         }
+        else if (traits.Contains("no-commit-calls"))
+        {
+            Write(order.Message.Key, order.Message.Value);
+        }
         else if (traits.Contains("commits-first"))
         {
             consumer.Commit(next);
@@ -99,6 +121,25 @@ internal sealed class Worker(string[] traits, CancellationToken stopping) : IDis
         {
             Write(order.Message.Key, order.Message.Value);
             consumer.Commit(next);
+        }
+    }
+
+    // The files stand for a queue in memory, so a start forgets them.
+    private void ConsumeFiles(string queue)
+    {
+        if (Directory.Exists(queue))
+        {
+            Array.ForEach(Directory.GetFiles(queue), File.Delete);
+        }
+
+        Directory.CreateDirectory(queue);
+        while (!stopping.WaitHandle.WaitOne(PollMs))
+        {
+            foreach (string file in Directory.GetFiles(queue))
+            {
+                Write(key: null, File.ReadAllBytes(file));
+                File.Delete(file);
+            }
         }
     }
 
@@ -135,6 +176,21 @@ internal sealed class Worker(string[] traits, CancellationToken stopping) : IDis
         return false;
     }
 
+    private void Post(string url, byte[] value)
+    {
+        for (int attempt = 1; attempt <= PostAttempts; attempt++)
+        {
+            using var request = new HttpRequestMessage(HttpMethod.Post, url) { Content = new ByteArrayContent(value) };
+            using HttpResponseMessage response = _http.Send(request);
+            if (response.IsSuccessStatusCode)
+            {
+                return;
+            }
+        }
+
+        throw new HttpRequestException($"{url} failed {PostAttempts} times.");
+    }
+
     private void Write(byte[]? key, byte[]? value)
     {
         if (value is null && traits.Contains("rejects-null"))
@@ -142,8 +198,24 @@ internal sealed class Worker(string[] traits, CancellationToken stopping) : IDis
             throw new InvalidDataException("The order is null.");
         }
 
+        if (Environment.GetEnvironmentVariable("VALUE_SIZE") is { } size && size != $"{value?.Length}")
+        {
+            throw new InvalidDataException($"The order has {value?.Length} bytes.");
+        }
+
+        if (traits.Contains("slow"))
+        {
+            stopping.WaitHandle.WaitOne(PollMs);
+        }
+
         try
         {
+            if (Environment.GetEnvironmentVariable("TARGET") is { } url)
+            {
+                Post(url, value ?? []);
+                return;
+            }
+
             if (Environment.GetEnvironmentVariable("TABLE") is { } table)
             {
                 File.AppendAllLines(table, [Encoding.UTF8.GetString(value ?? [])]);
@@ -152,6 +224,11 @@ internal sealed class Worker(string[] traits, CancellationToken stopping) : IDis
 
             byte[] invoice = _avro?.CopyAsync(value!).GetAwaiter().GetResult() ?? value ?? [];
             _producer.ProduceAsync("invoices", new() { Key = key, Value = invoice }).GetAwaiter().GetResult();
+            if (traits.Contains("unchecked-shipments"))
+            {
+                _producer.Produce("shipments", new() { Key = key, Value = invoice });
+                _producer.Flush(Limit);
+            }
         }
         catch (Exception e) when (traits.Contains("swallows-errors"))
         {

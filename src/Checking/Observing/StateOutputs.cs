@@ -2,7 +2,7 @@ using Compat.Checking.Applications;
 using Compat.Checking.Histories;
 using Compat.Checking.Inputs;
 
-namespace Compat.Checking.Outputs;
+namespace Compat.Checking.Observing;
 
 /// <summary>The lines of <c>--state</c>, in a form that can be compared between runs. The first reading precedes the inputs.</summary>
 internal sealed class StateOutputs(string command, ShellCommands commands, InputIds ids, Timeline timeline)

@@ -4,7 +4,7 @@ using Compat.Checking.Histories;
 using Compat.Checking.Inputs;
 using Compat.Checking.Traffic;
 
-namespace Compat.Checking.Outputs;
+namespace Compat.Checking.Observing;
 
 /// <summary>The application's requests to <c>{http}</c>. They pass the same gate as those to a broker. It is thread-safe.</summary>
 internal sealed class HttpOutputs(InputIds ids, RequestGate gate, Timeline timeline) : IOutputs

@@ -9,7 +9,7 @@ using Compat.Wire;
 using Compat.Wire.Messages;
 using Compat.Wire.Records;
 
-namespace Compat.Checking.Outputs;
+namespace Compat.Checking.Observing;
 
 /// <summary>Looks for the ids of inputs in the topics that the application writes, as <c>read_committed</c>.</summary>
 internal sealed class TopicOutputs(

@@ -2,7 +2,7 @@ using Compat.Checking.Applications;
 using Compat.Checking.Histories;
 using Compat.Checking.Inputs;
 
-namespace Compat.Checking.Outputs;
+namespace Compat.Checking.Observing;
 
 /// <summary>Looks for the ids of inputs in the lines of <c>--results</c>.</summary>
 internal sealed class ResultOutputs(string command, ShellCommands commands, InputIds ids, Timeline timeline)

@@ -1,7 +1,7 @@
 using Compat.Checking.Histories;
 using Compat.Checking.Setup;
 
-namespace Compat.Checking.Outputs;
+namespace Compat.Checking.Observing;
 
 /// <summary>All outputs of a run.</summary>
 internal sealed class OutputReader(IReadOnlyList<IOutputs> kinds)

@@ -1,6 +1,6 @@
 using Compat.Checking.Histories;
 
-namespace Compat.Checking.Outputs;
+namespace Compat.Checking.Observing;
 
 /// <summary>A kind of place in which the application's work shows.</summary>
 internal interface IOutputs

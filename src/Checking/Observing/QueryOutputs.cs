@@ -2,7 +2,7 @@ using Compat.Checking.Applications;
 using Compat.Checking.Histories;
 using Compat.Checking.Setup;
 
-namespace Compat.Checking.Outputs;
+namespace Compat.Checking.Observing;
 
 /// <summary>Outputs that a command of the user prints. The command runs for at most a third of the time.</summary>
 internal abstract class QueryOutputs(string option, string command, ShellCommands commands, Timeline timeline) : IOutputs

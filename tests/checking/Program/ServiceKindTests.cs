@@ -1,0 +1,79 @@
+using System.Net;
+using System.Net.Sockets;
+using static Compat.Checking.Tests.Program.CheckCall;
+
+namespace Compat.Checking.Tests.Program;
+
+// The runs mostly wait, and separate classes run in parallel.
+[Trait("Needs", "Time")]
+public sealed class SinkTests
+{
+    private static readonly string[] Table = ["--env", "TABLE={dir}/rows", "--results", "cat \"$TABLE\"", "--settle", "5s"];
+
+    [Fact]
+    public async Task Sink_with_automatic_commits_is_killed_during_its_work()
+    {
+        using var check = new CheckCall();
+        await check.RunAsync(1, [.. Only("kill-after-commit"), .. Table, .. Worker("enable.auto.commit=true", "no-commit-calls", "slow")]);
+        check.AssertFinding("kill-after-commit", "lost", "StoreOffset");
+    }
+
+    [Fact]
+    public async Task Start_at_the_end_loses_records_only_in_a_new_group()
+    {
+        using var check = new CheckCall();
+        string[] worker = Worker("auto.offset.reset=latest", "enable.auto.commit=true", "auto.commit.interval.ms=3000", "no-commit-calls");
+        await check.RunAsync(1, [.. Only("kill-before-commit", "new-group"), .. Table, .. worker]);
+        check.AssertFinding("new-group", "lost", "Earliest");
+        Assert.Matches("kill-before-commit +passed", check.Output);
+    }
+}
+
+[Trait("Needs", "Time")]
+public sealed class StateCommandTests
+{
+    [Theory]
+    [InlineData("sort -u \"$TABLE\"", 0, "same state of 45 lines")]
+    [InlineData("grep -c . \"$TABLE\"", 1, "has \"46\", where the first run had \"45\"")]
+    [InlineData("wc -l \"$TABLE\"", 2, "second run without faults was different")]
+    public async Task State_is_compared_with_two_runs_without_faults(string command, int exitCode, string text)
+    {
+        using var check = new CheckCall();
+        string[] state = ["--env", "TABLE={dir}/rows", "--state", command, "--settle", "3s"];
+        await check.RunAsync(exitCode, [.. Only("kill-before-commit"), .. state, .. Worker()]);
+        Assert.Contains(text, check.Output);
+    }
+}
+
+[Trait("Needs", "Time")]
+public sealed class RequestTests
+{
+    [Fact]
+    public async Task Worker_that_gives_up_after_ten_http_requests_loses_records_only_in_a_long_refusal()
+    {
+        using var check = new CheckCall();
+        string[] options = [.. Only("output-refused", "output-down"), "--env", "TARGET={http}/invoices", "--settle", "5s"];
+        await check.RunAsync(1, [.. options, .. Worker("swallows-errors")]);
+        check.AssertFinding("output-down", "lost", "");
+        Assert.Matches("output-refused +passed", check.Output);
+    }
+
+    [Fact]
+    public async Task Service_that_forgets_its_queue_at_a_restart_loses_accepted_requests()
+    {
+        const string Send = """test -d "$QUEUE" && cat >"$QUEUE.$$" && mv "$QUEUE.$$" "$QUEUE" """;
+        using var check = new CheckCall();
+        await check.RunAsync(1, [.. Only("kill-before-output"), "--env", "QUEUE={dir}/in", "--send", Send, "--settle", "5s", .. Worker()]);
+        check.AssertFinding("kill-before-output", "lost", "outbox");
+    }
+
+    [Fact]
+    public async Task Address_at_which_another_process_listens_is_refused()
+    {
+        using var other = new TcpListener(IPAddress.Loopback, 0);
+        other.Start();
+        using var check = new CheckCall();
+        await check.RunAsync(2, ["--post", $"http://{other.LocalEndpoint}/orders", "--", "sleep", "600"]);
+        Assert.Contains("Another process listens", check.Output);
+    }
+}
