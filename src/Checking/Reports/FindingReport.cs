@@ -6,7 +6,9 @@ namespace Compat.Checking.Reports;
 
 internal sealed record RecordReport(string Topic, int Partition, long Offset, string? Key, string? Value)
 {
-    public override string ToString() => $"{Topic}-{Partition} offset {Offset}, key {Key ?? "null"}, value {Value ?? "null"}";
+    public override string ToString() => Topic == History.Requests
+        ? $"request {Offset + 1}, value {Value ?? "null"}"
+        : $"{Topic}-{Partition} offset {Offset}, key {Key ?? "null"}, value {Value ?? "null"}";
 }
 
 internal sealed record StepReport(double Seconds, StepKind Kind, string Text);
@@ -26,20 +28,41 @@ internal sealed record FindingReport(
     private const int FirstSteps = 12;
     private const int LastSteps = 4;
 
+    internal Cause? Cause { get; private init; }
+
+    internal ClientLibrary? Library { get; private init; }
+
+    /// <summary>What the scenario's row shows. A run that is not judged gives its reason there, long before the check ends.</summary>
+    internal string Headline => this is { Verdict: Verdict.NotJudged, Records: [] }
+        ? Wording.Shorten(Evidence.Split(". ")[0].TrimEnd('.'), MaxTextLength)
+        : Title;
+
     public static FindingReport Of(Finding finding, History history, ClientLibrary? library)
     {
-        string verdict = finding.Verdict == Verdict.NotJudged ? "not judged" : Report.NameOf(finding.Verdict);
+        string verdict = finding.Verdict switch
+        {
+            Verdict.NotJudged => "not judged",
+            Verdict.StateDiffers => "state differs",
+            _ => Report.NameOf(finding.Verdict),
+        };
+        string noun = NounOf(history);
         int sent = history.Inputs.Count(input => input.Poison is null);
         return new FindingReport(
             finding.Verdict,
             finding.Level,
-            finding.Inputs.Count == 0 ? verdict : $"{finding.Inputs.Count} of {sent} records {verdict}",
+            finding.Inputs.Count == 0 ? verdict : $"{finding.Inputs.Count} of {sent} {noun}s {verdict}",
             finding.Evidence,
             finding.Cause?.Text,
-            finding.Cause?.FixFor(library),
+            finding.Cause is null ? null : Advice.For(library, finding.Cause),
             [.. finding.Inputs.Select(input => RecordOf(input, history.InputTopic))],
-            finding.Inputs is [var first, ..] ? TimelineOf(first, history) : []);
+            finding.Inputs is [var first, ..] ? TimelineOf(first, history) : [])
+        {
+            Cause = finding.Cause,
+            Library = library,
+        };
     }
+
+    private static string NounOf(History history) => history.InputTopic == History.Requests ? "request" : "record";
 
     private static RecordReport RecordOf(Input input, string topic) =>
         new(topic, input.Partition, input.Offset, Cut(input.Key), Cut(input.Value));
@@ -51,7 +74,7 @@ internal sealed record FindingReport(
         List<StepReport> steps =
         [
             .. history.Steps.Where(step => step.Concerns(input))
-                .Append(new Step(input.SentAt, StepKind.Input, "The record was sent."))
+                .Append(new Step(input.SentAt, StepKind.Input, $"The {NounOf(history)} was sent."))
                 .OrderBy(step => step.At)
                 .Select(step => new StepReport(Math.Round(step.At.TotalSeconds, 3), step.Kind, step.Text)),
         ];

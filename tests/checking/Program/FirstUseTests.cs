@@ -7,6 +7,9 @@ public sealed class FirstUseTests
     [Theory]
     [InlineData("--settle is a time", "--settle", "soon", "--", "true")]
     [InlineData("There is no scenario crash", "--scenario", "crash", "--", "true")]
+    [InlineData("a URL such as", "--post", "localhost/orders", "--", "true")]
+    [InlineData("either --post or --send", "--post", "http://localhost/", "--send", "true", "--", "true")]
+    [InlineData("need an input topic", "--send", "true", "--ordered", "--", "true")]
     [InlineData("no-such-program", "--", "./no-such-program")]
     [InlineData("did not connect within", "--start-timeout", "1s", "--", "sleep", "600")]
     public async Task Wrong_call_exits_with_2_and_an_explanation(string explanation, params string[] arguments)
@@ -41,6 +44,15 @@ public sealed class FirstUseTests
         using var check = new CheckCall { Samples = """{"topic": "payments", "value": "{id}"}""" };
         await check.RunAsync(2, Worker());
         Assert.Matches("did not read payments within .* It asked for orders", check.Output);
+    }
+
+    [Fact]
+    [Trait("Needs", "Time")]
+    public async Task Output_topic_that_the_client_does_not_create_ends_the_first_run_early()
+    {
+        using var check = new CheckCall();
+        await check.RunAsync(2, Worker("creates-no-topics"));
+        Assert.Matches("no output within .* add --output invoices", check.Output);
     }
 
     [Fact]
