@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using Compat.Clients.Tests.Drivers;
+using Compat.Load.Librdkafka;
 using Compat.Testing.Tests.Clients;
 using Confluent.Kafka;
 
@@ -91,6 +93,36 @@ public class SharedClusterTests
         await producer.ProduceAsync("orders", new() { Value = "new" });
 
         Assert.Equal(["kept", "new"], (await kafka.Topic("orders").ShouldHaveAsync(2)).Select(record => record.Value));
+    }
+
+    [Fact]
+    public async Task A_share_consumer_continues_through_a_reset_and_a_restore()
+    {
+        await using TestKafka kafka = await TestKafka.StartAsync(new() { Strict = true });
+        await kafka.CreateTopicAsync("mail");
+        ConcurrentQueue<string> values = new();
+        await using ShareConsumer worker = new(kafka.BootstrapServers, "mailers", "mail", record =>
+        {
+            values.Enqueue(record.Value);
+            return ShareAnswer.Accept;
+        });
+        await kafka.Group("mailers").ShouldBeBalancedAsync(1);
+        KafkaMoment moment = await kafka.SnapshotAsync();
+        await kafka.Faults.On(Api.ShareFetch).Hold().HitAsync();
+        await kafka.Topic("mail").ProduceAsync("1", "unread");
+
+        await kafka.ResetAsync();
+        await DeliverAsync("after the reset");
+        await kafka.RestoreAsync(moment);
+        await DeliverAsync("after the restore");
+
+        Assert.DoesNotContain("unread", values);
+
+        async Task DeliverAsync(string value)
+        {
+            await kafka.Topic("mail").ProduceAsync("1", value);
+            await kafka.WaitUntilAsync(() => values.Contains(value), what: $"the record {value} has arrived");
+        }
     }
 
     [Fact]
