@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Compat.Testing;
 
 namespace Compat.Benchmarks.Tests;
@@ -20,12 +19,22 @@ internal static class CountMemory
             await topic.ProduceBytesAsync(null, value);
         }
 
+        // The count could otherwise reuse memory that the loading has left.
+        GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
         long before = Environment.WorkingSet;
         long allocatedBefore = GC.GetTotalAllocatedBytes(precise: true);
-        await topic.ShouldHaveAsync(Records);
+        long peak = before;
+        Task counting = Task.Run(() => topic.ShouldHaveAsync(Records));
 
-        using var process = Process.GetCurrentProcess();
-        long added = (Math.Max(process.PeakWorkingSet64, Environment.WorkingSet) - before) >> 20;
+        // The system's own peak includes the loading.
+        while (!counting.IsCompleted)
+        {
+            await Task.Delay(1);
+            peak = Math.Max(peak, Environment.WorkingSet);
+        }
+
+        await counting;
+        long added = (peak - before) >> 20;
         long allocated = (GC.GetTotalAllocatedBytes(precise: true) - allocatedBefore) >> 20;
         Console.WriteLine($"The count added {added} MB of at most {MaxMegabytes} MB. With garbage, it allocated {allocated} MB.");
         return added <= MaxMegabytes ? 0 : 1;

@@ -30,6 +30,7 @@ def measure(binary: Path, is_lazy: bool) -> bool:
         assert server.stdout
         greeting = json.loads(server.stdout.readline())
         cluster = json.load(post(greeting, "/clusters", {"topics": [{"topic": "large"}]}))
+        empty = megabytes(server.pid, "VmRSS")
         lines = (b"x" * RECORD_BYTES + b"\n") * RECORDS
         subprocess.run(["kcat", "-P", "-b", cluster["bootstrapServers"], "-t", "large"], input=lines, check=True)
         before = megabytes(server.pid, "VmRSS")
@@ -38,6 +39,7 @@ def measure(binary: Path, is_lazy: bool) -> bool:
         size = sum(len(part) for part in iter(lambda: response.read(1 << 20), b""))
         added = megabytes(server.pid, "VmHWM") - before
     print(f"lazy={is_lazy}: the count added {added} MB of at most {MAX_MEGABYTES} MB, and returned {size >> 20} MB")
+    print(f"  The loading had left {before - empty - (len(lines) >> 20)} MB besides the records")
     return added <= MAX_MEGABYTES
 
 

@@ -22,21 +22,65 @@ public sealed class FinalityTests : IAsyncLifetime
     [Theory]
     [InlineData("close")]
     [InlineData("error")]
-    [InlineData("delay")]
     public async Task An_absence_waits_for_a_record_on_its_way(string action)
     {
         KafkaFaultTarget target = _kafka.Faults.On(Api.Produce).Once();
-        KafkaFault fault = action switch
-        {
-            "close" => target.Close(),
-            "error" => target.Answer(ErrorCode.NotEnoughReplicas),
-            _ => target.Delay(TimeSpan.FromMilliseconds(300)),
-        };
+        KafkaFault fault = action == "close" ? target.Close() : target.Answer(ErrorCode.NotEnoughReplicas);
         Task sending = _kafka.ProduceAsync("orders", "42", "hello");
         await fault.HitAsync();
 
         await Assert.ThrowsAsync<KafkaAssertionException>(() => Orders.ShouldNotReceiveAsync(TimeSpan.Zero, key: "42"));
         await sending;
+    }
+
+    [Fact]
+    public async Task During_a_delay_an_absence_warns_and_a_count_waits()
+    {
+        await Orders.ProduceAsync("1", "first");
+        KafkaTopic changes = await Orders.FromNowAsync();
+        KafkaFault fault = _kafka.Faults.On(Api.Produce).Once().Delay(TimeSpan.FromSeconds(9));
+        Task sending = _kafka.ProduceAsync("orders", "42", "hello");
+        await fault.HitAsync();
+
+        await changes.ShouldNotReceiveAsync(TimeSpan.Zero);
+        await changes.ShouldHaveAsync(0);
+        Task count = Orders.ShouldHaveAsync(1);
+        _kafka.Clock.Advance(TimeSpan.FromSeconds(9));
+
+        await Assert.ThrowsAsync<KafkaAssertionException>(() => count);
+        Assert.Equal(2, _kafka.Warnings.Count(warning => warning.Contains("Delay still holds", StringComparison.Ordinal)));
+        await sending;
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_restore_or_reset_forgets_an_owed_retry(bool restores)
+    {
+        KafkaMoment empty = await _kafka.SnapshotAsync();
+        using IProducer<string, string> producer = _kafka.CreateProducer(config => config.MessageSendMaxRetries = 0);
+        _kafka.Faults.On(Api.Produce).Once().LoseAnswer();
+        await Assert.ThrowsAnyAsync<KafkaException>(() => producer.ProduceAsync("orders", new() { Value = "once" }));
+
+        await (restores ? _kafka.RestoreAsync(empty) : _kafka.ResetAsync());
+        await Orders.ShouldHaveAsync(0);
+
+        Assert.Empty(_kafka.Warnings);
+    }
+
+    [Fact]
+    public async Task A_killed_broker_holds_no_request()
+    {
+        using IProducer<string, string> producer = _kafka.CreateProducer();
+        KafkaFault held = _kafka.Faults.On(Api.Produce).Once().Hold();
+        producer.Produce("orders", new() { Value = "once" });
+        await held.HitAsync();
+
+        await _kafka.Brokers[0].KillAsync();
+        await _kafka.Brokers[0].StartAsync();
+        await Orders.ShouldHaveAsync(1);
+
+        Assert.Empty(_kafka.Warnings);
     }
 
     [Fact]
@@ -115,10 +159,8 @@ public sealed class FinalityTests : IAsyncLifetime
     public async Task A_large_count_reads_its_records_when_they_are_used()
     {
         const int Records = 40;
-        for (int i = 0; i < Records; i++)
-        {
-            await Orders.ProduceBytesAsync(null, new byte[1_000_000]);
-        }
+        KafkaMoment empty = await _kafka.SnapshotAsync();
+        await FillAsync(key: 1);
 
         IReadOnlyList<KafkaRecord> used = await Orders.ShouldHaveAsync(Records);
         IReadOnlyList<KafkaRecord> late = await Orders.ShouldHaveAsync(Records);
@@ -128,5 +170,17 @@ public sealed class FinalityTests : IAsyncLifetime
         await _kafka.EmptyTopicAsync("orders");
         Assert.Equal(Records, late.Count);
         Assert.Contains("are gone", Assert.Throws<InvalidOperationException>(() => late[0]).Message, StringComparison.Ordinal);
+
+        await _kafka.RestoreAsync(empty);
+        await FillAsync(key: 2);
+        Assert.Contains("are gone", Assert.Throws<InvalidOperationException>(() => late[0]).Message, StringComparison.Ordinal);
+
+        async Task FillAsync(byte key)
+        {
+            for (int i = 0; i < Records; i++)
+            {
+                await Orders.ProduceBytesAsync([key], new byte[1_000_000]);
+            }
+        }
     }
 }

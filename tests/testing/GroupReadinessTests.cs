@@ -127,10 +127,14 @@ public class GroupReadinessTests
     }
 
     [Fact]
-    public async Task An_unknown_group_has_not_caught_up_with_an_empty_topic()
+    public async Task An_unknown_group_catches_up_only_with_an_empty_topic_and_a_warning()
     {
         await using TestKafka kafka = await StartAsync();
 
+        await kafka.Group("app").ShouldCatchUpAsync("orders", TimeSpan.Zero);
+        Assert.Contains("no such group", Assert.Throws<KafkaAssertionException>(kafka.ReportWarnings).Message, StringComparison.Ordinal);
+
+        await kafka.Topic("orders").ProduceAsync(null, "first");
         await FailsAsync("There is no group app", () => kafka.Group("app").ShouldCatchUpAsync("orders", TimeSpan.Zero));
     }
 

@@ -1,3 +1,5 @@
+using System.Text.RegularExpressions;
+using System.Xml.Linq;
 using Compat.Testing.Tests.Recipes;
 
 namespace Compat.Testing.Tests;
@@ -9,6 +11,10 @@ namespace Compat.Testing.Tests;
 [Trait("Needs", "Release")]
 public class SampleTests
 {
+    private const string ReadmeTest = "OrderTests.An_order_is_stored_once";
+
+    private static readonly string Orders = Path.Combine(Paths.Repository, "samples", "orders");
+
     [Theory]
     [InlineData("orders")]
     public async Task The_tests_of_a_sample_pass(string sample)
@@ -18,49 +24,81 @@ public class SampleTests
         Assert.True(output.Contains("Passed!", StringComparison.Ordinal), output);
     }
 
+    // Each twin is a namespace of one project, so that all share one build, one process and the 30 seconds of a failing assertion.
     [Fact]
     public async Task The_tests_of_the_sample_and_the_README_fail_for_broken_twins()
     {
         using var directory = new TemporaryDirectory();
-        string copy = directory.Path;
-        CopyWithTwins(copy);
-        await ChildProcess.DotnetAsync(copy, ["build", "--configuration", "Release", "--nologo"]);
+        string project = directory.Path;
+        Assert.Equal(SampleTwin.All.Length, File.ReadLines(Path.Combine(Orders, "Orders.Tests", "OrdersTests.cs")).Count(line => line.Trim() == "[Fact]"));
+        WriteProject(project);
+        WriteReadmeTests(project);
+        Dictionary<string, string> causes = SampleTwin.All.ToDictionary(twin => WriteTwin(project, twin), twin => twin.Cause);
+        causes[$"Broken.{ReadmeTest}"] = "without idempotence";
 
-        await Task.WhenAll(
-        [
-            RunAsync(copy, "Correct.OrderTests.*", twin: "", "Total: 1, Errors: 0, Failed: 0"),
-            RunAsync(copy, "Broken.OrderTests.*", twin: "", "without idempotence"),
-            .. SampleTwin.All.Select(twin => RunAsync(copy, $"Orders.Tests.OrdersTests.{twin.Test}", twin.Test, twin.Cause)),
-        ]);
+        Dictionary<string, XElement> results = await RunAsync(project, [$"Correct.{ReadmeTest}", .. causes.Keys]);
+
+        XElement correct = results[$"Correct.{ReadmeTest}"];
+        Assert.True(correct.Attribute("result")?.Value == "Pass", correct.ToString());
+        foreach ((string test, string cause) in causes)
+        {
+            string failure = results[test].Element("failure")?.Element("message")?.Value ?? "";
+            Assert.True(Regex.IsMatch(failure, cause), $"Expected '{cause}' in {results[test]}");
+        }
     }
 
-    private static void CopyWithTwins(string copy)
+    private static void WriteProject(string project)
     {
-        string sample = Path.Combine(Paths.Repository, "samples", "orders");
-        foreach (string folder in new[] { "", "Orders", "Orders.Tests" })
+        foreach (FileInfo file in new DirectoryInfo(Orders).GetFiles("*.props"))
         {
-            Directory.CreateDirectory(Path.Combine(copy, folder));
-            foreach (FileInfo file in new DirectoryInfo(Path.Combine(sample, folder)).GetFiles())
-            {
-                string text = File.ReadAllText(file.FullName).Replace("../../../src", Path.Combine(Paths.Repository, "src"), StringComparison.Ordinal);
-                text = SampleTwin.All.Where(twin => twin.File == file.Name).Aggregate(text, (source, twin) => twin.ApplyTo(source));
-                File.WriteAllText(Path.Combine(copy, folder, file.Name), text);
-            }
+            file.CopyTo(Path.Combine(project, file.Name));
         }
 
-        string tests = Path.Combine(copy, "Orders.Tests");
-        Assert.Equal(SampleTwin.All.Length, File.ReadLines(Path.Combine(tests, "OrdersTests.cs")).Count(line => line.Trim() == "[Fact]"));
-        string printed = string.Join('\n', PageTests.CodeOf("src/Testing/README.md"));
-        string broken = printed.Replace("EnableIdempotence = true", "EnableIdempotence = false", StringComparison.Ordinal);
-        File.WriteAllText(Path.Combine(tests, "Correct.cs"), $"namespace Correct;\n{printed}");
-        File.WriteAllText(Path.Combine(tests, "Broken.cs"), $"namespace Broken;\n{broken}");
+        File.WriteAllText(Path.Combine(project, "Twins.csproj"), $"""
+            <Project Sdk="Microsoft.NET.Sdk.Web">
+              <PropertyGroup>
+                <RunAnalyzers>false</RunAnalyzers>
+                <ServerGarbageCollection>false</ServerGarbageCollection>
+              </PropertyGroup>
+              <ItemGroup>
+                <Reference Include="{AppContext.BaseDirectory}Compat.*.dll" Exclude="{AppContext.BaseDirectory}*.Tests.dll" />
+                <PackageReference Include="Confluent.Kafka" />
+                <PackageReference Include="xunit.v3" />
+                <Using Include="Xunit" />
+              </ItemGroup>
+            </Project>
+            """);
     }
 
-    private static async Task RunAsync(string copy, string method, string twin, string expected)
+    private static void WriteReadmeTests(string project)
     {
-        string tests = Path.Combine(copy, "Orders.Tests", "bin", "Release", "net10.0", "Orders.Tests.dll");
-        var result = await ChildProcess.RunAsync("dotnet", [tests, "-method", method, "-noColor"], new Dictionary<string, string> { [SampleTwin.Variable] = twin });
+        string printed = string.Join('\n', PageTests.CodeOf("src/Testing/README.md"));
+        string broken = printed.Replace("EnableIdempotence = true", "EnableIdempotence = false", StringComparison.Ordinal);
+        File.WriteAllText(Path.Combine(project, "Correct.cs"), $"namespace Correct;\n{printed}");
+        File.WriteAllText(Path.Combine(project, "Broken.cs"), $"namespace Broken;\n{broken}");
+    }
 
-        Assert.True(result?.Output.Contains(expected, StringComparison.Ordinal), $"{method} should print '{expected}': {result}");
+    /// <summary>Copies the sample with one defect, and returns the full name of the test that must find it.</summary>
+    private static string WriteTwin(string project, SampleTwin twin)
+    {
+        IEnumerable<FileInfo> sources = new DirectoryInfo(Orders).GetDirectories().SelectMany(folder => folder.GetFiles("*.cs"));
+        foreach (FileInfo file in sources.Where(file => file.Name != "Program.cs"))
+        {
+            string text = File.ReadAllText(file.FullName).Replace("namespace Orders", $"namespace {twin.Test}", StringComparison.Ordinal);
+            File.WriteAllText(Path.Combine(project, $"{twin.Test}.{file.Name}"), file.Name == twin.File ? twin.ApplyTo(text) : text);
+        }
+
+        return $"{twin.Test}.Tests.OrdersTests.{twin.Test}";
+    }
+
+    private static async Task<Dictionary<string, XElement>> RunAsync(string project, string[] tests)
+    {
+        await ChildProcess.DotnetAsync(project, ["build", "--output", "bin", "--nologo"]);
+        string report = Path.Combine(project, "report.xml");
+        IEnumerable<string> filters = tests.SelectMany(test => new[] { "-method", test });
+        var run = await ChildProcess.RunAsync("dotnet", [Path.Combine(project, "bin", "Twins.dll"), "-maxThreads", "unlimited", "-xml", report, .. filters]);
+
+        Assert.True(File.Exists(report), run.ToString());
+        return XDocument.Load(report).Descendants("test").ToDictionary(test => test.Attribute("name")!.Value);
     }
 }

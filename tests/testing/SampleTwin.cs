@@ -1,10 +1,8 @@
 namespace Compat.Testing.Tests;
 
-/// <summary>A defect of samples/orders: the code that it replaces, the test that must find it, and what the failure must say.</summary>
+/// <summary>A defect of samples/orders: the code that it replaces, the test that must find it, and a regular expression for the failure.</summary>
 internal sealed record SampleTwin(string Test, string File, string Correct, string Broken, string Cause)
 {
-    public const string Variable = "BROKEN_FOR";
-
     public static SampleTwin[] All { get; } =
     [
         new("An_order_is_announced", "OutboxPublisher.cs", "\"orders\"", "\"order\"", "There is no topic orders, but order"),
@@ -14,17 +12,19 @@ internal sealed record SampleTwin(string Test, string File, string Correct, stri
             "OrdersApp.cs",
             "order.Product",
             """new System.Net.Sockets.TcpClient("127.0.0.1", new Uri("tcp://" + app.Configuration["Kafka"]).Port).Connected.ToString()""",
-            "500 (Internal Server Error)"),
+            "Internal Server Error"),
         new("A_new_process_announces_what_the_one_before_could_not", "OrderStore.cs", "File.Exists(journal)", "false", "orders has no record"),
-        new("A_payment_that_comes_twice_is_taken_once", "OrderStore.cs", "order.State == \"placed\"", "true", "should have 3 records and has"),
-        new("An_order_that_nobody_pays_expires_after_an_hour", "OutboxPublisher.cs", "time.GetUtcNow()", "DateTimeOffset.UtcNow", "\"expired tea\""),
+
+        // The failed commit may deliver a payment a third time.
+        new("A_payment_that_comes_twice_is_taken_once", "OrderStore.cs", "order.State == \"placed\"", "true", "(?s)have 3 records.*paid tea.*paid tea"),
+        new("An_order_that_nobody_pays_expires_after_an_hour", "OutboxPublisher.cs", "time.GetUtcNow()", "DateTimeOffset.UtcNow", "No record.*expired tea"),
     ];
 
-    /// <summary>Lets a variable choose the last such expression, so that one build has all twins.</summary>
+    /// <summary>Replaces the last such expression.</summary>
     public string ApplyTo(string source)
     {
         int at = source.LastIndexOf(Correct, StringComparison.Ordinal);
         Assert.True(at >= 0, $"{File} no longer has {Correct}");
-        return source.Remove(at, Correct.Length).Insert(at, $"(Environment.GetEnvironmentVariable(\"{Variable}\") == \"{Test}\" ? {Broken} : {Correct})");
+        return source.Remove(at, Correct.Length).Insert(at, Broken);
     }
 }

@@ -15,6 +15,9 @@ internal sealed class CountedRecords(TestKafka kafka, TopicRange range, RecordDe
     private readonly Lock _lock = new();
     private List<RecordRun> _kept = [];
     private long _bytes;
+
+    // After a restore, the same offsets may have other records.
+    private long _checksum;
     private List<KafkaRecord>? _all;
 
     public TopicReader Reader { get; } = new(kafka, range);
@@ -50,6 +53,7 @@ internal sealed class CountedRecords(TestKafka kafka, TopicRange range, RecordDe
         await foreach (RecordRun run in runs)
         {
             Count += run.Count();
+            _checksum += run.Checksum();
             _bytes += run.Batch.SizeInBytes + BytesPerRun;
             if (!IsLarge)
             {
@@ -80,26 +84,29 @@ internal sealed class CountedRecords(TestKafka kafka, TopicRange range, RecordDe
             return;
         }
 
-        if (kafka.Client.IsDisposed || await VisitTopicAsync(visit) != Count)
+        if (kafka.Client.IsDisposed || await VisitTopicAsync(visit) != (Count, _checksum))
         {
             throw new InvalidOperationException(
-                $"The counted records of {range} are gone. A count keeps only {maxBytes >> 20} MB, so use its records before the topic changes.");
+                $"The counted records of {range} are gone. A count keeps only {maxBytes >> 20} MB. "
+                + "Copy its list before the topic changes or the cluster ends.");
         }
     }
 
-    private async Task<int> VisitTopicAsync(Func<List<KafkaRecord>, Task> visit)
+    private async Task<(int Count, long Checksum)> VisitTopicAsync(Func<List<KafkaRecord>, Task> visit)
     {
         int count = 0;
+        long checksum = 0;
         var again = new TopicReader(kafka, Reader.Covered);
         await again.RepeatUntilCompleteAsync(async () =>
         {
             await foreach (RecordRun run in again.ReadAsync())
             {
                 count += run.Count();
+                checksum += run.Checksum();
                 await visit(run.Decode(decoding));
             }
         });
-        return count;
+        return (count, checksum);
     }
 
     private async Task<List<KafkaRecord>> ReadAgainAsync()

@@ -9,7 +9,10 @@ namespace Compat.Testing.Records;
 /// Decides when one assertion may trust a count or an absence. It waits for pending writes, and then until all that was written can be
 /// read. A test may keep a request held or a transaction open on purpose, so each wait ends with a warning and not with a failure.
 /// </summary>
-internal sealed class Finality(TestKafka kafka, TopicRange range)
+/// <param name="kafka">The cluster.</param>
+/// <param name="range">The records.</param>
+/// <param name="isAbsence">Whether it expects no record. During a delay that may mean "not yet", so it only warns of the delay.</param>
+internal sealed class Finality(TestKafka kafka, TopicRange range, bool isAbsence)
 {
     private static readonly TimeSpan RetryLimit = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan HoldLimit = TimeSpan.FromSeconds(3);
@@ -28,8 +31,7 @@ internal sealed class Finality(TestKafka kafka, TopicRange range)
     {
         (HeldWrite[] held, OwedRetry[] retries) = kafka.TrafficLog.Writes.Of(range.Topic);
         _pendingWrite = Describe(held, retries);
-        bool isExpected = held.Any(write => Since(_start) < HoldLimit || write.Fault.Effect is not (FaultEffect.Hold or FaultEffect.Drop))
-            || retries.Any(retry => !retry.IsBlocked && Since(retry.FailedAt) < RetryLimit);
+        bool isExpected = held.Any(IsAwaited) || retries.Any(retry => !retry.IsBlocked && Since(retry.FailedAt) < RetryLimit);
         return !isExpected || Since(_start) >= RetryLimit;
     }
 
@@ -41,6 +43,13 @@ internal sealed class Finality(TestKafka kafka, TopicRange range)
             kafka.Warn($"{assertion} has passed, but may not be final: {cause}.");
         }
     }
+
+    private bool IsAwaited(HeldWrite write) => write.Fault.Effect switch
+    {
+        FaultEffect.Hold or FaultEffect.Drop => Since(_start) < HoldLimit,
+        FaultEffect.Delay => !isAbsence,
+        _ => true,
+    };
 
     private bool AreWritesReadable()
     {

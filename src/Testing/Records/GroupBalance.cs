@@ -23,8 +23,8 @@ internal sealed class GroupBalance(TestKafka kafka)
     /// <summary>Whether every subscribed partition is assigned. A cooperative group is briefly stable while revoked ones have no owner.</summary>
     public async Task<bool> IsCompleteAsync(GroupSummary summary, int coordinator)
     {
-        // Connect's workers read no partitions, and the members of a streams group get tasks.
-        if (summary is { GroupType: GroupView.Streams } or { GroupType: GroupView.Classic, ProtocolType: not GroupView.Consumer })
+        // Connect's workers read no partitions.
+        if (summary is { GroupType: GroupView.Classic, ProtocolType: not GroupView.Consumer })
         {
             return true;
         }
@@ -66,6 +66,8 @@ internal sealed class GroupBalance(TestKafka kafka)
             GroupResponses.ToView(response.Groups[0]), [.. response.Groups[0].Members.SelectMany(member => member.SubscribedTopicNames)])),
         GroupView.Share => AskAsync(coordinator, new ShareGroupDescribeRequest { GroupIds = [summary.GroupId] }, response => new Description(
             GroupResponses.ToView(response.Groups[0]), [.. response.Groups[0].Members.SelectMany(member => member.SubscribedTopicNames)])),
+        GroupView.Streams => AskAsync(coordinator, new StreamsGroupDescribeRequest { GroupIds = [summary.GroupId] }, response => new Description(
+            GroupResponses.ToView(response.Groups[0]), Subscribed: [])),
         _ => AskAsync(coordinator, new DescribeGroupsRequest { Groups = [summary.GroupId] }, response => new Description(
             GroupResponses.ToView(response.Groups[0]), [.. response.Groups[0].Members.SelectMany(member => ConsumerProtocolBytes.Subscribed(member.MemberMetadata))])),
     };

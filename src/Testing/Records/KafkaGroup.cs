@@ -110,19 +110,23 @@ public sealed class KafkaGroup
     /// <summary>Waits until the group has committed all of a topic's current records.</summary>
     /// <param name="topic">The topic.</param>
     /// <param name="within">How long to wait; 30 seconds by default.</param>
-    /// <exception cref="KafkaAssertionException">The group has not caught up in time, or the group or the topic does not exist.</exception>
+    /// <exception cref="KafkaAssertionException">The group has not caught up in time, or the topic does not exist.</exception>
     public async Task ShouldCatchUpAsync(string topic, TimeSpan? within = null)
     {
-        TopicContent? content = null;
+        var content = new TopicContent(_kafka, _topicOf(topic));
+        bool isKnown = false;
+
+        // The group's time starts when the records are there.
+        await content.AwaitWritesAsync();
         await WaitAsync(
-            async state =>
+            state =>
             {
-                content ??= new TopicContent(_kafka, _topicOf(topic));
-                return await content.IsReadAsync(partition => state.Committed(content.Topic, partition)) && state.Exists;
+                isKnown = state.Exists;
+                return content.IsReadAsync(partition => state.Committed(content.Topic, partition));
             },
-            () => $"Group {Name} should commit all of {content?.ToString() ?? topic}",
+            () => $"Group {Name} should commit all of {content}",
             within);
-        content!.WarnOfDoubts(Name);
+        content.WarnOfDoubts(Name, isKnown);
     }
 
     /// <inheritdoc/>

@@ -122,7 +122,7 @@ public sealed partial class KafkaTopic
         ShouldNotReceiveAsync(during, key, value, where, headers: null);
 
     /// <summary>Checks that no matching record arrives. Choose a duration in which it would certainly have arrived.</summary>
-    /// <remarks>It waits for pending writes as <see cref="ShouldHaveAsync"/> does. A missing topic adds a warning.</remarks>
+    /// <remarks>It waits for pending writes as <see cref="ShouldHaveAsync"/> does. A missing topic or a delayed request adds a warning.</remarks>
     /// <param name="during">How long to watch.</param>
     /// <param name="key">Its key; null matches any.</param>
     /// <param name="value">Its value; null matches any.</param>

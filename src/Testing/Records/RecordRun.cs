@@ -8,6 +8,9 @@ internal readonly record struct RecordRun(int Partition, RecordBatch Batch, long
     /// <summary>A run that outlives its fetch response.</summary>
     public RecordRun Copy() => this with { Batch = new RecordBatch(Batch.Memory.ToArray()) };
 
+    /// <summary>Identifies the content. It is 0 for a batch outside the offsets.</summary>
+    public long Checksum() => Count() > 0 ? Batch.Crc : 0;
+
     public int Count()
     {
         if (Covers(Batch.BaseOffset) && Covers(Batch.LastOffset))

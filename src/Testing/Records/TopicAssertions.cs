@@ -72,7 +72,7 @@ internal sealed class TopicAssertions(TestKafka kafka, TopicRange range, bool de
         });
 
         // An unreadable partition may have the record.
-        var finality = new Finality(kafka, range);
+        var finality = new Finality(kafka, range, isAbsence: true);
         await reader.RepeatUntilCompleteAsync(() => CheckUntilFinalAsync(finality, reader, CheckAsync));
         string assertion = $"The check that {range} has no record{unwanted}";
         WarnOfDoubts(finality, assertion);
@@ -115,7 +115,7 @@ internal sealed class TopicAssertions(TestKafka kafka, TopicRange range, bool de
                 return false;
             }
 
-            finality ??= new Finality(kafka, range);
+            finality ??= new Finality(kafka, range, isAbsence: count == 0);
             await CheckUntilFinalAsync(finality, reader, CheckAsync);
             return reader.Problem is null;
         }

@@ -8,8 +8,9 @@ internal sealed class TopicContent(TestKafka kafka, string topic)
     // A producer that has just been called needs this long to connect and to fill its batch.
     private static readonly TimeSpan FirstRecord = TimeSpan.FromSeconds(1);
 
-    private readonly Finality _finality = new(kafka, new TopicRange(topic));
+    private readonly Finality _finality = new(kafka, new TopicRange(topic), isAbsence: false);
     private long[]? _ends;
+    private bool _hasWaited;
     private bool _wasEmpty;
 
     /// <summary>The name of the topic.</summary>
@@ -17,23 +18,25 @@ internal sealed class TopicContent(TestKafka kafka, string topic)
 
     private bool IsEmpty => kafka.LogsOf(topic) is { } logs && logs.All(log => log.LogStartOffset == log.LogEndOffset);
 
-    /// <summary>Waits for records that are probably on their way.</summary>
-    private async Task AwaitWritesAsync()
+    /// <summary>Waits for records that are probably on their way. It waits only once, and only if the topic can be read.</summary>
+    public async Task AwaitWritesAsync()
     {
+        if (_hasWaited || kafka.LogsOf(topic) is null)
+        {
+            return;
+        }
+
+        _hasWaited = true;
         await new Patience(FirstRecord).UntilAsync(() => Task.FromResult(!IsEmpty));
         await new Patience(Timeout.InfiniteTimeSpan).UntilAsync(() => Task.FromResult(_finality.AreWritesDone()));
+        _wasEmpty = IsEmpty;
     }
 
     /// <summary>Whether a group with these committed offsets has no record of it left to read.</summary>
     /// <param name="committed">The committed offset of a partition; null for none.</param>
     public async Task<bool> IsReadAsync(Func<int, long?> committed)
     {
-        if (_ends is null && kafka.LogsOf(topic) is not null)
-        {
-            await AwaitWritesAsync();
-            _wasEmpty = IsEmpty;
-        }
-
+        await AwaitWritesAsync();
         if (kafka.LogsOf(topic) is not { } logs)
         {
             // During an election, the end offsets are unknown.
@@ -53,11 +56,15 @@ internal sealed class TopicContent(TestKafka kafka, string topic)
         return next.Zip(_ends).All(each => each.First >= each.Second) || await unread.HasRecordAsync() == false;
     }
 
-    public void WarnOfDoubts(string group)
+    public void WarnOfDoubts(string group, bool isKnown)
     {
         string assertion = $"The check that group {group} has caught up with {topic}";
         _finality.WarnOfDoubts(assertion);
-        if (_wasEmpty)
+        if (!isKnown)
+        {
+            kafka.Warn($"{assertion} proves nothing, because there is no such group and no record to read.");
+        }
+        else if (_wasEmpty)
         {
             kafka.Warn($"{assertion} proves nothing, because the topic is empty. Wait for the record first.");
         }

@@ -37,6 +37,9 @@ internal sealed class ProgressWatch(TrafficLog log, Func<TopicsImage> topics)
                     .SelectMany(topic => topic.Partitions, (topic, index) => PartitionOf(null, topic.TopicId, index));
                 Assign(context, heartbeat.GroupId, response.MemberId ?? heartbeat.MemberId, [.. partitions]);
                 break;
+            case (StreamsGroupHeartbeatRequest heartbeat, StreamsGroupHeartbeatResponse { ErrorCode: ErrorCode.None } response):
+                OnStreamsHeartbeat(context, heartbeat, response);
+                break;
             case (OffsetFetchRequest fetch, OffsetFetchResponse response):
                 OnCommitsFetched(fetch, response);
                 break;
@@ -48,6 +51,15 @@ internal sealed class ProgressWatch(TrafficLog log, Func<TopicsImage> topics)
 
     private void Assign(RequestContext context, string group, string member, HashSet<TopicPartition> partitions) =>
         log.Positions.Assign(new GroupReader(group, member, context.ClientId ?? "", context.ConnectionClosed), partitions);
+
+    private void OnStreamsHeartbeat(RequestContext context, StreamsGroupHeartbeatRequest request, StreamsGroupHeartbeatResponse response)
+    {
+        HashSet<TopicPartition> partitions = log.Streams.Observe(request, response);
+        if (response.ActiveTasks is not null)
+        {
+            Assign(context, request.GroupId, request.MemberId, partitions);
+        }
+    }
 
     private void OnCommitsFetched(OffsetFetchRequest request, OffsetFetchResponse response)
     {
@@ -151,6 +163,9 @@ internal sealed class ProgressWatch(TrafficLog log, Func<TopicsImage> topics)
             case ConsumerGroupHeartbeatRequest { MemberEpoch: <= 0 } joinOrLeave:
                 log.Positions.Keep(joinOrLeave.GroupId, joinOrLeave.MemberId, []);
                 break;
+            case StreamsGroupHeartbeatRequest { MemberEpoch: <= 0 } joinOrLeave:
+                log.Positions.Keep(joinOrLeave.GroupId, joinOrLeave.MemberId, []);
+                break;
             case FetchRequest fetch:
                 OnFetch(connection, client, fetch);
                 break;
@@ -185,7 +200,7 @@ internal sealed class ProgressWatch(TrafficLog log, Func<TopicsImage> topics)
                 return watch.InterceptProduce(faults, connection, header, handler, body);
             }
 
-            if (isOfClient && header.Key is ApiKey.JoinGroup or ApiKey.ConsumerGroupHeartbeat or ApiKey.Fetch)
+            if (isOfClient && header.Key is ApiKey.JoinGroup or ApiKey.ConsumerGroupHeartbeat or ApiKey.StreamsGroupHeartbeat or ApiKey.Fetch)
             {
                 watch.OnArrived(connection, header.ClientId ?? "", handler.Decode(body, header.Version));
             }

@@ -13,6 +13,8 @@ internal sealed class TrafficLog(Action<string> warn)
 
     public ReaderPositions Positions { get; } = new();
 
+    public StreamsSources Streams { get; } = new();
+
     public KeyHashes Hashes { get; } = new(warn);
 
     /// <summary>The requests in the order in which they were answered.</summary>

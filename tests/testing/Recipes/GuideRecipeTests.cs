@@ -5,10 +5,13 @@ namespace Compat.Testing.Tests.Recipes;
 [Trait("Needs", "Time")]
 public class GuideRecipeTests
 {
-    // They run at once, because most broken twins wait for the 30 seconds of the printed assertion.
+    // The correct applications run apart from the twins, whose polling would take their processor time.
     [Fact]
-    public Task Each_recipe_passes_for_the_application_and_fails_for_its_twin() =>
-        Task.WhenAll(GuideRecipes.All.Select(each => Task.WhenAll(PassAsync(each.Key, each.Value), FailAsync(each.Key, each.Value))));
+    public Task Each_recipe_passes_for_the_application() => Task.WhenAll(GuideRecipes.All.Select(each => PassAsync(each.Key, each.Value)));
+
+    // They run at once, because most wait for the 30 seconds of the printed assertion.
+    [Fact]
+    public Task Each_recipe_fails_for_its_twin() => Task.WhenAll(GuideRecipes.All.Select(each => FailAsync(each.Key, each.Value)));
 
     private static async Task PassAsync(string name, Recipe recipe)
     {
