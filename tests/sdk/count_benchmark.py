@@ -11,6 +11,10 @@ RECORDS = 300_000
 RECORD_BYTES = 1000
 MAX_MEGABYTES = 100
 
+# Each batch fills a segment. A growing segment would leave free memory, in which the count could hide.
+TOPIC = {"topic": "large", "settings": {"segment.bytes": str(1 << 20)}}
+PRODUCER = ["kcat", "-P", "-t", "large", "-X", "linger.ms=1000"]
+
 
 def post(greeting: dict[str, str], path: str, body: dict[str, object]) -> HTTPResponse:
     connection = HTTPConnection(greeting["url"].removeprefix("http://"))
@@ -29,18 +33,19 @@ def measure(binary: Path, is_lazy: bool) -> bool:
     with subprocess.Popen([binary, "test-server"], stdin=subprocess.PIPE, stdout=subprocess.PIPE) as server:
         assert server.stdout
         greeting = json.loads(server.stdout.readline())
-        cluster = json.load(post(greeting, "/clusters", {"topics": [{"topic": "large"}]}))
+        cluster = json.load(post(greeting, "/clusters", {"topics": [TOPIC]}))
         empty = megabytes(server.pid, "VmRSS")
         lines = (b"x" * RECORD_BYTES + b"\n") * RECORDS
-        subprocess.run(["kcat", "-P", "-b", cluster["bootstrapServers"], "-t", "large"], input=lines, check=True)
+        subprocess.run([*PRODUCER, "-b", cluster["bootstrapServers"]], input=lines, check=True)
         before = megabytes(server.pid, "VmRSS")
         path = f"/clusters/{cluster['id']}/expect-count"
         response = post(greeting, path, {"topic": "large", "count": RECORDS, "lazy": is_lazy})
         size = sum(len(part) for part in iter(lambda: response.read(1 << 20), b""))
         added = megabytes(server.pid, "VmHWM") - before
     print(f"lazy={is_lazy}: the count added {added} MB of at most {MAX_MEGABYTES} MB, and returned {size >> 20} MB")
-    print(f"  The loading had left {before - empty - (len(lines) >> 20)} MB besides the records")
-    return added <= MAX_MEGABYTES
+    left = max(0, before - empty - (len(lines) >> 20))
+    print(f"  It may also have used the {left} MB that the loading left, so they count towards the limit")
+    return added + left <= MAX_MEGABYTES
 
 
 def main() -> None:

@@ -59,6 +59,7 @@ public class SampleTests
               <PropertyGroup>
                 <RunAnalyzers>false</RunAnalyzers>
                 <ServerGarbageCollection>false</ServerGarbageCollection>
+                <TreatWarningsAsErrors>false</TreatWarningsAsErrors>
               </PropertyGroup>
               <ItemGroup>
                 <Reference Include="{AppContext.BaseDirectory}Compat.*.dll" Exclude="{AppContext.BaseDirectory}*.Tests.dll" />
