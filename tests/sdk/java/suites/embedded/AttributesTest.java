@@ -14,15 +14,21 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.core.annotation.AliasFor;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
+import org.springframework.kafka.core.KafkaAdmin;
 import org.springframework.kafka.test.EmbeddedKafkaKraftBroker;
 import org.springframework.test.context.ContextConfiguration;
 import org.springframework.test.context.ContextHierarchy;
@@ -71,8 +77,49 @@ class AttributesTest {
     static class DynamicAddresses implements ApplicationContextInitializer<ConfigurableApplicationContext> {
         @Override
         public void initialize(ConfigurableApplicationContext context) {
+            addTo(context.getEnvironment());
+        }
+
+        static void addTo(ConfigurableEnvironment environment) {
             Map<String, Object> values = Map.of(REGISTRY, "http://stub.invalid", "spring.kafka.bootstrap-servers", "broker.invalid:1");
-            context.getEnvironment().getPropertySources().addFirst(new MapPropertySource("Dynamic Test Properties", values));
+            environment.getPropertySources().addFirst(new MapPropertySource("Dynamic Test Properties", values));
+        }
+    }
+
+    /** Like a DynamicPropertyRegistrar of Spring 6.2, a bean adds that source after the customizers' post-processors. */
+    static class RegistrarBeans {
+        @Bean
+        static BeanFactoryPostProcessor registrar() {
+            return beans -> DynamicAddresses.addTo(beans.getBean(ConfigurableEnvironment.class));
+        }
+
+        @Bean
+        String address(@Value("${spring.kafka.bootstrap-servers}") String brokers) {
+            return brokers;
+        }
+    }
+
+    static class ClientBeans {
+        @Bean
+        KafkaAdmin container() {
+            return new KafkaAdmin(() -> List.of("PLAINTEXT://localhost:1"));
+        }
+
+        @Bean
+        KafkaAdmin otherHost(TestKafka kafka) {
+            return new KafkaAdmin(() -> kafka.bootstrapServers().replace("localhost", "broker.invalid"));
+        }
+
+        @Bean
+        KafkaAdmin embedded(TestKafka kafka) {
+            return new KafkaAdmin(() -> kafka.bootstrapServers().replaceFirst("localhost", "127.0.0.1"));
+        }
+
+        @Bean
+        KafkaAdmin notReady() {
+            return new KafkaAdmin(() -> {
+                throw new IllegalStateException();
+            });
         }
     }
 
@@ -180,8 +227,15 @@ class AttributesTest {
                     + "org.apache.kafka.common.security.plain.PlainLoginModule required user_shop=\"secret\";"})
         class Secured extends Loaded {
         }
+        @EmbeddedKafka(brokerProperties = {"listener.security.protocol.map=EXTERNAL:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT",
+            "sasl.enabled.mechanisms=PLAIN", "sasl.mechanism.inter.broker.protocol=PLAIN",
+            "listener.name.external.plain.sasl.jaas.config="
+                    + "org.apache.kafka.common.security.plain.PlainLoginModule required user_shop=\"secret\";"})
+        class Mapped extends Loaded {
+        }
         String login = "-X security.protocol=SASL_PLAINTEXT -X sasl.mechanism=PLAIN -X sasl.username=shop -X sasl.password=secret";
         contains("1 brokers", Shop.kcat(load(new Secured()).kafka.bootstrapServers(), "-L " + login, ""));
+        contains("1 brokers", Shop.kcat(load(new Mapped()).kafka.bootstrapServers(), "-L " + login, ""));
     }
 
     @Test
@@ -237,6 +291,49 @@ class AttributesTest {
         Loaded dynamic = load(new Dynamic());
         assertEquals("http://stub.invalid", dynamic.property(REGISTRY));
         assertEquals(dynamic.kafka.bootstrapServers(), dynamic.property("spring.kafka.bootstrap-servers"));
+    }
+
+    @Test
+    void clusterWinsOverARegistrar() throws Exception {
+        @EmbeddedKafka
+        @ContextConfiguration(classes = RegistrarBeans.class)
+        class Registered extends Loaded {
+        }
+        Loaded test = load(new Registered());
+        assertEquals(test.kafka.bootstrapServers(), test.context.getBean("address"));
+        assertEquals("http://stub.invalid", test.property(REGISTRY));
+    }
+
+    @Test
+    void clusterWinsOverBindersAndOtherSpellings() throws Exception {
+        @EmbeddedKafka
+        @TestPropertySource(properties = {
+            "spring.cloud.stream.kafka.binder.brokers=broker.invalid",
+            "spring.cloud.stream.kafka.streams.binder.brokers[0]=broker.invalid",
+            "spring.cloud.stream.kafka.binder.configuration[bootstrap.servers]=broker.invalid",
+            "spring.cloud.stream.binders.shop.environment.spring.cloud.stream.kafka.binder.brokers=broker.invalid",
+            "spring.kafka.admin.bootstrap-servers=broker.invalid",
+            "spring.kafka.bootstrapServers=broker.invalid",
+            "spring.cloud.stream.other.binder.brokers=kept",
+            "shop.bootstrap-servers=kept"})
+        class Binders extends Loaded {
+        }
+        Loaded test = load(new Binders());
+        for (String line : Binders.class.getAnnotation(TestPropertySource.class).properties()) {
+            assertEquals(line.endsWith("=kept") ? "kept" : test.kafka.bootstrapServers(), test.property(line.split("=")[0]), line);
+        }
+    }
+
+    @Test
+    void clientsOfOtherBrokersAreNamed() throws Exception {
+        @EmbeddedKafka(2)
+        @ContextConfiguration(classes = ClientBeans.class)
+        class Clients extends Loaded {
+        }
+        load(new Clients());
+        contains("The bean container uses the brokers [PLAINTEXT://localhost:1]", printed);
+        contains("The bean otherHost uses the brokers [broker.invalid:", printed);
+        assertEquals(2, printed.toString().lines().filter(line -> line.contains("uses the brokers")).count());
     }
 
     @Test

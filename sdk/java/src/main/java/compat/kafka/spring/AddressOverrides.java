@@ -6,8 +6,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.springframework.core.env.CompositePropertySource;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
@@ -21,6 +24,11 @@ final class AddressOverrides {
     private static final List<String> CLIENT_MAPS = Stream.of("", "consumer.", "producer.", "streams.", "admin.")
             .map(client -> "spring.kafka." + client + "properties")
             .toList();
+    private static final List<String> BINDER_BROKERS =
+            List.of("spring.cloud.stream.kafka.binder.brokers", "spring.cloud.stream.kafka.streams.binder.brokers");
+    /** Covers named binders, list items, and the spellings that an application reads with Value. */
+    private static final Pattern BROKER_PROPERTY = Pattern.compile(
+            "(?i)spring\\.(kafka|cloud\\.stream)\\..*(bootstrap[-._]?servers?]?|kafka\\.(streams\\.)?binder\\.brokers)(\\[\\d+])?");
 
     private final ConfigurableEnvironment environment;
     private final MutablePropertySources sources;
@@ -46,10 +54,24 @@ final class AddressOverrides {
         String address = cluster.kafka().bootstrapServers();
         Map<String, Object> values = new HashMap<>();
         SpringProperties.BROKERS.forEach(name -> values.put(name, address));
+        for (PropertySource<?> source : sources) {
+            namesIn(source).filter(BROKER_PROPERTY.asMatchPredicate()).forEach(name -> values.put(name, address));
+        }
+
+        // Only a lookup finds an environment variable by its property name.
+        BINDER_BROKERS.stream().filter(environment::containsProperty).forEach(name -> values.put(name, address));
         CLIENT_MAPS.stream().flatMap(map -> spellingsInUse(map, "bootstrap.servers").stream()).forEach(name -> values.put(name, address));
         values.put(cluster.addressProperty(), address);
         values.put(SpringProperties.COMPAT_REGISTRY, cluster.kafka().schemaRegistryUrl());
         sources.addFirst(new MapPropertySource(BROKER_SOURCE, values));
+    }
+
+    private static Stream<String> namesIn(PropertySource<?> source) {
+        // A composite refuses to list its names if one of its parts cannot.
+        if (source instanceof CompositePropertySource composite) {
+            return composite.getPropertySources().stream().flatMap(AddressOverrides::namesIn);
+        }
+        return source instanceof EnumerablePropertySource<?> listed ? Stream.of(listed.getPropertyNames()) : Stream.empty();
     }
 
     /** An address that the test computes is that of its own stub. So dynamic properties are not judged, and they stay in front. */

@@ -31,8 +31,12 @@ record BrokerSettings(int count, int port, Map<String, String> values) {
         values.putIfAbsent("num.partitions", String.valueOf(annotation.partitions()));
         IGNORED.forEach(values::remove);
 
+        addSecuredDefaultListener(values, port);
         List<String> listeners = clientListeners(values);
         if (listeners.stream().anyMatch(listener -> isSecured(listener, values))) {
+            if (!values.containsKey("security.inter.broker.protocol")) {
+                values.putIfAbsent("inter.broker.listener.name", name(listeners.get(0)));
+            }
             return new BrokerSettings(count, 0, values);
         }
 
@@ -95,6 +99,15 @@ record BrokerSettings(int count, int port, Map<String, String> values) {
             throw new FileNotFoundException("it is not on the class path");
         }
         return resource.openStream();
+    }
+
+    /** The protocol map alone can secure the listener of Spring's broker. It is EXTERNAL with KRaft, and PLAINTEXT with ZooKeeper. */
+    private static void addSecuredDefaultListener(Map<String, String> values, int port) {
+        for (String name : List.of("EXTERNAL", "PLAINTEXT")) {
+            if (!values.containsKey("listeners") && isSecured(name, values)) {
+                values.put("listeners", name + "://localhost:" + port);
+            }
+        }
     }
 
     private static List<String> clientListeners(Map<String, String> values) {

@@ -29,6 +29,8 @@ record ClusterCustomizer(EmbeddedKafka annotation) implements ContextCustomizer 
 
         // Later customizers, initializers and @PropertySource add more properties before the first bean exists.
         context.addBeanFactoryPostProcessor(beans -> overrides.apply());
+        AfterRegistrars.run(context, overrides::apply);
+        context.getBeanFactory().addBeanPostProcessor(new OtherBrokerWarnings(cluster));
     }
 
     private EmbeddedCluster start(ConfigurableApplicationContext context) {

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** The cluster of one Spring context, or of one class without a context. It needs neither Spring nor JUnit. */
 final class EmbeddedCluster {
@@ -59,6 +60,10 @@ final class EmbeddedCluster {
         return broker;
     }
 
+    Stream<Integer> ports() {
+        return Arrays.stream(kafka.bootstrapServers().split(",")).map(BrokerSettings::afterLastColon).map(Integer::valueOf);
+    }
+
     String addressProperty() {
         String name = annotation.bootstrapServersProperty();
         return name.isBlank() ? SpringProperties.SPRING_BROKERS : name;
@@ -82,8 +87,7 @@ final class EmbeddedCluster {
             return options;
         }
         Optional<Integer> held = RUNNING.stream()
-                .flatMap(cluster -> Arrays.stream(cluster.kafka.bootstrapServers().split(",")))
-                .map(address -> Integer.valueOf(BrokerSettings.afterLastColon(address)))
+                .flatMap(EmbeddedCluster::ports)
                 .filter(port -> port >= settings.port() && port < settings.port() + settings.count())
                 .findFirst();
         if (held.isEmpty()) {
