@@ -49,6 +49,7 @@ test('unprefixed Avro shows an optional string without its branch, and a header 
     });
     const page = await openPage(t, broker, '#/topics/places/0/0');
     assert.equal(await pane(page).getByRole('group', { name: 'Value' }).innerText(), '{\n  "country": "DE"\n}');
+    await pane(page).getByText('avro · no schema id').waitFor();
     await page.getByRole('tab', { name: 'Headers' }).click();
     assert.equal(await pane(page).getByRole('group', { name: 'Header 1' }).innerText(), '42');
 });

@@ -26,7 +26,10 @@ internal sealed class FormatEvidence
     /// <summary>The payloads that a schema has decoded, from the oldest to the newest. Unprefixed ones have no id.</summary>
     public List<(SchemaId? Id, ParsedSchema Schema, string? Message)> Decoded { get; } = [];
 
-    public bool IsUnprefixed => Decoded.Count > 0 && Decoded.TrueForAll(payload => payload.Id is null);
+    /// <summary>An id that the registry does not know still shows that the topic's producers write a prefix.</summary>
+    public bool IsUnprefixed => Decoded.Count > _undecodedIds && Decoded.TrueForAll(payload => payload.Id is null);
+
+    public bool IsMostlyDecoded => Decoded.Count * 2 > _count;
 
     public bool IsText => _count > 0 && _texts == _count;
 

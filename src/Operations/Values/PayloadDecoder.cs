@@ -186,7 +186,7 @@ public sealed class PayloadDecoder(ISchemaLookup? schemas, string topic, bool is
 
     /// <summary>Short text fits many schemas by chance. But a line feed is also Protobuf's tag for a string in field 1.</summary>
     private bool MayBeUnprefixed(ReadOnlySpan<byte> bytes) =>
-        schemas is not null && bytes.Length <= MaxBytes && !bytes.StartsWith("{\""u8)
+        schemas is not null && format != PayloadFormat.AvroJson && bytes.Length <= MaxBytes && !bytes.StartsWith("{\""u8)
         && (bytes is [(byte)'\n', _, ..] || !RecordLineWriter.IsText(bytes));
 
     /// <summary>Returns why the subject's latest schema does not decode the bytes; null if it does.</summary>
@@ -200,7 +200,8 @@ public sealed class PayloadDecoder(ISchemaLookup? schemas, string topic, bool is
             return problem;
         }
 
-        if (format != PayloadFormat.Unprefixed && schema is { Type: SchemaType.Json } or AvroSchema { Root.Kind: AvroKind.Bytes })
+        bool isGuess = format != PayloadFormat.Unprefixed;
+        if (isGuess && FitsByChance(schema))
         {
             return "A fit with this schema is no evidence.";
         }
@@ -221,10 +222,16 @@ public sealed class PayloadDecoder(ISchemaLookup? schemas, string topic, bool is
         string? FindMismatch(ReadOnlySpan<byte> part) => decoder.DecodeUnprefixed(schema, part, Message) ?? decoder.Result switch
         {
             { UnreadBytes: > 0 and var count } => $"It leaves {count} byte(s) unread.",
-            { HasUnknownFields: true } when format == PayloadFormat.Auto => "It does not declare every field.",
+            { HasUnknownFields: true } when isGuess => "It does not declare every field.",
+            _ when isGuess && decoder.IsCut => "It gives too much text to be checked.",
             _ => null,
         };
     }
+
+    /// <summary>JSON needs no schema to be read, and these Avro types accept any bytes of their length.</summary>
+    private static bool FitsByChance(ParsedSchema schema) =>
+        schema is { Type: SchemaType.Json }
+            or AvroSchema { Root.Kind: AvroKind.Bytes or AvroKind.Fixed or AvroKind.Float or AvroKind.Double };
 
     private RecordDecoder PrepareDecoder()
     {

@@ -174,6 +174,10 @@ public sealed class TopicFormat
         {
             warning = $"{storedParts} are not encoded with the schema of {subject}. Choose a format if new ones should not be either.";
         }
+        else if (omitsPrefix && choice.Format != PayloadFormat.Unprefixed && !evidence.IsMostlyDecoded)
+        {
+            warning = $"{storedParts} fit the schema of {subject} only in part. Those that fit have no schema id, so new ones get none.";
+        }
         else if (choice.Message is null && messages.Count(name => name is not null) > 1)
         {
             warning = $"{storedParts} have several Protobuf messages. {latest.Schema.Name} is used unless a record names another.";

@@ -2,7 +2,10 @@ using Compat.Client.Admin;
 using Compat.Client.Cluster;
 using Compat.Client.Consuming;
 using Compat.Client.Reading;
+using Compat.Operations.Values;
+using Compat.Schemas.Formats;
 using Compat.Schemas.Remote;
+using Compat.Schemas.Serdes;
 using Compat.Text.Times;
 using Compat.Tools.Formatting;
 using Compat.Tools.Framework;
@@ -65,6 +68,8 @@ internal static class ReadTool
         await client.ConnectAsync(run.Interrupted);
         var watch = new LogWatch(client, run.Interrupted);
         List<TopicPartition> partitions = await PartitionsAsync(client, watch, name, partition);
+        RequireSubject(schemas, name, isKey: true, formats.Key);
+        RequireSubject(schemas, name, isKey: false, formats.Value);
         AvailableOffsets ends = await AvailableOffsets.ReadAsync(client, partitions, OffsetRequests.Latest, run.Interrupted);
 
         // If no partition is available, nothing is gained by leaving them out, so the command waits.
@@ -118,13 +123,36 @@ internal static class ReadTool
 
     private static int ReportUndecoded(ToolRun run, LenientDecoder decoder)
     {
+        if (decoder.MissingIdAt is { } place)
+        {
+            run.Error.WriteLine($"compat read: the value of {place} has no schema id, but others have one. Consumers may fail on it.");
+        }
+
         if (decoder is not { Undecoded: > 0 })
         {
-            return 0;
+            return decoder.MissingIdAt is null ? 0 : run.LenientExitCode;
         }
 
         run.Error.WriteLine($"compat read: {decoder.Undecoded} key(s) and value(s) were not decoded.");
         return decoder.RegistryHasFailed ? 1 : run.LenientExitCode;
+    }
+
+    /// <summary>Without its subject, the format unprefixed can decode no record at all.</summary>
+    private static void RequireSubject(RemoteSchemas? schemas, string topic, bool isKey, PayloadFormat format)
+    {
+        if (format != PayloadFormat.Unprefixed)
+        {
+            return;
+        }
+
+        try
+        {
+            TopicFormat.Decide(schemas, topic, isKey, new FormatChoice(format));
+        }
+        catch (Exception e) when (e is SchemaException or RegistryClientException)
+        {
+            throw new ToolException(e.Message);
+        }
     }
 
     private static async Task FollowAsync(ToolRun run, Consumer consumer, ReadPrinter printer)

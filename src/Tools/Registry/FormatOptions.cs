@@ -20,6 +20,7 @@ internal readonly record struct FormatOptions(PayloadFormat Key, PayloadFormat V
     private static PayloadFormat Read(ParsedArguments arguments, string option)
     {
         string name = arguments.Text(option) ?? PayloadFormat.Auto.Name();
-        return PayloadFormats.Parse(name) ?? throw new UsageException(PayloadFormats.Unknown($"--{option}", name));
+        return PayloadFormats.Parse(name)
+            ?? throw UsageException.BadValue(option, $"one of {string.Join(", ", PayloadFormats.Names)}", name);
     }
 }

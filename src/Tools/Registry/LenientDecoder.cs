@@ -13,6 +13,8 @@ internal sealed class LenientDecoder(ISchemaLookup? schemas, string topic, Forma
     private const int MaxWarnings = 20;
 
     private readonly HashSet<string> _reasons = [];
+    private bool _hasPrefixedValue;
+    private string? _firstUnprefixedValue;
 
     public PayloadDecoder Key { get; } = new(schemas, topic, isKey: true, formats.Key);
 
@@ -24,11 +26,19 @@ internal sealed class LenientDecoder(ISchemaLookup? schemas, string topic, Forma
     /// <summary>Whether the registry was unreachable or refused a request.</summary>
     public bool RegistryHasFailed { get; private set; }
 
+    /// <summary>The place of the first value that was decoded without a schema id, if other values have one.</summary>
+    public string? MissingIdAt => _hasPrefixedValue ? _firstUnprefixedValue : null;
+
     /// <summary>Leaves the results in <see cref="Key"/> and <see cref="Value"/>.</summary>
     public void Decode(in Record record, TopicPartition partition)
     {
         Decode(Key, record, partition);
         Decode(Value, record, partition);
+        _hasPrefixedValue |= Value is { Kind: PayloadKind.Schema, Id: not null };
+        if (Value is { Kind: PayloadKind.Schema, Id: null })
+        {
+            _firstUnprefixedValue ??= $"{partition.Partition}@{record.Offset}";
+        }
     }
 
     private void Decode(PayloadDecoder decoder, in Record record, TopicPartition partition)

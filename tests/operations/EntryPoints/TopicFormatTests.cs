@@ -38,6 +38,8 @@ public sealed class TopicFormatTests(SharedKafka shared) : IDisposable
     [InlineData(Avro, "-value", "#020262 020262", "auto", "#0E0261", FormatSource.Registry, false)]
     [InlineData(Avro, "-value", "7B7D", "auto", "#0E0261", FormatSource.Registry, true)]
     [InlineData(Avro, "-value", "020262FF", "auto", "#0E0261", FormatSource.Registry, true)]
+    [InlineData(Avro, "-value", "00000F4240020262 020262", "auto", "#0E0261", FormatSource.Registry, false)]
+    [InlineData(Avro, "-value", "FF 7B7D 020262", "auto", "0E0261", FormatSource.Records, true)]
     [InlineData(Avro, ".Item", "#020262", "auto", "#0E0261", FormatSource.Records, false)]
     [InlineData(Proto, "-value", "0801", "auto", "0807120161", FormatSource.Records, false)]
     [InlineData(Proto, "-value", "#02020801", "schema", "#02020807120161", FormatSource.Option, false)]

@@ -220,6 +220,43 @@ public sealed class ValueTests(SharedKafka shared) : IDisposable
         Assert.Equal(hex, await LastValueAsync(topic));
     }
 
+    [Theory]
+    [InlineData(Events, "7801", "schema")]
+    [InlineData(Order, "023500", "avro-json")]
+    [InlineData("\"double\"", "3FF8000000000000", "auto")]
+    [InlineData("""{"type":"array","items":"null"}""", "A09C0100FF", "auto")]
+    public async Task Bytes_are_not_taken_for_unprefixed_data_without_evidence(string schema, string hex, string format)
+    {
+        string topic = await shared.CreateTopicAsync();
+        await shared.Kafka.Topic(topic).ProduceBytesAsync(null, Convert.FromHexString(hex));
+        await RegisterAsync($"{topic}-value", schema);
+
+        Assert.Equal("hex", (string?)(await RowsAsync(topic, $"valueFormat={format}"))[0]!["value"]!["format"]);
+    }
+
+    [Fact]
+    public async Task A_strict_read_fails_on_a_value_that_lacks_the_schema_id_of_its_neighbours()
+    {
+        string topic = await CreateWithValueAsync(Order, "023500");
+        await shared.Kafka.Topic(topic).ProduceBytesAsync(null, Convert.FromHexString("023500"));
+
+        ToolResult result = await shared.RunAsync("read", topic, Registry, "--strict");
+
+        Assert.Contains("0@1 has no schema id", result.Error);
+        Assert.Equal(1, result.ExitCode);
+    }
+
+    [Theory]
+    [InlineData("unprefixed", "^compat read: The registry has no subject")]
+    [InlineData("xml", "^compat read: --value-format must be one of auto, .*; got \"xml\"")]
+    public async Task A_read_fails_if_its_format_cannot_be_used(string format, string message)
+    {
+        ToolResult result = await shared.RunAsync("read", await shared.CreateTopicAsync(), Registry, $"--value-format={format}");
+
+        Assert.Matches(message, result.Error);
+        Assert.NotEqual(0, result.ExitCode);
+    }
+
     [Fact]
     public async Task A_short_key_of_another_topic_is_decoded_by_its_value_or_its_neighbours_and_always_found()
     {

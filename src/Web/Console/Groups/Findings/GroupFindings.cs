@@ -179,7 +179,8 @@ internal sealed class GroupFindings
     {
         LinkedName record = NameRecord(runs.Partition, runs.Offset);
         string message = $"{DescribeAttempts(runs)} and never committed. The first record is {record.Text}.";
-        const string Remedy = "That is normal for a consumer that reads everything at each start. Otherwise read its log.";
+        const string Remedy = "That is normal for a consumer that reads everything at each start. "
+            + "One that fails before its first commit and then closes looks the same, so read its log.";
         return Create("no-commits", message, Remedy, record) with { Severity = Severity.Hint };
     }
 

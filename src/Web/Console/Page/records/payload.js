@@ -41,7 +41,9 @@ function strictText(bytes) {
 export function PartTools({ part, what, title, children }) {
     const [error, setError] = useState(/** @type {Error | null} */ (null));
     const { payload, path } = part;
-    const facts = payload && [payload.format, payload.message, payload.schemaId && `schema ${payload.schemaId}`, formatBytes(payload.size)].filter(Boolean).join(' · ');
+    const hasSchema = payload?.format === 'avro' || payload?.format === 'protobuf';
+    const schema = payload?.schemaId ? `schema ${payload.schemaId}` : hasSchema && 'no schema id';
+    const facts = payload && [payload.format, payload.message, schema, formatBytes(payload.size)].filter(Boolean).join(' · ');
     return html`
         <div class="toolbar records-small">
             <span class="grow">${title} <small title=${payload && `${formatCount(payload.size)} bytes`}>${facts}</small></span>
