@@ -53,7 +53,7 @@ internal sealed record FindingReport(
             finding.Inputs.Count == 0 ? verdict : $"{finding.Inputs.Count} of {sent} {noun}s {verdict}",
             finding.Evidence,
             finding.Cause?.Text,
-            finding.Cause is null ? null : Advice.For(library, finding.Cause),
+            finding.Cause is null ? null : LibraryAdvice.For(library, finding.Cause),
             [.. finding.Inputs.Select(input => RecordOf(input, history.InputTopic))],
             finding.Inputs is [var first, ..] ? TimelineOf(first, history) : [])
         {

@@ -49,7 +49,7 @@ internal static class HtmlReport
 
         page.Add($"</table></div>");
         HashSet<string> anchors = [];
-        foreach (ProblemReport problem in report.Problems)
+        foreach (CauseReport problem in report.Problems)
         {
             AddProblem(page, problem, anchors);
         }
@@ -74,7 +74,7 @@ internal static class HtmlReport
         page.Add($"""<td class="muted">{scenario.Description}</td><td>{scenario.Headline}</td></tr>""");
     }
 
-    private static void AddProblem(Markup page, ProblemReport problem, HashSet<string> anchors)
+    private static void AddProblem(Markup page, CauseReport problem, HashSet<string> anchors)
     {
         string level = Report.NameOf(problem.Level);
         string title = problem.LikelyCause is { } cause ? $"Likely cause: {cause}" : problem.Example.Finding.Headline;

@@ -41,7 +41,7 @@ internal sealed record Report(string Command, IReadOnlyList<string> Observed, IR
         _ => $"The check could not judge the application{Others}.",
     };
 
-    public IReadOnlyList<ProblemReport> Problems => ProblemReport.Of(Scenarios);
+    public IReadOnlyList<CauseReport> Problems => CauseReport.Of(Scenarios);
 
     // A scenario that was selected but skipped has an entry too.
     private bool IsBaselineOnly => Scenarios is [{ Name: BaselineName }];

@@ -44,7 +44,7 @@ internal static class TextReport
     public static List<string> DetailsOf(ScenarioReport scenario, Report report)
     {
         List<string> lines = [];
-        foreach (ProblemReport problem in report.Problems)
+        foreach (CauseReport problem in report.Problems)
         {
             foreach (Occurrence occurrence in problem.Occurrences.Where(each => each.Scenario == scenario))
             {
@@ -55,7 +55,7 @@ internal static class TextReport
         return [.. lines, .. Line("Fault", scenario.Kills?.ToString())];
     }
 
-    private static List<string> DetailsOf(ProblemReport problem)
+    private static List<string> DetailsOf(CauseReport problem)
     {
         IEnumerable<string> others = problem.Occurrences.Skip(1).Select(each => $"  Also in {each.Scenario.Name}: {each.Finding.Title}");
         return
@@ -68,7 +68,7 @@ internal static class TextReport
         ];
     }
 
-    private static List<string> ReferenceTo(ProblemReport problem, Occurrence occurrence) =>
+    private static List<string> ReferenceTo(CauseReport problem, Occurrence occurrence) =>
         [.. EvidenceOf(occurrence), .. Line("Same problem as in", problem.Example.Scenario.Name), .. FilesOf(occurrence.Scenario)];
 
     private static List<string> EvidenceOf(Occurrence occurrence)

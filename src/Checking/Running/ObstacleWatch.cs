@@ -22,7 +22,7 @@ internal sealed class ObstacleWatch(Stage stage)
         return condition(history);
     };
 
-    private static List<string> Obstacles(Stage stage) => Diagnosis.Obstacles(stage.Client, stage.Application.Log.ToString());
+    private static List<string> Obstacles(Stage stage) => RunDiagnosis.Obstacles(stage.Client, stage.Application.Log.ToString());
 
     private void ThrowIfObstructed(History history)
     {

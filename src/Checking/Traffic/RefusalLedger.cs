@@ -32,7 +32,8 @@ internal sealed class RefusalLedger
         if (response.FindErrors()?.Find(each => Lasting.Contains(each.Code)) is { } error)
         {
             string topic = string.IsNullOrEmpty(error.Topic) ? "" : $" for {error.Topic}";
-            string message = string.IsNullOrEmpty(error.Message) ? "" : $": {Wording.Shorten(error.Message.TrimEnd('.'), MaxMessageLength)}";
+            string message =
+                string.IsNullOrEmpty(error.Message) ? "" : $": {Wording.Shorten(error.Message.TrimEnd('.'), MaxMessageLength)}";
             _refusals[api] = $"The broker refused its {api}{topic} with {error.Code.KafkaName()}{message}.";
         }
 

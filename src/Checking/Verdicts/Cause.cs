@@ -1,6 +1,6 @@
 namespace Compat.Checking.Verdicts;
 
-/// <summary>A likely cause, and the rule that cures it in any client. Methods and settings belong in <see cref="Advice"/>.</summary>
+/// <summary>A likely cause, and the rule that cures it in any client. Methods and settings belong in <see cref="LibraryAdvice"/>.</summary>
 internal sealed class Cause(string text, string rule, Cause? root = null)
 {
     public static readonly Cause EarlyCommit = new(

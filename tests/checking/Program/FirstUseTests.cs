@@ -5,7 +5,7 @@ namespace Compat.Checking.Tests.Program;
 public sealed class FirstUseTests
 {
     [Theory]
-    [InlineData("--settle is a time", "--settle", "soon", "--", "true")]
+    [InlineData("--settle must be a time", "--settle", "soon", "--", "true")]
     [InlineData("There is no scenario crash", "--scenario", "crash", "--", "true")]
     [InlineData("a URL such as", "--post", "localhost/orders", "--", "true")]
     [InlineData("either --post or --send", "--post", "http://localhost/", "--send", "true", "--", "true")]

@@ -10,14 +10,14 @@ internal sealed record Occurrence(ScenarioReport Scenario, FindingReport Finding
 }
 
 /// <summary>The findings of all scenarios that have one cause, and so need one fix.</summary>
-internal sealed class ProblemReport
+internal sealed class CauseReport
 {
-    private ProblemReport(Cause? cause, IEnumerable<Occurrence> occurrences)
+    private CauseReport(Cause? cause, IEnumerable<Occurrence> occurrences)
     {
         Occurrences = [.. occurrences.OrderByDescending(each => each.Finding.Level).ThenBy(each => each.Finding.Cause != cause)];
         Cause[] effects = [.. Occurrences.Select(each => each.Finding.Cause).OfType<Cause>()];
         LikelyCause = cause?.Text;
-        Fix = cause is null ? null : Advice.For(Example.Finding.Library, cause, effects);
+        Fix = cause is null ? null : LibraryAdvice.For(Example.Finding.Library, cause, effects);
     }
 
     public Level Level => Example.Finding.Level;
@@ -34,13 +34,13 @@ internal sealed class ProblemReport
     internal Occurrence Example => Occurrences[0];
 
     /// <summary>The problems, the gravest first. Findings without a cause belong together if their evidence is the same.</summary>
-    public static List<ProblemReport> Of(IEnumerable<ScenarioReport> scenarios)
+    public static List<CauseReport> Of(IEnumerable<ScenarioReport> scenarios)
     {
         List<Occurrence> all = [.. scenarios.SelectMany(scenario => scenario.Findings.Select(each => new Occurrence(scenario, each)))];
         return
         [
             .. all.GroupBy(each => RootOf(each.Finding.Cause)?.Text ?? each.Finding.Evidence)
-                .Select(group => new ProblemReport(RootOf(group.First().Finding.Cause), group))
+                .Select(group => new CauseReport(RootOf(group.First().Finding.Cause), group))
                 .OrderByDescending(problem => problem.Level),
         ];
 

@@ -8,7 +8,7 @@ namespace Compat.Checking.Verdicts;
 /// The table of changes that name a method or setting. Add a row only after an application with that change has passed the scenario.
 /// A framework does not inherit its library's rows, because it hides those methods and has other defaults.
 /// </summary>
-internal static class Advice
+internal static class LibraryAdvice
 {
     private static readonly Cause[] Unawaited = [EarlyCommit, UncheckedDelivery];
     private static readonly Cause[] Retries = [NoIdempotence, OvertakenRetry];
@@ -48,7 +48,7 @@ internal static class Advice
                 + "and pass validation errors to addNotRetryableExceptions.",
             SwallowedError,
             RetriesExhausted),
-        new(Spring, "Wrap the deserializers in ErrorHandlingDeserializer, and pass validation errors to addNotRetryableExceptions.", Poison),
+        new(Spring, "Wrap deserializers in ErrorHandlingDeserializer, and pass validation errors to addNotRetryableExceptions.", Poison),
 
         new(SpringCloudStream, "Set spring.cloud.stream.kafka.default.producer.sync=true.", Unawaited),
 

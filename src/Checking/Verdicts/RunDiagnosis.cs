@@ -5,7 +5,7 @@ using Compat.Checking.Setup;
 namespace Compat.Checking.Verdicts;
 
 /// <summary>Explains a run without faults that allows no verdict: what the broker saw, and which option is probably missing.</summary>
-internal static partial class Diagnosis
+internal static partial class RunDiagnosis
 {
     private const string TypeHeaderAdvice = """Add the header to each sample: {"headers": {"NAME": "TYPE"}, "value": ...}. """
         + "Its name is __TypeId__ in Spring, Message-Type in KafkaFlow and message-type in Wolverine.";

@@ -6,7 +6,7 @@ using Compat.Wire.Messages;
 
 namespace Compat.Checking.Tests.Verdicts;
 
-public sealed class DiagnosisTests
+public sealed class RunDiagnosisTests
 {
     private static readonly ClientFacts Silent = Planted.Client with { Writes = [] };
 
@@ -54,5 +54,5 @@ public sealed class DiagnosisTests
     }
 
     private static string Explain(ClientFacts client, string log = "") =>
-        Diagnosis.Explain("No output.", Planted.Outputs() with { Client = client }, log);
+        RunDiagnosis.Explain("No output.", Planted.Outputs() with { Client = client }, log);
 }

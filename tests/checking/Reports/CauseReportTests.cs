@@ -6,7 +6,7 @@ using Compat.Checking.Verdicts;
 
 namespace Compat.Checking.Tests.Reports;
 
-public sealed class ProblemReportTests
+public sealed class CauseReportTests
 {
     private static readonly History Loss = Planted.Outputs(0, 1, 2);
 
