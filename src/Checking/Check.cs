@@ -110,7 +110,7 @@ public sealed class Check(CheckOptions options, Action<string> print, Action<str
         string? problem = history.Problem ?? baseline.FindProblem();
         Finding? finding = problem is null
             ? new Judge(history, baseline, new Reading(), options).JudgeOrder()
-            : Finding.NotJudged(RunDiagnosis.Explain(problem, history, stage.Application.Log.ToString()));
+            : Finding.NotJudged(RunDiagnosis.Explain(problem, history, stage.Application.Log.ToString(), options));
         Add(await ReportAsync(Report.BaselineName, BaselineDescription, stage, history, finding is null ? [] : [finding]));
         if (problem is not null)
         {

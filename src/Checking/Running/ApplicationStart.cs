@@ -15,11 +15,6 @@ internal sealed partial class ApplicationStart(Stage stage, Baseline? baseline, 
     private static readonly TimeSpan EvidentAfter = TimeSpan.FromSeconds(8);
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(50);
 
-    // Many consumers open an HTTP port shortly before they subscribe.
-    private static readonly TimeSpan SubscribesWithin = TimeSpan.FromSeconds(15);
-
-    private TimeSpan? _listensSince;
-
     private ClientFacts Client => stage.Client;
 
     private bool IsConnected => stage.Traffic.Requests > 0;
@@ -57,6 +52,12 @@ internal sealed partial class ApplicationStart(Stage stage, Baseline? baseline, 
             }
 
             string awaited = IsConnected ? $"a fetch from {stage.Topic}" : "a connection to KAFKA_BOOTSTRAP_SERVERS";
+            if (baseline is null && OnlyServesHttp())
+            {
+                // This does not end the wait, because a consumer may open a port long before it subscribes.
+                awaited = "a consumer; HTTP inputs need --post";
+            }
+
             status($"waiting up to {Wording.Seconds(limit)} for {stage.Options.Post?.Authority ?? awaited}");
             await stage.DelayAsync(Poll);
         }
@@ -67,12 +68,6 @@ internal sealed partial class ApplicationStart(Stage stage, Baseline? baseline, 
         if (baseline is not null || stage.Options.StartTimeout is not null)
         {
             return false;
-        }
-
-        _listensSince = OnlyServesHttp() ? _listensSince ?? stage.Timeline.Now : null;
-        if (stage.Timeline.Now - _listensSince > SubscribesWithin)
-        {
-            return true;
         }
 
         return IsConnected

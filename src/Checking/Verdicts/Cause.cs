@@ -39,7 +39,8 @@ internal sealed class Cause(string text, string rule, Cause? root = null)
 
     public static readonly Cause EarlyAcceptance = new(
         "The share consumer accepts records whose work has not succeeded.",
-        "Acknowledge explicitly. Accept a record after its outputs are acknowledged, and release it after an error.");
+        "Acknowledge explicitly. Accept a record after its outputs are acknowledged. Each release uses up a delivery, so retry first, "
+            + "and only release it after an error that remains.");
 
     public static readonly Cause DeliveryLimit = new(
         "The record has reached the share group's delivery limit.",

@@ -37,7 +37,7 @@ internal static class LibraryAdvice
         new(Wolverine, "In ConfigureConsumers, set AutoOffsetReset = AutoOffsetReset.Earliest.", ResetToLatest),
         new(Wolverine, "In ConfigureProducers, set EnableIdempotence = true.", Retries),
 
-        new(KafkaFlow, "Retry the send inside the handler.", UncheckedDelivery),
+        new(KafkaFlow, "Retry the send inside the handler until it succeeds.", UncheckedDelivery),
 
         new(Java, "Set enable.auto.commit=false, wait with send(...).get(), and then call commitSync.", Unawaited),
 
@@ -46,11 +46,12 @@ internal static class LibraryAdvice
             Spring,
             "DefaultErrorHandler skips a record after ten attempts. Give it an unlimited back-off, "
                 + "and pass validation errors to addNotRetryableExceptions.",
-            SwallowedError,
-            RetriesExhausted),
+            SwallowedError),
+        new(Spring, "Its default error handler gives up after ten attempts, so remove that limit.", RetriesExhausted),
         new(Spring, "Wrap deserializers in ErrorHandlingDeserializer, and pass validation errors to addNotRetryableExceptions.", Poison),
 
         new(SpringCloudStream, "Set spring.cloud.stream.kafka.default.producer.sync=true.", Unawaited),
+        new(SpringCloudStream, "Its consumer gives up after three attempts by default, so remove that limit.", RetriesExhausted),
 
         new(Quarkus, "Set both enable.idempotence=true and acks=all under mp.messaging.outgoing.CHANNEL.", Retries),
         new(

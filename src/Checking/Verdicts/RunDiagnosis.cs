@@ -14,12 +14,19 @@ internal static partial class RunDiagnosis
         "For Avro or Protobuf, give the schema with --from. If the application uses no registry, add --value-format unprefixed.";
 
     /// <summary>The problem, followed by its evident reasons. Without any, it lists the usual ones.</summary>
-    public static string Explain(string problem, History history, string log)
+    public static string Explain(string problem, History history, string log, CheckOptions options)
     {
         List<string> reasons = Obstacles(history.Client, log);
+
+        // This is no obstacle, because one sample may be invalid on purpose.
+        if (WrongFormat().IsMatch(log) && !MissingType().IsMatch(log))
+        {
+            reasons.Add($"Its log says that it cannot decode a record. Compare the samples with real records. {FormatAdvice}");
+        }
+
         if (reasons.Count == 0 && history is { Problem: null, FatalExits: 0, Sightings: [], State: null })
         {
-            reasons.Add(UsualReasons(history));
+            reasons.Add(UsualReasons(history, options));
         }
 
         return string.Join(' ', [problem, .. reasons]);
@@ -39,15 +46,11 @@ internal static partial class RunDiagnosis
         {
             found.Add($"Its log says that a record has no type header. {TypeHeaderAdvice}");
         }
-        else if (WrongFormat().IsMatch(log))
-        {
-            found.Add($"Its log says that it cannot decode a record. Compare the samples with real records. {FormatAdvice}");
-        }
 
         return found;
     }
 
-    private static string UsualReasons(History history)
+    private static string UsualReasons(History history, CheckOptions options)
     {
         if (history.Client.Writes.Count > 0)
         {
@@ -59,8 +62,11 @@ internal static partial class RunDiagnosis
             return "Check that it takes the broker's address from KAFKA_BOOTSTRAP_SERVERS or --env. For late outputs, raise --settle.";
         }
 
+        string outputs = options is { Results: null, Http: null }
+            ? "For outputs outside Kafka, use --results, --state or {http}."
+            : "Each line of --results, or request to {http}, must contain the field with the placeholder.";
         int committed = history.Inputs.Count(input => input.State == InputState.Committed);
-        return $"It committed {committed} of {history.Inputs.Count} inputs. For outputs outside Kafka, use --results, --state or {{http}}. "
+        return $"It committed {committed} of {history.Inputs.Count} inputs. {outputs} "
             + $"A framework may skip records without a type header. {TypeHeaderAdvice} {FormatAdvice} For late outputs, raise --settle.";
     }
 

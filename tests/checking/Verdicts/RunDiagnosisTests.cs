@@ -32,6 +32,9 @@ public sealed class RunDiagnosisTests
     public void Outputs_without_ids_get_advice_about_placeholders() => Assert.Contains("placeholder", Explain(Planted.Client));
 
     [Fact]
+    public void Results_without_ids_get_advice_about_placeholders() => Assert.Contains("placeholder", Explain(Silent, results: "query"));
+
+    [Fact]
     public void Topic_is_missing_until_the_application_tries_to_create_it_and_a_refusal_lasts_until_a_success()
     {
         var ledger = new RefusalLedger();
@@ -53,6 +56,6 @@ public sealed class RunDiagnosisTests
             new CreateTopicsResponse { Topics = [new() { Name = "invoices", ErrorCode = error }] });
     }
 
-    private static string Explain(ClientFacts client, string log = "") =>
-        RunDiagnosis.Explain("No output.", Planted.Outputs() with { Client = client }, log);
+    private static string Explain(ClientFacts client, string log = "", string? results = null) =>
+        RunDiagnosis.Explain("No output.", Planted.Outputs() with { Client = client }, log, Planted.Options with { Results = results });
 }
