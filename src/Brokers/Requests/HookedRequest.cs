@@ -86,7 +86,12 @@ public sealed class HookedRequest
 
         public void Fail(PendingRequest request, Exception exception)
         {
-            Close($"its {outer} failed: {exception.Message}");
+            // A handler is cancelled when the client has closed the connection itself.
+            if (!Closed.IsCancellationRequested)
+            {
+                Close($"its {outer} failed: {exception.Message}");
+            }
+
             Complete(request);
         }
 

@@ -116,6 +116,9 @@ internal sealed class Application(ChildCommand command, Timeline timeline, Cance
         return exitCode;
     }
 
+    /// <summary>The first step of <see cref="KillAsync"/>. Any thread may take it.</summary>
+    public void SignalKill() => _process?.Signal(ChildSignal.Kill);
+
     public async Task KillAsync()
     {
         if (_process is not { } process)

@@ -106,6 +106,8 @@ internal sealed record Input(int Number, int Sample, int Partition, long Offset)
 
     /// <summary>How the request's last attempt ended, such as "got status 503".</summary>
     public string? Response { get; init; }
+
+    public bool Precedes(Input other) => Partition == other.Partition && Offset < other.Offset;
 }
 
 internal enum InputState

@@ -116,13 +116,16 @@ internal sealed class RecordCodec : IDisposable
             return known;
         }
 
+        // Short unprefixed values may look like text, which is not decoded without this format.
+        PayloadFormat bare = _valueFormat == PayloadFormat.Unprefixed ? PayloadFormat.Unprefixed : PayloadFormat.Auto;
         _decoders[topic] =
         [
             new(_schemas, topic, isKey: true, PayloadFormat.Auto) { TrustsSchemaIds = true },
             new(_schemas, topic, isKey: false, PayloadFormat.Auto) { TrustsSchemaIds = true },
+            new(_schemas, topic, isKey: false, bare),
 
             // Retry and dead-letter topics hold inputs, which may have no schema id.
-            new(_schemas, _inputTopic, isKey: false, PayloadFormat.Auto),
+            new(_schemas, _inputTopic, isKey: false, bare),
         ];
         return _decoders[topic];
     }

@@ -25,7 +25,8 @@ internal sealed class HttpOutputs(InputIds ids, RequestGate gate, Timeline timel
         return Task.FromResult<string?>(null);
     }
 
-    public History AddTo(History history) => history with { Sightings = [.. history.Sightings, .. _sightings] };
+    // A spread reads the count first, and the queue may grow after that.
+    public History AddTo(History history) => history with { Sightings = [.. history.Sightings, .. _sightings.ToArray()] };
 
     private sealed class Call(List<int> inputs, ConcurrentQueue<Sighting> sightings, Timeline timeline) : HeldRequest(timeline)
     {

@@ -88,6 +88,21 @@ internal sealed class FaultRun(Stage stage, Baseline baseline, Action<string> st
     public bool IsOutput(HeldRequest request) =>
         request.Writes.Any(write => IsTarget(write.Place) && write.Inputs.Any(input => input >= InputPlan.WarmUp));
 
+    /// <summary>An output that a later input's output has overtaken, or else the last one. A worker pool may commit past it.</summary>
+    public bool IsOvertakenOutput(HeldRequest request)
+    {
+        if (!IsOutput(request))
+        {
+            return false;
+        }
+
+        HashSet<int> held = [.. request.Writes.SelectMany(write => write.Inputs)];
+        List<Input> expected = [.. stage.Inputs.Sent.Where(input => baseline.Fewest(input, Target!) > 0)];
+        List<Input> seen = expected.FindAll(input => stage.Traffic.Gate.HasSeen(input.Number, Target!));
+        ILookup<bool, Input> isHeld = seen.ToLookup(input => held.Contains(input.Number));
+        return seen.Count == expected.Count || isHeld[true].Any(input => isHeld[false].Any(input.Precedes));
+    }
+
     /// <summary>
     /// A request that commits such an input: OffsetCommit, an acknowledgement, or EndTxn if the offsets are transactional.
     /// </summary>
@@ -114,10 +129,11 @@ internal sealed class FaultRun(Stage stage, Baseline baseline, Action<string> st
     /// <summary>Holds the first request that matches; null if none comes.</summary>
     /// <param name="matches">Selects the request, on any thread.</param>
     /// <param name="send">Sends the inputs. Its argument ends when the request is held.</param>
-    public async Task<HeldRequest?> TryCatchAsync(Func<HeldRequest, bool> matches, Func<Task, Task> send)
+    /// <param name="onCaught">Runs at once when the request is held, on any thread.</param>
+    public async Task<HeldRequest?> TryCatchAsync(Func<HeldRequest, bool> matches, Func<Task, Task> send, Action? onCaught = null)
     {
         RequestGate gate = stage.Traffic.Gate;
-        Task<HeldRequest?> caught = gate.Arm(matches);
+        Task<HeldRequest?> caught = gate.Arm(matches, onCaught);
         try
         {
             await send(caught);

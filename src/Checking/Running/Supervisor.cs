@@ -85,9 +85,9 @@ internal sealed class Supervisor(Stage stage, Baseline? baseline, Action<string>
     public Task<bool> WaitAsync(string what, TimeSpan limit, Func<bool> condition) =>
         WaitAsync(what, limit, _ => condition(), () => Task.CompletedTask);
 
-    /// <summary>Waits for a task, and returns as soon as it ends.</summary>
-    public Task<bool> WaitAsync(string what, TimeSpan limit, Task end) =>
-        WaitAsync(what, limit, _ => end.IsCompleted, () => Task.CompletedTask, end);
+    /// <summary>Waits for a task or a condition. Once the task has ended, it does not restart the application.</summary>
+    public Task<bool> WaitAsync(string what, TimeSpan limit, Task end, Func<bool>? condition = null) =>
+        WaitAsync(what, limit, _ => condition?.Invoke() == true, () => Task.CompletedTask, end);
 
     /// <summary>Waits, and reads the outputs meanwhile.</summary>
     public Task<bool> WatchAsync(string what, TimeSpan limit, Func<History, bool> condition) =>
@@ -137,7 +137,7 @@ internal sealed class Supervisor(Stage stage, Baseline? baseline, Action<string>
     private async Task<bool> WaitAsync(string what, TimeSpan limit, Func<History, bool> condition, Func<Task> read, Task? end = null)
     {
         status($"waiting up to {Wording.Seconds(limit)} for {what}");
-        while (true)
+        while (end is not { IsCompleted: true })
         {
             await KeepRunningAsync();
             TimeSpan lookedAt = stage.Timeline.Now;
@@ -162,6 +162,8 @@ internal sealed class Supervisor(Stage stage, Baseline? baseline, Action<string>
             await await Task.WhenAny(pause, end ?? pause);
             ExcuseGroupWait(stage.Timeline.Now - lookedAt);
         }
+
+        return true;
     }
 
     // A service may open its port before its consumer has a position. But that consumer's topic may not exist before the first request.

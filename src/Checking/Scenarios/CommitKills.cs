@@ -12,6 +12,7 @@ internal sealed class CommitKills(FaultRun run)
 {
     private const int Rounds = 3;
     private const int MaxKills = 6;
+    private const int FewCommits = 10;
 
     private static readonly TimeSpan SlowCommits = TimeSpan.FromSeconds(2);
 
@@ -50,7 +51,8 @@ internal sealed class CommitKills(FaultRun run)
 
     public async Task RunAsync()
     {
-        int rounds = run.Baseline.CommitPeriod > SlowCommits ? 1 : Rounds;
+        bool commitsRarely = run.Baseline.CommitPeriod > SlowCommits && run.Baseline.History.CommitTimes.Count <= FewCommits;
+        int rounds = commitsRarely ? 1 : Rounds;
         await KillInRoundsAsync(rounds);
         run.Kills = new KillCount(_hits, Math.Max(rounds, _hits));
     }
@@ -118,20 +120,15 @@ internal sealed class CommitKills(FaultRun run)
 
     private async Task<bool> TryKillAsync(Func<HeldRequest, bool> matches, Func<Task, Task> send)
     {
-        using HeldRequest? held = await run.TryCatchAsync(matches, async caught =>
-        {
-            await run.Supervisor.WaitAsync("the application to read", run.StepLimit, () => Stage.IsReading || caught.IsCompleted);
-            await send(caught);
-        });
+        // The work must not go on while the broker writes the commit. But a share session ends with its connection.
+        Action? kill = Stage.Client.GroupType == GroupView.Share ? null : Stage.Application.SignalKill;
+        using HeldRequest? held = await run.TryCatchAsync(matches, SendWhenReadingAsync, kill);
         if (held is null)
         {
             return false;
         }
 
-        // The work must not go on while the broker writes the commit. But a share session ends with its connection.
-        Task killed = Stage.Client.GroupType == GroupView.Share ? Task.CompletedTask : Stage.Application.KillAsync();
         bool isApplied = await held.ApplyAsync();
-        await killed;
         await Stage.Application.KillAsync();
         if (isApplied)
         {
@@ -140,5 +137,11 @@ internal sealed class CommitKills(FaultRun run)
         }
 
         return isApplied;
+
+        async Task SendWhenReadingAsync(Task caught)
+        {
+            await run.Supervisor.WaitAsync("the application to read", run.StepLimit, caught, () => Stage.IsReading);
+            await send(caught);
+        }
     }
 }

@@ -46,7 +46,7 @@ internal static class Faults
 
     public static async Task KillBeforeOutputAsync(FaultRun run)
     {
-        using HeldRequest held = await run.CatchAsync(run.IsOutput);
+        using HeldRequest held = await run.CatchAsync(run.Baseline.WorksOutOfOrder() ? run.IsOvertakenOutput : run.IsOutput);
         held.NoteWrites("was held, without an acknowledgement");
         HashSet<int> numbers = [.. held.Writes.SelectMany(write => write.Inputs)];
         TimeSpan limit = Hold + (HeldCommitIntervals * run.Baseline.CommitInterval);

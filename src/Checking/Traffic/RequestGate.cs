@@ -12,9 +12,11 @@ internal sealed class RequestGate
     public string? RefusedPlace { get; set; }
 
     /// <summary>Holds the next request that matches, and returns it; null after <see cref="Disarm"/>.</summary>
-    public Task<HeldRequest?> Arm(Func<HeldRequest, bool> matches)
+    /// <param name="matches">Selects the request.</param>
+    /// <param name="onCaught">Runs on the request's thread, for an action that cannot wait.</param>
+    public Task<HeldRequest?> Arm(Func<HeldRequest, bool> matches, Action? onCaught)
     {
-        var trap = new Trap(matches, new(TaskCreationOptions.RunContinuationsAsynchronously));
+        var trap = new Trap(matches, onCaught, new(TaskCreationOptions.RunContinuationsAsynchronously));
         Volatile.Write(ref _trap, trap);
         return trap.Caught.Task;
     }
@@ -33,6 +35,7 @@ internal sealed class RequestGate
 
         if (Volatile.Read(ref _trap) is { } trap && trap.Matches(request) && trap.Caught.TrySetResult(request))
         {
+            trap.OnCaught?.Invoke();
             return Task.CompletedTask;
         }
 
@@ -43,5 +46,5 @@ internal sealed class RequestGate
 
     private sealed record Output(int Input, string Place);
 
-    private sealed record Trap(Func<HeldRequest, bool> Matches, TaskCompletionSource<HeldRequest?> Caught);
+    private sealed record Trap(Func<HeldRequest, bool> Matches, Action? OnCaught, TaskCompletionSource<HeldRequest?> Caught);
 }

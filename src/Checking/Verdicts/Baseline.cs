@@ -69,6 +69,14 @@ internal sealed partial class Baseline
     public bool IsCommitted(History run) => run.Inputs.Where(input => input.State == InputState.Uncommitted)
         .CountBy(input => input.Partition).All(uncommitted => uncommitted.Value == 1 && CommitsTooLow);
 
+    /// <summary>Whether the first outputs of a partition's records came in another order than the records.</summary>
+    public bool WorksOutOfOrder()
+    {
+        IEnumerable<int> numbers = History.Steps.Where(step => step.Kind == StepKind.Output).SelectMany(step => step.Inputs ?? []);
+        List<Input> written = [.. numbers.Distinct().Join(History.Inputs, number => number, input => input.Number, (_, input) => input)];
+        return !_options.HasRequests && written.Index().Any(each => written.Take(each.Index).Any(each.Item.Precedes));
+    }
+
     public int OutputsOf(Input input) => Places.Sum(place => _counts.Of(input, place));
 
     /// <summary>The fewest outputs that a copy of the input's sample had.</summary>

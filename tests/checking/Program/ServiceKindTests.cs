@@ -14,7 +14,7 @@ public sealed class SinkTests
     public async Task Sink_with_automatic_commits_is_killed_during_its_work()
     {
         using var check = new CheckCall();
-        await check.RunAsync(1, [.. Only("kill-after-commit"), .. Table, .. Worker("enable.auto.commit=true", "no-commit-calls", "slow")]);
+        await check.RunAsync(1, [.. Only("kill-after-commit"), .. Table, .. Worker("enable.auto.commit=true", "writes-later")]);
         check.AssertFinding("kill-after-commit", "lost", "StoreOffset");
     }
 
@@ -75,5 +75,19 @@ public sealed class RequestTests
         using var check = new CheckCall();
         await check.RunAsync(2, ["--post", $"http://{other.LocalEndpoint}/orders", "--", "sleep", "600"]);
         Assert.Contains("Another process listens", check.Output);
+    }
+}
+
+[Trait("Needs", "Time")]
+public sealed class AimedFaultTests
+{
+    [Theory]
+    [InlineData("swaps", "kill-before-output", "0 outputs in invoices")]
+    [InlineData("unchecked-shipments", "output-refused", "0 outputs in shipments")]
+    public async Task Fault_finds_the_one_unsafe_output(string trait, string scenario, string evidence)
+    {
+        using var check = new CheckCall();
+        await check.RunAsync(1, [.. Only(scenario), "--settle", "5s", .. Worker(trait)]);
+        Assert.Contains(evidence, check.Output);
     }
 }

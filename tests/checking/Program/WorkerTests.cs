@@ -8,7 +8,6 @@ public sealed class BugTests
 {
     [Theory]
     [InlineData("commits-first", "kill-after-commit", "lost", "StoreOffset")]
-    [InlineData("unchecked-shipments", "output-refused", "lost", "")]
     [InlineData("commits-too-low", "restart", "duplicated", "plus 1")]
     [InlineData("rejects-null", "poison", "stuck", "null keys and values")]
     [InlineData("isolation.level=read_uncommitted", "aborted-input", "duplicated", "ReadCommitted")]

@@ -29,7 +29,7 @@ public sealed class ClientTrafficTests : IAsyncLifetime
         await _stage.PrepareAsync();
         var address = new Uri($"kafka://{_stage.Kafka.BootstrapServers}");
         _client = new KafkaClient(
-            new PeerNetwork(_dialer, new PeerOptions { ClientId = "billing", SoftwareVersion = "1" }, TimeProvider.System),
+            new PeerNetwork(_dialer, new PeerOptions { ClientId = "a", Software = "billing", SoftwareVersion = "1" }, TimeProvider.System),
             new ClientOptions { BootstrapServers = [(address.Host, address.Port)] },
             TimeProvider.System,
             new Random(1));

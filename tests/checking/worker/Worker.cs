@@ -10,6 +10,8 @@ namespace Compat.CheckedWorker;
 internal sealed class Worker(string[] traits, CancellationToken stopping) : IDisposable
 {
     private const int PollMs = 50;
+    private const int WriteDelayMs = 2000;
+    private const int SwappedOffset = 8;
     private const int PostAttempts = 10;
     private const int WriteAttempts = 200;
 
@@ -26,6 +28,9 @@ internal sealed class Worker(string[] traits, CancellationToken stopping) : IDis
         LingerMs = 0,
         AllowAutoCreateTopics = !traits.Contains("creates-no-topics"),
     }).Build();
+
+    private readonly Dictionary<int, Message<byte[], byte[]>> _postponed = [];
+    private Task _laterWrites = Task.CompletedTask;
 
     public void Run()
     {
@@ -109,6 +114,14 @@ internal sealed class Worker(string[] traits, CancellationToken stopping) : IDis
             _producer.SendOffsetsToTransaction(next, consumer.ConsumerGroupMetadata, Limit);
             _producer.CommitTransaction();
         }
+        else if (traits.Contains("writes-later"))
+        {
+            _laterWrites = WriteLaterAsync(order.Message, _laterWrites);
+        }
+        else if (traits.Contains("swaps") && order.Offset == SwappedOffset)
+        {
+            _postponed[order.Partition] = order.Message;
+        }
         else if (traits.Contains("no-commit-calls"))
         {
             Write(order.Message.Key, order.Message.Value);
@@ -122,7 +135,17 @@ internal sealed class Worker(string[] traits, CancellationToken stopping) : IDis
         {
             Write(order.Message.Key, order.Message.Value);
             consumer.Commit(next);
+            if (_postponed.Remove(order.Partition, out Message<byte[], byte[]>? earlier))
+            {
+                Write(earlier.Key, earlier.Value);
+            }
         }
+    }
+
+    private async Task WriteLaterAsync(Message<byte[], byte[]> order, Task earlier)
+    {
+        await Task.WhenAll(earlier, Task.Delay(WriteDelayMs));
+        Write(order.Key, order.Value);
     }
 
     // The files stand for a queue in memory, so a start forgets them.
@@ -202,11 +225,6 @@ internal sealed class Worker(string[] traits, CancellationToken stopping) : IDis
         if (Environment.GetEnvironmentVariable("VALUE_SIZE") is { } size && size != $"{value?.Length}")
         {
             throw new InvalidDataException($"The order has {value?.Length} bytes.");
-        }
-
-        if (traits.Contains("slow"))
-        {
-            stopping.WaitHandle.WaitOne(PollMs);
         }
 
         try
