@@ -188,7 +188,7 @@ public sealed partial class Broker : IAsyncDisposable
         _registry?.Listen(parts);
         if (parts.Console.IsOn)
         {
-            parts.Console.Start(Dispatcher, Listeners);
+            parts.Console.Start(Dispatcher, [.. Listeners.Where(listener => listener.Name != _options.HiddenListener)]);
             Server.ServeHttp = parts.Console.ServeAsync;
         }
 
@@ -328,5 +328,5 @@ public sealed partial class Broker : IAsyncDisposable
     [LoggerMessage(1, LogLevel.Warning, "{Warning}")]
     private static partial void LogWarning(ILogger logger, string warning);
 
-    private static string HostToDial(ListenerEndpoint endpoint) => endpoint.IsEveryAddress ? "localhost" : HostAndPort.WithBrackets(endpoint.Host!);
+    internal static string HostToDial(ListenerEndpoint endpoint) => endpoint.IsEveryAddress ? "localhost" : HostAndPort.WithBrackets(endpoint.Host!);
 }

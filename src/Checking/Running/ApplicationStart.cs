@@ -10,9 +10,15 @@ internal sealed partial class ApplicationStart(Stage stage, Baseline? baseline, 
 {
     private const string SlowAdvice = "If it only starts slowly, set --start-timeout.";
 
-    private static readonly TimeSpan DefaultLimit = TimeSpan.FromMinutes(1);
+    public static readonly TimeSpan DefaultLimit = TimeSpan.FromMinutes(1);
+
     private static readonly TimeSpan EvidentAfter = TimeSpan.FromSeconds(8);
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(50);
+
+    // Many consumers open an HTTP port shortly before they subscribe.
+    private static readonly TimeSpan SubscribesWithin = TimeSpan.FromSeconds(15);
+
+    private TimeSpan? _listensSince;
 
     private ClientFacts Client => stage.Client;
 
@@ -33,23 +39,25 @@ internal sealed partial class ApplicationStart(Stage stage, Baseline? baseline, 
             if (stage.Application.HasExited)
             {
                 int exitCode = await stage.Application.RemoveExitedAsync();
-                throw new CheckException($"The application exited with {exitCode} before it read {stage.Topic}. "
-                    + "The command must run in the foreground until it is stopped.");
+                string advice = exitCode == 0 ? " The command must run in the foreground until it is stopped." : "";
+                throw new CheckException($"The application exited with {exitCode} before it read {stage.Topic}.{advice}");
             }
 
             TimeSpan now = stage.Timeline.Now;
-            if (!LooksWrong())
+            if (stage.Options.HasRequests || !LooksWrong())
             {
                 lastPlausible = now;
             }
 
             if (now - start > limit || now - lastPlausible > EvidentAfter)
             {
-                throw new CheckException($"{Explain(Wording.Seconds(now - start))} {SlowAdvice}");
+                string waited = Wording.Seconds(now - start);
+                string reason = stage.Options.Post is { } url ? $"Nothing listened at {url.Authority} within {waited}." : Explain(waited);
+                throw new CheckException($"{reason} {SlowAdvice}");
             }
 
             string awaited = IsConnected ? $"a fetch from {stage.Topic}" : "a connection to KAFKA_BOOTSTRAP_SERVERS";
-            status($"waiting up to {Wording.Seconds(limit)} for {awaited}");
+            status($"waiting up to {Wording.Seconds(limit)} for {stage.Options.Post?.Authority ?? awaited}");
             await stage.DelayAsync(Poll);
         }
     }
@@ -61,13 +69,31 @@ internal sealed partial class ApplicationStart(Stage stage, Baseline? baseline, 
             return false;
         }
 
+        _listensSince = OnlyServesHttp() ? _listensSince ?? stage.Timeline.Now : null;
+        if (stage.Timeline.Now - _listensSince > SubscribesWithin)
+        {
+            return true;
+        }
+
         return IsConnected
             ? ReadsOtherTopics || stage.Traffic.CloseReason is not null
             : FailedConnection().IsMatch(stage.Application.Log.ToString());
     }
 
+    private bool OnlyServesHttp()
+    {
+        string log = stage.Application.Log.ToString();
+        return !stage.Traffic.Profile.UsesGroup && Client.Reads.Count == 0 && Listening().IsMatch(log) && !FailedConnection().IsMatch(log);
+    }
+
     private string Explain(string waited)
     {
+        if (OnlyServesHttp())
+        {
+            return $"The application opened a port, but read no topic within {waited}. If its inputs are requests, add --post URL or "
+                + "--send COMMAND. The broker's address is in KAFKA_BOOTSTRAP_SERVERS; --env 'NAME={bootstrap}' sets another variable.";
+        }
+
         if (!IsConnected)
         {
             return $"The application did not connect within {waited}. The broker's address is in KAFKA_BOOTSTRAP_SERVERS, and it needs "
@@ -86,9 +112,13 @@ internal sealed partial class ApplicationStart(Stage stage, Baseline? baseline, 
         }
 
         return $"The application did not read {stage.Topic} within {waited}. It asked for {Wording.List(Client.Names)}. "
-            + "The input topic is the name of the --input file, or the member \"topic\" of its records. --from creates other topics.";
+            + "The input topic is the name of the --input file, or the member \"topic\" of its records. --from creates other topics. "
+            + "If its inputs are requests, add --post URL or --send COMMAND.";
     }
 
     [GeneratedRegex("connection refused|ECONNREFUSED|ENOTFOUND|failed to resolve|could not be established", RegexOptions.IgnoreCase)]
     private static partial Regex FailedConnection();
+
+    [GeneratedRegex("listening (on|at) (port|http)|listening on: |started on port|running (on|at):? http", RegexOptions.IgnoreCase)]
+    private static partial Regex Listening();
 }

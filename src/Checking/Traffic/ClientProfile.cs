@@ -18,6 +18,8 @@ internal sealed class ClientProfile(string inputTopic, TopicNames names)
     private readonly Lock _lock = new();
     private readonly Dictionary<string, Join> _joins = [];
     private readonly Dictionary<string, int> _assignments = [];
+    private readonly RefusalLedger _refusals = new();
+    private ClientLibrary? _consumerLibrary;
 
     public ClientFacts Facts { get; private set; } = new();
 
@@ -52,20 +54,18 @@ internal sealed class ClientProfile(string inputTopic, TopicNames names)
     public void OnRequest(HookedRequest request, List<Commit> commits, List<WrittenBatch> batches)
     {
         var named = new RequestNames(request.Body, request.Context.ApiVersion, names.Of);
-        string? assignor = (request.Body as JoinGroupRequest)?.Protocols.FirstOrDefault()?.Name;
         lock (_lock)
         {
             TransactionalIds = Union(TransactionalIds, named.TransactionalIds);
             UsesGroup |= request.Body is FindCoordinatorRequest { KeyType: 0 };
             Facts = Facts with { Names = Union(Facts.Names, named.Topics) };
+
+            // Some services only produce, and some clients name their software only on their first connection.
+            Facts = Facts with { Library = Facts.Library ?? LibraryOf(request) };
             if (request.Body is FetchRequest or ShareFetchRequest or JoinGroupRequest)
             {
-                Facts = Facts with
-                {
-                    Reads = Union(Facts.Reads, named.Topics),
-                    Library = Facts.Library
-                        ?? ClientLibrary.Recognize(request.Context.Connection.SoftwareName, request.Context.ClientId, assignor),
-                };
+                _consumerLibrary ??= LibraryOf(request);
+                Facts = Facts with { Reads = Union(Facts.Reads, named.Topics), Library = _consumerLibrary ?? Facts.Library };
             }
 
             if (commits.Find(commit => commit.Partition.Topic == inputTopic) is { } ofInput)
@@ -84,6 +84,15 @@ internal sealed class ClientProfile(string inputTopic, TopicNames names)
                 Facts = Facts with { GroupType = Facts.GroupType ?? type };
                 _joins.TryAdd(group, new Join(group, Detach(request.Body)));
             }
+        }
+    }
+
+    public void OnResponse(ApiKey api, IRequest request, IResponse response)
+    {
+        lock (_lock)
+        {
+            _refusals.OnResponse(api, request, response);
+            Facts = Facts with { MissingTopics = [.. _refusals.MissingTopics], Refusals = [.. _refusals.Refusals] };
         }
     }
 
@@ -114,6 +123,13 @@ internal sealed class ClientProfile(string inputTopic, TopicNames names)
             bool isTransactional = !string.IsNullOrEmpty(produce.TransactionalId);
             Facts = Facts with { Acks = produce.Acks, IsIdempotent = first.IsIdempotent, UsesTransactions = isTransactional };
         }
+    }
+
+    private static ClientLibrary? LibraryOf(HookedRequest request)
+    {
+        string? assignor = (request.Body as JoinGroupRequest)?.Protocols.FirstOrDefault()?.Name;
+        string software = (request.Body as ApiVersionsRequest)?.ClientSoftwareName ?? request.Context.Connection.SoftwareName;
+        return ClientLibrary.Recognize(software, request.Context.ClientId, assignor);
     }
 
     private static string? TypeJoinedBy(IRequest request) => request switch

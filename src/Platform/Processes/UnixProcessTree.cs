@@ -8,9 +8,20 @@ internal sealed class UnixProcessTree : ProcessTree
     private const int ProbeSignal = 0;
     private const int SignalMask = 0x7f;
 
+    // On a terminal the command has no process group. Small Linux images lack pgrep, and macOS lacks /proc.
+    private const string KillTreeFunction = """
+        kill_tree() {
+            set -- $1 $(cat /proc/$1/task/*/children || pgrep -P $1)
+            kill -9 $1
+            shift
+            for child do kill_tree $child; done
+        }
+        """;
+
     private readonly bool _sharesTerminal;
     private readonly AnonymousPipeServerStream _watchdogInput = new(PipeDirection.Out);
     private readonly int _watchdog;
+    private readonly HashSet<int> _askedToStop = [];
     private volatile bool _isGone;
 
     public UnixProcessTree(ChildCommand command)
@@ -31,7 +42,8 @@ internal sealed class UnixProcessTree : ProcessTree
             Id = UnixProcesses.Spawn(command, streams, hasOwnGroup: !_sharesTerminal);
 
             // The kernel closes the pipe however this process ends.
-            var watchdog = ChildCommand.InShell($"read line; kill -9 {Target}");
+            string kill = _sharesTerminal ? $"{KillTreeFunction}; kill_tree {Id}" : $"kill -9 {Target}";
+            var watchdog = ChildCommand.InShell($"read line; {kill}");
             _watchdog = UnixProcesses.Spawn(watchdog, [_watchdogInput, null, null], hasOwnGroup: true);
         }
         catch (ChildStartException) when (Id > 0)
@@ -68,6 +80,35 @@ internal sealed class UnixProcessTree : ProcessTree
         }
     }
 
+    public override bool TryRequestStop()
+    {
+        if (!Exited.IsCompleted)
+        {
+            RequestStop(Id);
+        }
+
+        return true;
+    }
+
+    public override bool TryRequestStopOfAll()
+    {
+        _askedToStop.Add(Target);
+        Signal(ChildSignal.Terminate);
+        return true;
+    }
+
+    public override bool ForwardStopRequest()
+    {
+        if (!Exited.IsCompleted || !HasProcesses || _askedToStop.Contains(Target))
+        {
+            return false;
+        }
+
+        List<int> orphans = [.. (ProcessGroups.RootsOf(Id) ?? [Target]).Except(_askedToStop)];
+        orphans.ForEach(RequestStop);
+        return orphans.Count > 0;
+    }
+
     private protected override void Release()
     {
         _isGone = true;
@@ -78,6 +119,12 @@ internal sealed class UnixProcessTree : ProcessTree
         }
 
         _watchdogInput.Dispose();
+    }
+
+    private void RequestStop(int target)
+    {
+        _askedToStop.Add(target);
+        _ = UnixProcesses.Kill(target, (int)ChildSignal.Terminate);
     }
 
     private bool TrySignal(int signal)

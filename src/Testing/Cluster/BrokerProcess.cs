@@ -27,6 +27,9 @@ internal sealed class BrokerProcess
         _loggers = new ProcessLoggers(kafka.Loggers);
         var time = new ProcessClock(kafka.Clock, _gate);
         var members = new LiveMembers(kafka.Clock);
+        BrokerParts? observed = null;
+        var progress = new ProgressWatch(kafka.TrafficLog, () => observed!.Image.Topics);
+        KafkaBroker owner = kafka.Broker(config.Node.NodeId);
         Broker = new Broker(new BrokerOptions
         {
             Config = config,
@@ -43,10 +46,19 @@ internal sealed class BrokerProcess
             CreateHttpServer = config.Metrics.Port is null ? null : kafka.Web.CreateMetrics,
             CreateRegistry = kafka.Web.CreateRegistry,
             CreateConsole = kafka.Web.CreateConsole,
+            HiddenListener = InternalListeners.Name,
             Faults = kafka.Faults.List,
-            Intercept = faults => Intercept(members.Watch(faults), config.Node.NodeId, options),
-            ObserveRequests = parts => new TrafficRecorder(
-                kafka.TrafficLog, members, config.Node.NodeId, id => parts.Image.Topics.TryGet(id, out TopicImage? topic) ? topic.Name : null, time),
+            Intercept = faults => Intercept(
+                new RunningConsumers.Watch(kafka.Consumers, owner, () => observed!.Image.Topics, progress.Watch(members.Watch(faults))),
+                config.Node.NodeId,
+                options),
+            ObserveRequests = parts =>
+            {
+                observed = parts;
+                var traffic = new TrafficRecorder(
+                    kafka.TrafficLog, members, progress, config.Node.NodeId, id => parts.Image.Topics.TryGet(id, out TopicImage? topic) ? topic.Name : null, time);
+                return RequestObservers.Join(traffic, new RunningConsumers.Observer(kafka.Consumers, owner))!;
+            },
         });
         _registry = new(() => RegistryPorts.CreatePort(Broker.Options, () => _host?.Open()));
         if (config.Registry.Listeners.Count > 0)

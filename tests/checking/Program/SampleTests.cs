@@ -14,7 +14,8 @@ public sealed class DefaultWorkerTests
         check.AssertFinding("kill-before-output", "lost", "Confluent.Kafka: Set EnableAutoOffsetStore = false");
         check.AssertFinding("response-lost", "duplicated", "EnableIdempotence");
         check.AssertFinding("output-refused", "lost", "ProduceException");
-        Assert.Contains("Repeat: compat check --scenario output-refused --strict --input", check.Output);
+        Assert.Contains("Also in output-refused", check.Output);
+        Assert.Contains("Repeat: compat check --scenario kill-before-output --strict --input", check.Output);
         Assert.Contains("authorization failed", File.ReadAllText(check.PathOf("output-refused.log")));
         Assert.True(File.Exists(check.PathOf("output-refused.tar.zst")));
         Assert.Contains("TOPIC_AUTHORIZATION_FAILED", File.ReadAllText(check.PathOf("report.html")));
@@ -29,7 +30,7 @@ public sealed class CorrectedWorkerTests
     {
         using var check = new CheckCall();
         await check.RunAsync(0, ["--ordered", .. Sample("corrected")]);
-        Assert.Contains("No failure found in 12 scenarios; 1 skipped.", check.Output);
+        Assert.Contains("No failure found in 14 scenarios; 4 skipped.", check.Output);
         Assert.Matches("kill-after-commit .* (1 of 1|3 of 3) kills hit", check.Output);
     }
 }

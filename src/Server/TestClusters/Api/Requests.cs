@@ -11,7 +11,12 @@ internal sealed record ClusterRequest(
     IReadOnlyList<JsonElement>? Topics,
     IReadOnlyList<string>? From,
     string? Release,
-    int? Port);
+    int? Port,
+    bool? Strict);
+
+internal sealed record WarningsRequest(bool? Strict);
+
+internal sealed record ResetRequest(IReadOnlyList<string>? Keep, bool? Strict);
 
 internal sealed record BrokerRequest(int Broker);
 
@@ -25,23 +30,7 @@ internal sealed record TopicRequest(string Topic);
 
 internal sealed record NewTopicRequest(string Topic, int? Partitions, int? Replicas, Dictionary<string, JsonElement>? Settings);
 
-internal sealed record SendRequest(
-    string Topic,
-    JsonElement? Key,
-    JsonElement? Value,
-    JsonElement? Headers,
-    int? Partition,
-    long? Timestamp,
-    string? KeySubject,
-    string? KeyMessage,
-    string? ValueSubject,
-    string? ValueMessage);
-
 internal sealed record SchemaRequest(string Subject, JsonElement Schema, string? Type, JsonElement? References);
-
-internal sealed record RecordExpectation(string Topic, JsonElement? Key, JsonElement? Value, JsonElement? Headers, long? WithinMs);
-
-internal sealed record CountExpectation(string Topic, int Count, long? WithinMs);
 
 internal sealed record GroupRequest(string Group);
 

@@ -1,0 +1,163 @@
+using Compat.Brokers.Configuration;
+using Compat.Brokers.Faults;
+using Compat.Brokers.Transport;
+using Compat.Client.Admin;
+using Compat.Replication.Metadata;
+using Compat.Testing.Cluster;
+using Compat.Testing.Records;
+using Compat.Wire;
+
+namespace Compat.Testing;
+
+/// <summary>The cleanup between tests that share a cluster.</summary>
+public sealed partial class TestKafka
+{
+    private bool _hadTrafficBeforeReset;
+    private (TopicImage[] Topics, IReadOnlyDictionary<TopicPartition, long> Starts)? _lastReset;
+
+    /// <summary>The consumers that a reset or a restore waits for.</summary>
+    internal RunningConsumers Consumers { get; } = new();
+
+    /// <summary>Whether any client has used the brokers or the schema registry.</summary>
+    internal bool HasHadClients => _hadTrafficBeforeReset || Traffic.Count > 0 || _registry.IsUsed;
+
+    /// <summary>
+    /// Prepares the cluster for the next test while the application keeps running. It removes all faults, repairs and starts all
+    /// brokers, sets the clock back, empties the topics, deletes groups without members, clears <see cref="Traffic"/> and reports the
+    /// <see cref="Warnings"/>. Topics, schemas and group members stay, and offsets do not start again at 0.
+    /// </summary>
+    /// <param name="keep">The topics that keep their records.</param>
+    /// <exception cref="ArgumentException">One of these topics does not exist.</exception>
+    /// <exception cref="KafkaAssertionException">The reset is complete, but a strict cluster has warnings.</exception>
+    public async Task ResetAsync(params string[] keep)
+    {
+        await CleanUpAsync(keep);
+        ReportWarnings();
+    }
+
+    /// <summary>
+    /// Deletes a topic's records, also if it is compacted. A transaction in it that stays open for 2 seconds is aborted.
+    /// </summary>
+    /// <exception cref="ArgumentException">The topic does not exist, or is internal.</exception>
+    public async Task EmptyTopicAsync(string name)
+    {
+        var emptier = new TopicEmptier(this, [FindUserTopic(name)]);
+        await emptier.EmptyAsync();
+        await emptier.WaitForConsumersAsync(assigned: []);
+    }
+
+    /// <summary>Deletes a topic. A running client may create it again.</summary>
+    /// <exception cref="ArgumentException">The topic does not exist, or is internal.</exception>
+    /// <exception cref="InvalidOperationException">The brokers refuse, as with <c>delete.topic.enable=false</c>.</exception>
+    public async Task DeleteTopicAsync(string name)
+    {
+        Uuid id = FindUserTopic(name).Id;
+        if (await Client.Requests.DeleteTopicsAsync([name]) is [{ ErrorCode: not ErrorCode.None } refusal])
+        {
+            throw new InvalidOperationException($"Topic {name} cannot be deleted: {refusal.ErrorMessage ?? refusal.ErrorCode.Message()}");
+        }
+
+        await Patience.RetryAsync(() => Task.FromResult(Brokers.Any(HasTopic) ? $"A broker still has topic {name}" : null));
+
+        bool HasTopic(KafkaBroker broker) => broker is { Awake: { } awake, IsIsolated: false } && awake.Parts.Image.Topics.TryGet(id, out _);
+    }
+
+    /// <summary><see cref="ResetAsync"/> without the report of the warnings.</summary>
+    internal async Task CleanUpAsync(IReadOnlyCollection<string> keep)
+    {
+        CollectWarnings();
+
+        // Faults of fetches end later, so that the application never gets the records that they have kept from it.
+        void EndOtherFaults() => EndFaults(fault => fault.Api is not (ApiKey.Fetch or ApiKey.ShareFetch));
+        EndOtherFaults();
+        await RepairBrokersAsync();
+        TopicImage[] kept = [.. keep.Select(FindUserTopic)];
+        TopicImage[] emptied = [.. Client.Image.Topics.ById.Values.Where(IsOfUser).ExceptBy(kept.Select(topic => topic.Id), topic => topic.Id)];
+
+        // A request that was hit a moment ago may not have been at the head of its connection's queue yet.
+        await Patience.RetryAsync(() =>
+        {
+            EndOtherFaults();
+            bool isHeld = emptied.Any(topic => TrafficLog.Writes.Of(topic.Name).Held.Length > 0);
+            return Task.FromResult(isHeld ? "A Produce request that a fault has hit does not end" : null);
+        });
+        var emptier = new TopicEmptier(this, emptied);
+        await emptier.EmptyAsync();
+        _lastReset = (emptied, emptier.Ends);
+        EndFaults(_ => true);
+        await emptier.WaitForConsumersAsync(await RunningGroups.FindAssignedAsync(this));
+        await RunningGroups.DeleteEmptyAsync(this, keep);
+        RunningGroups groups = await RunningGroups.FindAsync(this, onlyRebalancing: true);
+        await groups.WaitUntilReadingAsync();
+        _hadTrafficBeforeReset = HasHadClients;
+        TrafficLog.Clear();
+    }
+
+    /// <summary>Fails the wait for a commit that an earlier test may have made.</summary>
+    internal void ThrowIfBeforeReset(TopicPartition partition, long offset)
+    {
+        if (_lastReset is not var (topics, starts) || starts.GetValueOrDefault(partition) is not (> 0 and var start) || offset > start)
+        {
+            return;
+        }
+
+        // A topic that was created again starts at 0.
+        Uuid id = topics.First(topic => topic.Name == partition.Topic).Id;
+        if (Client.LatestImage?.Topics.TryGet(id, out _) != false)
+        {
+            throw new KafkaAssertionException($"A commit of offset {offset} proves nothing, because {partition} starts at {start} since the reset. "
+                + "Wait until the group has caught up, or add 1 to the offset of a new record.");
+        }
+    }
+
+    private static bool IsOfUser(TopicImage topic) => !topic.IsInternal && topic.Name != SchemasTopic.Name;
+
+    private TopicImage FindUserTopic(string name)
+    {
+        TopicsImage topics = Client.Image.Topics;
+        if (!topics.TryGet(name, out TopicImage? topic))
+        {
+            throw new ArgumentException(Report.NoPartition(topics, name, partition: 0), nameof(name));
+        }
+
+        return IsOfUser(topic) ? topic : throw new ArgumentException($"{name} is an internal topic.", nameof(name));
+    }
+
+    private void EndFaults(Func<Fault, bool> which)
+    {
+        Faults.List.All.Where(which).ToList().ForEach(Faults.List.Remove);
+
+        // A delayed or dropped request outlasts its fault, and would block its client during the next test.
+        foreach (Connection connection in Brokers.SelectMany(broker => broker.Process?.Broker.Server.Connections.Connections ?? []))
+        {
+            if (connection.FindOldest(out _)?.Kind is FaultyRequest { Effect: FaultEffect.Delay or FaultEffect.Drop } hit && which(hit.Fault))
+            {
+                connection.Info.IsClosedByRequest = true;
+                connection.Abort();
+            }
+        }
+    }
+
+    private async Task RepairBrokersAsync()
+    {
+        foreach (KafkaBroker broker in Brokers)
+        {
+            broker.RepairDisk();
+            broker.Rejoin();
+            broker.Process?.Resume();
+        }
+
+        // A running broker has deadlines that depend on the date.
+        await Task.WhenAll(Brokers.Where(broker => broker.HasOfflineDisk || Clock.Ahead > TimeSpan.Zero).Select(broker => broker.KillAsync()));
+        Clock.Ahead = TimeSpan.Zero;
+        await Task.WhenAll(Brokers.Where(broker => !broker.IsRunning).Select(broker => broker.StartAsync(Disposing)));
+        await Patience.RetryAsync(() => Task.FromResult(Brokers.All(SeesHealthyCluster) ? null : "A broker has not caught up"));
+
+        static bool SeesHealthyCluster(KafkaBroker broker)
+        {
+            MetadataImage image = broker.Broker.Parts.Image;
+            return image.Cluster.Brokers.Values.All(other => !other.Fenced)
+                && image.Topics.ById.Values.SelectMany(topic => topic.Partitions).All(each => each.Isr.Length == each.Replicas.Length);
+        }
+    }
+}
