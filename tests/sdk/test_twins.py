@@ -206,5 +206,6 @@ def test_each_assertion_of_the_wrapper_and_the_guide_has_a_twin(language: str, a
 
 
 def test_readme_shows_only_the_python_test_of_the_guide() -> None:
-    for block in re.findall("(?s)```python\n.*?```", (ROOT / "README.md").read_text()):
-        assert block in GUIDES["python"].read_text()
+    block = re.compile("(?s)```python\n.*?```")
+    first_test = block.findall(GUIDES["python"].read_text())[0]
+    assert block.findall((ROOT / "README.md").read_text()) == [first_test]
