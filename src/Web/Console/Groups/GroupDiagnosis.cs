@@ -1,4 +1,3 @@
-using Compat.Brokers.Clients;
 using Compat.Client.Admin;
 using Compat.Replication.Metadata;
 using Compat.Web.Console.Api;

@@ -1,4 +1,3 @@
-using Compat.Brokers.Clients;
 using Compat.Log.Configuration;
 using Compat.Operations.Sending;
 using Compat.Operations.Values;
