@@ -30,6 +30,13 @@ internal sealed class PartPlan(WriteTarget target, bool isKey, FormatChoice choi
 
     private TopicFormat Format => field ??= Decide();
 
+    /// <summary>The consumers of a topic that holds text expect more text, whatever the registry has.</summary>
+    private bool KeepsText => !target.EnforcesSchemas && Format.HoldsText;
+
+    private string? FormatWarning => Format.HasPrefix && target.IsSampleOverdue
+        ? "The stored records could not be read in time. New ones get a schema id, even if the stored ones have none."
+        : Format.Warning;
+
     private string SchemaOption => warnings.Spell($"{_side}Format", "schema");
 
     public void Add(RecordLine record)
@@ -138,9 +145,9 @@ internal sealed class PartPlan(WriteTarget target, bool isKey, FormatChoice choi
         }
 
         bool isAskedFor = IsSchemaChosen || part.Format.NeedsSchema() || target.GivenSchema(record, isKey) is not null;
-        if ((isAskedFor || record.IsEvent) && FindSchema(record) is { } schema)
+        if ((isAskedFor || (record.IsEvent && !KeepsText)) && FindSchema(record) is { } schema)
         {
-            if (schema == _topicSchema && Format.Warning is { } warning)
+            if (schema == _topicSchema && FormatWarning is { } warning)
             {
                 warnings.Add(_line, warning);
             }
@@ -201,7 +208,9 @@ internal sealed class PartPlan(WriteTarget target, bool isKey, FormatChoice choi
         else if (!FitsUnprefixedTopic(part))
         {
             _hasJudgedText = true;
-            warnings.Add(_line, $"The {_side} is stored as written, although the topic has a schema. Its consumers may fail. "
+            bool isLikeStored = !target.HasSchemaFile(isKey) && Format.HoldsText;
+            string remark = isLikeStored ? $"Its latest {_side}s are text too." : "Its consumers may fail.";
+            warnings.Add(_line, $"The {_side} is stored as written, although the topic has a schema. {remark} "
                 + $"To encode it, use {SchemaOption}. {KeepAdvice}");
         }
     }

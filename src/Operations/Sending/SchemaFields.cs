@@ -87,7 +87,7 @@ internal static class SchemaFields
 
     private static CellForms FormsOf(IEnumerable<Subschema> schemas) => schemas
         .SelectMany(Expand)
-        .SelectMany(each => TypesOf(each).Select(FormOfType).Concat(ConstantsOf(each).Select(FormOfConstant)))
+        .SelectMany(each => TypesOf(each).Select(FormOfType).Concat(FormsOfConstants(ConstantsOf(each))))
         .Aggregate(CellForms.None, (forms, form) => forms | form);
 
     private static CellForms FormOfType(string name) => name switch
@@ -98,6 +98,10 @@ internal static class SchemaFields
         "string" => CellForms.Text,
         _ => CellForms.Container,
     };
+
+    // Among strings, a cell such as 1 may stand for "1".
+    private static IEnumerable<CellForms> FormsOfConstants(JsonValue[] constants) =>
+        Array.Exists(constants, constant => constant.IsString) ? [] : constants.Select(FormOfConstant);
 
     private static CellForms FormOfConstant(JsonValue constant) => constant.Kind switch
     {

@@ -1,3 +1,4 @@
+using Compat.Client.Cluster;
 using Compat.Operations.Records;
 using Compat.Operations.Values;
 using Compat.Schemas.Remote;
@@ -10,6 +11,11 @@ namespace Compat.Operations.Sending;
 /// <param name="topic">The topic.</param>
 public abstract class WriteTarget(string topic)
 {
+    private const int SecondSampleSeconds = 8;
+
+    private StoredSample? _sample;
+    private bool _hasSampledAgain;
+
     /// <summary>The topic.</summary>
     public string Topic => topic;
 
@@ -36,6 +42,8 @@ public abstract class WriteTarget(string topic)
     /// <summary>The error for an event whose topic has no value schema; null if it needs none.</summary>
     public virtual string? MissingSchemaError => null;
 
+    internal bool IsSampleOverdue => _sample is { IsOverdue: true };
+
     /// <summary>Calls <see cref="TopicFormat.Decide"/> with the registry and the stored records.</summary>
     public abstract TopicFormat Decide(bool isKey, FormatChoice choice);
 
@@ -48,5 +56,22 @@ public abstract class WriteTarget(string topic)
     /// <summary>Makes the <see cref="Registry"/> ready for a subject that a record names.</summary>
     public virtual void Provide(string subject)
     {
+    }
+
+    /// <summary>Decides with the stored records. A slow topic with a schema gets more time, because they then decide the bytes.</summary>
+    protected TopicFormat DecideWithSample(
+        Func<StoredSample, TopicFormat> decide, KafkaClient client, TimeProvider time, CancellationToken cancellation)
+    {
+        _sample ??= StoredSample.ReadAsync(client, topic, time, cancellation).GetAwaiter().GetResult();
+        TopicFormat format = decide(_sample);
+        if (!IsSampleOverdue || !format.HasPrefix || _hasSampledAgain)
+        {
+            return format;
+        }
+
+        _hasSampledAgain = true;
+        var limit = TimeSpan.FromSeconds(SecondSampleSeconds);
+        _sample = StoredSample.ReadAsync(client, topic, limit, time, cancellation).GetAwaiter().GetResult();
+        return decide(_sample);
     }
 }

@@ -22,11 +22,18 @@ public sealed class StoredSample
     /// <summary>Each record as a batch, from the oldest to the newest.</summary>
     internal IEnumerable<byte[]> Batches => _records.OrderBy(record => record.Timestamp).Select(record => record.Batch);
 
+    /// <summary>Whether the time ran out before any record was read.</summary>
+    internal bool IsOverdue { get; private set; }
+
     /// <summary>Reads the ends of a few partitions. The sample is empty if the topic is missing or cannot be read in time.</summary>
-    public static async Task<StoredSample> ReadAsync(KafkaClient client, string topic, TimeProvider time, CancellationToken cancellation)
+    public static Task<StoredSample> ReadAsync(KafkaClient client, string topic, TimeProvider time, CancellationToken cancellation) =>
+        ReadAsync(client, topic, TimeSpan.FromSeconds(MaxSeconds), time, cancellation);
+
+    internal static async Task<StoredSample> ReadAsync(
+        KafkaClient client, string topic, TimeSpan limit, TimeProvider time, CancellationToken cancellation)
     {
         var sample = new StoredSample();
-        using var deadline = new CancellationTokenSource(TimeSpan.FromSeconds(MaxSeconds), time);
+        using var deadline = new CancellationTokenSource(limit, time);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, deadline.Token);
         try
         {
@@ -39,6 +46,7 @@ public sealed class StoredSample
         {
             // A producer need not have the right to read.
             cancellation.ThrowIfCancellationRequested();
+            sample.IsOverdue = deadline.IsCancellationRequested && sample._records.Count == 0;
         }
 
         return sample;

@@ -63,6 +63,9 @@ public sealed class TopicFormat
     /// <summary>Why new records may not match the stored ones; null if nothing suggests that.</summary>
     public string? Warning { get; private init; }
 
+    /// <summary>Whether the stored records are text although the topic has a subject.</summary>
+    public bool HoldsText { get; private init; }
+
     /// <summary>Whether the stored bytes begin with the schema id.</summary>
     public bool HasPrefix => Schema is not null && Format != PayloadFormat.Unprefixed;
 
@@ -186,6 +189,7 @@ public sealed class TopicFormat
             Subject = subject,
             Message = choice.Message ?? (messages is [var only] ? only : null),
             Warning = warning,
+            HoldsText = evidence.IsText,
         };
     }
 

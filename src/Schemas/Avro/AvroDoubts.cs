@@ -70,14 +70,17 @@ internal sealed class AvroDoubts(Action<string, string> warn)
 
     /// <summary>Whether a decimal in quotes is a number, or has a character for each byte as in Avro's JSON encoding.</summary>
     /// <exception cref="FormatException">It may be either. The message continues a sentence about the value.</exception>
-    public ValueForm FormOfDecimal(LogicalType type, JsonValue value, ValuePath path)
+    public ValueForm FormOfDecimal(LogicalType type, JsonValue value, ValuePath path, bool namesBranch)
     {
         if (IsPrinted)
         {
             return ValueForm.Either;
         }
 
-        if (Decimals.NumberOf(value) is not null)
+        // Only Avro's JSON encoding names a branch, and there {"bytes":"5"} is the unscaled integer 53.
+        bool isNumber = Decimals.NumberOf(value) is not null;
+        _hasBytes |= namesBranch && !_hasQuotedNumbers && !(isNumber && value.Text.Contains('.'));
+        if (isNumber)
         {
             _hasQuotedNumbers |= !_hasBytes;
             return _hasBytes ? ValueForm.Either : ValueForm.Logical;

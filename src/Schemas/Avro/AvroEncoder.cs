@@ -17,6 +17,7 @@ internal sealed class AvroEncoder(IBufferWriter<byte> payload, ValueForm form, A
 {
     private readonly ValuePath _path = new();
     private AvroDefaults? _defaults;
+    private JsonValue? _inNamedBranch;
     private bool _omitsLength;
 
     // Inside a field's default, a union's value never names its branch.
@@ -121,7 +122,7 @@ internal sealed class AvroEncoder(IBufferWriter<byte> payload, ValueForm form, A
     private ValueForm FormOfBytes(AvroType type, JsonValue value) =>
         doubts is not null && form == ValueForm.Either && value.IsString
         && type.Logical.Kind is LogicalKind.Decimal or LogicalKind.BigDecimal
-            ? doubts.FormOfDecimal(type.Logical, value, _path)
+            ? doubts.FormOfDecimal(type.Logical, value, _path, namesBranch: ReferenceEquals(value, _inNamedBranch))
             : form;
 
     private void Write(AvroType type, JsonValue value)
@@ -134,9 +135,11 @@ internal sealed class AvroEncoder(IBufferWriter<byte> payload, ValueForm form, A
 
         if (type.Kind == AvroKind.Union)
         {
+            JsonValue written = value;
             int branch = _isDefault ? (_defaults ??= new()).BranchOf(type, value) : BranchOf(type, ref value);
             WriteLong(branch >= 0 ? branch : throw Mismatch($"{value} fits no branch of the {type}"));
             type = type.Branches[branch];
+            _inNamedBranch = ReferenceEquals(value, written) ? null : value;
         }
 
         try

@@ -61,9 +61,22 @@ internal sealed class SendInput
 
     private string? Name => _path == SendOptions.StandardInput ? "standard input" : _path;
 
-    /// <summary>A blank line is no value in JSON or as a number.</summary>
-    private bool TakesBlankLines => _options.Value.Format is PayloadFormat.Text or PayloadFormat.Hex
-        || (_options.Value.Format == PayloadFormat.Auto && !_target.EnforcesSchemas);
+    /// <summary>A blank line is no value in JSON or as a number, and has no key for a schema.</summary>
+    private bool TakesBlankLines => _options.Value.Format switch
+    {
+        PayloadFormat.Text or PayloadFormat.Hex => !_target.EnforcesSchemas || (_keyedLines is null && !_isTombstone),
+        PayloadFormat.Auto => !_target.EnforcesSchemas,
+        _ => false,
+    };
+
+    /// <summary>Reports a wrong schema file before the user types a line, and also if no line follows.</summary>
+    public void CheckSchemaFile()
+    {
+        if (_run.Arguments.Has("schema"))
+        {
+            _target.GivenSchema(NewRecord(1), isKey: false);
+        }
+    }
 
     /// <summary>Sends a file or the arguments, after it has checked them all. A pipe can be read only once.</summary>
     /// <exception cref="ToolException">The file or a record is invalid.</exception>
@@ -73,10 +86,10 @@ internal sealed class SendInput
         {
             Stream? file = Open();
             bool isPipe = _path == SendOptions.StandardInput || file is { CanSeek: false };
-            bool sendsAtOnce = isPipe && !IsDryRun;
+            _target.IsStreamed = isPipe && !IsDryRun;
             foreach (RecordLine record in Read(file, cancellation).Where(Plan.Add))
             {
-                Take(record, sendsAtOnce ? send : null);
+                Take(record, _target.IsStreamed ? send : null);
             }
 
             Complete();

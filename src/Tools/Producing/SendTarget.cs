@@ -23,7 +23,9 @@ internal sealed class SendTarget(ToolRun run, Dictionary<string, string> propert
     private readonly bool _hasKeySchemaFile = run.Arguments.Has("key-schema");
     private readonly Dictionary<bool, WriterSchema?> _given = [];
     private Lazy<RemoteSchemas?>? _unasked;
-    private StoredSample? _sample;
+
+    /// <summary>Whether records are sent as they arrive. Set it before the first one.</summary>
+    public bool IsStreamed { get; set; }
 
     public override TopicRules Rules => field ??= ReadRules();
 
@@ -41,13 +43,13 @@ internal sealed class SendTarget(ToolRun run, Dictionary<string, string> propert
 
     public override TopicFormat Decide(bool isKey, FormatChoice choice)
     {
-        _sample ??= StoredSample.ReadAsync(sender.Client, Topic, run.Time, run.Interrupted).GetAwaiter().GetResult();
         if (EnforcesSchemas && choice.Subject is null && !choice.Format.IsPlain())
         {
             choice = choice with { Subject = Registry.Client.AssociatedSubject(Topic, isKey) };
         }
 
-        return TopicFormat.Decide(RegistryOfIds, Topic, isKey, choice, _sample);
+        return DecideWithSample(
+            sample => TopicFormat.Decide(RegistryOfIds, Topic, isKey, choice, sample), sender.Client, run.Time, run.Interrupted);
     }
 
     public override WriterSchema? GivenSchema(RecordLine record, bool isKey)
@@ -78,6 +80,12 @@ internal sealed class SendTarget(ToolRun run, Dictionary<string, string> propert
         }
 
         TopicRules rules = TopicRules.ReadAsync(sender.Client, Topic, run.Interrupted).GetAwaiter().GetResult();
+        if (IsStreamed)
+        {
+            // A pipe may stay open for days, while the time advances and the topic gets partitions. The broker judges both.
+            rules = rules with { Partitions = int.MaxValue, MaxFutureMs = long.MaxValue };
+        }
+
         bool compresses = properties.GetValueOrDefault("compression.type", "none") != "none";
         return compresses ? rules with { MaxBatchBytes = long.MaxValue } : rules;
     }
@@ -154,6 +162,8 @@ internal sealed class SendTarget(ToolRun run, Dictionary<string, string> propert
         null or "avro" or ".avsc" => SchemaType.Avro,
         "json" or ".json" => SchemaType.Json,
         "protobuf" or ".proto" => SchemaType.Protobuf,
+        _ when run.Arguments.Text("schema-type") is { } type =>
+            throw UsageException.BadValue("schema-type", "avro, json or protobuf", type),
         _ => throw new UsageException(
             "--schema-type must be avro, json or protobuf, unless the schema's file ends with .avsc, .json or .proto."),
     };

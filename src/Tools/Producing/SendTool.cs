@@ -182,6 +182,7 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
 
     private async Task SendLinesAsync()
     {
+        input.CheckSchemaFile();
         if (run.Context.InputIsTerminal)
         {
             string item = run.Arguments.Has("tombstone") ? "key" : "value";

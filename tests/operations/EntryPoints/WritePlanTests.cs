@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text;
 using System.Text.Json.Nodes;
 using Compat.Tools.Tests;
@@ -50,6 +51,9 @@ public sealed class WritePlanTests(SharedKafka shared)
     [InlineData(Offer, "jsonl", "", """{"price":"9.99"} {"price":"5"}""", "->#020403E7 ->#020401F4", "^$")]
     [InlineData(Offer, "jsonl", "", """{"price":"\u0007\u00CF"}""", "->#020407CF", "^$")]
     [InlineData(Offer, "jsonl", "", """{"price":"é"}""", "->#0202E9", "taken as bytes, which mean -0.23")]
+    [InlineData(Offer, "jsonl", "", """{"price":{"bytes":"d"}}""", "->#020264", "taken as bytes, which mean 1.00")]
+    [InlineData(Offer, "jsonl", "", """{"price":{"bytes":"9.99"}}""", "->#020403E7", "^$")]
+    [InlineData("""{"properties":{"n":{"enum":["1",2]}}}""", "csv", "", "n\n1", "->#7B226E223A2231227D", "^$")]
     [InlineData(Visit, "csv", "", "at\n1769860800", "->#80BBEF970D", "milliseconds .* means 1970-01-21")]
     [InlineData(Day, "csv", "", "on\n46053", "->#CACF05", "days .* means 2096-02-02")]
     [InlineData(null, "csv", "", "State,Value\nA,1", "->7B225374617465223A2241222C2256616C7565223A2231227D", "^$")]
@@ -69,6 +73,7 @@ public sealed class WritePlanTests(SharedKafka shared)
     [Theory]
     [InlineData("""{"price":"n/a"}""")]
     [InlineData("""{"price":"-"}""")]
+    [InlineData("""{"price":{"bytes":"5"}}""")]
     [InlineData("""{"price":"5"} {"price":"\u0007\u00CF"}""")]
     [InlineData("""{"price":"\u0007\u00CF"} {"price":"5"}""")]
     public async Task Text_never_becomes_a_price(string values)
@@ -130,6 +135,70 @@ public sealed class WritePlanTests(SharedKafka shared)
     }
 
     [Fact]
+    public async Task Events_stay_text_in_a_topic_that_holds_text()
+    {
+        using var scene = new WriteScene(shared, Referring);
+        string topic = await scene.CreateTopicAsync();
+        await scene.PostAsync($"{topic}/records?valueFormat=text", [.. """{"n":7}"""u8]);
+        using var call = new ToolCall { Input = """{"n":7}""" };
+
+        ToolResult result = await call.StartAsync("send", "-b", shared.Address, topic, scene.RegistrySetting, "--file=-");
+        string said = await scene.PostAsync($"{topic}/records", [.. """{"n":7}"""u8]);
+
+        Assert.All([result.Error, said], text => Assert.Contains("are text too", text));
+        Assert.Equal("->7B226E223A377D ->7B226E223A377D ->7B226E223A377D", await scene.StoredAsync(shared.Kafka, topic));
+    }
+
+    [Theory]
+    [InlineData(1, "->0807 ->0807", "^$")]
+    [InlineData(2, "->0807 ->#000807", "could not be read in time")]
+    public async Task A_slow_topic_does_not_change_its_format_silently(int missedDeadlines, string records, string said)
+    {
+        using var scene = new WriteScene(shared, Proto);
+        string topic = await scene.CreateTopicAsync();
+        await scene.PostAsync($"{topic}/records?valueFormat=unprefixed", [.. """{"order_id":7}"""u8]);
+        using var call = new ToolCall { Input = """{"order_id":7}""", Time = new LateClock(missedDeadlines) };
+
+        ToolResult result = await call.StartAsync("send", "-b", shared.Address, topic, scene.RegistrySetting, "--file=-");
+
+        Assert.Matches(said, result.Error);
+        Assert.Equal(records, await scene.StoredAsync(shared.Kafka, topic));
+    }
+
+    [Fact]
+    public async Task A_pipe_takes_timestamps_long_after_its_start()
+    {
+        string topic = await shared.CreateTopicAsync();
+        long nowMs = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
+        using var call = new ToolCall { Input = $$"""{"key":"a","value":"b","timestamp":{{nowMs}}}""", Time = new LateClock(0) };
+
+        (await call.StartAsync("send", "-b", shared.Address, topic, "--file=-")).Succeeded();
+
+        Assert.Equal(1, shared.Kafka.EndOf(topic));
+    }
+
+    [Fact]
+    public async Task Blank_lines_are_skipped_if_only_the_keys_have_a_schema()
+    {
+        using var scene = new WriteScene(shared, valueSchema: null, keySchema: "\"long\"");
+        string topic = await scene.CreateTopicAsync();
+        using var call = new ToolCall { Input = "1:a\n\n2:b\n" };
+
+        await call.StartAsync("send", "-b", shared.Address, topic, scene.RegistrySetting, "--registry", "--value-format=text", "-K", ":");
+
+        Assert.Equal("#02>61 #04>62", await scene.StoredAsync(shared.Kafka, topic));
+    }
+
+    [Fact]
+    public async Task A_missing_schema_file_is_an_error_without_any_line()
+    {
+        ToolResult result = await shared.RunAsync("send", "t", $"--registry={shared.Kafka.SchemaRegistryUrl}", "--schema=none.avsc");
+
+        Assert.Contains("none.avsc", result.Error);
+        Assert.Equal(1, result.ExitCode);
+    }
+
+    [Fact]
     public async Task A_dry_run_prints_the_plan_and_changes_nothing()
     {
         using var scene = new WriteScene(shared, valueSchema: null);
@@ -164,5 +233,23 @@ public sealed class WritePlanTests(SharedKafka shared)
         Assert.True(JsonNode.Parse(text)!.AsObject().ContainsKey(field), text);
         Assert.Equal("", await scene.PostAsync($"{topic}/records", Encoding.UTF8.GetBytes(text)));
         Assert.StartsWith("->#", await scene.StoredAsync(shared.Kafka, topic));
+    }
+
+    /// <summary>Is a day behind, and ends the first deadlines for reading stored records at once.</summary>
+    private sealed class LateClock(int missedDeadlines) : TimeProvider
+    {
+        private readonly ConcurrentQueue<double> _seconds = new(((double[])[2, 8])[..missedDeadlines]);
+
+        public override DateTimeOffset GetUtcNow() => base.GetUtcNow().AddDays(-1);
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            if (_seconds.TryPeek(out double next) && dueTime.TotalSeconds == next && _seconds.TryDequeue(out _))
+            {
+                callback(state);
+            }
+
+            return SteadyClock.Shared.CreateTimer(callback, state, dueTime, period);
+        }
     }
 }

@@ -36,7 +36,7 @@ internal static class SendRoutes
 
         PartTemplate? Of(bool isKey)
         {
-            if (!call.Host.HasSchemas || target.Decide(isKey, default) is not { Schema: { } schema } format)
+            if (!call.Host.HasSchemas || target.Decide(isKey, default) is not { Schema: { } schema, HoldsText: false } format)
             {
                 return null;
             }

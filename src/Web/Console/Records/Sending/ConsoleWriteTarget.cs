@@ -18,7 +18,6 @@ internal sealed class ConsoleWriteTarget : WriteTarget
     private const int MaxCreatedPartitions = 1000;
 
     private readonly ConsoleCall _call;
-    private StoredSample? _sample;
 
     public ConsoleWriteTarget(ConsoleCall call, string topic)
         : base(topic)
@@ -52,12 +51,11 @@ internal sealed class ConsoleWriteTarget : WriteTarget
 
     public override TopicFormat Decide(bool isKey, FormatChoice choice)
     {
-        if (_sample is null && !CreatesTopic && _call.Caller.MayTopic(AclOperation.Read, Topic))
-        {
-            _sample = StoredSample.ReadAsync(_call.Client, Topic, _call.Host.Time, _call.Aborted).GetAwaiter().GetResult();
-        }
+        bool isReadable = !CreatesTopic && _call.Caller.MayTopic(AclOperation.Read, Topic);
+        return isReadable ? DecideWithSample(DecideBy, _call.Client, _call.Host.Time, _call.Aborted) : DecideBy(sample: null);
 
-        return TopicFormat.Decide(choice == default ? RegistryOfIds : Registry, Topic, isKey, choice, _sample);
+        TopicFormat DecideBy(StoredSample? sample) =>
+            TopicFormat.Decide(choice == default ? RegistryOfIds : Registry, Topic, isKey, choice, sample);
     }
 
     /// <summary>Refuses an internal topic, and a missing one that the request may not create.</summary>
