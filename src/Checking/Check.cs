@@ -29,6 +29,7 @@ public sealed class Check(CheckOptions options, Action<string> print, Action<str
     private readonly List<string> _observed = [];
     private string? _reasonToSkipRest;
     private bool _hasConfirmedLoss;
+    private bool _swallowsErrors;
 
     /// <summary>Runs the check once.</summary>
     public async Task<CheckResult> RunAsync()
@@ -137,6 +138,11 @@ public sealed class Check(CheckOptions options, Action<string> print, Action<str
             Observe([$"Ids also appeared in {Wording.List(uncounted)}. Losses there count only with --output."]);
         }
 
+        if (options.HasRequests && history.Client.Reads.Count > 0)
+        {
+            Observe([$"The service also reads {Wording.List(history.Client.Reads)}. Check that consumer without --post or --send."]);
+        }
+
         return baseline;
     }
 
@@ -206,7 +212,7 @@ public sealed class Check(CheckOptions options, Action<string> print, Action<str
                 ConfirmsLoss = options.Settle is null && !_hasConfirmedLoss,
             };
             History history = await run.RecordAsync(scenario.Fault);
-            List<Finding> findings = Conclude(run, history, scenario.Reading);
+            List<Finding> findings = Conclude(run, history, ReadingOf(scenario));
             Level? level = findings.Max(finding => (Level?)finding.Level);
             if (run.SkipReason is { } reason && level is null or Level.Note)
             {
@@ -229,6 +235,10 @@ public sealed class Check(CheckOptions options, Action<string> print, Action<str
         return report! with { Seconds = Math.Round(total.TotalSeconds, 3) };
     }
 
+    // An application that loses records in an outage loses them for the same reason if it is also killed.
+    private Reading ReadingOf(Scenario scenario) =>
+        _swallowsErrors && scenario.Needs.Contains(Need.OutageCommand) ? new Reading { Loss = Cause.SwallowedError } : scenario.Reading;
+
     /// <summary>Judges a run, and notes what it means for the later ones.</summary>
     private List<Finding> Conclude(FaultRun run, History history, Reading reading)
     {
@@ -241,6 +251,7 @@ public sealed class Check(CheckOptions options, Action<string> print, Action<str
         // Once the long wait was in vain, the application evidently has no slow recovery.
         _hasConfirmedLoss |= history.Settle > run.Baseline.Settle && history.FatalExits == 0
             && findings.Exists(finding => finding.Level >= Level.Unknown);
+        _swallowsErrors |= findings.Exists(finding => finding.Cause == Cause.SwallowedError);
         if (run.Stage.HasSurvivor)
         {
             _reasonToSkipRest = "an earlier instance still runs";

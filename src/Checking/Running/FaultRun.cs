@@ -97,7 +97,10 @@ internal sealed class FaultRun(Stage stage, Baseline baseline, Action<string> st
         }
 
         HashSet<int> held = [.. request.Writes.SelectMany(write => write.Inputs)];
-        List<Input> expected = [.. stage.Inputs.Sent.Where(input => baseline.Fewest(input, Target!) > 0)];
+
+        // An output may precede its input's acknowledgement, but every run has the same plan.
+        IEnumerable<Input> sent = baseline.History.Inputs.Take(InputPlan.WarmUp + InputPlan.Main - InputPlan.Wave);
+        List<Input> expected = [.. sent.Where(input => baseline.Fewest(input, Target!) > 0)];
         List<Input> seen = expected.FindAll(input => stage.Traffic.Gate.HasSeen(input.Number, Target!));
         ILookup<bool, Input> isHeld = seen.ToLookup(input => held.Contains(input.Number));
         return seen.Count == expected.Count || isHeld[true].Any(input => isHeld[false].Any(input.Precedes));

@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Compat.Brokers.Requests;
 using Compat.Checking.Applications;
 using Compat.Checking.Histories;
@@ -17,7 +16,7 @@ using Compat.Wire.Messages;
 namespace Compat.Checking.Running;
 
 /// <summary>The parts of one run: a new cluster, a new folder, the application and what observes it.</summary>
-internal sealed partial class Stage : IAsyncDisposable
+internal sealed class Stage : IAsyncDisposable
 {
     private const int SessionTimeoutMs = 15_000;
     private const int TransactionTimeoutMs = 60_000;
@@ -37,7 +36,7 @@ internal sealed partial class Stage : IAsyncDisposable
         Topic = options.HasRequests ? History.Requests : samples.Topic;
         Cancellation = cancellation;
         string applicationFolder = Path.Combine(_folder, "dir");
-        var placeholders = new Dictionary<string, string> { ["dir"] = applicationFolder, ["http"] = options.Http?.Url ?? "" };
+        var placeholders = new Dictionary<string, string> { ["dir"] = applicationFolder, ["http"] = HttpUrl };
         IReadOnlyDictionary<string, string> variables = options.Variables(kafka, placeholders);
         _codec = new RecordCodec(kafka.SchemaRegistryUrl, samples.Topic, options.ValueFormat, cancellation);
         Traffic = new ClientTraffic(Topic, new TopicNames(kafka), _codec, Timeline);
@@ -78,6 +77,8 @@ internal sealed partial class Stage : IAsyncDisposable
     public ClientFacts Client => Traffic.Profile.Facts;
 
     public bool IsReading => Application.IsStarted && Inputs.IsReady;
+
+    private string HttpUrl => Options.Http?.Url ?? AddressPlaceholders.Http;
 
     public static async Task<Stage> StartAsync(CheckOptions options, Samples samples, int brokers, CancellationToken cancellation)
     {
@@ -227,12 +228,7 @@ internal sealed partial class Stage : IAsyncDisposable
         return settings;
     }
 
-    // Other braces stay, because a command may contain a script.
-    [GeneratedRegex(@"(?<!\$)\{(bootstrap|http)\}")]
-    private static partial Regex AddressPlaceholder();
-
-    private string FillAddresses(string word) =>
-        AddressPlaceholder().Replace(word, found => found.Value == HttpStub.Placeholder ? Options.Http!.Url : Kafka.BootstrapServers);
+    private string FillAddresses(string word) => AddressPlaceholders.Fill(word, Kafka.BootstrapServers, HttpUrl);
 
     private IInputs CreateInputs(Samples samples, IReadOnlyDictionary<string, string> variables)
     {

@@ -26,6 +26,8 @@ internal sealed class CommitKills(FaultRun run)
 
     private bool HasHiddenWork => Stage.Options.Results is not null || Stage.Options.State is not null;
 
+    private bool HasMissed => Durations.Longest(Stage.Traffic.Commits.Times) - Stage.Inputs.Sent[^1].SentAt > Leads[0];
+
     private bool HasBacklog => Stage.Inputs.Sent.Count(input => input.State == InputState.Uncommitted) > InputPlan.Wave;
 
     /// <summary>Waits until a periodic commit is <paramref name="lead"/> away, and returns when it is due; null without a period.</summary>
@@ -59,13 +61,16 @@ internal sealed class CommitKills(FaultRun run)
 
     private async Task KillInRoundsAsync(int rounds)
     {
-        if (await ApproachAsync(run, Leads[0]) is { } due)
+        if (run.Baseline.CommitPeriod is not null && !await TryAimedKillAsync(size: 2))
         {
-            int size = rounds == 1 ? InputPlan.Wave : InputPlan.Wave - 1;
-            if (!await TryKillAsync(run.IsCommit, caught => SendBeforeAsync(due, size, caught)))
-            {
-                return;
-            }
+            return;
+        }
+
+        if (rounds == 1 && HasMissed)
+        {
+            // The commit of these inputs shows the new instance's rhythm.
+            await Stage.Inputs.SendAsync(InputPlan.Wave);
+            await TryAimedKillAsync(size: 1);
         }
 
         while (_hits < rounds)
@@ -86,6 +91,9 @@ internal sealed class CommitKills(FaultRun run)
             }
         }
     }
+
+    private async Task<bool> TryAimedKillAsync(int size) =>
+        await ApproachAsync(run, Leads[0]) is { } due && await TryKillAsync(run.IsCommit, caught => SendBeforeAsync(due, size, caught));
 
     private async Task SendBeforeAsync(TimeSpan due, int size, Task caught)
     {

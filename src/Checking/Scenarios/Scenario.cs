@@ -18,9 +18,12 @@ internal sealed record Scenario(string Name, string Description, Func<FaultRun, 
         new("kill-before-output", "a crash before an output is written", Faults.KillBeforeOutputAsync, Need.Producer),
         new("kill-after-output", "a crash directly after an output", Faults.KillAfterOutputAsync, Need.NoCommits, Need.Producer),
         new("kill-after-input", "a crash directly after inputs have arrived", Faults.KillAfterInputAsync, Need.NoCommits),
-        new("kill-after-commit", "crashes directly after commits", Faults.KillAfterCommitAsync, Need.Commits),
-        new("kill-before-commit", "a crash before a commit takes effect", Faults.KillBeforeCommitAsync, Need.Commits),
-        new("new-group", "a crash before the group's first commit", Faults.KillNewGroupAsync, Need.Commits) { HasNewGroup = true },
+        new("kill-after-commit", "crashes directly after commits", Faults.KillAfterCommitAsync, Need.InputTopic, Need.Commits),
+        new("kill-before-commit", "a crash before a commit takes effect", Faults.KillBeforeCommitAsync, Need.InputTopic, Need.Commits),
+        new("new-group", "a crash before the group's first commit", Faults.KillNewGroupAsync, Need.InputTopic, Need.Commits)
+        {
+            HasNewGroup = true,
+        },
         new("response-lost", "an output is written, but its response is lost", Faults.LoseResponseAsync, Need.Producer)
         {
             Reading = new() { Loss = Cause.UncheckedDelivery, Duplicate = Cause.NoIdempotence, WarnsOf = Verdict.Duplicated },
@@ -38,7 +41,7 @@ internal sealed record Scenario(string Name, string Description, Func<FaultRun, 
             Reading = new() { Loss = Cause.RetriesExhausted },
         },
         new("rebalance", "another member joins the group and leaves", Faults.RebalanceAsync, Need.InputTopic, Need.Membership),
-        new("evicted", "the member is removed just before its commit", Faults.EvictAsync, Need.Membership, Need.Commits),
+        new("evicted", "the member is removed just before its commit", Faults.EvictAsync, Need.InputTopic, Need.Membership, Need.Commits),
         new("poison", "invalid records among the valid ones", Faults.PoisonAsync, Need.InputTopic)
         {
             Reading = new() { Loss = Cause.SkippedWithPoison },

@@ -42,7 +42,7 @@ public sealed record CheckOptions
     /// <summary>A shell command that prints state without ids.</summary>
     public string? State { get; init; }
 
-    /// <summary>The output topics. Without them and <see cref="Results"/>, they are learned from the run without faults.</summary>
+    /// <summary>The output topics. Without them, they are learned from the run without faults.</summary>
     public IReadOnlyList<string> Outputs { get; init; } = [];
 
     /// <summary>The topics in which an input does not count as lost.</summary>

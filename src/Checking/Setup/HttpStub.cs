@@ -5,9 +5,6 @@ namespace Compat.Checking.Setup;
 /// <summary>Connects an HTTP server, which outlives the runs, with the current run.</summary>
 public sealed class HttpStub
 {
-    /// <summary>The text that stands for its URL.</summary>
-    public const string Placeholder = "{http}";
-
     /// <param name="listen">
     /// Starts a loopback server and returns its port. The function gives the status for a request's text, or null for no response.
     /// </param>
@@ -16,6 +13,9 @@ public sealed class HttpStub
     internal string Url { get; }
 
     internal Func<string, Task<int?>>? Handler { get; set; }
+
+    /// <summary>Whether a text has the placeholder for its URL.</summary>
+    public static bool IsNamedIn(string text) => AddressPlaceholders.Names(text, AddressPlaceholders.Http);
 
     private Task<int?> DecideAsync(string text) => Handler?.Invoke(text) ?? Task.FromResult<int?>((int)HttpStatusCode.OK);
 }

@@ -176,13 +176,19 @@ internal sealed partial class Baseline
     private List<string> FindPlaces()
     {
         List<string> places = [.. _options.Outputs.Distinct()];
-        if (places.Count == 0 && (_options.Results is null || _options.HasRequests))
+        if (places.Count == 0)
         {
             List<string> topics =
                 [.. _seenPlaces.Where(place => History.IsTopic(place) && !IsNamedDeadLetterTopic(place)).Order(StringComparer.Ordinal)];
 
             // A service often consumes its own events.
             places = topics.FindAll(topic => _options.HasRequests ? !History.IsChangelog(topic) : !IsInternal(topic, Client));
+
+            // A sink may also write occasional records, such as summaries.
+            if (_options is { Results: not null, HasRequests: false })
+            {
+                places.RemoveAll(topic => History.Inputs.Any(input => IsUnpredictable(input, topic)));
+            }
         }
 
         if (_options.Results is not null)

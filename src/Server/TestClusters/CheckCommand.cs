@@ -119,7 +119,7 @@ internal sealed class CheckCommand(ToolRun run)
 
     private HttpStub? OpenStub()
     {
-        if (!Arguments.All("env").Concat(Arguments.Words).Any(text => text.Contains(HttpStub.Placeholder, StringComparison.Ordinal)))
+        if (!Arguments.All("env").Concat(Arguments.Words).Any(HttpStub.IsNamedIn))
         {
             return null;
         }

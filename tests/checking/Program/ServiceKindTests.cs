@@ -8,7 +8,7 @@ namespace Compat.Checking.Tests.Program;
 [Trait("Needs", "Time")]
 public sealed class SinkTests
 {
-    private static readonly string[] Table = ["--env", "TABLE={dir}/rows", "--results", "cat \"$TABLE\"", "--settle", "5s"];
+    private static readonly string[] Table = ["--env", "TABLE={dir}/rows", "--results", "cat \"$TABLE\"", "--settle", "10s"];
 
     [Fact]
     public async Task Sink_with_automatic_commits_is_killed_during_its_work()
@@ -39,8 +39,9 @@ public sealed class StateCommandTests
     public async Task State_is_compared_with_two_runs_without_faults(string command, int exitCode, string text)
     {
         using var check = new CheckCall();
-        string[] state = ["--env", "TABLE={dir}/rows", "--state", command, "--settle", "3s"];
-        await check.RunAsync(exitCode, [.. Only("kill-before-commit"), .. state, .. Worker()]);
+        string[] state = ["--env", "TABLE={dir}/rows", "--state", command];
+        string[] settle = exitCode == 1 ? ["--settle", "10s"] : [];
+        await check.RunAsync(exitCode, [.. Only("kill-before-commit"), .. state, .. settle, .. Worker()]);
         Assert.Contains(text, check.Output);
     }
 }
@@ -52,9 +53,9 @@ public sealed class RequestTests
     public async Task Worker_that_gives_up_after_ten_http_requests_loses_records_only_in_a_long_refusal()
     {
         using var check = new CheckCall();
-        string[] options = [.. Only("output-refused", "output-down"), "--env", "TARGET={http}/invoices", "--settle", "5s"];
+        string[] options = [.. Only("output-refused", "output-down"), "--env", "TARGET={http}/invoices", "--settle", "10s"];
         await check.RunAsync(1, [.. options, .. Worker("swallows-errors")]);
-        check.AssertFinding("output-down", "lost", "");
+        check.AssertFinding("output-down", "lost", "status");
         Assert.Matches("output-refused +passed", check.Output);
     }
 

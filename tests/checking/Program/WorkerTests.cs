@@ -70,8 +70,9 @@ public sealed class ResultsTests
     public async Task Worker_that_swallows_errors_loses_records_in_an_outage()
     {
         using var check = new CheckCall();
-        await check.RunAsync(1, [.. Database, "--settle", "10s", .. Worker("swallows-errors")]);
+        await check.RunAsync(1, [.. Database, .. Only("kill-in-outage"), "--settle", "10s", .. Worker("swallows-errors")]);
         check.AssertFinding("outage", "lost", "Retry until");
+        check.AssertFinding("kill-in-outage", "lost", "Retry until");
     }
 
     [Fact]

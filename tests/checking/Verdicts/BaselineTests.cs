@@ -74,4 +74,11 @@ public sealed class BaselineTests
         var baseline = new Baseline(Outputs().AlsoIn(History.Results, 0, 1, 2, 3), Options with { Send = "call", Results = "query" });
         Assert.Contains("No id of a request appeared in a topic", baseline.FindProblem());
     }
+
+    [Fact]
+    public void Regular_records_of_a_sink_count_beside_its_rows()
+    {
+        History history = Complete.AlsoIn(History.Results, 0, 1, 2, 3).AlsoIn("summaries", 3);
+        Assert.Equal(["invoices", History.Results], new Baseline(history, Options with { Results = "query" }).Places);
+    }
 }
