@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures seed data on Linux: declared topics, a file of records, a save, and a start from the saved state.
+# Measures seed data on Linux: declared topics, a file of records, a save, a start from the saved state, and CSV as Avro.
 #
 #   tests/load/seed.sh PROGRAM [MEGABYTES]
 set -euo pipefail
@@ -53,3 +53,23 @@ stop
 
 start "start from that state" "$work/state.tar.zst"
 stop
+
+mkdir "$work/csv"
+cat >"$work/csv/sales.avsc" <<'SCHEMA'
+{"type": "record", "name": "Sale", "fields": [
+  {"name": "id", "type": "long"},
+  {"name": "customer", "type": "string"},
+  {"name": "country", "type": ["null", "string"]},
+  {"name": "quantity", "type": "int"},
+  {"name": "price", "type": {"type": "bytes", "logicalType": "decimal", "precision": 10, "scale": 2}},
+  {"name": "at", "type": {"type": "long", "logicalType": "timestamp-millis"}}]}
+SCHEMA
+for rows in 250000 1000000; do
+    awk -v rows="$rows" 'BEGIN {
+        print "id,customer,country,quantity,price,at"
+        for (i = 0; i < rows; i++) printf "%d,customer-%d,DE,%d,%.2f,2026-01-31T12:00:%02dZ\n", i, i % 5000, i % 9, rand() * 500, i % 60
+    }' >"$work/csv/sales.csv"
+    start "$rows CSV rows as Avro" "$work/csv"
+    awk -v ticks="$(getconf CLK_TCK)" '{ printf "  CPU time %.1f s\n", ($14 + $15) / ticks }' "/proc/$broker/stat"
+    stop
+done
