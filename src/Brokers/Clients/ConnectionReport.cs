@@ -144,12 +144,15 @@ public sealed class PositionReport(int partition, long offset, long fetchedAt)
     public long FirstOffset { get; init; }
 
     /// <summary>When it was last sent records that it had not been sent before; 0 if never.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public long AdvancedAt { get; init; }
 
     /// <summary>The offset to which it went back last.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public long RepeatedOffset { get; init; }
 
     /// <summary>How often in a row it went back to <see cref="RepeatedOffset"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public long Repeats { get; init; }
 
     /// <summary>When it last fetched the partition.</summary>

@@ -95,9 +95,9 @@ export interface PositionReport {
     partition: number;
     offset: number;
     firstOffset: number;
-    advancedAt: number;
-    repeatedOffset: number;
-    repeats: number;
+    advancedAt?: number;
+    repeatedOffset?: number;
+    repeats?: number;
     fetchedAt: number;
 }
 
