@@ -2,7 +2,6 @@ using Compat.Brokers.Configuration.Listeners;
 using Compat.Brokers.Hosting;
 using Compat.Images.Commands;
 using Compat.Platform.Network;
-using Compat.Server.States;
 using Compat.Tools.Framework;
 
 namespace Compat.Server.Commands;

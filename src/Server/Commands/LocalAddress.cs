@@ -8,9 +8,9 @@ using Compat.Platform.Processes;
 using Compat.Tools.Framework;
 using Compat.Wire.Messages;
 
-namespace Compat.Server.States;
+namespace Compat.Server.Commands;
 
-/// <summary>An address at which <c>compat save</c> and <c>compat restore</c> look for a running broker.</summary>
+/// <summary>An address at which a command looks for a running broker.</summary>
 internal sealed record LocalAddress(string Host, int Port)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
