@@ -40,9 +40,10 @@ public partial class TextTests
             Search(Repository.FilesUnder("tests", ".cs").Where(path => !MeasuresTime(path) && path != "tests/architecture/TextTests.cs"), SleepOrSkip().IsMatch),
             "Wait for a condition; a test that cannot run here calls Assert.Skip with the reason.");
 
-    /// <summary>Load lasts as long as it is asked to; so do faults, and a link or a disk that is slow is nothing but a delay.</summary>
+    /// <summary>These files run load for a given time, sample memory, or imitate a slow link, disk or application.</summary>
     private static bool MeasuresTime(string path) =>
-        path.StartsWith("tests/load/", StringComparison.Ordinal) || path.StartsWith("tests/cluster/Chaos/", StringComparison.Ordinal);
+        path.StartsWith("tests/load/", StringComparison.Ordinal) || path.StartsWith("tests/cluster/Chaos/", StringComparison.Ordinal)
+        || path is "tests/benchmarks/CountMemory.cs" or "tests/checking/worker/Worker.cs";
 
     [Fact]
     public void Warnings_are_suppressed_only_with_a_reason()

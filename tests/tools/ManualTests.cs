@@ -38,6 +38,7 @@ public sealed class ManualTests
         });
         Dictionary<string, string> files = new[] { "alice", "admin" }.ToDictionary(
             user => $"{user}.properties", user => $"security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.jaas.config={Module} username=\"{user}\" password=\"secret\";");
+        files["orders.csv"] = "order_id,price\n1,9.99\n";
         files["order.avsc"] = """{"type":"record","name":"Order","fields":[{"name":"id","type":"int"}]}""";
 
         foreach (ManualExample example in ManualExample.Of(page).Where(example => example.Tool is not null))
