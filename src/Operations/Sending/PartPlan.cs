@@ -200,7 +200,8 @@ internal sealed class PartPlan(WriteTarget target, bool isKey, FormatChoice choi
         if (!target.HasSchemaFile(isKey) && Format.Schema is null)
         {
             _hasJudgedText = true;
-            if (Format.Warning is { } warning)
+            string? warning = Format.Warning ?? (isKey ? null : target.WarnOfUnknownRegistry());
+            if (warning is not null)
             {
                 warnings.Add(_line, warning);
             }

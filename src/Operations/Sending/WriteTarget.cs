@@ -44,6 +44,9 @@ public abstract class WriteTarget(string topic)
 
     internal bool IsSampleOverdue => _sample is { IsOverdue: true };
 
+    /// <summary>Whether the topic was sampled and gave no record.</summary>
+    protected bool IsSampleEmpty => _sample is { IsEmpty: true };
+
     /// <summary>Calls <see cref="TopicFormat.Decide"/> with the registry and the stored records.</summary>
     public abstract TopicFormat Decide(bool isKey, FormatChoice choice);
 
@@ -52,6 +55,9 @@ public abstract class WriteTarget(string topic)
 
     /// <summary>Whether the topic will get a schema that is not registered yet.</summary>
     public virtual bool HasSchemaFile(bool isKey) => false;
+
+    /// <summary>A warning if the values seem to have a schema that this entry point cannot fetch.</summary>
+    public virtual string? WarnOfUnknownRegistry() => null;
 
     /// <summary>Makes the <see cref="Registry"/> ready for a subject that a record names.</summary>
     public virtual void Provide(string subject)

@@ -22,6 +22,8 @@ public sealed class StoredSample
     /// <summary>Each record as a batch, from the oldest to the newest.</summary>
     internal IEnumerable<byte[]> Batches => _records.OrderBy(record => record.Timestamp).Select(record => record.Batch);
 
+    internal bool IsEmpty => _records.Count == 0;
+
     /// <summary>Whether the time ran out before any record was read.</summary>
     internal bool IsOverdue { get; private set; }
 

@@ -68,6 +68,20 @@ internal sealed class SendTarget(ToolRun run, Dictionary<string, string> propert
         return schema;
     }
 
+    public override string? WarnOfUnknownRegistry()
+    {
+        // Stored records show the format themselves.
+        if (RegistryOfIds is not null || !IsSampleEmpty)
+        {
+            return null;
+        }
+
+        string subject = WireFormat.SubjectOf(Topic, isKey: false);
+        return StoredSubjects.ContainsAsync(sender.Client, subject, run.Interrupted).GetAwaiter().GetResult()
+            ? $"The value is stored as written, although a schema was registered for {subject}. To encode it, use --registry URL."
+            : null;
+    }
+
     private static bool NeedsValueSchema(ParsedArguments arguments, WriteOptions options) =>
         arguments.Count("registry", "schema", "schema-type") > 0 || options.Key.Format.NeedsSchema() || options.Value.Format.NeedsSchema();
 

@@ -70,6 +70,21 @@ public sealed class WritePlanTests(SharedKafka shared)
         Assert.Equal(records, outcome.Records);
     }
 
+    [Fact]
+    public async Task Send_warns_of_the_schema_of_an_empty_topic_without_knowing_the_registry()
+    {
+        using var scene = new WriteScene(shared, Order);
+        string avro = await scene.CreateTopicAsync();
+        string plain = await shared.CreateTopicAsync();
+
+        ToolResult warned = await shared.RunAsync("send", [avro, """{"order_id":7}"""]);
+        ToolResult silent = await shared.RunAsync("send", [plain, """{"order_id":7}"""]);
+
+        Assert.Equal(0, warned.ExitCode);
+        Assert.Contains($"a schema was registered for {avro}-value", warned.Error, StringComparison.Ordinal);
+        Assert.Equal((0, ""), (silent.ExitCode, silent.Error));
+    }
+
     [Theory]
     [InlineData("""{"price":"n/a"}""")]
     [InlineData("""{"price":"-"}""")]
