@@ -72,6 +72,8 @@ internal sealed record ClientLibrary(string Name, params string[] Marks)
         return Array.Find(Recognized, library => (library.Software ?? software) == software && HasAny(names, library.Marks));
     }
 
+    public static bool IsBuiltOnLibrdkafka(string software) => HasAny(software, Librdkafka.Marks);
+
     /// <summary>Many frameworks send the same requests as their library, so only the log reveals them.</summary>
     public ClientLibrary Refine(string log) =>
         Array.Find(Recognized, framework => framework.Bases.Contains(this) && HasAny(log, framework.LogMarks)) ?? this;

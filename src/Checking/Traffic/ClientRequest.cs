@@ -50,7 +50,7 @@ internal sealed class ClientRequest(HookedRequest hooked, ClientTraffic traffic,
 
     public override async Task RefuseAsync(string place, Refusal refusal)
     {
-        ErrorCode error = refusal == Refusal.Retriable ? ErrorCode.NotEnoughReplicas : ErrorCode.TopicAuthorizationFailed;
+        ErrorCode error = refusal == Refusal.Retriable ? ErrorCode.NotEnoughReplicas : FinalError();
         var produce = (ProduceRequest)Body;
         var refused = new ProduceRequest
         {
@@ -85,6 +85,16 @@ internal sealed class ClientRequest(HookedRequest hooked, ClientTraffic traffic,
 
     private static Write WriteOf(WrittenBatch batch) =>
         new(batch.Partition.Topic, batch.Inputs, $"A Produce with its output for {batch.Partition}");
+
+    // After TOPIC_AUTHORIZATION_FAILED, librdkafka forgets the topic's partitions with their sequence numbers. An idempotent producer
+    // then sometimes reuses a number, and the application would be accused of its library's defect.
+    private ErrorCode FinalError()
+    {
+        bool isIdempotent = Batches.Exists(batch => batch.Sequence is not null);
+        return isIdempotent && ClientLibrary.IsBuiltOnLibrdkafka(hooked.Context.Connection.SoftwareName)
+            ? ErrorCode.PolicyViolation
+            : ErrorCode.TopicAuthorizationFailed;
+    }
 
     private void OnAnswered(WrittenBatch batch)
     {

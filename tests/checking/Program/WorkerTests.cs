@@ -54,6 +54,7 @@ public sealed class GroupTypeTests
         using var check = new CheckCall();
         await check.RunAsync(1, [.. Only("output-refused"), "--settle", "10s", .. Worker("share", "swallows-errors")]);
         check.AssertFinding("output-refused", "lost", "release it after an error");
+        Assert.Contains("failed with POLICY_VIOLATION", check.Output);
     }
 }
 
