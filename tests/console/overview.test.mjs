@@ -48,9 +48,11 @@ test('the first visit ends with the own client on the page', async t => {
 test('a later visit shows problems with their remedies, the lag once, and one time axis', async t => {
     const broker = await startBroker(t);
     await broker.kcat(['-P', '-t', 'old'], 'a\n');
-    await broker.kcat(['-P', '-t', 'orders'], 'a\nb\nc\n');
+    // Topics with similar rates are ordered by name.
+    await broker.kcat(['-P', '-t', 'orders'], 'a\n'.repeat(1000));
     await broker.kcat(['-G', 'billing', '-X', 'auto.offset.reset=earliest', '-e', 'orders']);
     await broker.kcat(['-P', '-t', 'orders'], 'd\ne\n');
+    await until('the rate of orders', async () => (await broker.api('GET', 'overview/flow')).topics[0].name === 'orders');
     const page = await openPage(t, broker);
 
     await page.getByText('No problems').waitFor();
