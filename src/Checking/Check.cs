@@ -28,6 +28,7 @@ public sealed class Check(CheckOptions options, Action<string> print, Action<str
     private readonly List<ScenarioReport> _scenarios = [];
     private readonly List<string> _observed = [];
     private string? _reasonToSkipRest;
+    private string? _failedTarget;
     private bool _hasConfirmedLoss;
     private bool _swallowsErrors;
 
@@ -202,7 +203,9 @@ public sealed class Check(CheckOptions options, Action<string> print, Action<str
         ScenarioReport? report = null;
         Level? gravest = null;
         TimeSpan total = TimeSpan.Zero;
-        foreach (string? target in scenario.TargetsFor(baseline))
+
+        // A failure ends the scenario, so an output that has failed before comes first.
+        foreach (string? target in scenario.TargetsFor(baseline).OrderByDescending(target => target == _failedTarget))
         {
             await using Stage stage = await Stage.StartAsync(options, samples, scenario.Brokers, cancellation);
             var run = new FaultRun(stage, baseline, show)
@@ -228,6 +231,7 @@ public sealed class Check(CheckOptions options, Action<string> print, Action<str
 
             if (report.Outcome == Outcome.Failed || _reasonToSkipRest is not null)
             {
+                _failedTarget = target ?? _failedTarget;
                 break;
             }
         }
