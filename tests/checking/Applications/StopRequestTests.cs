@@ -7,10 +7,10 @@ namespace Compat.Checking.Tests.Applications;
 [Trait("Needs", "Time")]
 public sealed class StopRequestTests
 {
-    // The exit code of its worker shows which signal came first.
+    // The exit code of its worker shows which signal came first. A `wait` outside the trap could consume that code.
     private const string Parent = """
         sleep 600 & trap 'sleep 0.2; kill -9 $!; wait $!; echo "worker: $?"; exit' TERM
-        echo ready; wait
+        echo ready; while :; do sleep 0.1; done
         """;
 
     [Theory]
