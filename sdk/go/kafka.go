@@ -137,10 +137,9 @@ func (k *Kafka) RegisterSchema(schema Schema) int {
 	return k.call("register-schema", schema).ID
 }
 
-// ExpectRecord waits until an old or new record matches. Beside a key, a nil slice or pointer, such as []byte(nil), means a tombstone.
+// ExpectRecord waits until an old or new record matches. A nil Value matches any value; Match.Tombstone requires a tombstone.
 func (k *Kafka) ExpectRecord(topic string, match Match) Record {
 	k.t.Helper()
-	match.Tombstone = match.Tombstone || impliesTombstone(match)
 	record, inspected := k.search("expect-record", topic, match)
 	warnings, err := inspected.verify(record)
 	k.check(err)

@@ -195,12 +195,6 @@ func isTypedNil(data any) bool {
 	return data != nil && string(encoded) == "null"
 }
 
-// impliesTombstone is false for a nil map, which is a pattern without members, as in a row of a table-driven test.
-func impliesTombstone(match Match) bool {
-	hasKey := match.Key != nil && !isTypedNil(match.Key)
-	return hasKey && isTypedNil(match.Value) && reflect.ValueOf(match.Value).Kind() != reflect.Map
-}
-
 func isEmpty(value reflect.Value) bool {
 	if value.Kind() == reflect.Map || value.Kind() == reflect.Slice {
 		return value.Len() == 0

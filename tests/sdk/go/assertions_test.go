@@ -34,7 +34,7 @@ func TestAssertions(t *testing.T) {
 		"predicate":       func(kafka view) { kafka.ExpectRecord("orders", compattest.Match{Where: isPaid}) },
 		"regex":           func(kafka view) { kafka.ExpectRecord("orders", compattest.Match{Where: mentionsPaid}) },
 		"tombstone":       func(kafka view) { kafka.ExpectRecord("users", compattest.Match{Key: "1", Tombstone: true}) },
-		"null":            func(kafka view) { kafka.ExpectRecord("users", compattest.Match{Key: "1", Value: []byte(nil)}) },
+		"null":            func(kafka view) { kafka.ExpectRecord("users", compattest.Match{Value: []byte(nil), Tombstone: true}) },
 		"new_record":      func(kafka view) { kafka.From(before).ExpectRecord("prices", compattest.Match{}) },
 		"no_record":       func(kafka view) { kafka.ExpectNoRecord("dead-letters", compattest.Match{}, time.Second) },
 		"no_record_where": func(kafka view) { kafka.ExpectNoRecord("orders", compattest.Match{Where: isRepeated}, time.Second) },

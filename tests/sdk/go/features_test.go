@@ -98,13 +98,14 @@ func TestFeatureUnexportedFieldMayShareAnExportedName(t *testing.T) {
 	equal(t, kafka.ExpectRecord("orders", Match{Value: value}).Value, `{"Status":"paid"}`)
 }
 
-func TestFeatureNilMapAndNilWithoutKeyMatchWithAWarning(t *testing.T) {
+func TestFeatureTypedNilMatchesWithAWarning(t *testing.T) {
 	logged := &logRecorder{TB: t}
 	kafka := useShared(t).For(logged)
 	kafka.Send("users", Message{Key: "1", Value: "active"})
 	kafka.ExpectRecord("users", Match{Key: "1", Value: map[string]any(nil)})
 	kafka.ExpectRecord("users", Match{Value: []byte(nil)})
-	equal(t, strings.Count(logged.text, `the nil Value matched "active"`), 2)
+	kafka.ExpectRecord("users", Match{Key: "1", Value: []byte(nil)})
+	equal(t, strings.Count(logged.text, `the nil Value matched "active"`), 3)
 }
 
 func TestFeatureBytesFormatsAndTimes(t *testing.T) {
