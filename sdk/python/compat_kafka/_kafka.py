@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import sys
+import weakref
 from collections.abc import Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
@@ -83,6 +84,7 @@ class TestKafka:
         self._attached = attach
         self._path = f"/clusters/{cluster['id']}"
         self._closed = False
+        self._large_counts: weakref.WeakValueDictionary[int, LazyRecords] = weakref.WeakValueDictionary()
         self.bootstrap_servers: str = cluster["bootstrapServers"]
         self.schema_registry_url: str = cluster["schemaRegistryUrl"]
         self.console_url: str | None = cluster["consoleUrl"]
@@ -108,6 +110,7 @@ class TestKafka:
         """Issues the warnings, discards the cluster and closes its ports. An attached cluster keeps running."""
         if self._closed:
             return
+        self._load_counts()
         self._closed = True
         if self._attached:
             self.check_warnings()
@@ -149,6 +152,14 @@ class TestKafka:
     def _read(self, selection: Mapping[str, object]) -> list[Record]:
         return [decode_record(record) for record in self._call("read", **selection)["records"]]
 
+    def _load_counts(self) -> None:
+        """Reads the large results that the test still holds, before their records vanish."""
+        for records in list(self._large_counts.values()):
+            # The use of such a result reports the error.
+            with suppress(CompatError):
+                records.load()
+        self._large_counts.clear()
+
     # Topics, records and schemas
 
     def create_topic(
@@ -164,6 +175,7 @@ class TestKafka:
         self._call("empty-topic", topic=topic)
 
     def compact(self, topic: str) -> None:
+        self._load_counts()
         self._call("compact", topic=topic)
 
     def send(
@@ -291,7 +303,7 @@ class TestKafka:
     ) -> list[Record]:
         """Waits until the topic has that many records. More are a failure, but 0 waits until it is empty.
 
-        A result above 32 MB is read at its first use, so the cluster must still have the records then.
+        A result above 32 MB is read at its first use, or before `close`, `restore`, `compact` and `advance_clock`.
         """
         selection = {"topic": topic, "partition": partition, "from": since}
         reply = self._expect("count", within, count=count, lazy=True, **selection)
@@ -304,7 +316,9 @@ class TestKafka:
                 raise CompatError(f"The counted records of {topic} are gone. Use a large result right after the count.")
             return records
 
-        return cast("list[Record]", LazyRecords(count, read))
+        result = LazyRecords(count, read)
+        self._large_counts[id(result)] = result
+        return cast("list[Record]", result)
 
     def expect_commit(
         self, group: str, topic: str, offset: int, *, partition: int = 0, within: Duration | None = None
@@ -444,6 +458,7 @@ class TestKafka:
 
     def advance_clock(self, duration: Duration) -> datetime:
         """Moves the brokers' clock forward, and returns its new time."""
+        self._load_counts()
         now = self._call("advance-clock", ms=milliseconds(duration))["now"]
         return datetime.fromtimestamp(now / 1000, timezone.utc)
 
@@ -457,6 +472,7 @@ class TestKafka:
 
     def restore(self, source: int | str | os.PathLike[str]) -> None:
         """Restarts the brokers with the data of a snapshot or a state file."""
+        self._load_counts()
         if isinstance(source, int):
             self._call("restore", snapshot=source)
         else:

@@ -83,6 +83,9 @@ class LazyRecords(Sequence[Record]):
     def _records(self) -> list[Record]:
         return self._read()
 
+    def load(self) -> list[Record]:
+        return self._records
+
     def __len__(self) -> int:
         return self._length
 

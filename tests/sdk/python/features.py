@@ -110,6 +110,14 @@ def test_large_count_reads_only_the_counted_records_at_first_use(kafka: TestKafk
         list(unused)
 
 
+def test_large_count_outlives_its_cluster() -> None:
+    with TestKafka() as kafka:
+        for _ in range(35):
+            kafka.send("large", "x" * 1_000_000)
+        records = kafka.expect_count("large", 35)
+    assert records[-1].offset == 34
+
+
 @pytest.mark.kafka(
     settings={
         "listeners": "PLAINTEXT://localhost:0,DOCKER://localhost:0",
