@@ -1,4 +1,5 @@
 using System.IO.Pipes;
+using System.Text;
 
 namespace Compat.Platform.Processes;
 
@@ -7,6 +8,7 @@ internal sealed class UnixProcessTree : ProcessTree
 {
     private const int ProbeSignal = 0;
     private const int SignalMask = 0x7f;
+    private const string MarkVariable = "COMPAT_PROCESS_TREE";
 
     // On a terminal the command has no process group. Small Linux images lack pgrep, and macOS lacks /proc.
     private const string KillTreeFunction = """
@@ -27,6 +29,9 @@ internal sealed class UnixProcessTree : ProcessTree
     public UnixProcessTree(ChildCommand command)
     {
         _sharesTerminal = command.Streams == ChildStreams.Inherited && UnixProcesses.ForegroundGroup is not null;
+        string mark = Secrets.CreateToken().ToString();
+        var variables = new Dictionary<string, string>(command.Variables) { [MarkVariable] = mark };
+        _watchdog = StartWatchdog(mark);
         AnonymousPipeServerStream?[] streams = [];
         if (command.Streams == ChildStreams.Captured)
         {
@@ -39,23 +44,19 @@ internal sealed class UnixProcessTree : ProcessTree
 
         try
         {
-            Id = UnixProcesses.Spawn(command, streams, hasOwnGroup: !_sharesTerminal);
-
-            // The kernel closes the pipe however this process ends.
-            string kill = _sharesTerminal ? $"{KillTreeFunction}; kill_tree {Id}" : $"kill -9 {Target}";
-            var watchdog = ChildCommand.InShell($"read line; {kill}");
-            _watchdog = UnixProcesses.Spawn(watchdog, [_watchdogInput, null, null], hasOwnGroup: true);
-        }
-        catch (ChildStartException) when (Id > 0)
-        {
-            // An image without a shell has no watchdog. Its container ends the command.
+            Id = UnixProcesses.Spawn(command with { Variables = variables }, streams, hasOwnGroup: !_sharesTerminal);
         }
         catch (ChildStartException)
         {
             Output.Dispose();
             Error.Dispose();
-            _watchdogInput.Dispose();
+            Release();
             throw;
+        }
+
+        if (_watchdog > 0)
+        {
+            _watchdogInput.Write(Encoding.ASCII.GetBytes($"{Id}\n"));
         }
 
         const TaskCreationOptions OwnThread = TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously;
@@ -119,6 +120,30 @@ internal sealed class UnixProcessTree : ProcessTree
         }
 
         _watchdogInput.Dispose();
+    }
+
+    /// <summary>
+    /// Starts a shell that kills the command when its input closes, which happens however this process ends. If that is before the
+    /// shell has the command's id, it finds the command by its mark on Linux. It waits first, because a starting program shows no variables.
+    /// </summary>
+    private int StartWatchdog(string mark)
+    {
+        string kill = _sharesTerminal ? "kill_tree $id" : "kill -9 -$id";
+        string script = $"""
+            {KillTreeFunction}
+            if read id; then read line; {kill}; exit; fi
+            sleep 1
+            for id in $(grep -lF {MarkVariable}={mark} /proc/[0-9]*/environ | cut -d/ -f3); do kill_tree $id; done
+            """;
+        try
+        {
+            return UnixProcesses.Spawn(ChildCommand.InShell(script), [_watchdogInput, null, null], hasOwnGroup: true);
+        }
+        catch (ChildStartException)
+        {
+            // An image without a shell has no watchdog. Its container ends the command.
+            return 0;
+        }
     }
 
     private void RequestStop(int target)

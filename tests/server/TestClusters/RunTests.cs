@@ -77,9 +77,7 @@ public class RunTests
     [InlineData("sleep 600 & echo $!; read line; kill -9 $PPID; wait", 137)]
     public async Task The_commands_children_end_with_the_run_also_after_SIGKILL(string script, int exitCode)
     {
-        // The watchdog needs the command's id, so it starts a moment later. The brackets keep grep from finding itself.
-        const string AwaitWatchdog = """while [ -d /proc ] && ! grep -qsE "kil[l] -9 -?$$" /proc/[0-9]*/cmdline; do sleep 0.01; done""";
-        using var run = ServerProcess.Start(["run", "sh", "-c", $"{AwaitWatchdog}; {script}"]);
+        using var run = ServerProcess.Start(["run", "sh", "-c", script]);
         await run.UntilAsync(() => run.Output.Count > 0, "the child's id");
         run.Type("\n");
 
@@ -97,7 +95,7 @@ public class RunTests
 
         // SIGHUP is ignored, so that only the watchdog can end the grandchild.
         const string Script = """
-            trap "" HUP; until grep -qs "kil[l]_tree $$" /proc/[0-9]*/cmdline; do sleep 0.01; done
+            trap "" HUP
             (sleep 600 & echo grandchild $!; kill -9 $PPID; wait) & wait
             """;
         using var run = ServerProcess.StartInShell(
