@@ -122,7 +122,7 @@ def test_node_sample_passes_with_kafkajs(node: Node) -> None:
 
 
 def test_node_features_pass(node: Node) -> None:
-    assert "pass 9" in node.run("node", "features.mjs")
+    assert "pass 10" in node.run("node", "features.mjs")
 
 
 @pytest.mark.parametrize("library", ["msw", "nock"])
@@ -149,9 +149,7 @@ def test_vitest_passes_and_exits(node: Node) -> None:
 )
 def test_killed_launcher_leaves_no_process(request: Any, language: str, launcher: str) -> None:
     project = request.getfixturevalue(language)
-    # `compat run` has started once it has two children: the command and its watchdog.
-    started = 'until [ $(grep -ls "^PPid:.$PPID$" /proc/[0-9]*/status | wc -l) -ge 2 ]; do sleep 0.05; done'
-    command = f"{started}; kill -9 $0; exec sleep 100"
+    command = "kill -9 $0; exec sleep 100"
     code, _ = project.attempt("sh", "-c", 'exec "$0" run -- sh -c "$1" $$', launcher, command)
     assert code == -signal.SIGKILL
     expect_no_process(project.folder)

@@ -3,12 +3,17 @@
 const { inspect, types } = require('node:util');
 const { checkRecord, encodeRecord, hasJsonForm, kindOf } = require('./records.js');
 
+// JSON.stringify writes these as {} or null if they have no JSON form.
+const LOSSY_KINDS = ['Map', 'Set', 'Error', 'Number', 'Date'];
+
 /** Divides a match into data that the server compares, and conditions that run in the test. */
 class Pattern {
     /** @type {{ text: string, test: (record: Api.KafkaRecord) => unknown }[]} */
     #conditions = [];
     /** @type {{ part: 'key' | 'value', path: string[] }[]} */
     #undefinedMembers = [];
+    /** @type {{ part: 'key' | 'value', path: string[], given: unknown }[]} */
+    #lossyMembers = [];
     /** @type {Set<'key' | 'value'>} */
     #comparedParts = new Set();
     #hasDate = false;
@@ -32,6 +37,7 @@ class Pattern {
             this.#conditions.push({ text: String(match.where), test: match.where });
         }
 
+        this.#requireLossyMembers(isWanted);
         if (isWanted) {
             this.#requireUndefinedMembers();
         }
@@ -75,7 +81,27 @@ class Pattern {
             }
         }
 
+        for (const { part, path, given } of this.#lossyMembers) {
+            warnings.push(`${part}.${path.join('.')}: ${show(given)} matched its JSON form ${JSON.stringify(given)}. Use plain data.`);
+        }
+
         return warnings;
+    }
+
+    /**
+     * A test may expect the very object that the application has serialized. So beside data, a Map or NaN must equal its JSON form.
+     * @param {boolean} isWanted
+     */
+    #requireLossyMembers(isWanted) {
+        for (const { part, path, given } of this.#lossyMembers) {
+            const name = [part, ...path].join('.');
+            if (!isWanted || !this.#comparedParts.has(part)) {
+                throw notComparable(part, name, given);
+            }
+
+            const json = JSON.stringify(given);
+            this.#addForText(part, `${name} is ${json}, the JSON form of ${show(given)}`, (text) => JSON.stringify(memberAt(text, path)) === json);
+        }
     }
 
     /** Undefined members alone would match every object. Beside data, as in `{ ...order, time: undefined }`, they ignore a member. */
@@ -130,9 +156,14 @@ class Pattern {
             return;
         }
 
+        if (!hasJsonForm(given) && LOSSY_KINDS.includes(kindOf(given))) {
+            this.#lossyMembers.push({ part, path, given });
+            return;
+        }
+
         const data = typeof given?.toJSON === 'function' ? given.toJSON() : given;
         if (!hasJsonForm(given) || !hasJsonForm(data)) {
-            throw new TypeError(`${name} cannot be compared as JSON: ${inspect(given)}. Use plain data, or a function as the whole ${part}.`);
+            throw notComparable(part, name, given);
         }
 
         this.#hasDate ||= types.isDate(given);
@@ -160,6 +191,15 @@ class Pattern {
     #addForText(part, text, test) {
         this.#conditions.push({ text, test: (record) => record[part] !== null && test(record[part]) });
     }
+}
+
+/**
+ * @param {string} part
+ * @param {string} name
+ * @param {unknown} given
+ */
+function notComparable(part, name, given) {
+    return new TypeError(`${name} cannot be compared as JSON: ${inspect(given)}. Use plain data, or a function as the whole ${part}.`);
 }
 
 /**

@@ -106,6 +106,17 @@ test('undefined beside data, and null without a key, match with a warning', (t) 
     assert.match(warn.mock.calls[1].arguments[0], /value: null matched/);
 }));
 
+test('a Map or NaN beside data matches only its JSON form, with a warning', (t) => withKafka(async (kafka) => {
+    const warn = t.mock.method(console, 'warn', () => {});
+    /** @type {Record<string, unknown>} */
+    const order = { id: 1, tags: new Map(), total: NaN };
+    await kafka.send('orders', { value: { ...order, tags: { a: 1 } } });
+    await kafka.send('orders', { value: order });
+    assert.equal((await kafka.expectRecord('orders', { value: order })).offset, 1);
+    assert.match(warn.mock.calls[1].arguments[0], /value.total: NaN matched its JSON form null/);
+    await assert.rejects(kafka.expectNoRecord('orders', { value: order, withinMs: 0 }), TypeError);
+}));
+
 test('a missed fault warns, or fails a strict test', async (t) => {
     const warn = t.mock.method(console, 'warn', () => {});
     await withKafka((kafka) => kafka.addFault(missed));
