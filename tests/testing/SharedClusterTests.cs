@@ -125,10 +125,45 @@ public class SharedClusterTests
         }
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public async Task A_transactional_producer_continues_after_a_restore_but_cannot_commit_lost_records(int brokers)
+    {
+        await using TestKafka kafka = await TestKafka.StartAsync(brokers);
+        await kafka.CreateTopicAsync("orders");
+        KafkaMoment beforeProducer = await kafka.SnapshotAsync();
+        using var producer = kafka.CreateProducer(config => config.TransactionalId = "app");
+        producer.InitTransactions(Eventually.Patience);
+        Commit("dropped");
+
+        await kafka.RestoreAsync(beforeProducer);
+        Commit("saved");
+        KafkaMoment saved = await kafka.SnapshotAsync();
+        producer.BeginTransaction();
+        await producer.ProduceAsync("orders", new() { Value = "lost" });
+        await kafka.RestoreAsync(saved);
+        Assert.Throws<KafkaTxnRequiresAbortException>(() => producer.CommitTransaction(Eventually.Patience));
+        producer.AbortTransaction(Eventually.Patience);
+        Commit("with an epoch above the snapshot's");
+        await kafka.RestoreAsync(saved);
+        Commit("new");
+
+        Assert.Equal(["saved", "new"], (await kafka.Topic("orders").ShouldHaveAsync(2)).Select(record => record.Value));
+
+        void Commit(string value)
+        {
+            producer.BeginTransaction();
+            producer.Produce("orders", new() { Value = value });
+            producer.CommitTransaction(Eventually.Patience);
+        }
+    }
+
     [Fact]
     public async Task A_reset_ends_a_hanging_transaction_and_deletes_a_finished_group()
     {
-        await using TestKafka kafka = await TestKafka.StartAsync();
+        List<string> warnings = [];
+        await using TestKafka kafka = await TestKafka.StartAsync(new() { OnWarning = warnings.Add });
         await kafka.Topic("orders").ProduceAsync("1", "old");
         kafka.Consume("orders", "finished");
         using var producer = kafka.CreateProducer(config => config.TransactionalId = "hanging");
@@ -143,6 +178,7 @@ public class SharedClusterTests
 
         Assert.Equal("new", kafka.Consume("orders", "next").Message.Value);
         Assert.Null(await kafka.Group("finished").CommittedAsync("orders"));
+        Assert.StartsWith("The open transaction of hanging was aborted", Assert.Single(warnings));
     }
 
     [Fact]

@@ -81,6 +81,18 @@ public sealed partial class TransactionCoordinator
         return (await Runtime.RunAsync(partition, decision, null).ConfigureAwait(false)).Error == ErrorCode.None;
     }
 
+    /// <summary>
+    /// Lets a producer continue with the id and epoch that it had before a restore. Its open transaction cannot commit.
+    /// False if this broker does not serve the transactional id yet, or markers are still being written.
+    /// </summary>
+    public async Task<bool> ResumeProducerAsync(string transactionalId, TransactionLogValue former)
+    {
+        var decision = new Decision<TransactionShard, TransactionState, AddPartitionsResult>(
+            "resume-producer", (shard, state, turn) => shard.ResumeProducer(transactionalId, state, turn), static (_, error) => new AddPartitionsResult(error));
+        AddPartitionsResult result = await Runtime.RunAsync(PartitionFor(transactionalId), decision, TransactionRecord.StateOf(former)).ConfigureAwait(false);
+        return result.Error == ErrorCode.None;
+    }
+
     // Runs outside the shards, so that a slow pattern delays no transaction.
     private static ListTransactionsResponse KeepMatching(ListTransactionsResponse response, UserPattern pattern)
     {

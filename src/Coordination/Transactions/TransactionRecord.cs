@@ -71,7 +71,7 @@ internal sealed class TransactionRecord(string transactionalId, TransactionState
             .Select(topic => new TransactionLogValue.PartitionsSchema { Topic = topic.Key, PartitionIds = [.. topic] }),
     ];
 
-    private static TransactionState StateOf(TransactionLogValue value) => new()
+    public static TransactionState StateOf(TransactionLogValue value) => new()
     {
         ProducerId = value.ProducerId,
         PreviousProducerId = value.PreviousProducerId,

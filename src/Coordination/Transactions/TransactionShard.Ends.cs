@@ -39,6 +39,37 @@ internal sealed partial class TransactionShard
         return new AddPartitionsResult(error);
     }
 
+    /// <summary>Gives a producer the state that it had before a restore. The error is CONCURRENT_TRANSACTIONS while markers are being written.</summary>
+    public AddPartitionsResult ResumeProducer(string transactionalId, TransactionState former, Turn turn)
+    {
+        if (_transactions.TryGetValue(transactionalId, out TransactionEntry? entry))
+        {
+            CompleteIfDelayed(entry, turn);
+            if (!entry.State.IsOver)
+            {
+                // An open transaction is part of the restored data, so it stays.
+                return new AddPartitionsResult(entry.State.IsEnding ? ErrorCode.ConcurrentTransactions : ErrorCode.None);
+            }
+        }
+
+        TransactionState state = former.IsEnding ? former.Complete(turn.NowMs) : former with { LastUpdateMs = turn.NowMs };
+        if (state.IsOver)
+        {
+            Change(transactionalId, state, turn);
+            return new AddPartitionsResult(ErrorCode.None);
+        }
+
+        TransactionState lost = state with
+        {
+            Partitions = TransactionState.NoPartitions.Add(LostPartition),
+            StartMs = turn.NowMs,
+            OnePhaseStartOffset = TransactionState.NoOffset,
+        };
+        Change(transactionalId, lost, turn);
+        SetTimeout(_transactions[transactionalId], lost.TimeoutMs, turn);
+        return new AddPartitionsResult(ErrorCode.None);
+    }
+
     /// <summary>Aborts a transaction that has been open for too long.</summary>
     public void TimeOut(TransactionEntry entry, Turn turn)
     {

@@ -21,6 +21,7 @@ namespace Compat.Seeding.Saving;
 public sealed class IssuedIds
 {
     private readonly SchemaSet _schemas = new();
+    private readonly TransactionalProducers _producers = new();
     private readonly Dictionary<string, int> _leaderEpochs = [];
     private readonly List<FirstLeaderEpochs> _epochsOfDeleted = [FirstLeaderEpochs.None];
     private long _nextProducerId;
@@ -45,6 +46,7 @@ public sealed class IssuedIds
                 SchemaMerge.ReserveIds(_schemas, SchemaSet.Read(schemas.Batches()));
             }
 
+            logs.FindAll(log => log.Partition.Topic == TopicName.TransactionState).ForEach(_producers.Note);
             logs.ForEach(log => log.Dispose());
         }
     }
@@ -66,6 +68,7 @@ public sealed class IssuedIds
                 cancellation);
             await target.WaitUntilAsync(image => !RaiseEpochs(image).Any(), cancellation);
             await SchemasLog.AppendAsync(target, SchemaMerge.ReserveIds(SchemasLog.Read(target), _schemas).Records, cancellation);
+            await _producers.ResumeAsync(target, cancellation);
         }
         catch (SeedException e)
         {
