@@ -33,6 +33,27 @@ public sealed class FinalityTests : IAsyncLifetime
         await sending;
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_count_waits_for_a_transaction_whose_start_a_fault_has_hit(bool holds)
+    {
+        using IProducer<string, string> producer = _kafka.CreateProducer(config => config.TransactionalId = "app");
+        producer.InitTransactions(Eventually.Patience);
+        KafkaFaultTarget target = _kafka.Faults.On(Api.AddPartitionsToTxn).Once();
+        KafkaFault fault = holds ? target.Hold() : target.LoseAnswer();
+        producer.BeginTransaction();
+        producer.Produce("orders", new() { Value = "unwanted" });
+        await fault.HitAsync();
+
+        Task count = Orders.ShouldHaveAsync(0);
+        fault.Dispose();
+        producer.CommitTransaction(Eventually.Patience);
+
+        await Assert.ThrowsAsync<KafkaAssertionException>(() => count);
+        Assert.Empty(_kafka.TrafficLog.Writes.Of("orders").Retries);
+    }
+
     [Fact]
     public async Task During_a_delay_an_absence_warns_and_a_count_waits()
     {

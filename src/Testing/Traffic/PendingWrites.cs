@@ -4,16 +4,16 @@ using Compat.Platform.Processes;
 
 namespace Compat.Testing.Traffic;
 
-/// <summary>A Produce request that a fault has hit and that is not complete.</summary>
+/// <summary>A Produce or AddPartitionsToTxn request that a fault has hit and that is not complete.</summary>
 internal sealed record HeldWrite(IReadOnlyList<string> Topics, string Client, Fault Fault);
 
 /// <summary>Records that their client will probably send again.</summary>
 /// <param name="Topic">Their topic.</param>
 /// <param name="Client">The client id.</param>
-/// <param name="Fingerprint">Identifies the last record.</param>
+/// <param name="Fingerprint">Identifies the last record; null if the client has not sent it yet.</param>
 /// <param name="MayBeStored">Whether the broker has processed the request, so that a retry may be a duplicate.</param>
 /// <param name="Fault">The fault that hit the request, if any.</param>
-internal sealed record OwedRetry(string Topic, string Client, ulong Fingerprint, bool MayBeStored, Fault? Fault)
+internal sealed record OwedRetry(string Topic, string Client, ulong? Fingerprint, bool MayBeStored, Fault? Fault)
 {
     /// <summary>When the request failed, by the machine's clock.</summary>
     public long FailedAt { get; } = HostMachine.Time.GetTimestamp();
@@ -55,21 +55,24 @@ internal sealed class PendingWrites
     /// <summary>Notes a batch whose client has a reason to retry.</summary>
     public void Fail(ProducedBatch batch, string client, bool mayBeStored, Fault? fault)
     {
-        if (batch.Fingerprints() is not [.., var last])
+        if (batch.Fingerprints() is [.., var last])
         {
-            return;
+            Expect(new OwedRetry(batch.Partition.Topic, client, last, mayBeStored, fault));
         }
+    }
 
-        string topic = batch.Partition.Topic;
+    /// <summary>Notes records that a client will probably send.</summary>
+    public void Expect(OwedRetry owed)
+    {
         lock (_lock)
         {
-            _retries.RemoveAll(retry => retry.Topic == topic && retry.Fingerprint == last && retry.MayBeStored == mayBeStored);
+            _retries.RemoveAll(retry => retry.Topic == owed.Topic && retry.Fingerprint == owed.Fingerprint && retry.MayBeStored == owed.MayBeStored);
             if (_retries.Count == MaxRetries)
             {
                 _retries.RemoveAt(0);
             }
 
-            _retries.Add(new OwedRetry(topic, client, last, mayBeStored, fault));
+            _retries.Add(owed);
         }
     }
 
@@ -82,7 +85,7 @@ internal sealed class PendingWrites
             if (_retries.Exists(retry => retry.Topic == topic))
             {
                 HashSet<ulong> sent = [.. batch.Fingerprints()];
-                _retries.RemoveAll(retry => retry.Topic == topic && sent.Contains(retry.Fingerprint));
+                _retries.RemoveAll(retry => retry.Topic == topic && (retry.Fingerprint is not { } last || sent.Contains(last)));
             }
         }
     }

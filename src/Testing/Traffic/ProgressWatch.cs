@@ -27,6 +27,12 @@ internal sealed class ProgressWatch(TrafficLog log, Func<TopicsImage> topics)
             return;
         }
 
+        if (request is AddPartitionsToTxnRequest && context.Kind is FaultyRequest faulty)
+        {
+            OnTransactionHit(context, request, faulty.Fault);
+            return;
+        }
+
         switch (request, context.Kind is FaultyRequest { TakesAnswer: true } ? null : context.Response)
         {
             case (SyncGroupRequest sync, SyncGroupResponse { ErrorCode: ErrorCode.None } response):
@@ -139,16 +145,36 @@ internal sealed class ProgressWatch(TrafficLog log, Func<TopicsImage> topics)
         }
     }
 
-    private InterceptedRequest? InterceptProduce(
+    // A transactional producer keeps its records until it has added their partitions.
+    private void OnTransactionHit(RequestContext context, object request, Fault fault)
+    {
+        if (fault.Effect != FaultEffect.Answer || fault.Error.IsRetriable())
+        {
+            Fault? obstacle = fault.Effect == FaultEffect.Delay ? null : fault;
+            foreach (string topic in WrittenTopics(request))
+            {
+                log.Writes.Expect(new OwedRetry(topic, context.ClientId ?? "", Fingerprint: null, MayBeStored: false, obstacle));
+            }
+        }
+
+        log.Writes.End(context.Connection, context.CorrelationId);
+    }
+
+    private string[] WrittenTopics(object request) => request switch
+    {
+        ProduceRequest produce => [.. produce.TopicData.Select(topic => NameOf(topic.Name, topic.TopicId))],
+        AddPartitionsToTxnRequest add => [.. add.V3AndBelowTopics.Select(topic => topic.Name)],
+        _ => [],
+    };
+
+    private InterceptedRequest? InterceptWrite(
         IRequestInterceptor faults, ConnectionInfo connection, RequestHeader header, ApiHandler handler, ReadOnlyMemory<byte> body)
     {
         InterceptedRequest? hit = null;
         log.Writes.Begin(connection, header.CorrelationId, () =>
         {
             hit = faults.Intercept(connection, header, handler, body);
-            return hit is FaultyRequest { Request: ProduceRequest request } faulty
-                ? new HeldWrite([.. request.TopicData.Select(topic => NameOf(topic.Name, topic.TopicId))], header.ClientId ?? "", faulty.Fault)
-                : null;
+            return hit is FaultyRequest faulty ? new HeldWrite(WrittenTopics(faulty.Request), header.ClientId ?? "", faulty.Fault) : null;
         });
         return hit;
     }
@@ -195,9 +221,9 @@ internal sealed class ProgressWatch(TrafficLog log, Func<TopicsImage> topics)
         public InterceptedRequest? Intercept(ConnectionInfo connection, in RequestHeader header, ApiHandler handler, ReadOnlyMemory<byte> body)
         {
             bool isOfClient = connection.SoftwareName != PeerOptions.SoftwareName && !connection.IsFromConsole;
-            if (isOfClient && header.Key == ApiKey.Produce)
+            if (isOfClient && header.Key is ApiKey.Produce or ApiKey.AddPartitionsToTxn)
             {
-                return watch.InterceptProduce(faults, connection, header, handler, body);
+                return watch.InterceptWrite(faults, connection, header, handler, body);
             }
 
             if (isOfClient && header.Key is ApiKey.JoinGroup or ApiKey.ConsumerGroupHeartbeat or ApiKey.StreamsGroupHeartbeat or ApiKey.Fetch)
