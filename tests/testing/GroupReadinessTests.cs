@@ -63,6 +63,27 @@ public class GroupReadinessTests
     }
 
     [Fact]
+    public async Task A_share_group_catches_up_only_after_it_has_accepted_the_records()
+    {
+        await using TestKafka kafka = await StartAsync(brokers: 3);
+        await using var worker = new ShareConsumer(kafka.BootstrapServers, "app", "orders");
+        await kafka.Group("app").ShouldBeBalancedAsync(1);
+        KafkaFault hold = kafka.Faults.On(Api.ShareFetch).Hold();
+        await kafka.Topic("orders").ProduceAsync(null, "next");
+        await hold.HitAsync();
+
+        await FailsAsync("should commit all of orders", () => kafka.Group("app").ShouldCatchUpAsync("orders", TimeSpan.Zero));
+        hold.Release();
+
+        await kafka.Group("app").ShouldCatchUpAsync("orders");
+        Assert.Single(worker.Records);
+
+        await using var late = new ShareConsumer(kafka.BootstrapServers, "late", "orders");
+        await kafka.Group("late").ShouldBeBalancedAsync(1);
+        await FailsAsync("committed nothing", () => kafka.Group("late").ShouldCatchUpAsync("orders", TimeSpan.Zero));
+    }
+
+    [Fact]
     public async Task A_consumer_of_a_missing_topic_is_not_balanced()
     {
         await using TestKafka kafka = await StartAsync();

@@ -1,3 +1,4 @@
+using Compat.Client.Admin;
 using Compat.Coordination.Groups;
 using Compat.Replication.Metadata;
 using Compat.Testing.Cluster;
@@ -32,7 +33,7 @@ public sealed class KafkaGroup
     public async Task<long?> CommittedAsync(string topic, int partition = 0)
     {
         string name = _topicOf(topic);
-        long? offset = (await ReadAsync()).Committed(name, partition);
+        long? offset = (await ReadAsync(name)).Committed(name, partition);
         if (offset is null && _kafka.Client.LatestImage?.Topics is { } topics && topics.Partition(new TopicPartition(name, partition)) is null)
         {
             _kafka.Warn($"The missing commit of group {Name} may prove nothing. {Report.NoPartition(topics, name, partition)}");
@@ -107,7 +108,11 @@ public sealed class KafkaGroup
     public async Task ShouldCommitAsync(string topic, long offset, int partition = 0, TimeSpan? within = null)
     {
         _kafka.ThrowIfBeforeReset(new TopicPartition(_topicOf(topic), partition), offset);
-        await WaitAsync(state => state.Committed(_topicOf(topic), partition) >= offset, () => $"Group {Name} should commit offset {offset} of {topic}-{partition}", within);
+        await WaitAsync(
+            state => Task.FromResult(state.Committed(_topicOf(topic), partition) >= offset),
+            () => $"Group {Name} should commit offset {offset} of {topic}-{partition}",
+            within,
+            ofTopic: _topicOf(topic));
     }
 
     /// <summary>Waits until the group has committed all of a topic's current records.</summary>
@@ -128,7 +133,8 @@ public sealed class KafkaGroup
                 return content.IsReadAsync(partition => state.Committed(content.Topic, partition));
             },
             () => $"Group {Name} should commit all of {content}",
-            within);
+            within,
+            ofTopic: content.Topic);
         content.WarnOfDoubts(Name, isKnown);
     }
 
@@ -149,11 +155,12 @@ public sealed class KafkaGroup
 
     private Task WaitAsync(Func<State, bool> isOver, Func<string> wish, TimeSpan? within) => WaitAsync(state => Task.FromResult(isOver(state)), wish, within);
 
-    private async Task WaitAsync(Func<State, Task<bool>> isOver, Func<string> wish, TimeSpan? within, Func<string?>? cause = null)
+    private async Task WaitAsync(
+        Func<State, Task<bool>> isOver, Func<string> wish, TimeSpan? within, Func<string?>? cause = null, string? ofTopic = null)
     {
         var patience = new Patience(within);
         State? state = null;
-        if (!await patience.UntilAsync(async () => (state = await TryReadAsync()) is not null && await isOver(state)))
+        if (!await patience.UntilAsync(async () => (state = await TryReadAsync(ofTopic)) is not null && await isOver(state)))
         {
             string headline = $"{wish()} {patience}. {cause?.Invoke()}".TrimEnd();
             throw new KafkaAssertionException(
@@ -161,21 +168,22 @@ public sealed class KafkaGroup
         }
     }
 
-    private async Task<State> ReadAsync()
+    private async Task<State> ReadAsync(string ofTopic)
     {
         State? state = null;
         await Patience.RetryAsync(async () =>
         {
             // This throws at once if no broker is running.
             _ = _kafka.Client.Image;
-            state = await TryReadAsync();
+            state = await TryReadAsync(ofTopic);
             return state is null ? $"The coordinator of group {Name} is stopped, paused or still loading" : null;
         });
         return state!;
     }
 
     /// <summary>Asks the group's coordinator. Returns null while it is unavailable or loading.</summary>
-    private async Task<State?> TryReadAsync()
+    /// <param name="ofTopic">The topic whose offsets are needed. The coordinator lacks those of a share group.</param>
+    private async Task<State?> TryReadAsync(string? ofTopic = null)
     {
         if (_kafka.Client.LatestImage is not { } metadata)
         {
@@ -199,9 +207,12 @@ public sealed class KafkaGroup
             return null;
         }
 
-        Dictionary<TopicPartition, long> offsets =
-            snapshot.Offsets.Where(each => each.GroupId == Name).ToDictionary(each => each.TopicPartition, each => each.Offset);
-        return new State(Name, coordinator, [.. snapshot.Groups.Where(group => group.GroupId == Name)], offsets);
+        GroupSummary[] groups = [.. snapshot.Groups.Where(group => group.GroupId == Name)];
+        Dictionary<TopicPartition, long>? offsets =
+            groups is [{ GroupType: GroupView.Share }] && ofTopic is not null && metadata.Topics.TryGet(ofTopic, out TopicImage? shared)
+                ? await ShareProgress.FindAsync(_kafka, Name, shared)
+                : snapshot.Offsets.Where(each => each.GroupId == Name).ToDictionary(each => each.TopicPartition, each => each.Offset);
+        return offsets is null ? null : new State(Name, coordinator, groups, offsets);
 
         // After a start or an election, a coordinator first loads its log.
         bool IsLoaded() => _kafka.LeaderReplicaOf(topic, partition) is { IsLeader: true }
