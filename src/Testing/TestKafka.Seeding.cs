@@ -78,10 +78,21 @@ public sealed partial class TestKafka
         }
 
         var request = new CreateTopicsRequest { Topics = [trial], ValidateOnly = true };
-        CreateTopicsResponse response = await Client.Requests.SendAsync(new Destination.Broker(Brokers[0].Id), request, cancellation);
+        CreateTopicsResponse response = await Client.Requests.RetryAsync(SendAsync, cancellation);
         if (response.Topics is [{ ErrorCode: not ErrorCode.None } refusal])
         {
             throw new ArgumentException($"Topic {topic.Name} cannot be created: {refusal.ErrorMessage}", nameof(topic));
+        }
+
+        async Task<CreateTopicsResponse> SendAsync()
+        {
+            CreateTopicsResponse answer = await Client.Requests.SendAsync(new Destination.Broker(Brokers[0].Id), request, cancellation);
+            if (answer.Topics is [var result] && result.ErrorCode.IsRetriable())
+            {
+                KafkaException.ThrowIfError(result.ErrorCode, $"Topic {topic.Name} cannot be checked", result.ErrorMessage);
+            }
+
+            return answer;
         }
     }
 

@@ -31,9 +31,20 @@ public sealed partial class TestKafka
     /// <exception cref="ArgumentException">Kafka refuses the topic.</exception>
     public async Task CreateTopicAsync(string name, int partitions = 1, int? replicas = null, IReadOnlyDictionary<string, string>? settings = null)
     {
+        bool isNew = PartitionsOf(name) == 0;
+        int attempts = 0;
         try
         {
-            await Client.Requests.CreateTopicAsync(name, partitions, (short)(replicas ?? Math.Min(Brokers.Count, 3)), settings);
+            await Client.Requests.RetryAsync(async () =>
+            {
+                attempts++;
+                await Client.Requests.CreateTopicAsync(name, partitions, (short)(replicas ?? Math.Min(Brokers.Count, 3)), settings);
+                return true;
+            });
+        }
+        catch (KafkaException e) when (e.Error == ErrorCode.TopicAlreadyExists && isNew && attempts > 1)
+        {
+            // An earlier attempt has created it, but its controller lost the leadership before it could confirm that.
         }
         catch (KafkaException e)
         {

@@ -45,4 +45,21 @@ public class CutOffLeaderTests
             return consumer.Consume(TimeSpan.FromMilliseconds(100))?.Message.Value == "after";
         });
     }
+
+    [Fact]
+    public async Task A_topic_is_created_although_the_controller_loses_its_leadership()
+    {
+        await using TestKafka kafka = await TestKafka.StartAsync(brokers: 3);
+        KafkaBroker controller = kafka.Controller;
+        List<KafkaBroker> others = [.. kafka.Brokers.Where(broker => broker != controller)];
+        others.ForEach(broker => broker.Pause());
+
+        Task creation = kafka.CreateTopicAsync("orders");
+        await kafka.WaitUntilAsync(() => Xunit.Record.Exception(() => kafka.Controller) is not null);
+        others.ForEach(broker => broker.Resume());
+        await creation;
+
+        Assert.Equal(1, kafka.PartitionsOf("orders"));
+        await Assert.ThrowsAsync<ArgumentException>(() => kafka.CreateTopicAsync("orders"));
+    }
 }
