@@ -75,7 +75,7 @@ public sealed record BrokerOptions
     public ReservedPorts? ReservedPorts { get; init; }
 
     /// <summary>The name of a listener that no client can reach, so that the console does not offer it.</summary>
-    internal string? HiddenListener { get; init; }
+    public string? HiddenListener { get; internal init; }
 
     /// <summary>Wraps the interceptor that applies faults.</summary>
     internal Func<IRequestInterceptor, IRequestInterceptor> Intercept { get; init; } = static faults => faults;

@@ -28,6 +28,7 @@ internal static class BrokerRoutes
         foreach (BrokerRegistration registration in image.Cluster.Brokers.Values)
         {
             IEnumerable<BrokerListener> listeners = registration.Endpoints
+                .Where(endpoint => endpoint.ListenerName != call.Host.Options.HiddenListener)
                 .Where(endpoint => seesAll || endpoint.ListenerName == call.Connection?.ListenerName)
                 .Select(Describe);
             var broker = new ListedBroker(registration.Id, registration.Rack, StateOf(registration), [.. listeners]);
