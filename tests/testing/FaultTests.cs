@@ -69,7 +69,7 @@ public class FaultTests
         await kafka.CreateTopicAsync("orders");
         KafkaBroker leader = kafka.LeaderOf("orders");
         KafkaBroker other = kafka.Brokers.First(broker => broker != leader);
-        KafkaFault unseen = other.Faults.On(Api.Produce).Close();
+        KafkaFault unseen = other.Faults.On(Api.Produce).Optional().Close();
         KafkaFault seen = leader.Faults.On(Api.Produce).Answer(ErrorCode.NotLeaderForPartition).Once();
 
         await kafka.ProduceAsync("orders", "1", "hello");
@@ -134,7 +134,7 @@ public class FaultTests
     public async Task A_target_can_be_used_again()
     {
         await using TestKafka kafka = await TestKafka.StartAsync();
-        KafkaFaultTarget produce = kafka.Faults.On(Api.Produce);
+        KafkaFaultTarget produce = kafka.Faults.On(Api.Produce).Optional();
 
         produce.Times(2).WithProbability(0.5, seed: 1).Close();
         produce.After(1).Drop();
@@ -220,7 +220,7 @@ public class FaultTests
     {
         await using TestKafka kafka = await TestKafka.StartAsync(brokers: 3);
         await kafka.CreateTopicAsync("orders");
-        using KafkaFault fault = kafka.Faults.On(Api.Fetch).Close();
+        using KafkaFault fault = kafka.Faults.On(Api.Fetch).Optional().Close();
 
         await kafka.ProduceAsync("orders", "1", "hello");
 
@@ -231,7 +231,7 @@ public class FaultTests
     public async Task A_fault_that_does_not_hit_says_so()
     {
         await using TestKafka kafka = await TestKafka.StartAsync();
-        using KafkaFault fault = kafka.Faults.On(Api.Fetch, topic: "orders").Drop();
+        using KafkaFault fault = kafka.Faults.On(Api.Fetch, topic: "orders").Optional().Drop();
 
         TimeoutException failure = await Assert.ThrowsAsync<TimeoutException>(() => fault.HitAsync(within: TimeSpan.FromMilliseconds(1)));
 
@@ -252,8 +252,8 @@ public class FaultTests
         Assert.Throws<ArgumentOutOfRangeException>(() => kafka.Faults.On().After(-1));
         Assert.Throws<ArgumentOutOfRangeException>(() => kafka.Faults.On().Nth(0));
         Assert.Throws<ArgumentOutOfRangeException>(() => kafka.Faults.On().WithProbability(1.5, 1));
-        Assert.Throws<ArgumentOutOfRangeException>(() => kafka.Faults.On().Drop().Times(0));
-        Assert.Throws<ArgumentOutOfRangeException>(() => kafka.Faults.On().Drop().WithProbability(0, 1));
+        Assert.Throws<ArgumentOutOfRangeException>(() => kafka.Faults.On().Optional().Drop().Times(0));
+        Assert.Throws<ArgumentOutOfRangeException>(() => kafka.Faults.On().Optional().Drop().WithProbability(0, 1));
     }
 
     [Fact]

@@ -30,7 +30,7 @@ public class HttpTests
         await using TestKafka kafka = await TestKafka.StartAsync(options);
         using var http = new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{port}") };
         Assert.Contains("\nkafka_brokers 1\n", await http.GetStringAsync("/metrics"), StringComparison.Ordinal);
-        using HttpResponseMessage added = await http.PostAsJsonAsync("/faults", new { api = "Produce", drop = true });
+        using HttpResponseMessage added = await http.PostAsJsonAsync("/faults", new { api = "Produce", drop = true, optional = true });
         Assert.Equal(HttpStatusCode.Created, added.StatusCode);
 
         await kafka.Brokers[0].RestartAsync();

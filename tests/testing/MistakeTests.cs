@@ -19,7 +19,7 @@ public class MistakeTests
     public async Task A_fault_without_an_action_fails_the_test_at_its_end()
     {
         await using TestKafka kafka = await TestKafka.StartAsync();
-        kafka.Faults.On(Api.Fetch).Once().Close();
+        kafka.Faults.On(Api.Fetch).Once().Optional().Close();
         kafka.Faults.On(Api.Produce, topic: "orders").Times(2);
         kafka.Broker(1).Faults.On(client: "app");
 

@@ -100,7 +100,7 @@ public class RegistryTests
         await using TestKafka kafka = await TestKafka.StartAsync();
         using var registry = new RegistryHttp(kafka.SchemaRegistryUrl);
 
-        using (kafka.Faults.On().Close())
+        using (kafka.Faults.On().Optional().Close())
         using (kafka.Faults.OnSchemaRegistry("a/b").Times(2).Answer(HttpStatusCode.ServiceUnavailable))
         {
             Assert.Equal(1, await registry.RegisterAsync("other", Schema("A")));
