@@ -19,6 +19,8 @@ final class AfterRegistrars implements LoadTimeWeaverAware {
     static void run(ConfigurableApplicationContext context, Runnable action) {
         RootBeanDefinition definition = new RootBeanDefinition(AfterRegistrars.class);
         definition.setRole(BeanDefinition.ROLE_INFRASTRUCTURE);
+        // Ahead-of-time processing cannot generate code for the action. The customizer adds the bean again when the test runs.
+        definition.setAttribute("aotProcessingIgnoreRegistration", true);
         definition.getConstructorArgumentValues().addIndexedArgumentValue(0, action);
         ((BeanDefinitionRegistry) context.getBeanFactory()).registerBeanDefinition(AfterRegistrars.class.getName(), definition);
     }
