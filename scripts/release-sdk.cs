@@ -181,7 +181,7 @@ int PackJavaWrapper()
     string[] debianJars =
     [
         "junit-jupiter-api", "junit-platform-commons", "apiguardian-api",
-        "spring3-beans", "spring3-context", "spring3-core", "spring3-test",
+        "spring3-aop", "spring3-beans", "spring3-context", "spring3-core", "spring3-test",
     ];
     string[] classPath = Environment.GetEnvironmentVariable("COMPAT_JUNIT_CLASSPATH")?.Split(Path.PathSeparator)
         ?? [.. debianJars.Select(jar => $"/usr/share/java/{jar}.jar")];

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import compat.kafka.Message;
 import compat.kafka.TestKafka;
 import compat.kafka.spring.EmbeddedKafka;
 import java.io.ByteArrayOutputStream;
@@ -14,6 +15,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -28,7 +30,10 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.core.annotation.AliasFor;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
+import org.springframework.kafka.config.KafkaStreamsConfiguration;
+import org.springframework.kafka.core.DefaultKafkaProducerFactory;
 import org.springframework.kafka.core.KafkaAdmin;
+import org.springframework.kafka.core.KafkaTemplate;
 import org.springframework.kafka.test.EmbeddedKafkaKraftBroker;
 import org.springframework.test.context.ContextConfiguration;
 import org.springframework.test.context.ContextHierarchy;
@@ -39,6 +44,7 @@ import shop.Shop;
 /** Loads the context of a local class with Spring's TestContextManager, as JUnit 4 and TestNG do. */
 class AttributesTest {
     private static final String REGISTRY = "spring.kafka.properties.schema.registry.url";
+    private static final String SERIALIZATION = "org.apache.kafka.common.serialization.";
 
     private final PrintStream standardError = System.err;
     private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
@@ -59,6 +65,11 @@ class AttributesTest {
 
         String property(String name) {
             return context.getEnvironment().resolvePlaceholders("${" + name + "}");
+        }
+
+        String sentKey(Message message) {
+            long offset = kafka.send("keys", message.partition(0)).offset();
+            return HexFormat.of().formatHex(kafka.read("keys").get((int) offset).keyBytes());
         }
 
         String metadata(String topic) {
@@ -99,7 +110,20 @@ class AttributesTest {
         }
     }
 
+    record Publisher(KafkaTemplate template, KafkaTemplate unset) {
+    }
+
     static class ClientBeans {
+        @Bean
+        Publisher publisher() {
+            return new Publisher(new KafkaTemplate(new DefaultKafkaProducerFactory(Map.of("bootstrap.servers", "held.invalid:1"))), null);
+        }
+
+        @Bean
+        KafkaStreamsConfiguration streams() {
+            return new KafkaStreamsConfiguration(Map.of("bootstrap.servers", "streams.invalid:1"));
+        }
+
         @Bean
         KafkaAdmin container() {
             return new KafkaAdmin(() -> List.of("PLAINTEXT://localhost:1"));
@@ -210,6 +234,7 @@ class AttributesTest {
         @EmbeddedKafka(count = 2, ports = {0, 7}, kraft = true, controlledShutdown = true, adminTimeout = 1, zookeeperPort = 1,
                 zkConnectionTimeout = 1, zkSessionTimeout = 1, brokerProperties = {
                     "port=1", "log.dir=/", "auto.create.topic.enable=true", "inter.broker.listener.name=EXTERNAL",
+                    "controller.quorum.bootstrap.servers=localhost:1",
                     "listeners=CONTROLLER://localhost:1,EXTERNAL://localhost:0,OTHER://localhost:2"})
         class Ignored extends Loaded {
         }
@@ -333,7 +358,32 @@ class AttributesTest {
         load(new Clients());
         contains("The bean container uses the brokers [PLAINTEXT://localhost:1]", printed);
         contains("The bean otherHost uses the brokers [broker.invalid:", printed);
-        assertEquals(2, printed.toString().lines().filter(line -> line.contains("uses the brokers")).count());
+        contains("The bean publisher uses the brokers [held.invalid:1]", printed);
+        contains("The bean streams uses the brokers [streams.invalid:1]", printed);
+        assertEquals(4, printed.toString().lines().filter(line -> line.contains("uses the brokers")).count());
+    }
+
+    @Test
+    void numberKeysFollowTheApplicationsDeserializer() throws Exception {
+        @EmbeddedKafka
+        @TestPropertySource(properties = "spring.kafka.consumer.key-deserializer=" + SERIALIZATION + "IntegerDeserializer")
+        class Integers extends Loaded {
+        }
+        @TestPropertySource(properties =
+                "spring.kafka.consumer.properties.spring.deserializer.key.delegate.class=" + SERIALIZATION + "LongDeserializer")
+        class Delegated extends Integers {
+        }
+        @TestPropertySource(properties = "spring.kafka.consumer.key-deserializer=" + SERIALIZATION + "StringDeserializer")
+        class Strings extends Integers {
+        }
+        Message paid = Message.of("paid").key(1234);
+        Loaded integers = load(new Integers());
+        assertEquals("000004d2", integers.sentKey(paid));
+        assertEquals("04d2", integers.sentKey(paid.keyFormat("short")));
+        assertEquals("31323334", integers.sentKey(paid.key("1234")));
+        assertEquals(List.of(), integers.kafka.warnings());
+        assertEquals("00000000000004d2", load(new Delegated()).sentKey(paid));
+        assertEquals("31323334", load(new Strings()).sentKey(paid));
     }
 
     @Test

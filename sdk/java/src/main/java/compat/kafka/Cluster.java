@@ -13,30 +13,36 @@ final class Cluster {
     private final Server server;
     private final Json description;
     private final boolean attached;
-    private final boolean strict;
+    private final Json options;
     private final Set<String> pending = new LinkedHashSet<>();
     private boolean closed;
 
-    private Cluster(Server server, Json description, boolean attached, boolean strict) {
+    private Cluster(Server server, Json description, boolean attached, Json options) {
         this.server = server;
         this.description = description;
         this.attached = attached;
-        this.strict = strict;
+        this.options = options;
     }
 
-    /** The server does not know the warnings about Java's values, so this class applies the option strict. */
+    /** The server does not know Java's values and their warnings, so this package applies strict and numberKeyFormat. */
     static Cluster create(Json options) {
         Server server = Server.shared();
-        return new Cluster(server, server.request("POST", "/clusters", options.without("strict")), false, options.flag("strict"));
+        Json description = server.request("POST", "/clusters", options.without("strict").without("numberKeyFormat"));
+        return new Cluster(server, description, false, options);
     }
 
     static Cluster attach() {
         Server server = new Server(runVariable("COMPAT_CONTROL_URL"), runVariable("COMPAT_CONTROL_TOKEN"));
-        return new Cluster(server, server.request("GET", "/clusters/" + runVariable("COMPAT_CLUSTER"), Json.EMPTY), true, false);
+        return new Cluster(server, server.request("GET", "/clusters/" + runVariable("COMPAT_CLUSTER"), Json.EMPTY), true, Json.EMPTY);
     }
 
     Json description() {
         return description;
+    }
+
+    /** Returns null if number keys are sent as text. */
+    String numberKeyFormat() {
+        return options.text("numberKeyFormat");
     }
 
     Json currentState() {
@@ -77,7 +83,7 @@ final class Cluster {
         } else {
             server.request("DELETE", path(), Json.EMPTY).texts("warnings").forEach(this::warn);
         }
-        if (strict && !pending.isEmpty()) {
+        if (options.flag("strict") && !pending.isEmpty()) {
             throw new AssertionError(String.join("\n", pending));
         }
         pending.forEach(Warnings::print);

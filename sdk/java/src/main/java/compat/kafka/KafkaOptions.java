@@ -52,6 +52,11 @@ public final class KafkaOptions {
         return new KafkaOptions(json.with("strict", true));
     }
 
+    /** Sets the {@link Message#keyFormat} of sent number keys that have neither a format nor a subject. */
+    public KafkaOptions numberKeyFormat(String format) {
+        return new KafkaOptions(json.with("numberKeyFormat", format));
+    }
+
     Json json() {
         return json;
     }

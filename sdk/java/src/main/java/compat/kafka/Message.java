@@ -98,15 +98,19 @@ public final class Message {
         return copy(json.with("keyMessage", name));
     }
 
-    Json asData(Consumer<String> warnings) {
+    Json asData(String numberKeyFormat, Consumer<String> warnings) {
         if (predicate != null) {
             throw new IllegalArgumentException("A message with a predicate cannot be sent. Use where only in expectations.");
         }
+        Json data = content().without("tombstone").without("noKey");
         if (json.members().get("key") instanceof Number && !json.has("keyFormat") && !json.has("keySubject")) {
+            if (numberKeyFormat != null) {
+                return data.with("keyFormat", numberKeyFormat);
+            }
             warnings.accept("A number key was sent as text, which IntegerDeserializer and LongDeserializer misread. "
                     + "Add keyFormat(\"int\") or keyFormat(\"long\"), or pass a String.");
         }
-        return content().without("tombstone").without("noKey");
+        return data;
     }
 
     Json asPattern(Consumer<String> warnings) {

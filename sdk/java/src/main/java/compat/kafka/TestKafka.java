@@ -123,7 +123,7 @@ public final class TestKafka implements AutoCloseable {
 
     /** Writes a record, and creates a missing topic. */
     public Position send(String topic, Message message) {
-        Json position = call("send", message.asData(cluster::warn).with("topic", topic));
+        Json position = call("send", message.asData(cluster.numberKeyFormat(), cluster::warn).with("topic", topic));
         return new Position(position.integer("partition"), position.number("offset"));
     }
 

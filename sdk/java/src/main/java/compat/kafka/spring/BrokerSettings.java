@@ -20,7 +20,8 @@ import java.util.stream.IntStream;
 record BrokerSettings(int count, int port, Map<String, String> values) {
     private static final String PROTOCOLS = "listener.security.protocol.map";
     private static final String CONTROLLER_LISTENERS = "controller.listener.names";
-    private static final List<String> IGNORED = List.of("port", "log.dir", "log.dirs", "process.roles", "controller.quorum.voters");
+    private static final List<String> IGNORED =
+            List.of("port", "log.dir", "log.dirs", "process.roles", "controller.quorum.voters", "controller.quorum.bootstrap.servers");
     private static final List<String> LISTENER_SETTINGS =
             List.of("listeners", "advertised.listeners", "inter.broker.listener.name", PROTOCOLS, CONTROLLER_LISTENERS);
 

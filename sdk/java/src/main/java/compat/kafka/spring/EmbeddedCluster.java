@@ -25,9 +25,10 @@ final class EmbeddedCluster {
     private final TestKafka kafka;
     private final Optional<Object> broker;
 
-    private EmbeddedCluster(EmbeddedKafka annotation, BrokerSettings settings, List<String> topics) {
+    private EmbeddedCluster(EmbeddedKafka annotation, BrokerSettings settings, List<String> topics, Optional<String> keyFormat) {
         this.annotation = annotation;
         KafkaOptions options = withPort(KafkaOptions.defaults().brokers(settings.count()), settings);
+        options = keyFormat.map(options::numberKeyFormat).orElse(options);
         for (String topic : topics) {
             options = options.topic(Topic.named(topic).partitions(annotation.partitions()).replicas(settings.count()));
         }
@@ -40,7 +41,7 @@ final class EmbeddedCluster {
         BrokerSettings settings = BrokerSettings.of(annotation, placeholders);
         List<String> topics = Arrays.stream(annotation.topics()).map(placeholders).distinct().toList();
         synchronized (RUNNING) {
-            EmbeddedCluster cluster = new EmbeddedCluster(annotation, settings, topics);
+            EmbeddedCluster cluster = new EmbeddedCluster(annotation, settings, topics, NumberKeys.format(placeholders));
             RUNNING.add(cluster);
             cluster.setSystemProperties();
             return cluster;

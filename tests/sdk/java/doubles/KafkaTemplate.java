@@ -1,0 +1,4 @@
+package org.springframework.kafka.core;
+
+public record KafkaTemplate(DefaultKafkaProducerFactory producerFactory) {
+}
