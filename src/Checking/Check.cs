@@ -27,9 +27,9 @@ public sealed class Check(CheckOptions options, Action<string> print, Action<str
 
     private readonly List<ScenarioReport> _scenarios = [];
     private readonly List<string> _observed = [];
+    private readonly Confirmations _confirmations = new(isEnabled: options.Settle is null);
     private string? _reasonToSkipRest;
     private string? _failedTarget;
-    private bool _hasConfirmedLoss;
     private bool _swallowsErrors;
 
     /// <summary>Runs the check once.</summary>
@@ -107,6 +107,7 @@ public sealed class Check(CheckOptions options, Action<string> print, Action<str
 
         // These come first, because they may be why the baseline fails.
         Observe(stage.Kafka.LeftOut);
+        stage.Hint = print;
         History history = await new BaselineRun(stage, text => status($"{Report.BaselineName}: {text}")).RecordAsync();
         var baseline = new Baseline(history, options);
         string? problem = history.Problem ?? baseline.FindProblem();
@@ -141,7 +142,7 @@ public sealed class Check(CheckOptions options, Action<string> print, Action<str
 
         if (options.HasRequests && history.Client.Reads.Count > 0)
         {
-            Observe([$"The service also reads {Wording.List(history.Client.Reads)}. Check that consumer without --post or --send."]);
+            Observe([$"The service also reads {Wording.List(history.Client.Reads)}. Check that consumer without --post or --send too."]);
         }
 
         return baseline;
@@ -201,6 +202,7 @@ public sealed class Check(CheckOptions options, Action<string> print, Action<str
     private async Task<ScenarioReport> RunForEachTargetAsync(Scenario scenario, Samples samples, Baseline baseline, Action<string> show)
     {
         ScenarioReport? report = null;
+        FaultRun? previous = null;
         Level? gravest = null;
         TimeSpan total = TimeSpan.Zero;
 
@@ -212,9 +214,10 @@ public sealed class Check(CheckOptions options, Action<string> print, Action<str
             {
                 Target = target,
                 HasNewGroup = scenario.HasNewGroup,
-                ConfirmsLoss = options.Settle is null && !_hasConfirmedLoss,
+                Previous = previous,
             };
-            History history = await run.RecordAsync(scenario.Fault);
+            History history = await run.RecordAsync(scenario.Fault, ReadingOf(scenario), _confirmations);
+            previous = run;
             List<Finding> findings = Conclude(run, history, ReadingOf(scenario));
             Level? level = findings.Max(finding => (Level?)finding.Level);
             if (run.SkipReason is { } reason && level is null or Level.Note)
@@ -252,9 +255,6 @@ public sealed class Check(CheckOptions options, Action<string> print, Action<str
             findings.Add(Finding.Untested(untested, options.IsStrict));
         }
 
-        // Once the long wait was in vain, the application evidently has no slow recovery.
-        _hasConfirmedLoss |= history.Settle > run.Baseline.Settle && history.FatalExits == 0
-            && findings.Exists(finding => finding.Level >= Level.Unknown);
         _swallowsErrors |= findings.Exists(finding => finding.Cause == Cause.SwallowedError);
         if (run.Stage.HasSurvivor)
         {

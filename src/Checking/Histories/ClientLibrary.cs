@@ -15,9 +15,15 @@ internal sealed record ClientLibrary(string Name, params string[] Marks)
     public static readonly ClientLibrary FranzGo = new("franz-go", "[kgo]");
     public static readonly ClientLibrary Streams = new("Kafka Streams", "-StreamThread-") { Software = "apache-kafka-java" };
     public static readonly ClientLibrary Streamiz = new("Streamiz", "streamiz", "-StreamThread-");
-    public static readonly ClientLibrary Wolverine = new("Wolverine") { Bases = [Dotnet], LogMarks = ["Wolverine"] };
-    public static readonly ClientLibrary KafkaFlow = new("KafkaFlow") { Bases = [Dotnet], LogMarks = ["KafkaFlow"] };
+    public static readonly ClientLibrary KafkaFlow = new("KafkaFlow") { Bases = [Dotnet], LogMarks = ["KafkaFlow"], Package = "KafkaFlow" };
     public static readonly ClientLibrary QuixStreams = new("Quix Streams") { Bases = [Librdkafka], LogMarks = ["quixstreams"] };
+
+    public static readonly ClientLibrary Wolverine = new("Wolverine")
+    {
+        Bases = [Dotnet],
+        LogMarks = ["Wolverine"],
+        Package = "WolverineFx.Kafka",
+    };
 
     public static readonly ClientLibrary Spring = new("Spring Kafka")
     {
@@ -66,6 +72,9 @@ internal sealed record ClientLibrary(string Name, params string[] Marks)
 
     private string[] LogMarks { get; init; } = [];
 
+    /// <summary>Its NuGet package.</summary>
+    private string? Package { get; init; }
+
     public static ClientLibrary? Recognize(string software, string? clientId, string? assignor)
     {
         string names = $"[{software}] [{clientId}] [{assignor}]";
@@ -74,9 +83,14 @@ internal sealed record ClientLibrary(string Name, params string[] Marks)
 
     public static bool IsBuiltOnLibrdkafka(string software) => HasAny(software, Librdkafka.Marks);
 
-    /// <summary>Many frameworks send the same requests as their library, so only the log reveals them.</summary>
-    public ClientLibrary Refine(string log) =>
-        Array.Find(Recognized, framework => framework.Bases.Contains(this) && HasAny(log, framework.LogMarks)) ?? this;
+    /// <summary>Many frameworks send the same requests as their library, so only the log or a package reveals them.</summary>
+    public ClientLibrary Refine(string log, Func<string, bool>? hasPackage = null)
+    {
+        return Array.Find(Recognized, framework => framework.Bases.Contains(this) && IsRevealed(framework)) ?? this;
+
+        bool IsRevealed(ClientLibrary framework) =>
+            HasAny(log, framework.LogMarks) || (framework.Package is { } package && hasPackage?.Invoke(package) == true);
+    }
 
     private static bool HasAny(string text, string[] marks) => marks.Any(mark => text.Contains(mark, StringComparison.Ordinal));
 }

@@ -43,7 +43,7 @@ internal sealed record History
     /// <summary>Whether the first process neither obeyed nor forwarded the request to stop.</summary>
     public bool NeedsGroupSignal { get; init; }
 
-    /// <summary>When requests with new offsets of the input arrived.</summary>
+    /// <summary>When requests with new offsets of the input, or of a service's own consumer, arrived.</summary>
     public IReadOnlyList<TimeSpan> CommitTimes { get; init; } = [];
 
     /// <summary>The groups that have committed inputs.</summary>
@@ -66,6 +66,9 @@ internal sealed record History
 
     /// <summary>How often <see cref="State"/> has changed since the first input.</summary>
     public int StateChanges { get; init; }
+
+    /// <summary>Whether the application has yet to commit a record that it has written for itself.</summary>
+    public bool HasPending => Sightings.Any(seen => seen.IsPending);
 
     public static bool IsTopic(string place) => place is not (Results or Http);
 

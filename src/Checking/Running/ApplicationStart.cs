@@ -9,6 +9,7 @@ namespace Compat.Checking.Running;
 internal sealed partial class ApplicationStart(Stage stage, Baseline? baseline, Action<string> status)
 {
     private const string SlowAdvice = "If it only starts slowly, set --start-timeout.";
+    private const string RequestAdvice = "If its inputs are requests, add --post URL or --send COMMAND.";
 
     public static readonly TimeSpan DefaultLimit = TimeSpan.FromMinutes(1);
 
@@ -19,8 +20,9 @@ internal sealed partial class ApplicationStart(Stage stage, Baseline? baseline, 
 
     private bool IsConnected => stage.Traffic.Requests > 0;
 
-    private bool ReadsOtherTopics =>
-        (stage.Traffic.Profile.UsesGroup || Client.Reads.Count > 0) && Client.Names.Count > 0 && !Client.Names.Contains(stage.Topic);
+    private bool HasConsumer => stage.Traffic.Profile.UsesGroup || Client.Reads.Count > 0;
+
+    private bool ReadsOtherTopics => HasConsumer && Client.Names.Count > 0 && !Client.Names.Contains(stage.Topic);
 
     public async Task RunAsync()
     {
@@ -28,6 +30,7 @@ internal sealed partial class ApplicationStart(Stage stage, Baseline? baseline, 
         TimeSpan limit = stage.Options.StartTimeout ?? Durations.Longest(DefaultLimit, 3 * (baseline?.StartTime ?? TimeSpan.Zero));
         TimeSpan start = stage.Timeline.Now;
         TimeSpan lastPlausible = start;
+        bool hasHinted = false;
         while (!stage.IsReading)
         {
             stage.Traffic.ThrowIfFailed();
@@ -51,13 +54,14 @@ internal sealed partial class ApplicationStart(Stage stage, Baseline? baseline, 
                 throw new CheckException($"{reason} {SlowAdvice}");
             }
 
-            string awaited = IsConnected ? $"a fetch from {stage.Topic}" : "a connection to KAFKA_BOOTSTRAP_SERVERS";
-            if (baseline is null && OnlyServesHttp())
+            if (!hasHinted && now - start > EvidentAfter && MayNeedRequests())
             {
                 // This does not end the wait, because a consumer may open a port long before it subscribes.
-                awaited = "a consumer; HTTP inputs need --post";
+                stage.Hint?.Invoke($"The application has no consumer yet. {RequestAdvice}");
+                hasHinted = true;
             }
 
+            string awaited = IsConnected ? $"a fetch from {stage.Topic}" : "a connection to KAFKA_BOOTSTRAP_SERVERS";
             status($"waiting up to {Wording.Seconds(limit)} for {stage.Options.Post?.Authority ?? awaited}");
             await stage.DelayAsync(Poll);
         }
@@ -75,24 +79,27 @@ internal sealed partial class ApplicationStart(Stage stage, Baseline? baseline, 
             : FailedConnection().IsMatch(stage.Application.Log.ToString());
     }
 
+    private bool MayNeedRequests() => !stage.Options.HasRequests && (IsConnected ? !HasConsumer : OnlyServesHttp());
+
     private bool OnlyServesHttp()
     {
         string log = stage.Application.Log.ToString();
-        return !stage.Traffic.Profile.UsesGroup && Client.Reads.Count == 0 && Listening().IsMatch(log) && !FailedConnection().IsMatch(log);
+        return !HasConsumer && Listening().IsMatch(log) && !FailedConnection().IsMatch(log);
     }
 
     private string Explain(string waited)
     {
         if (OnlyServesHttp())
         {
-            return $"The application opened a port, but read no topic within {waited}. If its inputs are requests, add --post URL or "
-                + "--send COMMAND. The broker's address is in KAFKA_BOOTSTRAP_SERVERS; --env 'NAME={bootstrap}' sets another variable.";
+            return $"The application opened a port, but read no topic within {waited}. {RequestAdvice} "
+                + "The broker's address is in KAFKA_BOOTSTRAP_SERVERS; --env 'NAME={bootstrap}' sets another variable.";
         }
 
         if (!IsConnected)
         {
             return $"The application did not connect within {waited}. The broker's address is in KAFKA_BOOTSTRAP_SERVERS, and it needs "
-                + "neither TLS nor SASL. For another variable, use --env 'NAME={bootstrap}'. For a fixed address, use --port.";
+                + "neither TLS nor SASL. For another variable, use --env 'NAME={bootstrap}'. For a fixed address, use --port. "
+                + RequestAdvice;
         }
 
         if (stage.Traffic.CloseReason is { } reason)
@@ -108,7 +115,7 @@ internal sealed partial class ApplicationStart(Stage stage, Baseline? baseline, 
 
         return $"The application did not read {stage.Topic} within {waited}. It asked for {Wording.List(Client.Names)}. "
             + "The input topic is the name of the --input file, or the member \"topic\" of its records. --from creates other topics. "
-            + "If its inputs are requests, add --post URL or --send COMMAND.";
+            + RequestAdvice;
     }
 
     [GeneratedRegex("connection refused|ECONNREFUSED|ENOTFOUND|failed to resolve|could not be established", RegexOptions.IgnoreCase)]

@@ -28,6 +28,11 @@ internal sealed class BaselineRun(Stage stage, Action<string> status)
         // Inputs that directly follow a periodic commit show its whole interval.
         bool commits = stage.Traffic.Profile.UsesGroup
             && await _supervisor.WatchAsync("the first commit", CommitLimit, obstacles.Guard(IsCommitted));
+        if (commits && stage.Options.HasRequests)
+        {
+            await _supervisor.WatchAsync("the first commit", CommitLimit, obstacles.Guard(IsConsumed));
+        }
+
         await stage.Inputs.SendAsync(InputPlan.Total - InputPlan.WarmUp);
         await RequireAcceptanceAsync();
         await _supervisor.WatchAsync(
@@ -39,6 +44,9 @@ internal sealed class BaselineRun(Stage stage, Action<string> status)
     // An application that commits one too low never commits a partition's last record.
     private static bool IsCommitted(History history) => history.Inputs.GroupBy(input => input.Partition)
         .All(partition => partition.Count(input => input.State == InputState.Uncommitted) <= 1);
+
+    private static bool IsConsumed(History history) =>
+        history.Sightings.Any(seen => seen.Place != History.Results) && (!history.HasPending || history.CommitTimes.Count > 0);
 
     private async Task RequireAcceptanceAsync()
     {
@@ -60,7 +68,7 @@ internal sealed class BaselineRun(Stage stage, Action<string> status)
     }
 
     private bool IsAtRest(History history) =>
-        _supervisor.Quiet > AfterAllOutputs && !history.Sightings.Any(seen => seen.IsPending) && _supervisor.Quiet > RestTime(history);
+        _supervisor.Quiet > AfterAllOutputs && !history.HasPending && _supervisor.Quiet > RestTime(history);
 
     private TimeSpan RestTime(History history)
     {

@@ -34,8 +34,11 @@ internal sealed class FaultRun(Stage stage, Baseline baseline, Action<string> st
     /// <summary>Whether the fault comes before any input and commit. Otherwise the group has offsets, like a deployed one.</summary>
     public bool HasNewGroup { get; init; }
 
-    /// <summary>Whether an apparent loss gets a much longer wait.</summary>
-    public bool ConfirmsLoss { get; init; }
+    /// <summary>The scenario's previous run, if there was one.</summary>
+    public FaultRun? Previous { get; init; }
+
+    /// <summary>How long before a periodic commit the next run should send its burst.</summary>
+    public TimeSpan? NextLead { get; set; }
 
     /// <summary>Whether the application did not work even before the fault.</summary>
     public bool HasFailedEarly { get; private set; }
@@ -54,9 +57,9 @@ internal sealed class FaultRun(Stage stage, Baseline baseline, Action<string> st
 
     public TimeSpan StepLimit => baseline.StepLimit;
 
-    public async Task<History> RecordAsync(Func<FaultRun, Task> fault)
+    public async Task<History> RecordAsync(Func<FaultRun, Task> fault, Reading reading, Confirmations confirmations)
     {
-        var recovery = new Recovery(stage, baseline, Supervisor, ConfirmsLoss);
+        var recovery = new Recovery(stage, baseline, Supervisor, reading, confirmations);
         History history = await Supervisor.RecordAsync(RunAsync, CommitStartOffsetsAsync);
         return history with
         {
@@ -175,10 +178,13 @@ internal sealed class FaultRun(Stage stage, Baseline baseline, Action<string> st
     public Task<bool> WaitForFetchAsync(List<Input> inputs) =>
         Supervisor.WaitAsync("a fetch", StepLimit, () => inputs.Exists(stage.Traffic.Fetches.HasFetched));
 
-    private bool IsAfterWarmUp(Commit commit) => commit.Partition.Topic == stage.Topic
+    // The warm-up waits for the commits of a service's own consumer.
+    private bool IsAfterWarmUp(Commit commit) => stage.Traffic.Commits.Advances(commit)
+        && (baseline.HasOwnConsumer ? baseline.Targets.Contains(commit.Partition.Topic) : PassesWarmUp(commit));
+
+    private bool PassesWarmUp(Commit commit) => commit.Partition.Topic == stage.Topic
         && Array.FindLast(_warmUp, input => input.Partition == commit.Partition.Partition) is { } last
-        && commit.Offset > last.Offset + 1
-        && stage.Traffic.Commits.Advances(commit);
+        && commit.Offset > last.Offset + 1;
 
     private bool IsTarget(string place) => Target is null ? baseline.Targets.Contains(place) : place == Target;
 
@@ -219,12 +225,10 @@ internal sealed class FaultRun(Stage stage, Baseline baseline, Action<string> st
         }
 
         // The service's own consumer needs offsets too.
-        if (stage.Options.HasRequests && !HasPending(baseline.History))
+        if (stage.Options.HasRequests && !baseline.History.HasPending)
         {
-            await Supervisor.WatchAsync("the first commit", StepLimit, history => !HasPending(history));
+            await Supervisor.WatchAsync("the first commit", StepLimit, history => !history.HasPending);
         }
-
-        static bool HasPending(History history) => history.Sightings.Any(seen => seen.IsPending);
     }
 
     private string ExplainEarlyFailure() => new Comparison(stage.Observe(), baseline).Unaccepted() is [var first, ..]

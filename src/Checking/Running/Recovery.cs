@@ -6,13 +6,11 @@ using Compat.Checking.Verdicts;
 namespace Compat.Checking.Running;
 
 /// <summary>The part of a run after its fault. It sends the closing waves, and waits only while something is amiss.</summary>
-internal sealed class Recovery(Stage stage, Baseline baseline, Supervisor supervisor, bool confirmsLoss)
+internal sealed class Recovery(Stage stage, Baseline baseline, Supervisor supervisor, Reading reading, Confirmations confirmations)
 {
     // A record in a retry topic gets this many settling times.
     private const int PendingFactor = 4;
 
-    // An outbox may take over the rows of a dead instance only when their lease has ended.
-    private static readonly TimeSpan Confirmation = TimeSpan.FromSeconds(150);
     private static readonly TimeSpan WavePause = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan StateRest = TimeSpan.FromSeconds(1);
 
@@ -28,17 +26,27 @@ internal sealed class Recovery(Stage stage, Baseline baseline, Supervisor superv
         if (!await supervisor.WatchAsync("missing outputs", baseline.Settle, IsFinished))
         {
             await WaitForCommitsAsync();
+            if (confirmations.ConfirmsStall && IsStalled(stage.Observe()))
+            {
+                confirmations.ConfirmsStall = await WaitLongerAsync("a late recovery", Confirmations.StallLimit, IsFinished);
+            }
         }
 
         // A repeated request may have caused new work since the last look.
         await stage.Inputs.FinishAsync();
         await stage.Outputs.ReadAllAsync();
         await supervisor.WatchAsync("missing outputs", baseline.Settle, IsComplete);
-        if (confirmsLoss && MayBeLate(stage.Observe()))
+        if (confirmations.ConfirmsLoss && MayBeLate(stage.Observe()))
         {
-            Waited = Durations.Longest(Confirmation, baseline.Settle);
-            await supervisor.WatchAsync("late outputs; --settle shortens this", Waited, history => !MayBeLate(history));
+            confirmations.ConfirmsLoss = await WaitLongerAsync("late outputs", Confirmations.LossLimit, history => !MayBeLate(history));
         }
+    }
+
+    /// <summary>Returns false if the whole time has passed in vain.</summary>
+    private async Task<bool> WaitLongerAsync(string what, TimeSpan limit, Func<History, bool> condition)
+    {
+        Waited = Durations.Longest(limit, baseline.Settle);
+        return await supervisor.WatchAsync($"{what}; --settle shortens this", Waited, condition) || supervisor.IsCrashLoop;
     }
 
     // A client may need several attempts to recover. Only a later commit tells a loss from a stall.
@@ -99,6 +107,9 @@ internal sealed class Recovery(Stage stage, Baseline baseline, Supervisor superv
         return IsComplete(history) && HasArrived(history) && comparison.HasSameState && isStateFinal
             && comparison.Unaccepted().TrueForAll(input => input.IsRefused);
     }
+
+    private bool IsStalled(History history) => new Judge(history with { HasFaultHit = true }, baseline, reading, stage.Options).Decide()
+        .Exists(finding => finding is { Level: Level.Failure, Verdict: Verdict.Stuck or Verdict.StateDiffers });
 
     // The application cannot hold a record that it has never fetched.
     private bool MayBeLate(History history)

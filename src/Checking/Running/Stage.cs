@@ -74,6 +74,9 @@ internal sealed class Stage : IAsyncDisposable
     /// <summary>Whether a client has outlived the application's processes.</summary>
     public bool HasSurvivor { get; private set; }
 
+    /// <summary>Prints advice that the user should see before a long wait ends.</summary>
+    public Action<string>? Hint { get; set; }
+
     public ClientFacts Client => Traffic.Profile.Facts;
 
     public bool IsReading => Application.IsStarted && Inputs.IsReady;

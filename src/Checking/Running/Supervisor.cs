@@ -1,3 +1,4 @@
+using Compat.Checking.Applications;
 using Compat.Checking.Histories;
 using Compat.Checking.Inputs;
 using Compat.Checking.Setup;
@@ -38,8 +39,8 @@ internal sealed class Supervisor(Stage stage, Baseline? baseline, Action<string>
     /// <summary>The time since the last progress, input or start, without the time for which a broker has held a join.</summary>
     public TimeSpan Quiet => stage.Timeline.Now - Durations.Longest(stage.Inputs.Sent.Select(input => input.SentAt).Append(_activeAt));
 
-    // A database may need the whole settling time to come back, so the last instance must have started after that.
-    private bool IsCrashLoop => !stage.Application.IsStarted
+    /// <summary>A database may need the whole settling time to come back, so the last instance must have started after that.</summary>
+    public bool IsCrashLoop => !stage.Application.IsStarted
         && _exits >= (stage.Client.GroupType == GroupView.Share ? MaxExitsInShareGroup : MaxExits)
         && _startedAt - _firstExitAt >= (baseline?.Settle ?? TimeSpan.Zero);
 
@@ -68,7 +69,7 @@ internal sealed class Supervisor(Stage stage, Baseline? baseline, Action<string>
             stage.Traffic.ThrowIfFailed();
             return stage.Observe() with
             {
-                Client = stage.Client with { Library = stage.Client.Library?.Refine(stage.Application.Log.ToString()) },
+                Client = stage.Client with { Library = stage.Client.Library?.Refine(stage.Application.Log.ToString(), HasPackage) },
                 FatalExits = fatalExits,
                 IsStopForced = !isClean,
             };
@@ -175,6 +176,8 @@ internal sealed class Supervisor(Stage stage, Baseline? baseline, Action<string>
             await WaitAsync("a consumer in the service", ConsumerLimit, () => stage.Traffic.HasFetched);
         }
     }
+
+    private bool HasPackage(string name) => DotnetPackages.Contain(stage.Options.Command, name);
 
     private void ExcuseGroupWait(TimeSpan time)
     {

@@ -3,6 +3,7 @@ using Compat.Checking.Inputs;
 using Compat.Checking.Running;
 using Compat.Checking.Setup;
 using Compat.Checking.Traffic;
+using Compat.Checking.Verdicts;
 using Compat.Client.Admin;
 
 namespace Compat.Checking.Scenarios;
@@ -13,6 +14,10 @@ internal sealed class CommitKills(FaultRun run)
     private const int Rounds = 3;
     private const int MaxKills = 6;
     private const int FewCommits = 10;
+    private const int FewRuns = 3;
+    private const int ManyRuns = 6;
+    private const double FirstLeadShare = 0.4;
+    private const double LeadGrowth = 1.7;
 
     private static readonly TimeSpan SlowCommits = TimeSpan.FromSeconds(2);
 
@@ -28,7 +33,27 @@ internal sealed class CommitKills(FaultRun run)
 
     private bool HasMissed => Durations.Longest(Stage.Traffic.Commits.Times) - Stage.Inputs.Sent[^1].SentAt > Leads[0];
 
-    private bool HasBacklog => Stage.Inputs.Sent.Count(input => input.State == InputState.Uncommitted) > InputPlan.Wave;
+    private int Backlog => Stage.Inputs.Sent.Count(input => input.State == InputState.Uncommitted);
+
+    private bool HasBacklog => Backlog > InputPlan.Wave;
+
+    /// <summary>Only some commits of a worker pool pass unfinished work, so a pool gets further runs, each with one burst.</summary>
+    public static int RunsFor(Baseline baseline)
+    {
+        if (baseline.Client.GroupType == GroupView.Share || baseline.HasOwnConsumer)
+        {
+            return 1;
+        }
+
+        if (baseline.MayHaveWorkerPool())
+        {
+            // An output that can be held exposes most pools in kill-before-output.
+            return baseline.Targets.Count > 0 ? FewRuns : ManyRuns;
+        }
+
+        // A state alone does not show the order of the work.
+        return baseline.Places.Count == 0 ? FewRuns : 1;
+    }
 
     /// <summary>Waits until a periodic commit is <paramref name="lead"/> away, and returns when it is due; null without a period.</summary>
     public static async Task<TimeSpan?> ApproachAsync(FaultRun run, TimeSpan lead)
@@ -53,10 +78,43 @@ internal sealed class CommitKills(FaultRun run)
 
     public async Task RunAsync()
     {
+        if (run.Previous is not null)
+        {
+            await (run.Baseline.CommitPeriod is { } period ? KillInAimedBurstAsync(period) : KillInBurstAsync());
+            return;
+        }
+
         bool commitsRarely = run.Baseline.CommitPeriod > SlowCommits && run.Baseline.History.CommitTimes.Count <= FewCommits;
         int rounds = commitsRarely ? 1 : Rounds;
         await KillInRoundsAsync(rounds);
         run.Kills = new KillCount(_hits, Math.Max(rounds, _hits));
+    }
+
+    // The commit should come when about half of the burst is finished. Each run corrects the aim of the one before it.
+    private async Task KillInAimedBurstAsync(TimeSpan period)
+    {
+        TimeSpan lead = run.Previous?.NextLead ?? (run.Baseline.Places.Count > 0 ? FirstLeadShare * run.Baseline.OutputDelay : Leads[2]);
+        TimeSpan? due = await ApproachAsync(run, lead);
+        await TryKillAsync(run.IsCommit, _ => Stage.Inputs.SendAsync(run.MainLeft));
+        run.NextLead = lead;
+        if (Durations.Longest(Stage.Traffic.Commits.Times) > due + (period / 2))
+        {
+            run.NextLead = lead * LeadGrowth;
+        }
+        else if (!HasBacklog)
+        {
+            run.NextLead = lead / 2;
+        }
+    }
+
+    private async Task KillInBurstAsync()
+    {
+        bool isKilled;
+        do
+        {
+            isKilled = await TryKillAsync(HasHiddenWork ? IsJumpOrLate : IsEarlyOrLast, _ => Stage.Inputs.SendAsync(run.MainLeft));
+        }
+        while (isKilled && HasBacklog && _hits < Rounds);
     }
 
     private async Task KillInRoundsAsync(int rounds)
@@ -76,7 +134,7 @@ internal sealed class CommitKills(FaultRun run)
         while (_hits < rounds)
         {
             int burst = run.MainLeft / (rounds - _hits);
-            if (!await TryKillAsync(HasHiddenWork ? run.IsCommit : IsEarlyOrLast, _ => Stage.Inputs.SendAsync(burst)))
+            if (!await TryKillAsync(HasHiddenWork || run.Baseline.HasOwnConsumer ? run.IsCommit : IsEarlyOrLast, _ => Stage.Inputs.SendAsync(burst)))
             {
                 return;
             }
@@ -107,6 +165,13 @@ internal sealed class CommitKills(FaultRun run)
 
             await Stage.Inputs.SendAsync(size);
         }
+    }
+
+    // A pool can pass unfinished work only with a commit of several records.
+    private bool IsJumpOrLate(HeldRequest request)
+    {
+        bool isJump = run.CommitsOf(request).Exists(commit => commit.Offset > Stage.Traffic.Commits.OffsetOf(commit.Partition) + 1);
+        return run.IsCommit(request) && (isJump || Backlog <= 2 * InputPlan.Wave);
     }
 
     // A commit that passes an input without an output is the one to hit, wherever it comes in a burst.

@@ -50,6 +50,14 @@ internal static class Faults
         held.NoteWrites("was held, without an acknowledgement");
         HashSet<int> numbers = [.. held.Writes.SelectMany(write => write.Inputs)];
         TimeSpan limit = Hold + (HeldCommitIntervals * run.Baseline.CommitInterval);
+        if (run.Baseline.HasOwnConsumer)
+        {
+            // The output may be that of the consumer, whose commit comes long after the response.
+            await run.Stage.Outputs.PollAsync();
+            await WaitAsync(run, limit, () => !run.Stage.Observe().Sightings.Any(seen => seen.IsPending && numbers.Contains(seen.Input)));
+            limit = Hold;
+        }
+
         await WaitAsync(run, limit, () => run.Stage.Inputs.Sent.Any(IsCommitted));
         await run.Stage.Application.KillAsync();
         run.Hit($"The application was killed, and the held {held.Name} was discarded.");

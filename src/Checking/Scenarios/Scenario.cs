@@ -18,8 +18,11 @@ internal sealed record Scenario(string Name, string Description, Func<FaultRun, 
         new("kill-before-output", "a crash before an output is written", Faults.KillBeforeOutputAsync, Need.Producer),
         new("kill-after-output", "a crash directly after an output", Faults.KillAfterOutputAsync, Need.NoCommits, Need.Producer),
         new("kill-after-input", "a crash directly after inputs have arrived", Faults.KillAfterInputAsync, Need.NoCommits),
-        new("kill-after-commit", "crashes directly after commits", Faults.KillAfterCommitAsync, Need.InputTopic, Need.Commits),
-        new("kill-before-commit", "a crash before a commit takes effect", Faults.KillBeforeCommitAsync, Need.InputTopic, Need.Commits),
+        new("kill-after-commit", "crashes directly after commits", Faults.KillAfterCommitAsync, Need.AnyCommits)
+        {
+            Runs = CommitKills.RunsFor,
+        },
+        new("kill-before-commit", "a crash before a commit takes effect", Faults.KillBeforeCommitAsync, Need.AnyCommits),
         new("new-group", "a crash before the group's first commit", Faults.KillNewGroupAsync, Need.InputTopic, Need.Commits)
         {
             HasNewGroup = true,
@@ -69,8 +72,12 @@ internal sealed record Scenario(string Name, string Description, Func<FaultRun, 
     /// <inheritdoc cref="FaultRun.HasNewGroup"/>
     public bool HasNewGroup { get; init; }
 
+    /// <summary>How often a fault without a target runs, unless it finds a failure.</summary>
+    public Func<Baseline, int> Runs { get; init; } = _ => 1;
+
     /// <summary>The <see cref="FaultRun.Target"/> of each of its runs.</summary>
-    public List<string?> TargetsFor(Baseline baseline) => Needs.Contains(Need.Producer) ? [.. baseline.Targets] : [null];
+    public List<string?> TargetsFor(Baseline baseline) =>
+        Needs.Contains(Need.Producer) ? [.. baseline.Targets] : [.. Enumerable.Repeat<string?>(null, Runs(baseline))];
 }
 
 /// <summary>A condition without which a scenario is skipped.</summary>
@@ -82,6 +89,9 @@ internal sealed record Need(string SkipReason, Func<Baseline, CheckOptions, bool
     public static readonly Need InputTopic = new("the inputs are requests", (_, options) => !options.HasRequests);
     public static readonly Need Membership = new("the application joins no group", (baseline, _) => baseline.Client.GroupType is not null);
     public static readonly Need OutageCommand = new("it needs --outage", (_, options) => options.Outage is not null);
+
+    public static readonly Need AnyCommits = new(
+        "the application commits no offsets for its outputs", (baseline, _) => baseline.Client.Group is not null || baseline.HasOwnConsumer);
 
     public static readonly Need Work = new(
         "the application neither produces nor commits", (baseline, _) => baseline.Targets.Count > 0 || baseline.Client.Group is not null);

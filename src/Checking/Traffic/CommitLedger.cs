@@ -15,7 +15,7 @@ internal sealed class CommitLedger(string inputTopic, Timeline timeline)
     private readonly HashSet<Commit> _acknowledged = [];
     private readonly Dictionary<string, HashSet<Commit>> _inTransactions = [];
 
-    /// <summary>When the first requests with new offsets of the input arrived.</summary>
+    /// <inheritdoc cref="History.CommitTimes"/>
     public IReadOnlyList<TimeSpan> Times { get; private set; } = [];
 
     /// <summary>The groups that have committed inputs.</summary>
@@ -31,11 +31,13 @@ internal sealed class CommitLedger(string inputTopic, Timeline timeline)
     {
         lock (_lock)
         {
-            if (Times.Count < MaxTimes && contained.Exists(commit => commit.Partition.Topic == inputTopic && Advances(commit)))
+            if (Times.Count < MaxTimes && contained.Exists(commit => IsTimed(commit) && Advances(commit)))
             {
                 Times = [.. Times, timeline.Now];
             }
         }
+
+        bool IsTimed(Commit commit) => commit.Partition.Topic == inputTopic || inputTopic == History.Requests;
     }
 
     /// <summary>The commits that take effect if a request succeeds. Those of a transaction do so at its end.</summary>

@@ -29,7 +29,11 @@ internal sealed partial class Baseline
         Targets = [.. Places.Union(_seenPlaces.Where(IsOnTheWay).Order(StringComparer.Ordinal)).Except([History.Results])];
         OutputDelay = Durations.Longest(
             history.Sightings.Join(history.Inputs, seen => seen.Input, input => input.Number, (seen, input) => seen.At - input.SentAt));
-        CommitInterval = MeasureCommitInterval(history);
+
+        // The consumer's work must show in another place than the topic that it reads.
+        bool showsWork = Targets.Union(Places).Count() > 1 || options.State is not null;
+        HasOwnConsumer = options.HasRequests && showsWork && Targets.Intersect(Client.Reads).Any() && !history.HasPending;
+        CommitInterval = HasOwnConsumer ? LongestCommitGap : MeasureCommitInterval(history);
     }
 
     public History History { get; }
@@ -41,6 +45,9 @@ internal sealed partial class Baseline
 
     /// <summary>The places that faults hit. They include topics with ids that are not counted, such as repartition topics.</summary>
     public IReadOnlyList<string> Targets { get; }
+
+    /// <summary>Whether a service consumes and commits the records that it writes for its requests.</summary>
+    public bool HasOwnConsumer { get; }
 
     /// <summary>The longest time from an input to its output.</summary>
     public TimeSpan OutputDelay { get; }
@@ -65,17 +72,20 @@ internal sealed partial class Baseline
     public bool CommitsTooLow => History.Inputs.GroupBy(input => input.Partition)
         .All(partition => partition.Count(input => input.State == InputState.Uncommitted) == 1);
 
+    private TimeSpan LongestCommitGap =>
+        Durations.Longest(History.CommitTimes.Zip(History.CommitTimes.Skip(1), (earlier, later) => later - earlier));
+
     /// <summary>Whether a run has committed its inputs, as far as this application ever does.</summary>
     public bool IsCommitted(History run) => run.Inputs.Where(input => input.State == InputState.Uncommitted)
         .CountBy(input => input.Partition).All(uncommitted => uncommitted.Value == 1 && CommitsTooLow);
 
     /// <summary>Whether the first outputs of a partition's records came in another order than the records.</summary>
-    public bool WorksOutOfOrder()
-    {
-        IEnumerable<int> numbers = History.Steps.Where(step => step.Kind == StepKind.Output).SelectMany(step => step.Inputs ?? []);
-        List<Input> written = [.. numbers.Distinct().Join(History.Inputs, number => number, input => input.Number, (_, input) => input)];
-        return !_options.HasRequests && written.Index().Any(each => written.Take(each.Index).Any(each.Item.Precedes));
-    }
+    public bool WorksOutOfOrder() =>
+        IsOutOfOrder(History.Steps.Where(step => step.Kind == StepKind.Output).SelectMany(step => step.Inputs ?? []));
+
+    /// <summary>Whether the order also differs within one output partition or the results. A producer's batching cannot cause that.</summary>
+    public bool MayHaveWorkerPool() => History.Sightings.GroupBy(seen => $"{seen.Partition} {seen.Place}")
+        .Any(outputs => IsOutOfOrder(outputs.OrderBy(seen => seen.At).ThenBy(seen => seen.Offset).Select(seen => seen.Input)));
 
     public int OutputsOf(Input input) => Places.Sum(place => _counts.Of(input, place));
 
@@ -130,6 +140,12 @@ internal sealed partial class Baseline
             : null;
     }
 
+    private bool IsOutOfOrder(IEnumerable<int> numbers)
+    {
+        List<Input> written = [.. numbers.Distinct().Join(History.Inputs, number => number, input => input.Number, (_, input) => input)];
+        return !_options.HasRequests && written.Index().Any(each => written.Take(each.Index).Any(each.Item.Precedes));
+    }
+
     private string SpreadAdvice(Input input) =>
         input.Key is not null && History.Inputs.Any(other => other.Key == input.Key && other.Partition != input.Partition)
             ? " Copies with the same key went to several partitions; the member \"partition\" in a sample prevents that."
@@ -142,8 +158,7 @@ internal sealed partial class Baseline
     // Configured intervals are round numbers.
     private TimeSpan? MeasureCommitPeriod()
     {
-        TimeSpan gap = Durations.Longest(History.CommitTimes.Zip(History.CommitTimes.Skip(1), (earlier, later) => later - earlier));
-        TimeSpan measured = History.CommitTimes.Count > 1 ? gap : CommitInterval;
+        TimeSpan measured = History.CommitTimes.Count > 1 ? LongestCommitGap : CommitInterval;
         if (measured < ShortestPeriod)
         {
             return null;

@@ -10,6 +10,7 @@ namespace Compat.Checking.Verdicts;
 internal sealed class Judge(History history, Baseline baseline, Reading reading, CheckOptions options)
 {
     private const string LateAdvice = " If the application sends it later from its own store, raise --settle.";
+    private const string SlowAdvice = " If it recovers later, raise --settle.";
 
     private readonly Comparison _comparison = new(history, baseline);
 
@@ -96,7 +97,7 @@ internal sealed class Judge(History history, Baseline baseline, Reading reading,
 
         if (certain.FindAll(input => !IsPassed(input)) is [_, ..] stuck)
         {
-            yield return Stuck(stuck, $"It is not committed, and the application made no progress for {waited}. It might recover later.");
+            yield return Stuck(stuck, $"It is not committed, and the application made no progress for {waited}.");
         }
 
         if (missing.FindAll(input => DoubtAbout(input) is not null) is [var doubtful, ..] open)
@@ -132,8 +133,8 @@ internal sealed class Judge(History history, Baseline baseline, Reading reading,
             return null;
         }
 
-        string evidence = $"The service accepted none of the last requests, and made no progress for {Wording.Seconds(baseline.Settle)}.";
-        return new Finding(Verdict.Stuck, Level.Failure, unaccepted, evidence, Cause.NoAcceptance);
+        string evidence = $"The service accepted none of the last requests, and made no progress for {Wording.Seconds(history.Settle)}.";
+        return new Finding(Verdict.Stuck, Level.Failure, unaccepted, evidence + SlowAdvice, Cause.NoAcceptance);
     }
 
     private Finding? JudgeState()
@@ -252,7 +253,7 @@ internal sealed class Judge(History history, Baseline baseline, Reading reading,
         ];
         string poison = suspects.Count == 0 ? "" : $" Uncommitted poison records: {string.Join("; ", suspects)}.";
         Cause cause = history.Inputs.Any(input => input.Poison is not null) ? Cause.Poison : Cause.NoRecovery;
-        return new Finding(Verdict.Stuck, Level.Failure, inputs, evidence + poison + DeadLetterAdvice(inputs[0]), cause);
+        return new Finding(Verdict.Stuck, Level.Failure, inputs, evidence + SlowAdvice + poison + DeadLetterAdvice(inputs[0]), cause);
     }
 
     private Cause CauseOfLoss(Input input)

@@ -1,3 +1,4 @@
+using Compat.Checking.Applications;
 using Compat.Checking.Histories;
 
 namespace Compat.Checking.Tests.Histories;
@@ -21,4 +22,19 @@ public sealed class ClientLibraryTests
     [InlineData(null, "", "billing", "range", "")]
     public void Requests_and_log_reveal_the_framework(string? name, string software, string clientId, string assignor, string log) =>
         Assert.Equal(name, ClientLibrary.Recognize(software, clientId, assignor)?.Refine(log).Name);
+
+    [Theory]
+    [InlineData("Wolverine", "App.dll", "App.deps.json", "WolverineFx.Kafka")]
+    [InlineData("KafkaFlow", "My.App", "My.App.deps.json", "KafkaFlow")]
+    [InlineData("KafkaFlow", "App.csproj", "obj/project.assets.json", "KafkaFlow")]
+    [InlineData("Confluent.Kafka", "App.dll", "App.deps.json", "WolverineFx")]
+    [InlineData("Confluent.Kafka", "App.dll", "Other.deps.json", "KafkaFlow")]
+    public void Packages_reveal_a_framework_with_a_quiet_log(string name, string program, string list, string package)
+    {
+        using var folder = new TemporaryDirectory();
+        Directory.CreateDirectory(Path.Combine(folder.Path, "obj"));
+        File.WriteAllText(Path.Combine(folder.Path, list), $$"""{"libraries": { "{{package}}/4.0.0": {} } }""");
+        string[] command = ["dotnet", new string('x', 5000), Path.Combine(folder.Path, program)];
+        Assert.Equal(name, ClientLibrary.Dotnet.Refine("", each => DotnetPackages.Contain(command, each)).Name);
+    }
 }

@@ -56,6 +56,15 @@ public sealed class FirstUseTests
     }
 
     [Fact]
+    [Trait("Needs", "Time")]
+    public async Task Service_without_a_consumer_gets_a_hint_while_the_check_still_waits()
+    {
+        using var check = new CheckCall();
+        check.Start(["--start-timeout", "10m", "--", "sh", "-c", "echo Listening on port 8080; sleep 600"]);
+        await Wait.UntilAsync(() => check.Output.Contains("add --post URL", StringComparison.Ordinal), "the hint");
+    }
+
+    [Fact]
     public async Task Interrupt_ends_the_application_and_its_children()
     {
         SystemFeatures.RequireProcFiles();

@@ -19,6 +19,14 @@ public sealed class SinkTests
     }
 
     [Fact]
+    public async Task Sink_that_works_out_of_order_is_killed_at_the_commit_that_passes_a_record()
+    {
+        using var check = new CheckCall();
+        await check.RunAsync(1, [.. Only("kill-after-commit"), .. Table, .. Worker("swaps")]);
+        check.AssertFinding("kill-after-commit", "lost", "StoreOffset");
+    }
+
+    [Fact]
     public async Task Start_at_the_end_loses_records_only_in_a_new_group()
     {
         using var check = new CheckCall();
@@ -69,6 +77,16 @@ public sealed class RequestTests
     }
 
     [Fact]
+    public async Task Own_consumer_of_a_service_is_killed_at_its_commits()
+    {
+        const string Send = """test -d "$INTAKE" && cat >"$INTAKE.$$" && mv "$INTAKE.$$" "$INTAKE" """;
+        using var check = new CheckCall();
+        string[] options = ["--env", "INTAKE={dir}/in", "--send", Send, "--output", "orders", "--output", "invoices", "--settle", "5s"];
+        await check.RunAsync(1, [.. Only("kill-after-commit"), .. options, .. Worker("durable", "commits-first")]);
+        check.AssertFinding("kill-after-commit", "lost", "StoreOffset");
+    }
+
+    [Fact]
     public async Task Address_at_which_another_process_listens_is_refused()
     {
         using var other = new TcpListener(IPAddress.Loopback, 0);
@@ -76,6 +94,17 @@ public sealed class RequestTests
         using var check = new CheckCall();
         await check.RunAsync(2, ["--post", $"http://{other.LocalEndpoint}/orders", "--", "sleep", "600"]);
         Assert.Contains("Another process listens", check.Output);
+    }
+}
+
+[Trait("Needs", "Time")]
+public sealed class SlowRecoveryTests
+{
+    [Fact]
+    public async Task Worker_whose_back_off_exceeds_the_settling_time_is_not_stuck()
+    {
+        using var check = new CheckCall();
+        await check.RunAsync(0, [.. Only("output-refused"), .. Worker("backs-off")]);
     }
 }
 

@@ -76,6 +76,15 @@ public sealed class BaselineTests
     }
 
     [Fact]
+    public void Only_an_order_that_batching_cannot_explain_suggests_a_worker_pool()
+    {
+        History swapped = Outputs(0, 2, 1, 3);
+        History batched = swapped with { Sightings = [.. swapped.Sightings.Select(seen => seen with { Partition = seen.Input % 2 })] };
+        Assert.True(new Baseline(swapped, Options).MayHaveWorkerPool());
+        Assert.False(new Baseline(batched, Options).MayHaveWorkerPool());
+    }
+
+    [Fact]
     public void Regular_records_of_a_sink_count_beside_its_rows()
     {
         History history = Complete.AlsoIn(History.Results, 0, 1, 2, 3).AlsoIn("summaries", 3);

@@ -11,6 +11,7 @@ internal sealed class Worker(string[] traits, CancellationToken stopping) : IDis
 {
     private const int PollMs = 50;
     private const int WriteDelayMs = 2000;
+    private const int BackOffMs = 42_000;
     private const int SwappedOffset = 8;
     private const int PostAttempts = 10;
     private const int WriteAttempts = 200;
@@ -53,13 +54,17 @@ internal sealed class Worker(string[] traits, CancellationToken stopping) : IDis
         }
         else if (Environment.GetEnvironmentVariable("QUEUE") is { } queue)
         {
-            ConsumeFiles(queue);
+            ConsumeFiles(queue, order => Write(key: null, order));
         }
         else
         {
+            Task intake = Environment.GetEnvironmentVariable("INTAKE") is { } folder
+                ? Task.Run(() => ConsumeFiles(folder, Publish))
+                : Task.CompletedTask;
             settings.TryAdd("enable.auto.commit", "false");
             settings.TryAdd("auto.offset.reset", "earliest");
             Consume(new ConsumerConfig(settings));
+            intake.Wait();
         }
     }
 
@@ -148,10 +153,12 @@ internal sealed class Worker(string[] traits, CancellationToken stopping) : IDis
         Write(order.Key, order.Value);
     }
 
-    // The files stand for a queue in memory, so a start forgets them.
-    private void ConsumeFiles(string queue)
+    private void Publish(byte[] order) => _producer.ProduceAsync("orders", new() { Value = order }).GetAwaiter().GetResult();
+
+    // Unless they are durable, the files stand for a queue in memory, so a start forgets them.
+    private void ConsumeFiles(string queue, Action<byte[]> handle)
     {
-        if (Directory.Exists(queue))
+        if (Directory.Exists(queue) && !traits.Contains("durable"))
         {
             Array.ForEach(Directory.GetFiles(queue), File.Delete);
         }
@@ -161,7 +168,7 @@ internal sealed class Worker(string[] traits, CancellationToken stopping) : IDis
         {
             foreach (string file in Directory.GetFiles(queue))
             {
-                Write(key: null, File.ReadAllBytes(file));
+                handle(File.ReadAllBytes(file));
                 File.Delete(file);
             }
         }
@@ -248,6 +255,11 @@ internal sealed class Worker(string[] traits, CancellationToken stopping) : IDis
                 _producer.Produce("shipments", new() { Key = key, Value = invoice });
                 _producer.Flush(Limit);
             }
+        }
+        catch (KafkaException) when (traits.Contains("backs-off"))
+        {
+            Task.Delay(BackOffMs, stopping).Wait();
+            Write(key, value);
         }
         catch (Exception e) when (traits.Contains("swallows-errors"))
         {
