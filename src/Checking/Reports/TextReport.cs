@@ -18,7 +18,8 @@ internal static class TextReport
     {
         History history = baseline.History;
         ClientFacts client = baseline.Client;
-        string group = client.Group is null ? "no commits" : $"group {client.Group} ({client.GroupType ?? "manual assignment"})";
+        string withoutGroup = history.CommitTimes.Count > 0 ? "with its own consumer" : "no commits";
+        string group = client.Group is null ? withoutGroup : $"group {client.Group} ({client.GroupType ?? "manual assignment"})";
         yield return $"Client: {client.Library?.Name ?? "not recognized"}, {group}{(client.UsesTransactions ? ", transactions" : "")}.";
         if (baseline.Places.Count == 0)
         {

@@ -15,11 +15,11 @@ internal sealed class CommitKills(FaultRun run)
     private const int MaxKills = 6;
     private const int FewCommits = 10;
     private const int FewRuns = 3;
-    private const int ManyRuns = 6;
-    private const double FirstLeadShare = 0.4;
-    private const double LeadGrowth = 1.7;
+    private const int ManyRuns = 7;
+    private const double LeadGrowth = 2.5;
 
     private static readonly TimeSpan SlowCommits = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan FirstBurstLead = TimeSpan.FromMilliseconds(130);
 
     // The inputs come ever closer to the commit, because the duration of the work is unknown.
     private static readonly TimeSpan[] Leads =
@@ -45,14 +45,15 @@ internal sealed class CommitKills(FaultRun run)
             return 1;
         }
 
-        if (baseline.MayHaveWorkerPool())
+        if (!baseline.MayHaveWorkerPool())
         {
-            // An output that can be held exposes most pools in kill-before-output.
-            return baseline.Targets.Count > 0 ? FewRuns : ManyRuns;
+            // A state alone does not show the order of the work.
+            return baseline.Places.Count == 0 ? FewRuns : 1;
         }
 
-        // A state alone does not show the order of the work.
-        return baseline.Places.Count == 0 ? FewRuns : 1;
+        // An output that can be held exposes most pools in kill-before-output. A short period makes a run cheap.
+        int runs = baseline.Targets.Count > 0 ? FewRuns : ManyRuns;
+        return baseline.CommitPeriod <= SlowCommits ? 2 * runs : runs;
     }
 
     /// <summary>Waits until a periodic commit is <paramref name="lead"/> away, and returns when it is due; null without a period.</summary>
@@ -80,7 +81,7 @@ internal sealed class CommitKills(FaultRun run)
     {
         if (run.Previous is not null)
         {
-            await (run.Baseline.CommitPeriod is { } period ? KillInAimedBurstAsync(period) : KillInBurstAsync());
+            await (run.Baseline.CommitPeriod is null ? KillInBurstAsync() : KillInAimedBurstAsync());
             return;
         }
 
@@ -90,14 +91,14 @@ internal sealed class CommitKills(FaultRun run)
         run.Kills = new KillCount(_hits, Math.Max(rounds, _hits));
     }
 
-    // The commit should come when about half of the burst is finished. Each run corrects the aim of the one before it.
-    private async Task KillInAimedBurstAsync(TimeSpan period)
+    // The commit should come while only a part of the burst is finished. Each run corrects the aim of the one before it.
+    private async Task KillInAimedBurstAsync()
     {
-        TimeSpan lead = run.Previous?.NextLead ?? (run.Baseline.Places.Count > 0 ? FirstLeadShare * run.Baseline.OutputDelay : Leads[2]);
+        TimeSpan lead = run.Previous?.NextLead ?? FirstBurstLead;
         TimeSpan? due = await ApproachAsync(run, lead);
-        await TryKillAsync(run.IsCommit, _ => Stage.Inputs.SendAsync(run.MainLeft));
+        await TryKillAsync(IsJumpOrLate, _ => Stage.Inputs.SendAsync(run.MainLeft));
         run.NextLead = lead;
-        if (Durations.Longest(Stage.Traffic.Commits.Times) > due + (period / 2))
+        if (Durations.Longest(Stage.Traffic.Commits.Times) > due + Leads[0])
         {
             run.NextLead = lead * LeadGrowth;
         }
