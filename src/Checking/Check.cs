@@ -232,7 +232,8 @@ public sealed class Check(CheckOptions options, Action<string> print, Action<str
                 report = await ReportAsync(scenario.Name, scenario.Description, stage, history, findings);
             }
 
-            if (report.Outcome == Outcome.Failed || _reasonToSkipRest is not null)
+            bool endsRepeats = target is null && report.NeedsAttention;
+            if (report.Outcome == Outcome.Failed || endsRepeats || _reasonToSkipRest is not null)
             {
                 _failedTarget = target ?? _failedTarget;
                 break;

@@ -15,7 +15,7 @@ internal sealed class CommitKills(FaultRun run)
     private const int MaxKills = 6;
     private const int FewCommits = 10;
     private const int FewRuns = 3;
-    private const int ManyRuns = 7;
+    private const int ManyRuns = 6;
     private const double LeadGrowth = 2.5;
 
     private static readonly TimeSpan SlowCommits = TimeSpan.FromSeconds(2);

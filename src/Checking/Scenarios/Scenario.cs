@@ -72,7 +72,7 @@ internal sealed record Scenario(string Name, string Description, Func<FaultRun, 
     /// <inheritdoc cref="FaultRun.HasNewGroup"/>
     public bool HasNewGroup { get; init; }
 
-    /// <summary>How often a fault without a target runs, unless it finds a failure.</summary>
+    /// <summary>How often a fault without a target runs, as long as it passes.</summary>
     public Func<Baseline, int> Runs { get; init; } = _ => 1;
 
     /// <summary>The <see cref="FaultRun.Target"/> of each of its runs.</summary>
