@@ -11,10 +11,11 @@ namespace Compat.Checking.Scenarios;
 /// <summary>Kills the application at commits. An early commit loses records only while their work is unfinished.</summary>
 internal sealed class CommitKills(FaultRun run)
 {
+    public const int FewRuns = 3;
+
     private const int Rounds = 3;
     private const int MaxKills = 6;
     private const int FewCommits = 10;
-    private const int FewRuns = 3;
     private const int ManyRuns = 6;
     private const double LeadGrowth = 2.5;
 
@@ -51,9 +52,14 @@ internal sealed class CommitKills(FaultRun run)
             return baseline.Places.Count == 0 ? FewRuns : 1;
         }
 
-        // An output that can be held exposes most pools in kill-before-output. A short period makes a run cheap.
-        int runs = baseline.Targets.Count > 0 ? FewRuns : ManyRuns;
-        return baseline.CommitPeriod <= SlowCommits ? 2 * runs : runs;
+        // An output that can be held exposes a pool sooner in kill-before-output.
+        if (baseline.Targets.Count > 0)
+        {
+            return baseline.CommitPeriod > SlowCommits ? 1 : FewRuns;
+        }
+
+        // A short period makes a run cheap.
+        return baseline.CommitPeriod <= SlowCommits ? 2 * ManyRuns : ManyRuns;
     }
 
     /// <summary>Waits until a periodic commit is <paramref name="lead"/> away, and returns when it is due; null without a period.</summary>
@@ -135,7 +141,8 @@ internal sealed class CommitKills(FaultRun run)
         while (_hits < rounds)
         {
             int burst = run.MainLeft / (rounds - _hits);
-            if (!await TryKillAsync(HasHiddenWork || run.Baseline.HasOwnConsumer ? run.IsCommit : IsEarlyOrLast, _ => Stage.Inputs.SendAsync(burst)))
+            bool isBlind = HasHiddenWork || run.Baseline.HasOwnConsumer;
+            if (!await TryKillAsync(isBlind ? run.IsCommit : IsEarlyOrLast, _ => Stage.Inputs.SendAsync(burst)))
             {
                 return;
             }

@@ -15,7 +15,10 @@ internal sealed record Scenario(string Name, string Description, Func<FaultRun, 
         {
             Reading = new() { Loss = Cause.CommitAtStop, Duplicate = Cause.NoCommitAtStop, WarnsOf = Verdict.Duplicated },
         },
-        new("kill-before-output", "a crash before an output is written", Faults.KillBeforeOutputAsync, Need.Producer),
+        new("kill-before-output", "a crash before an output is written", Faults.KillBeforeOutputAsync, Need.Producer)
+        {
+            Runs = baseline => baseline.MayHaveWorkerPool() ? CommitKills.FewRuns : 1,
+        },
         new("kill-after-output", "a crash directly after an output", Faults.KillAfterOutputAsync, Need.NoCommits, Need.Producer),
         new("kill-after-input", "a crash directly after inputs have arrived", Faults.KillAfterInputAsync, Need.NoCommits),
         new("kill-after-commit", "crashes directly after commits", Faults.KillAfterCommitAsync, Need.AnyCommits)
@@ -72,12 +75,15 @@ internal sealed record Scenario(string Name, string Description, Func<FaultRun, 
     /// <inheritdoc cref="FaultRun.HasNewGroup"/>
     public bool HasNewGroup { get; init; }
 
-    /// <summary>How often a fault without a target runs, as long as it passes.</summary>
+    /// <summary>How often the fault runs for each target, unless the scenario ends early.</summary>
     public Func<Baseline, int> Runs { get; init; } = _ => 1;
 
     /// <summary>The <see cref="FaultRun.Target"/> of each of its runs.</summary>
-    public List<string?> TargetsFor(Baseline baseline) =>
-        Needs.Contains(Need.Producer) ? [.. baseline.Targets] : [.. Enumerable.Repeat<string?>(null, Runs(baseline))];
+    public List<string?> TargetsFor(Baseline baseline)
+    {
+        List<string?> targets = Needs.Contains(Need.Producer) ? [.. baseline.Targets] : [null];
+        return [.. targets.SelectMany(target => Enumerable.Repeat(target, Runs(baseline)))];
+    }
 }
 
 /// <summary>A condition without which a scenario is skipped.</summary>
@@ -91,7 +97,7 @@ internal sealed record Need(string SkipReason, Func<Baseline, CheckOptions, bool
     public static readonly Need OutageCommand = new("it needs --outage", (_, options) => options.Outage is not null);
 
     public static readonly Need AnyCommits = new(
-        "the application commits no offsets for its outputs", (baseline, _) => baseline.Client.Group is not null || baseline.HasOwnConsumer);
+        "no consumer commits visible work", (baseline, _) => baseline.Client.Group is not null || baseline.HasOwnConsumer);
 
     public static readonly Need Work = new(
         "the application neither produces nor commits", (baseline, _) => baseline.Targets.Count > 0 || baseline.Client.Group is not null);

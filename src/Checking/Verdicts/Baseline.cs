@@ -83,7 +83,7 @@ internal sealed partial class Baseline
     public bool WorksOutOfOrder() =>
         IsOutOfOrder(History.Steps.Where(step => step.Kind == StepKind.Output).SelectMany(step => step.Inputs ?? []));
 
-    /// <summary>Whether the order also differs within one output partition or the results. A producer's batching cannot cause that.</summary>
+    /// <summary>Whether the order also differs within one output partition or the results. Batching cannot cause that.</summary>
     public bool MayHaveWorkerPool() => History.Sightings.GroupBy(seen => $"{seen.Partition} {seen.Place}")
         .Any(outputs => IsOutOfOrder(outputs.OrderBy(seen => seen.At).ThenBy(seen => seen.Offset).Select(seen => seen.Input)));
 
