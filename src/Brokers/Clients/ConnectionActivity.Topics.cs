@@ -68,7 +68,7 @@ internal sealed partial class ConnectionActivity
                 topic.CountFetch(receivedAt);
                 if (data.Records.Size > 0)
                 {
-                    position.CountDelivery(target.FetchOffset, receivedAt);
+                    position.CountDelivery(target.FetchOffset, data.HighWatermark, receivedAt);
                 }
 
                 // Any other offset is a seek, which leaves the estimate.
@@ -228,8 +228,16 @@ internal sealed partial class ConnectionActivity
         public long RepeatedOffset { get; private set; }
         public long Repeats { get; private set; }
 
-        public void CountDelivery(long offset, long receivedAt)
+        public void CountDelivery(long offset, long highWatermark, long receivedAt)
         {
+            if (highWatermark <= _highestDelivered)
+            {
+                // The log was truncated or created again, so its offsets now belong to other records.
+                _lastDelivered = -1;
+                _highestDelivered = -1;
+                Repeats = 0;
+            }
+
             if (offset <= _lastDelivered)
             {
                 Repeats = offset == RepeatedOffset ? Repeats + 1 : 1;

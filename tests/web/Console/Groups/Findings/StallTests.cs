@@ -88,6 +88,24 @@ public sealed class StallTests
     }
 
     [Fact]
+    public async Task A_new_record_of_a_recreated_topic_does_not_count_as_delivered_long_ago()
+    {
+        await using ConsumerScene scene = await StartAsync();
+        var member = new TestMember(scene.Fixture, "billing", "worker");
+        await member.FetchAsync("orders", 19);
+        await scene.Http.JsonAsync("DELETE", "topics/orders", null);
+        await scene.Fixture.CreateTopicAsync("orders");
+        await member.HoldAsync("orders", 0);
+        await member.CommitAsync("orders", 0, 0);
+        scene.Clock.Advance(TimeSpan.FromSeconds(61));
+
+        await scene.Fixture.ProduceAsync("orders", 0, "new");
+        await member.FetchAsync("orders", 0);
+
+        await scene.AssertHealthyAsync();
+    }
+
+    [Fact]
     public async Task A_record_of_a_long_transaction_waits_only_from_the_commit_on()
     {
         await using ConsumerScene scene = await StartAsync();
