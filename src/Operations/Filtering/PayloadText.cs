@@ -102,6 +102,9 @@ public sealed class PayloadText : ISchemaLookup
     /// <inheritdoc/>
     ParsedSchema? ISchemaLookup.TryFindLatest(string subject, out string? problem) => _schemas.TryFindLatest(subject, out problem);
 
+    /// <inheritdoc/>
+    IReadOnlyList<ParsedSchema> ISchemaLookup.FindEarlier(string subject) => _schemas.FindEarlier(subject);
+
     private Lookup Find(SchemaId id, string subject)
     {
         if (_lookups.TryGetValue(id, out Lookup? found))

@@ -37,6 +37,9 @@ internal sealed class FormatEvidence
 
     public bool HasUndecodedIds => _undecodedIds > 0;
 
+    /// <summary>Whether the newest decoded payload is unprefixed and does not fit the latest schema.</summary>
+    public bool HasEarlierSchema { get; private set; }
+
     private void Note(in Record record, PayloadDecoder decoder)
     {
         ReadOnlySpan<byte> bytes = decoder.BytesOf(record);
@@ -50,6 +53,7 @@ internal sealed class FormatEvidence
         if (decoder.Schema is { } schema)
         {
             Decoded.Add((decoder.Id, schema, decoder.MessageName));
+            HasEarlierSchema = decoder.HasEarlierSchema;
         }
         else if (RecordLineWriter.IsText(bytes))
         {

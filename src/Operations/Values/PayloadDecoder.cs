@@ -103,6 +103,9 @@ public sealed class PayloadDecoder(ISchemaLookup? schemas, string topic, bool is
     /// <summary>The JSON by the <see cref="DoubtedSchema"/>.</summary>
     internal ReadOnlySpan<byte> DoubtedText => _text;
 
+    /// <summary>Whether an unprefixed payload fits only an earlier version of its subject.</summary>
+    internal bool HasEarlierSchema { get; private set; }
+
     internal bool IsCut => Kind == PayloadKind.Schema && _decoder!.IsCut;
 
     /// <summary>Whether <see cref="Underlying"/> may differ from <see cref="Text"/>.</summary>
@@ -115,6 +118,7 @@ public sealed class PayloadDecoder(ISchemaLookup? schemas, string topic, bool is
         Kind = PayloadKind.Stored;
         Id = null;
         Schema = null;
+        HasEarlierSchema = false;
         DoubtedSchema = null;
         Suffix = default;
         Window = null;
@@ -189,7 +193,7 @@ public sealed class PayloadDecoder(ISchemaLookup? schemas, string topic, bool is
         schemas is not null && format != PayloadFormat.AvroJson && bytes.Length <= MaxBytes && !bytes.StartsWith("{\""u8)
         && (bytes is [(byte)'\n', _, ..] || !RecordLineWriter.IsText(bytes));
 
-    /// <summary>Returns why the subject's latest schema does not decode the bytes; null if it does.</summary>
+    /// <summary>Returns why the subject's latest schema does not decode the bytes; null if it or an earlier one does.</summary>
     private string? DecodeUnprefixed(ReadOnlySpan<byte> bytes)
     {
         DemandSmall(bytes);
@@ -200,6 +204,26 @@ public sealed class PayloadDecoder(ISchemaLookup? schemas, string topic, bool is
             return problem;
         }
 
+        problem = DecodeUnprefixed(bytes, schema);
+        if (problem is null)
+        {
+            return null;
+        }
+
+        foreach (ParsedSchema earlier in schemas.FindEarlier(subject))
+        {
+            if (DecodeUnprefixed(bytes, earlier) is null)
+            {
+                HasEarlierSchema = true;
+                return null;
+            }
+        }
+
+        return $"The bytes do not fit the latest schema of {SchemaJson.Quote(subject)}: {problem}";
+    }
+
+    private string? DecodeUnprefixed(ReadOnlySpan<byte> bytes, ParsedSchema schema)
+    {
         bool isGuess = format != PayloadFormat.Unprefixed;
         if (isGuess && FitsByChance(schema))
         {
@@ -209,10 +233,9 @@ public sealed class PayloadDecoder(ISchemaLookup? schemas, string topic, bool is
         RecordDecoder decoder = PrepareDecoder();
         Suffix = default;
         Window = null;
-        problem = FindMismatch(bytes);
-        if (problem is not null && !TryTakeWindow(bytes, key => FindMismatch(key) is null))
+        if (FindMismatch(bytes) is { } problem && !TryTakeWindow(bytes, key => FindMismatch(key) is null))
         {
-            return $"The bytes do not fit the latest schema of {SchemaJson.Quote(subject)}: {problem}";
+            return problem;
         }
 
         Schema = schema;

@@ -53,6 +53,18 @@ public static class PayloadLines
             return payload;
         }
 
+        // As in an export, a guess only adds to the stored bytes.
+        if (decoder is { Format: PayloadFormat.Auto, Id: null })
+        {
+            return payload with { Json = default, Logical = payload.Json };
+        }
+
+        // A writer would use the latest schema.
+        if (decoder.HasEarlierSchema)
+        {
+            return payload with { IsLossy = true };
+        }
+
         try
         {
             byte[]? again = decoder.Schema is { } schema ? Encode(schema, payload) : PlainFormats.Encode(decoder.Format, decoder.Text);

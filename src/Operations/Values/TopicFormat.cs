@@ -181,6 +181,10 @@ public sealed class TopicFormat
         {
             warning = $"{storedParts} fit the schema of {subject} only in part. Those that fit have no schema id, so new ones get none.";
         }
+        else if (omitsPrefix && evidence.HasEarlierSchema)
+        {
+            warning = $"{storedParts} have an earlier schema of {subject}. New ones get the latest, and no schema id tells consumers so.";
+        }
         else if (choice.Message is null && messages.Count(name => name is not null) > 1)
         {
             warning = $"{storedParts} have several Protobuf messages. {latest.Schema.Name} is used unless a record names another.";

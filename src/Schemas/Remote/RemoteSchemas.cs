@@ -23,6 +23,8 @@ public sealed class RemoteSchemas(RegistryClient client, TimeProvider time) : IS
     /// <summary>How long a failure or a latest version is remembered, so that records do not cause a request each.</summary>
     public const int SecondsOfFailure = 10;
 
+    private const int MaxEarlierVersions = 5;
+
     private readonly Dictionary<string, Entry> _cache = [];
     private long _characters;
     private Entry? _outage;
@@ -78,12 +80,23 @@ public sealed class RemoteSchemas(RegistryClient client, TimeProvider time) : IS
             }
             catch (Exception e) when (e is SchemaException or RegistryClientException)
             {
-                entry = Keep(key, new Entry { Parsed = entry?.Parsed, Failure = e, FetchedAt = time.GetTimestamp() });
+                entry = Keep(key, new Entry { Parsed = entry?.Parsed, Earlier = entry?.Earlier, Failure = e, FetchedAt = time.GetTimestamp() });
             }
         }
 
         problem = entry.Parsed is null ? entry.Failure!.Message : null;
         return entry.Parsed;
+    }
+
+    /// <inheritdoc/>
+    public IReadOnlyList<ParsedSchema> FindEarlier(string subject)
+    {
+        if (!_cache.TryGetValue(LatestKey(subject), out Entry? latest))
+        {
+            return [];
+        }
+
+        return latest.Earlier ??= FetchEarlier(subject, latest.Version);
     }
 
     /// <summary>Asks the registry for the latest version of a subject; null if the subject does not exist.</summary>
@@ -95,7 +108,8 @@ public sealed class RemoteSchemas(RegistryClient client, TimeProvider time) : IS
         {
             RemoteSchema latest = client.Get(subject, RegistryClient.Latest);
             ParsedSchema parsed = Parse(latest, out long characters);
-            Keep(LatestKey(subject), new Entry { Parsed = parsed, Characters = characters, FetchedAt = time.GetTimestamp() });
+            var entry = new Entry { Parsed = parsed, Version = latest.Version, Characters = characters, FetchedAt = time.GetTimestamp() };
+            Keep(LatestKey(subject), entry);
             return new SubjectSchema(parsed, latest.Id);
         }
         catch (RegistryClientException e) when (e.IsNotFound)
@@ -137,6 +151,29 @@ public sealed class RemoteSchemas(RegistryClient client, TimeProvider time) : IS
         var entry = new Entry { Failure = failure, FetchedAt = time.GetTimestamp(), Characters = failure.Message.Length };
         _outage = failure is RegistryClientException { Status: 0 or 401 } ? entry : _outage;
         return entry;
+    }
+
+    private List<ParsedSchema> FetchEarlier(string subject, int latest)
+    {
+        List<ParsedSchema> schemas = [];
+        for (int version = latest - 1; version >= Math.Max(1, latest - MaxEarlierVersions); version--)
+        {
+            try
+            {
+                schemas.Add(Parse(Referenced(subject, new RemoteReference(subject, subject, version))));
+            }
+            catch (SchemaException)
+            {
+                // The version is deleted or invalid.
+            }
+            catch (RegistryClientException)
+            {
+                // The next refresh of the latest version asks again.
+                break;
+            }
+        }
+
+        return schemas;
     }
 
     /// <summary>Lists the references depth first, without recursion, because a chain may be long.</summary>
@@ -211,6 +248,10 @@ public sealed class RemoteSchemas(RegistryClient client, TimeProvider time) : IS
     private sealed class Entry
     {
         public ParsedSchema? Parsed { get; init; }
+
+        public int Version { get; init; }
+
+        public List<ParsedSchema>? Earlier { get; set; }
 
         public List<string>? Subjects { get; set; }
 

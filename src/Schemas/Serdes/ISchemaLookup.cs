@@ -27,4 +27,7 @@ public interface ISchemaLookup
         problem = "Schemas are found only by their id here.";
         return null;
     }
+
+    /// <summary>The versions before the one that <see cref="TryFindLatest"/> has returned, the newest first.</summary>
+    IReadOnlyList<ParsedSchema> FindEarlier(string subject) => [];
 }

@@ -220,6 +220,37 @@ public sealed class ValueTests(SharedKafka shared) : IDisposable
         Assert.Equal(hex, await LastValueAsync(topic));
     }
 
+    [Fact]
+    public async Task JSON_output_keeps_the_bytes_of_an_unprefixed_value_unless_a_format_is_chosen()
+    {
+        string topic = await shared.CreateTopicAsync();
+        await shared.Kafka.Topic(topic).ProduceBytesAsync(null, Convert.FromHexString("02FF00"));
+        await RegisterAsync($"{topic}-value", Order);
+
+        JsonNode line = JsonNode.Parse((await shared.RunAsync("read", topic, Registry, "--output=json")).Succeeded())!;
+
+        Assert.Equal("Av8A", (string?)line["valueBase64"]);
+        Assert.Equal(-0.01m, (decimal)line["valueLogical"]!["price"]!);
+    }
+
+    [Fact]
+    public async Task An_unprefixed_topic_keeps_its_format_when_its_schema_gets_a_field()
+    {
+        const string Start = """{"type":"record","name":"R","fields":[{"name":"a","type":"int"}""";
+        string topic = await shared.CreateTopicAsync();
+        await shared.Kafka.Topic(topic).ProduceBytesAsync(null, Convert.FromHexString("0E"));
+        await RegisterAsync($"{topic}-value", Start + "]}");
+        await RegisterAsync($"{topic}-value", Start + """,{"name":"b","type":"int","default":1}]}""");
+
+        ToolResult read = await shared.RunAsync("read", topic, Registry, "--value-format=unprefixed", "--output=json");
+        await PostAsync(topic, "", read.Succeeded());
+        Assert.Equal("0E", await LastValueAsync(topic));
+
+        Assert.Contains("an earlier schema", await PostAsync(topic, "", """{"a":7}"""));
+        Assert.Equal("0E02", await LastValueAsync(topic));
+        Assert.Equal(3, (await RowsAsync(topic, "q=a=7")).Count);
+    }
+
     [Theory]
     [InlineData(Events, "7801", "schema")]
     [InlineData(Order, "023500", "avro-json")]

@@ -38,6 +38,8 @@ internal sealed class CallSchemas(ConsoleCall call) : ISchemaLookup, IRegistryCo
         return call.Host.HasSchemas ? Schemas.TryFindLatest(subject, out problem) : null;
     }
 
+    public IReadOnlyList<ParsedSchema> FindEarlier(string subject) => Schemas.FindEarlier(subject);
+
     public JsonDocument Send(string path, byte[]? body = null)
     {
         BrokerReply reply;
