@@ -375,6 +375,7 @@ public sealed class CsvLineReader(Stream input, TimeText times) : RecordLineRead
             Topic = Text("topic"),
             Partition = Text("partition") is { } partition ? ParsePartition(partition) : null,
             Timestamp = Text("timestamp") is { } timestamp ? ParseTimestamp(timestamp) : null,
+            HasOffset = Cell("offset") is not null,
             Ignored = Array.Find(["offset", CsvRow.IndexColumn], column => Cell(column) is not null),
         };
         record.SetState(Text("state"));

@@ -99,6 +99,7 @@ internal ref struct JsonLineParser(RecordLineReader source, ReadOnlySpan<byte> t
                     break;
                 case "offset" or "broker" or "tstype":
                     record.Ignored = name;
+                    record.HasOffset |= name == "offset";
                     _json.Skip();
                     break;
                 case "keyLogical" or "valueLogical" or "keyWindow":

@@ -28,7 +28,8 @@ internal sealed class RecordDoubts(RecordFileOptions options)
         }
 
         bool hasContent = record.Key.IsGiven || record.Value.IsGiven;
-        if (!_hasWarnedOfIgnored && hasContent && options.Items is null && record is { Ignored: { } ignored, Partition: null })
+        bool isExported = record is { Partition: not null, HasOffset: true };
+        if (!_hasWarnedOfIgnored && hasContent && options.Items is null && !isExported && record.Ignored is { } ignored)
         {
             _hasWarnedOfIgnored = true;
             options.Warn?.Invoke(record.Line, $"The file is read as records, so {RecordLineReader.Quote(ignored)} is dropped. {Choices}");

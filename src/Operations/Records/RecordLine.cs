@@ -41,6 +41,9 @@ public sealed class RecordLine
     /// <summary>A member or column that has data which only an export may lose.</summary>
     internal string? Ignored { get; set; }
 
+    /// <summary>Whether it names an offset, as an export does.</summary>
+    internal bool HasOffset { get; set; }
+
     /// <summary>The field or column that the key was taken from.</summary>
     internal string? KeyField { get; set; }
 

@@ -23,6 +23,7 @@ internal sealed class PartPlan(WriteTarget target, bool isKey, FormatChoice choi
     private WriterSchema? _topicSchema;
     private long _line;
     private long _misfits;
+    private long _plannedMisfits;
     private long _lastMisfit;
     private bool _hasJudgedText;
 
@@ -50,13 +51,25 @@ internal sealed class PartPlan(WriteTarget target, bool isKey, FormatChoice choi
     public void Complete()
     {
         _encoder.Restart();
+        _plannedMisfits = _misfits;
         if (_misfits > 1)
         {
             warnings.Add(_lastMisfit, $"This is the last of {_misfits} {_side}s that do not fit the schema and are stored as written.");
         }
     }
 
-    public IEnumerable<string> Describe() => _counts.Select(each => $"Encode {WritePlan.Counted(each.Value, _side)} as {each.Key}.");
+    public IEnumerable<string> Describe()
+    {
+        foreach ((string encoding, long count) in _counts)
+        {
+            yield return $"Encode {WritePlan.Counted(count, _side)} as {encoding}.";
+        }
+
+        if (_plannedMisfits > 0)
+        {
+            yield return $"Store {WritePlan.Counted(_plannedMisfits, $"invalid {_side}")} as written.";
+        }
+    }
 
     public string? Encode(RecordLine record)
     {
@@ -322,6 +335,12 @@ internal sealed class PartPlan(WriteTarget target, bool isKey, FormatChoice choi
         SchemaId? id = ImportedIds.IdOf(bytes.Span);
         if (id is not null && !isAskedFor && IsConfirmed(id, record, part))
         {
+            if (Format.Format == PayloadFormat.Unprefixed)
+            {
+                warnings.Add(_line, $"The {_side} keeps its schema id, although the topic's latest {_side}s have none. "
+                    + $"To remove it, use {SchemaOption}. {KeepAdvice}");
+            }
+
             return null;
         }
 

@@ -26,9 +26,9 @@ public sealed class RecordEncoder
     private readonly AvroDoubts _doubts;
     private long _line;
 
-    /// <summary>An encoder that reports only errors.</summary>
-    public RecordEncoder(RemoteSchemas? registry, string topic)
-        : this(() => registry, topic, WriteWarnings.Silent())
+    /// <summary>An encoder that passes its warnings to <paramref name="warn"/>, if that is given.</summary>
+    public RecordEncoder(RemoteSchemas? registry, string topic, Action<string>? warn = null)
+        : this(() => registry, topic, new WriteWarnings((_, text) => warn?.Invoke(text), (name, value) => $"{name}={value}"))
     {
     }
 
@@ -147,6 +147,11 @@ public sealed class RecordEncoder
             RowEncoder rows = schema.EncoderOf(row, message, part.IsRow ? record.KeyField : null);
             rows.CheckDropped(row, record.Line, _warnings);
             encoded = rows.Encode(row, encoder, form == ValueForm.Either ? ValueForm.Logical : form);
+            if (!part.IsRow && rows.FieldCount > 1)
+            {
+                _warnings.Add(_line, "The key field fills only one field of the key schema, so the others are null or have their defaults. "
+                    + "To fill all, name a field that holds the whole key as an object.");
+            }
         }
         else
         {

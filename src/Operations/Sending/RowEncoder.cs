@@ -46,7 +46,9 @@ internal sealed partial class RowEncoder
         }
     }
 
-    private bool KeepsOtherColumns => _schema.Type == SchemaType.Json || _fields.Length == 0;
+    public int FieldCount => _fields.Length;
+
+    private bool KeepsOtherColumns => SchemaFields.IsOpen(_schema) || _fields.Length == 0;
 
     public bool IsFor(CsvRow row, string? message) =>
         message == _message && (row.Columns == _columns || row.Columns.AsSpan().SequenceEqual(_columns));
@@ -102,6 +104,12 @@ internal sealed partial class RowEncoder
         if (isEmpty && !isText)
         {
             return null;
+        }
+
+        if (forms.HasFlag(CellForms.Timestamp))
+        {
+            // pandas and databases write a blank there.
+            text = text.Trim().Replace(' ', 'T');
         }
 
         return (isText ? null : LiteralOf(text.Trim(), forms)) ?? new StringBuilder().AppendJsonString(text).ToString();

@@ -21,6 +21,9 @@ internal enum CellForms
     Number = 4,
     Text = 8,
     Container = 16,
+
+    /// <summary>A string that needs a T between its date and its time.</summary>
+    Timestamp = 32,
 }
 
 /// <summary>A field that a column can fill.</summary>
@@ -40,6 +43,10 @@ internal static class SchemaFields
         JsonSchema json => [.. PropertiesOf(json.Root).Select(property => new SchemaField(property.Key, [], FormsOf(property)))],
         _ => [.. MessageOf((ProtobufSchema)schema, message).Index.Fields.Select(FieldOf)],
     };
+
+    /// <summary>Whether a value may have members besides the fields.</summary>
+    public static bool IsOpen(ParsedSchema schema) => schema is JsonSchema { Root: var root }
+        && (root["additionalProperties"]?.Value.Kind != JsonValueKind.False || root["patternProperties"] is not null);
 
     public static AvroType WithoutNull(AvroType type) => type.IsOptional
         ? type.Branches.First(branch => branch.Kind != AvroKind.Null)
@@ -116,6 +123,7 @@ internal static class SchemaFields
         { IsRepeated: true } => CellForms.Container,
         { Kind: FieldKind.Bool } or { Type.FullName: "google.protobuf.BoolValue" } => CellForms.Boolean,
         { Type.FullName: "google.protobuf.StringValue" or "google.protobuf.Value" } => CellForms.None,
+        { Type.FullName: "google.protobuf.Timestamp" } => CellForms.Timestamp,
         { IsMessage: true } => CellForms.Container,
         _ => CellForms.None,
     });

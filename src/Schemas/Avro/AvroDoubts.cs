@@ -20,6 +20,13 @@ internal sealed class AvroDoubts(Action<string, string> warn)
     private const long SpreadsheetYear2000 = 36_526;
     private const long SpreadsheetYear2050 = 54_789;
 
+    // Some programs write dates as yyyyMMdd, and times as yyyyMMddHHmmss.
+    private const long DigitsOfYear1900 = 1900_01_01;
+    private const long DigitsOfYear2100 = 2100_01_01;
+    private const long TimeDigitsFactor = 1_00_00_00;
+
+    private const long SecondsPerDay = 86_400;
+
     private bool _hasQuotedNumbers;
     private bool _hasBytes;
 
@@ -28,13 +35,25 @@ internal sealed class AvroDoubts(Action<string, string> warn)
 
     public static bool HasWrongUnit(LogicalType type, long count)
     {
+        if (type.Kind == LogicalKind.Time)
+        {
+            return count < 0 || count > SecondsPerDay * Temporals.UnitsPerSecond(type);
+        }
+
         if (type.Kind is not (LogicalKind.Timestamp or LogicalKind.LocalTimestamp))
         {
             return type.Kind == LogicalKind.Date && count is >= DaysUntilYear10000 or (>= SpreadsheetYear2000 and < SpreadsheetYear2050);
         }
 
+        if (IsDateInDigits(count) || IsDateInDigits(count / TimeDigitsFactor))
+        {
+            return true;
+        }
+
         return count >= SmallestLikelyCount
             && count / Temporals.UnitsPerSecond(type) is < SecondsUntilMarch1970 or >= SecondsUntilYear10000;
+
+        static bool IsDateInDigits(long number) => number is >= DigitsOfYear1900 and < DigitsOfYear2100;
     }
 
     /// <summary>Prepares for another pass over the input.</summary>
@@ -64,8 +83,19 @@ internal sealed class AvroDoubts(Action<string, string> warn)
             LogicalType.Nanos => "nanoseconds",
             _ => "days",
         };
-        string meaning = Temporals.Print(type, count) ?? "a time after the year 9999";
-        warn($"unit {path}", $"The field {path} counts {unit} since 1970, so {count} means {meaning}. Convert it, or write ISO 8601.");
+        string meaning = type.Kind == LogicalKind.Time
+            ? $"midnight, so {count} is outside a day"
+            : $"1970, so {count} means {Temporals.Print(type, count) ?? "a time after the year 9999"}";
+        warn($"unit {path}", $"The field {path} counts {unit} since {meaning}. Convert it, or write ISO 8601.");
+    }
+
+    /// <summary>Text that happens to have the length of a UUID's or a duration's bytes is taken as those bytes.</summary>
+    public void CheckFixed(LogicalType type, JsonValue value, ValuePath path)
+    {
+        if (!IsPrinted && type.Kind is LogicalKind.Uuid or LogicalKind.Duration && !value.Text.AsSpan().ContainsAnyExceptInRange(' ', '~'))
+        {
+            WarnOfBytes(type, value, path, "Write that form");
+        }
     }
 
     /// <summary>Whether a decimal in quotes is a number, or has a character for each byte as in Avro's JSON encoding.</summary>
@@ -93,12 +123,22 @@ internal sealed class AvroDoubts(Action<string, string> warn)
         }
 
         _hasBytes |= isBinary;
-        if (!isBinary && Encoding.Latin1.GetBytes(value.Text) is var bytes && Encoding.Latin1.GetString(bytes) == value.Text)
+
+        // A tab or a line end around a text may be left from splitting a file.
+        if (!isBinary || !value.Text.Trim('\t', '\r', '\n').Any(char.IsControl))
         {
-            warn($"bytes {path}", $"The text {value} in {path} is taken as bytes, which mean {LogicalBytes.Print(type, bytes)}. "
-                + "Write a number, or confirm it with the format avro-json.");
+            WarnOfBytes(type, value, path, "Write a number");
         }
 
         return ValueForm.Either;
+    }
+
+    private void WarnOfBytes(LogicalType type, JsonValue value, ValuePath path, string remedy)
+    {
+        if (Encoding.Latin1.GetBytes(value.Text) is var bytes && Encoding.Latin1.GetString(bytes) == value.Text)
+        {
+            warn($"bytes {path}", $"The text {value} in {path} is taken as bytes, which mean {LogicalBytes.Print(type, bytes)}. "
+                + $"{remedy}, or confirm it with the format avro-json.");
+        }
     }
 }

@@ -213,6 +213,9 @@ internal sealed class AvroEncoder(IBufferWriter<byte> payload, ValueForm form, A
             case AvroKind.Fixed when LogicalBytes.Parse(type, value, FormOfBytes(type, value)) is { } bytes:
                 WriteBytes(bytes);
                 return true;
+            case AvroKind.Fixed:
+                doubts?.CheckFixed(type.Logical, value, _path);
+                return false;
             case AvroKind.Record when Decimals.NumberOf(value) is { } number:
                 WriteLong(number.Scale);
                 WriteSized(Decimals.ToBytes(number, number.Scale));

@@ -25,6 +25,17 @@ public sealed class WritePlanTests(SharedKafka shared)
         {"type":"record","name":"Visit","fields":[{"name":"at","type":{"type":"long","logicalType":"timestamp-millis"}}]}
         """;
 
+    private const string Slot = """
+        {"type":"record","name":"Slot","fields":[{"name":"from","type":["null",{"type":"int","logicalType":"time-millis"}]},
+          {"name":"span","type":["null",{"type":"fixed","name":"Span","size":12,"logicalType":"duration"}]},
+          {"name":"id","type":["null",{"type":"fixed","name":"Id","size":16,"logicalType":"uuid"}]}]}
+        """;
+
+    private const string ProtoVisit = """
+        syntax = "proto3"; import "google/protobuf/timestamp.proto"; message Visit { google.protobuf.Timestamp at = 1; }
+        """;
+
+    private const string Closed = """{"properties":{"n":{"type":"integer"}},"additionalProperties":false}""";
     private const string Day = """{"type":"record","name":"Day","fields":[{"name":"on","type":{"type":"int","logicalType":"date"}}]}""";
     private const string Proto = """syntax = "proto3"; message Order { int32 order_id = 1; }""";
     private const string Referring = """{"properties":{"n":{"$ref":"#/definitions/count"}},"definitions":{"count":{"type":"integer"}}}""";
@@ -60,6 +71,15 @@ public sealed class WritePlanTests(SharedKafka shared)
     [InlineData(null, "csv", "", "key,value,state\na,1,Ohio", "61>31", "\"state\" is dropped")]
     [InlineData(null, "csv", "as=events", "1\n2", "->7B2231223A2232227D", "taken as the column names")]
     [InlineData(null, "csv", "", "Offset,Value\n3,1", "->31", "\"offset\" is dropped")]
+    [InlineData(null, "csv", "", "partition,state,value\n0,Ohio,1", "->31", "\"state\" is dropped")]
+    [InlineData(Offer, "jsonl", "", """{"price":"9.9\r"}""", "->#0208392E390D", "taken as bytes, which mean 9593305.73")]
+    [InlineData(Slot, "jsonl", "", """{"span":"P1DT12H30M5S"}""", "->#00025031445431324833304D355300", "taken as bytes")]
+    [InlineData(Slot, "jsonl", "", """{"id":"0123456789abcdef"}""", "->#00000230313233343536373839616263646566", "taken as bytes")]
+    [InlineData(Slot, "csv", "", "from\n1769860800", "->#0280BBEF970D0000", "outside a day")]
+    [InlineData(Visit, "csv", "", "at\n20260501", "->#AA9AA913", "means 1970-01-01")]
+    [InlineData(Visit, "csv", "", "at\n20260501120000", "->#8090C7BFA89B09", "means 2612-01-12")]
+    [InlineData(ProtoVisit, "csv", "", "at\n1970-01-01 01:00:07+01:00", "->#000A020807", "^$")]
+    [InlineData(Closed, "csv", "", ",n\n0,7", "->#7B226E223A377D", "\"index\" is dropped")]
     public async Task A_file_has_one_outcome(string? schema, string ending, string options, string text, string records, string said)
     {
         using var scene = new WriteScene(shared, schema);
@@ -109,7 +129,38 @@ public sealed class WritePlanTests(SharedKafka shared)
     {
         using var scene = new WriteScene(shared, Proto, keySchema: Order);
 
-        Assert.Equal(new("#0E00>#000807", ""), await scene.WriteEverywhereAsync(ending, text, "keyField=order_id"));
+        WriteOutcome outcome = await scene.WriteEverywhereAsync(ending, text, "keyField=order_id");
+
+        Assert.Equal("#0E00>#000807", outcome.Records);
+        Assert.Matches("^Line .: The key field fills only one field.*$", outcome.Said);
+    }
+
+    [Theory]
+    [InlineData("auto", "->0807 ->#000808", "latest values have none")]
+    [InlineData("schema", "->0807 ->0808", "^$")]
+    public async Task A_schema_id_does_not_enter_an_unprefixed_topic_silently(string format, string records, string said)
+    {
+        using var scene = new WriteScene(shared, Proto);
+        string source = await scene.CreateTopicAsync();
+        string topic = await scene.CreateTopicAsync();
+        await scene.PostAsync($"{topic}/records?valueFormat=unprefixed", [.. """{"order_id":7}"""u8]);
+        await scene.PostAsync($"{source}/records", [.. """{"order_id":8}"""u8]);
+        byte[] export = Encoding.UTF8.GetBytes(await scene.GetAsync($"{source}/records?format=ndjson"));
+
+        Assert.Matches(said, await scene.PostAsync($"{topic}/records?valueFormat={format}", export));
+        Assert.Equal(records, await scene.StoredAsync(shared.Kafka, topic));
+    }
+
+    [Fact]
+    public async Task A_dry_run_counts_the_events_that_do_not_fit()
+    {
+        using var scene = new WriteScene(shared, Order);
+        string topic = await scene.CreateTopicAsync();
+        using var call = new ToolCall { Input = """{"order_id":7} {"a":1} {"a":2}""" };
+
+        ToolResult result = await call.StartAsync("send", "-b", shared.Address, topic, scene.RegistrySetting, "--file=-", "--dry-run");
+
+        Assert.Matches("^Send 3 records.*\nEncode 1 value .*\nStore 2 invalid values as written", result.Out);
     }
 
     [Fact]

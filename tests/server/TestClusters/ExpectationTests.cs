@@ -90,6 +90,14 @@ public sealed class ExpectationTests(ControlApiTests.SharedServer server) : ICla
     }
 
     [Fact]
+    public async Task A_sent_member_that_the_schema_drops_is_named()
+    {
+        await SendWithSchemaAsync(Avro, "{'coupon':1," + AvroOrder[1..]);
+
+        Assert.Contains("\"coupon\" is dropped", Assert.Single(await WarningsAsync()));
+    }
+
+    [Fact]
     public async Task Sending_and_matching_follow_the_format_of_the_topic()
     {
         await server.Client.PostAsync($"{_cluster}/register-schema", $"{{'subject':'t-value',{Avro}}}");

@@ -25,7 +25,7 @@ internal sealed class SentRecord(TestKafka kafka, SendRequest request)
         line.Timestamp = request.Timestamp;
         await ApplyAsync(line.Key, isKey: true, new(RecordJson.FormatOf("keyFormat", request.KeyFormat), request.KeySubject, request.KeyMessage));
         await ApplyAsync(line.Value, isKey: false, new(RecordJson.FormatOf("valueFormat", request.ValueFormat), request.ValueSubject, request.ValueMessage));
-        new RecordEncoder(_schemas, request.Topic).Encode(line);
+        new RecordEncoder(_schemas, request.Topic, warning => kafka.Warn($"A record for {request.Topic}: {warning}")).Encode(line);
         if (request is { Value: { ValueKind: JsonValueKind.Object } value, ValueSubject: null, ValueFormat: null } && !value.TryGetProperty("base64", out _))
         {
             WarnIfTopicHasSchema();
