@@ -91,6 +91,9 @@ public sealed class StallTests
     public async Task A_new_record_of_a_recreated_topic_does_not_count_as_delivered_long_ago()
     {
         await using ConsumerScene scene = await StartAsync();
+
+        // The record's timestamp then precedes the commit, so only the fetch shows its age.
+        scene.Clock.Advance(TimeSpan.FromSeconds(100));
         var member = new TestMember(scene.Fixture, "billing", "worker");
         await member.FetchAsync("orders", 19);
         await scene.Http.JsonAsync("DELETE", "topics/orders", null);
