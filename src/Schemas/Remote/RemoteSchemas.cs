@@ -80,7 +80,8 @@ public sealed class RemoteSchemas(RegistryClient client, TimeProvider time) : IS
             }
             catch (Exception e) when (e is SchemaException or RegistryClientException)
             {
-                entry = Keep(key, new Entry { Parsed = entry?.Parsed, Earlier = entry?.Earlier, Failure = e, FetchedAt = time.GetTimestamp() });
+                entry = Keep(
+                    key, new Entry { Parsed = entry?.Parsed, Earlier = entry?.Earlier, Failure = e, FetchedAt = time.GetTimestamp() });
             }
         }
 
