@@ -55,8 +55,10 @@ public sealed class BrokerSettingsTests : IAsyncDisposable
     [Fact]
     public async Task A_broker_stops_that_can_tell_no_controller_of_a_failed_directory()
     {
+        var deadlines = new DeadlineClock(TimeSpan.FromMilliseconds(12_300));
+        _cluster.Time = deadlines;
         FaultyStorage storage = new(new MemoryStorage(TimeProvider.System));
-        _cluster.Add(2, storage, "process.roles=broker", "listeners=PLAINTEXT://localhost:0", "log.dirs=/data,/told,/untold", "log.dir.failure.timeout.ms=200");
+        _cluster.Add(2, storage, "process.roles=broker", "listeners=PLAINTEXT://localhost:0", "log.dirs=/data,/told,/untold", "log.dir.failure.timeout.ms=12300");
         await StartAllAsync();
         await CreateTopicAsync([2], [2], [2]);
         BrokerParts parts = _cluster.Running[2].Parts;
@@ -65,11 +67,13 @@ public sealed class BrokerSettingsTests : IAsyncDisposable
         Fail("/told");
         Uuid told = parts.Logs.Directories.Single(directory => Paths.AsUnix(directory.Path) == "/told").DirectoryId;
         await Eventually.True(() => parts.Lifecycle.HasReported(told), () => "the controller knows");
+        await deadlines.ExpireAsync();
         await _cluster.StopAsync(1);
         Fail("/untold");
+        await deadlines.ExpireAsync();
 
         Exception reason = await parts.Fatal.WaitAsync(Patience, TestContext.Current.CancellationToken);
-        Assert.Contains("/untold could not be reported to a controller within 0.2 s (log.dir.failure.timeout.ms)", Paths.AsUnix(reason.Message), StringComparison.Ordinal);
+        Assert.Contains("/untold could not be reported to a controller within 12.3 s (log.dir.failure.timeout.ms)", Paths.AsUnix(reason.Message), StringComparison.Ordinal);
 
         void Fail(string directory)
         {

@@ -34,6 +34,9 @@ internal sealed class QuorumCluster : IAsyncDisposable
 
     public IReadOnlyDictionary<int, Broker> Running => _running;
 
+    /// <summary>The clock of the nodes that start from now on.</summary>
+    public TimeProvider Time { get; set; } = SteadyClock.Shared;
+
     public void Add(int id, params string[] settings) => Add(id, new MemoryStorage(TimeProvider.System), settings);
 
     public void Add(int id, IStorage storage, params string[] settings) => _nodes[id] = (storage,
@@ -49,7 +52,8 @@ internal sealed class QuorumCluster : IAsyncDisposable
     public async Task<Broker> StartAsync(int id)
     {
         (IStorage storage, string[] settings) = _nodes[id];
-        var broker = new Broker(BrokerFixture.Options(storage, new LevelLoggers(), settings) with { CreateRandom = () => new Random(Interlocked.Increment(ref _seed)) });
+        BrokerOptions options = BrokerFixture.Options(storage, new LevelLoggers(), settings);
+        var broker = new Broker(options with { Time = Time, CreateRandom = () => new Random(Interlocked.Increment(ref _seed)) });
         await broker.StartAsync();
         _running[id] = broker;
         return broker;
