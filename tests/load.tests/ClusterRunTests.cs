@@ -11,7 +11,7 @@ public class ClusterRunTests
     private const string PositiveRate = "│ +[0.]*[1-9]";
     private const string Acknowledged = "│ acknowledged +" + PositiveRate;
 
-    private static readonly string Command = $"dotnet {Path.Combine(AppContext.BaseDirectory, "compat.dll")}";
+    private static readonly string Command = $"dotnet \"{Path.Combine(AppContext.BaseDirectory, "compat.dll")}\"";
 
     [Fact]
     public async Task Replicated_says_what_three_replicas_cost()

@@ -12,8 +12,8 @@ public class RegistryScenarioTests
         using var ports = new HeldPorts(2);
         using var directory = new TemporaryDirectory();
         var (broker, registry) = ($"127.0.0.1:{ports[0]}", $"http://127.0.0.1:{ports[1]}");
-        var command = $"dotnet {Path.Combine(AppContext.BaseDirectory, "compat.dll")} --override listeners=PLAINTEXT://{broker} "
-            + $"--override schema.registry.listeners={registry} --override log.dirs={directory.Path}";
+        var command = $"dotnet \"{Path.Combine(AppContext.BaseDirectory, "compat.dll")}\" --override listeners=PLAINTEXT://{broker} "
+            + $"--override schema.registry.listeners={registry} --override log.dirs=\"{directory.Path}\"";
         var options = Options.Parse(["--command", command, "--registry", registry, "--schemas", "10", "--lookups", "50", "--connections", "16", "--pipeline", "3"]);
         var scenario = new RegistryScenario();
 

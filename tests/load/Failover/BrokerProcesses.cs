@@ -34,12 +34,7 @@ internal sealed class BrokerProcesses : IDisposable
 
     public void Start(int id)
     {
-        var words = _command.Split(' ', StringSplitOptions.RemoveEmptyEntries);
-        var start = new ProcessStartInfo(words[0], [.. words[1..], .. Settings(id).SelectMany(setting => new[] { "--override", setting })])
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
+        var start = BrokerCommand.StartInfo(_command, Settings(id).SelectMany(setting => new[] { "--override", setting }));
         var process = Process.Start(start)!;
         var log = new StreamWriter(Path.Combine(_directory, $"{id}.log"), append: true) { AutoFlush = true };
         process.OutputDataReceived += (_, line) => Write(log, line.Data);

@@ -28,13 +28,7 @@ internal sealed class StartedBroker : IAsyncDisposable
     /// <exception cref="ArgumentException">No command was given.</exception>
     public static StartedBroker Start(LoadContext context)
     {
-        var words = context.Options.Text("command", "").Split(' ', 2, StringSplitOptions.RemoveEmptyEntries);
-        if (words.Length == 0)
-        {
-            throw new ArgumentException("--command says which broker to start");
-        }
-
-        var start = new ProcessStartInfo(words[0], words.Length == 2 ? words[1] : "") { RedirectStandardOutput = true, RedirectStandardError = true };
+        var start = BrokerCommand.StartInfo(context.Options.Text("command", ""), []);
         return new StartedBroker(Process.Start(start)!, context.BootstrapServers);
     }
 
