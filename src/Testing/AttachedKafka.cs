@@ -58,15 +58,10 @@ public sealed class AttachedKafka : IAsyncDisposable
 
     /// <summary>Reports the warnings.</summary>
     /// <exception cref="KafkaAssertionException">There are warnings, and it is strict.</exception>
-    public ValueTask DisposeAsync() => TestExceptions.PreserveAsync(() => EndTestAsync("warnings", []));
+    public async ValueTask DisposeAsync() => await EndTestAsync("warnings", []);
 
     internal static async Task<AttachedKafka> AttachAsync(IReadOnlyDictionary<string, string> environment, bool isStrict)
     {
-        if (isStrict)
-        {
-            TestExceptions.Watch();
-        }
-
         var kafka = new AttachedKafka(environment, isStrict);
         JsonNode cluster = await kafka.SendAsync(HttpMethod.Get, kafka._url, body: null, CancellationToken.None);
         kafka.BootstrapServers = $"{cluster["bootstrapServers"]}";

@@ -8,9 +8,4 @@ public sealed class KafkaAssertionException : Exception
         : base(message)
     {
     }
-
-    internal KafkaAssertionException(string message, Exception inner)
-        : base(message, inner)
-    {
-    }
 }

@@ -132,11 +132,6 @@ public sealed partial class TestKafka : IAsyncDisposable
             throw new BrokerStartException($"Port {port} is reserved. Choose one from 1024 on.");
         }
 
-        if (options.Strict)
-        {
-            TestExceptions.Watch();
-        }
-
         ProvideThreads();
         var kafka = new TestKafka(options);
         try
@@ -177,12 +172,12 @@ public sealed partial class TestKafka : IAsyncDisposable
     /// <summary>Stops all brokers. Data in memory is gone.</summary>
     /// <exception cref="InvalidOperationException">The test called <see cref="KafkaFaults.On"/> without an action, so it ran without that fault.</exception>
     /// <exception cref="KafkaAssertionException">There are warnings, and <see cref="TestKafkaOptions.Strict"/> is set.</exception>
-    public ValueTask DisposeAsync() => TestExceptions.PreserveAsync(async () =>
+    public async ValueTask DisposeAsync()
     {
         await StopAsync();
         Faults.Unfinished.ThrowIfAny();
         ReportWarnings();
-    });
+    }
 
     /// <summary><see cref="DisposeAsync"/> without the report of mistakes and warnings.</summary>
     internal async Task StopAsync()

@@ -96,22 +96,6 @@ public class WaitingFaultTests
     }
 
     [Fact]
-    public async Task A_strict_failure_includes_the_exception_of_the_test()
-    {
-        var failure = await Assert.ThrowsAsync<KafkaAssertionException>(async () =>
-        {
-            await using TestKafka kafka = await TestKafka.StartAsync(new() { Strict = true });
-            kafka.Faults.On(Api.Produce).Close();
-            await Task.Run(() => throw new FormatException("no order"));
-        });
-
-        Assert.Matches("(?s)never hit.*no order", failure.Message);
-        Assert.IsType<FormatException>(failure.InnerException);
-    }
-
-    // Its warning is real, so it stays out of the default run's output.
-    [Fact]
-    [Trait("Needs", "Time")]
     public async Task A_warning_reaches_xunit_or_fails_a_strict_cluster()
     {
         TestKafka lenient = await TestKafka.StartAsync();
