@@ -1,13 +1,14 @@
 using System.Collections.Concurrent;
 using Compat.Clients.Tests.Broker;
+using Compat.Platform.Network;
 
 namespace Compat.Cluster.Tests.Compose;
 
 /// <summary>
 /// The services of a compose file as processes. What an engine gives to a container is put into the values themselves: a loopback address for
 /// each service in place of its host name and of "all addresses", that address and the container's port in place of a
-/// published one, a directory for the container's own file system, and another for what is mounted at /etc/kafka/secrets. Nothing is added and nothing else
-/// is changed.
+/// published one, a directory for the container's own file system, and another for what is mounted at /etc/kafka/secrets. A free port replaces
+/// 9092, where the developer's own broker may listen on all addresses. Nothing else is changed.
 /// </summary>
 internal sealed class ComposeProcesses : IAsyncDisposable
 {
@@ -16,6 +17,7 @@ internal sealed class ComposeProcesses : IAsyncDisposable
     private readonly Dictionary<string, string> _addresses;
     private readonly string _secrets;
     private readonly List<Running> _running = [];
+    private readonly int _freePort = FreePorts.Take(1, Random.Shared)[0];
 
     private ComposeProcesses(IReadOnlyList<ComposeService> services, string secrets)
     {
@@ -27,7 +29,7 @@ internal sealed class ComposeProcesses : IAsyncDisposable
     }
 
     /// <summary>Where a client on the host connects: what the published ports lead to.</summary>
-    public string Bootstrap => string.Join(',', _services.Where(service => service.PublishedPort is not null).Select(Published));
+    public string Bootstrap => string.Join(',', _services.Where(service => service.PublishedPort is not null).Select(Published).Select(WithFreePort));
 
     /// <summary>Starts all services, each as it would be alone, and waits until every one says that it is ready.</summary>
     public static async Task<ComposeProcesses> UpAsync(IReadOnlyList<ComposeService> services, string secrets = "")
@@ -80,7 +82,11 @@ internal sealed class ComposeProcesses : IAsyncDisposable
         return running;
     }
 
-    private string ValueFor(ComposeService service, string name, string value) => name switch
+    private string ValueFor(ComposeService service, string name, string value) => WithFreePort(Localize(service, name, value));
+
+    private string WithFreePort(string text) => text.Replace(":9092", $":{_freePort}", StringComparison.Ordinal);
+
+    private string Localize(ComposeService service, string name, string value) => name switch
     {
         "KAFKA_LOG_DIRS" => Path.Combine(_directory.Path, service.Name),
         "KAFKA_LISTENERS" => value.Replace("://:", $"://{_addresses[service.Name]}:", StringComparison.Ordinal)
