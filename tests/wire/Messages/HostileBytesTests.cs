@@ -25,10 +25,9 @@ public class HostileBytesTests
     [MemberData(nameof(Messages))]
     public void A_truncated_frame_is_refused(string name) => ForEveryVersion(name, (codec, version, frame, random) =>
     {
-        long allowance = SmallAllowance + ExcessOf(codec, frame, version);
         for (int length = 0; length < frame.Length; length += 1 + (frame.Length / 48))
         {
-            Assert.False(DecodesWithin(codec, frame.AsMemory(0, length), version, allowance));
+            Assert.False(DecodesWithin(codec, frame.AsMemory(0, length), version, SmallAllowance));
         }
     });
 
@@ -36,7 +35,6 @@ public class HostileBytesTests
     [MemberData(nameof(Messages))]
     public void A_mutated_frame_is_read_or_refused(string name) => ForEveryVersion(name, (codec, version, frame, random) =>
     {
-        long allowance = SmallAllowance + ExcessOf(codec, frame, version);
         for (int i = 0; i < Mutations && frame.Length > 0; i++)
         {
             byte[] mutated = [.. frame];
@@ -45,7 +43,7 @@ public class HostileBytesTests
                 mutated[random.Next(mutated.Length)] = (byte)(random.Next(3) switch { 0 => 0xff, 1 => 0x7f, _ => random.Next(256) });
             }
 
-            DecodesWithin(codec, mutated, version, allowance);
+            DecodesWithin(codec, mutated, version, SmallAllowance);
         }
     });
 
@@ -124,16 +122,6 @@ public class HostileBytesTests
             byte[] frame = MessageCodec.Encode(new MessageValues(message, (short)version).Create(random), (short)version);
             body(codec, (short)version, frame, random);
         }
-    }
-
-    // A valid frame of many small elements may itself cost more than twice its size. The first decoding initializes types.
-    private static long ExcessOf(MessageCodec codec, byte[] validFrame, short version)
-    {
-        codec.Decode(validFrame, version, out _);
-        long before = GC.GetAllocatedBytesForCurrentThread();
-        codec.Decode(validFrame, version, out _);
-        long allocated = GC.GetAllocatedBytesForCurrentThread() - before;
-        return Math.Max(0, allocated - (2L * validFrame.Length));
     }
 
     // True when the bytes are a message, false when they are refused.
