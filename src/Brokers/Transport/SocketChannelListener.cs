@@ -100,7 +100,7 @@ internal sealed class SocketChannelListener : IChannelListener
                 socket.DualMode = endPoint.Address.Equals(IPAddress.IPv6Any);
             }
 
-            socket.Bind(endPoint);
+            socket.Bind(new ListenerEndPoint(endPoint));
             ShareAddress(socket, isShared: false);
             return socket;
         }
