@@ -151,15 +151,22 @@ public sealed partial class BrokerLifecycle(
             // Register again with the directories. Every image is checked, because an earlier registration may still be in flight when the version changes.
             _isRegistered = false;
         }
-        if (SelfIn(image) is { Fenced: false })
-        {
-            _serving.TrySetResult();
-        }
+        bool isStarting = !_serving.Task.IsCompleted && SelfIn(image) is not { Fenced: false };
         bool isAnotherStopping = image.Cluster.Brokers.Values.Any(broker => broker.InControlledShutdown && !broker.Fenced && broker.Id != options.BrokerId);
         // A broker that stops waits until all others have caught up with the metadata.
-        if (isAnotherStopping || !_isRegistered || !_serving.Task.IsCompleted)
+        if (isAnotherStopping || !_isRegistered || isStarting)
         {
             _loop.Wake();
+        }
+    }
+
+    /// <inheritdoc/>
+    public void OnMetadataVisible(MetadataDelta delta)
+    {
+        // If the start ended earlier, the first requests could see an image in which this broker is fenced and leads nothing.
+        if (SelfIn(Volatile.Read(ref _image)) is { Fenced: false })
+        {
+            _serving.TrySetResult();
         }
     }
 

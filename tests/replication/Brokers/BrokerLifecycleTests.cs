@@ -54,6 +54,17 @@ public sealed class BrokerLifecycleTests : IAsyncDisposable
     }
 
     [Fact]
+    public void A_broker_is_admitted_only_when_requests_see_the_image_that_unfences_it()
+    {
+        MetadataDelta delta = Apply(Broker(1, epoch: 7));
+        Assert.False(_lifecycle.IsAdmitted);
+
+        _lifecycle.OnMetadataVisible(delta);
+
+        Assert.True(_lifecycle.IsAdmitted);
+    }
+
+    [Fact]
     public async Task A_former_process_in_the_image_is_not_this_one()
     {
         MetadataRecord other = Broker(1, epoch: 4);
@@ -272,7 +283,9 @@ public sealed class BrokerLifecycleTests : IAsyncDisposable
         }
     }
 
-    private void Publish(params MetadataRecord[] records)
+    private void Publish(params MetadataRecord[] records) => _lifecycle.OnMetadataVisible(Apply(records));
+
+    private MetadataDelta Apply(params MetadataRecord[] records)
     {
         var delta = new MetadataDelta(_image);
         foreach (MetadataRecord record in records)
@@ -281,6 +294,7 @@ public sealed class BrokerLifecycleTests : IAsyncDisposable
         }
         _image = delta.Apply(_image.Provenance with { LastContainedOffset = _image.Provenance.LastContainedOffset + records.Length });
         _lifecycle.OnMetadataUpdate(delta, _image);
+        return delta;
     }
 
     /// <summary>Lets the threads that a condition waits for run.</summary>

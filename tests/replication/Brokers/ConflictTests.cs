@@ -77,6 +77,7 @@ public sealed class ConflictTests
         delta.Replay(record);
         _image = delta.Apply(_image.Provenance);
         publisher.OnMetadataUpdate(delta, _image);
+        publisher.OnMetadataVisible(delta);
     }
 
     private sealed class TimedController(TimeProvider time) : IControllerChannel
