@@ -49,6 +49,20 @@ public class NameTrackingStorageTests
     }
 
     [Fact]
+    public void A_directory_with_the_name_of_a_Windows_device_is_flushed_after_each_change()
+    {
+        // Windows resolves a device name only in a parent that exists.
+        string directory = Path.Combine(Paths.Output, "con.events-0");
+        _storage.CreateDirectory(directory);
+        _storage.FlushDirectory(directory);
+
+        _storage.WriteAllBytes(Path.Combine(directory, "new"), [1], flush: false);
+        _storage.FlushDirectory(directory);
+
+        Assert.Equal(2, _flushes);
+    }
+
+    [Fact]
     public void A_change_during_a_flush_is_flushed_by_the_next()
     {
         bool isFirst = true;

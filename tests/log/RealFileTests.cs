@@ -1,4 +1,5 @@
 using Compat.Platform.Files;
+using Compat.Platform.Processes;
 
 namespace Compat.Log.Tests;
 
@@ -8,7 +9,7 @@ public class RealFileTests
     public void A_log_on_real_files_survives_restart_crash_roll_and_deletion()
     {
         using var root = new TemporaryDirectory();
-        var storage = new FileSystemStorage();
+        IStorage storage = HostMachine.CreateStorage();
         LogFixture fixture = new(storage, root: root.Path);
         fixture.AppendValues("a", "b");
         fixture.Log.Roll();

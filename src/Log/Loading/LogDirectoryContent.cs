@@ -42,10 +42,10 @@ internal sealed class LogDirectoryContent(IStorage storage, LogFolder folder)
     }
 
     /// <summary>Whether there is an empty file of that name.</summary>
-    public bool IsEmpty(string name) => _files.TryGetValue(name, out long length) && length == 0;
+    public bool IsEmpty(string name) => _files.TryGetValue(name, out long listed) && listed == 0 && LengthOf(name) == 0;
 
     /// <summary>The length of a file that exists.</summary>
-    public long LengthOf(string name) => _files[name];
+    public long LengthOf(string name) => storage.CurrentLength(folder.File(name), _files[name]);
 
     private void List()
     {

@@ -29,6 +29,9 @@ public interface IStorage
     /// <summary>The entries whose names start with a prefix. A real file system does not look up the lengths of the others.</summary>
     IReadOnlyList<StorageEntry> List(string directory, string prefix) => [.. List(directory).Where(entry => entry.Name.StartsWith(prefix, StringComparison.Ordinal))];
 
+    /// <summary>The length of a listed file. A listing may have an outdated length for a file that is open or was open at a power loss.</summary>
+    long CurrentLength(string path, long listedLength) => listedLength;
+
     /// <summary>Moves a file or directory within one file system, atomically; a file at the target is replaced.</summary>
     void Rename(string from, string to);
 

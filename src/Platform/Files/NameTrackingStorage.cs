@@ -56,7 +56,7 @@ public sealed class NameTrackingStorage(IStorage files) : IStorage
         }
         finally
         {
-            for (string? made = Path.GetFullPath(path); made is not null; made = Path.GetDirectoryName(made))
+            for (string? made = KeyOf(path); made is not null; made = Path.GetDirectoryName(made))
             {
                 _directories.TryRemove(made, out _);
             }
@@ -65,6 +65,9 @@ public sealed class NameTrackingStorage(IStorage files) : IStorage
 
     /// <inheritdoc/>
     public IReadOnlyList<StorageEntry> List(string directory) => files.List(directory);
+
+    /// <inheritdoc/>
+    public long CurrentLength(string path, long listedLength) => files.CurrentLength(path, listedLength);
 
     /// <inheritdoc/>
     public void Rename(string from, string to) => Move(from, to, () => files.Rename(from, to));
@@ -101,7 +104,7 @@ public sealed class NameTrackingStorage(IStorage files) : IStorage
     /// <inheritdoc/>
     public void FlushDirectory(string path)
     {
-        string directory = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
+        string directory = KeyOf(path);
         if (_directories.TryGetValue(directory, out object? last) && last == Flushed)
         {
             return;
@@ -142,6 +145,9 @@ public sealed class NameTrackingStorage(IStorage files) : IStorage
     /// <inheritdoc/>
     public StorageVolume Volume(string directory) => files.Volume(directory);
 
+    // Without the final separator, Windows 10 would resolve a directory such as con.events-0 to a device.
+    private static string KeyOf(string path) => Path.TrimEndingDirectorySeparator(Path.GetFullPath(path + Path.DirectorySeparatorChar));
+
     private void Move(string from, string to, Action move)
     {
         try
@@ -158,7 +164,7 @@ public sealed class NameTrackingStorage(IStorage files) : IStorage
     // The path may itself be a directory, which another one can replace.
     private void OnNameChanged(string path)
     {
-        string changed = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
+        string changed = KeyOf(path);
         _directories.TryRemove(changed, out _);
         if (Path.GetDirectoryName(changed) is { } parent)
         {

@@ -52,6 +52,14 @@ public sealed class WindowsStorage(IStorage files, Action<TimeSpan> wait) : ISto
     public IReadOnlyList<StorageEntry> List(string directory) => files.List(WindowsPath.Of(directory));
 
     /// <inheritdoc/>
+    public long CurrentLength(string path, long listedLength)
+    {
+        // NTFS may update the length in a directory entry only when the file is closed.
+        using IStorageFile file = Open(path, StorageOpenMode.Existing);
+        return file.Length;
+    }
+
+    /// <inheritdoc/>
     public void Rename(string from, string to) => RetryWhileInUse(() => files.Rename(WindowsPath.Of(from), WindowsPath.Of(to)));
 
     /// <inheritdoc/>

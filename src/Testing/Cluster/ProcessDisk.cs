@@ -52,6 +52,8 @@ internal sealed class ProcessDisk(IStorage device, DiskCondition condition) : IS
         return device.List(directory);
     }
 
+    public long CurrentLength(string path, long listedLength) => device.CurrentLength(path, listedLength);
+
     public void Rename(string from, string to) => Change(() => device.Rename(from, to));
 
     public void MoveAside(string from, string to, string lastFile) => Change(() => device.MoveAside(from, to, lastFile));

@@ -131,10 +131,18 @@ internal sealed class FaultyStorage(IStorage inner) : IStorage
         return inner.List(directory);
     }
 
+    public long CurrentLength(string path, long listedLength) => inner.CurrentLength(path, listedLength);
+
     public void Rename(string from, string to)
     {
         CheckChange(StorageOperation.Rename, from);
         inner.Rename(from, to);
+    }
+
+    public void MoveAside(string from, string to, string lastFile)
+    {
+        CheckChange(StorageOperation.Rename, from);
+        inner.MoveAside(from, to, lastFile);
     }
 
     public bool DeleteFile(string path)

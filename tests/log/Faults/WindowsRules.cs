@@ -92,7 +92,7 @@ internal sealed partial class WindowsRules(IStorage files) : IStorage
         string path = Resolve(directory);
         return (IReadOnlyList<StorageEntry>)
         [
-            .. files.List(path),
+            .. files.List(path).Select(WithOutdatedLength),
             .. _open.Where(each => each.IsDeleted && Same(Path.GetDirectoryName(each.Path)!, path))
                 .Select(each => each.Path).Distinct().Select(each => new StorageEntry(Path.GetFileName(each), false, 0)),
         ];
@@ -193,6 +193,10 @@ internal sealed partial class WindowsRules(IStorage files) : IStorage
         _open.Add(open);
         return new HeldLock(this, held, open);
     });
+
+    // NTFS lists the length at the last close. Segments and indexes stay open from their creation, so that length may be 0.
+    private static StorageEntry WithOutdatedLength(StorageEntry entry) =>
+        Path.GetExtension(entry.Name) is ".log" or ".index" ? entry with { Length = 0 } : entry;
 
     private static bool Same(string one, string other) => one.Equals(other, StringComparison.OrdinalIgnoreCase);
 

@@ -250,7 +250,7 @@ internal sealed class SavingMachine(string root, int count = 1) : IRunningBroker
         {
             return new DirectoryInfo(root).EnumerateFiles("*", SearchOption.AllDirectories)
                 .Where(file => IsLimited(file.FullName))
-                .Sum(file => file.Length);
+                .Sum(file => file.Extension == ".log" ? Disk.CurrentLength(file.FullName, file.Length) : file.Length);
         }
         catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
         {
