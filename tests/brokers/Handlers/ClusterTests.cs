@@ -218,7 +218,9 @@ public class ClusterTests
 
         broker.Parts.Logs.Mover.MoveBytesPerSecond = long.MaxValue;
         await Eventually.True(() => broker.Parts.Logs.DirectoryOf(partition.TopicPartition) == target, broker.Time, TimeSpan.FromMilliseconds(100));
-        Assert.Equal(target.DirectoryId, broker.Parts.Image.Topics.Partition(partition.TopicPartition)!.DirectoryOf(broker.Parts.NodeId));
+
+        // The move ends when the assignment is committed, which may be before its image is visible.
+        await Eventually.True(() => broker.Parts.Image.Topics.Partition(partition.TopicPartition)!.DirectoryOf(broker.Parts.NodeId) == target.DirectoryId);
         Assert.Equal((true, 1), (partition.IsLeader, partition.Log.LogEndOffset));
     }
 
