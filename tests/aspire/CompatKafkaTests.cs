@@ -47,6 +47,7 @@ public class CompatKafkaTests
     }
 
     [Fact]
+    [Trait("Needs", "Time")]
     public async Task An_app_host_says_how_to_install_a_program_that_is_missing()
     {
         var errors = new ListLogger<CompatKafkaResource>(LogLevel.Error);

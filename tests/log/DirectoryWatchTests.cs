@@ -155,6 +155,7 @@ public sealed class DirectoryWatchTests : IDisposable
 
     private LogManager Start(string kind)
     {
+        Assert.SkipWhen(kind == "files" && OperatingSystem.IsWindows(), "Windows refuses to delete the lock file of a running broker.");
         _storage = kind == "files" ? new FileSystemStorage() : new MemoryStorage(_time);
         LogManager manager = Open();
         manager.OnDirectoryOffline = _offline.Add;

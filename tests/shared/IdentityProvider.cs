@@ -49,7 +49,7 @@ internal sealed class IdentityProvider : IAsyncDisposable
     /// <summary>The requests so far, each with its headers and form.</summary>
     public ConcurrentQueue<string> Requests { get; } = new();
 
-    public string Url => $"{(_certificate is null ? "http" : "https")}://localhost:{((IPEndPoint)_listener.LocalEndpoint).Port}";
+    public string Url => $"{(_certificate is null ? "http" : "https")}://127.0.0.1:{((IPEndPoint)_listener.LocalEndpoint).Port}";
 
     public int CountOf(string path) => Requests.Count(request => request.Split(' ')[1] == path);
 

@@ -15,6 +15,9 @@ internal static class SystemFeatures
 
     public static void RequireSignals() => Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows has no Unix signals.");
 
+    public static void RequireRefusalBeforeListen() =>
+        Assert.SkipWhen(OperatingSystem.IsMacOS(), "macOS does not answer on a bound port that does not listen.");
+
     public static void RequireDeviceFiles() => Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows has no /dev.");
 
     public static void RequireProcFiles() => Assert.SkipUnless(OperatingSystem.IsLinux(), "Only Linux has /proc.");

@@ -34,6 +34,9 @@ internal sealed class TestEnvironment : ITestPipelineStartup
         Environment.SetEnvironmentVariable("COMPAT_DATA_HOME", _dataHome.FullName);
         Environment.SetEnvironmentVariable("LC_ALL", OperatingSystem.IsMacOS() ? "en_US.UTF-8" : "C.UTF-8");
 
+        // Aspire would otherwise export the key of the user's development certificate, for which macOS opens a dialog.
+        Environment.SetEnvironmentVariable("ASPIRE_DCP_USE_DEVELOPER_CERTIFICATE", "false");
+
         // kcat would otherwise read the user's kcat.conf.
         string kcatConfig = Path.Combine(_dataHome.FullName, "kcat.conf");
         File.WriteAllText(kcatConfig, "");

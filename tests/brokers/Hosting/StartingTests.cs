@@ -41,7 +41,7 @@ public sealed class StartingTests : IAsyncDisposable
     [Fact]
     public async Task Clients_are_refused_and_other_controllers_are_heard()
     {
-        SkipWithoutRefusals();
+        SystemFeatures.RequireRefusalBeforeListen();
         Assert.Equal(SocketError.ConnectionRefused, await ConnectAsync(_broker.Listeners[0].Port));
         Assert.Equal(SocketError.Success, await ConnectAsync(_broker.ControllerListeners[0].Port));
         Assert.False(_start.IsCompleted);
@@ -70,7 +70,7 @@ public sealed class StartingTests : IAsyncDisposable
     [Fact]
     public async Task The_health_command_finds_neither_the_broker_nor_the_controller_ready()
     {
-        SkipWithoutRefusals();
+        SystemFeatures.RequireRefusalBeforeListen();
         Assert.Contains(Refused, await CommandAsync($"listeners={_broker.Listeners[0]}"), StringComparison.Ordinal);
         string controller = await CommandAsync(
             "process.roles=controller", $"listeners={_broker.ControllerListeners[0]}", $"controller.quorum.voters=1@127.0.0.1:{_broker.ControllerListeners[0].Port}");
@@ -100,9 +100,6 @@ public sealed class StartingTests : IAsyncDisposable
         _stop.Dispose();
         _others.Dispose();
     }
-
-    private static void SkipWithoutRefusals() =>
-        Assert.SkipWhen(OperatingSystem.IsMacOS(), "macOS does not answer on a bound port that does not listen.");
 
     private static async Task<SocketError> ConnectAsync(int port)
     {

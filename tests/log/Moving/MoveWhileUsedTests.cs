@@ -1,6 +1,6 @@
 using Compat.Log.Configuration;
 using Compat.Log.Tests.Faults;
-using Compat.Platform.Files;
+using Compat.Platform.Processes;
 using Compat.Wire;
 using Microsoft.Extensions.Logging.Abstractions;
 using static Compat.Log.Tests.Moving.MoveFixture;
@@ -99,7 +99,7 @@ public class MoveWhileUsedTests
         try
         {
             using LogManager manager = LogManager.Open(
-                new LogContext(new FileSystemStorage(), TimeProvider.System, new Random(1), NullLogger.Instance),
+                new LogContext(HostMachine.CreateStorage(), TimeProvider.System, new Random(1), NullLogger.Instance),
                 new LogManagerOptions { LogDirs = [Path.Combine(root, "a"), Path.Combine(root, "b")], ClusterId = "cluster", NodeId = 1, HasOtherNodes = true });
             manager.LoadLogs(_ => SmallSegments);
             manager.Start();

@@ -139,6 +139,7 @@ public class SeedRunTests
     [Fact]
     public async Task Clients_are_refused_until_the_brokers_listen()
     {
+        SystemFeatures.RequireRefusalBeforeListen();
         await using GatedCluster cluster = await StartAsync(3, _storage);
         await cluster.LoadAsync(target => target.Fill("orders", 0).Append(Batch(0, 5)));
         foreach (Brokers.Hosting.Broker broker in cluster.Brokers)

@@ -8,8 +8,8 @@ using Compat.Client.Cluster;
 using Compat.Client.Reading;
 using Compat.Log.Configuration;
 using Compat.Platform;
-using Compat.Platform.Files;
 using Compat.Platform.Network;
+using Compat.Platform.Processes;
 using Compat.Server.Startup;
 using Compat.Testing;
 using Compat.Wire;
@@ -48,7 +48,7 @@ public class ReleasedVersionsTests
         // The topics have no retention limit. The committed offsets must not expire either as the archive ages.
         string[] settings = [$"log.dirs={directory.Path}", "metrics.port=0", "metrics.host=127.0.0.1", "offsets.retention.minutes=100000000"];
         await using BrokerFixture broker = await BrokerFixture.StartAsync(
-            BrokerFixture.Options(new FileSystemStorage(), new LevelLoggers(), settings) with { CreateRequestMeter = () => new PrometheusMeter() });
+            BrokerFixture.Options(HostMachine.CreateStorage(), new LevelLoggers(), settings) with { CreateRequestMeter = () => new PrometheusMeter() });
         using var dialer = new SocketChannelDialer(new SocketOptions(-1, -1, 0));
         var options = new ClientOptions { BootstrapServers = [("localhost", broker.EndPoint.Port)] };
         await using KafkaClient client = KafkaClient.Create(new ClientSettings(new Dictionary<string, string>()), options, dialer, "1", TimeProvider.System, new Random(1));
