@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using Compat.Platform;
 using Compat.Wire;
 using Compat.Wire.Messages;
 using Compat.Wire.Records;
@@ -80,11 +81,15 @@ public class MetricsTests
         "dotnet_gc_allocated_bytes_total",
     ];
 
-    // Counted by the kernel, so not there on other systems.
-    private static readonly string[] AskedOfLinux =
+    private static readonly string[] AskedOfPoller =
     [
         "kafka_network_socketserver_networkprocessoravgidle_percent",
         "kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent",
+    ];
+
+    // Counted by the kernel, so not there on other systems.
+    private static readonly string[] AskedOfLinux =
+    [
         "kafka_server_kafkaserver_linux_disk_read_bytes",
         "kafka_server_kafkaserver_linux_disk_write_bytes",
     ];
@@ -112,7 +117,7 @@ public class MetricsTests
         await using MonitoredBroker broker = await MonitoredBroker.StartAsync();
         await broker.CreateTopicAsync("t");
         Dictionary<string, double> samples = await broker.ScrapeAsync();
-        Assert.Empty(Asked.Concat(OperatingSystem.IsLinux() ? AskedOfLinux : []).Except(samples.Keys));
+        Assert.Empty(Asked.Concat(OperatingSystem.IsLinux() ? AskedOfLinux : []).Concat(Capabilities.HasEpoll ? AskedOfPoller : []).Except(samples.Keys));
     }
 
     [Fact]

@@ -34,6 +34,7 @@ public sealed class NetworkFileSystemTests : IDisposable
     [Fact]
     public void A_lock_and_that_of_Kafka_exclude_each_other_even_after_a_second_attempt()
     {
+        Assert.SkipUnless(Capabilities.HasDirectOpen, "The test needs a handle without the runtime's advisory lock, as Kafka has.");
         using IStorageFile ofKafka = _storage.Open(_path, StorageOpenMode.OpenOrCreate);
         using (_storage.TryLock(_path))
         {
