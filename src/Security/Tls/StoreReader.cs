@@ -39,11 +39,16 @@ internal static partial class StoreReader
             : JksStore.IsJks(bytes) ? JksStore.Read(bytes, store.Password).Key(store.KeyPassword ?? store.Password)
             : KeyAmong(ReadPkcs12(bytes, store.Password, X509KeyStorageFlags.Exportable));
 
-        // Windows cannot use an in-memory key for TLS.
-        return Capabilities.NeedsStoredTlsKeys
-            ? found with { Certificate = X509CertificateLoader.LoadPkcs12(found.Certificate.Export(X509ContentType.Pfx), null) }
-            : found;
+        return Capabilities.NeedsStoredTlsKeys ? ForWindows(found) : found;
     });
+
+    /// <summary>
+    /// Windows cannot use an in-memory key for TLS. The runtime also adds the chain to the user's certificate store permanently.
+    /// Windows never sends a root, so the root is left out.
+    /// </summary>
+    internal static KeyAndChain ForWindows(KeyAndChain key) => new(
+        X509CertificateLoader.LoadPkcs12(key.Certificate.Export(X509ContentType.Pfx), null),
+        [.. key.Chain.Where(issuer => issuer.Subject != issuer.Issuer)]);
 
     /// <summary>The certificates that a node trusts.</summary>
     /// <exception cref="StoreException">There are none, or they cannot be read.</exception>

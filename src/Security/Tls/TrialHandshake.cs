@@ -1,7 +1,9 @@
 using System.Net;
 using System.Net.Security;
+using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Compat.Platform;
 using Compat.Platform.Network;
 
 namespace Compat.Security.Tls;
@@ -14,13 +16,16 @@ internal static class TrialHandshake
 {
     private const int CommonRsaBits = 2048;
 
-    /// <summary>Tries chosen cipher suites and unusual certificates. Other settings always work, so they cost no time at a start.</summary>
+    /// <summary>Tries chosen cipher suites, protocols and unusual certificates. Other settings always work, so they cost no time at a start.</summary>
     /// <exception cref="StoreException">The handshake fails.</exception>
     public static void Check(SslServerAuthenticationOptions listener)
     {
         SslStreamCertificateContext own = listener.ServerCertificateContext!;
         bool isCommon = IsCommon(own.TargetCertificate) && own.IntermediateCertificates.All(IsCommon);
-        if (isCommon && listener.CipherSuitesPolicy is null)
+
+        // A server on macOS or Windows 10 has no TLS 1.3.
+        bool mayLackProtocol = !Capabilities.HasOpenSsl && listener.EnabledSslProtocols == SslProtocols.Tls13;
+        if (isCommon && !mayLackProtocol && listener.CipherSuitesPolicy is null)
         {
             return;
         }
@@ -33,6 +38,11 @@ internal static class TrialHandshake
         string advice = isCommon
             ? $"ssl.cipher.suites needs an ECDHE suite for the {own.TargetCertificate.PublicKey.Oid.FriendlyName} key, or one of TLS 1.3"
             : $"use certificates with SHA-256 and a key of P-256 or of RSA with {CommonRsaBits} bits, and check ssl.cipher.suites";
+        if (isCommon && mayLackProtocol)
+        {
+            advice = "add TLSv1.2 to ssl.enabled.protocols";
+        }
+
         throw new StoreException($"no client could complete a TLS handshake ({problem}); {advice}");
     }
 

@@ -31,6 +31,20 @@ public sealed class TrustTests : IDisposable
             .Select(certificate => certificate.GetNameInfo(X509NameType.SimpleName, forIssuer: false)).Order());
 
     [Fact]
+    public void A_key_for_Windows_keeps_its_intermediate_authority_but_not_its_root()
+    {
+        using X509Certificate2 root = Issue("root", isAuthority: true);
+        using X509Certificate2 intermediate = Issue("intermediate", root, isAuthority: true);
+        using X509Certificate2 own = Issue("broker", intermediate);
+
+        KeyAndChain key = StoreReader.ForWindows(new KeyAndChain(own, [intermediate, root]));
+
+        using X509Certificate2 stored = key.Certificate;
+        Assert.True(stored.HasPrivateKey);
+        Assert.Equal(intermediate, Assert.Single(key.Chain));
+    }
+
+    [Fact]
     public async Task A_trust_store_may_have_hundreds_of_certificates()
     {
         X509Certificate2[] authorities = [.. Enumerable.Range(0, 300).Select(i => Issue($"authority {i}, OU={new string('u', 60)}, O={new string('o', 60)}, L={new string('l', 120)}", isAuthority: true))];

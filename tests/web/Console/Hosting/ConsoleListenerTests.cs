@@ -30,7 +30,7 @@ public class ConsoleListenerTests
         await using ConsoleFixture kafka = await ConsoleFixture.StartAsync(
             $"listeners={protocol}://localhost:0", $"inter.broker.listener.name={protocol}", "socket.request.max.bytes=2147483647", "sasl.enabled.mechanisms=PLAIN",
             """sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required user_alice="alice-pw";""", "connection.failed.authentication.delay.ms=1",
-            "ssl.keystore.type=PEM", $"ssl.keystore.certificate.chain={server.ExportCertificatePem()}", $"ssl.keystore.key={server.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem()}",
+            "ssl.keystore.type=PEM", $"ssl.keystore.certificate.chain={server.ExportCertificatePem()}", $"ssl.keystore.key={server.GetECDsaPrivateKey()!.ExportECPrivateKeyPem()}",
             "ssl.truststore.type=PEM", $"ssl.truststore.certificates={carol.ExportCertificatePem()}", "ssl.client.auth=required");
         string url = kafka.Brokers[0].ConsoleUrl!;
         using var http = new ConsoleHttp(url, new SocketsHttpHandler
@@ -58,7 +58,7 @@ public class ConsoleListenerTests
         using X509Certificate2 carol = CreateCertificate("carol");
         await using ConsoleFixture kafka = await ConsoleFixture.StartAsync(
             "listeners=SSL://localhost:0", "inter.broker.listener.name=SSL", "ssl.keystore.type=PEM",
-            $"ssl.keystore.certificate.chain={server.ExportCertificatePem()}", $"ssl.keystore.key={server.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem()}",
+            $"ssl.keystore.certificate.chain={server.ExportCertificatePem()}", $"ssl.keystore.key={server.GetECDsaPrivateKey()!.ExportECPrivateKeyPem()}",
             "ssl.truststore.type=PEM", $"ssl.truststore.certificates={carol.ExportCertificatePem()}", "ssl.client.auth=required");
         RemoteCertificateValidationCallback isServer = (_, shown, _, _) => server.Equals(shown);
         using var http = new ConsoleHttp(kafka.Brokers[0].ConsoleUrl!, new SocketsHttpHandler
