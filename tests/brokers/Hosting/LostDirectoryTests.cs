@@ -1,3 +1,4 @@
+using Compat.Brokers.Hosting;
 using Compat.Brokers.Tests.Transport;
 using Compat.Platform.Files;
 using Compat.Wire;
@@ -94,6 +95,16 @@ public class LostDirectoryTests
         CreateTopicsResponse response = await client.AskAsync<CreateTopicsRequest, CreateTopicsResponse>(
             new() { Topics = [new() { Name = name, NumPartitions = partitions, ReplicationFactor = 1 }], TimeoutMs = 10_000 }, 7);
         Assert.Equal(ErrorCode.None, response.Topics[0].ErrorCode);
+
+        // The broker reports each replica's directory in the background, and a stop cancels that report.
+        BrokerParts parts = fixture.Broker.Parts;
+        for (int index = 0; index < partitions; index++)
+        {
+            var partition = new TopicPartition(name, index);
+            await Eventually.True(() => parts.Image.Topics.Partition(partition) is { } registration
+                && parts.Logs.DirectoryOf(partition) is { } directory
+                && registration.DirectoryOf(parts.NodeId) == directory.DirectoryId);
+        }
     }
 
     private static async Task<int[]> UntilLeadersAsync(BrokerFixture fixture, string topic, Func<int[], bool> condition)

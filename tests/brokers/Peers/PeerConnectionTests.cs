@@ -1,12 +1,12 @@
 using Compat.Brokers.Handlers;
 using Compat.Brokers.Requests;
+using Compat.Brokers.Tests.Hosting;
 using Compat.Brokers.Tests.Transport;
 using Compat.Brokers.Transport;
 using Compat.Client.Peers;
 using Compat.Platform.Processes;
 using Compat.Wire;
 using Compat.Wire.Messages;
-using Microsoft.Extensions.Time.Testing;
 
 namespace Compat.Brokers.Tests.Peers;
 
@@ -15,7 +15,7 @@ public sealed class PeerConnectionTests : IAsyncDisposable
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
     private static readonly BrokerEndpoint Node = new("CONTROLLER", "node", 9093, 0);
 
-    private readonly FakeTimeProvider _time = new();
+    private readonly WatchedTime _time = new();
     private readonly MemoryDialer _dialer = new();
     private readonly ListingObserver _observer = new();
     private readonly IPeerConnection _connection;
@@ -135,7 +135,9 @@ public sealed class PeerConnectionTests : IAsyncDisposable
         Serve(silent);
         Task<PeerResult<ListGroupsResponse>> asked = AskAsync(maxSilence: TimeSpan.FromSeconds(2));
         await silent.Asked.Task;
-        await Eventually.True(() => asked.IsCompleted, _time, TimeSpan.FromMilliseconds(100));
+        await _time.UntilTimersAsync(TimeSpan.FromSeconds(2));
+        _time.Advance(TimeSpan.FromSeconds(2));
+        await Eventually.True(() => asked.IsCompleted);
 
         Assert.Equal((PeerFailure.TimedOut, "no answer to ListGroups within 2000 ms"), ((await asked).Failure, (await asked).Reason));
         silent.Release.SetResult();
@@ -200,7 +202,9 @@ public sealed class PeerConnectionTests : IAsyncDisposable
         Task<PeerResult<ListGroupsResponse>> second = AskAsync();
         Serve(new Groups());
         Assert.Equal(1, _dialer.Attempts);
-        await Eventually.True(() => second.IsCompleted, _time, TimeSpan.FromMilliseconds(20));
+        // Only the pause passes. More time would start another attempt beside a slow one.
+        _time.Advance(TimeSpan.FromMilliseconds(20));
+        await Eventually.True(() => second.IsCompleted);
         Assert.True((await second).IsAnswered);
         Assert.Equal(2, _dialer.Attempts);
     }

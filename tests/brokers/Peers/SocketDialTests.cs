@@ -36,11 +36,8 @@ public sealed class SocketDialTests : IDisposable
     [InlineData(true)]
     public async Task A_port_that_nobody_listens_on_is_a_reason(bool isStreaming)
     {
-        var listener = SocketChannelListener.Bind(new IPEndPoint(IPAddress.Loopback, 0), Options);
-        listener.Listen();
-        int port = listener.EndPoint.Port;
-        listener.Dispose();
-        DialResult dialled = await Dialer(isStreaming).DialAsync("127.0.0.1", port, default);
+        using HeldPorts closed = new(1);
+        DialResult dialled = await Dialer(isStreaming).DialAsync("127.0.0.1", closed[0], default);
         Assert.Null(dialled.Channel);
         Assert.NotEmpty(dialled.Reason!);
         Assert.Equal(SocketError.ConnectionRefused, dialled.Error);

@@ -31,7 +31,7 @@ public class ControllerAddressTests
             "controller.listener.names=CONTROLLER",
             string.Create(CultureInfo.InvariantCulture, $"controller.quorum.bootstrap.servers=localhost:{port}"));
         await broker.StartAsync(TestContext.Current.CancellationToken);
-        Assert.True(controller.Parts.Image.Cluster.IsActive(2));
+        await Eventually.True(() => controller.Parts.Image.Cluster.IsActive(2));
     }
 
     [Fact]

@@ -2,12 +2,12 @@ using System.Net;
 using Compat.Brokers.Handlers;
 using Compat.Brokers.Quotas;
 using Compat.Brokers.Requests;
+using Compat.Brokers.Tests.Hosting;
 using Compat.Brokers.Tests.Transport;
 using Compat.Brokers.Transport;
 using Compat.Platform.Processes;
 using Compat.Replication.Metadata;
 using Compat.Wire.Messages;
-using Microsoft.Extensions.Time.Testing;
 
 namespace Compat.Brokers.Tests.Quotas;
 
@@ -20,7 +20,7 @@ public class ConnectionQuotaTests
     private static readonly IPAddress Busy = IPAddress.Parse("10.0.0.1");
     private static readonly QuotaWindows Windows = new(11, TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(11));
 
-    private readonly FakeTimeProvider _time = new(DateTimeOffset.UnixEpoch.AddDays(1));
+    private readonly WatchedTime _time = new();
     private readonly ListLogger _log = new();
     private MetadataImage _image = MetadataImage.Empty;
     private ConnectionQuotas? _quotas;
@@ -39,12 +39,9 @@ public class ConnectionQuotaTests
         Task closed = Task.WhenAll(late.Select(client => client.AssertClosedAsync()));
         await AskAsync(clients, IPAddress.Parse("10.0.0.2"));
         await Eventually.True(() => _quotas!.Measure(Clients).Closed.PerSecond > 0);
+        await _time.UntilTimersAsync(Windows.Sample, late.Length);
         Assert.False(closed.IsCompleted);
-        await Eventually.True(() =>
-        {
-            _time.Advance(TimeSpan.FromMilliseconds(100));
-            return closed.IsCompleted;
-        });
+        _time.Advance(Windows.Sample);
         await closed;
         Assert.Equal(11, server.Connections.Count);
         Assert.Contains("connection_creation_rate", Assert.Single(_log.Lines), StringComparison.Ordinal);
@@ -94,12 +91,9 @@ public class ConnectionQuotaTests
             await AskAsync(brokers);
         }
 
+        await _time.UntilTimersAsync(Windows.Sample);
         Assert.False(late.IsCompleted);
-        await Eventually.True(() =>
-        {
-            _time.Advance(TimeSpan.FromMilliseconds(100));
-            return late.IsCompleted;
-        });
+        _time.Advance(Windows.Sample);
         await late;
         Assert.True(_quotas!.Measure(Clients).Accepted.WaitMs > 0);
     }

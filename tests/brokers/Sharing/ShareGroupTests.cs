@@ -4,6 +4,7 @@ using Compat.Brokers.Tests.Data;
 using Compat.Brokers.Tests.Groups;
 using Compat.Brokers.Tests.Hosting;
 using Compat.Brokers.Tests.Transport;
+using Compat.Brokers.Transport;
 using Compat.Log.Tests.Faults;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -152,7 +153,8 @@ public class ShareGroupTests
     [Fact]
     public async Task A_dead_letter_waits_until_its_record_can_be_read()
     {
-        await using MemoryBroker broker = await MemoryBroker.StartAsync();
+        // The clock runs during the waits below. Neither the connection nor the record, which is from 1970, may expire.
+        await using MemoryBroker broker = await MemoryBroker.StartAsync(new ConnectionLimits { MaxIdle = null }, "log.retention.ms=-1");
         using TestClient client = await broker.ConnectAsync();
         var member = new ShareMember(broker, client, "m");
         await member.KeepDeadLettersAsync("dlq");

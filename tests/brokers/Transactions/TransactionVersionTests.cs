@@ -1,5 +1,6 @@
 using Compat.Brokers.Tests.Hosting;
 using Compat.Brokers.Tests.Transport;
+using Compat.Brokers.Transport;
 using Compat.Replication.Metadata;
 using Compat.Replication.Partitions;
 using Compat.Wire;
@@ -28,7 +29,8 @@ public class TransactionVersionTests
     [MemberData(nameof(Changes))]
     public async Task An_open_transaction_goes_on_and_ends(short from, short to, bool isNewProtocol)
     {
-        await using MemoryBroker broker = await MemoryBroker.StartAsync();
+        // The clock runs until the abort is written, and the connection must outlast that.
+        await using MemoryBroker broker = await MemoryBroker.StartAsync(new ConnectionLimits { MaxIdle = null });
         using TestClient client = await broker.ConnectAsync();
         await SetLevelAsync(broker, from);
         var ended = new TransactionClient(client, "ended");

@@ -104,6 +104,9 @@ public class ConnectionLimitTests
     {
         await using ConnectionServer server = Start(new() { MaxOpenFiles = 2 }, out MemoryChannelListener clients, out _);
         TestClient idle = await ConnectAndAskAsync(clients);
+
+        // The server records the activity after it has sent the response.
+        await Eventually.True(() => server.Connections.Connections.Single().FindOldest(out bool isSending) is null && !isSending);
         _time.Advance(TimeSpan.FromSeconds(3));
         TestClient busy = await ConnectAndAskAsync(clients);
         Task<TestClient> administrator = ConnectAndAskAsync(clients);

@@ -170,10 +170,12 @@ public class ConnectionTests
         var handler = new HeldHandler();
         await using var server = new TestServer(handler);
         using TestClient busy = await server.ConnectAsync();
-        using TestClient idle = await server.ConnectAsync();
         await busy.SendAsync(new HeartbeatRequest(), 4);
-        await idle.AskAsync<ApiVersionsRequest, ApiVersionsResponse>(new(), 0);
         HeldHandler.Held held = (await handler.TakeAsync(1))[0];
+
+        // This one gets the higher id and is stopped last, so its end shows that both are stopped.
+        using TestClient idle = await server.ConnectAsync();
+        await idle.AskAsync<ApiVersionsRequest, ApiVersionsResponse>(new(), 0);
 
         Task stopping = server.Server.StopAsync(TimeSpan.FromMinutes(1));
         await idle.AssertClosedAsync();

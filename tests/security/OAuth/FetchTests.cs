@@ -26,11 +26,12 @@ public sealed class FetchTests : IDisposable
     public async Task Keys_are_read_again_in_time_and_for_an_unknown_one()
     {
         await using IdentityProvider provider = new();
-        FakeTimeProvider time = new();
+        WatchedTime time = new();
         using FetchedKeys keys = Fetch(provider, time);
         string first = provider.Sign();
         Assert.Single(await FindAsync(keys, first));
         Assert.Equal(1, provider.CountOf("/keys"));
+        await time.UntilTimersAsync(TimeSpan.FromHours(1));
 
         // The provider has another key from now on: the first token of it waits for that, and unknown ones after it do not.
         provider.Key = TestSigningKey.Rsa("second");
@@ -43,6 +44,7 @@ public sealed class FetchTests : IDisposable
         }
 
         Assert.Equal(2, provider.CountOf("/keys"));
+        await time.UntilTimersAsync(TimeSpan.FromHours(1), count: 2);
         time.Advance(TimeSpan.FromHours(1));
         await Eventually.True(() => provider.CountOf("/keys") == 3);
     }
@@ -75,15 +77,17 @@ public sealed class FetchTests : IDisposable
         WatchedTime time = new();
         using FetchedKeys keys = Fetch(provider, time);
         ValueTask<IReadOnlyList<SigningKey>> waiting = FindAsync(keys, provider.Sign());
-        await Eventually.True(() => provider.CountOf("/keys") >= 1);
+        TimeSpan backoff = TimeSpan.FromMilliseconds(100);
+        await time.UntilTimersAsync(backoff);
         provider.Status = "200 OK";
-        await Eventually.True(() => waiting.IsCompleted, time, TimeSpan.FromMilliseconds(10));
+        time.Advance(backoff);
+        await Eventually.True(() => waiting.IsCompleted);
         Assert.Single(await waiting);
         Assert.Single(_loggers.Lines, line => line.Text.Contains("cannot be read", StringComparison.Ordinal));
 
         provider.Status = "302 Found";
         int asked = provider.CountOf("/keys");
-        await Eventually.True(() => time.HasRefreshTimer);
+        await time.UntilTimersAsync(TimeSpan.FromHours(1));
         time.Advance(TimeSpan.FromHours(1));
         await Eventually.True(() => keys.Problem is not null, time, TimeSpan.FromMilliseconds(10));
         Assert.True(provider.CountOf("/keys") > asked);
@@ -276,22 +280,5 @@ public sealed class FetchTests : IDisposable
             ["listeners=SASL_PLAINTEXT://:9092", "inter.broker.listener.name=SASL_PLAINTEXT", "sasl.enabled.mechanisms=OAUTHBEARER", $"sasl.oauthbearer.token.endpoint.url={url}",
                 $"{OAuthConfig.AllowedUrls}={url}", .. settings]).Security!.ByListener["SASL_PLAINTEXT"].Sasl!.OAuth!;
         return new OAuthParts("test", new SettingFiles(), time, NullLogger.Instance).TokensOf(config, null);
-    }
-
-    // The refresh timer starts after the keys are delivered. If the clock advanced before that, the refresh would never be due.
-    private sealed class WatchedTime : FakeTimeProvider
-    {
-        public bool HasRefreshTimer { get; private set; }
-
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
-        {
-            ITimer timer = base.CreateTimer(callback, state, dueTime, period);
-            if (dueTime > TimeSpan.FromMinutes(2))
-            {
-                HasRefreshTimer = true;
-            }
-
-            return timer;
-        }
     }
 }
