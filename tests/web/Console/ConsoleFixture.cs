@@ -8,7 +8,6 @@ using Compat.Client.Producing;
 using Compat.Platform.Files;
 using Compat.Platform.Network;
 using Compat.Platform.Processes;
-using Compat.Web.Console.Hosting;
 using Compat.Web.Registry.Hosting;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -40,6 +39,8 @@ internal sealed class ConsoleFixture : IAsyncDisposable
 
     public TimeProvider Time { get; } = new ConsoleClock();
 
+    public ConsoleDeadlines Deadlines { get; } = new();
+
     public ListLogger Log { get; } = new();
 
     /// <summary>The first broker's console, as admin if the listener has logins.</summary>
@@ -69,7 +70,7 @@ internal sealed class ConsoleFixture : IAsyncDisposable
             : LocalCluster.Configure(inputs, brokers, storage, new Random(), reserved: reserved);
         foreach (BrokerConfig config in configs)
         {
-            fixture.Brokers.Add(new KafkaBroker(change(new BrokerOptions
+            BrokerOptions options = change(new BrokerOptions
             {
                 Config = config,
                 ReservedPorts = reserved,
@@ -79,8 +80,9 @@ internal sealed class ConsoleFixture : IAsyncDisposable
                 Loggers = fixture.Log,
                 CreateHttpServer = MetricsSite.Create,
                 CreateRegistry = RegistrySite.Create,
-                CreateConsole = ConsoleSite.Create,
-            })));
+                CreateConsole = fixture.Deadlines.CreateConsole,
+            });
+            fixture.Brokers.Add(new KafkaBroker(fixture.Deadlines.ApplyTo(options)));
         }
 
         await Task.WhenAll(fixture.Brokers.Select(broker => broker.StartAsync()));

@@ -183,6 +183,7 @@ public sealed class ForeignBrokerTests
     public async Task Records_page_sends_one_Fetch_to_a_hung_foreign_leader_and_recovers_with_it()
     {
         await using ConsoleFixture cluster = await StartAsync();
+        cluster.Deadlines.AreExtended = false;
         await cluster.PlaceAsync("t", [2], [2], [2], [1]);
         for (int partition = 0; partition < 4; partition++)
         {
@@ -231,6 +232,7 @@ public sealed class ForeignBrokerTests
     public async Task Console_lists_a_share_group_whose_offsets_are_late_and_then_shows_its_lag()
     {
         await using ConsoleFixture cluster = await StartAsync();
+        cluster.Deadlines.AreExtended = false;
         await cluster.PlaceAsync("t", [2]);
         await cluster.ProduceAsync("t", 0, "a", "b");
         string group = await cluster.FindGroupIdAsync("workers", coordinator: 2);
