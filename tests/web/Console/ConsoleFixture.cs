@@ -8,6 +8,7 @@ using Compat.Client.Producing;
 using Compat.Platform.Files;
 using Compat.Platform.Network;
 using Compat.Platform.Processes;
+using Compat.Replication.Metadata;
 using Compat.Web.Registry.Hosting;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -117,7 +118,25 @@ internal sealed class ConsoleFixture : IAsyncDisposable
     public async Task CreateTopicAsync(string topic, int partitions = 1)
     {
         await Client.CreateTopicAsync(topic, partitions);
-        await Eventually.True(() => Brokers.All(broker => broker.Parts.Image.Topics.TryGet(topic, out _)));
+        await WaitForTopicAsync(topic);
+    }
+
+    /// <summary>Waits until every broker's image has a topic. A leader accepts records even before its own image has it.</summary>
+    public Task WaitForTopicAsync(string topic) =>
+        Eventually.True(() => Brokers.All(broker => broker.Parts.Image.Topics.TryGet(topic, out _)));
+
+    /// <summary>Waits until every broker can report groups. A group's first request waits only for its own partition.</summary>
+    public async Task WaitForGroupCoordinatorsAsync()
+    {
+        await WaitForTopicAsync(TopicName.ConsumerOffsets);
+        await Eventually.True(() => Brokers.All(broker => broker.Parts.Groups.IsLoaded));
+    }
+
+    /// <summary>Waits until every broker can list transactions. ListTransactions fails while any partition is loading.</summary>
+    public async Task WaitForTransactionCoordinatorsAsync()
+    {
+        await WaitForTopicAsync(TopicName.TransactionState);
+        await Eventually.True(() => Brokers.All(broker => broker.Parts.Transactions.IsLoaded));
     }
 
     /// <summary>Writes records to a partition.</summary>

@@ -152,6 +152,7 @@ public sealed class ForeignBrokerTests
         await cluster.PlaceAsync("t", [2]);
         await using var producer = new Producer(cluster.Client, new ProducerOptions { TransactionalId = "tx" });
         await producer.InitializeAsync();
+        await cluster.WaitForTransactionCoordinatorsAsync();
         await producer.SendAsync(RecordCalls.Make(null, "open"));
         await producer.FlushAsync();
         await cluster.ProduceAsync("t", 0, "plain");

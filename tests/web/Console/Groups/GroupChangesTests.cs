@@ -96,6 +96,7 @@ public sealed class GroupChangesTests
 
         await producer.FlushAsync();
         await fixture.Client.CommitOffsetsAsync("billing", new Dictionary<TopicPartition, long> { [new("orders", 0)] = 5, [new("payments", 0)] = 1 });
+        await fixture.WaitForGroupCoordinatorsAsync();
         return fixture;
     }
 }

@@ -122,6 +122,7 @@ public sealed class GroupPageTests
         await using ConsoleFixture fixture = await ConsoleFixture.StartAsync(3, "offsets.topic.replication.factor=1", "offsets.topic.num.partitions=3");
         await fixture.CreateTopicAsync("orders");
         await new TestMember(fixture, "billing", "one").CommitAsync("orders", 0, 0);
+        await fixture.WaitForGroupCoordinatorsAsync();
         int coordinator = (await fixture.Http.UntilAsync("groups/billing", _ => true, isNew: true)).GetProperty("coordinator").GetInt32();
         int stopped = fixture.Brokers.FindIndex(broker => broker.Config.Node.NodeId == coordinator);
         ConsoleHttp http = fixture.HttpOf(broker: (stopped + 1) % 3);

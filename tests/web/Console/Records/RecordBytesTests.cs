@@ -40,6 +40,7 @@ public class RecordBytesTests
         foreach (string format in (string[])["ndjson", "csv"])
         {
             await kafka.Http.JsonAsync("POST", $"topics/{format}/records?format={format}", await kafka.Http.GetStringAsync($"topics/t/records?format={format}&zone=-03:30"));
+            await kafka.WaitForTopicAsync(format);
             Assert.Equal(exported, (await kafka.Http.GetStringAsync($"topics/{format}/records?format=ndjson")).Replace($"{{\"topic\":\"{format}\"", "{\"topic\":\"t\""));
         }
 

@@ -201,7 +201,7 @@ public class RecordListTests
         await using ConsoleFixture kafka = await ConsoleFixture.StartAsync(3);
         await kafka.Client.CreateTopicAsync("t", 3, replicationFactor: 1);
         await kafka.WriteAsync(Enumerable.Range(0, 3).Select(n => Make(null, $"{n}", n)));
-        await Eventually.True(() => kafka.Brokers[0].Parts.Image.Topics.TryGet("t", out _));
+        await kafka.WaitForTopicAsync("t");
         int lost = kafka.Brokers[2].Parts.Partitions.All.Single(each => each.TopicPartition.Topic == "t").TopicPartition.Partition;
         await kafka.Brokers[2].DisposeAsync();
 

@@ -97,6 +97,7 @@ public class TopicListTests
         await http.JsonAsync("POST", "topics", new { name = "single", partitions = 3, replicationFactor = 1 });
         await http.JsonAsync("POST", "topics", """{"name":"strict","partitions":1,"replicationFactor":3,"settings":{"min.insync.replicas":3}}""");
         await http.JsonAsync("POST", "topics", """{"name":"safe","partitions":2,"replicationFactor":3,"settings":{"min.insync.replicas":2}}""");
+        await fixture.WaitForTopicAsync("single");
         for (int partition = 0; partition < 3; partition++)
         {
             await fixture.ProduceAsync("single", partition, "a", "b");

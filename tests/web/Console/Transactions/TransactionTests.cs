@@ -18,6 +18,7 @@ public class TransactionTests
         for (int broker = 0; broker < 3; broker++)
         {
             await using Producer producer = await BeginAsync(console.ClientOf(clientId: $"checkout-{broker}"), "a/b c", "orders", 0, 1, 2);
+            await console.WaitForTransactionCoordinatorsAsync();
             ConsoleHttp http = console.HttpOf(broker: broker);
             JsonElement open = Assert.Single((await http.JsonAsync("transactions")).GetProperty("transactions").EnumerateArray());
             Assert.Equal("hides 3 records of orders 0, orders 1, orders 2 from committed readers", open.GetProperty("effect").GetString());
@@ -62,6 +63,7 @@ public class TransactionTests
         await using ConsoleFixture console = await ConsoleFixture.StartAsync(ConsoleFixture.Secure);
         await console.CreateTopicAsync("secret");
         await using Producer producer = await BeginAsync(console.ClientOf(clientId: "checkout"), "shop", "secret", 0);
+        await console.WaitForTransactionCoordinatorsAsync();
         ConsoleHttp alice = console.HttpOf("alice");
         Assert.Equal(0, (await alice.JsonAsync("transactions")).GetProperty("total").GetInt32());
 

@@ -28,6 +28,7 @@ public sealed class WhyTests
         await careful.FetchAsync("t", 0, readCommitted: true);
         await eager.HoldAsync("t", 0);
         await eager.FetchAsync("t", 0);
+        await fixture.WaitForGroupCoordinatorsAsync();
 
         for (int broker = 0; broker < brokers; broker++)
         {
@@ -198,6 +199,7 @@ public sealed class WhyTests
         await fixture.ProduceAsync("t", 0, "old");
         var worker = new TestMember(fixture, "mail", "worker");
         await worker.JoinShareAsync("t");
+        await fixture.WaitForGroupCoordinatorsAsync();
         await ExpectAsync(fixture, "mail", "no-offset");
         await worker.AcquireAsync("t");
         await ExpectAsync(fixture, "mail", "skipped");
@@ -231,6 +233,7 @@ public sealed class WhyTests
         await using ConsoleFixture fixture = await ConsoleFixture.StartAsync(3);
         await fixture.Client.CreateTopicAsync("t", 1, 3, new Dictionary<string, string> { ["min.insync.replicas"] = "3" });
         await fixture.ProduceAsync("t", 0, "replicated");
+        await fixture.WaitForTopicAsync("t");
         int leader = fixture.Brokers.FindIndex(broker => broker.Parts.Partitions.TryGet(new TopicPartition("t", 0), out var partition) && partition.IsLeader);
         await fixture.Brokers[(leader + 1) % 3].EndAsync(isWholeCluster: false);
         await using var producer = new Producer(fixture.Client, new ProducerOptions { Acks = 1, IsIdempotent = false });
@@ -268,6 +271,7 @@ public sealed class WhyTests
     {
         var producer = new Producer(fixture.ClientOf(clientId: "checkout"), new ProducerOptions { TransactionalId = id, TransactionTimeout = TimeSpan.FromMinutes(10) });
         await producer.InitializeAsync();
+        await fixture.WaitForTransactionCoordinatorsAsync();
         await producer.ProduceAsync(new ProducerRecord("t", null, new byte[1]));
         return producer;
     }
