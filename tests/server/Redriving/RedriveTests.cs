@@ -59,6 +59,7 @@ public class RedriveTests
         await using MemoryBroker broker = await StartAsync();
         using TestClient client = await broker.ConnectAsync();
         var dead = new List<Task>();
+        var clock = new Compat.Testing.KafkaClock(SteadyClock.Shared);
         var expected = new List<string>();
         for (int requests = 1; ; requests++)
         {
@@ -66,7 +67,7 @@ public class RedriveTests
             expected.AddRange(values);
             await WriteAsync(client, Topic, 0, [.. values.Select(value => Letter(value))]);
             var process = new MortalDialer(broker, requests);
-            Task<bool> run = RunAsync(Options with { TransactionRecords = 1, Timeout = TimeSpan.FromSeconds(1) }, process, new StringWriter());
+            Task<bool> run = RunAsync(Options with { TransactionRecords = 1 }, process, new StringWriter(), clock);
             await Task.WhenAny(run, process.Death);
             dead.Add(run);
             await RunAsync(Options, new MortalDialer(broker), new StringWriter());
@@ -79,6 +80,12 @@ public class RedriveTests
             }
         }
 
+        // The dead processes retry until their timeouts.
+        await Eventually.True(() =>
+        {
+            clock.Advance(Options.Timeout);
+            return dead.TrueForAll(each => each.IsCompleted);
+        });
         await Task.WhenAll(dead).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
     }
 
@@ -286,11 +293,11 @@ public class RedriveTests
         return (await RunAsync(options, new MortalDialer(broker), output), output.ToString());
     }
 
-    private static async Task<bool> RunAsync(RedriveOptions options, MortalDialer process, StringWriter output)
+    private static async Task<bool> RunAsync(RedriveOptions options, MortalDialer process, StringWriter output, TimeProvider? time = null)
     {
         var settings = new ClientSettings(new Dictionary<string, string>());
         var limits = new ClientOptions { Timeout = options.Timeout };
-        await using var client = KafkaClient.Create(settings, limits, process, "1.0", TimeProvider.System, new Random(0));
+        await using var client = KafkaClient.Create(settings, limits, process, "1.0", time ?? TimeProvider.System, new Random(0));
         return await RedriveTool.SendAsync(client, options, output.WriteLine, CancellationToken.None);
     }
 
