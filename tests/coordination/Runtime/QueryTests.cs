@@ -53,7 +53,7 @@ public sealed class QueryTests : IDisposable
         await _fixture.Add(10);
         await _fixture.Until(ErrorCode.None);
         await _fixture.Add(10);
-        Assert.Equal(ErrorCode.CoordinatorLoadInProgress, _fixture.Runtime.Unavailable(0));
+        await _fixture.Until(ErrorCode.CoordinatorLoadInProgress);
 
         await AssertReadsAsync(1);
 

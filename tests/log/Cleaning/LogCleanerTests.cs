@@ -98,17 +98,13 @@ public sealed class LogCleanerTests : IDisposable
     }
 
     [Fact]
-    public void After_a_look_that_found_nothing_the_next_one_comes_after_the_backoff()
+    public async Task After_a_look_that_found_nothing_the_next_one_comes_after_the_backoff()
     {
         Reopen(new LogCleanerOptions { BackoffMs = 5000 });
         _manager.Start();
         PartitionLog log = Dirty(First);
 
-        Eventually.Holds(() =>
-        {
-            _time.Advance(TimeSpan.FromMilliseconds(5000));
-            return log.CleanedOffset == 2;
-        });
+        await Eventually.True(() => log.CleanedOffset == 2, _time, TimeSpan.FromMilliseconds(5000));
 
         // It looks again at once after it has cleaned, and time stands still now.
         Eventually.Holds(() => _manager.Cleaner.TimeSinceLastRunMs == 0);

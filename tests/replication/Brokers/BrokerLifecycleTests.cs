@@ -157,7 +157,8 @@ public sealed class BrokerLifecycleTests : IAsyncDisposable
     {
         await StartAsync();
         int before = _controller.Heartbeats.Length;
-        await Eventually.True(() => _controller.Heartbeats.Length > before, _time, TimeSpan.FromMilliseconds(2_000));
+        _time.Advance(TimeSpan.FromMilliseconds(2_000));
+        await Eventually.True(() => _controller.Heartbeats.Length > before);
         before = _controller.Heartbeats.Length;
         _offline.Add(Id(2_001));
         Assert.False(_lifecycle.HasReported(Id(2_001)));
@@ -189,7 +190,9 @@ public sealed class BrokerLifecycleTests : IAsyncDisposable
         await StartAsync();
         int asked = 0;
         _controller.OnHeartbeat = request => new() { ShouldShutDown = request.WantShutDown && ++asked == 3, IsFenced = false };
-        Task stop = _lifecycle.ShutDownAsync(TimeSpan.FromSeconds(5));
+
+        // Only the controller may end the wait: the clock keeps advancing while the heartbeat loop is stalled.
+        Task stop = _lifecycle.ShutDownAsync(Timeout.InfiniteTimeSpan);
         await Eventually.True(() => stop.IsCompleted, _time, TimeSpan.FromMilliseconds(50));
         Assert.Equal(3, _controller.Heartbeats.Count(heartbeat => heartbeat.WantShutDown));
         _time.Advance(TimeSpan.FromSeconds(10));

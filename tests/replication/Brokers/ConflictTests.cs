@@ -48,7 +48,11 @@ public sealed class ConflictTests
         Publish(lifecycle, Broker(1));
 
         Task start = lifecycle.StartAsync();
-        await Eventually.True(() => start.IsCompleted && controller.Attempts > 10, _time, TimeSpan.FromSeconds(1));
+
+        // The steps are small, because the line is logged again after ten minutes.
+        await Eventually.True(() => controller.Attempts > 10, _time, TimeSpan.FromMilliseconds(100));
+        _time.Advance(options.RegistrationTimeout);
+        await Eventually.True(() => start.IsCompleted, _time, TimeSpan.FromMilliseconds(100));
 
         Assert.StartsWith(Expected, (await Assert.ThrowsAsync<BrokerRegistrationException>(() => start)).Message, StringComparison.Ordinal);
         Assert.StartsWith($"Broker 1 could not register: {Expected}", Assert.Single(logger.Lines), StringComparison.Ordinal);

@@ -11,12 +11,12 @@ using static Compat.Replication.Tests.Metadata.Records;
 
 namespace Compat.Replication.Tests.Quorum;
 
-/// <summary>Nodes of one quorum in this process, over a simulated network and in real time.</summary>
+/// <summary>Nodes of one quorum in this process, over a simulated network and on a clock that stops during stalls.</summary>
 internal sealed class KRaftCluster : IAsyncDisposable
 {
     private const int Port = 9093;
 
-    private readonly SimulatedNetwork _network = new(TimeProvider.System);
+    private readonly SimulatedNetwork _network = new(SteadyClock.Shared);
     private readonly Dictionary<int, MemoryStorage> _disks = [];
     private readonly Dictionary<int, int> _replaced = [];
     private readonly int _voters;
@@ -51,7 +51,7 @@ internal sealed class KRaftCluster : IAsyncDisposable
             MemoryStorage disk = _disks.TryGetValue(id, out MemoryStorage? left) ? left : _disks[id] = NewDisk(id);
             Storages[id] = new LeverStorage(disk);
             var quorum = new KRaftQuorum(
-                OptionsOf(id), new LogContext(Storages[id], TimeProvider.System, new Random(id), NullLogger.Instance), new Random(id), _network.From(Host(id)));
+                OptionsOf(id), new LogContext(Storages[id], SteadyClock.Shared, new Random(id), NullLogger.Instance), new Random(id), _network.From(Host(id)));
             var listener = new RecordingListener { OnBatch = OnBatch };
             Running[id] = (quorum, listener);
             Serve(id, quorum);
@@ -89,9 +89,15 @@ internal sealed class KRaftCluster : IAsyncDisposable
 
     public async Task<int> LeaderAsync()
     {
-        await Eventually.True(() => Running.Values.Select(node => node.Quorum.Leader).Distinct().ToArray() is [{ HasLeader: true } leader]
-            && Running.ContainsKey(leader.LeaderId) && Running[leader.LeaderId].Quorum.HighWatermark > 0, "a leader that all follow");
-        return Running.Values.First().Quorum.Leader.LeaderId;
+        int id = -1;
+        await Eventually.True(
+            () =>
+            {
+                id = Running.Values.Select(node => node.Quorum.Leader).Distinct().ToArray() is [var leader] ? leader.LeaderId : -1;
+                return Running.ContainsKey(id) && this[id].HighWatermark > 0;
+            },
+            "a leader that all follow");
+        return id;
     }
 
     /// <summary>Appends as whoever uses a quorum has to: on a busy machine a leader may lose its office meanwhile.</summary>
@@ -169,13 +175,13 @@ internal sealed class KRaftCluster : IAsyncDisposable
 
     private MemoryStorage NewDisk(int id)
     {
-        var disk = new MemoryStorage(TimeProvider.System);
+        var disk = new MemoryStorage(SteadyClock.Shared);
         if (IsFormattedWithVoters && id <= _voters)
         {
             string directory = $"{KRaftFixture.LogDirectory}/{MetadataLog.TopicPartition}";
             disk.CreateDirectory(directory);
             var voters = new VoterSet(1, [.. Enumerable.Range(1, _voters).Select(voter => new Voter(voter, Id(100 + voter), [EndpointOf(voter)]))]);
-            using var writer = new SnapshotFileWriter(disk, directory, OffsetAndEpoch.Bootstrap, 0, voters, TimeProvider.System, (_, _) => { });
+            using var writer = new SnapshotFileWriter(disk, directory, OffsetAndEpoch.Bootstrap, 0, voters, SteadyClock.Shared, (_, _) => { });
             writer.Freeze();
         }
         return disk;

@@ -20,7 +20,9 @@ public sealed class KRaftClusterTests
         }
         QuorumDescription described = cluster[await cluster.LeaderAsync()].Describe();
         Assert.Equal([1, 2, 3], described.Voters.Select(voter => voter.NodeId).Order());
-        Assert.All(described.Voters, voter => Assert.True(voter.LogEndOffset > 0));
+
+        // The leader learns a follower's offset only from its next fetch.
+        await Eventually.True(async () => cluster[await cluster.LeaderAsync()].Describe().Voters.All(voter => voter.LogEndOffset > 0));
     }
 
     [Fact]

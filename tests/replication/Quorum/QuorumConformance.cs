@@ -172,8 +172,10 @@ public abstract class QuorumConformance : IAsyncLifetime
         await Eventually.True(() => Quorum.Leader.Epoch == 2 && Quorum.Leader.IsLeader(1), "the next epoch");
         await Committed(Append("b"));
         await TopicsAre("a", "b");
+
+        // A listener that lags gets the committed batches before the leader changes.
+        await Eventually.True(() => _fixture.Listener.Events.Contains("leader 1 epoch 2"));
         Assert.Contains("leader -1 epoch 2", _fixture.Listener.Events);
-        Assert.Contains("leader 1 epoch 2", _fixture.Listener.Events);
         Quorum.Resign(1);
         Assert.Equal(2, Quorum.Leader.Epoch);
     }
