@@ -22,7 +22,7 @@ public sealed class KRaftClusterTests
         Assert.Equal([1, 2, 3], described.Voters.Select(voter => voter.NodeId).Order());
 
         // The leader learns a follower's offset only from its next fetch.
-        await Eventually.True(async () => cluster[await cluster.LeaderAsync()].Describe().Voters.All(voter => voter.LogEndOffset > 0));
+        await Eventually.True(async () => cluster[await cluster.LeaderAsync()].Describe().Voters.Count(voter => voter.LogEndOffset > 0) == 3);
     }
 
     [Fact]
