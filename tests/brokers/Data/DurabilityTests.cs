@@ -128,11 +128,16 @@ public class DurabilityTests
         await using MemoryBroker broker = await MemoryBroker.StartAsync(Default);
         using TestClient client = await broker.ConnectAsync();
         await broker.CreateTopicAsync(Other, 1);
+
+        // A new epoch is flushed if any topic is durable, and a late flush for it would also cover the next record.
+        var producer = new TransactionClient(client);
+        Assert.Equal(ErrorCode.None, await producer.InitAsync());
         IncrementalAlterConfigsResponse altered = await client.AskAsync<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(
             new() { Resources = [new() { ResourceType = 2, ResourceName = durable, Configs = [new() { Name = "flush.messages", Value = "1" }] }] }, 1);
         Assert.Equal(ErrorCode.None, altered.Responses[0].ErrorCode);
 
-        TransactionClient producer = await BeginAsync(broker, client);
+        Assert.Equal([ErrorCode.None], await producer.AddAsync(3, (Orders, 0)));
+        Assert.Equal(ErrorCode.None, await producer.ProduceAsync(11, 0, "a"));
         AssertFlushed(TopicName.TransactionState);
 
         await client.AskAsync<FindCoordinatorRequest, FindCoordinatorResponse>(new() { Key = "g" }, 2);
