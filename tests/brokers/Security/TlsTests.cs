@@ -137,7 +137,6 @@ public class TlsTests
     [Fact]
     public async Task Nothing_is_fetched_from_where_a_certificate_says()
     {
-        Assert.SkipWhen(OperatingSystem.IsWindows(), "Schannel may fetch the issuer for the test's own client.");
         await using BrokerFixture broker = await BrokerFixture.StartAsync([.. Listener, .. TestStores.KeyStore("PEM"), .. TestStores.TrustStore("PEM"), "ssl.client.auth=required"]);
         using var elsewhere = new TcpListener(System.Net.IPAddress.Loopback, 0);
         elsewhere.Start();
