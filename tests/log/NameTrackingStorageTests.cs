@@ -51,7 +51,7 @@ public class NameTrackingStorageTests
     [Fact]
     public void A_directory_with_the_name_of_a_Windows_device_is_flushed_after_each_change()
     {
-        // Windows resolves a device name only in a parent that exists.
+        // Only Windows 10 and wine resolve this name to a device, and only in a parent that exists.
         string directory = Path.Combine(Paths.Output, "con.events-0");
         _storage.CreateDirectory(directory);
         _storage.FlushDirectory(directory);
