@@ -6,14 +6,17 @@ passed=0 failed=0 skipped=0
 test_wrapper=()
 # The process ids of the suites that run in the background, by the name of their log.
 declare -A runs=()
+# Ends a project in which no test starts or finishes, and names its running tests. xunit would wait forever for a test that hangs,
+# and for a test process that was killed.
+readonly hang_limit=(-p:VSTestBlameHang=true -p:VSTestBlameHangTimeout=15m -p:VSTestBlameHangDumpType=none)
 
 # run_tests LOG [ARGUMENTS]. Everything is built already. Building again would disturb the release, and would make the test projects
 # wait for each other.
 run_tests() {
     local log="$output/$1.log"
     shift
-    VSTestNoBuild=true "${test_wrapper[@]}" dotnet test -c Release --no-restore "$@" 2>&1 | tee "$log" \
-        | grep --line-buffered --invert-match --extended-regexp '^ *$| -> |^Test run for|^A total of|^Starting test|^VSTest version'
+    VSTestNoBuild=true "${test_wrapper[@]}" dotnet test -c Release --no-restore "${hang_limit[@]}" "$@" 2>&1 | tee "$log" \
+        | grep --line-buffered --invert-match --extended-regexp '^ *$| -> |^Test run for|^A total of|^Starting test|^VSTest version|All tests finished running'
     return "${PIPESTATUS[0]}"
 }
 
@@ -25,6 +28,8 @@ count_tests() {
         's/^(Passed|Failed|Skipped)! +- Failed: *([0-9]+), Passed: *([0-9]+), Skipped: *([0-9]+),.*/\2 \3 \4/p' "$output/$1.log" \
         | awk '{ failed += $1; passed += $2; skipped += $3 } END { print failed + 0, passed + 0, skipped + 0, NR }')
     failed=$((failed + counts[0])) passed=$((passed + counts[1])) skipped=$((skipped + counts[2]))
+    # An aborted project also prints "Passed!", for the tests that had finished.
+    failed=$((failed + $(grep --count --fixed-strings 'The active test run was aborted' "$output/$1.log")))
     if [ "${counts[3]}" -ne "$2" ]; then
         printf '%s: only %d of %d test assemblies reported a result\n' "$1" "${counts[3]}" "$2"
         fail
