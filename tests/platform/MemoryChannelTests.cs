@@ -7,6 +7,8 @@ public class MemoryChannelTests
 {
     private const int Rounds = 2_000;
 
+    private static readonly IPEndPoint Address = new(IPAddress.Loopback, 9092);
+
     private int _begun;
     private int _ended;
 
@@ -15,8 +17,7 @@ public class MemoryChannelTests
     public async Task Whoever_sends_while_the_channel_ends_hears_of_it_by_the_result()
     {
         byte[] answer = new byte[MemoryChannel.WindowBytes];
-        var address = new IPEndPoint(IPAddress.Loopback, 9092);
-        (MemoryChannel Client, MemoryChannel Server)[] pairs = [.. Enumerable.Range(0, Rounds).Select(_ => MemoryChannel.CreatePair(address, address))];
+        (MemoryChannel Client, MemoryChannel Server)[] pairs = [.. Enumerable.Range(0, Rounds).Select(_ => MemoryChannel.CreatePair(Address, Address))];
         Array.ForEach(pairs, pair => pair.Client.Dispose());
         Task ending = Task.Factory.StartNew(
             () =>
@@ -44,6 +45,35 @@ public class MemoryChannelTests
 
         await ending;
         Assert.Empty(failures);
+    }
+
+    [Fact]
+    public async Task Every_receive_after_an_abort_fails()
+    {
+        (MemoryChannel channel, _) = MemoryChannel.CreatePair(Address, Address);
+
+        channel.Abort();
+
+        for (int attempt = 0; attempt < 3; attempt++)
+        {
+            Assert.Equal(IByteChannel.Failed, await channel.ReceiveAsync(new byte[1]).AsTask().WaitAsync(Eventually.Patience));
+        }
+    }
+
+    [Fact]
+    public async Task An_abort_ends_a_send_that_waits_behind_a_full_window()
+    {
+        byte[] window = new byte[MemoryChannel.WindowBytes];
+        for (int round = 0; round < Rounds; round++)
+        {
+            (MemoryChannel channel, _) = MemoryChannel.CreatePair(Address, Address);
+            Assert.Equal(window.Length, channel.TrySend(window));
+            Task<bool> sending = channel.SendAsync([new byte[1]]).AsTask();
+
+            channel.Abort();
+
+            Assert.False(await sending.WaitAsync(Eventually.Patience));
+        }
     }
 
     // A thread that sleeps would wake too late to be in the way.

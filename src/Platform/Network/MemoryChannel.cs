@@ -52,6 +52,12 @@ public sealed class MemoryChannel : IByteChannel
     /// <inheritdoc/>
     public async ValueTask<int> ReceiveAsync(Memory<byte> buffer)
     {
+        // The pipe cancels only one read.
+        if (Volatile.Read(ref _isAborted) != 0)
+        {
+            return IByteChannel.Failed;
+        }
+
         try
         {
             ReadResult result = await _incoming.ReadAsync();
@@ -126,8 +132,9 @@ public sealed class MemoryChannel : IByteChannel
     {
         if (Interlocked.Exchange(ref _isAborted, 1) == 0)
         {
-            _outgoing.CancelPendingFlush();
+            // The pipe cancels only one flush. In the other order, the woken sender could start another and wait for it forever.
             _outgoing.Complete();
+            _outgoing.CancelPendingFlush();
             _incoming.CancelPendingRead();
         }
     }
