@@ -61,8 +61,8 @@ internal sealed class ChannelStream(IByteChannel channel, TlsUse use) : Stream
     /// <summary>Whether read-ahead bytes are waiting to be decrypted.</summary>
     public bool HasAhead => _ahead is not null;
 
-    /// <summary>Whether no output is buffered or being sent.</summary>
-    public bool IsQuiet => !_isSending && HeldBytes == 0;
+    /// <summary>Whether no output is buffered or being sent. Output moves in that order, so the checks do too.</summary>
+    public bool IsQuiet => HeldBytes == 0 && !_isSending;
 
     /// <summary>How many encrypted bytes wait to be sent.</summary>
     public int HeldBytes
@@ -125,6 +125,7 @@ internal sealed class ChannelStream(IByteChannel channel, TlsUse use) : Stream
         lock (_lock)
         {
             (held, start, end) = (_held, _heldStart, _heldEnd);
+            _isSending = held is not null;
             _held = null;
             _heldStart = _heldEnd = 0;
         }
@@ -136,7 +137,6 @@ internal sealed class ChannelStream(IByteChannel channel, TlsUse use) : Stream
 
         try
         {
-            _isSending = true;
             return await channel.SendAsync([held.AsMemory(start, end - start)]);
         }
         finally

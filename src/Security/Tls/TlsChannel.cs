@@ -248,7 +248,8 @@ public sealed class TlsChannel : IByteChannel
     /// <summary>Sends close_notify, unless a send, an encryption or a decryption is in progress.</summary>
     private void SendCloseNotify()
     {
-        if (!_isReady || !_stream.IsQuiet || !_use.TryEnd())
+        // The stream stays quiet only after encryption has ended.
+        if (!_isReady || !_use.TryEnd() || !_stream.IsQuiet)
         {
             return;
         }
