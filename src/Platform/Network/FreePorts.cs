@@ -31,18 +31,42 @@ public static class FreePorts
     /// <exception cref="SocketException">No port can be bound on this machine.</exception>
     public static int Find(Random random, Action<int> bind)
     {
+        using Socket claim = Claim(random, bind);
+        return ((IPEndPoint)claim.LocalEndPoint!).Port;
+    }
+
+    /// <summary>
+    /// Finds a port like <see cref="Find"/>, and returns a UDP socket with the same number. While that socket is open, the searches
+    /// of all processes skip the port. It has no effect on TCP, and it ends with its process.
+    /// </summary>
+    internal static Socket Claim(Random random, Action<int> bind)
+    {
         for (int attempt = 1; ; attempt++)
         {
-            int port = random.Next(Lowest, Highest);
             try
             {
-                bind(port);
-                return port;
+                return ClaimPort(random.Next(Lowest, Highest), bind);
             }
             catch (SocketException) when (attempt < Attempts)
             {
-                // The port is in use or reserved by the system.
+                // The port is in use, claimed, or reserved by the system.
             }
+        }
+    }
+
+    private static Socket ClaimPort(int port, Action<int> bind)
+    {
+        var claim = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
+        try
+        {
+            claim.Bind(new IPEndPoint(IPAddress.Loopback, port));
+            bind(port);
+            return claim;
+        }
+        catch
+        {
+            claim.Dispose();
+            throw;
         }
     }
 

@@ -1,5 +1,6 @@
 using System.Net;
 using Compat.Platform.Files;
+using Compat.Platform.Network;
 
 namespace Compat.Testing.Cluster;
 

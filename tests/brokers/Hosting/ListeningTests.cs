@@ -88,11 +88,12 @@ public class ListeningTests
     }
 
     [Fact]
-    public void A_port_that_is_taken_on_all_addresses_is_not_free_on_loopback()
+    public async Task A_port_that_is_taken_on_all_addresses_is_not_free_on_loopback()
     {
+        using var ports = new HeldPorts(1);
+        int port = ports[0];
         using var other = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-        other.Bind(new IPEndPoint(IPAddress.Any, 0));
-        int port = ((IPEndPoint)other.LocalEndPoint!).Port;
+        other.Bind(new IPEndPoint(IPAddress.Any, port));
         other.Listen();
 
         SocketException exception = Assert.Throws<SocketException>(
@@ -100,7 +101,10 @@ public class ListeningTests
 
         Assert.Equal(SocketError.AddressAlreadyInUse, exception.SocketErrorCode);
         other.Dispose();
-        SocketChannelListener.ThrowIfTakenOnAllAddresses(new IPEndPoint(IPAddress.Loopback, port));
+
+        // A process that another test starts holds a copy of the socket until it executes its program.
+        await Eventually.True(
+            () => Xunit.Record.Exception(() => SocketChannelListener.ThrowIfTakenOnAllAddresses(new IPEndPoint(IPAddress.Loopback, port))) is null);
     }
 
     private static bool HasIPv6Loopback()

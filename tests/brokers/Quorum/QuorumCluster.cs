@@ -6,7 +6,6 @@ using Compat.Brokers.Hosting;
 using Compat.Brokers.Tests.Hosting;
 using Compat.Brokers.Tests.Transport;
 using Compat.Platform.Files;
-using Compat.Platform.Network;
 
 namespace Compat.Brokers.Tests.Quorum;
 
@@ -19,16 +18,17 @@ internal sealed class QuorumCluster : IAsyncDisposable
 
     // Nodes that start side by side are entered side by side.
     private readonly ConcurrentDictionary<int, Broker> _running = new();
+    private readonly HeldPorts _ports;
     private readonly string _voters;
     private int _seed;
 
     public QuorumCluster(int voters, params string[] settings)
     {
-        int[] ports = FreePorts.Take(voters, Random.Shared);
-        _voters = string.Join(',', ports.Select((port, i) => string.Create(CultureInfo.InvariantCulture, $"{i + 1}@localhost:{port}")));
+        _ports = new HeldPorts(voters);
+        _voters = string.Join(',', Enumerable.Range(0, voters).Select(i => string.Create(CultureInfo.InvariantCulture, $"{i + 1}@localhost:{_ports[i]}")));
         for (int id = 1; id <= voters; id++)
         {
-            Add(id, ["process.roles=broker,controller", $"listeners=PLAINTEXT://localhost:0,CONTROLLER://localhost:{ports[id - 1]}", .. settings]);
+            Add(id, ["process.roles=broker,controller", $"listeners=PLAINTEXT://localhost:0,CONTROLLER://localhost:{_ports[id - 1]}", .. settings]);
         }
     }
 
@@ -89,5 +89,7 @@ internal sealed class QuorumCluster : IAsyncDisposable
         {
             await broker.DisposeAsync();
         }
+
+        _ports.Dispose();
     }
 }

@@ -3,7 +3,6 @@ using System.Net.Sockets;
 using System.Text.RegularExpressions;
 using Compat.Brokers.Tests.Data;
 using Compat.Brokers.Tests.Transport;
-using Compat.Platform.Network;
 using Compat.Wire;
 using Compat.Wire.Messages;
 
@@ -187,7 +186,8 @@ public sealed partial class ProcessTests : IDisposable
     [Fact]
     public async Task As_in_the_image_everything_comes_from_the_environment_and_the_health_check_finds_the_broker()
     {
-        int metricsPort = FreePorts.Take(1, Random.Shared)[0];
+        using var ports = new HeldPorts(1);
+        int metricsPort = ports[0];
         var environment = new Dictionary<string, string>
         {
             ["KAFKA_LOG_DIRS"] = Data,
