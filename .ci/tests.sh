@@ -6,8 +6,7 @@ passed=0 failed=0 skipped=0
 test_wrapper=()
 # The process ids of the suites that run in the background, by the name of their log.
 declare -A runs=()
-# Ends a project in which no test starts or finishes, and names its running tests. xunit would wait forever for a test that hangs,
-# and for a test process that was killed.
+# Ends a project in which no test starts or finishes, and names its running tests. xunit would wait forever.
 readonly hang_limit=(-p:VSTestBlameHang=true -p:VSTestBlameHangTimeout=15m -p:VSTestBlameHangDumpType=none)
 
 # run_tests LOG [ARGUMENTS]. Everything is built already. Building again would disturb the release, and would make the test projects

@@ -41,7 +41,8 @@ internal sealed class ConsumerScene(ConsoleFixture fixture, KafkaClock clock, st
 
     /// <summary>librdkafka's calls block, and the brokers need the thread pool.</summary>
     public static Task BlockAsync(Action call) =>
-        Task.Factory.StartNew(call, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        Task.Factory.StartNew(call, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)
+            .WaitAsync(4 * Eventually.Patience);
 
     /// <summary>Reads some records and commits the last.</summary>
     public static Task ProcessAsync(IConsumer<Ignore, string> consumer, int count) =>
@@ -70,10 +71,14 @@ internal sealed class ConsumerScene(ConsoleFixture fixture, KafkaClock clock, st
             config.HeartbeatIntervalMs = 100;
         }
 
-        IConsumer<Ignore, string> consumer = new ConsumerBuilder<Ignore, string>(config)
-            .SetLogHandler((_, _) => { })
-            .SetPartitionsAssignedHandler((_, _) => { onAssigned?.Invoke(); })
-            .Build();
+        ConsumerBuilder<Ignore, string> builder = new ConsumerBuilder<Ignore, string>(config).SetLogHandler((_, _) => { });
+        if (onAssigned is not null)
+        {
+            // With a handler, Close can hang if an assignment has not been polled yet (librdkafka issue 4884).
+            builder.SetPartitionsAssignedHandler((_, _) => onAssigned());
+        }
+
+        IConsumer<Ignore, string> consumer = builder.Build();
         consumer.Subscribe(topic);
         return consumer;
     }

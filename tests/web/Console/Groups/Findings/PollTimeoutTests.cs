@@ -15,6 +15,12 @@ public sealed class PollTimeoutTests
         using IConsumer<Ignore, string> consumer = scene.Subscribe(protocol, pollMs: 6000);
         await ProcessAsync(consumer, 3);
 
+        // The membership must last a poll interval on the broker's clock, which falls behind librdkafka's on a busy machine.
+        DateTimeOffset longEnough = scene.Clock.GetUtcNow().AddSeconds(6);
+        consumer.Pause(consumer.Assignment);
+        await Eventually.True(() => consumer.Consume(0) is null && scene.Clock.GetUtcNow() >= longEnough);
+        consumer.Resume(consumer.Assignment);
+
         Assert.Contains("probably exceeded max.poll.interval.ms=6000", (await scene.ProblemAsync("poll-timeout")).Show("message"));
 
         var refusal = await Assert.ThrowsAsync<ConsumeException>(() => ProcessAsync(consumer, 17));
