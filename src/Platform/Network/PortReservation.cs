@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using Compat.Platform.Processes;
 
 namespace Compat.Platform.Network;
 
@@ -23,8 +22,8 @@ public sealed class PortReservation : IDisposable
 
     /// <summary>Reserves a free port on an address, or on both loopback addresses.</summary>
     /// <exception cref="SocketException">No port is free, or the address is not this machine's.</exception>
-    public static PortReservation Take(IPAddress address) =>
-        Capabilities.CanHoldPorts ? new(BindAll(AddressesOf(address), port: 0)) : Claim(address, HostMachine.CreateRandom());
+    public static PortReservation Take(IPAddress address, Random random) =>
+        Capabilities.CanHoldPorts ? new(BindAll(AddressesOf(address), port: 0)) : Claim(address, random);
 
     /// <summary>Releases the port.</summary>
     public void Dispose() => _sockets.ForEach(socket => socket.Dispose());

@@ -1,6 +1,7 @@
 using System.Net;
 using Compat.Platform.Files;
 using Compat.Platform.Network;
+using Compat.Platform.Processes;
 
 namespace Compat.Testing.Cluster;
 
@@ -26,7 +27,7 @@ internal sealed class Machine(IStorage device) : IDisposable
     {
         if (!_ports.TryGetValue((address, index), out PortReservation? port))
         {
-            port = _ports[(address, index)] = PortReservation.Take(address);
+            port = _ports[(address, index)] = PortReservation.Take(address, HostMachine.CreateRandom());
         }
 
         return port.Port;
