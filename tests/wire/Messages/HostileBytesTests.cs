@@ -19,21 +19,24 @@ public class HostileBytesTests
     // What a small frame may cost beyond twice its size: the message itself, its lists, and the exception with its text and trace.
     private const int SmallAllowance = 16 << 10;
 
+    // An object's header, padding and reference have no bytes in the frame. Hundreds of valid objects therefore exceed SmallAllowance.
+    private const int ObjectAllowance = 64;
+
     public static TheoryData<string> Messages => SchemaPages.MessageNames;
 
     [Theory]
     [MemberData(nameof(Messages))]
-    public void A_truncated_frame_is_refused(string name) => ForEveryVersion(name, (codec, version, frame, random) =>
+    public void A_truncated_frame_is_refused(string name) => ForEveryVersion(name, (codec, version, frame, allowance, random) =>
     {
         for (int length = 0; length < frame.Length; length += 1 + (frame.Length / 48))
         {
-            Assert.False(DecodesWithin(codec, frame.AsMemory(0, length), version, SmallAllowance));
+            Assert.False(DecodesWithin(codec, frame.AsMemory(0, length), version, allowance));
         }
     });
 
     [Theory]
     [MemberData(nameof(Messages))]
-    public void A_mutated_frame_is_read_or_refused(string name) => ForEveryVersion(name, (codec, version, frame, random) =>
+    public void A_mutated_frame_is_read_or_refused(string name) => ForEveryVersion(name, (codec, version, frame, allowance, random) =>
     {
         for (int i = 0; i < Mutations && frame.Length > 0; i++)
         {
@@ -43,13 +46,13 @@ public class HostileBytesTests
                 mutated[random.Next(mutated.Length)] = (byte)(random.Next(3) switch { 0 => 0xff, 1 => 0x7f, _ => random.Next(256) });
             }
 
-            DecodesWithin(codec, mutated, version, SmallAllowance);
+            DecodesWithin(codec, mutated, version, allowance);
         }
     });
 
     [Theory]
     [MemberData(nameof(Messages))]
-    public void A_false_count_in_a_large_frame_costs_no_more_than_the_stated_limit(string name) => ForEveryVersion(name, (codec, version, frame, random) =>
+    public void A_false_count_in_a_large_frame_costs_no_more_than_the_stated_limit(string name) => ForEveryVersion(name, (codec, version, frame, _, random) =>
     {
         byte[] large = new byte[frame.Length + MediumFrame];
         for (int i = 0; i < FalseCounts; i++)
@@ -112,15 +115,17 @@ public class HostileBytesTests
         }
     }
 
-    private static void ForEveryVersion(string name, Action<MessageCodec, short, byte[], Random> body)
+    private static void ForEveryVersion(string name, Action<MessageCodec, short, byte[], long, Random> body)
     {
         MessageSchema message = SchemaPages.Message(name);
         MessageCodec codec = MessageCodec.Of(message);
         Random random = new(TestSeeds.One(Seed));
         for (int version = message.Versions.Low; version <= message.Versions.High; version++)
         {
-            byte[] frame = MessageCodec.Encode(new MessageValues(message, (short)version).Create(random), (short)version);
-            body(codec, (short)version, frame, random);
+            var values = new MessageValues(message, (short)version);
+            byte[] frame = MessageCodec.Encode(values.Create(random), (short)version);
+            long allowance = Math.Max(SmallAllowance, ObjectAllowance * values.CreatedObjects);
+            body(codec, (short)version, frame, allowance, random);
         }
     }
 

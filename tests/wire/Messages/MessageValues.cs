@@ -10,6 +10,9 @@ public sealed class MessageValues(MessageSchema message, short version)
 
     private static readonly string[] Texts = ["", "a", "topic-0", "ü€😀", new('x', 127), new('y', 200)];
 
+    /// <summary>The number of lists, structures and strings in the messages that were created.</summary>
+    public int CreatedObjects { get; private set; }
+
     /// <summary>Makes a message with values for every field of the version.</summary>
     public IWireMessage Create(Random random)
     {
@@ -43,6 +46,7 @@ public sealed class MessageValues(MessageSchema message, short version)
         }
 
         IList list = (IList)Activator.CreateInstance(property)!;
+        CreatedObjects++;
         for (int count = random.Next(MaxElements + 1); count > 0; count--)
         {
             list.Add(Element(property.GenericTypeArguments[0], field, random));
@@ -57,6 +61,7 @@ public sealed class MessageValues(MessageSchema message, short version)
         {
             case FieldType.Struct:
                 object inner = Activator.CreateInstance(type)!;
+                CreatedObjects++;
                 Fill(inner, FieldsOf(field), random);
                 return inner;
             case FieldType.Bool:
@@ -78,6 +83,7 @@ public sealed class MessageValues(MessageSchema message, short version)
             case FieldType.Uuid:
                 return new Uuid((ulong)Number(random), (ulong)Number(random));
             case FieldType.String:
+                CreatedObjects++;
                 return Texts[random.Next(Texts.Length)];
             case FieldType.Bytes:
                 return new ReadOnlyMemory<byte>(Bytes(random));
