@@ -18,7 +18,7 @@ public sealed class DiscoveryTests(ZooKeeperServer server) : IClassFixture<ZooKe
     private const string ShortSession = "zookeeper.session.timeout.ms=1000";
     private const string NoWait = "zookeeper.connection.timeout.ms=0";
 
-    private readonly ComposeProject _project = new(server.Port);
+    private readonly ComposeProject _project = server.CreateProject();
 
     public async ValueTask InitializeAsync() => await server.RequireAsync();
 

@@ -8,7 +8,7 @@ public sealed class LegacyToolTests(ZooKeeperServer server) : IClassFixture<ZooK
 {
     private const string Module = "sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required";
 
-    private readonly ComposeProject _project = new(server.Port);
+    private readonly ComposeProject _project = server.CreateProject();
 
     public async ValueTask InitializeAsync() => await server.RequireAsync();
 

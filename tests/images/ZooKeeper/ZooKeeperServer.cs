@@ -17,12 +17,7 @@ public sealed class ZooKeeperServer : IDisposable
     /// <summary>Waits until the server grants sessions. Without the package the test is skipped, unless COMPAT_REQUIRE_CLIENTS is 1.</summary>
     public async Task RequireAsync()
     {
-        if (!File.Exists(Jar))
-        {
-            Programs.Missing("ZooKeeper", $"{Jar} does not exist");
-        }
-
-        Programs.Require("java");
+        RequireInstallation();
         _process ??= Start();
         _process.Watch();
         using var dialer = new SocketChannelDialer(new SocketOptions(-1, -1, 0));
@@ -37,6 +32,23 @@ public sealed class ZooKeeperServer : IDisposable
         _process?.Dispose();
         _directory.Dispose();
         _port.Dispose();
+    }
+
+    /// <summary>Skips before the project has a directory, because xunit does not dispose of a test that skips while it starts.</summary>
+    internal ComposeProject CreateProject()
+    {
+        RequireInstallation();
+        return new ComposeProject(Port);
+    }
+
+    private static void RequireInstallation()
+    {
+        if (!File.Exists(Jar))
+        {
+            Programs.Missing("ZooKeeper", $"{Jar} does not exist");
+        }
+
+        Programs.Require("java");
     }
 
     private ChildProcess Start()
