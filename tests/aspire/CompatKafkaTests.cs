@@ -12,6 +12,11 @@ public class CompatKafkaTests
 {
     private static readonly string Broker = typeof(CompatKafkaTests).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>().Single(each => each.Key == "broker").Value!;
 
+    [Theory]
+    [InlineData(typeof(ExecutableResource))]
+    [InlineData(typeof(IResourceWithConnectionString))]
+    public void The_resource_keeps_its_released_base_types(Type baseType) => Assert.True(typeof(CompatKafkaResource).IsAssignableTo(baseType));
+
     [Fact]
     [Trait("Needs", "Time")]
     public async Task An_app_host_runs_a_broker_that_clients_find_by_its_connection_string()
