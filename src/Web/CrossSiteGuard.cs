@@ -85,7 +85,7 @@ internal sealed class CrossSiteGuard(IReadOnlyCollection<string?> configuredHost
     }
 
     /// <summary>A page can omit Referer, and in some browsers replace User-Agent. It cannot remove Accept-Language.</summary>
-    private static bool IsFromBrowser(IHeaderDictionary headers)
+    public static bool IsFromBrowser(IHeaderDictionary headers)
     {
         if (headers.ContainsKey("Origin") || headers.ContainsKey(FetchSite))
         {

@@ -9,7 +9,7 @@ namespace Compat.Web;
 
 /// <summary>
 /// A site without logins. It applies the limits to each request and calls its route, which finds the complete body in memory.
-/// A change needs JSON and a known host name.
+/// A change needs a known host name, and from a browser also the JSON content type.
 /// </summary>
 internal sealed partial class PlainSite(RouteTable<Route<RequestDelegate>> routes, CrossSiteGuard guard, TimeProvider time, ILogger logger)
     : IHttpApplication<HttpContext>
@@ -129,7 +129,7 @@ internal sealed partial class PlainSite(RouteTable<Route<RequestDelegate>> route
             return response.SendTextAsync(StatusCodes.Status405MethodNotAllowed, "only GET\n");
         }
 
-        if (LacksJsonType(context.Request))
+        if (CrossSiteGuard.IsFromBrowser(context.Request.Headers) && LacksJsonType(context.Request))
         {
             return response.SendErrorAsync(StatusCodes.Status415UnsupportedMediaType, "send the header Content-Type: application/json");
         }

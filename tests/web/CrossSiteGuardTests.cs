@@ -59,11 +59,12 @@ public class CrossSiteGuardTests
             Assert.Equal(HttpStatusCode.Forbidden, (await browser.GetAsync(url)).StatusCode);
         }
 
+        browser.DefaultRequestHeaders.Host = null;
         foreach (string? type in (string?[])[null, "application/x-www-form-urlencoded", "text/plain; application/json"])
         {
             using var content = new ByteArrayContent([]);
             content.Headers.TryAddWithoutValidation("Content-Type", type);
-            Assert.Equal(HttpStatusCode.UnsupportedMediaType, (await kafka.Http.PostAsync($"{metrics}/faults", content)).StatusCode);
+            Assert.Equal(HttpStatusCode.UnsupportedMediaType, (await browser.PostAsync($"{metrics}/faults", content)).StatusCode);
         }
     }
 

@@ -120,13 +120,29 @@ public class FaultResourceTests
     }
 
     [Fact]
+    public async Task A_program_adds_a_fault_with_the_content_type_of_curl()
+    {
+        await using MonitoredBroker broker = await MonitoredBroker.StartAsync("faults.enable=true");
+        using HttpClient client = new();
+        string url = $"http://localhost:{broker.Broker.MetricsPort}/faults";
+        using StringContent form = new("""{"drop":true}""", Encoding.UTF8, "application/x-www-form-urlencoded");
+
+        using HttpResponseMessage posted = await client.PostAsync(url, form);
+
+        posted.EnsureSuccessStatusCode();
+        Assert.NotEqual("[]", await client.GetStringAsync(url));
+    }
+
+    [Fact]
     public async Task Web_pages_cannot_change_faults()
     {
         await using MonitoredBroker broker = await MonitoredBroker.StartAsync("faults.enable=true");
         using HttpClient client = new();
         string url = $"http://localhost:{broker.Broker.MetricsPort}/faults";
         using StringContent form = new("""{"drop":true}""", Encoding.UTF8, "text/plain");
+        client.DefaultRequestHeaders.Add("Accept-Language", "en");
         using HttpResponseMessage posted = await client.PostAsync(url, form);
+        client.DefaultRequestHeaders.Clear();
         client.DefaultRequestHeaders.Host = "rebound.example";
         using HttpResponseMessage rebound = await client.PostAsJsonAsync(url, new { drop = true });
         Assert.Equal("[]", await client.GetStringAsync(url));
