@@ -1,3 +1,5 @@
+using Compat.Client.Producing;
+
 namespace Compat.Tools.Tests;
 
 public sealed class ReadToolTests(SharedKafka shared)
@@ -94,6 +96,31 @@ public sealed class ReadToolTests(SharedKafka shared)
 
         Assert.Equal((1, ""), (result.ExitCode, result.Out));
         Assert.StartsWith(message.Replace("TOPIC", topic), result.Error);
+    }
+
+    [Theory]
+    [InlineData("", "abc", "an aborted transaction at offset 0")]
+    [InlineData("--command-property max.partition.fetch.bytes=1", "abc", "an aborted transaction at offset 0")]
+    [InlineData("--offset 2", "bc", "a transaction at offset 4 that may be open")]
+    [InlineData("--isolation-level read_committed", "b", null)]
+    [InlineData("--isolation-level read_uncommitted", "abc", null)]
+    public async Task Uncommitted_records_get_one_warning_unless_a_level_is_chosen(string arguments, string expected, string? warning)
+    {
+        string topic = await shared.CreateTopicAsync();
+        await using var setup = new GroupSetup(shared.Kafka);
+        await using var producer = new Producer(setup.Client, new ProducerOptions { TransactionalId = topic });
+        await producer.ProduceAsync(new ProducerRecord(topic, null, "a"u8.ToArray()));
+        await producer.AbortAsync();
+        await producer.ProduceAsync(new ProducerRecord(topic, null, "b"u8.ToArray()));
+        await producer.CommitAsync();
+        await producer.ProduceAsync(new ProducerRecord(topic, null, "c"u8.ToArray()));
+
+        ToolResult result = await shared.RunAsync("read", [topic, "--format", "%s", .. arguments.Split(' ', StringSplitOptions.RemoveEmptyEntries)]);
+        await producer.AbortAsync();
+
+        Assert.Equal((0, expected), (result.ExitCode, result.Out));
+        Assert.Equal(warning is null ? 0 : 1, result.Error.Count('\n'));
+        Assert.Contains(warning ?? "", result.Error);
     }
 
     private async Task<string> CreateTopicAsync(int partitions)

@@ -12,6 +12,7 @@ namespace Compat.Client.Reading;
 public sealed class FetchedRecords
 {
     private readonly List<RecordBatch> _batches = [];
+    private readonly List<RecordBatch>? _markers;
     private readonly long _from;
 
     /// <summary>Selects the batches of a response to a fetch from an offset, and verifies their checksums.</summary>
@@ -41,6 +42,8 @@ public sealed class FetchedRecords
             if (batch.IsControl)
             {
                 abortedProducers.Remove(batch.ProducerId);
+                _markers ??= [];
+                _markers.Add(batch);
             }
             else if (!batch.IsTransactional || !abortedProducers.Contains(batch.ProducerId))
             {
@@ -65,6 +68,9 @@ public sealed class FetchedRecords
 
     /// <summary>The batches with visible records. The first may start before the fetch offset.</summary>
     public IReadOnlyList<RecordBatch> Batches => _batches;
+
+    /// <summary>The control batches, which end transactions.</summary>
+    public IReadOnlyList<RecordBatch> Markers => _markers ?? [];
 
     /// <summary>The leader epoch of the last batch; null without batches.</summary>
     internal int? LastEpoch { get; }

@@ -18,6 +18,8 @@ namespace Compat.Tools.Reading;
 /// <summary>compat read: prints a topic without a group, and never changes the cluster.</summary>
 internal static class ReadTool
 {
+    private const string IsolationLevel = "isolation.level";
+
     public static Command Declare() => new(
         Dialect.Own,
         "Prints the records of a topic, up to its current end.\nEach line has the time in UTC, PARTITION@OFFSET, the key, the value and the headers, separated by tabs.",
@@ -51,6 +53,8 @@ internal static class ReadTool
         ParsedArguments arguments = run.Arguments;
         string name = arguments.Words is [var word] ? word : throw new UsageException("Name exactly one topic, as in: compat read orders");
         Dictionary<string, string> properties = PropertiesOf(run);
+        UncommittedRecords? uncommitted = properties.ContainsKey(IsolationLevel) ? null : new(text => run.Error.WriteLine($"compat read: {text}"));
+        properties.TryAdd(IsolationLevel, "read_uncommitted");
         var formats = FormatOptions.Of(arguments);
         RemoteSchemas? schemas = arguments.Has("registry") || formats.NeedsSchema ? run.RegistryOfCommand(properties) : null;
         var decoder = new LenientDecoder(schemas, name, formats, run.Error);
@@ -88,8 +92,9 @@ internal static class ReadTool
         }
 
         printer.SortsByTime = ranges.AreFewAndMixed;
-        await ranges.ScanAsync(printer.Print);
+        await ranges.ScanAsync(printer.Print, uncommitted);
         printer.Flush();
+        uncommitted?.WarnOfUnfinished();
         printer.SortsByTime = false;
         if (!run.Out.IsClosed && await watch.FindChangeAsync() is { } change)
         {
@@ -108,7 +113,7 @@ internal static class ReadTool
             {
                 StartOf = each => skipped.Contains(each) ? startOfSkipped : ranges.EndOf(each),
             };
-            await FollowAsync(run, consumer, printer);
+            await FollowAsync(run, consumer, printer, uncommitted);
         }
 
         int exitCode = ReportUndecoded(run, decoder);
@@ -155,7 +160,7 @@ internal static class ReadTool
         }
     }
 
-    private static async Task FollowAsync(ToolRun run, Consumer consumer, ReadPrinter printer)
+    private static async Task FollowAsync(ToolRun run, Consumer consumer, ReadPrinter printer, UncommittedRecords? uncommitted)
     {
         try
         {
@@ -168,6 +173,8 @@ internal static class ReadTool
                 }
 
                 printer.Flush();
+                uncommitted?.Observe(records, end: long.MaxValue);
+                uncommitted?.WarnOfUnfinished();
             }
         }
         finally
@@ -180,7 +187,10 @@ internal static class ReadTool
     {
         Dictionary<string, string> properties = run.OwnCommandProperties();
         properties.TryAdd("client.id", "compat-read");
-        properties["isolation.level"] = run.Arguments.Text("isolation-level") ?? properties.GetValueOrDefault("isolation.level", "read_uncommitted");
+        if (run.Arguments.Text("isolation-level") is { } level)
+        {
+            properties[IsolationLevel] = level;
+        }
 
         // A settings file may belong to an application, whose group this command must not touch.
         properties.Remove("group.id");

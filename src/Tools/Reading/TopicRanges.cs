@@ -71,7 +71,7 @@ internal sealed class TopicRanges(KafkaClient client, ReaderOptions options, Log
         _ranges = _ranges.ConvertAll(range => range with { Start = starts.GetValueOrDefault(range.Partition, range.End) });
     }
 
-    public Task ScanAsync(RecordVisitor visit) => ScanAsync(_ranges, visit);
+    public Task ScanAsync(RecordVisitor visit, UncommittedRecords? uncommitted = null) => ScanAsync(_ranges, visit, uncommitted);
 
     /// <summary>Appends marks from the newest to the oldest. Their times never rise, so any number of the newest form the end of the partition.</summary>
     private static void AddOlder(List<Mark> tail, Queue<Mark> older)
@@ -82,7 +82,7 @@ internal sealed class TopicRanges(KafkaClient client, ReaderOptions options, Log
         }
     }
 
-    private async Task ScanAsync(List<OffsetRange> ranges, RecordVisitor visit)
+    private async Task ScanAsync(List<OffsetRange> ranges, RecordVisitor visit, UncommittedRecords? uncommitted = null)
     {
         await using var reader = new PartitionReader(client, options with { MaxWaitMs = ScanWaitMs });
         Dictionary<TopicPartition, long> ends = [];
@@ -97,6 +97,7 @@ internal sealed class TopicRanges(KafkaClient client, ReaderOptions options, Log
             FetchedRecords records = await reader.ReadAsync(cancellation);
             watch.NoteRecords(records);
             long end = ends[records.Partition];
+            uncommitted?.Observe(records, end);
             foreach (Record record in records)
             {
                 if (record.Offset < end && !visit(record, records))
