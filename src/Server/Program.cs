@@ -14,6 +14,11 @@ if (args is ["send", ..])
     args = WindowsCommandLine.RestoreJson(args);
 }
 
+if (SingleQuotes.FindWarning(args) is { } warning)
+{
+    BrokerProcess.Complain(Console.Error, warning);
+}
+
 string name = ThisProgram.ReadName();
 return await (ToolProcess.StartByName(name, args) ?? RunCommandAsync(ProgramName.WithCommand(name, args)));
 

@@ -80,6 +80,23 @@ public sealed class ShellRulesTests
     }
 
     [Theory]
+    [InlineData("send orders 'two apples'", 3)]
+    [InlineData("""send orders '{"id":1}'""", 3)]
+    [InlineData("pull orders --where 'id=7'", 4)]
+    [InlineData("--override='log.dirs=data'", 1)]
+    [InlineData("run --env A='{bootstrap}' -- app", 3)]
+    [InlineData("run --env 'A={bootstrap}' -- app", null)]
+    [InlineData("send orders \"'quoted'\" O'Neill 'tis", null)]
+    [InlineData("check --results \"select id where state='paid'\"", null)]
+    public void Single_quotes_that_cmd_leaves_get_a_warning(string line, int? position)
+    {
+        string? warning = SingleQuotes.FindWarning([.. WindowsCommandLine.Split(line, keepsJson: false)], line);
+
+        Assert.Equal(position is null, warning is null);
+        Assert.True(warning is null || warning.Contains($"argument {position} ", StringComparison.Ordinal), warning);
+    }
+
+    [Theory]
     [InlineData(true, "gradlew", "", "here/gradlew.bat")]
     [InlineData(true, "gradlew.bat", "", "here/gradlew.bat")]
     [InlineData(true, "gradlew", "NoDefaultCurrentDirectoryInExePath=1", null)]

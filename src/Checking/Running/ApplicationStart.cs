@@ -92,13 +92,13 @@ internal sealed partial class ApplicationStart(Stage stage, Baseline? baseline, 
         if (OnlyServesHttp())
         {
             return $"The application opened a port, but read no topic within {waited}. {RequestAdvice} "
-                + "The broker's address is in KAFKA_BOOTSTRAP_SERVERS; --env 'NAME={bootstrap}' sets another variable.";
+                + "The broker's address is in KAFKA_BOOTSTRAP_SERVERS; --env \"NAME={bootstrap}\" sets another variable.";
         }
 
         if (!IsConnected)
         {
             return $"The application did not connect within {waited}. The broker's address is in KAFKA_BOOTSTRAP_SERVERS, and it needs "
-                + "neither TLS nor SASL. For another variable, use --env 'NAME={bootstrap}'. For a fixed address, use --port. "
+                + "neither TLS nor SASL. For another variable, use --env \"NAME={bootstrap}\". For a fixed address, use --port. "
                 + RequestAdvice;
         }
 

@@ -10,9 +10,12 @@ namespace Compat.Platform.Shells;
 /// </summary>
 public static partial class WindowsCommandLine
 {
+    /// <summary>The command line of this process, before the C runtime has split it.</summary>
+    internal static string Raw => Marshal.PtrToStringUni(GetCommandLine()) ?? "";
+
     /// <summary>The arguments of this process, with JSON objects and arrays as they were typed.</summary>
     public static string[] RestoreJson(string[] arguments) =>
-        OperatingSystem.IsWindows() ? RestoreJson(arguments, Marshal.PtrToStringUni(GetCommandLine()) ?? "") : arguments;
+        OperatingSystem.IsWindows() ? RestoreJson(arguments, Raw) : arguments;
 
     internal static string[] RestoreJson(string[] arguments, string line)
     {

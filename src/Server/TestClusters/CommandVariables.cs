@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Compat.Platform.Shells;
 using Compat.Testing;
 using Compat.Tools.Framework;
 
@@ -25,9 +26,9 @@ internal sealed partial class CommandVariables
     {
         foreach (string assignment in assignments)
         {
-            if (assignment.Split('=', 2) is not [{ Length: > 0 } name, var template])
+            if (SingleQuotes.Remove(assignment).Split('=', 2) is not [[not '\'', ..] name, var template])
             {
-                throw new FormatException($"--env must be NAME=VALUE, such as 'BROKERS={{bootstrap}}'; got \"{assignment}\"");
+                throw new FormatException($"--env must be NAME=VALUE, such as \"BROKERS={{bootstrap}}\"; got \"{assignment}\"");
             }
 
             _templates[name] = template;

@@ -14,6 +14,8 @@ public class RunTests
     [InlineData("--brokers 3", 1, "compat run: needs a command")]
     [InlineData("--override num.partitons=1 -- true", 1, "compat run: Unknown configuration")]
     [InlineData("--env A -- true", 1, "NAME=VALUE")]
+    [InlineData("--env \"'A=7'\" -- sh -c 'exit $A'", 7, "no Kafka client connected")]
+    [InlineData("--env \"'A=two\" -- true", 1, "NAME=VALUE")]
     [InlineData("--from missing.yaml -- true", 1, "missing.yaml")]
     public async Task The_exit_code_is_the_commands_or_says_why_it_did_not_start(string arguments, int exitCode, string error)
     {
