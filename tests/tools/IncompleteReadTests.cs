@@ -13,6 +13,8 @@ public sealed class IncompleteReadTests(SharedKafka shared)
     [Theory]
     [InlineData(Pull, 1, 1, "deleted the records before offset 2 while the pull was at offset 1")]
     [InlineData(Pull + " --strict", 0, 1, "deleted the records before offset 2")]
+    [InlineData(Pull + " --strict", 0, 1, "--allow-partial accepts that")]
+    [InlineData(Pull + " --strict --allow-partial", 0, 0, "deleted the records before offset 2")]
     [InlineData(Pull, 0, 0, "deleted the records before offset 2")]
     [InlineData("pull --to a.tar --last 3", 1, 0, "deleted the records before offset 2")]
     [InlineData(Read, 1, 1, "no longer has offset 1")]

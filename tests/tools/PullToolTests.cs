@@ -151,6 +151,42 @@ public sealed class PullToolTests(SharedKafka shared)
 
         Assert.Equal((8, 2), (file.Records.Count, file.State.Groups.Single().Positions.Count));
         Assert.Contains($"the settings of {topic} are left out", file.Result.Error);
+
+        string[] strict = [topic, "--strict", .. login];
+        ToolResult refused = await ToolCall.RunAsync("pull", ["-b", $"127.0.0.1:{ports[1]}", "--to", "a.tar", .. strict]);
+        Assert.Equal(1, refused.ExitCode);
+        Assert.Contains("--without-settings", refused.Error);
+        PulledFile accepted = await PulledFile.PullAsync($"127.0.0.1:{ports[1]}", [.. strict, "--without-settings"]);
+        Assert.Equal((8, ""), (accepted.Records.Count, accepted.Result.Error));
+    }
+
+    [Fact]
+    public async Task A_strict_pull_that_accepts_omissions_still_checks_its_masks()
+    {
+        string topic = await shared.CreateTopicAsync();
+        await shared.Kafka.Topic(topic).ProduceAsync(null, """{"email":"ann@example.com"}""");
+        using var call = new ToolCall { Files = { ["mask.yaml"] = "- { type: MASK, fields: [emial] }" } };
+
+        ToolResult result = await call.StartAsync(
+            "pull", topic, "-b", shared.Address, "--to", "a.tar", "--mask", "mask.yaml", "--strict", "--without-settings", "--allow-partial");
+
+        Assert.Equal(1, result.ExitCode);
+        Assert.Contains("the rule", result.Error);
+    }
+
+    [Theory]
+    [InlineData("at>2026-05-01", 0, "begins after the end of that day in UTC. To compare with its start, write at>2026-05-01T00:00Z")]
+    [InlineData("at<=2026-05", 1, "includes all of that month in UTC. To compare with its start, write at<=2026-05-01T00:00Z")]
+    [InlineData("at>2026-05-01T00:00Z", 1, null)]
+    [InlineData("at>=2026-05-01", 1, null)]
+    public async Task A_date_with_two_meanings_prints_its_boundary(string filter, int records, string? boundary)
+    {
+        string topic = await shared.CreateTopicAsync();
+        await shared.Kafka.Topic(topic).ProduceAsync(null, """{"at":"2026-05-01T09:00:00Z"}""");
+
+        PulledFile file = await PulledFile.PullAsync(shared.Address, [topic, "--where", filter, "--strict"]);
+
+        Assert.Equal((records, boundary is null ? "" : $"compat pull: {filter} {boundary}\n"), (file.Records.Count, file.Result.Error));
     }
 
     [Fact]

@@ -47,6 +47,8 @@ public sealed class StateToolsTests
         ToolResult result = await RunAsync("restore a.tar");
 
         Assert.Equal((3, "compat: warning: ACLs are left out"), (result.ExitCode, result.FirstErrorLine));
+        Assert.Contains("--allow-partial", result.Error);
+        Assert.Equal(new ToolResult(0, "done\n", "compat: warning: ACLs are left out\n"), await RunAsync("restore a.tar --allow-partial"));
     }
 
     [Fact]

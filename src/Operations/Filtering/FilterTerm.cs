@@ -41,6 +41,7 @@ internal sealed class FilterTerm : IFieldVisitor
         _isNumber = JsonText.CompareNumbers(_operand, _operand) is not null;
         _integer = long.TryParse(operand, CultureInfo.InvariantCulture, out long integer) ? integer : null;
         _time = TimeOperand.Parse(operand);
+        DateBoundary = name is null ? null : _time?.DescribeBoundary(name, sign, operand);
         _path = name is null ? null : new FieldPath(name);
         _asWord = _path is { IsField: true } ? new TextSearch(name + sign + operand) : null;
         if ((IsPartition || _isOffset) && !_isNumber)
@@ -52,6 +53,8 @@ internal sealed class FilterTerm : IFieldVisitor
     public bool IsNegated { get; init; }
 
     public bool IsPartition { get; }
+
+    public string? DateBoundary { get; }
 
     public bool Matches(in Record record, RecordText text) => _isOffset ? Matches(record.Offset) : IsNegated != Holds(record, text);
 

@@ -43,6 +43,9 @@ public sealed class RecordFilter
     /// <summary>Whether it selects every record of the partitions that it selects.</summary>
     public bool IsEmpty => _ofRecords.Count == 0;
 
+    /// <summary>A line for each term whose result depends on whether a date means its first instant or its whole period.</summary>
+    public IEnumerable<string> DateBoundaries => _ofRecords.Select(term => term.DateBoundary).OfType<string>();
+
     /// <summary>Whether it selects a partition.</summary>
     public bool Matches(int partition) => _ofPartitions.TrueForAll(term => term.Matches(partition));
 

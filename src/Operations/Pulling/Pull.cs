@@ -76,7 +76,7 @@ public sealed class Pull
         var watch = new LogWatch(client, _context.Cancellation);
         var cluster = new SourceCluster(_context, client, watch);
         await cluster.DescribeAsync([.. _options.Topics.Distinct()], withSchemas: _options.WithSchemas && !_schemas.IsExported);
-        List<string> notes = await SourceSettings.ReadAsync(_context, client, cluster.State.Topics);
+        List<string> notes = _options.WithoutSettings ? [] : await SourceSettings.ReadAsync(_context, client, cluster.State.Topics);
         await cluster.ReportMissingProgressAsync();
 
         // Positions come first, so that none lies behind its partition's end.

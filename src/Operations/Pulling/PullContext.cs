@@ -7,6 +7,20 @@ namespace Compat.Operations.Pulling;
 /// <param name="Cancellation">Stops the pull.</param>
 public sealed record PullContext(TimeProvider Time, Action<string> Warn, bool IsStrict, CancellationToken Cancellation)
 {
+    /// <summary>Whether a strict pull only warns of the records and settings that it leaves out.</summary>
+    public bool AllowsPartial { get; init; }
+
+    /// <summary>Reports a part that the copy lacks. A failure names the option that accepts it.</summary>
+    internal void ReportOmission(string text, string option = "--allow-partial")
+    {
+        if (IsStrict && !AllowsPartial)
+        {
+            throw new PullException($"{text.TrimEnd('.')}. {option} accepts that, and the masks are still checked");
+        }
+
+        Warn(text);
+    }
+
     internal void WarnOrFail(string text)
     {
         if (IsStrict)

@@ -26,6 +26,9 @@ public sealed record PullOptions
     /// <summary>Whether <c>_schemas</c> is copied whole. <see cref="ExportedRegistry"/> takes precedence.</summary>
     public bool WithSchemas { get; init; }
 
+    /// <summary>Whether the topics' settings are neither requested nor copied.</summary>
+    public bool WithoutSettings { get; init; }
+
     /// <summary>The registry that supplies the schemas that the records name.</summary>
     public RemoteSchemas? ExportedRegistry { get; init; }
 

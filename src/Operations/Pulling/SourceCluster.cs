@@ -66,7 +66,7 @@ internal sealed class SourceCluster(PullContext context, KafkaClient client, Log
         }
         else if (described is [{ Error: not ErrorCode.UnknownTopicOrPartition }])
         {
-            context.WarnOrFail(text);
+            context.ReportOmission(text);
         }
     }
 
@@ -119,7 +119,7 @@ internal sealed class SourceCluster(PullContext context, KafkaClient client, Log
         {
             if (IsCopiedWhole(slice.Partition.Topic) || (slice.End >= slice.Limit && selection.LastOffset >= slice.Limit))
             {
-                context.WarnOrFail($"the offsets {slice.Limit}-{slice.Saved.End - 1} of {slice.Partition} are left out, because an open "
+                context.ReportOmission($"the offsets {slice.Limit}-{slice.Saved.End - 1} of {slice.Partition} are left out, because an open "
                     + "transaction begins there; pull again when it has ended, or find it with compat transactions");
             }
         }

@@ -30,7 +30,7 @@ internal static class SourceSettings
                 {
                     // The right to read a topic does not include this one.
                     string cause = result.ErrorCode.Message();
-                    context.WarnOrFail($"the settings of {result.ResourceName} are left out, because DescribeConfigs failed: {cause}");
+                    context.ReportOmission($"the settings of {result.ResourceName} are left out, because DescribeConfigs failed: {cause}", "--without-settings");
                 }
                 else if (byName.TryGetValue(result.ResourceName, out SavedTopic? topic))
                 {

@@ -39,6 +39,7 @@ internal static class PullArguments
         Rate = SizeOf(run.Arguments, "rate"),
         Groups = run.Arguments.All("group"),
         WithSchemas = run.Arguments.Has("schemas"),
+        WithoutSettings = run.Arguments.Has("without-settings"),
         ExportedRegistry = run.Arguments.Text("schemas") is null ? null : run.RegistryOfCommand(properties, "schemas"),
         Registry = run.Arguments.Has("registry") ? run.RegistryOfCommand(properties) : null,
         MaskFiles = [.. run.Arguments.All("mask").Select(path => (path, ReadMask(run.Files, path)))],

@@ -37,6 +37,8 @@ internal static class PullTool
             RegistrySetup.RegistryOption("read Avro and Protobuf for --mask, --key and --where; --schemas URL does that too"),
             Option.Value("max-bytes", "SIZE", "the most to read and to write").Default("1GB"),
             Option.Value("rate", "SIZE", "the most to read in a second").Default("20MB"),
+            Option.Flag("without-settings", "leave out the topics' settings, which need the right DescribeConfigs"),
+            Option.Flag("allow-partial", "with --strict, only warn of what is left out, such as records behind an open transaction"),
             Option.Flag("dry-run", "print topics, offsets and requests, and read no record"),
             .. Connection.OwnCommandOptions(),
         ],
@@ -53,9 +55,18 @@ internal static class PullTool
         properties["client.id"] = arguments.Properties("command-property").GetValueOrDefault("client.id", "compat-pull");
         PullOptions options = PullArguments.OptionsOf(run, properties);
         var report = new PullReport(run);
+        foreach (string boundary in options.Selection.Filters.SelectMany(filter => filter.DateBoundaries).Distinct())
+        {
+            report.Warn(boundary);
+        }
+
         try
         {
-            var pull = new Pull(options, new PullContext(run.Time, report.Warn, IsStrict: run.LenientExitCode != 0, run.Interrupted));
+            var context = new PullContext(run.Time, report.Warn, IsStrict: run.LenientExitCode != 0, run.Interrupted)
+            {
+                AllowsPartial = arguments.Has("allow-partial"),
+            };
+            var pull = new Pull(options, context);
             KafkaClient client = await run.ConnectAsync(properties, failure: null, isReadOnly: true);
             if (path is null)
             {
