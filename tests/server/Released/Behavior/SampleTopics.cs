@@ -1,3 +1,5 @@
+using System.Text.Json.Nodes;
+
 namespace Compat.Server.Tests.Released.Behavior;
 
 /// <summary>Topics with each combination of a schema and stored records from which a release has inferred an encoding.</summary>
@@ -31,7 +33,15 @@ internal static class SampleTopics
         ObservedCluster cluster = await program.CreateClusterAsync("{}");
         foreach ((string type, string schema) in Schemas)
         {
-            await cluster.RequireAsync("register-schema", new { subject = type, type, schema });
+            // On an overloaded machine, the first registration can fail while the broker creates _schemas.
+            (int Status, JsonNode? Body) response = default;
+            await Wait.UntilAsync(
+                async () =>
+                {
+                    response = await cluster.CallAsync("register-schema", new { subject = type, type, schema });
+                    return response.Status == 200;
+                },
+                () => Task.FromResult($"the registration of the {type} schema; the last response was {response.Body}"));
         }
 
         return cluster;
