@@ -2,8 +2,6 @@ using System.Net;
 using Xunit.Sdk;
 using Xunit.v3;
 
-[assembly: TestPipelineStartup(typeof(TestEnvironment))]
-
 namespace Compat.Tests;
 
 /// <summary>Separates the test process and its children from the user's data and settings. It runs before every fixture and test.</summary>
