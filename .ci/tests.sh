@@ -6,15 +6,15 @@ passed=0 failed=0 skipped=0
 test_wrapper=()
 # The process ids of the suites that run in the background, by the name of their log.
 declare -A runs=()
-# Ends a project in which no test starts or finishes, and names its running tests. xunit would wait forever.
-readonly hang_limit=(-p:VSTestBlameHang=true -p:VSTestBlameHangTimeout=15m -p:VSTestBlameHangDumpType=none)
+# tests/Directory.Build.props ends a project that hangs. The gate also keeps a dump of its threads beside the logs.
+readonly hang_dump=(-p:VSTestBlameHangDumpType=mini --results-directory "$PWD/$output/dumps")
 
 # run_tests LOG [ARGUMENTS]. Everything is built already. Building again would disturb the release, and would make the test projects
 # wait for each other.
 run_tests() {
     local log="$output/$1.log"
     shift
-    VSTestNoBuild=true "${test_wrapper[@]}" dotnet test -c Release --no-restore "${hang_limit[@]}" "$@" 2>&1 | tee "$log" \
+    VSTestNoBuild=true "${test_wrapper[@]}" dotnet test -c Release --no-restore "${hang_dump[@]}" "$@" 2>&1 | tee "$log" \
         | grep --line-buffered --invert-match --extended-regexp '^ *$| -> |^Test run for|^A total of|^Starting test|^VSTest version|All tests finished running'
     return "${PIPESTATUS[0]}"
 }

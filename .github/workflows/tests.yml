@@ -29,6 +29,16 @@ jobs:
       - run: dotnet test -c Release
         if: ${{ !cancelled() }}
 
+  gate:
+    if: github.event_name == 'pull_request'
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: [lint, build]
+    uses: ./.github/workflows/gate.yml
+    with:
+      stage: ${{ matrix.stage }}
+
   nbomber:
     runs-on: ubuntu-24.04
     timeout-minutes: 30

@@ -22,7 +22,7 @@ public sealed partial class TestKafka
     public async Task WaitUntilAsync(Func<Task<bool>> condition, TimeSpan? within = null, [CallerArgumentExpression(nameof(condition))] string what = "")
     {
         var patience = new Patience(within);
-        if (!await patience.UntilAsync(condition))
+        if (!await patience.UntilAsync(condition, what))
         {
             throw new KafkaAssertionException($"Not true {patience}: {what}\n{Report.Requests(Traffic)}");
         }

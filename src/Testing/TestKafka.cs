@@ -169,7 +169,7 @@ public sealed partial class TestKafka : IAsyncDisposable
     /// <summary>Names for the topics and groups of one test, on a Kafka that it shares with others.</summary>
     public KafkaScope Isolate() => new(this, Uuid.Create(HostMachine.CreateRandom()));
 
-    /// <summary>Stops all brokers. Data in memory is gone.</summary>
+    /// <summary>Stops all brokers. Data in memory is gone. A broker that has not stopped after a minute is left behind with a warning.</summary>
     /// <exception cref="InvalidOperationException">The test called <see cref="KafkaFaults.On"/> without an action, so it ran without that fault.</exception>
     /// <exception cref="KafkaAssertionException">There are warnings, and <see cref="TestKafkaOptions.Strict"/> is set.</exception>
     public async ValueTask DisposeAsync()
@@ -183,10 +183,12 @@ public sealed partial class TestKafka : IAsyncDisposable
     internal async Task StopAsync()
     {
         CollectWarnings();
-        _registry.Dispose();
-        await _disposing.CancelAsync();
-        await Client.DisposeAsync();
-        await Task.WhenAll(Brokers.Select(broker => broker.EndAsync(discardsData: _options.DataDirectory is null)));
+
+        // A stuck broker can block the thread that stops it, so each step runs on another thread.
+        Task client = Task.Run(StopClientAsync);
+        await AwaitStopAsync(client, "The test's client");
+        await Task.WhenAll(Brokers.Select(broker =>
+            AwaitStopAsync(Task.Run(() => broker.EndAsync(discardsData: _options.DataDirectory is null)), $"Broker {broker.Id}")));
     }
 
     internal BrokerProcess CreateProcess(BrokerConfig config, Machine machine) => new(config, machine, this, _options);
@@ -202,6 +204,27 @@ public sealed partial class TestKafka : IAsyncDisposable
         {
             ThreadPool.SetMinThreads(MinThreads, completions);
         }
+    }
+
+    private async Task StopClientAsync()
+    {
+        _registry.Dispose();
+        await _disposing.CancelAsync();
+        await Client.DisposeAsync();
+    }
+
+    private async Task AwaitStopAsync(Task stop, string subject)
+    {
+        await stop.WaitAsync(_options.StopTimeout, HostMachine.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (stop.IsCompleted)
+        {
+            await stop;
+            return;
+        }
+
+        // Even a strict cluster only warns, because an exception under `await using` would replace the test's own failure.
+        Action<string> show = _options.OnWarning ?? TestWarnings.Show;
+        show($"{subject} did not stop within {_options.StopTimeout.TotalSeconds:0} s. Its ports and files may stay in use until this process ends.");
     }
 
     private Task StartBrokersAsync(CancellationToken cancellationToken) =>

@@ -22,7 +22,12 @@ internal sealed class ChildProcess : IDisposable
     // A surviving child of the process can keep its streams open.
     private static readonly TimeSpan LastOutputLimit = TimeSpan.FromSeconds(5);
 
+    // Some commands are whole builds.
+    private static readonly TimeSpan RunLimit = TimeSpan.FromMinutes(14);
+
     private readonly Process _process;
+    private readonly TaskCompletionSource _outputEnd = new();
+    private readonly TaskCompletionSource _errorEnd = new();
     private readonly Queue<string> _errorLines = [];
     private IEnumerable<string> _watchedOutput = [];
 
@@ -122,7 +127,12 @@ internal sealed class ChildProcess : IDisposable
             _process.Kill();
         }
 
-        _process.WaitForExit();
+        if (!_process.WaitForExit(Wait.Limit))
+        {
+            Assert.Fail($"kill -9 did not end {_process.StartInfo.FileName}: {Evidence}");
+        }
+
+        Task.WaitAll([_outputEnd.Task, _errorEnd.Task], LastOutputLimit);
     }
 
     public void Terminate() => EndWith(Sigterm);
@@ -179,7 +189,10 @@ internal sealed class ChildProcess : IDisposable
             if (line.Data is { } text)
             {
                 onLine?.Invoke(text);
+                return;
             }
+
+            child._outputEnd.TrySetResult();
         };
         process.ErrorDataReceived += (_, line) => child.KeepErrorLine(line.Data);
         process.BeginOutputReadLine();
@@ -192,7 +205,11 @@ internal sealed class ChildProcess : IDisposable
         List<string> lines = [];
         using ChildProcess child = Start(start, lines.Add);
         child.Input.Close();
-        await child._process.WaitForExitAsync(TestContext.Current.CancellationToken);
+        if (!await child.WaitForExitAsync(RunLimit))
+        {
+            Assert.Fail($"{start.FileName} {string.Join(' ', start.ArgumentList)} did not exit and close its output within {RunLimit}: {child.Evidence}");
+        }
+
         return (child.ExitCode, string.Join('\n', lines), child.ErrorText);
     }
 
@@ -226,6 +243,7 @@ internal sealed class ChildProcess : IDisposable
     {
         if (line is null)
         {
+            _errorEnd.TrySetResult();
             return;
         }
 

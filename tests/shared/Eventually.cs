@@ -42,13 +42,13 @@ internal static class Eventually
     public static async Task True(Func<Task<bool>> condition, Func<Task<string>> what, TimeSpan limit, TimeSpan interval)
     {
         long start = TimeProvider.System.GetTimestamp();
-        while (!await condition())
+        while (!await AttemptAsync())
         {
             if (WatchedProcesses.FindExited() is { } exited)
             {
                 // Its last output may still meet the condition.
                 string log = await exited.DescribeExitAsync();
-                if (await condition())
+                if (await AttemptAsync())
                 {
                     return;
                 }
@@ -58,10 +58,23 @@ internal static class Eventually
 
             if (TimeProvider.System.GetElapsedTime(start) > limit)
             {
-                Assert.Fail($"not within {limit.TotalSeconds:0} s: {await what()}");
+                Assert.Fail($"not within {limit.TotalSeconds:0} s: {await what().WaitAsync(Wait.Limit)}");
             }
 
             await Task.Delay(interval, TimeProvider.System, TestContext.Current.CancellationToken);
+        }
+
+        // Each attempt gets the whole limit, so that the last one is not cut short on a busy machine.
+        async Task<bool> AttemptAsync()
+        {
+            Task<bool> attempt = condition();
+            await ((Task)attempt).WaitAsync(limit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!attempt.IsCompleted)
+            {
+                Assert.Fail($"one attempt did not return within {limit.TotalSeconds:0} s: {await what().WaitAsync(Wait.Limit)}");
+            }
+
+            return await attempt;
         }
     }
 

@@ -29,7 +29,7 @@ internal static class Wait
         using PeriodicTimer timer = new(Interval);
         for (TimeSpan passed = TimeSpan.Zero; passed < limit; passed += Interval)
         {
-            if (await condition())
+            if (await condition().WaitAsync(Limit))
             {
                 return true;
             }

@@ -96,7 +96,7 @@ internal sealed class AssignedMember
         if (!_crashes)
         {
             _isClosing = true;
-            consumer.Close();
+            consumer.CloseInTime();
         }
 
         _claims.ReleaseAll(_name);

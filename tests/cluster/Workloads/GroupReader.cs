@@ -60,7 +60,7 @@ internal sealed class GroupReader : IAsyncDisposable
     {
         await _stop.CancelAsync();
         await _reading.WaitAsync(Wait.Limit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        _consumer.Close();
+        _consumer.CloseInTime();
         new FreedLater(_consumer).Dispose();
         _stop.Dispose();
     }

@@ -45,7 +45,7 @@ internal static class RoundTrip
             read.Add(consumer.Consume(timeout.Token).Message.Value);
         }
 
-        consumer.Close();
+        consumer.CloseInTime();
         return read;
     }
 }

@@ -120,7 +120,7 @@ internal sealed class TopicLoad : IAsyncDisposable
             }
         }
 
-        consumer.Close();
+        consumer.CloseInTime();
     }
 
     private T Locked<T>(Func<T> action)

@@ -171,7 +171,7 @@ internal sealed class Workload : IAsyncDisposable
             }
         }
 
-        consumer.Close();
+        consumer.CloseInTime();
     }
 
     private static ConsumeResult<Null, long>? TryConsume(IConsumer<Null, long> consumer)

@@ -99,7 +99,7 @@ internal sealed partial class AdminClientCalls(IAdminClient admin, string bootst
             }
 
             consumer.Commit([new TopicPartitionOffset(topic, 0, offset)]);
-            consumer.Close();
+            consumer.CloseInTime();
         });
         return group;
     }

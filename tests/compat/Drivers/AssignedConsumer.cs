@@ -97,7 +97,7 @@ internal sealed class AssignedConsumer : IAsyncDisposable
 
         if (!_crashes)
         {
-            consumer.Close();
+            consumer.CloseInTime();
         }
     }
 }

@@ -32,7 +32,7 @@ internal static class KafkaClients
         using IConsumer<string, string> consumer = kafka.CreateConsumer(group);
         consumer.Subscribe(topic);
         ConsumeResult<string, string> result = consumer.Take();
-        consumer.Close();
+        consumer.CloseInTime();
         return result;
     }
 

@@ -102,7 +102,7 @@ internal sealed class Shop : IAsyncDisposable
             }
         }
 
-        consumer.Close();
+        consumer.CloseInTime();
     }
 
     private void OnRemoved(IConsumer<string, string> consumer, List<TopicPartitionOffset> partitions)

@@ -154,11 +154,11 @@ public class RecipeTests
         await kafka.ProduceAsync("orders", "42", "hello");
         using IConsumer<string, string> consumer = kafka.CreateConsumer("app");
         consumer.Subscribe("orders");
-        consumer.Consume();
+        consumer.Take();
         await (await kafka.FindCoordinatorAsync("app")).KillAsync();
 
         await kafka.Topic("orders").ProduceAsync("43", "after");
-        Assert.Equal("after", consumer.Consume().Message.Value);
+        Assert.Equal("after", consumer.Take().Message.Value);
         await kafka.Group("app").ShouldCommitAsync("orders", offset: 2);
         Assert.Single(kafka.Brokers, broker => !broker.IsRunning);
     }
@@ -172,7 +172,7 @@ public class RecipeTests
         consumer.Subscribe("orders");
         kafka.Faults.On(Api.OffsetCommit).Once().Answer(ErrorCode.IllegalGeneration);
 
-        ConsumeResult<string, string> record = consumer.Consume();
+        ConsumeResult<string, string> record = consumer.Take();
         Assert.Throws<KafkaException>(() => consumer.Commit(record));
 
         Assert.Null(await kafka.Group("app").CommittedAsync("orders"));
@@ -185,7 +185,7 @@ public class RecipeTests
         await kafka.ProduceAsync("orders", "42", "hello");
         using IConsumer<string, string> consumer = kafka.CreateConsumer("app", config => config.EnableAutoCommit = false);
         consumer.Subscribe("orders");
-        ConsumeResult<string, string> record = consumer.Consume();
+        ConsumeResult<string, string> record = consumer.Take();
         KafkaFault held = kafka.Faults.On(Api.OffsetCommit).Hold();
         Task committing = Task.Run(() => consumer.Commit(record));
         await held.HitAsync();
@@ -203,7 +203,7 @@ public class RecipeTests
         await kafka.ProduceAsync("orders", "42", "hello");
         using IConsumer<string, string> consumer = kafka.CreateConsumer("app", config => config.EnableAutoCommit = false);
         consumer.Subscribe("orders");
-        consumer.Consume();
+        consumer.Take();
         KafkaFault silence = kafka.Faults.On(Api.Heartbeat).Hold();
         await silence.HitAsync();
 
@@ -211,7 +211,7 @@ public class RecipeTests
         await kafka.Group("app").ShouldHaveMembersAsync(0);
         silence.Release();
 
-        Assert.Equal("hello", consumer.Consume().Message.Value); // it rejoins and gets the uncommitted record again
+        Assert.Equal("hello", consumer.Take().Message.Value); // it rejoins and gets the uncommitted record again
     }
 
     [Fact]

@@ -51,7 +51,7 @@ internal sealed class AssignedReader(ChaosTopic topic, string name)
                 }
             }
 
-            consumer.Close();
+            consumer.CloseInTime();
         }
     }
 

@@ -60,7 +60,7 @@ internal sealed class GroupMember(ChaosTopic topic, string group, PartitionAssig
 
         if (crashes?.Invoke() != true)
         {
-            consumer.Close();
+            consumer.CloseInTime();
         }
     }
 

@@ -48,7 +48,7 @@ internal sealed class TransformationReader(TransactionalClients clients, Observe
             }
         }
 
-        consumer.Close();
+        consumer.CloseInTime();
     }
 
     private static string NameOf(TopicPartition partition) => $"{partition.Topic}-{partition.Partition.Value}";

@@ -68,7 +68,7 @@ internal sealed class TransformingCopy(TransactionalClients clients, Transaction
         finally
         {
             // Always: without it librdkafka may wait for ever for the end of a rebalance.
-            consumer.Close();
+            consumer.CloseInTime();
         }
     }
 

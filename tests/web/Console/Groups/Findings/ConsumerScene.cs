@@ -96,7 +96,7 @@ internal sealed class ConsumerScene(ConsoleFixture fixture, KafkaClock clock, st
             }
         }
 
-        consumer.Close();
+        consumer.CloseInTime();
     });
 
     /// <summary>Joins, waits for the assignment, and closes.</summary>
