@@ -3,8 +3,8 @@ using Compat.Coordination.Groups.Common;
 namespace Compat.Coordination.Groups.Streams;
 
 /// <summary>
-/// Gives all members equal numbers of active tasks, and places standbys in other processes. A task stays with its member or moves to one that has its state. If the new
-/// member lags too much, it warms up first. Deterministic.
+/// Gives all members equal numbers of active tasks, in total and of each subtopology, and places standbys in other processes. A task stays with its member or moves
+/// to one that has its state. If the new member lags too much, it warms up first. Deterministic.
 /// </summary>
 internal sealed class StickyTaskAssignor
 {
@@ -13,14 +13,12 @@ internal sealed class StickyTaskAssignor
     private readonly TaskMember[] _members;
     private readonly Task[] _tasks;
     private readonly TaskAssignmentConfig _wishes;
-    private readonly int[] _loads;
 
     private StickyTaskAssignor(IEnumerable<TaskMember> members, IEnumerable<ConfiguredSubtopology> subtopologies, TaskAssignmentConfig wishes)
     {
         _members = [.. members.OrderBy(member => member.MemberId, StringComparer.Ordinal)];
         _tasks = [.. subtopologies.SelectMany(subtopology => Enumerable.Range(0, subtopology.TaskCount).Select(partition => new Task(subtopology, partition)))];
         _wishes = wishes;
-        _loads = new int[_members.Length];
     }
 
     /// <summary>The tasks of each member, by its id.</summary>
@@ -55,7 +53,6 @@ internal sealed class StickyTaskAssignor
                 if (key.Role == TaskRole.Active && task.Active == NoOwner)
                 {
                     task.Active = task.Before = member;
-                    _loads[member]++;
                 }
             }
         }
@@ -63,26 +60,59 @@ internal sealed class StickyTaskAssignor
 
     private void BalanceActiveTasks()
     {
-        int[] missing = new int[_members.Length];
-        int[] byLoad = [.. Enumerable.Range(0, _members.Length).OrderByDescending(member => _loads[member])];
-        for (int place = 0; place < byLoad.Length; place++)
+        // Stateful subtopologies are adjacent, so that members take turns at those with few tasks.
+        Task[][] subtopologies = [.. _tasks.OrderByDescending(task => task.Subtopology.IsStateful).GroupBy(task => task.Subtopology.Id, (_, tasks) => tasks.ToArray())];
+        int[][] quotas = TaskQuotas.Divide(Array.ConvertAll(subtopologies, tasks => tasks.Length), _members.Length, Array.ConvertAll(subtopologies, CostsOfExtraTask));
+        for (int index = 0; index < subtopologies.Length; index++)
         {
-            int share = (_tasks.Length / _members.Length) + (place < _tasks.Length % _members.Length ? 1 : 0);
-            missing[byLoad[place]] = share - _loads[byLoad[place]];
+            Balance(subtopologies[index], quotas[index]);
+        }
+    }
+
+    /// <summary>What it costs to give each member one task more than the even share of a subtopology. One move outweighs all restorations of state.</summary>
+    private long[] CostsOfExtraTask(Task[] tasks)
+    {
+        int share = tasks.Length / _members.Length;
+        long moveCost = _tasks.Length + 1;
+        int[] active = CountActive(tasks);
+        IEnumerable<Task> movable = tasks.Where(task => task.Active == NoOwner || active[task.Active] > share);
+        HashSet<string> withState = [.. movable.SelectMany(task => task.Holders).Select(holder => _members[holder].ProcessId)];
+        long[] costs = new long[_members.Length];
+        for (int member = 0; member < costs.Length; member++)
+        {
+            int restoreCost = withState.Contains(_members[member].ProcessId) ? 0 : 1;
+            costs[member] = active[member] > share ? 0 : moveCost + restoreCost;
         }
 
+        return costs;
+    }
+
+    private int[] CountActive(Task[] tasks)
+    {
+        int[] counts = new int[_members.Length];
+        foreach (Task task in tasks.Where(task => task.Active != NoOwner))
+        {
+            counts[task.Active]++;
+        }
+
+        return counts;
+    }
+
+    private void Balance(Task[] tasks, int[] quotas)
+    {
+        int[] missing = [.. quotas.Zip(CountActive(tasks), (quota, active) => quota - active)];
         for (int member = 0; member < missing.Length; member++)
         {
             if (missing[member] < 0)
             {
-                Release(member, -missing[member], missing);
+                Release(tasks, member, -missing[member], missing);
                 missing[member] = 0;
             }
         }
 
-        GiveToHolders(missing);
+        GiveToHolders(tasks, missing);
         var takers = new Queue<int>(Enumerable.Range(0, missing.Length).Where(member => missing[member] > 0));
-        foreach (Task task in _tasks.Where(task => task.Active == NoOwner))
+        foreach (Task task in tasks.Where(task => task.Active == NoOwner))
         {
             int member = takers.Dequeue();
             task.Active = member;
@@ -93,11 +123,11 @@ internal sealed class StickyTaskAssignor
         }
     }
 
-    // First releases tasks whose state another member has. The rest are evenly spaced, so that a new member gets a part of every subtopology.
-    private void Release(int member, int count, int[] missing)
+    // First releases tasks whose state another member has. The rest are evenly spaced, as in a first assignment.
+    private void Release(Task[] tasks, int member, int count, int[] missing)
     {
         int[] capacity = [.. missing];
-        foreach (Task task in _tasks.Where(task => task.Active == member && task.Subtopology.IsStateful))
+        foreach (Task task in tasks.Where(task => task.Active == member && task.Subtopology.IsStateful))
         {
             int taker = count == 0 ? NoOwner : HolderWith(task, capacity);
             if (taker != NoOwner)
@@ -108,16 +138,16 @@ internal sealed class StickyTaskAssignor
             }
         }
 
-        Task[] rest = [.. _tasks.Where(task => task.Active == member)];
+        Task[] rest = [.. tasks.Where(task => task.Active == member)];
         for (int index = 0; index < count; index++)
         {
             rest[(int)((long)index * rest.Length / count)].Active = NoOwner;
         }
     }
 
-    private void GiveToHolders(int[] missing)
+    private void GiveToHolders(Task[] tasks, int[] missing)
     {
-        foreach (Task task in _tasks.Where(task => task.Active == NoOwner))
+        foreach (Task task in tasks.Where(task => task.Active == NoOwner))
         {
             int holder = HolderWith(task, missing);
             if (holder != NoOwner)

@@ -37,11 +37,38 @@ public sealed class StickyTaskAssignorTests
     [InlineData(1)]
     public void Only_tasks_that_a_member_has_too_much_of_move(int standbys) => ForEachSeed(standbys, (members, parts, before) =>
     {
-        int tasks = parts.Sum(part => part.TaskCount);
-        int[] had = [.. members.Select(member => before.TryGetValue(member.MemberId, out PartitionSet<TaskKey>? assigned) ? Active(assigned, parts).PartitionCount : 0)];
+        PartitionSet<TaskKey>[] had = [.. members.Select(member => before[member.MemberId])];
         int kept = members.Sum(member => before.TryGetValue(member.MemberId, out PartitionSet<TaskKey>? assigned) ? Active(assigned, parts).Intersect(member.Assigned).PartitionCount : 0);
-        Assert.Equal(had.OrderDescending().Select((count, place) => Math.Min(count, (tasks / members.Count) + (place < tasks % members.Count ? 1 : 0))).Sum(), kept);
+        Assert.Equal(MostKept(had, parts), kept);
     });
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void Each_member_gets_an_equal_part_of_every_subtopology(int standbys) => ForEachSeed(standbys, (members, parts, _) => Assert.All(parts, part =>
+    {
+        int[] counts = [.. members.Select(member => Active(member.Assigned, [part]).PartitionCount)];
+        Assert.InRange(counts.Max() - counts.Min(), 0, 1);
+    }));
+
+    [Theory]
+    [InlineData(2, 4)]
+    [InlineData(8, 1)]
+    public void A_thread_that_joins_late_gets_half_of_the_stores(int subtopologies, int tasks)
+    {
+        ConfiguredSubtopology[] parts =
+        [
+            .. Enumerable.Range(0, subtopologies).Select(part => new ConfiguredSubtopology($"{part}", tasks, part % 2 == 0, ["t"], new Dictionary<string, int>())),
+        ];
+        var members = new Dictionary<string, TaskMember>();
+        for (int thread = 0; thread < 2; thread++)
+        {
+            members.Add($"m{thread}", new TaskMember($"m{thread}", "p", new Dictionary<string, string>(), PartitionSet<TaskKey>.Empty, (_, _) => 0));
+            Assign(members, parts, standbys: 0);
+        }
+
+        Assert.All(members.Values, member => Assert.Equal(2, Active(member.Assigned, Array.FindAll(parts, part => part.IsStateful)).PartitionCount));
+    }
 
     [Fact]
     public void A_task_moves_once_its_next_member_has_the_state()
@@ -81,6 +108,30 @@ public sealed class StickyTaskAssignorTests
         {
             Assert.Equal(2, members.Where(member => assigned[member.MemberId].Any(tasks => tasks.Partitions.Contains(partition))).Select(member => member.Tags["zone"]).Distinct().Count());
         }
+    }
+
+    /// <summary>The most tasks that any balanced assignment leaves with their members, by exhaustive search.</summary>
+    private static int MostKept(PartitionSet<TaskKey>[] had, IReadOnlyList<ConfiguredSubtopology> parts)
+    {
+        int share = parts.Sum(part => part.TaskCount) / had.Length;
+        int[][] choices =
+        [
+            .. Enumerable.Range(0, 1 << parts.Count)
+                .Select(extras => parts.Select((part, index) => (part.TaskCount / had.Length) + ((extras >> index) & 1)).ToArray())
+                .Where(counts => counts.Sum() - share is 0 or 1),
+        ];
+        (int[] Left, int Kept)[] states = [([.. parts.Select(part => part.TaskCount)], 0)];
+        foreach (PartitionSet<TaskKey> tasks in had)
+        {
+            int[] held = [.. parts.Select(part => Active(tasks, [part]).PartitionCount)];
+            IEnumerable<(int[] Left, int Kept)> next =
+                from state in states
+                from counts in choices
+                select (state.Left.Zip(counts, (left, count) => left - count).ToArray(), state.Kept + counts.Zip(held, Math.Min).Sum());
+            states = [.. next.Where(state => state.Left.Min() >= 0).OrderByDescending(state => state.Kept).DistinctBy(state => string.Join(',', state.Left))];
+        }
+
+        return states.Single(state => state.Left.Sum() == 0).Kept;
     }
 
     private static PartitionSet<TaskKey> Active(PartitionSet<TaskKey> tasks, IReadOnlyList<ConfiguredSubtopology> parts) =>
