@@ -14,7 +14,7 @@ namespace Compat.Brokers.Handlers;
 /// null does from v1. From v4 the client can forbid automatic creation. A topic that the request creates is returned with its
 /// leaders instead of a retriable error. v10 adds topic ids, and v12 can request topics by id. v8-10 have the cluster's
 /// authorized operations. v13 adds a top-level error for clients that reached the wrong cluster. If a broker has disappeared and
-/// the metadata does not show that yet, responses wait for up to a second.
+/// the metadata does not show that yet, responses wait for up to a second, unless they are for topics that it does not lead.
 /// </summary>
 /// <param name="cluster">The cluster.</param>
 /// <param name="creator">Creates missing topics; null if automatic creation is disabled.</param>
@@ -44,8 +44,31 @@ internal sealed class MetadataHandler(
 
     private async ValueTask<MetadataResponse?> WaitAndAnswerAsync(VanishedBrokers vanished, MetadataRequest request, RequestContext context)
     {
-        await vanished.WhenKnownAsync().WaitAsync(context.ConnectionClosed);
+        await vanished.WhenKnownAsync(LeadersOf(request)).WaitAsync(context.ConnectionClosed);
         return await AnswerAsync(request, context);
+    }
+
+    /// <summary>The leaders of the requested topics; null if the request is about the whole cluster or has an unknown topic, which any broker may come to lead.</summary>
+    private HashSet<int>? LeadersOf(MetadataRequest request)
+    {
+        if (request.Topics is not { Count: > 0 } requested)
+        {
+            return null;
+        }
+
+        TopicsImage topics = cluster.Image.Topics;
+        HashSet<int> leaders = [];
+        foreach (var wanted in requested.DistinctBy(topic => (topic.TopicId, topic.Name)))
+        {
+            if (!topics.TryGet(wanted.TopicId, out TopicImage? found) && !topics.TryGet(wanted.Name ?? "", out found))
+            {
+                return null;
+            }
+
+            leaders.UnionWith(found.Partitions.Select(partition => partition.Leader));
+        }
+
+        return leaders;
     }
 
     private ValueTask<MetadataResponse?> AnswerAsync(MetadataRequest request, RequestContext context)

@@ -10,14 +10,11 @@ namespace Compat.Brokers.Handlers;
 
 /// <summary>
 /// ShareGroupHeartbeat: joins, stays in or leaves a share group (KIP-932). Our leaders wait for a new partition's state, so it is
-/// assigned at once. In a cluster with other brokers, it is assigned after its state is initialized.
+/// assigned at once. While a broker is foreign or of unknown kind, it is assigned after its state is initialized.
 /// </summary>
 internal sealed class ShareGroupHeartbeatHandler(GroupCoordinator groups, Func<MetadataImage> image, PeerDirectory peers)
     : ApiHandler<ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse>(ShareGroupHeartbeatRequest.UpToV1)
 {
-    // Each broker is asked for its kind only once. A longer wait would cost more than the heartbeat that it saves.
-    private static TimeSpan ProbeTimeout => TimeSpan.FromMilliseconds(500);
-
     public override async ValueTask<ShareGroupHeartbeatResponse?> HandleAsync(ShareGroupHeartbeatRequest request, RequestContext context)
     {
         if (!ShareSupport.IsEnabled(image()))
@@ -25,8 +22,7 @@ internal sealed class ShareGroupHeartbeatHandler(GroupCoordinator groups, Func<M
             return request.ErrorResponse(context.ApiVersion, ErrorCode.UnsupportedVersion, ShareSupport.DisabledMessage);
         }
 
-        bool isJoining = request.MemberEpoch == 0;
-        bool mayBeMixed = await peers.MayHaveForeignBrokerAsync(isJoining ? ProbeTimeout : TimeSpan.Zero);
+        bool mayBeMixed = await peers.MayHaveForeignBrokerAsync();
         return await groups.ShareHeartbeatAsync(request, context.ForGroups() with { RequiresShareState = mayBeMixed });
     }
 }

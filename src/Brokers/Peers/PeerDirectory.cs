@@ -80,10 +80,10 @@ internal sealed class PeerDirectory : IAsyncDisposable
         }
     }
 
-    /// <summary>Whether a running broker is foreign, or has not told its kind within the timeout.</summary>
-    public async Task<bool> MayHaveForeignBrokerAsync(TimeSpan timeout)
+    /// <summary>Whether a running broker is foreign, or has not told its kind yet. It asks such brokers, but waits for none.</summary>
+    public async Task<bool> MayHaveForeignBrokerAsync()
     {
-        PeerSupport[] peers = await Task.WhenAll(_image().Cluster.Brokers.Keys.Where(IsRunning).Select(id => FindSupportAsync(id, timeout)));
+        PeerSupport[] peers = await Task.WhenAll(_image().Cluster.Brokers.Keys.Where(IsRunning).Select(id => FindSupportAsync(id, TimeSpan.Zero)));
         return Array.Exists(peers, peer => peer.Kind is PeerKind.Foreign or PeerKind.Unknown);
     }
 

@@ -34,9 +34,11 @@ internal sealed class SharePartitions(SharePartitionEnvironment environment, Fun
                 Remove(known);
             }
 
-            var made = new SharePartition(id, partition.LeaderEpoch, () => findStart(groupId, partition), () => (partition.LeaderStartOffset, partition.Log.LogEndOffset), partition.NotifyWaiters, environment)
+            int leaderEpoch = partition.LeaderEpoch;
+            var made = new SharePartition(id, leaderEpoch, () => findStart(groupId, partition), () => (partition.LeaderStartOffset, partition.Log.LogEndOffset), partition.NotifyWaiters, environment)
             {
                 FindEpochEnd = epoch => partition.Log.EndOffsetForEpoch(epoch).EndOffset,
+                IsLeading = () => partition.HighWatermarkIn(leaderEpoch) >= 0,
             };
             if (_partitions.TryAdd(made))
             {

@@ -10,6 +10,8 @@ namespace Compat.Coordination.Groups;
 /// <summary>Moves groups back whose logs have lost records. They would otherwise skip the new records at the same offsets.</summary>
 public sealed partial class GroupCoordinator
 {
+    private UncheckedPartitions? _unchecked;
+
     /// <summary>The logs that offsets are compared with; null for no comparison.</summary>
     public ClusterLogs? Logs { get; init; }
 
@@ -24,6 +26,8 @@ public sealed partial class GroupCoordinator
         List<GroupShard.ReachedOffsets> shards = await Runtime.RunOnAllAsync(GroupShard.Repair.FindDecision, null).ConfigureAwait(false);
         HashSet<PartitionEpoch> epochs = [.. shards.SelectMany(shard => shard.ByEpoch.Keys).Where(HasSuccessor)];
         Dictionary<PartitionEpoch, long> ends = await Logs.FindEpochEndsAsync(epochs).ConfigureAwait(false);
+        _unchecked ??= new UncheckedPartitions(Logger);
+        _unchecked.NotePass(epochs.Where(epoch => !ends.ContainsKey(epoch)).Select(epoch => epoch.Partition));
         if (!shards.Exists(shard => shard.HasLoss(ends)))
         {
             return ends.Count == epochs.Count && shards.TrueForAll(shard => shard.Error is ErrorCode.None or ErrorCode.NotCoordinator);
@@ -40,12 +44,12 @@ public sealed partial class GroupCoordinator
     private async ValueTask<GroupCall<OffsetCommitRequest>> PrepareCommitAsync(OffsetCommitRequest request, GroupRequestContext context) =>
         new(request, context) { LogEnds = Logs is null ? null : await CommitEvidence.FindEndsAsync(request, Logs).ConfigureAwait(false) };
 
-    /// <summary>Repairs a group's offsets and then reads them, because a consumer may ask before the background pass.</summary>
+    /// <summary>Repairs the requested offsets and then reads them, because a consumer may ask before the background pass.</summary>
     private async ValueTask<OffsetFetchResponse.OffsetFetchResponseGroup> RepairAndFetchAsync(GroupShard.OffsetFetchCall call)
     {
         string groupId = call.Request.GroupId;
         int partition = PartitionFor(groupId);
-        GroupShard.ReachedOffsets reached = await Runtime.RunIfSureAsync(partition, GroupShard.Repair.FindForFetchDecision, (call, Logs)).ConfigureAwait(false);
+        GroupShard.ReachedOffsets reached = await Runtime.RunIfSureAsync(partition, GroupShard.Repair.FindDecision, call.Request).ConfigureAwait(false);
         if (reached.Error != ErrorCode.None)
         {
             return GroupShard.FetchDecision.Fail(call, reached.Error);

@@ -2,28 +2,19 @@ using Compat.Coordination.Groups.Offsets;
 using Compat.Coordination.Logs;
 using Compat.Coordination.Runtime;
 using Compat.Wire;
+using Compat.Wire.Messages;
 
 namespace Compat.Coordination.Groups;
 
-/// <summary>The turns that repair offsets. A null group id means all groups.</summary>
+/// <summary>The turns that repair offsets. A null request or group id means all groups.</summary>
 internal sealed partial class GroupShard
 {
     /// <summary>A separate class, so that the decisions are created at their first use.</summary>
     internal static class Repair
     {
-        // Nobody changes the dictionary.
-        private static readonly ReachedOffsets NothingToCheck = new(ErrorCode.None, []);
-
-        public static readonly Query<GroupShard, (OffsetFetchCall Call, ClusterLogs? Logs), ReachedOffsets> FindForFetchDecision = new(
-            "find-offsets-to-check",
-            static (shard, query, _) => query.Logs is null || shard._offsets.AreCurrent(query.Call.Request, query.Logs)
-                ? NothingToCheck
-                : new ReachedOffsets(ErrorCode.None, shard._offsets.FindReached(query.Call.Request.GroupId)),
-            static (_, error) => new ReachedOffsets(error, []));
-
-        public static readonly Query<GroupShard, string?, ReachedOffsets> FindDecision = new(
+        public static readonly Query<GroupShard, OffsetFetchRequest.OffsetFetchRequestGroup?, ReachedOffsets> FindDecision = new(
             "find-reached-offsets",
-            static (shard, groupId, _) => new ReachedOffsets(ErrorCode.None, shard._offsets.FindReached(groupId)),
+            static (shard, request, _) => new ReachedOffsets(ErrorCode.None, shard._offsets.FindReached(request)),
             static (_, error) => new ReachedOffsets(error, []));
 
         public static readonly Decision<GroupShard, RepairCall, List<RepairedOffset>> MoveDecision = new(

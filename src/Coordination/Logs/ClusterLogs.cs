@@ -34,10 +34,6 @@ public sealed class ClusterLogs(int nodeId, PartitionRegistry replicas, Metadata
 
     internal TopicsImage Topics => metadata.Image.Topics;
 
-    /// <summary>Whether this broker still leads a partition in an epoch, so that no record of that epoch is lost.</summary>
-    internal bool LeadsIn(Uuid topicId, int partition, int epoch) =>
-        replicas.TryGet(topicId, partition, out Partition? local) && local.HighWatermarkIn(epoch) >= 0;
-
     /// <summary>The committed ends of partitions that other brokers lead.</summary>
     internal async Task<Dictionary<TopicPartition, LogPosition>> FindRemoteEndsAsync(IEnumerable<TopicPartition> partitions)
     {
@@ -85,7 +81,13 @@ public sealed class ClusterLogs(int nodeId, PartitionRegistry replicas, Metadata
             }
             else if (replicas.TryGet(epoch.TopicId, epoch.Partition.Partition, out Partition? local) && local.HighWatermarkIn(current.LeaderEpoch) >= 0)
             {
-                query.AddEnd(local.Log.EndOffsetForEpoch(epoch.Epoch).EndOffset, ends);
+                long end = local.Log.EndOffsetForEpoch(epoch.Epoch).EndOffset;
+
+                // A replica that has become a follower meanwhile may have truncated its log.
+                if (local.HighWatermarkIn(current.LeaderEpoch) >= 0)
+                {
+                    query.AddEnd(end, ends);
+                }
             }
         }
 

@@ -34,11 +34,12 @@ public sealed class VanishedBrokers(MetadataLoader loader, TimeProvider time)
     }
 
     /// <summary>Waits until the image has removed or fenced all vanished brokers, for at most <see cref="MaxWait"/>.</summary>
-    public Task WhenKnownAsync()
+    /// <param name="brokerIds">The only brokers to wait for; null for all.</param>
+    public Task WhenKnownAsync(IReadOnlySet<int>? brokerIds = null)
     {
         lock (_lock)
         {
-            return Task.WhenAll(_vanished.Values);
+            return Task.WhenAll(_vanished.Where(each => brokerIds is null || brokerIds.Contains(each.Key)).Select(each => each.Value));
         }
     }
 

@@ -78,11 +78,32 @@ public class OffsetRepairTests
         Assert.Equal(expected, reached?.Offset);
     }
 
-    [Fact]
-    public void A_consumer_that_has_read_the_replacements_is_not_moved_back()
+    [Theory]
+    [InlineData("g", "t", 0, 1)]
+    [InlineData("g", null, 0, 1)]
+    [InlineData("g", "t", 1, 0)]
+    [InlineData("g", "other", 0, 0)]
+    [InlineData("other", null, 0, 0)]
+    public void A_fetch_checks_only_the_partitions_that_it_names(string group, string? topic, int partition, int expected)
     {
         Commit(20, 20);
-        Commit(20, 20, Epoch + 1, clientEpoch: Epoch + 1);
+        var request = new OffsetFetchRequest.OffsetFetchRequestGroup
+        {
+            GroupId = group,
+            Topics = topic is null ? null : [new() { Name = topic, PartitionIndexes = [partition] }],
+        };
+
+        Assert.Equal(expected, _shard.Decide(GroupShard.Repair.FindDecision, request).ByEpoch.Count);
+    }
+
+    [Theory]
+    [InlineData(20, 20L)]
+    [InlineData(20, null)]
+    [InlineData(1000, null)]
+    public void A_consumer_that_has_read_the_replacements_is_not_moved_back(long offset, long? logEnd)
+    {
+        Commit(20, 20);
+        Commit(offset, logEnd, Epoch + 1, clientEpoch: Epoch + 1);
 
         Assert.Equal(0, Repair(10));
     }
@@ -118,6 +139,19 @@ public class OffsetRepairTests
         Assert.Equal((10, -1), Fetch(EndsAt(10)));
         _shard.Shard.ApplyTransactionEnd(Producer, committed: true);
         Assert.Equal((5, -1), Fetch(EndsAt(10)));
+    }
+
+    [Fact]
+    public void A_leader_that_keeps_refusing_is_reported_once()
+    {
+        var logger = new ListLogger();
+        var partitions = new UncheckedPartitions(logger);
+        for (int pass = 0; pass < 20; pass++)
+        {
+            partitions.NotePass([new TopicPartition("briefly", pass % 2), new TopicPartition("stuck", 0)]);
+        }
+
+        Assert.Contains("1 partition(s), such as stuck-0", Assert.Single(logger.Lines), StringComparison.Ordinal);
     }
 
     private static Dictionary<PartitionEpoch, long> EndsAt(long end) => new() { [new(new TopicPartition("t", 0), Uuid.Zero, Epoch)] = end };

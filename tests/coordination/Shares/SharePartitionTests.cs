@@ -4,7 +4,6 @@ using Compat.Coordination.Shares.Delivery;
 using Compat.Coordination.Tests.Transactions;
 using Compat.Log.Timing;
 using Compat.Wire;
-using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Compat.Coordination.Tests.Shares;
@@ -19,6 +18,8 @@ public sealed class SharePartitionTests : IDisposable
     private readonly TestShareStates _states = new();
     private readonly List<SharePartition> _partitions = [];
     private readonly TestDeadLetters _graves = new();
+    private readonly ListLogger _logger = new();
+    private bool _isLeading = true;
     private DeliveryLimits _limits = new();
     private long _end = 10;
     private long _leaderStart;
@@ -81,6 +82,30 @@ public sealed class SharePartitionTests : IDisposable
         Assert.Equal(ErrorCode.None, await second.AcknowledgeAsync("m", [new(4, 4, [1]), new(6, 9, [1])]));
         (_leaderStart, _end) = (0, 2);
         Assert.Equal([(0L, 1L)], Deliver(await LoadAsync(3)));
+    }
+
+    [Fact]
+    public async Task A_start_offset_beyond_the_end_is_no_proof_of_a_loss()
+    {
+        await _states.StartAsync(new ShareStateStart(Id, 1, 1_000));
+
+        Assert.Empty(Deliver(await LoadAsync(1)));
+        Assert.Equal(1_000, _states.StateOf(Id).StartOffset);
+        Assert.Contains("kafka-share-groups --reset-offsets", Assert.Single(_logger.Lines), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_former_leader_repairs_nothing()
+    {
+        SharePartition first = await LoadAsync(1);
+        Deliver(first);
+        Assert.Equal(ErrorCode.None, await first.AcknowledgeAsync("m", [new(0, 9, [1])]));
+
+        (_isLeading, _end) = (false, 0);
+        Task loading = New(2, () => 0).LoadAsync();
+        await TransactionFixture.UntilAsync(() => IsDoneLater(() => loading.IsCompleted));
+
+        Assert.Equal(10, _states.StateOf(Id).StartOffset);
     }
 
     [Fact]
@@ -372,7 +397,10 @@ public sealed class SharePartitionTests : IDisposable
     private SharePartition New(int leaderEpoch, Func<long> findStart)
     {
         var partition = new SharePartition(
-            Id, leaderEpoch, findStart, () => (_leaderStart, _end), NoteChange, new SharePartitionEnvironment(_states, _ => _limits, _deadlines, _graves, _time, NullLogger.Instance));
+            Id, leaderEpoch, findStart, () => (_leaderStart, _end), NoteChange, new SharePartitionEnvironment(_states, _ => _limits, _deadlines, _graves, _time, _logger))
+        {
+            IsLeading = () => _isLeading,
+        };
         _partitions.Add(partition);
         return partition;
     }

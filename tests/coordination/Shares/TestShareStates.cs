@@ -79,7 +79,7 @@ internal sealed class TestShareStates : IShareStates
             batches.RemoveBefore(start);
         }
 
-        _states[call.Id] = (state with { StartOffset = start }, batches);
+        _states[call.Id] = (state with { StartOffset = start, ReachedEpoch = call.LeaderEpoch }, batches);
         return ShareStateResult.Done;
     });
 

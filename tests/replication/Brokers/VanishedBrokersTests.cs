@@ -19,6 +19,15 @@ public class VanishedBrokersTests
     }
 
     [Fact]
+    public void A_request_waits_only_for_its_own_leaders()
+    {
+        _vanished.Add(2);
+
+        Assert.True(_vanished.WhenKnownAsync(new HashSet<int> { 1 }).IsCompletedSuccessfully);
+        Assert.False(_vanished.WhenKnownAsync(new HashSet<int> { 1, 2 }).IsCompleted);
+    }
+
+    [Fact]
     public async Task Who_vanished_is_waited_for_until_the_image_knows()
     {
         _vanished.Add(2);

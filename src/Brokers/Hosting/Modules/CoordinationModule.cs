@@ -24,6 +24,9 @@ internal sealed class CoordinationModule
     private readonly BrokerChannels _shareStates;
     private readonly BrokerChannels _logs;
 
+    // Offset requests must not queue behind questions about transactions, which can wait for their log.
+    private readonly BrokerChannels _offsetLogs;
+
     public CoordinationModule(NodeContext node, StorageModule storage, MetadataModule metadata, BrokerLifecycle lifecycle, PartitionLookup lookup, PartitionRegistry replicas)
     {
         BrokerOptions options = node.Options;
@@ -50,6 +53,7 @@ internal sealed class CoordinationModule
         ShareStates = new ShareStates(node.NodeId, Shares, TopicCreator, _shareStates, config.Brokers.RequestTimeout, node.Time);
         _logs = new BrokerChannels(node.Peers, metadata.AddressOfBroker);
         var logs = new ClusterLogs(node.NodeId, replicas, metadata.Loader, _logs, node.Time);
+        _offsetLogs = new BrokerChannels(node.Peers, metadata.AddressOfBroker);
         Groups = new GroupCoordinator(
             config.Groups,
             metadata.Loader,
@@ -59,7 +63,7 @@ internal sealed class CoordinationModule
             node.Logger<GroupCoordinator>(),
             GroupConfigs.Of)
         {
-            Logs = options.Repairs.HasFlag(Repairs.Offsets) ? logs : null,
+            Logs = options.Repairs.HasFlag(Repairs.Offsets) ? new ClusterLogs(node.NodeId, replicas, metadata.Loader, _offsetLogs, node.Time) : null,
         };
         RepairSchedules.Add(new RepairSchedule(Groups.Topic, Groups.RepairOffsetsAsync, node.Time, node.Logger<GroupCoordinator>()));
         _markers = new BrokerChannels(node.Peers, metadata.AddressOfBroker);
@@ -138,6 +142,7 @@ internal sealed class CoordinationModule
         RepairSchedules.ForEach(schedule => schedule.Dispose());
         Coordinators.Dispose();
         await _logs.DisposeAsync();
+        await _offsetLogs.DisposeAsync();
         await _markers.DisposeAsync();
         await _participation.DisposeAsync();
         await _shareStates.DisposeAsync();

@@ -41,13 +41,15 @@ internal static class CommitEvidence
     {
         long offset = commit.CommittedOffset;
         LogPosition? confirmed = end is { Epoch: >= 0 } known && offset > 0 && offset <= known.Offset ? known with { Offset = offset } : null;
-        if (previous?.Reached is not { } earlier)
+
+        // A consumer that has read a later epoch no longer depends on the earlier one, even if the leader does not confirm its offset.
+        if (previous?.Reached is not { } earlier || commit.CommittedLeaderEpoch > earlier.Epoch)
         {
             return confirmed;
         }
 
-        // A repeated commit still refers to the same records, unless its epoch says that the consumer has read their replacements.
-        if (offset == earlier.Offset && commit.CommittedLeaderEpoch <= earlier.Epoch)
+        // A repeated commit still refers to the same records.
+        if (offset == earlier.Offset)
         {
             return earlier;
         }

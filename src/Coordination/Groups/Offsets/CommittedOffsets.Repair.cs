@@ -12,37 +12,14 @@ namespace Compat.Coordination.Groups.Offsets;
 /// </summary>
 internal sealed partial class CommittedOffsets
 {
-    /// <summary>Whether a request asks only for offsets that need no comparison with a log.</summary>
-    public bool AreCurrent(OffsetFetchRequest.OffsetFetchRequestGroup request, ClusterLogs logs)
-    {
-        if (request.Topics is null)
-        {
-            return false;
-        }
-
-        foreach (OffsetFetchRequest.OffsetFetchRequestTopics topic in request.Topics)
-        {
-            foreach (int partition in topic.PartitionIndexes)
-            {
-                var key = new OffsetKey(request.GroupId, topic.Name, partition);
-                bool isInDoubt = _offsets.Find(key) is { Reached: { } reached } offset && !logs.LeadsIn(offset.TopicId, partition, reached.Epoch);
-                if (isInDoubt || _transactions.Contains(key))
-                {
-                    return false;
-                }
-            }
-        }
-
-        return true;
-    }
-
-    /// <summary>The highest offset that depends on each leader epoch, including open transactions. A null group means all groups.</summary>
-    public Dictionary<PartitionEpoch, long> FindReached(string? groupId)
+    /// <summary>The highest offset that depends on each leader epoch, including open transactions.</summary>
+    /// <param name="request">The partitions to consider; null for those of all groups.</param>
+    public Dictionary<PartitionEpoch, long> FindReached(OffsetFetchRequest.OffsetFetchRequestGroup? request)
     {
         Dictionary<PartitionEpoch, long> highest = [];
-        foreach ((OffsetKey key, CommittedOffset offset) in OffsetsOf(groupId).Concat(_transactions.All))
+        foreach ((OffsetKey key, CommittedOffset offset) in request is null ? _offsets.All.Concat(_transactions.All) : RequestedBy(request))
         {
-            if (offset.Reached is { } reached && (groupId is null || key.Group == groupId))
+            if (offset.Reached is { } reached)
             {
                 PartitionEpoch epoch = EpochOf(key, offset, reached);
                 highest[epoch] = Math.Max(reached.Offset, highest.GetValueOrDefault(epoch));
@@ -108,6 +85,24 @@ internal sealed partial class CommittedOffsets
 
     private static PartitionEpoch EpochOf(OffsetKey key, CommittedOffset offset, LogPosition reached) =>
         new(new TopicPartition(key.Topic, key.Partition), offset.TopicId, reached.Epoch);
+
+    private IEnumerable<(OffsetKey Key, CommittedOffset Offset)> RequestedBy(OffsetFetchRequest.OffsetFetchRequestGroup request)
+    {
+        IEnumerable<OffsetKey> keys = request.Topics?.SelectMany(topic => topic.PartitionIndexes, (topic, partition) => new OffsetKey(request.GroupId, topic.Name, partition))
+            ?? KeysOf(request.GroupId);
+        foreach (OffsetKey key in keys)
+        {
+            if (_offsets.Find(key) is { } committed)
+            {
+                yield return (key, committed);
+            }
+
+            foreach (CommittedOffset pending in _transactions.Of(key))
+            {
+                yield return (key, pending);
+            }
+        }
+    }
 
     private IEnumerable<(OffsetKey Key, CommittedOffset Offset)> OffsetsOf(string? groupId) => groupId is null ? _offsets.All : _offsets.OfGroup(groupId);
 }

@@ -21,6 +21,9 @@ internal sealed class OpenTransactionOffsets
     /// <summary>Whether an open transaction has an offset for the partition.</summary>
     public bool Contains(OffsetKey key) => _offsets.ContainsKey(key);
 
+    /// <summary>The offsets that open transactions have for a partition.</summary>
+    public IEnumerable<CommittedOffset> Of(OffsetKey key) => _offsets.GetValueOrDefault(key)?.Values.AsEnumerable() ?? [];
+
     /// <summary>The partitions of a group that have offsets in open transactions.</summary>
     public IEnumerable<OffsetKey> KeysOf(string groupId) => _offsets.Keys.Where(key => key.Group == groupId);
 

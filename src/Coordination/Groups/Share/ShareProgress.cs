@@ -188,21 +188,27 @@ internal sealed partial class ShareProgress(string groupId, GroupEnvironment env
     {
         public override string Name => "verify share group state";
 
-        public override async Task RunAsync(CancellationToken stopped)
-        {
-            foreach (SharePartitionId id in progress.IdsOf(partitions))
-            {
-                ShareStateResult state = await progress.States.SummarizeAsync(id).WaitAsync(stopped).ConfigureAwait(false);
-                if (state is { ErrorCode: ErrorCode.None, StateEpoch: 0, StartOffset: ShareState.NoStartOffset } && progress.Exists(id.TopicId))
-                {
-                    LogProgressLost(progress.Logger, id.GroupId, id);
-                    state = await progress.States.StartAsync(new ShareStateStart(id, epoch, ShareState.NoStartOffset)).WaitAsync(stopped).ConfigureAwait(false);
-                }
+        public override Task RunAsync(CancellationToken stopped) => Task.WhenAll(progress.IdsOf(partitions).Select(id => RestoreAsync(id, stopped)));
 
-                if (state.ErrorCode is not (ErrorCode.None or ErrorCode.FencedStateEpoch) && progress.Exists(id.TopicId))
-                {
-                    throw new IOException($"A share coordinator returned {state.ErrorCode}.");
-                }
+        private async Task RestoreAsync(SharePartitionId id, CancellationToken stopped)
+        {
+            ShareStateResult state = await progress.States.SummarizeAsync(id).WaitAsync(stopped).ConfigureAwait(false);
+
+            // State that was deleted on request in the meantime is not lost.
+            if (!progress.Exists(id.TopicId) || !progress.Started.Contains(id.TopicId, id.Partition))
+            {
+                return;
+            }
+
+            if (state is { ErrorCode: ErrorCode.None, StateEpoch: 0, StartOffset: ShareState.NoStartOffset })
+            {
+                LogProgressLost(progress.Logger, id.GroupId, id);
+                state = await progress.States.StartAsync(new ShareStateStart(id, epoch, ShareState.NoStartOffset)).WaitAsync(stopped).ConfigureAwait(false);
+            }
+
+            if (state.ErrorCode is not (ErrorCode.None or ErrorCode.FencedStateEpoch))
+            {
+                throw new IOException($"A share coordinator returned {state.ErrorCode}.");
             }
         }
     }

@@ -12,6 +12,9 @@ public sealed partial class SharePartition
     /// <summary>Finds the offset at which a leader epoch ends in the log, or -1.</summary>
     public Func<int, long> FindEpochEnd { get; init; } = static _ => -1;
 
+    /// <summary>Whether this broker still leads the partition in <see cref="LeaderEpoch"/>.</summary>
+    public Func<bool> IsLeading { get; init; } = static () => true;
+
     /// <summary>Loads the state that the previous leader logged.</summary>
     public Task LoadAsync() => RepeatAsync(TryLoadAsync);
 
@@ -68,7 +71,7 @@ public sealed partial class SharePartition
     }
 
     /// <summary>Removes the state of records that the log has lost through a disk or power failure. New records reuse their offsets and would count as finished.</summary>
-    /// <returns>The remaining state; null if it could not be logged.</returns>
+    /// <returns>The remaining state; null if it could not be logged, or if the leadership has ended.</returns>
     private async ValueTask<ShareStateResult?> DropLostRecordsAsync(ShareStateResult state)
     {
         (long leaderStart, long end) = _findLog();
@@ -79,9 +82,23 @@ public sealed partial class SharePartition
             end = epochEnd;
         }
 
+        // The state may arrive after the leadership has ended. A former leader's log proves nothing.
+        if (!IsLeading())
+        {
+            IsFenced = true;
+            return null;
+        }
+
         long reached = state.Batches.Select(batch => batch.LastOffset + 1).Append(state.StartOffset).Max();
         if (reached <= end)
         {
+            return state;
+        }
+
+        // Only a leader's writes prove that the records existed. An administrator can set a start offset beyond the end.
+        if (state.ReachedEpoch < 0 && state.Batches.Count == 0)
+        {
+            LogAhead(_environment.Logger, Id, reached, end);
             return state;
         }
 
@@ -103,6 +120,10 @@ public sealed partial class SharePartition
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Share partition {Partition} was read up to offset {Reached}, but its log ends at {End}, so records are lost. The group continues from offset {LeaderStart}.")]
     private static partial void LogLost(ILogger logger, SharePartitionId partition, long reached, long end, long leaderStart);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Share partition {Partition} starts at offset {Start}, but its log ends at {End}. The group will skip the records in between. "
+        + "To deliver them, stop its members and run kafka-share-groups --reset-offsets.")]
+    private static partial void LogAhead(ILogger logger, SharePartitionId partition, long start, long end);
 
     private async ValueTask<bool> TryBeginAsync(ShareStateResult state)
     {
