@@ -43,6 +43,9 @@ internal sealed class Nemesis
         }
     }
 
+    /// <summary>The longest time from the end of a process to the start of the next.</summary>
+    public static TimeSpan LongestDowntime => TimeSpan.FromSeconds(8);
+
     /// <summary>How often it has struck.</summary>
     public int Strikes { get; private set; }
 
@@ -104,6 +107,18 @@ internal sealed class Nemesis
             broker.Resume();
             Mend(broker);
             Start(broker);
+        }
+    }
+
+    /// <summary>Ends the processes of one or more brokers. Each restarts within <see cref="LongestDowntime"/>.</summary>
+    public void StrikeLast()
+    {
+        Strikes++;
+        SimulatedBroker certain = Pick(_context.Brokers);
+        foreach (SimulatedBroker broker in _context.Brokers.Where(each => each == certain || _random.Next(2) == 0))
+        {
+            Action<SimulatedBroker> strike = _random.Next(5) switch { 0 => Stop, 1 or 2 => LosePower, _ => Kill };
+            strike(broker);
         }
     }
 
@@ -180,7 +195,7 @@ internal sealed class Nemesis
             Tell($"kill {broker.Id}");
             InterruptedEnds += UnfinishedEnds.CountAt(broker);
             broker.Kill();
-            Later(0.02, 8, () => Start(broker));
+            Later(0.02, LongestDowntime.TotalSeconds, () => Start(broker));
         }
     }
 
@@ -213,7 +228,7 @@ internal sealed class Nemesis
         Tell($"power loss of {broker.Id}");
         InterruptedEnds += UnfinishedEnds.CountAt(broker);
         broker.LosePower();
-        Later(0.02, 8, () => Start(broker));
+        Later(0.02, LongestDowntime.TotalSeconds, () => Start(broker));
     }
 
     private void Pause(SimulatedBroker broker)

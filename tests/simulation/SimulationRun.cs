@@ -142,6 +142,7 @@ internal sealed class SimulationRun : ISeedRun
             _transformed.IsInputComplete = true;
             await UntilAsync(() => Array.TrueForAll(transformers, transformer => transformer.IsCompleted), TransactionPatience, () => $"everything was transformed: {_transformed}");
             await UntilAsync(() => Unstable() is null, TransactionPatience, () => $"every transaction had ended: {Unstable()}");
+            await CheckLastFaultAsync();
             _context.Transactions.Transformations.Add(new(SimulationContext.Payments, SimulationContext.Results));
             Task reading = Task.WhenAll(
                 new Consumer(_context, 8).ReadToEndAsync(), _committer.CheckAsync(), new TransactionReader(_context, 14, _context.Transactions.Last).ReadToEndAsync());
@@ -188,6 +189,21 @@ internal sealed class SimulationRun : ISeedRun
             await UntilAsync(() => requests.IsCompleted, Patience, () => $"{what}: {check}");
             await requests;
         }
+    }
+
+    /// <summary>No client writes after this fault, so the recovery must finish without traffic.</summary>
+    private async Task CheckLastFaultAsync()
+    {
+        var writer = new LastWriter(_context);
+        Task writing = writer.WriteAsync();
+        await UntilAsync(() => writing.IsCompleted, Patience, "the last records were acknowledged");
+        await writing;
+        _nemesis.StrikeLast();
+        await UntilAsync(() => Unsettled() is null, Nemesis.LongestDowntime + Patience, () => $"the cluster had recovered from the last fault: {Unsettled()}");
+        await UntilAsync(() => Unstable() is null, Patience, () => $"all records were readable after the last fault: {Unstable()}");
+        Task checking = writer.CheckAsync();
+        await UntilAsync(() => checking.IsCompleted, Patience, "the last records were found");
+        await checking;
     }
 
     /// <summary>All at once, or the last one later, so that clients are there before it.</summary>
