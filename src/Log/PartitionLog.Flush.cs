@@ -49,14 +49,11 @@ public sealed partial class PartitionLog
     /// <summary>Whether requests may be waiting for this log's flushes.</summary>
     internal bool MayAwaitFlushes => AcknowledgeableOffset != long.MaxValue;
 
-    /// <summary>Flushes logs of one broker concurrently and waits. <see cref="MayAcknowledgeAll"/> shows which flushes have failed.</summary>
-    public static void FlushTogether(List<PartitionLog> logs)
-    {
-        if (logs is [var first, ..])
-        {
-            first._context.Flushes.RunTogether(first._flusher.DeviceDirectory, logs.ConvertAll<Action>(log => log._flusher.TryFlushAll));
-        }
-    }
+    /// <summary>Flushes on this thread. <see cref="MayAcknowledgeAll"/> shows whether the flush has failed.</summary>
+    public void TryFlush() => _flusher.TryFlushAll();
+
+    /// <summary>Schedules work that waits for this log's device. It must not throw, and may never run if the broker stops.</summary>
+    public void RunOnFlushThread(Action work) => _context.Flushes.Schedule(_flusher.DeviceDirectory, work);
 
     /// <summary>Treats all existing records as if <see cref="RequiresFlush"/> had selected them.</summary>
     public void RequireFlushOfAll()

@@ -9,6 +9,9 @@ internal sealed class FetchOutcome
     /// <summary>How many records the leader has committed since the previous responses.</summary>
     public long Committed { get; set; }
 
+    /// <summary>The flushes of the appended records, which may still be running.</summary>
+    public List<Task> Flushes { get; } = [];
+
     /// <summary>The partitions that must move to a fetcher of the other pace.</summary>
     public List<FollowedPartition> Misplaced { get; } = [];
 }

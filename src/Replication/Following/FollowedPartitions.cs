@@ -1,5 +1,4 @@
 using Compat.Log;
-using Compat.Log.Epochs;
 using Compat.Replication.Partitions;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -27,9 +26,6 @@ internal sealed partial class FollowedPartitions(ReplicaFetchOptions options, Fo
     private readonly HashSet<FollowedPartition> _pausing = [];
     private readonly HashSet<FollowedPartition> _outOfRange = [];
     private readonly FetcherSession _session = new();
-
-    // The logs that need a flush after the current response.
-    private readonly List<PartitionLog> _unflushed = [];
 
     /// <summary>How many partitions there are.</summary>
     public int Count
@@ -63,10 +59,14 @@ internal sealed partial class FollowedPartitions(ReplicaFetchOptions options, Fo
             var followed = new FollowedPartition(partition, leaderEpoch);
             if (_partitions.GetValueOrDefault(followed.Key) is { } earlier)
             {
-                Forget(earlier);
+                Drop(earlier);
             }
             _partitions[followed.Key] = followed;
             _moved.Add(followed);
+            if (!partition.FollowerDiskWork.IsCompleted)
+            {
+                HoldUntil(followed, SucceedAfterAsync(partition.FollowerDiskWork));
+            }
         }
     }
 
@@ -90,11 +90,16 @@ internal sealed partial class FollowedPartitions(ReplicaFetchOptions options, Fo
     {
         lock (_lock)
         {
+            CollectDiskWork(nowMs);
             EndPauses(nowMs);
             PauseUnflushed(nowMs);
-            if (_partitions.Count == _pausing.Count + _outOfRange.Count)
+            _startOffsets.Advance(nowMs, _moved, OnDiskWorkDone);
+            if (_partitions.Count == _pausing.Count + _outOfRange.Count + _awaitingDisk.Count)
             {
-                RestartSession();
+                if (_awaitingDisk.Count == 0)
+                {
+                    RestartSession();
+                }
                 return null;
             }
             var request = new FetchRequest
@@ -138,8 +143,6 @@ internal sealed partial class FollowedPartitions(ReplicaFetchOptions options, Fo
                     }
                 }
             }
-            PartitionLog.FlushTogether(_unflushed);
-            _unflushed.Clear();
             if (_session.IsFull)
             {
                 RestartSession();
@@ -186,23 +189,28 @@ internal sealed partial class FollowedPartitions(ReplicaFetchOptions options, Fo
                 return;
             }
             followed.IsOutOfRange = false;
-            ErrorCode code = error != ErrorCode.None
-                ? error
-                : Try(followed, () => followed.Partition.ResetToLeader(followed.LeaderEpoch, startOffset, endOffset, producers));
-            if (code == ErrorCode.None && followed.IsAtSentPosition)
+            if (error != ErrorCode.None)
             {
-                // The same fetch may be out of range again, so it needs a backoff.
-                code = ErrorCode.OffsetOutOfRange;
+                Conclude(followed, error, nowMs);
+                return;
             }
-            Conclude(followed, code, nowMs);
+            StartDiskWork(followed, () =>
+            {
+                ErrorCode code = followed.Partition.ResetToLeader(followed.LeaderEpoch, startOffset, endOffset, producers);
+
+                // The same fetch may be out of range again, so it needs a backoff.
+                return code == ErrorCode.None && followed.IsAtSentPosition ? ErrorCode.OffsetOutOfRange : code;
+            });
         }
     }
 
-    /// <summary>A fetch must not wait beyond the end of the next pause.</summary>
+    /// <summary>A fetch must not wait beyond the end of the next pause, or long after the end of disk work.</summary>
     private int MaxWaitMs(long nowMs)
     {
+        bool awaitsDisk = _awaitingDisk.Count > 0 || _startOffsets.IsStoring;
+        int longestMs = awaitsDisk ? Math.Min(DiskPollMs, options.MaxWaitMs) : options.MaxWaitMs;
         long? readyMs = _pausing.Min(partition => partition.ReadyAtMs);
-        return readyMs is { } ms ? (int)Math.Clamp(ms - nowMs, 0, options.MaxWaitMs) : options.MaxWaitMs;
+        return readyMs is { } ms ? (int)Math.Clamp(ms - nowMs, 0, longestMs) : longestMs;
     }
 
     private void AddPartitions(FetchRequest request)
@@ -226,18 +234,10 @@ internal sealed partial class FollowedPartitions(ReplicaFetchOptions options, Fo
 
     private void Take(FollowedPartition followed, FetchResponse.PartitionData data, long nowMs, FetchOutcome outcome)
     {
-        Partition partition = followed.Partition;
         ErrorCode code = data.ErrorCode;
         if (code == ErrorCode.None)
         {
-            code = data.DivergingEpoch.EndOffset < 0
-                ? Try(followed, () => Append(followed, data))
-                : Try(followed, () => partition.TruncateToDivergence(followed.LeaderEpoch, new EpochEndOffset(data.DivergingEpoch.Epoch, data.DivergingEpoch.EndOffset)));
-            Conclude(followed, code, nowMs);
-            if (code == ErrorCode.None)
-            {
-                CountFetched(followed, data, nowMs, outcome);
-            }
+            ApplyToLog(followed, data, nowMs, outcome);
             return;
         }
         if (code == ErrorCode.OffsetOutOfRange)
@@ -252,16 +252,6 @@ internal sealed partial class FollowedPartitions(ReplicaFetchOptions options, Fo
         Conclude(followed, code, nowMs);
     }
 
-    private ErrorCode Append(FollowedPartition followed, FetchResponse.PartitionData data)
-    {
-        ErrorCode code = followed.Partition.AppendAsFollower(followed.LeaderEpoch, data, _unflushed);
-        if (code == ErrorCode.None && pace == FollowerPace.Behind)
-        {
-            followed.Partition.Log.StartFlush();
-        }
-        return code;
-    }
-
     private void Conclude(FollowedPartition followed, ErrorCode code, long nowMs)
     {
         switch (code)
@@ -269,6 +259,7 @@ internal sealed partial class FollowedPartitions(ReplicaFetchOptions options, Fo
             case ErrorCode.None:
                 followed.Failures = 0;
                 followed.LoggedError = ErrorCode.None;
+                _startOffsets.AddIfUnstored(followed);
                 if (followed.HasMoved)
                 {
                     _moved.Add(followed);
@@ -296,6 +287,11 @@ internal sealed partial class FollowedPartitions(ReplicaFetchOptions options, Fo
             outcome.Misplaced.Add(followed);
         }
         options.Throttle?.CountFetched(followed.Partition, data.Records.Size);
+        RestIfThrottled(followed, nowMs);
+    }
+
+    private void RestIfThrottled(FollowedPartition followed, long nowMs)
+    {
         if (followed.IsReady && IsThrottled(followed))
         {
             Rest(followed, nowMs + ThrottledMs);
@@ -323,24 +319,6 @@ internal sealed partial class FollowedPartitions(ReplicaFetchOptions options, Fo
         _pausing.Add(followed);
     }
 
-    private ErrorCode Try(FollowedPartition followed, Func<ErrorCode> action)
-    {
-        try
-        {
-            return action();
-        }
-        catch (Exception e) when (e is IOException or ObjectDisposedException)
-        {
-            // A topic may be deleted while its response is applied.
-            if (!followed.Partition.IsDeleted && followed.LoggedError != ErrorCode.KafkaStorageError)
-            {
-                followed.LoggedError = ErrorCode.KafkaStorageError;
-                LogFailed(followed.Partition.TopicPartition, e);
-            }
-            return ErrorCode.KafkaStorageError;
-        }
-    }
-
     private void EndPauses(long nowMs)
     {
         foreach (FollowedPartition followed in _pausing.Where(each => each.ReadyAtMs <= nowMs).ToArray())
@@ -353,33 +331,6 @@ internal sealed partial class FollowedPartitions(ReplicaFetchOptions options, Fo
             _pausing.Remove(followed);
             followed.ReadyAtMs = null;
             _moved.Add(followed);
-        }
-    }
-
-    /// <summary>
-    /// The leader treats a fetch offset as confirmation that this replica has all earlier records, and acknowledges them to producers. With
-    /// flush.messages, that must wait for records that were appended just before a crash, or whose flush failed on a full disk.
-    /// The log start offset of a fetch confirms a deletion in the same way.
-    /// </summary>
-    private void PauseUnflushed(long nowMs)
-    {
-        IEnumerable<FollowedPartition> asked = _session.IsFull ? _partitions.Values : _moved;
-        foreach (FollowedPartition followed in asked.Where(each => each.IsReady && !each.Partition.Log.MayAcknowledgeAll()).ToArray())
-        {
-            Conclude(followed, ErrorCode.KafkaStorageError, nowMs);
-        }
-        if (asked.Any(each => !each.Partition.Log.IsStartOffsetStored))
-        {
-            StoreStartOffsets([.. asked.Where(each => each.IsReady)], nowMs);
-        }
-    }
-
-    private void StoreStartOffsets(FollowedPartition[] ready, long nowMs)
-    {
-        HashSet<PartitionLog> failed = PartitionLog.StoreStartOffsets(ready.Select(each => each.Partition.Log));
-        foreach (FollowedPartition followed in ready.Where(each => failed.Contains(each.Partition.Log)))
-        {
-            Conclude(followed, ErrorCode.KafkaStorageError, nowMs);
         }
     }
 
@@ -399,6 +350,8 @@ internal sealed partial class FollowedPartitions(ReplicaFetchOptions options, Fo
     private void Drop(FollowedPartition followed)
     {
         Forget(followed);
+        _awaitingDisk.Remove(followed);
+        _startOffsets.Remove(followed);
         _partitions.Remove(followed.Key);
     }
 

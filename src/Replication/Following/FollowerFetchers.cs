@@ -124,6 +124,12 @@ public sealed class FollowerFetchers : IPartitionListener, IAsyncDisposable
             _fetchers.Clear();
         }
         await Task.WhenAll(ending).ConfigureAwait(false);
+        Partition[] followed;
+        lock (_lock)
+        {
+            followed = [.. _assigned.Keys];
+        }
+        Array.ForEach(followed, partition => partition.StopFollowing());
     }
 
     private void Release(Partition partition)

@@ -47,7 +47,7 @@ internal sealed partial class LeaderFetcher : IPeerObserver, IAsyncDisposable
     private readonly PeerChannel _leader;
     private readonly RepeatedFailure _failure;
 
-    // The connection of the in-flight fetch, or null.
+    // The connection of the in-flight fetch; null if there is none, or it was interrupted.
     private IPeerConnection? _asked;
     private int _failures;
     private bool _hasFetched;
@@ -61,7 +61,7 @@ internal sealed partial class LeaderFetcher : IPeerObserver, IAsyncDisposable
         _start = environment.Time.GetTimestamp();
         _failure = new RepeatedFailure(environment.Time);
         _silence = new SilenceLimit(environment.Options);
-        Partitions = new FollowedPartitions(environment.Options, pace, environment.Logger);
+        Partitions = new FollowedPartitions(environment.Options, pace, environment.Logger) { OnDiskWorkDone = WakeUp };
         _leader = new PeerChannel(environment.Peers, () => environment.EndpointOf(leaderId), "its address is not known", this);
         _running = Task.Run(RunAsync);
     }
@@ -74,6 +74,9 @@ internal sealed partial class LeaderFetcher : IPeerObserver, IAsyncDisposable
 
     /// <summary>Fetches fail for a moment whenever a leader starts or stops, or evicts a session.</summary>
     private static TimeSpan WarningDelay => TimeSpan.FromSeconds(3);
+
+    /// <summary>How long the next fetch waits for flushes. A fast disk thus needs no extra fetch to confirm its records.</summary>
+    private static TimeSpan MaxFlushWait => TimeSpan.FromMilliseconds(5);
 
     private ReplicaFetchOptions Options => _environment.Options;
 
@@ -88,7 +91,7 @@ internal sealed partial class LeaderFetcher : IPeerObserver, IAsyncDisposable
         {
             _wakeUp.Release();
         }
-        if (Volatile.Read(ref _asked) is { } asked)
+        if (Interlocked.Exchange(ref _asked, null) is { } asked)
         {
             _ = InterruptHeldFetchAsync(asked);
         }
@@ -184,6 +187,10 @@ internal sealed partial class LeaderFetcher : IPeerObserver, IAsyncDisposable
             return;
         }
         NoteReachable();
+        if (outcome.Flushes.Count > 0)
+        {
+            await Task.WhenAll(outcome.Flushes).WaitAsync(MaxFlushWait, _environment.Time, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
         foreach (FollowedPartition misplaced in outcome.Misplaced)
         {
             _environment.OnMisplaced(this, misplaced);

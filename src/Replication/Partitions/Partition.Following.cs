@@ -12,14 +12,21 @@ namespace Compat.Replication.Partitions;
 /// </summary>
 public sealed partial class Partition
 {
+    private volatile bool _hasStoppedFollowing;
+
+    /// <summary>
+    /// The latest flush or truncation that a fetcher has started. It is kept here because the partition can move to another fetcher, whose
+    /// appends a late truncation would remove.
+    /// </summary>
+    internal Task FollowerDiskWork { get; set; } = Task.CompletedTask;
+
     /// <summary>
     /// Appends the leader's records unchanged, and adopts its high watermark and log start offset. OFFSET_OUT_OF_RANGE if the
-    /// records begin below the local log end, CORRUPT_MESSAGE if they are corrupt.
+    /// records begin below the local log end, CORRUPT_MESSAGE if they are corrupt. The caller performs a flush that is due.
     /// </summary>
     /// <param name="leaderEpoch">The leader epoch of the fetch.</param>
     /// <param name="data">The response, which has no error and no diverging epoch.</param>
-    /// <param name="unflushed">Collects the log if the caller has to flush it before the next fetch; null to flush it here.</param>
-    public ErrorCode AppendAsFollower(int leaderEpoch, FetchResponse.PartitionData data, List<PartitionLog>? unflushed = null)
+    public ErrorCode AppendAsFollower(int leaderEpoch, FetchResponse.PartitionData data)
     {
         using (BeginWork())
         {
@@ -27,31 +34,41 @@ public sealed partial class Partition
             {
                 return ErrorCode.NotLeaderOrFollower;
             }
-            // A high watermark among the new records can be adopted only after their flush.
-            bool flushesLater = unflushed is not null && data.HighWatermark <= Log.LogEndOffset;
-            if (flushesLater)
-            {
-                Log.AdvanceHighWatermark(data.HighWatermark);
-            }
-            if (data.Records.Size > 0 && Append(data.Records.Memory, leaderEpoch, !flushesLater) is not ErrorCode.None and var code)
+            if (data.Records.Size > 0 && Append(data.Records.Memory, leaderEpoch) is not ErrorCode.None and var code)
             {
                 return code;
             }
-            if (Log.LogEndOffset > Log.AcknowledgeableOffset)
-            {
-                unflushed?.Add(Log);
-            }
-            if (data.HighWatermark > Log.HighWatermark)
-            {
-                Log.AdvanceHighWatermark(data.HighWatermark);
-            }
-            if (data.LogStartOffset > Log.LogStartOffset)
-            {
-                Log.DeleteRecordsBefore(Math.Min(data.LogStartOffset, Log.HighWatermark));
-            }
         }
-        _waiters.Notify(this);
-        return ErrorCode.None;
+        return AdoptOffsets(leaderEpoch, data.HighWatermark, data.LogStartOffset);
+    }
+
+    /// <summary>Flushes the log, and then adopts the leader's offsets among the flushed records. A role change does not wait for the flush.</summary>
+    internal ErrorCode FlushAsFollower(int leaderEpoch, long highWatermark, long logStartOffset)
+    {
+        Log.TryFlush();
+        return AdoptOffsets(leaderEpoch, highWatermark, logStartOffset);
+    }
+
+    /// <summary>Waits for a running truncation and rejects later ones, so that the log can be closed.</summary>
+    internal void StopFollowing()
+    {
+        _hasStoppedFollowing = true;
+        WaitForWork();
+    }
+
+    /// <summary>
+    /// Whether the log is empty and starts within the first of the leader's batches, as after a record deletion. The append then truncates
+    /// the log, so that it starts with that whole batch.
+    /// </summary>
+    internal bool StartsWithin(ReadOnlyMemory<byte> batches)
+    {
+        long end = Log.LogEndOffset;
+        if (Log.LogStartOffset != end || batches.Length < RecordBatch.HeaderSize)
+        {
+            return false;
+        }
+        RecordBatchHeader first = RecordBatchHeader.Read(batches.Span);
+        return first.BaseOffset < end && first.LastOffset >= end;
     }
 
     /// <summary>
@@ -116,23 +133,36 @@ public sealed partial class Partition
         }
     }
 
-    private ErrorCode Append(ReadOnlyMemory<byte> batches, int leaderEpoch, bool flush)
+    private ErrorCode Append(ReadOnlyMemory<byte> batches, int leaderEpoch)
     {
-        ErrorCode code = Log.AppendAsFollower(batches, leaderEpoch, flush).ErrorCode;
-        if (code != ErrorCode.OffsetOutOfRange || Log.LogStartOffset != Log.LogEndOffset)
+        ErrorCode code = Log.AppendAsFollower(batches, leaderEpoch, flush: false).ErrorCode;
+        if (code != ErrorCode.OffsetOutOfRange || !StartsWithin(batches))
         {
             return code;
         }
-        // After a record deletion, the leader's log may start within a batch. An empty log then starts with that whole batch.
-        var first = new RecordBatch(batches);
-        if (first.BaseOffset >= Log.LogEndOffset || first.LastOffset < Log.LogEndOffset)
-        {
-            return code;
-        }
-        Log.TruncateFullyAndStartAt(first.BaseOffset);
+        Log.TruncateFullyAndStartAt(new RecordBatch(batches).BaseOffset);
         return Log.AppendAsFollower(batches, leaderEpoch).ErrorCode;
     }
 
+    private ErrorCode AdoptOffsets(int leaderEpoch, long highWatermark, long logStartOffset)
+    {
+        using (BeginWork())
+        {
+            if (!Follows(leaderEpoch))
+            {
+                return ErrorCode.NotLeaderOrFollower;
+            }
+            Log.AdvanceHighWatermark(Math.Min(highWatermark, Log.AcknowledgeableOffset));
+            if (logStartOffset > Log.LogStartOffset)
+            {
+                Log.DeleteRecordsBefore(Math.Min(logStartOffset, Log.HighWatermark));
+            }
+        }
+        _waiters.Notify(this);
+        return ErrorCode.None;
+    }
+
     private bool Follows(int leaderEpoch) =>
-        _role is FollowerRole role && !_isDeleted && role.Registration.LeaderEpoch == leaderEpoch && role.Registration.Leader != _environment.BrokerId;
+        _role is FollowerRole role && !_isDeleted && !_hasStoppedFollowing
+        && role.Registration.LeaderEpoch == leaderEpoch && role.Registration.Leader != _environment.BrokerId;
 }

@@ -126,9 +126,18 @@ public sealed partial class Partition
     /// <summary>Removes followers from the ISR that have not caught up for replica.lag.time.max.ms.</summary>
     public void RemoveLaggards()
     {
-        if ((_role as LeaderRole)?.FindLaggards(this) is { } proposal)
+        if (_role is not LeaderRole leader)
+        {
+            return;
+        }
+        if (leader.FindLaggards(this) is { } proposal)
         {
             _environment.IsrChanges.Submit(proposal);
+        }
+        if (HighWatermark < Log.LogEndOffset)
+        {
+            // A follower that was about to join the ISR may have fallen silent, which causes no other event.
+            AdvanceHighWatermark();
         }
     }
 

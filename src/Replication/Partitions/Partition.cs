@@ -240,8 +240,8 @@ public sealed partial class Partition
         AdvanceHighWatermark();
     }
 
-    // Records that waited for a flush or for other replicas may be committed now.
-    private void AdvanceHighWatermark()
+    /// <summary>Commits the records that no longer wait for a flush or another replica, and notifies the waiters.</summary>
+    internal void AdvanceHighWatermark()
     {
         using (BeginWork())
         {
@@ -271,7 +271,8 @@ public sealed partial class Partition
             leader.AdvanceHighWatermark(Log);
             _role = leader;
         }
-        _waiters.Notify(this);
+        // A flush that completed before the new role was published has notified only the follower role.
+        AdvanceHighWatermark();
     }
 
     private Work BeginWork() => new(this);

@@ -85,6 +85,7 @@ public sealed partial class PartitionRegistry(
     private void ApplyLocked(MetadataDelta delta, MetadataImage image)
     {
         Load(image);
+        bool haveBrokersChanged = !ReferenceEquals(_environment.Cluster, image.Cluster);
         _environment.Cluster = image.Cluster;
         if (!_isRegistered && IsRegistered(image.Cluster))
         {
@@ -105,6 +106,14 @@ public sealed partial class PartitionRegistry(
         foreach (TopicDelta topic in delta.Topics?.Changed ?? [])
         {
             ApplyTopic(topic, image);
+        }
+        if (haveBrokersChanged)
+        {
+            // Writes and deletions also wait for live followers outside the ISR. Fencing those changes no partition.
+            foreach (Partition partition in All.Where(each => each.IsLeader))
+            {
+                partition.AdvanceHighWatermark();
+            }
         }
         _listeners.ForEach(listener => listener.OnImageApplied(image));
     }

@@ -59,6 +59,60 @@ public sealed class LeadingTests : IDisposable
     }
 
     [Fact]
+    public void A_new_leader_commits_its_records_if_the_flush_completes_during_the_role_change()
+    {
+        Partition partition = Lead([1], [1]);
+        partition.Log.AppendAsLeader(PartitionFixture.Batch("recovered"), leaderEpoch: 0);
+        partition.Log.Config = partition.Log.Config with { FlushMessages = 1 };
+        _fixture.Flushes.Intercept = flush => flush();
+
+        _fixture.Apply(Of(new PartitionChangeRecord { TopicId = Id(1), PartitionId = 0, Leader = 1 }, 2));
+
+        Assert.Equal(1, partition.HighWatermark);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Records_are_committed_without_traffic_when_a_joining_follower_disappears(bool isFenced)
+    {
+        Partition partition = Lead([1, 2], [1]);
+        Append(partition, 1);
+        Fetch(partition, 2, 0);
+        Append(partition, 1);
+        Fetch(partition, 2, 1);
+        Append(partition, 1);
+        Assert.Equal(2, partition.HighWatermark);
+
+        if (isFenced)
+        {
+            _fixture.Apply(Broker(2, fenced: true));
+        }
+        else
+        {
+            Elapse(30_001);
+            partition.RemoveLaggards();
+        }
+
+        Assert.Equal(3, partition.HighWatermark);
+    }
+
+    [Fact]
+    public async Task A_deletion_stops_waiting_for_a_follower_outside_the_isr_when_it_is_fenced()
+    {
+        Partition partition = Lead([1, 2], [1]);
+        Append(partition, 1);
+        partition.DeleteRecordsBefore(1);
+        Task<ErrorCode> deleted = partition.WaitUntilDeletedAsync(1, TimeSpan.FromSeconds(1)).AsTask();
+        Assert.False(deleted.IsCompleted);
+
+        _fixture.Apply(Broker(2, fenced: true));
+
+        await Eventually.True(() => deleted.IsCompleted);
+        Assert.Equal(ErrorCode.None, await deleted);
+    }
+
+    [Fact]
     public void A_follower_whose_log_directory_has_failed_is_neither_waited_for_nor_proposed()
     {
         Partition partition = Lead([1, 2, 3], [1, 2]);

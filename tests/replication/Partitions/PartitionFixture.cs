@@ -17,7 +17,7 @@ internal sealed class PartitionFixture : IDisposable
     public PartitionFixture(MemoryStorage? storage = null, int fetchWaitMaxMs = 500, params string[] directories)
     {
         Storage = storage ?? new MemoryStorage(Time);
-        var context = new LogContext(Storage, Time, new Random(5), NullLogger.Instance);
+        var context = new LogContext(Storage, Time, new Random(5), NullLogger.Instance) { Flushes = Flushes };
         Logs = LogManager.Open(context, new LogManagerOptions
         {
             LogDirs = directories.Length == 0 ? ["/data"] : directories,
@@ -46,6 +46,8 @@ internal sealed class PartitionFixture : IDisposable
     public bool IsMetadataCurrent { get; set; }
 
     public MemoryStorage Storage { get; }
+
+    public InterceptedFlushes Flushes { get; } = new();
 
     public LogManager Logs { get; }
 
