@@ -237,7 +237,6 @@ public sealed partial class PartitionLog
         bool endIsHighWatermark = _highWatermark.Offset >= nextOffset;
         foreach (RecordBatch batch in new RecordBatches(batches))
         {
-            NoteRequiredFlush(batch);
             _epochs.Assign(batch.PartitionLeaderEpoch, batch.BaseOffset);
             ProducerReplay.ApplyAndIndex(_producers, batch, batch.HasProducerId ? _context.NowMs : 0, segment);
         }

@@ -1,21 +1,11 @@
 using Compat.Platform.Files;
 using Compat.Wire;
-using Compat.Wire.Records;
 
 namespace Compat.Log;
 
 /// <summary>The limit that <c>flush.messages</c> puts on acknowledgements. LogFlusher.cs performs the flushes.</summary>
 public sealed partial class PartitionLog
 {
-    // The end of the last batch that needs a flush regardless of flush.messages.
-    private long _requiredFlushOffset;
-
-    /// <summary>
-    /// Selects batches that must be flushed before they are acknowledged, regardless of <c>flush.messages</c>. It runs under the log's lock
-    /// and must not throw. Set once, before the first append.
-    /// </summary>
-    public Func<RecordBatch, bool>? RequiresFlush { get; set; }
-
     /// <summary>
     /// Called when a flush succeeds or fails and when the log fails, because the acknowledgeable offset may have changed. It runs on a
     /// flush thread without locks. Set once, before the first append.
@@ -30,14 +20,8 @@ public sealed partial class PartitionLog
     {
         get
         {
-            long recoveryPoint = RecoveryPoint;
-            if (recoveryPoint < Volatile.Read(ref _requiredFlushOffset))
-            {
-                return recoveryPoint;
-            }
-
             long messages = Config.FlushMessages;
-            return messages > long.MaxValue / 2 ? long.MaxValue : recoveryPoint + messages - 1;
+            return messages > long.MaxValue / 2 ? long.MaxValue : RecoveryPoint + messages - 1;
         }
     }
 
@@ -55,15 +39,6 @@ public sealed partial class PartitionLog
         if (logs is [var first, ..])
         {
             first._context.Flushes.RunTogether(first._flusher.DeviceDirectory, logs.ConvertAll<Action>(log => log._flusher.TryFlushAll));
-        }
-    }
-
-    /// <summary>Treats all existing records as if <see cref="RequiresFlush"/> had selected them.</summary>
-    public void RequireFlushOfAll()
-    {
-        lock (_lock)
-        {
-            Volatile.Write(ref _requiredFlushOffset, _end.Offset);
         }
     }
 
@@ -92,24 +67,6 @@ public sealed partial class PartitionLog
     /// blocks all writers.
     /// </summary>
     public void StartFlush() => Volatile.Read(ref _segments).Active.Records.StartFlush();
-
-    // Runs before the batch changes its producer's state.
-    private void NoteRequiredFlush(in RecordBatch batch)
-    {
-        if (RequiresFlush is null || Config.FlushMessages == 1)
-        {
-            return;
-        }
-
-        bool isRequired = batch.IsControl ? MayEndFlushedTransaction(batch.ProducerId) : RequiresFlush(batch);
-        if (isRequired)
-        {
-            Volatile.Write(ref _requiredFlushOffset, batch.NextOffset);
-        }
-    }
-
-    private bool MayEndFlushedTransaction(long producerId) =>
-        _producers.Find(producerId) is { IsInTransaction: true } producer && producer.TransactionFirstOffset < _requiredFlushOffset;
 
     private AppendResult FlushBefore(AppendResult result)
     {

@@ -198,7 +198,6 @@ public sealed partial class PartitionLog
 
         _flusher.RecoveryPoint = Math.Min(RecoveryPoint, end.Offset);
         Volatile.Write(ref _cleanedOffset, Math.Min(_cleanedOffset, end.Offset));
-        Volatile.Write(ref _requiredFlushOffset, Math.Min(_requiredFlushOffset, end.Offset));
         _cuts++;
     }
 

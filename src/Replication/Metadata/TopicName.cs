@@ -17,6 +17,9 @@ public static class TopicName
     /// <summary>The topic that share-group progress is kept in.</summary>
     public const string ShareGroupState = "__share_group_state";
 
+    /// <summary>The topics of the coordinators.</summary>
+    public static IReadOnlyList<string> Internal => [ConsumerOffsets, TransactionState, ShareGroupState];
+
     /// <summary>The log of the cluster's metadata; never a topic for clients.</summary>
     public const string ClusterMetadata = "__cluster_metadata";
 

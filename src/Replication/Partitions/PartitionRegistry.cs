@@ -97,6 +97,14 @@ public sealed partial class PartitionRegistry(
         {
             ApplyConfig(resource, image);
         }
+        if (delta.Configs is not null)
+        {
+            // The internal topics are durable while any other topic is, even one without a replica here.
+            foreach (string name in TopicName.Internal)
+            {
+                ApplyConfig(ConfigResource.Topic(name), image);
+            }
+        }
         // Deletions come first, because a recreated topic needs its log's name.
         foreach (TopicImage topic in delta.Topics?.Deleted ?? [])
         {
@@ -253,7 +261,6 @@ public sealed partial class PartitionRegistry(
         {
             Uuid directory = registration.DirectoryOf(options.BrokerId);
             PartitionLog log = logs.GetOrCreate(name, topicId, config, DirectoryIds.IsReserved(directory) ? Uuid.Zero : directory, IsLedElsewhere(registration));
-            options.OnLogOpened(log, () => Volatile.Read(ref _latest));
             var partition = new Partition(log, topicId, registration, _environment);
             TopicPartitions topic = _byId.GetOrAdd(topicId, static id => new TopicPartitions());
             topic.Set(name.Partition, partition);
@@ -414,7 +421,4 @@ public sealed record PartitionRegistryOptions(int BrokerId, Uuid IncarnationId, 
 
     /// <summary>Asks for another leader of a partition that has no disk space here. Returns at once.</summary>
     public Action<Handover> HandOver { get; init; } = _ => { };
-
-    /// <summary>Called before a replica's log is used, with the source of the newest image.</summary>
-    public Action<PartitionLog, Func<MetadataImage>> OnLogOpened { get; init; } = (_, _) => { };
 }

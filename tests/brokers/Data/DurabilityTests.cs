@@ -121,20 +121,27 @@ public class DurabilityTests
     }
 
     [Theory]
-    [InlineData(Orders, true)]
+    [InlineData(Orders, false)]
     [InlineData(Other, false)]
-    public async Task Internal_topics_flush_what_concerns_a_durable_topic(string durable, bool isFlushed)
+    [InlineData(Other, true)]
+    public async Task Internal_topics_are_flushed_while_any_durable_topic_exists(string durable, bool isDeleted)
     {
         await using MemoryBroker broker = await MemoryBroker.StartAsync(Default);
         using TestClient client = await broker.ConnectAsync();
         await broker.CreateTopicAsync(Other, 1);
 
-        // A new epoch is flushed if any topic is durable, and a late flush for it would also cover the next record.
         var producer = new TransactionClient(client);
         Assert.Equal(ErrorCode.None, await producer.InitAsync());
         IncrementalAlterConfigsResponse altered = await client.AskAsync<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(
             new() { Resources = [new() { ResourceType = 2, ResourceName = durable, Configs = [new() { Name = "flush.messages", Value = "1" }] }] }, 1);
         Assert.Equal(ErrorCode.None, altered.Responses[0].ErrorCode);
+        PartitionLog transactions = LogOf(broker, TopicName.TransactionState);
+        await Eventually.True(() => transactions.RecoveryPoint == transactions.LogEndOffset);
+        if (isDeleted)
+        {
+            await client.AskAsync<DeleteTopicsRequest, DeleteTopicsResponse>(new() { TimeoutMs = 30_000, Topics = [new() { Name = durable }] }, 6);
+            await Eventually.True(() => transactions.Config.FlushMessages > 1);
+        }
 
         Assert.Equal([ErrorCode.None], await producer.AddAsync(3, (Orders, 0)));
         Assert.Equal(ErrorCode.None, await producer.ProduceAsync(11, 0, "a"));
@@ -157,7 +164,7 @@ public class DurabilityTests
         Assert.Equal(ErrorCode.None, shared.Results[0].Partitions[0].ErrorCode);
         AssertFlushed(TopicName.ShareGroupState);
 
-        void AssertFlushed(string topic) => Assert.Equal(isFlushed, LogOf(broker, topic).RecoveryPoint == LogOf(broker, topic).LogEndOffset);
+        void AssertFlushed(string topic) => Assert.Equal(!isDeleted, LogOf(broker, topic).RecoveryPoint == LogOf(broker, topic).LogEndOffset);
     }
 
     [Fact]

@@ -161,10 +161,11 @@ public sealed class ReplicationTests
     {
         await using var cluster = new ReplicaCluster(2);
         cluster.CreateTopic(1, 2);
-        cluster[2].Partition.Log.RequiresFlush = batch => batch.BaseOffset == 0;
+        cluster[2].Partition.Log.Config = LogConfig.Default with { FlushMessages = 1 };
 
         Assert.Equal(ErrorCode.None, await ProduceAsync(cluster[1], 0, "a"));
         Assert.Equal(1, cluster[2].Partition.Log.RecoveryPoint);
+        cluster[2].Partition.Log.Config = LogConfig.Default;
         Assert.Equal(ErrorCode.None, await ProduceAsync(cluster[1], 0, "b"));
         Assert.Equal(1, cluster[2].Partition.Log.RecoveryPoint);
     }

@@ -1,5 +1,4 @@
 using Compat.Brokers.Configuration;
-using Compat.Coordination;
 using Compat.Replication.Brokers;
 using Compat.Replication.Following;
 using Compat.Replication.Partitions;
@@ -27,7 +26,6 @@ internal sealed class ReplicationModule
                 MetadataStaleUntil = () => metadata.Quorum.MetadataStaleUntil,
                 IsMetadataCurrent = () => metadata.Quorum.IsCurrent,
                 HandOver = handover => handovers.Value.Request(handover),
-                OnLogOpened = new DurableTopics().Attach,
             },
             storage.Logs,
             new TopicLogConfigs(node.Settings, node.Logger<TopicLogConfigs>()).Of,
