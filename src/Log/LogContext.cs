@@ -21,6 +21,7 @@ public sealed class LogContext(IStorage storage, TimeProvider time, Random rando
 
     private readonly Lock _randomLock = new();
     private ConcurrentDictionary<string, DeviceFlushes>? _deviceFlushes;
+    private int _hasWarnedOfFlush;
 
     /// <summary>The file system.</summary>
     public IStorage Storage { get; } = new NameTrackingStorage(storage);
@@ -173,6 +174,15 @@ public sealed class LogContext(IStorage storage, TimeProvider time, Random rando
         {
             // Deleted meanwhile.
             return true;
+        }
+    }
+
+    /// <summary>Logs once that a file system cannot flush files.</summary>
+    internal void WarnOfUnsupportedFlush(string path)
+    {
+        if (Interlocked.Exchange(ref _hasWarnedOfFlush, 1) == 0)
+        {
+            LogMessages.FlushUnsupported(Logger, path);
         }
     }
 }

@@ -11,6 +11,13 @@ internal static partial class LogMessages
     [LoggerMessage(Level = LogLevel.Warning, Message = "Rebuilding the indexes of {Segment}: they are missing or do not match its records")]
     public static partial void IndexRebuilt(ILogger logger, Segment segment);
 
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Rebuilt the index of aborted transactions of {Segment}: it was missing or did not match its records")]
+    public static partial void TransactionIndexRebuilt(ILogger logger, Segment segment);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Cannot flush {Path}: its file system does not support fsync. A power failure can lose acknowledged records, "
+        + "even with --durable or flush.messages. Move log.dirs to another file system")]
+    public static partial void FlushUnsupported(ILogger logger, string path);
+
     [LoggerMessage(Level = LogLevel.Error, Message = "{Segment} is damaged: offsets {FromOffset} to {ToOffset} cannot be read (positions {Position} to {End}); later offsets can")]
     public static partial void RangeDamaged(ILogger logger, Segment segment, long fromOffset, long toOffset, int position, int end);
 

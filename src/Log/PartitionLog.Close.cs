@@ -18,7 +18,7 @@ public sealed partial class PartitionLog
     /// Writes the in-memory state (indexes, producers, leader epochs) and closes the files. After a flush, the next open needs no recovery.
     /// </summary>
     /// <param name="flush">
-    /// Whether to make everything durable. False if the caller flushes all logs at once and then calls <see cref="PutInPlace"/>.
+    /// Whether to make everything durable. Otherwise the caller then calls <see cref="PutInPlace"/>.
     /// </param>
     /// <exception cref="IOException">The device fails; the files are closed nevertheless.</exception>
     public void Close(bool flush = true) => CloseAfter(() =>
@@ -101,7 +101,7 @@ public sealed partial class PartitionLog
         }
     }
 
-    /// <summary>Marks the closed log as durable, because its batch or volume was flushed, or it needs no flush.</summary>
+    /// <summary>Marks the closed log as durable, because its batch was flushed, or it needs no flush.</summary>
     internal void MarkFlushed() => _flusher.RecoveryPoint = LogEndOffset;
 
     private void CloseAfter(Action write)

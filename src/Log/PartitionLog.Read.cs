@@ -227,7 +227,7 @@ public sealed partial class PartitionLog
 
             if (upperBound == long.MinValue)
             {
-                upperBound = segments[index].OffsetIndex.FirstAtOrAfterPosition(sliceEnd)?.Offset
+                upperBound = segments[index].OffsetAfter(sliceEnd)
                     ?? (index + 1 < segments.Count ? segments[index + 1].BaseOffset : endOffset);
             }
 

@@ -27,13 +27,13 @@ public sealed partial class PartitionLog
         foreach (IGrouping<(IStorage Storage, string Path), PartitionLog> directory in logs.GroupBy(log => (log._context.Storage, log._flusher.DeviceDirectory)))
         {
             var batch = new FlushBatch(directory.Key.Storage, directory.Key.Path);
-            foreach (PartitionLog log in directory)
+            List<PartitionLog> loaded = [.. directory];
+            loaded[0]._context.Flushes.RunTogether(directory.Key.Path, loaded.ConvertAll<Action>(log => () =>
             {
                 log._flusher.AddRecordsTo(batch, withTopicId: false);
                 log._retention.AddLoadedTo(batch);
                 batch.AddDirectory(log._folder.Path);
-            }
-
+            }));
             batch.Complete();
         }
     }

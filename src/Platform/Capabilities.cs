@@ -18,9 +18,6 @@ public static class Capabilities
     /// <summary>Whether <c>sendfile</c> can send records without a copy.</summary>
     public static bool HasSendFile => UsesShortcuts && Environment.Is64BitProcess;
 
-    /// <summary>Whether <c>syncfs</c> can flush a whole volume.</summary>
-    public static bool HasVolumeFlush => UsesShortcuts;
-
     /// <summary>Whether a part of a file can be flushed.</summary>
     public static bool HasRangeFlush => UsesShortcuts && Environment.Is64BitProcess;
 

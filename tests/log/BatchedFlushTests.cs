@@ -8,7 +8,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Compat.Log.Tests;
 
-/// <summary>Shutdown, seeding and the restart of a restore on a disk that cannot flush its volume.</summary>
+/// <summary>Shutdown, seeding and the restart of a restore, which flush in batches.</summary>
 public sealed class BatchedFlushTests
 {
     private const int PowerLosses = 5;
@@ -24,7 +24,7 @@ public sealed class BatchedFlushTests
     public BatchedFlushTests()
     {
         _disk = NewDisk();
-        _storage = new FaultyStorage(_disk) { CanFlushVolume = false };
+        _storage = new FaultyStorage(_disk);
     }
 
     [Fact]
@@ -58,7 +58,7 @@ public sealed class BatchedFlushTests
         for (int step = 1; isInterrupted; step++)
         {
             SimulatedDisk disk = NewDisk();
-            var storage = new FaultyStorage(disk) { CanFlushVolume = false };
+            var storage = new FaultyStorage(disk);
             using (LogManager first = Open(storage))
             {
                 Append(first, partitions: 1, epoch: 0);

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
+using Compat.Platform.Files;
 using Microsoft.Win32.SafeHandles;
 
 // Like HostMachine, this class replaces the banned names.
@@ -42,7 +43,7 @@ internal static partial class ContainerSystem
     {
         File.Copy(from, to);
         using SafeFileHandle copy = File.OpenHandle(to);
-        RandomAccess.FlushToDisk(copy);
+        FileSystemStorage.Flush(copy, to);
     }
 
     public static void CopyLink(string from, string to) => File.CreateSymbolicLink(to, new FileInfo(from).LinkTarget!);

@@ -157,7 +157,8 @@ internal sealed class LogDirectoryContent(IStorage storage, LogFolder folder)
     private static bool IsIndexFile(string name) =>
         name.EndsWith(LogFileNames.OffsetIndexSuffix, StringComparison.Ordinal)
         || name.EndsWith(LogFileNames.TimeIndexSuffix, StringComparison.Ordinal)
-        || name.EndsWith(LogFileNames.TransactionIndexSuffix, StringComparison.Ordinal);
+        || name.EndsWith(LogFileNames.TransactionIndexSuffix, StringComparison.Ordinal)
+        || name.EndsWith(LogFileNames.TransactionChecksumSuffix, StringComparison.Ordinal);
 
     private static bool IsSegmentFile(string name) =>
         IsIndexFile(name) || name.EndsWith(LogFileNames.LogSuffix, StringComparison.Ordinal);

@@ -15,7 +15,7 @@ namespace Compat.Log.Loading;
 /// Otherwise it reads the segments from the recovery point on in full: the longest valid prefix stays, and indexes, leader epochs and
 /// producers are rebuilt from it.
 /// </summary>
-internal sealed class LogLoader(LogContext context, LogFolder folder, LogLoadOptions options)
+internal sealed partial class LogLoader(LogContext context, LogFolder folder, LogLoadOptions options)
 {
     private readonly List<Segment> _segments = [];
     private long _recoveredTo;
@@ -140,12 +140,14 @@ internal sealed class LogLoader(LogContext context, LogFolder folder, LogLoadOpt
             throw new IOException($"The segment {offset} of {folder} has {length} bytes, more than a segment can have.");
         }
 
-        bool hasTransactions = content.Has(LogFileNames.Name(offset, LogFileNames.TransactionIndexSuffix));
+        bool hasTransactions = content.Has(LogFileNames.Name(offset, LogFileNames.TransactionIndexSuffix))
+            || content.Has(LogFileNames.Name(offset, LogFileNames.TransactionChecksumSuffix));
         return new Segment(context, folder, offset, (int)length, hasTransactions, isNew: length == 0)
         {
             RollJitterMs = context.NextRollJitterMs(Config),
             // A killed process has not released its preallocated space.
             Records = { IsPreallocated = !options.IsClean && Config.Preallocate },
+            WasIndexMissing = length > 0 && !content.Has(LogFileNames.Name(offset, LogFileNames.OffsetIndexSuffix)),
             HasNoIndexEntries = content.IsEmpty(LogFileNames.Name(offset, LogFileNames.OffsetIndexSuffix)),
         };
     }
@@ -163,10 +165,12 @@ internal sealed class LogLoader(LogContext context, LogFolder folder, LogLoadOpt
             return options.LogStartOffset;
         }
 
+        // Segments below the log start are logically deleted, so damage in them does not matter.
+        int firstUnflushed = options.IsClean ? _segments.Count : FloorIndex(Math.Max(options.RecoveryPoint, options.LogStartOffset));
+        VerifyIndexesBefore(firstUnflushed);
         if (!options.IsClean)
         {
-            // Segments below the log start are logically deleted, so damage in them does not matter.
-            Recover(FloorIndex(Math.Max(options.RecoveryPoint, options.LogStartOffset)));
+            Recover(firstUnflushed);
         }
 
         if (!_segments[^1].TryReadNextOffset(out long next))

@@ -7,9 +7,6 @@ namespace Compat.Log;
 /// <summary>Background tasks, and closing.</summary>
 public sealed partial class LogManager
 {
-    /// <summary>With more unflushed logs than this, closing flushes the whole volume instead of each log.</summary>
-    private const int MaxLogsFlushedSeparately = 100;
-
     // Short enough that closed segments are usually below the recovery point at a crash, and long enough to cover many with one write.
     private static readonly TimeSpan RecoveryPointDelay = TimeSpan.FromSeconds(1);
 
@@ -107,16 +104,14 @@ public sealed partial class LogManager
             return;
         }
 
-        bool byVolume = _options.FlushOnClose && _context.Storage.CanFlushVolume
-            && logs.Count(log => log.RecoveryPoint < log.LogEndOffset) > MaxLogsFlushedSeparately;
-        FlushBatch? batch = _options.FlushOnClose && !byVolume ? new FlushBatch(_context.Storage, directory.Path) : null;
+        FlushBatch? batch = _options.FlushOnClose ? new FlushBatch(_context.Storage, directory.Path) : null;
         bool leavesUnflushed = batch is not null && _expectsRestart;
         bool isAllWritten = batch is null
             ? TryAll(logs, log => log.Close(flush: false))
             : TryAll(logs, log => log.Close(batch, flushRecords: !leavesUnflushed));
         try
         {
-            CompleteFlushes();
+            batch?.Complete();
             if (isAllWritten && _hasStartedLoading == _hasLoaded && !UnopenedIn(directory).Any() && TryPutAllInPlace())
             {
                 MarkClosed(directory, logs, brokerEpoch, leavesUnflushed);
@@ -141,19 +136,10 @@ public sealed partial class LogManager
             });
             if (isAllInPlace && hasRenamed)
             {
-                CompleteFlushes();
+                batch?.Complete();
             }
 
             return isAllInPlace;
-        }
-
-        void CompleteFlushes()
-        {
-            batch?.Complete();
-            if (byVolume)
-            {
-                _context.Storage.FlushVolume(directory.Path);
-            }
         }
     }
 

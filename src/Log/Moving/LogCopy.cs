@@ -274,7 +274,7 @@ internal sealed class LogCopy(IStorage storage, PartitionLog log, string path)
     private string FileOf(long baseOffset, string kind) => System.IO.Path.Combine(Path, LogFileNames.Name(baseOffset, kind));
 
     private static readonly string[] SideFiles =
-        [LogFileNames.OffsetIndexSuffix, LogFileNames.TimeIndexSuffix, LogFileNames.TransactionIndexSuffix, LogFileNames.ProducerSnapshotSuffix];
+        [.. LogFileNames.SegmentSuffixes.Where(kind => kind != LogFileNames.LogSuffix), LogFileNames.ProducerSnapshotSuffix];
 
     private static bool IsTemporary(string name) =>
         name.EndsWith(LogFileNames.DeletedSuffix, StringComparison.Ordinal) || name.EndsWith(LogFileNames.CleanedSuffix, StringComparison.Ordinal)

@@ -33,12 +33,17 @@ internal static class ProducerReplay
     /// <summary>Applies a batch of a segment. If it aborts a transaction, the segment's transaction index gets the entry.</summary>
     public static void ApplyAndIndex(ProducerStates producers, in RecordBatch batch, long appendedMs, Segment segment)
     {
-        if (producers.Apply(batch, appendedMs) is { IsAborted: true } ended)
+        if (Apply(producers, batch, appendedMs) is { } aborted)
         {
-            segment.TransactionIndex.Append(new AbortedTransaction(
-                ended.ProducerId, ended.FirstOffset, ended.LastOffset, producers.LastStableOffsetAfter(ended)));
+            segment.TransactionIndex.Append(aborted);
         }
     }
+
+    /// <summary>Applies a batch, and returns the transaction that it aborts, if any.</summary>
+    public static AbortedTransaction? Apply(ProducerStates producers, in RecordBatch batch, long appendedMs) =>
+        producers.Apply(batch, appendedMs) is { IsAborted: true } ended
+            ? new AbortedTransaction(ended.ProducerId, ended.FirstOffset, ended.LastOffset, producers.LastStableOffsetAfter(ended))
+            : null;
 
     private static void Replay(ProducerStates producers, Segment segment, long toOffset)
     {

@@ -17,6 +17,9 @@ public static class LogFileNames
     /// <summary>The aborted transactions of a segment.</summary>
     public const string TransactionIndexSuffix = ".txnindex";
 
+    /// <summary>The checksum of a transaction index. Kafka has no such file and ignores it.</summary>
+    public const string TransactionChecksumSuffix = ".txncrc";
+
     /// <summary>The state of the producers at an offset.</summary>
     public const string ProducerSnapshotSuffix = ".snapshot";
 
@@ -33,7 +36,7 @@ public static class LogFileNames
     public const string SwapSuffix = ".swap";
 
     /// <summary>The suffixes of all files that belong to a segment.</summary>
-    internal static readonly string[] SegmentSuffixes = [LogSuffix, OffsetIndexSuffix, TimeIndexSuffix, TransactionIndexSuffix];
+    internal static readonly string[] SegmentSuffixes = [LogSuffix, OffsetIndexSuffix, TimeIndexSuffix, TransactionIndexSuffix, TransactionChecksumSuffix];
 
     private const int OffsetDigits = 20;
 

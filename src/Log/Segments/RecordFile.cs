@@ -115,6 +115,11 @@ internal sealed class RecordFile(LogContext context, SegmentFiles files, int siz
         {
             batch.Add(file.File);
         }
+
+        if (file.File.IsFlushUnsupported)
+        {
+            context.WarnOfUnsupportedFlush(files.PathOf(LogFileNames.LogSuffix));
+        }
     }
 
     /// <summary>Starts the writeback of the records that were appended since the last call, once there are enough of them.</summary>

@@ -22,6 +22,26 @@ internal sealed partial class Segment
             validBytes, nextOffset, problem, BatchFinder.Find(file.File, validBytes + 1, Size, nextOffset, BaseOffset + int.MaxValue) >= 0);
     }
 
+    /// <summary>Reads all batches without using an index, and skips damaged ranges. A batch is valid during its call.</summary>
+    public void ForEachBatch(Action<RecordBatch> onBatch)
+    {
+        using SharedFile file = Records.Acquire();
+        long nextOffset = BaseOffset;
+        int position = 0;
+        while (position < Size)
+        {
+            using BatchReader reader = new(file.File, position, Size);
+            while (reader.MoveNext())
+            {
+                onBatch(reader.Current);
+                nextOffset = reader.Current.NextOffset;
+            }
+
+            DamagedRange? damage = reader.Problem is null ? null : DamageAt(file.File, reader.NextPosition, nextOffset, Size);
+            position = damage?.End ?? Size;
+        }
+    }
+
     /// <summary>Durably truncates the file to its valid prefix, so that the removed bytes cannot reappear in place of later appends.</summary>
     public void TruncateInvalidEnd(InvalidEnd end)
     {

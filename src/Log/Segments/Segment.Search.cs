@@ -76,6 +76,10 @@ internal sealed partial class Segment
             && found == offset - BaseOffset;
     }
 
+    /// <summary>An offset above all batches that begin before a position; null if the index has no valid entry for that.</summary>
+    public long? OffsetAfter(int position) =>
+        OffsetIndex.FirstAtOrAfterPosition(position) is { } entry && entry.Position >= position && MatchesRecords(entry) ? entry.Offset : null;
+
     /// <summary>A position at which a batch begins, at or before the one that holds an offset.</summary>
     public int StartOfSearch(long offset, int end)
     {

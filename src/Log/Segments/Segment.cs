@@ -55,6 +55,9 @@ internal sealed partial class Segment
     /// <summary>Whether the offset index is known to have a file without entries, which then need not be opened.</summary>
     public bool HasNoIndexEntries { get; init; }
 
+    /// <summary>Whether the segment had records but no offset index when the log was opened.</summary>
+    public bool WasIndexMissing { get; init; }
+
     /// <summary>The file of the batches.</summary>
     public RecordFile Records { get; }
 

@@ -1,4 +1,6 @@
+using System.Buffers.Binary;
 using Compat.Platform.Files;
+using Compat.Wire.Records;
 
 namespace Compat.Log.Segments;
 
@@ -7,10 +9,12 @@ namespace Compat.Log.Segments;
 /// immediately. On a full disk the write is deferred, because the marker is already in the log and cannot be undone. The segment is not
 /// durable until the write succeeds.
 /// </summary>
+/// <remarks>A lost file looks like a segment without aborts, and the format has no checksum. A second file therefore stores one.</remarks>
 internal sealed class TransactionIndex(SegmentFiles files, bool mayExist)
 {
     // The number of trailing entries that a full disk rejected. Appends, flushes and truncations lock the files to access it.
     private int _unwritten;
+    private bool _isChecksumStale = mayExist;
 
     // Replaced, never changed: readers hold no lock. Null until the file was read.
     private AbortedTransactions? _entries = mayExist ? null : AbortedTransactions.None;
@@ -27,6 +31,7 @@ internal sealed class TransactionIndex(SegmentFiles files, bool mayExist)
         {
             Volatile.Write(ref _entries, Entries.Add(transactions));
             _unwritten += transactions.Length;
+            _isChecksumStale = true;
             try
             {
                 Write();
@@ -38,17 +43,66 @@ internal sealed class TransactionIndex(SegmentFiles files, bool mayExist)
         }
     }
 
-    /// <summary>Writes the entries that are not in the file yet.</summary>
-    /// <exception cref="StorageFullException">The disk is still full.</exception>
+    /// <summary>Writes the entries that are not in the file yet, and the checksum.</summary>
+    /// <exception cref="StorageFullException">The disk is full.</exception>
     public void Persist()
     {
-        if (Volatile.Read(ref _unwritten) > 0)
+        lock (files)
         {
-            lock (files)
+            Write();
+            if (!_isChecksumStale)
             {
-                Write();
+                return;
             }
+
+            if (IsEmpty)
+            {
+                files.Delete(LogFileNames.TransactionIndexSuffix);
+                files.Delete(LogFileNames.TransactionChecksumSuffix);
+            }
+            else
+            {
+                files.WriteAllBytes(LogFileNames.TransactionChecksumSuffix, Checksum(), flush: false);
+            }
+
+            _isChecksumStale = false;
         }
+    }
+
+    /// <summary>Checks the file when the log is opened. Without a checksum, as from Kafka or version 0.5.0, it checks only the structure.</summary>
+    public bool Verify()
+    {
+        if (!_isChecksumStale)
+        {
+            return true;
+        }
+
+        if (files.ReadAllBytes(LogFileNames.TransactionChecksumSuffix) is not { } stored)
+        {
+            return IsWellFormed();
+        }
+
+        _isChecksumStale = IsEmpty || !stored.AsSpan().SequenceEqual(Checksum());
+        return !_isChecksumStale;
+    }
+
+    /// <summary>Replaces all entries when the log is opened. Returns whether they were different.</summary>
+    public bool Replace(ReadOnlySpan<AbortedTransaction> transactions)
+    {
+        if (Serialize(transactions).AsSpan().SequenceEqual(files.ReadAllBytes(LogFileNames.TransactionIndexSuffix)))
+        {
+            return false;
+        }
+
+        // An empty file fails the next verification if the process ends here. A deleted one might pass.
+        using (IStorageFile? file = files.OpenIfExists(LogFileNames.TransactionIndexSuffix))
+        {
+            file?.Truncate(0);
+        }
+
+        Volatile.Write(ref _entries, AbortedTransactions.None);
+        Append(transactions);
+        return true;
     }
 
     /// <summary>
@@ -94,6 +148,7 @@ internal sealed class TransactionIndex(SegmentFiles files, bool mayExist)
             }
 
             _unwritten = Math.Max(0, keep - written);
+            _isChecksumStale = true;
             Volatile.Write(ref _entries, entries.Take(keep));
         }
     }
@@ -105,6 +160,7 @@ internal sealed class TransactionIndex(SegmentFiles files, bool mayExist)
         {
             files.Delete(LogFileNames.TransactionIndexSuffix);
             _unwritten = 0;
+            _isChecksumStale |= _entries != AbortedTransactions.None;
             Volatile.Write(ref _entries, AbortedTransactions.None);
         }
     }
@@ -114,10 +170,49 @@ internal sealed class TransactionIndex(SegmentFiles files, bool mayExist)
     {
         if (!IsEmpty)
         {
-            Persist();
+            lock (files)
+            {
+                Write();
+            }
+
             using IStorageFile file = files.Open(LogFileNames.TransactionIndexSuffix);
             file.Flush();
         }
+    }
+
+    private static byte[] Serialize(ReadOnlySpan<AbortedTransaction> entries)
+    {
+        byte[] bytes = new byte[entries.Length * AbortedTransaction.EntrySize];
+        for (int index = 0; index < entries.Length; index++)
+        {
+            entries[index].Write(bytes.AsSpan(index * AbortedTransaction.EntrySize));
+        }
+
+        return bytes;
+    }
+
+    private byte[] Checksum()
+    {
+        byte[] bytes = new byte[sizeof(uint)];
+        BinaryPrimitives.WriteUInt32BigEndian(bytes, Crc32C.Compute(Serialize(Entries.Span)));
+        return bytes;
+    }
+
+    private bool IsWellFormed()
+    {
+        long previousMarker = files.BaseOffset - 1;
+        foreach (AbortedTransaction entry in Entries.Span)
+        {
+            if (entry.LastOffset <= Math.Max(previousMarker, entry.FirstOffset))
+            {
+                return false;
+            }
+
+            previousMarker = entry.LastOffset;
+        }
+
+        using IStorageFile? file = files.OpenIfExists(LogFileNames.TransactionIndexSuffix);
+        return !IsEmpty && file?.Length == (long)Entries.Count * AbortedTransaction.EntrySize;
     }
 
     private void Write()
@@ -129,21 +224,15 @@ internal sealed class TransactionIndex(SegmentFiles files, bool mayExist)
 
         ReadOnlySpan<AbortedTransaction> entries = Entries.Span;
         int written = entries.Length - _unwritten;
-        byte[] bytes = new byte[_unwritten * AbortedTransaction.EntrySize];
-        for (int index = 0; index < _unwritten; index++)
-        {
-            entries[written + index].Write(bytes.AsSpan(index * AbortedTransaction.EntrySize));
-        }
-
         using (IStorageFile file = files.OpenOrCreate(LogFileNames.TransactionIndexSuffix))
         {
-            file.Write(bytes, (long)written * AbortedTransaction.EntrySize);
+            file.Write(Serialize(entries[written..]), (long)written * AbortedTransaction.EntrySize);
         }
 
         _unwritten = 0;
     }
 
-    // Reading stops at an incomplete entry or an unknown version, which a cleanly closed log never has.
+    // Reading stops at an incomplete entry or an unknown version. Verify detects both.
     private AbortedTransactions Load()
     {
         ReadOnlySpan<byte> bytes = files.ReadAllBytes(LogFileNames.TransactionIndexSuffix) ?? [];

@@ -19,6 +19,8 @@ internal sealed class FileSystemFile(SafeFileHandle handle, string path) : IStor
 
     public bool IsDeleted => FileStatus.IsDeleted(handle, path);
 
+    public bool IsFlushUnsupported { get; private set; }
+
     public int Read(Span<byte> destination, long position)
     {
         int total = 0;
@@ -58,14 +60,14 @@ internal sealed class FileSystemFile(SafeFileHandle handle, string path) : IStor
             SlicedFlush.Run(handle, path, from, Length);
         }
 
-        FileSystemStorage.Flush(handle, path);
+        IsFlushUnsupported |= !FileSystemStorage.Flush(handle, path);
     }
 
     public void WriteBack()
     {
         if (OperatingSystem.IsMacOS())
         {
-            FileSystemStorage.Synchronize(handle, path);
+            IsFlushUnsupported |= !FileSystemStorage.Synchronize(handle, path);
         }
         else
         {

@@ -18,7 +18,7 @@ public sealed partial class FileSystemStorage : IStorage
         RecurseSubdirectories = false,
     };
 
-    // F_FULLFSYNC. On macOS fsync leaves what it writes in the cache of the device; not all file systems have the other, and the runtime does the same for files.
+    // F_FULLFSYNC. On macOS fsync leaves what it writes in the cache of the device.
     private const int MacFullFlush = 51;
 
     private long _journalFlushes;
@@ -190,18 +190,6 @@ public sealed partial class FileSystemStorage : IStorage
     public bool SharesDeviceFlush(string directory) => OperatingSystem.IsMacOS() && new DirectoryInfo(directory).LinkTarget is null;
 
     /// <inheritdoc/>
-    public bool CanFlushVolume => Capabilities.HasVolumeFlush;
-
-    /// <inheritdoc/>
-    public void FlushVolume(string directory)
-    {
-        if (!Synchronize(directory, SynchronizeVolume))
-        {
-            SynchronizeAllVolumes();
-        }
-    }
-
-    /// <inheritdoc/>
     public long LastModifiedMs(string path)
     {
         FileInfo info = new(path);
@@ -267,22 +255,23 @@ public sealed partial class FileSystemStorage : IStorage
         ? new TooManyOpenFilesException(path, exception)
         : new StorageFullException($"No room left for {path}: {exception.Message}", exception);
 
-    /// <summary>Makes a file durable.</summary>
-    /// <exception cref="IOException">It may not be: what was written since the last flush can be lost.</exception>
-    internal static void Flush(SafeFileHandle handle, string path)
+    /// <summary>Makes a file durable. On Unix, the runtime's own flush hides errors.</summary>
+    /// <returns>False if the file system cannot flush files.</returns>
+    /// <exception cref="IOException">The flush failed, so the writes since the last flush may be lost.</exception>
+    public static bool Flush(SafeFileHandle handle, string path)
     {
-        if (!OperatingSystem.IsLinux())
+        if (!OperatingSystem.IsWindows())
         {
-            RandomAccess.FlushToDisk(handle);
-            return;
+            return Synchronize(handle, path, SynchronizeFully);
         }
 
-        // The runtime's own call passes over EROFS, which is how a file system says that it has given up.
-        Synchronize(handle, path);
+        RandomAccess.FlushToDisk(handle);
+        return true;
     }
 
     /// <summary>Calls <c>fsync</c>. On macOS, that leaves the data in the device's cache.</summary>
-    internal static void Synchronize(SafeFileHandle handle, string path) => RunFlush(path, () => Errno.Of(SynchronizeFile(handle)));
+    /// <returns>False if the file system cannot flush files.</returns>
+    internal static bool Synchronize(SafeFileHandle handle, string path) => Synchronize(handle, path, SynchronizeFile);
 
     /// <summary>Makes a flush call, which returns its error number, and repeats it after an interruption.</summary>
     /// <returns>False if the file system lacks the call. Many shared folders cannot flush a directory.</returns>
@@ -341,7 +330,21 @@ public sealed partial class FileSystemStorage : IStorage
         return Errno.Of(result) is 0 or Errno.Interrupted or Errno.InputOutput or Errno.NoSpace ? result : SynchronizeFile(descriptor);
     }
 
-    private static bool Synchronize(string path, Func<int, int> call)
+    private static bool Synchronize(SafeFileHandle handle, string path, Func<int, int> call)
+    {
+        bool isReferenced = false;
+        handle.DangerousAddRef(ref isReferenced);
+        try
+        {
+            return RunFlush(path, () => Errno.Of(call((int)handle.DangerousGetHandle())));
+        }
+        finally
+        {
+            handle.DangerousRelease();
+        }
+    }
+
+    private static void Synchronize(string path, Func<int, int> call)
     {
         int descriptor = OpenDescriptor(path, 0, 0);
         if (descriptor < 0)
@@ -353,7 +356,7 @@ public sealed partial class FileSystemStorage : IStorage
 
         try
         {
-            return RunFlush(path, () => Errno.Of(call(descriptor)));
+            RunFlush(path, () => Errno.Of(call(descriptor)));
         }
         finally
         {
@@ -370,17 +373,8 @@ public sealed partial class FileSystemStorage : IStorage
     [LibraryImport("libc", EntryPoint = "fcntl", SetLastError = true)]
     private static partial int Control(int descriptor, int command);
 
-    [LibraryImport("libc", EntryPoint = "fsync", SetLastError = true)]
-    private static partial int SynchronizeFile(SafeFileHandle file);
-
     [LibraryImport("libc", EntryPoint = "sync_file_range")]
     private static partial int SynchronizeRange(SafeFileHandle file, long offset, long length, uint flags);
-
-    [LibraryImport("libc", EntryPoint = "syncfs", SetLastError = true)]
-    private static partial int SynchronizeVolume(int descriptor);
-
-    [LibraryImport("libc", EntryPoint = "sync")]
-    private static partial void SynchronizeAllVolumes();
 
     [LibraryImport("libc", EntryPoint = "close", SetLastError = true)]
     private static partial int CloseDescriptor(int descriptor);

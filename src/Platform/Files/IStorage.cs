@@ -62,12 +62,6 @@ public interface IStorage
     /// <summary>Whether concurrent flushes of a directory's files are faster as writebacks that share one <see cref="FlushDevice"/> of its parent.</summary>
     bool SharesDeviceFlush(string directory) => false;
 
-    /// <summary>Whether <see cref="FlushVolume"/> can be used.</summary>
-    bool CanFlushVolume { get; }
-
-    /// <summary>Makes everything durable that was written to the volume of a directory; cheaper than flushing very many files.</summary>
-    void FlushVolume(string directory);
-
     /// <summary>When the file was last written, in ms since the epoch; 0 when it does not exist.</summary>
     long LastModifiedMs(string path);
 

@@ -25,6 +25,9 @@ public interface IStorageFile : IDisposable
     /// <summary>Returns when everything written is on the device.</summary>
     void Flush();
 
+    /// <summary>Whether a flush had no effect, because the file system cannot flush files.</summary>
+    bool IsFlushUnsupported => false;
+
     /// <summary>A flush for <see cref="FlushBatch"/>, which may leave the data in the device's cache.</summary>
     void WriteBack() => Flush();
 

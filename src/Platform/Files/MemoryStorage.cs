@@ -157,15 +157,6 @@ public sealed class MemoryStorage(TimeProvider time) : IStorage
     }
 
     /// <inheritdoc/>
-    public bool CanFlushVolume => true;
-
-    /// <inheritdoc/>
-    public void FlushVolume(string directory)
-    {
-        // As above.
-    }
-
-    /// <inheritdoc/>
     public long LastModifiedMs(string path) => Find(path)?.LastModifiedMs ?? 0;
 
     /// <summary>The size and free space reported for every directory's volume; -1 for unknown.</summary>

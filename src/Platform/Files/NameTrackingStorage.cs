@@ -18,9 +18,6 @@ public sealed class NameTrackingStorage(IStorage files) : IStorage
     private readonly ConcurrentDictionary<string, object> _directories = new(StringComparer.Ordinal);
 
     /// <inheritdoc/>
-    public bool CanFlushVolume => files.CanFlushVolume;
-
-    /// <inheritdoc/>
     public IStorageFile Open(string path, StorageOpenMode mode, long preallocationBytes = 0)
     {
         try
@@ -129,9 +126,6 @@ public sealed class NameTrackingStorage(IStorage files) : IStorage
 
     /// <inheritdoc/>
     public bool SharesDeviceFlush(string directory) => files.SharesDeviceFlush(directory);
-
-    /// <inheritdoc/>
-    public void FlushVolume(string directory) => files.FlushVolume(directory);
 
     /// <inheritdoc/>
     public long LastModifiedMs(string path) => files.LastModifiedMs(path);

@@ -45,13 +45,13 @@ public sealed class PendingFile : IDisposable
     public long Complete()
     {
         long length = _file.Length;
-        _file.Flush(flushToDisk: true);
+        FileSystemStorage.Flush(_file.SafeFileHandle, _path);
         if (_nameless is not null && !NamelessFile.TryLink(_nameless, _temporary))
         {
             using FileStream copy = Create(_temporary);
             _file.Position = 0;
             _file.CopyTo(copy);
-            copy.Flush(flushToDisk: true);
+            FileSystemStorage.Flush(copy.SafeFileHandle, _path);
         }
 
         _file.Dispose();

@@ -32,9 +32,6 @@ public sealed class WindowsStorage(IStorage files, Action<TimeSpan> wait) : ISto
     }
 
     /// <inheritdoc/>
-    public bool CanFlushVolume => files.CanFlushVolume;
-
-    /// <inheritdoc/>
     public IStorageFile Open(string path, StorageOpenMode mode, long preallocationBytes = 0) =>
         // Access denied fails at once. Only a file that is in use is retried.
         RetryWhileInUse(() => files.Open(WindowsPath.Of(path), mode, preallocationBytes), retriesAccessDenied: false);
@@ -122,9 +119,6 @@ public sealed class WindowsStorage(IStorage files, Action<TimeSpan> wait) : ISto
 
     /// <inheritdoc/>
     public void FlushDevice(string directory) => files.FlushDevice(WindowsPath.Of(directory));
-
-    /// <inheritdoc/>
-    public void FlushVolume(string directory) => files.FlushVolume(WindowsPath.Of(directory));
 
     /// <inheritdoc/>
     public long LastModifiedMs(string path) => files.LastModifiedMs(WindowsPath.Of(path));

@@ -14,9 +14,6 @@ public sealed class SeedTarget : IAsyncDisposable
     /// <summary>The longest wait for the controller or a replica.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
-    // From so many partitions on, one flush of the volume is faster than a flush of each file.
-    private const int ManyPartitions = 64;
-
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan StepDelay = TimeSpan.FromMilliseconds(5);
 
@@ -147,10 +144,9 @@ public sealed class SeedTarget : IAsyncDisposable
             await filler.CommitAsync(Patience, cancellation);
         }
 
-        BrokerOptions first = Brokers[0].Options;
-        if (!first.IsEphemeral)
+        if (!Brokers[0].Options.IsEphemeral)
         {
-            Flush(first.Storage.CanFlushVolume && _fillers.Count >= ManyPartitions);
+            PartitionFiller.Flush(_fillers.Values);
         }
 
         foreach (SeedHost host in Hosts)
@@ -196,23 +192,5 @@ public sealed class SeedTarget : IAsyncDisposable
         }
 
         throw new SeedException($"{failure} after {Patience.TotalSeconds} s");
-    }
-
-    private void Flush(bool byVolume)
-    {
-        if (byVolume)
-        {
-            foreach (Broker broker in Brokers)
-            {
-                foreach (string directory in broker.Config.Storage.LogDirs)
-                {
-                    broker.Options.Storage.FlushVolume(directory);
-                }
-            }
-
-            return;
-        }
-
-        PartitionFiller.Flush(_fillers.Values);
     }
 }

@@ -13,8 +13,6 @@ internal sealed class ProcessDisk(IStorage device, DiskCondition condition) : IS
     private readonly ConcurrentDictionary<IDisposable, string> _locks = new();
     private bool _isEnded;
 
-    public bool CanFlushVolume => device.CanFlushVolume;
-
     /// <summary>Detaches the process: running writes finish, later ones fail, and its locks are released.</summary>
     public void End()
     {
@@ -67,8 +65,6 @@ internal sealed class ProcessDisk(IStorage device, DiskCondition condition) : IS
     public void WriteBackDirectory(string path) => Change(() => device.WriteBackDirectory(path));
 
     public void FlushDevice(string directory) => Change(() => device.FlushDevice(directory));
-
-    public void FlushVolume(string directory) => Change(() => device.FlushVolume(directory));
 
     public long LastModifiedMs(string path) => device.LastModifiedMs(path);
 
@@ -142,6 +138,8 @@ internal sealed class ProcessDisk(IStorage device, DiskCondition condition) : IS
         public long Length => file.Length;
 
         public bool IsDeleted => file.IsDeleted;
+
+        public bool IsFlushUnsupported => file.IsFlushUnsupported;
 
         public int Read(Span<byte> destination, long position)
         {

@@ -5,10 +5,6 @@ namespace Compat.Brokers.Tests.Monitoring;
 /// <summary>A file system that has been mounted read-only.</summary>
 internal sealed class ReadOnlyStorage : IStorage
 {
-    public bool CanFlushVolume => false;
-
-    public void FlushVolume(string directory) => throw Refuse();
-
     public IStorageFile Open(string path, StorageOpenMode mode, long preallocationBytes = 0) => throw Refuse();
 
     public bool FileExists(string path) => false;

@@ -492,9 +492,9 @@ public class CleanerTests
         const string Base = "00000000000000000000";
         Assert.Equal(kinds.Select(kind => $"flush {Base}{kind}.cleaned").Order(), steps[..4].Order());
         Assert.Equal(["flush 00000000000000000004.snapshot", "flush topic-0"], steps[4..6]);
-        Assert.Equal(kinds.Select(kind => $"rename {Base}{kind}.cleaned"), steps[6..10]);
-        Assert.Equal("flush topic-0", steps[10]);
-        Assert.Equal($"rename {Base}.log", steps[11]);
+        Assert.Equal(kinds.Append(".txncrc").Select(kind => $"rename {Base}{kind}.cleaned"), steps[6..11]);
+        Assert.Equal("flush topic-0", steps[11]);
+        Assert.Equal($"rename {Base}.log", steps[12]);
         Assert.Equal("flush topic-0", steps.Find(step => step == "flush topic-0" && steps.IndexOf(step) < steps.IndexOf($"rename {Base}.log.swap")));
         Assert.Equal("flush topic-0", steps[^1]);
     }

@@ -48,6 +48,19 @@ public class FaultTests
     }
 
     [Fact]
+    public void A_file_system_without_flushes_causes_one_warning()
+    {
+        LogFixture fixture = new(new FaultyStorage(new MemoryStorage(TimeProvider.System)) { IsFlushUnsupported = true });
+
+        fixture.AppendValues("a");
+        fixture.Log.Flush();
+        fixture.AppendValues("b");
+        fixture.Log.Flush();
+
+        Assert.Contains("does not support fsync", Assert.Single(fixture.Logger.Lines), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_full_device_is_one_line_a_minute()
     {
         LogFixture fixture = new(_storage);

@@ -49,6 +49,9 @@ internal sealed class FaultyStorage(IStorage inner) : IStorage
     /// <summary>Whether files keep their length when they are cut.</summary>
     public bool LiesAboutCutting { get; set; }
 
+    /// <summary>Whether files report that their file system cannot flush them.</summary>
+    public bool IsFlushUnsupported { get; init; }
+
     /// <summary>The parts of files with which the device was told to begin.</summary>
     public List<(long Position, long Length)> StartedFlushes { get; } = [];
 
@@ -63,8 +66,6 @@ internal sealed class FaultyStorage(IStorage inner) : IStorage
 
     /// <summary>How many flushes have emptied the device's cache, which the writebacks of a batch do not.</summary>
     public long FullFlushes => Interlocked.Read(ref _fullFlushes);
-
-    public bool CanFlushVolume { get; set; } = inner.CanFlushVolume;
 
     /// <summary>Fails each read, write and flush with an input/output error by chance, the same for the same seed.</summary>
     public void FailFromSeed(int seed, double readRate, double writeRate, double flushRate)
@@ -168,8 +169,6 @@ internal sealed class FaultyStorage(IStorage inner) : IStorage
 
     public void FlushDevice(string directory) => FlushFully(StorageOperation.FlushDirectory, directory, () => inner.FlushDevice(directory));
 
-    public void FlushVolume(string directory) => FlushFully(StorageOperation.Flush, directory, () => inner.FlushVolume(directory));
-
     public long LastModifiedMs(string path) => inner.LastModifiedMs(path);
 
     public IDisposable? TryLock(string path) => inner.TryLock(path);
@@ -232,6 +231,8 @@ internal sealed class FaultyStorage(IStorage inner) : IStorage
 
     private sealed class FaultyFile(FaultyStorage storage, IStorageFile file, string path) : IStorageFile
     {
+        public bool IsFlushUnsupported => storage.IsFlushUnsupported;
+
         public long Length => file.Length;
 
         public int Read(Span<byte> destination, long position)

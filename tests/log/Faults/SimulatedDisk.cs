@@ -31,8 +31,6 @@ internal sealed class SimulatedDisk : IStorage
     /// <summary>How much fits; writes beyond it write what fits and fail.</summary>
     public long CapacityBytes { get; set; } = long.MaxValue;
 
-    public bool CanFlushVolume => true;
-
     public long UsedBytes
     {
         get

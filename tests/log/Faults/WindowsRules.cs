@@ -30,8 +30,6 @@ internal sealed partial class WindowsRules(IStorage files) : IStorage
     /// <summary>The time that was waited for others.</summary>
     public TimeSpan Waited { get; private set; }
 
-    public bool CanFlushVolume => false;
-
     /// <summary>Lets time pass for the scanner.</summary>
     public void Wait(TimeSpan time)
     {
@@ -175,8 +173,6 @@ internal sealed partial class WindowsRules(IStorage files) : IStorage
 
     public void FlushDirectory(string path) => files.FlushDirectory(Locked(() => Resolve(path)));
 
-    public void FlushVolume(string directory) => throw new PlatformNotSupportedException();
-
     public long LastModifiedMs(string path) => files.LastModifiedMs(Locked(() => Resolve(path)));
 
     public StorageVolume Volume(string directory) => files.Volume(directory);
@@ -308,6 +304,8 @@ internal sealed partial class WindowsRules(IStorage files) : IStorage
 
     private sealed class WindowsFile(WindowsRules rules, IStorageFile file, OpenFile open) : IStorageFile
     {
+        public bool IsFlushUnsupported => file.IsFlushUnsupported;
+
         public SafeFileHandle? Handle => file.Handle;
 
         public long Length => file.Length;

@@ -7,7 +7,7 @@ using Microsoft.Extensions.Time.Testing;
 namespace Compat.Log.Tests.Model;
 
 /// <summary>
-/// A stop with more logs than are flushed one by one, and a loss of power at any change of a file or name in it. Each log
+/// A stop with many logs, and a loss of power at any change of a file or name in it. Each log
 /// has a segment of one leader epoch below its recovery point, which a start does not read, so that only the file of the epochs
 /// knows of it, and records of two more epochs.
 /// </summary>

@@ -50,6 +50,18 @@ public sealed class NetworkFileSystemTests : IDisposable
     public void FlushDirectory_succeeds_on_a_file_system_without_that_call() =>
         Assert.Null(Xunit.Record.Exception(() => _storage.FlushDirectory("/proc/self")));
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_file_reports_whether_its_flush_is_unsupported(bool isUnsupported)
+    {
+        using IStorageFile file = _storage.Open(isUnsupported ? "/dev/null" : _path, StorageOpenMode.OpenOrCreate);
+
+        file.Flush();
+
+        Assert.Equal(isUnsupported, file.IsFlushUnsupported);
+    }
+
     [Fact]
     public void A_flush_is_repeated_after_an_interruption_but_fails_without_space()
     {

@@ -161,16 +161,12 @@ public sealed class StorageTests : IDisposable
     }
 
     [Fact]
-    public void The_volume_of_real_files_is_known_and_can_be_flushed()
+    public void The_volume_of_real_files_is_known()
     {
         Use("files");
         StorageVolume volume = _storage.Volume(_root);
 
         Assert.InRange(volume.UsableBytes, 1, volume.TotalBytes);
-        if (_storage.CanFlushVolume)
-        {
-            _storage.FlushVolume(_root);
-        }
     }
 
     public void Dispose()

@@ -32,8 +32,6 @@ internal sealed class LeverStorage : IStorage
     /// <summary>Whether a write reports an error after it has changed the file.</summary>
     public bool FailsAfterWrites { get; set; }
 
-    public bool CanFlushVolume => false;
-
     /// <summary>What a killed process leaves.</summary>
     public MemoryStorage AfterKill() => _memory.Copy();
 
@@ -72,8 +70,6 @@ internal sealed class LeverStorage : IStorage
         _memory.FlushDirectory(path);
         Interlocked.Increment(ref _directoryFlushes);
     }
-
-    public void FlushVolume(string directory) => throw new NotSupportedException();
 
     public long LastModifiedMs(string path) => _memory.LastModifiedMs(path);
 

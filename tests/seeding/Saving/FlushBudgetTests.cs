@@ -12,12 +12,11 @@ public sealed class FlushBudgetTests
     private const int FixedFlushes = 60;
 
     [Fact]
-    public async Task A_restore_without_a_volume_flush_writes_back_two_files_for_each_partition()
+    public async Task A_restore_writes_back_two_files_for_each_partition()
     {
         using var folder = new TemporaryDirectory();
         string state = Path.Combine(folder.Path, "state.tar.zst");
         await using var machine = new SavingMachine(Path.Combine(folder.Path, "data"));
-        machine.Disk.CanFlushVolume = false;
         await machine.StartAsync();
         await machine.ProduceAsync("orders", "value", Partitions);
         machine.Save(state);
