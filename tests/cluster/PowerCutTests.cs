@@ -9,6 +9,7 @@ public class PowerCutTests
     [InlineData("3", "--flush")]
     [InlineData("1", "--flush-topic")]
     [InlineData("3", "--flush-topic")]
+    [InlineData("1", "--flush-all-topics")]
     public Task With_flushes_nothing_acknowledged_is_missing(string brokers, string flush) => PassAsync(quick: 1, "--power-cuts", "--brokers", brokers, flush);
 
     [Theory]

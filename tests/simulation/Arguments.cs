@@ -132,6 +132,9 @@ internal sealed record Arguments
     /// <summary>Whether some topics of <see cref="Scenario.PowerCuts"/> have flush.messages=1.</summary>
     public bool IsTopicFlushed { get; private init; }
 
+    /// <summary>Whether all topics of the clients have flush.messages=1, while the brokers have no such default.</summary>
+    public bool AreAllTopicsFlushed { get; private init; }
+
     public Scenario Scenario { get; private init; }
 
     public Mutant Mutant { get; private init; }
@@ -146,7 +149,7 @@ internal sealed record Arguments
     public bool IsTwice { get; private init; }
 
     public static string Usage =>
-        $"compat-simulation [--seed N] [--seeds N | --seconds N] [--brokers N] [--power-cuts [--flush-topic] | --false-alarms] [--flush] [--mutant {string.Join('|', Mutants.All)}] [--until-failure] [--twice] [--verbose]";
+        $"compat-simulation [--seed N] [--seeds N | --seconds N] [--brokers N] [--power-cuts [--flush-topic | --flush-all-topics] | --false-alarms] [--flush] [--mutant {string.Join('|', Mutants.All)}] [--until-failure] [--twice] [--verbose]";
 
     /// <exception cref="FormatException">They are not understood.</exception>
     public static Arguments Parse(string[] args)
@@ -164,6 +167,7 @@ internal sealed record Arguments
                 "--brokers" => arguments with { Brokers = Number() },
                 "--flush" => arguments with { IsFlushed = true },
                 "--flush-topic" => arguments with { IsTopicFlushed = true },
+                "--flush-all-topics" => arguments with { AreAllTopicsFlushed = true },
                 "--power-cuts" => arguments with { Scenario = Scenario.PowerCuts },
                 "--false-alarms" => arguments with { Scenario = Scenario.FalseAlarms },
                 "--mutant" => arguments with { Mutant = Mutants.Parse(args[++index]) },

@@ -56,6 +56,7 @@ internal static class SeedRunner
             + (arguments.Scenario == Scenario.PowerCuts ? " --power-cuts" : "")
             + (arguments.Scenario == Scenario.FalseAlarms ? " --false-alarms" : "")
             + (arguments.IsTopicFlushed ? " --flush-topic" : "")
+            + (arguments.AreAllTopicsFlushed ? " --flush-all-topics" : "")
             + (arguments.Mutant == Mutant.None ? "" : $" --mutant {Mutants.NameOf(arguments.Mutant)}");
     }
 }

@@ -160,6 +160,23 @@ internal sealed class SimulatedBroker
         return hasWritten;
     }
 
+    /// <summary>A user deletes files of the stopped broker.</summary>
+    public void DeleteFiles(Func<string, bool> isChosen, string directory = "/")
+    {
+        foreach (StorageEntry entry in _disk.List(directory).OrderBy(entry => entry.Name, StringComparer.Ordinal))
+        {
+            string path = Path.Combine(directory, entry.Name);
+            if (entry.IsDirectory)
+            {
+                DeleteFiles(isChosen, path);
+            }
+            else if (isChosen(path))
+            {
+                _disk.DeleteFile(path);
+            }
+        }
+    }
+
     /// <summary>SIGSTOP.</summary>
     public void Pause() => _clock.Pause();
 

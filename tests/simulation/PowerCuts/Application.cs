@@ -37,9 +37,9 @@ internal sealed class Application(SimulationContext context)
         }
     }
 
-    public async Task CreateTopicsAsync(bool isReplicatedFlushed)
+    public async Task CreateTopicsAsync(bool isReplicatedFlushed, bool isUnreplicatedFlushed = false)
     {
-        await CreateAsync(Unreplicated, replicas: 1, isFlushed: false);
+        await CreateAsync(Unreplicated, replicas: 1, isUnreplicatedFlushed);
         await CreateAsync(Replicated, context.Brokers.Count, isReplicatedFlushed);
     }
 

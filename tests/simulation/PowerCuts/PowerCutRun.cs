@@ -4,7 +4,7 @@ using Compat.Wire;
 
 namespace Compat.Simulation.PowerCuts;
 
-/// <summary>Cuts the power of all brokers and clients under load, and then compares the cluster with the model.</summary>
+/// <summary>Cuts the power of all brokers and most clients under load, and then compares the cluster with the model.</summary>
 internal sealed class PowerCutRun : ScriptedRun
 {
     private const int Cuts = 3;
@@ -25,6 +25,8 @@ internal sealed class PowerCutRun : ScriptedRun
         _workload = new Workload(Context);
     }
 
+    private bool IsAllDurable => _arguments.IsFlushed || _arguments.AreAllTopicsFlushed;
+
     protected override async Task RunScriptAsync()
     {
         await StartAsync();
@@ -32,6 +34,7 @@ internal sealed class PowerCutRun : ScriptedRun
         WriteBack(share: 1);
         while (_workload.Round < Cuts)
         {
+            Task survivors = Task.WhenAll(SurviveAsync(isNewProtocol: false), SurviveAsync(isNewProtocol: true));
             await CutUnderLoadAsync();
             await StartAsync();
             if (Random.Next(3) == 0)
@@ -39,7 +42,9 @@ internal sealed class PowerCutRun : ScriptedRun
                 await RestartAsync(Random.Next(2) == 0 ? broker => broker.LosePower() : broker => broker.Stop());
             }
 
+            _workload.Round++;
             await RunClientAsync(WriteNewRecordsAsync, "new records were acknowledged");
+            await CompleteAsync(survivors, "the surviving producers had finished");
             if (Random.Next(3) == 0)
             {
                 await RestartAsync(broker => broker.Kill());
@@ -52,10 +57,11 @@ internal sealed class PowerCutRun : ScriptedRun
             Require(!areConsumersLate || Story.Repairs == repairs, "a repair waited for a consumer");
         }
 
-        Require(!_arguments.IsFlushed || Story.Repairs == 0, "a durable cluster needed a repair");
+        await CheckDeletedIndexesAsync();
+        Require(!IsAllDurable || Story.Repairs == 0, "a durable cluster needed a repair");
     }
 
-    private bool IsDurable(TopicPartition partition) => _arguments.IsFlushed || (_arguments.IsTopicFlushed && partition.Topic != Application.Unreplicated);
+    private bool IsDurable(TopicPartition partition) => IsAllDurable || (_arguments.IsTopicFlushed && partition.Topic != Application.Unreplicated);
 
     private async Task RunClientAsync(Func<Application, Task> work, string what)
     {
@@ -66,8 +72,9 @@ internal sealed class PowerCutRun : ScriptedRun
 
     private async Task PrepareAsync(Application application)
     {
-        await application.CreateTopicsAsync(_arguments.IsTopicFlushed);
-        await application.CreateAsync(Workload.Trimmed.Topic, Context.Brokers.Count, _arguments.IsTopicFlushed);
+        bool isReplicatedFlushed = _arguments.IsTopicFlushed || _arguments.AreAllTopicsFlushed;
+        await application.CreateTopicsAsync(isReplicatedFlushed, _arguments.AreAllTopicsFlushed);
+        await application.CreateAsync(Workload.Trimmed.Topic, Context.Brokers.Count, isReplicatedFlushed);
         await WriteNewRecordsAsync(application);
         foreach (TopicPartition partition in Application.Partitions)
         {
@@ -92,7 +99,7 @@ internal sealed class PowerCutRun : ScriptedRun
             _workload.DeleteRecordsAsync,
 
             // Deleting a topic rewrites the checkpoints, which would hide a missing flush of DeleteRecords.
-            .. _workload.Round == 1 ? [_workload.DeleteTopicAsync] : Array.Empty<Func<Application, Task>>(),
+            .. _workload.Round == 1 ? [DeleteTopicAsync] : Array.Empty<Func<Application, Task>>(),
         ];
         Application[] applications = [.. steps.Select(_ => new Application(Context))];
         Task<Task> failure = Task.WhenAny(applications.Zip(steps, RepeatAsync));
@@ -114,14 +121,53 @@ internal sealed class PowerCutRun : ScriptedRun
             broker.LosePower();
         }
 
-        _workload.Round++;
-
         static async Task RepeatAsync(Application application, Func<Application, Task> step)
         {
             while (true)
             {
                 await step(application);
                 await application.PauseAsync();
+            }
+        }
+    }
+
+    private Task DeleteTopicAsync(Application application) => _workload.DeleteTopicAsync(application, _arguments.AreAllTopicsFlushed);
+
+    private async Task SurviveAsync(bool isNewProtocol)
+    {
+        var application = new Application(Context);
+        await _workload.SurviveAsync(application, isNewProtocol, mayFail: !IsAllDurable);
+        application.Client.Kill();
+    }
+
+    private async Task CheckDeletedIndexesAsync()
+    {
+        List<long> before = await ReadAllAsync();
+        string[] extensions = Random.Next(3) == 0 ? [".txnindex"] : [".index", ".timeindex", ".txnindex", ".txncrc", ".snapshot"];
+        await StopAsync(broker => broker.Stop());
+        foreach (SimulatedBroker broker in Context.Brokers)
+        {
+            broker.DeleteFiles(path => extensions.Contains(Path.GetExtension(path)));
+        }
+
+        await StartAsync();
+        List<long> after = await ReadAllAsync();
+        Require(before.SequenceEqual(after), $"consumers read other records or offsets without the {string.Join(", ", extensions)} files");
+    }
+
+    // The visible values and the transactional group's offset of each partition.
+    private async Task<List<long>> ReadAllAsync()
+    {
+        List<long> read = [];
+        await RunClientAsync(ReadAsync, "read_committed consumers had read everything");
+        return read;
+
+        async Task ReadAsync(Application application)
+        {
+            foreach (TopicPartition partition in Application.Partitions)
+            {
+                read.AddRange((await application.ReadAsync(partition)).Select(record => record.Value));
+                read.Add(await application.FetchOffsetAsync(Workload.TransactionalGroup, partition));
             }
         }
     }
@@ -138,6 +184,12 @@ internal sealed class PowerCutRun : ScriptedRun
 
     private async Task RestartAsync(Action<SimulatedBroker> end)
     {
+        await StopAsync(end);
+        await StartAsync();
+    }
+
+    private async Task StopAsync(Action<SimulatedBroker> end)
+    {
         Story.Tell("cluster", "stops again");
         foreach (SimulatedBroker broker in Context.Brokers)
         {
@@ -145,7 +197,6 @@ internal sealed class PowerCutRun : ScriptedRun
         }
 
         await UntilAsync(() => !Context.Brokers.Any(broker => broker.IsRunning), "all brokers had stopped");
-        await StartAsync();
     }
 
     private async Task WriteNewRecordsAsync(Application application)
@@ -171,7 +222,9 @@ internal sealed class PowerCutRun : ScriptedRun
             List<ConsumedRecord> records = await application.ReadAsync(partition);
             records.ForEach(record => visible.TryAdd(record.Value, record));
             CheckGroup(Workload.PlainGroup, partition, plain, records);
-            CheckGroup(Workload.TransactionalGroup, partition, await application.FetchOffsetAsync(Workload.TransactionalGroup, partition), records);
+            long transactional = await application.FetchOffsetAsync(Workload.TransactionalGroup, partition);
+            CheckGroup(Workload.TransactionalGroup, partition, transactional, records);
+            CheckExactlyOnce(partition, transactional, visible);
             await CheckShareGroupAsync(application, partition, records);
             Require(await application.FetchOffsetAsync(AheadGroup, partition) == BeyondTheEnd, $"a deliberate commit beyond the end of {partition} was changed");
         }
@@ -214,6 +267,14 @@ internal sealed class PowerCutRun : ScriptedRun
 
         long acknowledged = _workload.Commits.GetValueOrDefault((group, partition), -1);
         Require(!IsDurable(partition) || offset >= acknowledged, $"group {group} has lost its commit {acknowledged} of {partition} and is at {offset}");
+    }
+
+    // A transaction writes its first record to the partition whose offset it commits.
+    private void CheckExactlyOnce(TopicPartition partition, long offset, Dictionary<long, ConsumedRecord> visible)
+    {
+        Write? last = _workload.Writes.FindLast(write => write.Input?.Partition == partition && visible.ContainsKey(write.Records[0].Value));
+        long expected = last?.Input?.Offset ?? -1;
+        Require(!IsDurable(partition) || offset == expected, $"only part of a transaction is visible: the offset of {partition} is {offset}, but its output ends at {expected}");
     }
 
     private void CheckWrite(Write write, Dictionary<long, ConsumedRecord> visible)

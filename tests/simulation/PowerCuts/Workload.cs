@@ -13,6 +13,10 @@ internal sealed class Workload(SimulationContext context)
 
     private const int TransactionTimeoutMs = 3_000;
 
+    // Longer than a restart, so that a transaction can continue afterwards.
+    private const int SurvivorTimeoutMs = 20_000;
+    private const int TransactionsAfterCut = 2;
+
     private int _schemaId;
 
     /// <summary>The partition whose records are deleted.</summary>
@@ -63,31 +67,31 @@ internal sealed class Workload(SimulationContext context)
     /// <summary>Starts a producer and runs transactions over both topics, which may include offsets.</summary>
     public async Task TransactAsync(Application application, string transactionalId, bool isNewProtocol, int count, bool commitsOffsets = false)
     {
-        Random random = application.Client.Random;
         TransactionalProducer producer = await application.InitAsync(transactionalId, isNewProtocol, TransactionTimeoutMs);
         for (int number = 0; number < count; number++)
         {
-            Write write = Begin(isAborted: random.Next(4) == 0);
-            TopicPartition[] partitions = [.. Application.Partitions.OrderBy(_ => random.Next()).Take(random.Next(1, 4))];
-            foreach (TopicPartition partition in partitions)
+            Application.Check(await RunTransactionAsync(application, producer, commitsOffsets));
+        }
+    }
+
+    /// <summary>Runs transactions until shortly after the next power cut. A producer that may fail starts again after an error.</summary>
+    public async Task SurviveAsync(Application application, bool isNewProtocol, bool mayFail)
+    {
+        int firstRound = Round;
+        string transactionalId = $"survivor-{context.NextValue()}";
+        TransactionalProducer producer = await application.InitAsync(transactionalId, isNewProtocol, SurvivorTimeoutMs);
+        int remaining = TransactionsAfterCut;
+        while (remaining > 0)
+        {
+            remaining -= Round > firstRound ? 1 : 0;
+            ErrorCode error = await RunTransactionAsync(application, producer, commitsOffsets: false);
+            if (error != ErrorCode.None && (mayFail || producer.MayBeFenced))
             {
-                Application.Check(await producer.WriteAsync(partition.Topic, partition.Partition, AddRecords(write, partition, 1), TimeSpan.FromMinutes(1)));
+                producer = await application.InitAsync(transactionalId, isNewProtocol, SurvivorTimeoutMs);
+                continue;
             }
 
-            TopicPartition source = partitions[0];
-            long end = await application.ListOffsetAsync(source, Application.Latest);
-            if (commitsOffsets)
-            {
-                Application.Check(await producer.CommitOffsetsAsync(new GroupClient(application.Client, TransactionalGroup), source.Topic, source.Partition, end, "", -1));
-            }
-
-            await application.PauseAsync();
-            Application.Check((await producer.EndAsync(!write.IsAborted)).Error);
-            write.IsAcknowledged = !write.IsAborted;
-            if (commitsOffsets && write.IsAcknowledged)
-            {
-                Commits[(TransactionalGroup, source)] = end;
-            }
+            Application.Check(error);
         }
     }
 
@@ -99,14 +103,65 @@ internal sealed class Workload(SimulationContext context)
         DeletedBefore = offset;
     }
 
-    public async Task DeleteTopicAsync(Application application)
+    public async Task DeleteTopicAsync(Application application, bool isFlushed)
     {
         var partition = new TopicPartition($"passing-{context.NextValue()}", 0);
-        await application.CreateAsync(partition.Topic, replicas: 1, isFlushed: false);
+        await application.CreateAsync(partition.Topic, replicas: 1, isFlushed);
         await application.ProduceAsync(partition, [PartitionReader.Encode(0)]);
         await application.CommitAsync(PlainGroup, partition, 1);
         await application.DeleteTopicAsync(partition.Topic);
         DeletedTopics.Add(partition.Topic);
+    }
+
+    private async Task<ErrorCode> RunTransactionAsync(Application application, TransactionalProducer producer, bool commitsOffsets)
+    {
+        Random random = application.Client.Random;
+        Write write = Begin(isAborted: random.Next(4) == 0);
+        TopicPartition[] partitions = [.. Application.Partitions.OrderBy(_ => random.Next()).Take(random.Next(1, 4))];
+        List<Func<Task<ErrorCode>>> steps = [];
+        foreach (TopicPartition partition in partitions)
+        {
+            List<byte[]> values = AddRecords(write, partition, 1);
+            steps.Add(() => producer.WriteAsync(partition.Topic, partition.Partition, values, TimeSpan.FromMinutes(1)));
+        }
+
+        if (commitsOffsets)
+        {
+            bool areOffsetsFirst = random.Next(2) == 0;
+            steps.Insert(areOffsetsFirst ? 0 : steps.Count, () => SendOffsetAsync(partitions[0]));
+        }
+
+        steps.Add(EndAsync);
+        foreach (Func<Task<ErrorCode>> step in steps)
+        {
+            if (await step() is not ErrorCode.None and var error)
+            {
+                return error;
+            }
+        }
+
+        write.IsAcknowledged = !write.IsAborted;
+        if (write is { IsAcknowledged: true, Input: { } input })
+        {
+            Commits[(TransactionalGroup, input.Partition)] = input.Offset;
+        }
+
+        return ErrorCode.None;
+
+        async Task<ErrorCode> SendOffsetAsync(TopicPartition source)
+        {
+            long end = await application.ListOffsetAsync(source, Application.Latest);
+            write.Input = (source, end);
+            ErrorCode result = await producer.CommitOffsetsAsync(new GroupClient(application.Client, TransactionalGroup), source.Topic, source.Partition, end, "", -1);
+            await application.PauseAsync();
+            return result;
+        }
+
+        async Task<ErrorCode> EndAsync()
+        {
+            await application.PauseAsync();
+            return (await producer.EndAsync(!write.IsAborted)).Error;
+        }
     }
 
     private Write Begin(bool isAborted)
@@ -128,6 +183,9 @@ internal sealed class Workload(SimulationContext context)
 internal sealed record Write(int Round, bool IsAborted)
 {
     public List<(TopicPartition Partition, long Value)> Records { get; } = [];
+
+    /// <summary>The offset that the transaction commits together with its records.</summary>
+    public (TopicPartition Partition, long Offset)? Input { get; set; }
 
     public bool IsAcknowledged { get; set; }
 }
