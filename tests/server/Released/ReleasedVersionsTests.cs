@@ -1,8 +1,10 @@
 using System.Formats.Tar;
 using System.IO.Compression;
+using System.Net.Sockets;
 using System.Text;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Tests.Hosting;
+using Compat.Brokers.Tests.Transport;
 using Compat.Client.Admin;
 using Compat.Client.Cluster;
 using Compat.Client.Reading;
@@ -13,6 +15,7 @@ using Compat.Platform.Processes;
 using Compat.Server.Startup;
 using Compat.Testing;
 using Compat.Wire;
+using Compat.Wire.Messages;
 
 namespace Compat.Server.Tests.Released;
 
@@ -40,6 +43,7 @@ public class ReleasedVersionsTests
     [InlineData("392a4c1")]
     [InlineData("11e5b05")]
     [InlineData("5ff45a1b")]
+    [InlineData("3b588437")]
     public async Task A_released_version_s_data_is_served_with_the_released_metrics(string release)
     {
         using var directory = new TemporaryDirectory();
@@ -76,6 +80,8 @@ public class ReleasedVersionsTests
     [InlineData("11e5b05", true)]
     [InlineData("5ff45a1b", false)]
     [InlineData("5ff45a1b", true)]
+    [InlineData("3b588437", false)]
+    [InlineData("3b588437", true)]
     public async Task Released_data_directories_and_saved_states_keep_schemas_and_their_ids(string release, bool isSavedState)
     {
         using var directory = new TemporaryDirectory();
@@ -91,6 +97,28 @@ public class ReleasedVersionsTests
         using var http = new HttpClient { BaseAddress = new Uri(kafka.SchemaRegistryUrl) };
         Assert.Contains("cents", await http.GetStringAsync("/schemas/ids/1"));
         Assert.Equal("[1]", await http.GetStringAsync("/subjects/payments-value/versions"));
+    }
+
+    // Each topic has an aborted transaction and then a commit in one phase. The logs were truncated as by a power cut during that commit.
+    [Theory]
+    [InlineData("only-marker")]
+    [InlineData("only-decision")]
+    public async Task A_one_phase_commit_of_version_0_5_0_completes_after_a_crash(string name)
+    {
+        using var directory = new TemporaryDirectory();
+        Extract("3b588437", directory.Path);
+        await using TestKafka kafka = await TestKafka.StartAsync(new TestKafkaOptions { DataDirectory = directory.Path });
+        var address = new Uri($"tcp://{kafka.BootstrapServers}");
+        using var client = new SocketClient(new TcpClient(address.Host, address.Port));
+
+        await Eventually.True(async () =>
+        {
+            DescribeTransactionsResponse described = await client.AskAsync<DescribeTransactionsRequest, DescribeTransactionsResponse>(new() { TransactionalIds = [name] }, 0);
+            return described.TransactionStates[0].TransactionState == "CompleteCommit";
+        });
+
+        KafkaRecord record = Assert.Single(await kafka.Topic(name).ReadAsync());
+        Assert.Equal("committed", Encoding.UTF8.GetString(record.ValueBytes!.Value.Span));
     }
 
     private static void Extract(string release, string directory)
