@@ -59,6 +59,7 @@ internal sealed class PowerCutRun : ScriptedRun
 
         await CheckDeletedIndexesAsync();
         Require(!IsAllDurable || Story.Repairs == 0, "a durable cluster needed a repair");
+        Require(!IsAllDurable || _workload.SurvivorError == ErrorCode.None, $"a surviving producer failed with {_workload.SurvivorError}");
     }
 
     private bool IsDurable(TopicPartition partition) => IsAllDurable || (_arguments.IsTopicFlushed && partition.Topic != Application.Unreplicated);
@@ -136,7 +137,7 @@ internal sealed class PowerCutRun : ScriptedRun
     private async Task SurviveAsync(bool isNewProtocol)
     {
         var application = new Application(Context);
-        await _workload.SurviveAsync(application, isNewProtocol, mayFail: !IsAllDurable);
+        await _workload.SurviveAsync(application, isNewProtocol);
         application.Client.Kill();
     }
 

@@ -34,6 +34,9 @@ internal sealed class Workload(SimulationContext context)
 
     public List<string> DeletedTopics { get; } = [];
 
+    /// <summary>The last error of a surviving producer that no timeout explains.</summary>
+    public ErrorCode SurvivorError { get; private set; }
+
     public long DeletedBefore { get; private set; }
 
     public async Task RegisterAsync(Application application)
@@ -74,8 +77,8 @@ internal sealed class Workload(SimulationContext context)
         }
     }
 
-    /// <summary>Runs transactions until shortly after the next power cut. A producer that may fail starts again after an error.</summary>
-    public async Task SurviveAsync(Application application, bool isNewProtocol, bool mayFail)
+    /// <summary>Runs transactions until shortly after the next power cut. The producer starts again after an error.</summary>
+    public async Task SurviveAsync(Application application, bool isNewProtocol)
     {
         int firstRound = Round;
         string transactionalId = $"survivor-{context.NextValue()}";
@@ -85,13 +88,17 @@ internal sealed class Workload(SimulationContext context)
         {
             remaining -= Round > firstRound ? 1 : 0;
             ErrorCode error = await RunTransactionAsync(application, producer, commitsOffsets: false);
-            if (error != ErrorCode.None && (mayFail || producer.MayBeFenced))
+            if (error == ErrorCode.None)
             {
-                producer = await application.InitAsync(transactionalId, isNewProtocol, SurvivorTimeoutMs);
                 continue;
             }
 
-            Application.Check(error);
+            if (!producer.MayBeFenced)
+            {
+                SurvivorError = error;
+            }
+
+            producer = await application.InitAsync(transactionalId, isNewProtocol, SurvivorTimeoutMs);
         }
     }
 
