@@ -4,7 +4,6 @@ using Compat.Operations.Records;
 using Compat.Operations.Sending;
 using Compat.Operations.Values;
 using Compat.Platform.Processes;
-using Compat.Schemas.Formats;
 using Compat.Schemas.Remote;
 using Compat.Schemas.Serdes;
 using Compat.Wire.Records;
@@ -21,22 +20,25 @@ internal sealed class RecordCodec : IDisposable
     private readonly PayloadFormat _valueFormat;
     private readonly RegistryClient _registry;
     private readonly RemoteSchemas _schemas;
-    private readonly RecordEncoder _encoder;
+    private readonly WritePlan _plan;
 
     // The limit for the application's topics bounds it.
     private readonly Dictionary<string, PayloadDecoder[]> _decoders = [];
-    private TopicFormat? _keys;
-    private TopicFormat? _values;
 
-    public RecordCodec(string registryUrl, string inputTopic, PayloadFormat valueFormat, CancellationToken cancellation)
+    public RecordCodec(string registryUrl, Samples samples, PayloadFormat valueFormat, Action<string> warn, CancellationToken cancellation)
     {
         var settings =
             new RegistrySettings(new Dictionary<string, string> { [RegistrySettings.UrlSetting] = registryUrl }, HostMachine.Time);
-        _inputTopic = inputTopic;
+        _inputTopic = samples.Topic;
         _registry = new RegistryClient(settings, HostMachine.Time, cancellation);
         _valueFormat = valueFormat;
         _schemas = new RemoteSchemas(_registry, HostMachine.Time);
-        _encoder = new RecordEncoder(_schemas, inputTopic);
+        var options = new WriteOptions(new RecordFileOptions(RecordFormat.Auto)) { Value = new FormatChoice(valueFormat) };
+        var warnings = new WriteWarnings((line, text) => warn($"--input, line {line}: {text}"), Spell);
+        _plan = new WritePlan(new InputTarget(_inputTopic, _schemas), options, warnings, nowMs: 0, CopySamples);
+
+        IEnumerable<RecordLine> CopySamples() =>
+            Enumerable.Range(0, samples.Count).Select(sample => samples.Copy(sample, Placeholders.Create(HostMachine.CreateRandom())));
     }
 
     public InputIds Ids { get; } = new(HostMachine.CreateRandom());
@@ -47,15 +49,13 @@ internal sealed class RecordCodec : IDisposable
         {
             lock (_lock)
             {
-                ApplyTopicFormats(record);
-                _encoder.Encode(record);
+                _plan.Prepare(record);
                 return record;
             }
         }
-        catch (Exception e) when (e is LineException or SchemaException)
+        catch (LineException e)
         {
-            string reason = (e as LineException)?.Reason ?? e.Message;
-            throw new CheckException($"--input, line {record.Line}: {reason} Each scenario has a new registry; --from or --reset fills it.");
+            throw new CheckException($"--input, line {e.Line}: {e.Reason} Each scenario has a new registry; --from or --reset fills it.");
         }
     }
 
@@ -87,27 +87,12 @@ internal sealed class RecordCodec : IDisposable
 
     public void Dispose() => _registry.Dispose();
 
-    // As in seed data, a plain event gets its topic's schema if there is one. A whole record gets it only on request.
-    private void ApplyTopicFormats(RecordLine record)
+    private static string Spell(string option, string value) => option switch
     {
-        if (record.IsEvent)
-        {
-            _keys ??= TopicFormat.Decide(_schemas, _inputTopic, isKey: true);
-            _keys.ApplyTo(record.Key);
-        }
-
-        LinePart value = record.Value;
-        if (value.Format == PayloadFormat.Auto)
-        {
-            value.Format = _valueFormat;
-        }
-
-        if (value is { Subject: null, SchemaId: null } && (record.IsEvent || value.Format.NeedsSchema()))
-        {
-            _values ??= TopicFormat.Decide(_schemas, _inputTopic, isKey: false, new FormatChoice(value.Format));
-            _values.ApplyTo(value);
-        }
-    }
+        "valueFormat" => $"--value-format {value}",
+        RecordFileOptions.RenameName => "only the schema's fields as columns",
+        _ => $"\"{option}\": \"{value}\" in the record",
+    };
 
     private PayloadDecoder[] DecodersOf(string topic)
     {
@@ -128,5 +113,13 @@ internal sealed class RecordCodec : IDisposable
             new(_schemas, _inputTopic, isKey: false, bare),
         ];
         return _decoders[topic];
+    }
+
+    private sealed class InputTarget(string topic, RemoteSchemas schemas)
+        : WriteTarget(topic, new WritePolicy { EnforcesSchemas = true, Ids = IdOrigin.Test })
+    {
+        public override RemoteSchemas Registry => schemas;
+
+        public override TopicFormat Decide(bool isKey, FormatChoice choice) => TopicFormat.Decide(schemas, Topic, isKey, choice);
     }
 }

@@ -355,8 +355,8 @@ public sealed class CsvLineReader(Stream input, TimeText times) : RecordLineRead
             WarnOfUncertainNames(namesLine);
         }
 
-        var record =
-            new RecordLine { Line = Line, IsEvent = true, Value = { IsGiven = true, IsRow = true, Row = new(_names, [.. _cells]) } };
+        var row = new CsvRow(_names, [.. _cells]) { Separator = (char)_separator };
+        var record = new RecordLine { Line = Line, IsEvent = true, Value = { IsGiven = true, IsRow = true, Row = row } };
         if (_keyColumn >= 0)
         {
             record.KeyField = _names[_keyColumn];

@@ -13,6 +13,9 @@ internal sealed record CsvRow(string[] Columns, byte[]?[] Cells)
     /// <summary>The name of a first column that has none, as pandas and R write it.</summary>
     public const string IndexColumn = "index";
 
+    /// <summary>The file's separator, which hints at how it writes numbers.</summary>
+    public char Separator { get; init; } = ',';
+
     /// <summary>A name without its letter case and punctuation, so that <c>Order ID</c> matches <c>order_id</c>.</summary>
     public static string LooseName(string name) => string.Concat(name.ToUpperInvariant().Where(char.IsLetterOrDigit));
 

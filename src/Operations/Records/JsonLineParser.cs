@@ -2,7 +2,6 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Unicode;
 using Compat.Client.Producing;
-using Compat.Schemas.Registry;
 using Compat.Schemas.Serdes;
 using Compat.Text.Times;
 using Compat.Wire.Records;
@@ -15,6 +14,15 @@ internal ref struct JsonLineParser(RecordLineReader source, ReadOnlySpan<byte> t
     private const string HeaderForms =
         """The headers must be a list of pairs such as [["trace","1"]], or an object such as {"trace":"1"}.""";
 
+    private static readonly HashSet<string> Members = new(StringComparer.OrdinalIgnoreCase)
+    {
+        "topic", "partition", "offset", "broker", "timestamp", "ts", "time", "tstype", "state", "headers", "payload",
+        "key", "key_base64", "keyBase64", "keySubject", "keySchemaId", "key_schema_id", "keyMessage", "keyFormat",
+        "keySuffix", "keyStored", "keyDecoded", "keyLogical", "keyWindow",
+        "value", "value_base64", "valueBase64", "valueSubject", "valueSchemaId", "value_schema_id", "valueMessage", "valueFormat",
+        "valueSuffix", "valueStored", "valueDecoded", "valueLogical",
+    };
+
     private readonly ReadOnlySpan<byte> _text = text;
     private Utf8JsonReader _json = new(text, Options);
 
@@ -25,27 +33,17 @@ internal ref struct JsonLineParser(RecordLineReader source, ReadOnlySpan<byte> t
     /// <summary>The length of the text that has been read.</summary>
     public readonly int Consumed => (int)_json.BytesConsumed;
 
-    /// <summary>Whether <see cref="ReadRecord"/> takes a member. Every member may be null.</summary>
-    public static bool IsMember(RecordLineReader source, string name)
-    {
-        try
-        {
-            new JsonLineParser(source, new JsonBuffer().Open('{').Name(name).Raw("null"u8).Close('}').Written.Span).ReadRecord();
-            return true;
-        }
-        catch (LineException)
-        {
-            return false;
-        }
-    }
+    /// <summary>Whether a record has exactly this name. Names such as <c>Time</c> and <c>State</c> alone suggest an event.</summary>
+    public static bool IsMember(string name) => Members.TryGetValue(name, out string? usual) && usual == name;
 
     public RecordLine ReadRecord()
     {
         var record = new RecordLine { Line = source.Line };
         long? time = null;
         _json.Read();
-        while (NextMember() is { } name)
+        while (NextMember() is { } written)
         {
+            string name = Members.TryGetValue(written, out string? usual) ? usual : written;
             LinePart part = name.StartsWith("key", StringComparison.Ordinal) ? record.Key : record.Value;
             switch (name)
             {
@@ -97,12 +95,13 @@ internal ref struct JsonLineParser(RecordLineReader source, ReadOnlySpan<byte> t
                 case "keyDecoded" or "valueDecoded":
                     part.Decoded = ReadRaw().ToArray();
                     break;
-                case "offset" or "broker" or "tstype":
-                    record.Ignored = name;
-                    record.HasOffset |= name == "offset";
+                case "keyLogical" or "valueLogical" or "keyWindow":
                     _json.Skip();
                     break;
-                case "keyLogical" or "valueLogical" or "keyWindow":
+                case "offset" or "broker" or "tstype":
+                case var _ when CsvRow.LooseName(name) is "TIMESTAMPTYPE" or "LEADEREPOCH" or "KEYSIZE" or "VALUESIZE":
+                    record.Ignored = name;
+                    record.HasOffset |= name == "offset";
                     _json.Skip();
                     break;
                 default:
@@ -186,7 +185,7 @@ internal ref struct JsonLineParser(RecordLineReader source, ReadOnlySpan<byte> t
     {
         string? name = null;
         ReadOnlyMemory<byte>? value = null;
-        while (NextMember() is { } member)
+        while (NextMember()?.ToLowerInvariant() is { } member)
         {
             if (member is "key" or "name")
             {
@@ -197,7 +196,7 @@ internal ref struct JsonLineParser(RecordLineReader source, ReadOnlySpan<byte> t
                 value = member switch
                 {
                     "value" => ReadBytes(),
-                    "valueBase64" or "value_base64" => ReadBase64(),
+                    "valuebase64" or "value_base64" => ReadBase64(),
                     _ => throw source.Error(HeaderForms),
                 };
             }

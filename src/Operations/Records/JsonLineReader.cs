@@ -36,7 +36,7 @@ public sealed class JsonLineReader(Stream input, TimeText times) : RecordLineRea
                 {
                     ReadOnlySpan<byte> text = Rest[..(int)reader.BytesConsumed];
                     CheckEncoding(text);
-                    _items ??= StatedItems ?? ItemNames.KindOf(EventJson.NamesOf(text.ToArray()), IsMember);
+                    _items ??= StatedItems ?? ItemNames.KindOf(EventJson.NamesOf(text.ToArray()), JsonLineParser.IsMember);
                     RecordLine record = _items == ItemKind.Events ? ReadEvent(text) : new JsonLineParser(this, text).ReadRecord();
                     Consume(text.Length);
                     return record;
@@ -68,8 +68,6 @@ public sealed class JsonLineReader(Stream input, TimeText times) : RecordLineRea
             DemandUtf8(text, "Save the file as UTF-8, or give such bytes as value_base64 or key_base64.");
         }
     }
-
-    private bool IsMember(string name) => JsonLineParser.IsMember(this, name);
 
     private RecordLine ReadEvent(ReadOnlySpan<byte> text)
     {

@@ -1,4 +1,5 @@
 using System.Buffers.Text;
+using Compat.Schemas.Avro;
 using Compat.Text.Times;
 
 namespace Compat.Operations.Records;
@@ -6,6 +7,8 @@ namespace Compat.Operations.Records;
 /// <summary>Finds the records of one file that are well-formed but probably not what their author meant.</summary>
 internal sealed class RecordDoubts(RecordFileOptions options)
 {
+    private bool _hasRecords;
+    private bool _hasWarnedOfKey;
     private bool _hasWarnedOfUnit;
     private bool _hasWarnedOfMeasurement;
     private bool _hasWarnedOfIgnored;
@@ -16,12 +19,20 @@ internal sealed class RecordDoubts(RecordFileOptions options)
     /// <exception cref="LineException">The record would lose all its content.</exception>
     public void Check(RecordLine record)
     {
+        _hasRecords = true;
+        if (!_hasWarnedOfKey && record is { KeyField: { } field, Key.Bytes: null or { IsEmpty: true } })
+        {
+            _hasWarnedOfKey = true;
+            string result = record.Key.Bytes is null ? "no key" : "an empty key";
+            options.Warn?.Invoke(record.Line, $"The key field {RecordLineReader.Quote(field)} is empty, so the record has {result}.");
+        }
+
         if (record.IsEvent || record.IsVoid)
         {
             return;
         }
 
-        if (!_hasWarnedOfUnit && record.Timestamp is { } timestamp && TimeText.WrongUnitOf(timestamp) is { } warning)
+        if (!_hasWarnedOfUnit && record.Timestamp is { } timestamp && WrongUnitOf(timestamp) is { } warning)
         {
             _hasWarnedOfUnit = true;
             options.Warn?.Invoke(record.Line, warning);
@@ -51,6 +62,19 @@ internal sealed class RecordDoubts(RecordFileOptions options)
             options.Warn?.Invoke(record.Line, $"The time becomes the record's timestamp, and its value is only the number. {Choices}");
         }
     }
+
+    /// <summary>Ends the file.</summary>
+    public void Complete()
+    {
+        if (!_hasRecords)
+        {
+            options.Warn?.Invoke(1, "The file has no records.");
+        }
+    }
+
+    private string? WrongUnitOf(long ms) => options.Format == RecordFormat.Csv && AvroDoubts.IsSpreadsheetDate(ms)
+        ? $"The column \"timestamp\" counts milliseconds, so {ms} is in 1970. If it is a spreadsheet's date, save it as ISO 8601."
+        : TimeText.WrongUnitOf(ms);
 
     private static bool IsNumber(ReadOnlySpan<byte> text) => Utf8Parser.TryParse(text, out double _, out int used) && used == text.Length;
 }

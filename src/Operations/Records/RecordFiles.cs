@@ -65,6 +65,8 @@ public static class RecordFiles
             doubts.Check(record);
             yield return record;
         }
+
+        doubts.Complete();
     }
 
     private static IEnumerable<RecordLine> ReadText(Stream input, RecordFileOptions options, TimeText times)

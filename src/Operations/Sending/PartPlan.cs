@@ -1,44 +1,27 @@
-using System.Text.Unicode;
 using Compat.Operations.Records;
-using Compat.Operations.Values;
 using Compat.Schemas.Formats;
-using Compat.Schemas.Remote;
 using Compat.Schemas.Serdes;
 
 namespace Compat.Operations.Sending;
 
-/// <summary>
-/// Chooses the encoding of each key, or of each value, of a <see cref="WritePlan"/>. The order is: a given schema, what the record names,
-/// the options, and the topic's format. The last applies only to events, because a record states its own bytes.
-/// </summary>
+/// <summary>Applies the decisions of <see cref="EncodingRules"/> to the keys, or to the values, of a <see cref="WritePlan"/>.</summary>
 /// <remarks>The methods that encode return a description of the encoding, or null if the bytes stay as they are written.</remarks>
-internal sealed class PartPlan(WriteTarget target, bool isKey, FormatChoice choice, WriteWarnings warnings)
+internal sealed class PartPlan(TopicLookup lookup, WriteWarnings warnings, InputSurvey survey)
 {
-    private const string KeepAdvice = "The format text turns off this warning.";
-
-    private readonly string _side = isKey ? "key" : "value";
-    private readonly RecordEncoder _encoder = new(() => target.Registry, target.Topic, warnings);
-    private readonly ImportedIds _ids = new(target.Topic, isKey);
+    private readonly RecordEncoder _encoder = new(lookup.Target, warnings, () => survey.HasDecimalBytes);
+    private readonly EncodingMessages _messages = new(lookup, warnings);
     private readonly Dictionary<string, long> _counts = [];
-    private WriterSchema? _topicSchema;
-    private long _line;
     private long _misfits;
     private long _plannedMisfits;
     private long _lastMisfit;
-    private bool _hasJudgedText;
 
-    private bool IsSchemaChosen => choice.Format.NeedsSchema() || choice.Subject is not null;
+    /// <summary>Whether a decimal so far can only be bytes.</summary>
+    public bool HasDecimalBytes => _encoder.HasDecimalBytes;
 
-    private TopicFormat Format => field ??= Decide();
+    /// <summary>Whether a record so far fits the schema's first Protobuf message, but not that of the stored records.</summary>
+    public bool NeedsFirstMessage { get; private set; }
 
-    /// <summary>The consumers of a topic that holds text expect more text, whatever the registry has.</summary>
-    private bool KeepsText => !target.EnforcesSchemas && Format.HoldsText;
-
-    private string? FormatWarning => Format.HasPrefix && target.IsSampleOverdue
-        ? "The stored records could not be read in time. New ones get a schema id, even if the stored ones have none."
-        : Format.Warning;
-
-    private string SchemaOption => warnings.Spell($"{_side}Format", "schema");
+    private string Side => _messages.Side;
 
     public void Add(RecordLine record)
     {
@@ -54,7 +37,7 @@ internal sealed class PartPlan(WriteTarget target, bool isKey, FormatChoice choi
         _plannedMisfits = _misfits;
         if (_misfits > 1)
         {
-            warnings.Add(_lastMisfit, $"This is the last of {_misfits} {_side}s that do not fit the schema and are stored as written.");
+            warnings.Add(_lastMisfit, $"This is the last of {_misfits} {Side}s that do not fit the schema and are stored as written.");
         }
     }
 
@@ -62,394 +45,165 @@ internal sealed class PartPlan(WriteTarget target, bool isKey, FormatChoice choi
     {
         foreach ((string encoding, long count) in _counts)
         {
-            yield return $"Encode {WritePlan.Counted(count, _side)} as {encoding}.";
+            yield return $"Encode {WritePlan.Counted(count, Side)} as {encoding}.";
         }
 
         if (_plannedMisfits > 0)
         {
-            yield return $"Store {WritePlan.Counted(_plannedMisfits, $"invalid {_side}")} as written.";
+            yield return $"Store {WritePlan.Counted(_plannedMisfits, $"invalid {Side}")} as written.";
         }
     }
 
     public string? Encode(RecordLine record)
     {
-        LinePart part = isKey ? record.Key : record.Value;
+        LinePart part = lookup.IsKey ? record.Key : record.Value;
         if (part.IsNull && part.Stored is null)
         {
             return null;
         }
 
-        _line = record.Line;
-        part.Message ??= choice.Message;
         try
         {
-            if ((part.SchemaId ?? part.Subject) is not null)
+            var input = PartInput.Of(record, part, lookup.Choice);
+            var facts = new PartFacts(lookup, record, part);
+            EncodingDecision decision = EncodingRules.Decide(input, lookup.Target.Policy, facts);
+            if (decision.Action == EncodingAction.Refuse)
             {
-                return EncodeNamed(record, part);
+                throw new LineException(record.Line, _messages.Refusal(decision, facts));
             }
 
-            bool mustBeText = record.IsEvent && target.EnforcesSchemas;
-            return !mustBeText && IsStoredForm(part) ? CheckStored(record, part) : EncodeText(record, part);
+            _messages.Report(record.Line, decision, input, facts);
+            return Apply(record, part, decision, input, facts);
         }
         catch (SchemaException e)
         {
-            throw new LineException(record.Line, $"The {_side} cannot be serialized. {e.Message}");
+            throw new LineException(record.Line, $"The {Side} cannot be serialized. {e.Message}");
         }
     }
 
-    private bool IsStoredForm(LinePart part)
+    private string? Apply(RecordLine record, LinePart part, EncodingDecision decision, in PartInput input, PartFacts facts)
     {
-        if (part is not { IsRow: false, Format: PayloadFormat.Auto, Suffix: null, Bytes: { } bytes })
+        part.Format = decision.Format;
+        part.Message ??= lookup.Choice.Message;
+        part.IsPrinted = input.IsPrinted(lookup.Target.Policy);
+        if (decision.Action == EncodingAction.Keep || facts.SchemaOf(decision.Schema) is not { } schema)
         {
-            return false;
-        }
-
-        return part.Decoded is not null || (!choice.Format.IsPlain() && (bytes.Span is [< (byte)'\t', ..] || !Utf8.IsValid(bytes.Span)));
-    }
-
-    private TopicFormat Decide()
-    {
-        try
-        {
-            return target.Decide(isKey, choice);
-        }
-        catch (Exception e) when (e is RegistryClientException or SchemaException && !IsSchemaChosen && !target.EnforcesSchemas)
-        {
-            warnings.Add(_line, "registry", $"The records are not checked against a schema. {e.Message}");
-            return TopicFormat.Decide(registry: null, target.Topic, isKey);
-        }
-    }
-
-    /// <summary>The given schema, or else that of the options or the topic.</summary>
-    private WriterSchema? FindSchema(RecordLine record)
-    {
-        if (target.GivenSchema(record, isKey) is { } given)
-        {
-            return given;
-        }
-
-        if (_topicSchema is null && Format.Schema is { } schema)
-        {
-            _topicSchema = new WriterSchema(schema, Format.SchemaId, Format.Subject) { Message = Format.Message };
-        }
-
-        return _topicSchema;
-    }
-
-    private void AdoptFormat(LinePart part, WriterSchema schema)
-    {
-        PayloadFormat format = schema == _topicSchema ? Format.Format : choice.Format;
-        if (part.Format == PayloadFormat.Auto || (part.Format == PayloadFormat.Schema && format == PayloadFormat.Unprefixed))
-        {
-            part.Format = format;
-        }
-    }
-
-    private string? EncodeText(RecordLine record, LinePart part)
-    {
-        if (part.Format == PayloadFormat.Auto)
-        {
-            part.Format = choice.Format;
-        }
-
-        if (part.Format.IsPlain())
-        {
+            ProvideSubject(part, decision.Schema);
             return _encoder.Encode(record, part, schema: null);
         }
 
-        bool isAskedFor = IsSchemaChosen || part.Format.NeedsSchema() || target.GivenSchema(record, isKey) is not null;
-        if ((isAskedFor || (record.IsEvent && !KeepsText)) && FindSchema(record) is { } schema)
+        if (decision.Action == EncodingAction.ReplaceId)
         {
-            if (schema == _topicSchema && FormatWarning is { } warning)
-            {
-                warnings.Add(_line, warning);
-            }
-
-            // Scripts send malformed events on purpose, but not as CSV.
-            AdoptFormat(part, schema);
-            return isAskedFor || target.EnforcesSchemas || record.Value.IsRow
-                ? _encoder.Encode(record, part, schema)
-                : EncodeIfItFits(record, part, schema);
+            part.Bytes = schema.Frame(facts.Bytes.Span[ImportedIds.PrefixBytes..], record, part);
+            return schema.Describe(part.Format);
         }
 
-        if (isAskedFor)
+        if (decision.Action == EncodingAction.EncodeDecoded)
         {
-            part.Subject = WireFormat.SubjectOf(target.Topic, isKey);
-            return EncodeNamed(record, part);
+            return EncodeDecoded(record, part, schema, decision, input);
         }
 
-        if (record.IsEvent && !isKey && target.MissingSchemaError is { } error)
+        if (input.NamesId || input.NamesSubject)
         {
-            throw new SchemaException(error);
+            // Those bytes belong to the schema that was replaced.
+            part.Stored = null;
         }
 
-        WarnOfText(record, part);
-        return _encoder.Encode(record, part, schema: null);
-    }
-
-    private string? EncodeIfItFits(RecordLine record, LinePart part, WriterSchema schema)
-    {
         try
         {
-            return _encoder.Encode(record, part, schema);
+            return EncodeText(record, part, schema, decision, input);
         }
-        catch (LineException e)
+        catch (LineException e) when (decision.KeepsMisfit)
         {
             _misfits++;
-            _lastMisfit = _line;
-            warnings.Add(_line, $"misfit {_side}", $"{e.Reason} It is stored as written. "
-                + $"To refuse such input, use {SchemaOption}.");
+            _lastMisfit = record.Line;
+            _messages.WarnOfMisfit(record.Line, e.Reason);
             return null;
         }
     }
 
-    private void WarnOfText(RecordLine record, LinePart part)
+    private void ProvideSubject(LinePart part, SchemaOrigin source)
     {
-        if (_hasJudgedText || HasIdInHeader(record))
+        if (source == SchemaOrigin.Subject)
         {
-            return;
-        }
-
-        if (!target.HasSchemaFile(isKey) && Format.Schema is null)
-        {
-            _hasJudgedText = true;
-            string? warning = Format.Warning ?? (isKey ? null : target.WarnOfUnknownRegistry());
-            if (warning is not null)
-            {
-                warnings.Add(_line, warning);
-            }
-        }
-        else if (!FitsUnprefixedTopic(part))
-        {
-            _hasJudgedText = true;
-            bool isLikeStored = !target.HasSchemaFile(isKey) && Format.HoldsText;
-            string remark = isLikeStored ? $"Its latest {_side}s are text too." : "Its consumers may fail.";
-            warnings.Add(_line, $"The {_side} is stored as written, although the topic has a schema. {remark} "
-                + $"To encode it, use {SchemaOption}. {KeepAdvice}");
-        }
-    }
-
-    private bool FitsUnprefixedTopic(LinePart part) => !target.HasSchemaFile(isKey)
-        && Format is { Schema: { } schema, HasPrefix: false }
-        && _ids.ExplainsUnprefixed(schema, part.Bytes ?? default, json: null);
-
-    private bool HasIdInHeader(RecordLine record) => record.Headers?.Any(header => header.Key == WriterSchema.HeaderOf(isKey)) == true;
-
-    /// <summary>Encodes JSON that names its subject or schema id.</summary>
-    private string? EncodeNamed(RecordLine record, LinePart part)
-    {
-        part.IsPrinted = part.SchemaId is not null && record.Topic is not null && !target.IsCopy;
-        if (part.Format == PayloadFormat.Auto)
-        {
-            part.Format = choice.Format;
-        }
-
-        if ((target.GivenSchema(record, isKey) ?? FindReplacement(record, part)) is { } schema)
-        {
-            return EncodeWithOtherSchema(record, part, schema);
-        }
-
-        if (target.IsNewRegistry && part.SchemaId is not null)
-        {
+            part.Subject ??= WireFormat.SubjectOf(lookup.Target.Topic, lookup.IsKey);
+            part.Stored = part.SchemaId is null ? part.Stored : null;
             part.SchemaId = null;
-            part.Stored = null;
-            part.Subject ??= WireFormat.SubjectOf(target.Topic, isKey);
         }
 
         if (part.Subject is { } subject)
         {
-            target.Provide(subject);
+            lookup.Target.Provide(subject);
         }
-
-        return _encoder.Encode(record, part, schema: null);
     }
 
-    /// <summary>The topic's schema, if the record's id seems to come from another registry.</summary>
-    private WriterSchema? FindReplacement(RecordLine record, LinePart part)
+    private string? EncodeDecoded(RecordLine record, LinePart part, WriterSchema schema, EncodingDecision decision, in PartInput input)
     {
-        if (part.Subject is not null)
+        ReadOnlyMemory<byte>? bytes = part.Bytes;
+        try
         {
+            part.Bytes = part.Decoded;
+            part.IsPrinted = true;
+            return EncodeText(record, part, schema, decision, input);
+        }
+        catch (LineException e) when (decision.KeepsMisfit)
+        {
+            part.Bytes = bytes;
+            _messages.WarnOfKeptId(record.Line, e.Reason);
             return null;
         }
-
-        if (target.IsNewRegistry || (part.IsPrinted && choice.Subject is not null))
-        {
-            return FindSchema(record);
-        }
-
-        if (!int.TryParse(part.SchemaId, out int number))
-        {
-            return null;
-        }
-
-        var id = new SchemaId(number);
-        if (_ids.Find(target.Registry, id) is null)
-        {
-            return part.IsPrinted ? FindSchema(record) : null;
-        }
-
-        if (_ids.UnrelatedSubject(target.Registry, id, record.Topic) is not { } unrelated)
-        {
-            return null;
-        }
-
-        WriterSchema? replacement = part.IsPrinted && Format.Subject is not null ? FindSchema(record) : null;
-        if (replacement is null && (part.IsPrinted || Format.Subject is not null))
-        {
-            warnings.Add(_line, $"The {_side} names schema {id}, which belongs to {SchemaJson.Quote(unrelated)} in this registry.");
-        }
-
-        return replacement;
     }
 
-    private string? EncodeWithOtherSchema(RecordLine record, LinePart part, WriterSchema schema)
+    /// <summary>A Protobuf message that only the stored records suggest gives way to the first one, if only that fits.</summary>
+    private string? EncodeText(RecordLine record, LinePart part, WriterSchema schema, EncodingDecision decision, in PartInput input)
     {
-        AdoptFormat(part, schema);
-        byte[] json = part.Bytes?.ToArray() ?? [.. "null"u8];
-        if (part.Stored is { } stored && _ids.Explains(schema.Schema, stored, json))
+        bool isInferred = decision.Schema == SchemaOrigin.Topic && part is { Message: null, Stored: null };
+        if (!isInferred || schema.Message is null || schema.Message == schema.Schema.Name)
         {
-            return ReplaceId(record, part, stored, schema);
+            return _encoder.Encode(record, part, schema);
         }
 
-        part.Stored = null;
-        return _encoder.Encode(record, part, schema);
-    }
-
-    private string ReplaceId(RecordLine record, LinePart part, ReadOnlyMemory<byte> stored, WriterSchema schema)
-    {
-        AdoptFormat(part, schema);
-        part.Bytes = schema.Frame(stored.Span[ImportedIds.PrefixBytes..], record, part);
-        return schema.Describe(part.Format);
-    }
-
-    /// <summary>Keeps bytes that are encoded already, unless their schema id has another meaning here.</summary>
-    private string? CheckStored(RecordLine record, LinePart part)
-    {
-        ReadOnlyMemory<byte> bytes = part.Bytes!.Value;
-        if (choice.Format.IsPlain() || HasIdInHeader(record))
+        // Without a message index, consumers would misread another message.
+        bool mayUseFirst = !decision.KeepsMisfit && input.Format != PayloadFormat.Unprefixed;
+        if (mayUseFirst && (NeedsFirstMessage || survey.NeedsFirstMessage) && TryFirstMessage(record, part, schema, input.Format))
         {
-            return null;
+            return schema.Describe(part.Format);
         }
 
-        bool isAskedFor = IsSchemaChosen || target.GivenSchema(record, isKey) is not null;
-        SchemaId? id = ImportedIds.IdOf(bytes.Span);
-        if (id is not null && !isAskedFor && IsConfirmed(id, record, part))
+        try
         {
-            if (Format.Format == PayloadFormat.Unprefixed)
+            string? encoding = _encoder.Encode(record, part, schema);
+            _messages.WarnOfStoredMessage(record.Line);
+            return encoding;
+        }
+        catch (LineException) when (mayUseFirst)
+        {
+            if (!TryFirstMessage(record, part, schema, input.Format))
             {
-                warnings.Add(_line, $"The {_side} keeps its schema id, although the topic's latest {_side}s have none. "
-                    + $"To remove it, use {SchemaOption}. {KeepAdvice}");
+                throw;
             }
 
-            return null;
+            NeedsFirstMessage = true;
+            return schema.Describe(part.Format);
         }
-
-        if ((isAskedFor || (id is not null && part.Decoded is not null)) && FindSchema(record) is { } schema)
-        {
-            return Convert(record, part, schema, isAskedFor);
-        }
-
-        WarnOfStored(record, part, id);
-        return null;
     }
 
-    private bool IsConfirmed(SchemaId id, RecordLine record, LinePart part)
+    private bool TryFirstMessage(RecordLine record, LinePart part, WriterSchema schema, PayloadFormat statedFormat)
     {
-        // Without a schema, the bytes may be numbers, and each would cause a request for another id.
-        if (target.RegistryOfIds is not { } registry || (Format.Schema is null && MayBeNumber(part)))
+        PayloadFormat inferredFormat = part.Format;
+        try
         {
+            part.Format = statedFormat;
+            part.Message = schema.Schema.Name;
+            _encoder.Encode(record, part, schema);
+            _messages.WarnOfFirstMessage(record.Line);
+            return true;
+        }
+        catch (LineException)
+        {
+            part.Format = inferredFormat;
+            part.Message = null;
             return false;
-        }
-
-        if (_ids.Find(registry, id) is not { } schema || !_ids.Explains(schema, part.Bytes!.Value, part.Decoded))
-        {
-            return false;
-        }
-
-        // Another topic's schema may happen to have the same fields.
-        bool isFromElsewhere = part.Decoded is null && record.Topic is not null && !target.IsCopy;
-        return (Format.Subject is null && !isFromElsewhere) || _ids.UnrelatedSubject(registry, id, record.Topic) is null;
-    }
-
-    private static bool MayBeNumber(LinePart part) =>
-        part.Decoded is not [(byte)'{', ..] && part.Bytes!.Value.Span is { Length: sizeof(long) } or [_, not 0, ..];
-
-    private string? Convert(RecordLine record, LinePart part, WriterSchema schema, bool isAskedFor)
-    {
-        ReadOnlyMemory<byte> bytes = part.Bytes!.Value;
-        AdoptFormat(part, schema);
-        bool mayLackId = part.Format == PayloadFormat.Unprefixed || !isAskedFor;
-        if (mayLackId && _ids.ExplainsUnprefixed(schema.Schema, bytes, part.Decoded))
-        {
-            return null;
-        }
-
-        if (_ids.Explains(schema.Schema, bytes, part.Decoded))
-        {
-            return ReplaceId(record, part, bytes, schema);
-        }
-
-        string problem = $"The {_side} has bytes that do not fit {schema.Name}.";
-        if (part.Decoded is [(byte)'{' or (byte)'[', ..] json && !EndsWithWindow(bytes.Span))
-        {
-            try
-            {
-                part.Bytes = json;
-                part.IsPrinted = true;
-                return _encoder.Encode(record, part, schema);
-            }
-            catch (LineException e)
-            {
-                part.Bytes = bytes;
-                problem = e.Reason;
-            }
-        }
-
-        if (isAskedFor)
-        {
-            throw new LineException(_line, problem);
-        }
-
-        warnings.Add(_line, $"foreign {_side}", $"{problem} It keeps its schema id, which may have another meaning here. {KeepAdvice}");
-        return null;
-    }
-
-    private bool EndsWithWindow(ReadOnlySpan<byte> bytes)
-    {
-        foreach (int size in StreamsWindow.Sizes)
-        {
-            if (isKey && StreamsWindow.Describe(bytes, size) is not null)
-            {
-                return true;
-            }
-        }
-
-        return false;
-    }
-
-    private void WarnOfStored(RecordLine record, LinePart part, SchemaId? id)
-    {
-        bool hasSchema = target.HasSchemaFile(isKey) || Format.Schema is not null;
-        if (id is null)
-        {
-            if (hasSchema)
-            {
-                WarnOfText(record, part);
-            }
-
-            return;
-        }
-
-        if (FitsUnprefixedTopic(part))
-        {
-            return;
-        }
-
-        bool canMislead = part.Decoded is not null || target.IsNewRegistry || target.RegistryOfIds is not null;
-        if (hasSchema || (canMislead && !MayBeNumber(part)))
-        {
-            warnings.Add(_line, $"foreign {_side}", $"The {_side} keeps the schema id {id}, which may have another meaning here, or none. "
-                + $"To give it the topic's schema, use {SchemaOption}. {KeepAdvice}");
         }
     }
 }

@@ -14,46 +14,37 @@ namespace Compat.Operations.Sending;
 /// Encodes the keys and values that name a schema or a format. Each schema is looked up once, so all records get the same version.
 /// Lookups block, and one thread at a time may use it.
 /// </summary>
-public sealed class RecordEncoder
+internal sealed class RecordEncoder
 {
     private const int MaxSchemas = 1000;
     private const int InvalidNameStatus = 422;
 
     private readonly Dictionary<(string? Id, string? Subject, bool IsKey), WriterSchema> _schemas = [];
-    private readonly Func<RemoteSchemas?> _registry;
-    private readonly string _topic;
+    private readonly WriteTarget _target;
     private readonly WriteWarnings _warnings;
     private readonly AvroDoubts _doubts;
+    private readonly CellDoubts _cells;
+    private RowEncoder? _rows;
     private long _line;
 
-    /// <summary>An encoder that passes its warnings to <paramref name="warn"/>, if that is given.</summary>
-    public RecordEncoder(RemoteSchemas? registry, string topic, Action<string>? warn = null)
-        : this(() => registry, topic, new WriteWarnings((_, text) => warn?.Invoke(text), (name, value) => $"{name}={value}"))
+    public RecordEncoder(WriteTarget target, WriteWarnings warnings, Func<bool> inputHasDecimalBytes)
     {
-    }
-
-    internal RecordEncoder(Func<RemoteSchemas?> registry, string topic, WriteWarnings warnings)
-    {
-        _registry = registry;
-        _topic = topic;
+        _target = target;
         _warnings = warnings;
-        _doubts = new AvroDoubts((cause, text) => warnings.Add(_line, cause, text));
+        _doubts = new AvroDoubts((cause, text) => warnings.Add(_line, cause, text), inputHasDecimalBytes);
+        _cells = new CellDoubts(warnings);
     }
 
-    private RemoteSchemas Registry => _registry() ?? throw new SchemaException("No schema registry is in use.");
+    /// <inheritdoc cref="AvroDoubts.HasBytes"/>
+    public bool HasDecimalBytes => _doubts.HasBytes;
+
+    private RemoteSchemas Registry => _target.Registry;
+
+    private string Topic => _target.Topic;
 
     private PayloadEncoder Validating => field ??= new() { Doubts = _doubts };
 
     private PayloadEncoder Unchecked => field ??= new() { ValidatesJson = false };
-
-    /// <summary>Replaces the text of a key or value that names a schema by its stored form.</summary>
-    /// <exception cref="LineException">The schema does not exist, or the text does not fit it.</exception>
-    /// <exception cref="RegistryClientException">The registry cannot be asked, or refuses to answer.</exception>
-    public void Encode(RecordLine record)
-    {
-        Encode(record, record.Key, schema: null);
-        Encode(record, record.Value, schema: null);
-    }
 
     /// <inheritdoc cref="AvroDoubts.Restart"/>
     internal void Restart() => _doubts.Restart();
@@ -64,10 +55,15 @@ public sealed class RecordEncoder
         bool isKey = part == record.Key;
         if (schema is null && part.Format == PayloadFormat.Unprefixed)
         {
-            part.Subject ??= WireFormat.SubjectOf(_topic, isKey);
+            part.Subject ??= WireFormat.SubjectOf(Topic, isKey);
         }
 
         bool hasSchema = schema is not null || (part.SchemaId ?? part.Subject) is not null;
+        if (!hasSchema && part.Row is { } row)
+        {
+            _cells.Check(row, record.Line);
+        }
+
         if (!hasSchema && part.Format == PayloadFormat.Auto && part.Suffix is null)
         {
             return null;
@@ -144,10 +140,15 @@ public sealed class RecordEncoder
         ReadOnlyMemory<byte>? encoded;
         if (RowOf(record, part, schema, message) is { } row)
         {
-            RowEncoder rows = schema.EncoderOf(row, message, part.IsRow ? record.KeyField : null);
-            rows.CheckDropped(row, record.Line, _warnings);
-            encoded = rows.Encode(row, encoder, form == ValueForm.Either ? ValueForm.Logical : form);
-            if (!part.IsRow && rows.FieldCount > 1)
+            if (_rows?.IsFor(schema.Schema, message, row) != true)
+            {
+                _rows = new RowEncoder(schema.Schema, message, row.Columns, part.IsRow ? record.KeyField : null);
+            }
+
+            _rows.CheckDropped(row, record.Line, _warnings);
+            encoded = _rows.Encode(row, encoder, form == ValueForm.Either ? ValueForm.Logical : form);
+            _cells.Check(row, record.Line, _rows.Map);
+            if (!part.IsRow && _rows.FieldCount > 1)
             {
                 _warnings.Add(_line, "The key field fills only one field of the key schema, so the others are null or have their defaults. "
                     + "To fill all, name a field that holds the whole key as an object.");
@@ -172,7 +173,7 @@ public sealed class RecordEncoder
             return original?.MessageName;
         }
 
-        bool isSameSubject = Registry.SubjectsOf(original.Id!, WireFormat.SubjectOf(_topic, original.IsKey)).Contains(part.Subject);
+        bool isSameSubject = Registry.SubjectsOf(original.Id!, WireFormat.SubjectOf(Topic, original.IsKey)).Contains(part.Subject);
         return isSameSubject ? original.Schema.Name : null;
     }
 
@@ -188,7 +189,7 @@ public sealed class RecordEncoder
         using var batch = new RecordBatchBuilder();
         batch.Append(0, isKey ? part.Stored : null, isKey ? null : part.Stored, line.Headers);
         bool hasNoId = part.Format.IsPlain() || part.Format == PayloadFormat.Unprefixed;
-        var decoder = new PayloadDecoder(_registry(), _topic, isKey, hasNoId ? part.Format : PayloadFormat.Schema);
+        var decoder = new PayloadDecoder(Registry, Topic, isKey, hasNoId ? part.Format : PayloadFormat.Schema);
         foreach (Record stored in new RecordBatch(batch.Build()).Records())
         {
             decoder.Decode(stored);
@@ -263,7 +264,7 @@ public sealed class RecordEncoder
 
         if (int.TryParse(id, out int number))
         {
-            return client.Get(new SchemaId(number), part.Subject ?? WireFormat.SubjectOf(_topic, isKey));
+            return client.Get(new SchemaId(number), part.Subject ?? WireFormat.SubjectOf(Topic, isKey));
         }
 
         return client.Get(new SchemaId(0, id), subject: null) with { Id = client.NumberOf(id, out _) };

@@ -11,22 +11,19 @@ using Compat.Schemas.Values;
 namespace Compat.Operations.Sending;
 
 /// <summary>
-/// Encodes the rows of one CSV file with one schema. It matches columns to fields, and gives each cell its field's type. A cell that does
-/// not fit stays a string, so the schema's encoder reports it.
+/// Encodes the rows of one CSV file with one schema. It gives each cell its field's type. A cell that does not fit stays a string,
+/// so the schema's encoder reports it.
 /// </summary>
 internal sealed partial class RowEncoder
 {
-    private const int Unmatched = -1;
-
     private readonly ArrayBufferWriter<byte> _payload = new();
     private readonly JsonBuffer _json = new();
     private readonly ParsedSchema _schema;
     private readonly string? _message;
     private readonly string[] _columns;
-    private readonly SchemaField[] _fields;
-    private readonly int[] _columnOfField;
-    private readonly int[] _fieldOfColumn;
-    private readonly List<int> _unreported = [];
+    private readonly RowMember?[] _memberOfField;
+    private readonly List<(int Column, string? Unfilled)> _unreported;
+    private bool _hasReportedUnnested;
 
     /// <summary>The column of the key is not lost if the schema lacks it.</summary>
     public RowEncoder(ParsedSchema schema, string? message, string[] columns, string? keyColumn)
@@ -34,34 +31,41 @@ internal sealed partial class RowEncoder
         _schema = schema;
         _message = message;
         _columns = columns;
-        _fields = SchemaFields.Of(schema, message);
-        _columnOfField = Array.ConvertAll(_fields, _ => Unmatched);
-        _fieldOfColumn = Array.ConvertAll(columns, _ => Unmatched);
-        Match(field => [field.Name], name => name);
-        Match(field => field.Aliases, name => name);
-        Match(field => [field.Name, .. field.Aliases], CsvRow.LooseName);
-        if (!KeepsOtherColumns)
-        {
-            _unreported.AddRange(Enumerable.Range(0, columns.Length).Where(column => IsFree(column) && columns[column] != keyColumn));
-        }
+        SchemaField[] fields = SchemaFields.Of(schema, message);
+        int key = Array.IndexOf(columns, keyColumn);
+        IEnumerable<RowMember> named = columns.Select((name, column) => new RowMember(name, column)).Where(column => column.Name != "");
+        Map = new ColumnMap(fields, SchemaFields.IsOpen(schema) || fields.Length == 0, named, key);
+        _memberOfField = Array.ConvertAll(fields, field => Map.Members.Find(member => member.Field == field));
+        _unreported = Map.Dropped.FindAll(dropped => dropped.Column != key);
     }
 
-    public int FieldCount => _fields.Length;
+    public ColumnMap Map { get; }
 
-    private bool KeepsOtherColumns => SchemaFields.IsOpen(_schema) || _fields.Length == 0;
+    public int FieldCount => _memberOfField.Length;
 
-    public bool IsFor(CsvRow row, string? message) =>
-        message == _message && (row.Columns == _columns || row.Columns.AsSpan().SequenceEqual(_columns));
+    public bool IsFor(ParsedSchema schema, string? message, CsvRow row) =>
+        schema == _schema && message == _message && (row.Columns == _columns || row.Columns.AsSpan().SequenceEqual(_columns));
 
     /// <summary>Reports each column without a field at its first cell with text.</summary>
     /// <exception cref="SchemaException">A field lacks a column too, so the column probably has another name.</exception>
     public void CheckDropped(CsvRow row, long line, WriteWarnings warnings)
     {
+        if (!_hasReportedUnnested)
+        {
+            _hasReportedUnnested = true;
+            foreach (int column in Map.Unnested)
+            {
+                warnings.Add(line, $"The column {SchemaJson.Quote(_columns[column])} fills no nested field, because the schema also allows "
+                    + "a member of that name. To nest it, list its object in the schema's required, or set additionalProperties to false.");
+            }
+        }
+
         for (int i = _unreported.Count - 1; i >= 0; i--)
         {
-            if (row.Cells[_unreported[i]] is [_, ..])
+            (int column, string? unfilled) = _unreported[i];
+            if (row.Cells[column] is [_, ..])
             {
-                warnings.Add(line, DescribeDropped(_columns[_unreported[i]], warnings));
+                warnings.Add(line, DescribeDropped(_columns[column], unfilled, warnings));
                 _unreported.RemoveAt(i);
             }
         }
@@ -76,18 +80,32 @@ internal sealed partial class RowEncoder
             return EncodeAvro(fields, row, encoder.Doubts);
         }
 
-        _json.Restart().Open('{');
-        for (int column = 0; column < _columns.Length; column++)
+        return encoder.Encode(_schema, WriteObject(_json.Restart(), Map, row), _message, ValueSyntax.Json, form);
+    }
+
+    private static ReadOnlySpan<byte> WriteObject(JsonBuffer buffer, ColumnMap map, CsvRow row)
+    {
+        buffer.Open('{');
+        foreach (RowMember member in map.Members)
         {
-            SchemaField? field = _fieldOfColumn[column] == Unmatched ? null : _fields[_fieldOfColumn[column]];
-            bool isKept = field is not null || (KeepsOtherColumns && IsFree(column));
-            if (isKept && JsonOf(row.Cells[column], field?.Forms ?? CellForms.None) is { } json)
+            if (JsonOf(member, row) is { } json)
             {
-                _json.Name(field?.Name ?? _columns[column]).Raw(Encoding.UTF8.GetBytes(json));
+                buffer.Name(member.Name).Raw(Encoding.UTF8.GetBytes(json));
             }
         }
 
-        return encoder.Encode(_schema, _json.Close('}').Written.Span, _message, ValueSyntax.Json, form);
+        return buffer.Close('}').Written.Span;
+    }
+
+    private static string? JsonOf(RowMember member, CsvRow row)
+    {
+        if (member.Nested is not { } nested)
+        {
+            return JsonOf(row.Cells[member.Column], member.Field?.Forms ?? CellForms.None);
+        }
+
+        bool isOmitted = !member.Field!.IsRequired && nested.IsEmptyIn(row);
+        return isOmitted ? null : Encoding.UTF8.GetString(WriteObject(new JsonBuffer(), nested, row));
     }
 
     /// <summary>Null leaves the member out, so the field gets its default.</summary>
@@ -130,33 +148,14 @@ internal sealed partial class RowEncoder
     [GeneratedRegex(@"\A-?(0|[1-9][0-9]*)(\.[0-9]+)?([eE][-+]?[0-9]+)?\z")]
     private static partial Regex NumberSyntax();
 
-    private bool IsFree(int column) => _fieldOfColumn[column] == Unmatched && _columns[column] != "";
-
-    /// <summary>Pairs the remaining columns and fields whose names agree, unless one of them has several candidates.</summary>
-    private void Match(Func<SchemaField, string[]> namesOf, Func<string, string> normalize)
-    {
-        ILookup<string, int> fields = Enumerable.Range(0, _fields.Length)
-            .Where(field => _columnOfField[field] == Unmatched)
-            .SelectMany(field => namesOf(_fields[field]).Select(normalize).Distinct(), (field, name) => (Field: field, Name: name))
-            .ToLookup(entry => entry.Name, entry => entry.Field);
-        foreach (var columns in Enumerable.Range(0, _columns.Length).Where(IsFree).ToLookup(column => normalize(_columns[column])))
-        {
-            if (columns.ToList() is [int column] && fields[columns.Key].ToList() is [int field] && _columnOfField[field] == Unmatched)
-            {
-                _columnOfField[field] = column;
-                _fieldOfColumn[column] = field;
-            }
-        }
-    }
-
-    private string DescribeDropped(string column, WriteWarnings warnings)
+    private static string DescribeDropped(string column, string? unfilled, WriteWarnings warnings)
     {
         string shown = SchemaJson.Printable(column, maxLength: 100);
         string drop = warnings.Spell(RecordFileOptions.RenameName, $"{shown}=");
-        if (column != CsvRow.IndexColumn && Array.IndexOf(_columnOfField, Unmatched) is >= 0 and var unfilled)
+        if (column != CsvRow.IndexColumn && unfilled is not null)
         {
             throw new SchemaException($"The schema has no field {SchemaJson.Quote(column)}, and no column fills its field "
-                + $"{SchemaJson.Quote(_fields[unfilled].Name)}. To match the column, use "
+                + $"{SchemaJson.Quote(unfilled)}. To match the column, use "
                 + $"{warnings.Spell(RecordFileOptions.RenameName, $"{shown}=FIELD")}. To drop it, leave FIELD empty.");
         }
 
@@ -169,13 +168,13 @@ internal sealed partial class RowEncoder
         AvroEncoder? general = null;
         for (int i = 0; i < fields.Length; i++)
         {
-            int column = _columnOfField[i];
-            if (column != Unmatched && AvroCells.TryWrite(fields[i].Type, row.Cells[column], _payload))
+            RowMember? member = _memberOfField[i];
+            if (member is { Nested: null } && AvroCells.TryWrite(fields[i].Type, row.Cells[member.Column], _payload))
             {
                 continue;
             }
 
-            string? json = column == Unmatched ? null : JsonOf(row.Cells[column], _fields[i].Forms);
+            string? json = member is null ? null : JsonOf(member, row);
             general ??= new AvroEncoder(_payload, ValueForm.Logical, doubts);
             general.WriteField(fields[i], json is null ? null : JsonValue.From(SchemaJson.Parse(json, "The cell")));
         }

@@ -3,6 +3,7 @@ using Compat.Schemas.Avro;
 using Compat.Schemas.Formats;
 using Compat.Schemas.Json;
 using Compat.Schemas.Json.Loading;
+using Compat.Schemas.Logical;
 using Compat.Schemas.Protobuf;
 using Compat.Schemas.Protobuf.Binary;
 using Compat.Schemas.Protobuf.Model;
@@ -26,10 +27,41 @@ internal enum CellForms
     Timestamp = 32,
 }
 
-/// <summary>A field that a column can fill.</summary>
-internal sealed record SchemaField(string Name, string[] Aliases, CellForms Forms);
+/// <summary>How a field stores a number.</summary>
+internal enum NumberKind
+{
+    None,
+    Whole,
+    Decimal,
+    Float,
+    Double,
+}
 
-/// <summary>Lists the outermost fields of a schema in any language.</summary>
+/// <summary>A field that a column can fill.</summary>
+internal sealed class SchemaField(string name, string[] aliases, CellForms forms)
+{
+    public string Name => name;
+
+    public string[] Aliases => aliases;
+
+    public CellForms Forms => forms;
+
+    public NumberKind Number { get; init; }
+
+    /// <summary>Whether a value without the field is refused.</summary>
+    public bool IsRequired { get; init; }
+
+    /// <summary>What consumers read for an empty cell; null if they can tell that it was empty.</summary>
+    public string? DefaultOfEmpty { get; init; }
+
+    /// <summary>Lists the fields of its object on demand, because a type may contain itself.</summary>
+    public Func<SchemaField[]>? Nested { get; init; }
+
+    /// <summary>Whether its object may have members besides those fields.</summary>
+    public bool IsOpen { get; init; }
+}
+
+/// <summary>Lists the fields of a schema in any language.</summary>
 internal static class SchemaFields
 {
     private const int MaxAlternatives = 1000;
@@ -38,15 +70,13 @@ internal static class SchemaFields
     /// <exception cref="SchemaException">The Protobuf message does not exist.</exception>
     public static SchemaField[] Of(ParsedSchema schema, string? message) => schema switch
     {
-        AvroSchema avro =>
-            Array.ConvertAll(WithoutNull(avro.Root).Fields, field => new SchemaField(field.Name, field.Aliases, FormsOf(field.Type))),
-        JsonSchema json => [.. PropertiesOf(json.Root).Select(property => new SchemaField(property.Key, [], FormsOf(property)))],
+        AvroSchema avro => FieldsOf(avro.Root),
+        JsonSchema json => FieldsOf([json.Root]),
         _ => [.. MessageOf((ProtobufSchema)schema, message).Index.Fields.Select(FieldOf)],
     };
 
     /// <summary>Whether a value may have members besides the fields.</summary>
-    public static bool IsOpen(ParsedSchema schema) => schema is JsonSchema { Root: var root }
-        && (root["additionalProperties"]?.Value.Kind != JsonValueKind.False || root["patternProperties"] is not null);
+    public static bool IsOpen(ParsedSchema schema) => schema is JsonSchema json && AllowsOthers(json.Root);
 
     public static AvroType WithoutNull(AvroType type) => type.IsOptional
         ? type.Branches.First(branch => branch.Kind != AvroKind.Null)
@@ -59,13 +89,15 @@ internal static class SchemaFields
         Expand(schema).SelectMany(each => each["properties"]?.Named ?? []).ToLookup(property => property.Key, property => property.Value);
 
     /// <summary>The schema, and those that describe the same value through references and combinations.</summary>
-    public static List<Subschema> Expand(Subschema schema)
+    public static List<Subschema> Expand(Subschema schema) => Expand(schema, ["$ref", "allOf", "oneOf", "anyOf"]);
+
+    private static List<Subschema> Expand(Subschema schema, string[] keywords)
     {
         List<Subschema> found = [schema];
         HashSet<Subschema> seen = [schema];
         for (int i = 0; i < found.Count && found.Count < MaxAlternatives; i++)
         {
-            foreach (string keyword in (string[])["$ref", "allOf", "oneOf", "anyOf"])
+            foreach (string keyword in keywords)
             {
                 found.AddRange((found[i][keyword]?.Schemas ?? []).Where(seen.Add));
             }
@@ -80,6 +112,61 @@ internal static class SchemaFields
     public static JsonValue[] ConstantsOf(Subschema schema) => schema["const"] is { } only
         ? [only.Value]
         : schema["enum"]?.Value.Children ?? [];
+
+    private static bool AllowsOthers(Subschema schema) =>
+        schema["additionalProperties"]?.Value.Kind != JsonValueKind.False || schema["patternProperties"] is not null;
+
+    private static SchemaField[] FieldsOf(AvroType type) => Array.ConvertAll(WithoutNull(type).Fields, FieldOf);
+
+    private static SchemaField FieldOf(AvroField field)
+    {
+        CellForms forms = FormsOf(field.Type);
+        bool takesEmpty = forms.HasFlag(CellForms.Null) || forms.HasFlag(CellForms.Text);
+        AvroType[] types = forms.HasFlag(CellForms.Text) ? [field.Type] : [field.Type, .. field.Type.Branches];
+        return new SchemaField(field.Name, field.Aliases, forms)
+        {
+            Number = types.Max(NumberOf),
+            IsRequired = field.Default is null && !forms.HasFlag(CellForms.Null),
+            DefaultOfEmpty = takesEmpty ? null : field.Default?.ToString(),
+            Nested = () => FieldsOf(field.Type),
+        };
+    }
+
+    private static NumberKind NumberOf(AvroType type) => type switch
+    {
+        { Kind: AvroKind.Int or AvroKind.Long } => NumberKind.Whole,
+        { Kind: AvroKind.Float } => NumberKind.Float,
+        { Kind: AvroKind.Double } => NumberKind.Double,
+        { Logical.Kind: LogicalKind.Decimal or LogicalKind.BigDecimal or LogicalKind.VariableDecimal } => NumberKind.Decimal,
+        _ => NumberKind.None,
+    };
+
+    private static SchemaField[] FieldsOf(IEnumerable<Subschema> schemas)
+    {
+        HashSet<string> required =
+        [
+            .. schemas.SelectMany(schema => Expand(schema, ["$ref", "allOf"]))
+                .SelectMany(each => each["required"]?.Value.Children ?? [])
+                .Select(name => name.Text),
+        ];
+        return [.. schemas.SelectMany(PropertiesOf).DistinctBy(property => property.Key).Select(FieldOfProperty)];
+
+        SchemaField FieldOfProperty(IGrouping<string, Subschema> property) => new(property.Key, [], FormsOf(property))
+        {
+            Number = NumberOfTypes([.. property.SelectMany(Expand).SelectMany(TypesOf)]),
+            IsRequired = required.Contains(property.Key),
+            Nested = () => FieldsOf(property),
+            IsOpen = property.SelectMany(Expand).All(AllowsOthers),
+        };
+    }
+
+    private static NumberKind NumberOfTypes(HashSet<string> types) => types switch
+    {
+        _ when types.Contains("string") => NumberKind.None,
+        _ when types.Contains("number") => NumberKind.Decimal,
+        _ when types.Contains("integer") => NumberKind.Whole,
+        _ => NumberKind.None,
+    };
 
     private static CellForms FormsOf(AvroType type) => type.Kind switch
     {
@@ -117,8 +204,35 @@ internal static class SchemaFields
         _ => CellForms.None,
     };
 
+    private static SchemaField FieldOf(Field field) => new(field.Name, [field.JsonName], FormsOf(field))
+    {
+        Number = NumberOf(field),
+        DefaultOfEmpty = DefaultOf(field),
+        Nested = () => field is { IsRepeated: false, Type: Message type } && WellKnown.Of(type) is null
+            ? [.. type.Index.Fields.Select(FieldOf)]
+            : [],
+    };
+
+    private static NumberKind NumberOf(Field field) => field switch
+    {
+        { IsRepeated: true } => NumberKind.None,
+        { Type: Message type } when WellKnown.IsDecimal(type) => NumberKind.Decimal,
+        { Type: Message type } when WellKnown.Of(type) is { Fields: [{ IsMessage: false } wrapped] } => NumberOf(wrapped),
+        { Kind: FieldKind.Float } => NumberKind.Float,
+        { Kind: FieldKind.Double } => NumberKind.Double,
+        { Kind: not (FieldKind.Bool or FieldKind.Enum) } when field.Kind.IsPackable() => NumberKind.Whole,
+        _ => NumberKind.None,
+    };
+
+    private static string? DefaultOf(Field field) => field switch
+    {
+        _ when field.IsRepeated || !field.Owner.File.IsProto3 || !FieldIndex.IsAlwaysPrinted(field) => null,
+        { Kind: FieldKind.Bool } => "false",
+        _ => field.Kind.IsPackable() ? "0" : null,
+    };
+
     // Protobuf's JSON takes numbers as strings.
-    private static SchemaField FieldOf(Field field) => new(field.Name, [field.JsonName], field switch
+    private static CellForms FormsOf(Field field) => field switch
     {
         { IsRepeated: true } => CellForms.Container,
         { Kind: FieldKind.Bool } or { Type.FullName: "google.protobuf.BoolValue" } => CellForms.Boolean,
@@ -126,5 +240,5 @@ internal static class SchemaFields
         { Type.FullName: "google.protobuf.Timestamp" } => CellForms.Timestamp,
         { IsMessage: true } => CellForms.Container,
         _ => CellForms.None,
-    });
+    };
 }

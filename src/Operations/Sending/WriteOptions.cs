@@ -16,11 +16,14 @@ public sealed record WriteOptions(RecordFileOptions File)
     /// <summary>The name of <see cref="KeepsTimestamps"/> for users.</summary>
     public const string KeepTimestampsName = "keepTimestamps";
 
+    /// <summary>The name for users of the opposite of <see cref="FormatChoice.IgnoresStored"/>.</summary>
+    public const string MatchStoredName = "matchStored";
+
     /// <summary>All names that <see cref="Read"/> asks for.</summary>
     public static IReadOnlyList<string> Names =>
     [
         RecordFileOptions.FormatName, RecordFileOptions.ItemsName, RecordFileOptions.KeyFieldName, RecordFileOptions.KeySeparatorName,
-        RecordFileOptions.ColumnsName, RecordFileOptions.RenameName, KeepPartitionsName, KeepTimestampsName,
+        RecordFileOptions.ColumnsName, RecordFileOptions.RenameName, KeepPartitionsName, KeepTimestampsName, MatchStoredName,
         "keyFormat", "keySubject", "keyMessage", "valueFormat", "valueSubject", "valueMessage",
     ];
 
@@ -70,7 +73,7 @@ public sealed record WriteOptions(RecordFileOptions File)
             throw new FormatException($"The {side} format {name} uses no schema. Leave out the format or the subject.");
         }
 
-        return choice;
+        return choice with { IgnoresStored = !ReadFlag(MatchStoredName, find) };
     }
 
     private static bool ReadFlag(string name, Func<string, string?> find) => find(name)?.ToLowerInvariant() switch

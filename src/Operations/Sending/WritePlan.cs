@@ -5,8 +5,8 @@ namespace Compat.Operations.Sending;
 
 /// <summary>
 /// Turns the records of an input into those that a topic stores, for every entry point. The first pass checks and counts them, and the
-/// second prepares them again for sending, so memory does not grow with their number. A pipe has only the first pass. Calls block, and
-/// one thread at a time may make them.
+/// second prepares them again for sending, so memory does not grow with their number. A pipe has only the first pass. Tests have only the
+/// second, because the broker judges their records. Calls block, and one thread at a time may make them.
 /// </summary>
 public sealed class WritePlan
 {
@@ -22,15 +22,18 @@ public sealed class WritePlan
     private long _expiring;
     private bool _hasWarnedOfTopic;
 
-    /// <summary>Asks the target nothing yet.</summary>
-    public WritePlan(WriteTarget target, WriteOptions options, WriteWarnings warnings, long nowMs)
+    /// <summary>Asks the target nothing yet. <paramref name="readAgain"/> gives the input as new records, if that is possible.</summary>
+    public WritePlan(
+        WriteTarget target, WriteOptions options, WriteWarnings warnings, long nowMs, Func<IEnumerable<RecordLine>>? readAgain = null)
     {
         _target = target;
         _options = options;
         _warnings = warnings;
         _nowMs = nowMs;
-        _keys = new PartPlan(target, isKey: true, options.Key, warnings);
-        _values = new PartPlan(target, isKey: false, options.Value, warnings);
+        _keys = PlanOf(new TopicLookup(target, isKey: true, options.Key));
+        _values = PlanOf(new TopicLookup(target, isKey: false, options.Value));
+
+        PartPlan PlanOf(TopicLookup lookup) => new(lookup, warnings, new InputSurvey(lookup, readAgain));
     }
 
     /// <summary>The records to send.</summary>

@@ -9,7 +9,8 @@ namespace Compat.Operations.Sending;
 /// What an entry point knows about the topic of a <see cref="WritePlan"/>. Members may block, and are used only if needed.
 /// </summary>
 /// <param name="topic">The topic.</param>
-public abstract class WriteTarget(string topic)
+/// <param name="policy">The entry point's policy.</param>
+public abstract class WriteTarget(string topic, WritePolicy policy)
 {
     private const int SecondSampleSeconds = 8;
 
@@ -20,32 +21,28 @@ public abstract class WriteTarget(string topic)
     public string Topic => topic;
 
     /// <summary>What the topic refuses or deletes.</summary>
-    public abstract TopicRules Rules { get; }
+    public virtual TopicRules Rules => new();
 
     /// <summary>The registry for the schemas that records and options name.</summary>
     public abstract RemoteSchemas Registry { get; }
 
     /// <summary>The registry that gives the ids in stored bytes their meaning; null if it is not known.</summary>
-    public abstract RemoteSchemas? RegistryOfIds { get; }
+    public virtual RemoteSchemas? RegistryOfIds => null;
 
-    /// <summary>Whether the registry is being filled, so that every schema id in the input belongs to another one.</summary>
-    public virtual bool IsNewRegistry => false;
+    /// <summary>The entry point's policy.</summary>
+    public WritePolicy Policy => policy;
 
-    /// <summary>Whether the input is a record of the same cluster, so that its schema ids belong to this registry.</summary>
-    public bool IsCopy { get; init; }
+    /// <summary>Why the stored records are unknown; null if they were read or not needed, or if there are none.</summary>
+    internal string? SampleProblem => _sample?.State switch
+    {
+        SampleState.Denied => "Reading the stored records was denied.",
+        SampleState.TimedOut => "The stored records could not be read in time.",
+        SampleState.Unreadable => "The stored records are unreadable or too large to inspect.",
+        _ => null,
+    };
 
-    /// <summary>
-    /// Whether the user has asked for the topic's schemas. Otherwise an event that does not fit is sent as it is written.
-    /// </summary>
-    public virtual bool EnforcesSchemas => false;
-
-    /// <summary>The error for an event whose topic has no value schema; null if it needs none.</summary>
-    public virtual string? MissingSchemaError => null;
-
-    internal bool IsSampleOverdue => _sample is { IsOverdue: true };
-
-    /// <summary>Whether the topic was sampled and gave no record.</summary>
-    protected bool IsSampleEmpty => _sample is { IsEmpty: true };
+    /// <summary>Whether the topic was sampled and gave a record.</summary>
+    protected bool HasSampledRecords => _sample is { State: SampleState.Read };
 
     /// <summary>Calls <see cref="TopicFormat.Decide"/> with the registry and the stored records.</summary>
     public abstract TopicFormat Decide(bool isKey, FormatChoice choice);
@@ -64,13 +61,16 @@ public abstract class WriteTarget(string topic)
     {
     }
 
+    /// <summary>Notes that the user may not read the topic, so that no read is attempted.</summary>
+    protected void DenySample() => _sample = new StoredSample { State = SampleState.Denied };
+
     /// <summary>Decides with the stored records. A slow topic with a schema gets more time, because they then decide the bytes.</summary>
     protected TopicFormat DecideWithSample(
         Func<StoredSample, TopicFormat> decide, KafkaClient client, TimeProvider time, CancellationToken cancellation)
     {
         _sample ??= StoredSample.ReadAsync(client, topic, time, cancellation).GetAwaiter().GetResult();
         TopicFormat format = decide(_sample);
-        if (!IsSampleOverdue || !format.HasPrefix || _hasSampledAgain)
+        if (_sample.State != SampleState.TimedOut || !format.HasPrefix || _hasSampledAgain)
         {
             return format;
         }

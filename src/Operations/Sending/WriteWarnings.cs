@@ -9,6 +9,12 @@ public sealed class WriteWarnings(Action<long, string> report, Func<string, stri
 
     private readonly HashSet<string> _causes = [];
 
+    // The kinds of decision bound it.
+    private readonly HashSet<string> _notes = [];
+
+    /// <summary>Receives each inference once. An inference is expected behaviour, so it is no warning.</summary>
+    public Action<string>? Inform { get; init; }
+
     /// <summary>Discards all warnings.</summary>
     public static WriteWarnings Silent() => new((_, _) => { }, (name, value) => $"{name}={value}");
 
@@ -20,6 +26,14 @@ public sealed class WriteWarnings(Action<long, string> report, Func<string, stri
         if (_causes.Count <= MaxCauses && _causes.Add(cause))
         {
             report(line, _causes.Count > MaxCauses ? $"There are more than {MaxCauses} warnings. The others are not shown." : text);
+        }
+    }
+
+    internal void Note(string text)
+    {
+        if (_notes.Add(text))
+        {
+            Inform?.Invoke(text);
         }
     }
 

@@ -14,7 +14,6 @@ public delegate byte[] SchemaFraming(ReadOnlySpan<byte> payload, ref RecordHeade
 /// <param name="frame">Adds its id.</param>
 public sealed class WriterSchema(ParsedSchema schema, string name, SchemaFraming frame)
 {
-    private RowEncoder? _rows;
     private (string Path, string? Message, string[]? Columns)? _keyField;
 
     internal WriterSchema(ParsedSchema schema, int id, string? subject)
@@ -55,16 +54,6 @@ public sealed class WriterSchema(ParsedSchema schema, string name, SchemaFraming
         return bytes;
 
         static RecordHeader[] Without(RecordHeader[] all, string key) => Array.FindAll(all, header => header.Key != key);
-    }
-
-    internal RowEncoder EncoderOf(CsvRow row, string? message, string? keyColumn)
-    {
-        if (_rows?.IsFor(row, message) != true)
-        {
-            _rows = new RowEncoder(schema, message, row.Columns, keyColumn);
-        }
-
-        return _rows;
     }
 
     /// <summary>An event's key field as a row for a key schema that has fields; null for any other schema.</summary>

@@ -7,6 +7,17 @@ using Compat.Wire.Records;
 
 namespace Compat.Operations.Values;
 
+/// <summary>The result of reading a <see cref="StoredSample"/>.</summary>
+internal enum SampleState
+{
+    /// <summary>The topic is missing or has no records.</summary>
+    Empty,
+    Read,
+    Denied,
+    TimedOut,
+    Unreadable,
+}
+
 /// <summary>A few recent records of a topic, as evidence for its <see cref="TopicFormat"/>.</summary>
 public sealed class StoredSample
 {
@@ -22,12 +33,9 @@ public sealed class StoredSample
     /// <summary>Each record as a batch, from the oldest to the newest.</summary>
     internal IEnumerable<byte[]> Batches => _records.OrderBy(record => record.Timestamp).Select(record => record.Batch);
 
-    internal bool IsEmpty => _records.Count == 0;
+    internal SampleState State { get; set; }
 
-    /// <summary>Whether the time ran out before any record was read.</summary>
-    internal bool IsOverdue { get; private set; }
-
-    /// <summary>Reads the ends of a few partitions. The sample is empty if the topic is missing or cannot be read in time.</summary>
+    /// <summary>Reads the ends of a few partitions. A failure gives a sample without records that knows the cause.</summary>
     public static Task<StoredSample> ReadAsync(KafkaClient client, string topic, TimeProvider time, CancellationToken cancellation) =>
         ReadAsync(client, topic, TimeSpan.FromSeconds(MaxSeconds), time, cancellation);
 
@@ -48,7 +56,13 @@ public sealed class StoredSample
         {
             // A producer need not have the right to read.
             cancellation.ThrowIfCancellationRequested();
-            sample.IsOverdue = deadline.IsCancellationRequested && sample._records.Count == 0;
+            sample.State = e switch
+            {
+                _ when sample._records.Count > 0 => SampleState.Read,
+                KafkaException { Error: ErrorCode.TopicAuthorizationFailed } => SampleState.Denied,
+                _ when deadline.IsCancellationRequested => SampleState.TimedOut,
+                _ => SampleState.Unreadable,
+            };
         }
 
         return sample;
@@ -59,9 +73,11 @@ public sealed class StoredSample
     {
         if (record.SizeInBytes > MaxRecordBytes)
         {
+            State = _records.Count > 0 ? SampleState.Read : SampleState.Unreadable;
             return;
         }
 
+        State = SampleState.Read;
         List<RecordHeader> headers = [];
         foreach (RecordHeaderView header in record.Headers)
         {

@@ -1,5 +1,3 @@
-using System.Globalization;
-using Compat.Operations.Records;
 using Compat.Schemas.Formats;
 using Compat.Schemas.Remote;
 using Compat.Schemas.Serdes;
@@ -26,7 +24,13 @@ public enum FormatSource
 /// <param name="Format">The format.</param>
 /// <param name="Subject">The subject; null for the topic's own.</param>
 /// <param name="Message">The Protobuf message.</param>
-public readonly record struct FormatChoice(PayloadFormat Format = PayloadFormat.Auto, string? Subject = null, string? Message = null);
+public readonly record struct FormatChoice(PayloadFormat Format = PayloadFormat.Auto, string? Subject = null, string? Message = null)
+{
+    /// <summary>Whether the stored records have no say in the format, and are not read.</summary>
+    public bool IgnoresStored { get; init; }
+
+    internal bool NamesSchema => Format.NeedsSchema() || Subject is not null;
+}
 
 /// <summary>
 /// How the keys or the values of a topic are encoded. Stored records are judged by <see cref="PayloadDecoder"/>, so writers agree with
@@ -120,7 +124,7 @@ public sealed class TopicFormat
             };
         }
 
-        if (NamesSchema(choice))
+        if (choice.NamesSchema)
         {
             throw new SchemaException(registry is null ? "No schema registry is in use." : RemoteSchemas.MissingSubject(subject));
         }
@@ -145,26 +149,6 @@ public sealed class TopicFormat
     public byte[] Frame(ReadOnlySpan<byte> payload) =>
         HasPrefix ? WireFormat.WithPrefix(SchemaId, payload) : WireFormat.WithoutPrefix(Schema!.Type, payload);
 
-    /// <summary>Gives this format to a key or value that names no schema and no plain format of its own.</summary>
-    public void ApplyTo(LinePart part)
-    {
-        if (part.Subject is not null || part.SchemaId is not null || part.Format.IsPlain())
-        {
-            return;
-        }
-
-        if (part.Format == PayloadFormat.Auto || (part.Format == PayloadFormat.Schema && Format == PayloadFormat.Unprefixed))
-        {
-            part.Format = Format;
-        }
-
-        part.Subject = Subject;
-        part.SchemaId = Schema is not null && Subject is null ? SchemaId.ToString(CultureInfo.InvariantCulture) : null;
-        part.Message ??= Message;
-    }
-
-    private static bool NamesSchema(FormatChoice choice) => choice.Format.NeedsSchema() || choice.Subject is not null;
-
     private static TopicFormat OfSubject(
         SubjectSchema latest, string subject, FormatChoice choice, FormatEvidence evidence, string storedParts)
     {
@@ -173,7 +157,7 @@ public sealed class TopicFormat
         List<string?> messages =
             [.. evidence.Decoded.Where(each => each.Schema.Name == latest.Schema.Name).Select(each => each.Message).Distinct()];
         string? warning = null;
-        if (!NamesSchema(choice) && (evidence.IsText || evidence.IsUnknownBinary))
+        if (!choice.NamesSchema && (evidence.IsText || evidence.IsUnknownBinary))
         {
             warning = $"{storedParts} are not encoded with the schema of {subject}. Choose a format if new ones should not be either.";
         }
@@ -190,7 +174,7 @@ public sealed class TopicFormat
             warning = $"{storedParts} have several Protobuf messages. {latest.Schema.Name} is used unless a record names another.";
         }
 
-        return new TopicFormat(omitsPrefix ? PayloadFormat.Unprefixed : choice.Format, NamesSchema(choice) ? FormatSource.Option : found)
+        return new TopicFormat(omitsPrefix ? PayloadFormat.Unprefixed : choice.Format, choice.NamesSchema ? FormatSource.Option : found)
         {
             Schema = latest.Schema,
             SchemaId = latest.Id,

@@ -7,7 +7,8 @@ namespace Compat.Schemas.Avro;
 
 /// <summary>Finds the values of one input that Avro would store as something that their author did not mean.</summary>
 /// <param name="warn">Receives a cause, which is the same for all values of a field, and its message.</param>
-internal sealed class AvroDoubts(Action<string, string> warn)
+/// <param name="inputHasBytes">Whether a decimal anywhere in the input can only be bytes.</param>
+internal sealed class AvroDoubts(Action<string, string> warn, Func<bool> inputHasBytes)
 {
     // A time of this century in a unit that is too large is above the first number, and falls before the second.
     private const long SmallestLikelyCount = 100_000_000;
@@ -16,8 +17,9 @@ internal sealed class AvroDoubts(Action<string, string> warn)
     private const long SecondsUntilYear10000 = 253_402_300_800;
     private const long DaysUntilYear10000 = 2_932_897;
 
-    // Spreadsheets count days from 1900.
-    private const long SpreadsheetYear2000 = 36_526;
+    // Spreadsheets count days from 1900. Their dates before 1980 are also plausible as days since 1970.
+    private const long SpreadsheetYear1930 = 10_959;
+    private const long SpreadsheetYear1980 = 29_221;
     private const long SpreadsheetYear2050 = 54_789;
 
     // Some programs write dates as yyyyMMdd, and times as yyyyMMddHHmmss.
@@ -28,10 +30,15 @@ internal sealed class AvroDoubts(Action<string, string> warn)
     private const long SecondsPerDay = 86_400;
 
     private bool _hasQuotedNumbers;
-    private bool _hasBytes;
+
+    /// <summary>Whether a decimal so far can only be bytes.</summary>
+    public bool HasBytes { get; private set; }
 
     /// <summary>Whether the value was printed from a stored record, so that its times and decimals are exact.</summary>
     public bool IsPrinted { get; set; }
+
+    /// <summary>Whether a timestamp is more likely a spreadsheet's serial number of a day.</summary>
+    public static bool IsSpreadsheetDate(long count) => count is >= SpreadsheetYear1930 and < SpreadsheetYear2050;
 
     public static bool HasWrongUnit(LogicalType type, long count)
     {
@@ -42,10 +49,10 @@ internal sealed class AvroDoubts(Action<string, string> warn)
 
         if (type.Kind is not (LogicalKind.Timestamp or LogicalKind.LocalTimestamp))
         {
-            return type.Kind == LogicalKind.Date && count is >= DaysUntilYear10000 or (>= SpreadsheetYear2000 and < SpreadsheetYear2050);
+            return type.Kind == LogicalKind.Date && count is >= DaysUntilYear10000 or (>= SpreadsheetYear1980 and < SpreadsheetYear2050);
         }
 
-        if (IsDateInDigits(count) || IsDateInDigits(count / TimeDigitsFactor))
+        if (IsSpreadsheetDate(count) || IsDateInDigits(count) || IsDateInDigits(count / TimeDigitsFactor))
         {
             return true;
         }
@@ -60,7 +67,7 @@ internal sealed class AvroDoubts(Action<string, string> warn)
     public void Restart()
     {
         _hasQuotedNumbers = false;
-        _hasBytes = false;
+        HasBytes = false;
     }
 
     public void NoteDropped(AvroType record, string member)
@@ -109,20 +116,20 @@ internal sealed class AvroDoubts(Action<string, string> warn)
 
         // Only Avro's JSON encoding names a branch, and there {"bytes":"5"} is the unscaled integer 53.
         bool isNumber = Decimals.NumberOf(value) is not null;
-        _hasBytes |= namesBranch && !_hasQuotedNumbers && !(isNumber && value.Text.Contains('.'));
+        HasBytes |= namesBranch && !_hasQuotedNumbers && !(isNumber && value.Text.Contains('.'));
         if (isNumber)
         {
-            _hasQuotedNumbers |= !_hasBytes;
-            return _hasBytes ? ValueForm.Either : ValueForm.Logical;
+            _hasQuotedNumbers |= !HasBytes;
+            return HasBytes ? ValueForm.Either : ValueForm.Logical;
         }
 
         bool isBinary = value.Text.Any(char.IsControl) && !string.IsNullOrWhiteSpace(value.Text);
-        if (_hasQuotedNumbers || (!_hasBytes && !isBinary && Ascii.IsValid(value.Text)))
+        if (_hasQuotedNumbers || (!HasBytes && !isBinary && Ascii.IsValid(value.Text) && !inputHasBytes()))
         {
             throw new FormatException("is not a decimal such as 19.99. If all decimals are bytes, choose the format avro-json");
         }
 
-        _hasBytes |= isBinary;
+        HasBytes |= isBinary;
 
         // A tab or a line end around a text may be left from splitting a file.
         if (!isBinary || !value.Text.Trim('\t', '\r', '\n').Any(char.IsControl))

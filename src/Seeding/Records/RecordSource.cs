@@ -185,21 +185,20 @@ internal sealed class RecordSource(DeclarationSet declarations, SeedSchemas sche
         try
         {
             Dictionary<string, TopicWrite> writes = [];
-            foreach (RecordLine record in source.Entry.Options.ReadRecords(file.Open(), new TimeText(_nowMs), warnings))
+            foreach (RecordLine record in ReadRecords(warnings))
             {
-                cancellation.ThrowIfCancellationRequested();
                 if (record.IsVoid)
                 {
                     warnings.Add(record.Line, WritePlan.SkippedWarning);
                     continue;
                 }
 
-                string name = source.Entry.Topic ?? record.Topic ?? file.Stem;
+                string name = TopicOf(record);
                 if (!writes.TryGetValue(name, out TopicWrite? write))
                 {
                     RecordTopic topic = find(name, record);
                     var target = new SeedWriteTarget(topic, source.Entry, schemas);
-                    write = new TopicWrite(topic, target, new WritePlan(target, target.Options, warnings, _nowMs));
+                    write = new TopicWrite(topic, target, PlanOf(target));
                     writes[name] = write;
                 }
 
@@ -215,6 +214,20 @@ internal sealed class RecordSource(DeclarationSet declarations, SeedSchemas sche
         catch (IOException e)
         {
             throw SeedException.At(file.Path, 0, e.Message, e);
+        }
+
+        string TopicOf(RecordLine record) => source.Entry.Topic ?? record.Topic ?? file.Stem;
+
+        WritePlan PlanOf(SeedWriteTarget target) => new(
+            target, target.Options, warnings, _nowMs, () => ReadRecords(WriteWarnings.Silent()).Where(each => TopicOf(each) == target.Topic));
+
+        IEnumerable<RecordLine> ReadRecords(WriteWarnings receiver)
+        {
+            foreach (RecordLine record in source.Entry.Options.ReadRecords(file.Open(), new TimeText(_nowMs), receiver))
+            {
+                cancellation.ThrowIfCancellationRequested();
+                yield return record;
+            }
         }
     }
 

@@ -7,17 +7,12 @@ using Compat.Seeding.Declarations;
 namespace Compat.Seeding.Records;
 
 /// <summary>A topic that one seed file fills. Its schemas are the schema files, which are registered when a record needs them.</summary>
-internal sealed class SeedWriteTarget(RecordTopic topic, DeclaredFile entry, SeedSchemas schemas) : WriteTarget(topic.Name)
+internal sealed class SeedWriteTarget(RecordTopic topic, DeclaredFile entry, SeedSchemas schemas)
+    : WriteTarget(topic.Name, new WritePolicy { EnforcesSchemas = true, Ids = IdOrigin.OtherRegistry })
 {
     public override TopicRules Rules => topic.Rules;
 
     public override RemoteSchemas Registry => schemas.Registered;
-
-    public override RemoteSchemas? RegistryOfIds => null;
-
-    public override bool IsNewRegistry => true;
-
-    public override bool EnforcesSchemas => true;
 
     /// <summary>The entry's options, in which a declared schema file counts as the choice of its subject.</summary>
     public WriteOptions Options { get; } = entry.Options with

@@ -24,6 +24,7 @@ internal sealed class SendInput
     private readonly LineFormat? _keyedLines;
     private readonly string? _path;
     private readonly bool _isTombstone;
+    private bool _canReadAgain;
 
     /// <summary>The template has what the options give to every record.</summary>
     public SendInput(ToolRun run, RecordSender sender, ProducerRecord template, WriteOptions options, SendTarget target)
@@ -37,10 +38,10 @@ internal sealed class SendInput
         _path = SendOptions.FileOf(run.Arguments);
         _isTombstone = run.Arguments.Has("tombstone");
         _times = new TimeText(nowMs);
-        _warnings = new WriteWarnings(Warn, options.File.Spell);
+        _warnings = new WriteWarnings(Warn, options.File.Spell) { Inform = Inform };
         _tombstones =
             new TombstonePlacement(sender.Client, sender.Topic, run.Time, _warnings, run.Interrupted) { Flush = sender.FlushAsync };
-        Plan = new WritePlan(target, options, _warnings, nowMs);
+        Plan = new WritePlan(target, options, _warnings, nowMs, ReadAgain);
         IsDryRun = run.Arguments.Has("dry-run");
         if (options.File.KeySeparator is { } separator)
         {
@@ -86,8 +87,9 @@ internal sealed class SendInput
         {
             Stream? file = Open();
             bool isPipe = _path == SendOptions.StandardInput || file is { CanSeek: false };
+            _canReadAgain = !isPipe;
             _target.IsStreamed = isPipe && !IsDryRun;
-            foreach (RecordLine record in Read(file, cancellation).Where(Plan.Add))
+            foreach (RecordLine record in Read(file, _warnings, cancellation).Where(Plan.Add))
             {
                 Take(record, _target.IsStreamed ? send : null);
             }
@@ -98,7 +100,7 @@ internal sealed class SendInput
                 return;
             }
 
-            foreach (RecordLine record in Read(Open(), cancellation).Where(Plan.Prepare))
+            foreach (RecordLine record in Read(Open(), _warnings, cancellation).Where(Plan.Prepare))
             {
                 send(_tombstones.Place(record));
             }
@@ -146,6 +148,8 @@ internal sealed class SendInput
         _ => error.Message,
     });
 
+    private void Inform(string text) => _run.Error.WriteLine($"compat send: note: {OutputWriter.Escape(text)}");
+
     private void Warn(long line, string text)
     {
         Warnings.Add($"{PlaceOf(line)}: {text}");
@@ -176,9 +180,11 @@ internal sealed class SendInput
         _ => _run.Files.OpenRead(_path),
     };
 
-    private IEnumerable<RecordLine> Read(Stream? file, CancellationToken cancellation)
+    private IEnumerable<RecordLine> ReadAgain() => _canReadAgain ? Read(Open(), WriteWarnings.Silent(), _run.Interrupted) : [];
+
+    private IEnumerable<RecordLine> Read(Stream? file, WriteWarnings warnings, CancellationToken cancellation)
     {
-        foreach (RecordLine record in file is null ? ReadArguments() : _options.ReadRecords(file, _times, _warnings))
+        foreach (RecordLine record in file is null ? ReadArguments() : _options.ReadRecords(file, _times, warnings))
         {
             cancellation.ThrowIfCancellationRequested();
             ApplyTemplate(record);

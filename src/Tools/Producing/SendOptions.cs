@@ -37,6 +37,7 @@ internal static class SendOptions
         Option.Value("value-subject", "SUBJECT", "the same for values"),
         Option.Value("key-message", "NAME", "the Protobuf message of the keys"),
         Option.Value("value-message", "NAME", "the same for values"),
+        Option.Flag("ignore-stored", "do not infer the schema, its id prefix or the Protobuf message from the topic's latest records"),
     ];
 
     /// <summary>The record file; null if the input is single values.</summary>
@@ -77,6 +78,7 @@ internal static class SendOptions
     {
         WriteOptions.KeepPartitionsName => "ignore-partitions",
         WriteOptions.KeepTimestampsName => "ignore-timestamps",
+        WriteOptions.MatchStoredName => "ignore-stored",
         _ => null,
     };
 

@@ -14,7 +14,7 @@ namespace Compat.Tools.Producing;
 
 /// <summary>The topic of <c>compat send</c>, as the cluster, the registry and the command line describe it.</summary>
 internal sealed class SendTarget(ToolRun run, Dictionary<string, string> properties, WriteOptions options, RecordSender sender)
-    : WriteTarget(sender.Topic)
+    : WriteTarget(sender.Topic, PolicyOf(run.Arguments, options))
 {
     private const int DefaultBrokerPort = 9092;
 
@@ -33,13 +33,7 @@ internal sealed class SendTarget(ToolRun run, Dictionary<string, string> propert
 
     public override RemoteSchemas? RegistryOfIds => EnforcesSchemas ? Registry : (_unasked ??= new(FindUnaskedRegistry)).Value;
 
-    public override bool EnforcesSchemas { get; } = run.Arguments.Count("key-schema", "key-subject", "value-subject") > 0
-        || NeedsValueSchema(run.Arguments, options);
-
-    public override string? MissingSchemaError { get; } = NeedsValueSchema(run.Arguments, options)
-        ? $"The registry has no subject {WireFormat.SubjectOf(sender.Topic, isKey: false)}. "
-            + "--schema FILE registers the topic's first schema."
-        : null;
+    public bool EnforcesSchemas => Policy.EnforcesSchemas;
 
     public override TopicFormat Decide(bool isKey, FormatChoice choice)
     {
@@ -48,8 +42,9 @@ internal sealed class SendTarget(ToolRun run, Dictionary<string, string> propert
             choice = choice with { Subject = Registry.Client.AssociatedSubject(Topic, isKey) };
         }
 
-        return DecideWithSample(
-            sample => TopicFormat.Decide(RegistryOfIds, Topic, isKey, choice, sample), sender.Client, run.Time, run.Interrupted);
+        return choice.IgnoresStored ? DecideBy(sample: null) : DecideWithSample(DecideBy, sender.Client, run.Time, run.Interrupted);
+
+        TopicFormat DecideBy(StoredSample? sample) => TopicFormat.Decide(RegistryOfIds, Topic, isKey, choice, sample);
     }
 
     public override WriterSchema? GivenSchema(RecordLine record, bool isKey)
@@ -71,7 +66,7 @@ internal sealed class SendTarget(ToolRun run, Dictionary<string, string> propert
     public override string? WarnOfUnknownRegistry()
     {
         // Stored records show the format themselves.
-        if (RegistryOfIds is not null || !IsSampleEmpty)
+        if (RegistryOfIds is not null || HasSampledRecords)
         {
             return null;
         }
@@ -81,6 +76,12 @@ internal sealed class SendTarget(ToolRun run, Dictionary<string, string> propert
             ? $"The value is stored as written, although a schema was registered for {subject}. To encode it, use --registry URL."
             : null;
     }
+
+    private static WritePolicy PolicyOf(ParsedArguments arguments, WriteOptions options) => new()
+    {
+        EnforcesSchemas = arguments.Count("key-schema", "key-subject", "value-subject") > 0 || NeedsValueSchema(arguments, options),
+        RequiresValueSchema = NeedsValueSchema(arguments, options),
+    };
 
     private static bool NeedsValueSchema(ParsedArguments arguments, WriteOptions options) =>
         arguments.Count("registry", "schema", "schema-type") > 0 || options.Key.Format.NeedsSchema() || options.Value.Format.NeedsSchema();

@@ -35,6 +35,14 @@ public sealed class WritePlanTests(SharedKafka shared)
         syntax = "proto3"; import "google/protobuf/timestamp.proto"; message Visit { google.protobuf.Timestamp at = 1; }
         """;
 
+    private const string Nested = """
+        {"type":"record","name":"Sale","fields":[{"name":"n","type":"int"},{"name":"buyer","type":["null",{"type":"record","name":"Buyer",
+          "fields":[{"name":"id","type":"int"},{"name":"friend","type":["null","Buyer"]}]}]}]}
+        """;
+
+    private const string ProtoNested = """syntax = "proto3"; message A { B b = 1; double d = 2; } message B { optional int32 n = 1; }""";
+    private const string OpenNested = """{"properties":{"a":{"properties":{"n":{"type":"integer"}}}}}""";
+    private const string RequiredNested = """{"properties":{"a":{"properties":{"n":{"type":"integer"}}}},"required":["a"]}""";
     private const string Closed = """{"properties":{"n":{"type":"integer"}},"additionalProperties":false}""";
     private const string Day = """{"type":"record","name":"Day","fields":[{"name":"on","type":{"type":"int","logicalType":"date"}}]}""";
     private const string Proto = """syntax = "proto3"; message Order { int32 order_id = 1; }""";
@@ -80,6 +88,23 @@ public sealed class WritePlanTests(SharedKafka shared)
     [InlineData(Visit, "csv", "", "at\n20260501120000", "->#8090C7BFA89B09", "means 2612-01-12")]
     [InlineData(ProtoVisit, "csv", "", "at\n1970-01-01 01:00:07+01:00", "->#000A020807", "^$")]
     [InlineData(Closed, "csv", "", ",n\n0,7", "->#7B226E223A377D", "\"index\" is dropped")]
+    [InlineData(Offer, "jsonl", "", """{"price":"u0"} {"price":"\u0007\u00CF"}""", "->#02047530 ->#020407CF", "mean 300.00")]
+    [InlineData(Nested, "csv", "", "Buyer.ID,n,buyer.x\n1,2,", "", "^refused .*no field \"Buyer.ID\"")]
+    [InlineData(Nested, "csv", "", "Buyer.ID,n,Buyer.Friend.ID\n1,2,3\n,4,", "->#040202020600 ->#0800", "^$")]
+    [InlineData(Nested, "csv", "", "n,buyer.no\n1,2", "", "^refused .*no column fills its field \"buyer.id\"")]
+    [InlineData(Nested, "csv", "keyField=buyer.id", "n,buyer.id\n1,2", "32>#0200", "^$")]
+    [InlineData(Order, "csv", "", "order.id\n7", "->#0E00", "^$")]
+    [InlineData(ProtoNested, "csv", "", "b.n,d\n7.000,", "->#000A020807", "\"b.n\" has 7.000.*\n.*\"d\" is empty.* default 0")]
+    [InlineData(ProtoNested, "csv", "", "b.n;d\n;1.500", "->#0011000000000000F83F", "read as 1.5. If it means 1500")]
+    [InlineData(ProtoNested, "csv", "", "b.n,d\n,1.500", "->#0011000000000000F83F", "^$")]
+    [InlineData(ProtoNested, "csv", "", "b.n;d\n;0.0\n;1.500", "->#00 ->#0011000000000000F83F", "^$")]
+    [InlineData(RequiredNested, "csv", "", "a.n\n7", "->#7B2261223A7B226E223A377D7D", "^$")]
+    [InlineData(OpenNested, "csv", "", "a.n\n7", "->#7B22612E6E223A2237227D", "fills no nested field")]
+    [InlineData(Order, "csv", "keyField=note", "order_id,note\n7,a\n8,", "61>#0E020261 ->#1000", "^Line 3: .*\"note\" is empty")]
+    [InlineData(null, "csv", "as=events", "a\n4E+12", "->7B2261223A2234452B3132227D", "may have rounded")]
+    [InlineData(null, "jsonl", "", """{"Key":"a","VALUE":"b","Partition":0,"Offset":3,"TimestampType":0}""", "61>62", "^$")]
+    [InlineData(null, "jsonl", "", """{"Key":"a","Value":"b","Headers":[{"Key":"h","Value":"1"}]}""", "61>62", "^$")]
+    [InlineData(null, "jsonl", "", """{"Time":1}""", "->7B2254696D65223A317D", "^$")]
     public async Task A_file_has_one_outcome(string? schema, string ending, string options, string text, string records, string said)
     {
         using var scene = new WriteScene(shared, schema);
@@ -216,7 +241,7 @@ public sealed class WritePlanTests(SharedKafka shared)
     }
 
     [Theory]
-    [InlineData(1, "->0807 ->0807", "^$")]
+    [InlineData(1, "->0807 ->0807", "^(compat send: note: .*\n)+$")]
     [InlineData(2, "->0807 ->#000807", "could not be read in time")]
     public async Task A_slow_topic_does_not_change_its_format_silently(int missedDeadlines, string records, string said)
     {

@@ -67,6 +67,15 @@ internal sealed partial class WriteScene(SharedKafka shared, string? valueSchema
         return (int)JsonNode.Parse(await response.Content.ReadAsStringAsync(Cancellation))!["id"]!;
     }
 
+    /// <summary>A topic whose only record has these bytes in hex, with <c>#</c> for the id of the value schema.</summary>
+    public async Task<string> CreateTopicAsync(string stored)
+    {
+        string topic = await CreateTopicAsync();
+        string prefix = $"00{await RegisterAsync($"{topic}-value", valueSchema!):X8}";
+        await shared.Kafka.Topic(topic).ProduceBytesAsync(null, Convert.FromHexString(stored.Replace("#", prefix)));
+        return topic;
+    }
+
     public Task<string> GetAsync(string path) => _http.GetStringAsync(UrlOf(path), Cancellation);
 
     public Task<string> SubjectsAsync() => _http.GetStringAsync($"{shared.Kafka.SchemaRegistryUrl}/subjects", Cancellation);
@@ -113,6 +122,9 @@ internal sealed partial class WriteScene(SharedKafka shared, string? valueSchema
     [GeneratedRegex(@"files: \{.*?beside it|--[a-z-]+ ('[^']*'|\w+)|(?<=use |with )\w+=[\w=,]+")]
     private static partial Regex SpelledOption();
 
+    [GeneratedRegex(@"^compat send: note: .*\n", RegexOptions.Multiline)]
+    private static partial Regex Note();
+
     private string UrlOf(string path) => $"{shared.Kafka.ConsoleUrl.TrimEnd('/')}/api/v1/topics/{path}";
 
     private async Task<WriteOutcome> SeedAsync(string file, string[][] options)
@@ -144,7 +156,10 @@ internal sealed partial class WriteScene(SharedKafka shared, string? valueSchema
         SentTopic = await CreateTopicAsync();
         IEnumerable<string> words = options.Select(pair => $"--{JsonNamingPolicy.KebabCaseLower.ConvertName(pair[0])}={pair[1]}");
         ToolResult result = await shared.RunAsync("send", [SentTopic, "--file", file, RegistrySetting, .. words]);
-        string said = result.ExitCode == 0 ? result.Error : $"refused {result.Error.TrimEnd().Split('\n')[^1]}";
+
+        // The other entry points have their inferences in the plan or the log, and not among the warnings.
+        string warnings = Note().Replace(result.Error, "");
+        string said = result.ExitCode == 0 ? warnings : $"refused {result.Error.TrimEnd().Split('\n')[^1]}";
         return new WriteOutcome(await StoredAsync(shared.Kafka, SentTopic), Normalize(said, file, SentTopic));
     }
 

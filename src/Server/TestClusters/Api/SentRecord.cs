@@ -15,18 +15,37 @@ namespace Compat.Server.TestClusters.Api;
 
 /// <summary>Encodes the record of one <c>send</c>.</summary>
 internal sealed class SentRecord(TestKafka kafka, SendRequest request)
+    : WriteTarget(request.Topic, new WritePolicy { EncodesOnlyOnRequest = true, Ids = IdOrigin.Test })
 {
-    private readonly RemoteSchemas _schemas = ClusterRegistry.OpenSchemas(kafka);
+    public override RemoteSchemas Registry { get; } = ClusterRegistry.OpenSchemas(kafka);
 
+    public override TopicFormat Decide(bool isKey, FormatChoice choice) => DecideWithSample(
+        sample => TopicFormat.Decide(Registry, Topic, isKey, choice, sample), kafka.Client.Requests, HostMachine.Time, kafka.Disposing);
+
+    /// <summary>Reading the stored records blocks, so that gets its own thread.</summary>
     public async Task<ProducerRecord> EncodeAsync()
     {
         RecordLine line = RecordJson.Parse(request.Key, request.Value, request.Headers);
         line.Partition = request.Partition;
         line.Timestamp = request.Timestamp;
-        await ApplyAsync(line.Key, isKey: true, new(RecordJson.FormatOf("keyFormat", request.KeyFormat), request.KeySubject, request.KeyMessage));
-        await ApplyAsync(line.Value, isKey: false, new(RecordJson.FormatOf("valueFormat", request.ValueFormat), request.ValueSubject, request.ValueMessage));
-        new RecordEncoder(_schemas, request.Topic, warning => kafka.Warn($"A record for {request.Topic}: {warning}")).Encode(line);
-        if (request is { Value: { ValueKind: JsonValueKind.Object } value, ValueSubject: null, ValueFormat: null } && !value.TryGetProperty("base64", out _))
+        var key = new FormatChoice(RecordJson.FormatOf("keyFormat", request.KeyFormat), request.KeySubject, request.KeyMessage);
+        var value = new FormatChoice(RecordJson.FormatOf("valueFormat", request.ValueFormat), request.ValueSubject, request.ValueMessage);
+        line.Key.Subject = OwnSubjectOf(key);
+        line.Value.Subject = OwnSubjectOf(value);
+        var options = new WriteOptions(new RecordFileOptions(RecordFormat.Json)) { Key = key, Value = value };
+        var warnings = new WriteWarnings((_, text) => kafka.Warn($"A record for {Topic}: {text}"), Spell);
+        var plan = new WritePlan(this, options, warnings, nowMs: 0);
+        if (key.Format.NeedsSchema() || value.Format.NeedsSchema())
+        {
+            await LineReader.RunOnThread(() => plan.Prepare(line));
+        }
+        else
+        {
+            plan.Prepare(line);
+        }
+
+        if (request is { Value: { ValueKind: JsonValueKind.Object } json, ValueSubject: null, ValueFormat: null }
+            && !json.TryGetProperty("base64", out _))
         {
             WarnIfTopicHasSchema();
         }
@@ -34,19 +53,11 @@ internal sealed class SentRecord(TestKafka kafka, SendRequest request)
         return line.ToRecord(request.Topic);
     }
 
-    private async Task ApplyAsync(LinePart part, bool isKey, FormatChoice choice)
-    {
-        if (choice.Format.NeedsSchema())
-        {
-            StoredSample stored = await StoredSample.ReadAsync(kafka.Client.Requests, request.Topic, HostMachine.Time, kafka.Disposing);
-            TopicFormat.Decide(_schemas, request.Topic, isKey, choice, stored).ApplyTo(part);
-            return;
-        }
+    /// <summary>A subject without a format acts as in a record's JSON: the stored records have no say.</summary>
+    private static string? OwnSubjectOf(FormatChoice choice) => choice.Format.NeedsSchema() ? null : choice.Subject;
 
-        part.Format = choice.Format;
-        part.Subject = choice.Subject;
-        part.Message = choice.Message;
-    }
+    private static string Spell(string option, string value) =>
+        option == WriteOptions.MatchStoredName ? "a subject without a format" : $"{option}={value}";
 
     // The value is not serialized unasked, because a test may send an unreadable record on purpose.
     private void WarnIfTopicHasSchema()
@@ -58,7 +69,7 @@ internal sealed class SentRecord(TestKafka kafka, SendRequest request)
 
         try
         {
-            if (TopicFormat.Decide(_schemas, request.Topic, isKey: false) is { Schema: not null } format)
+            if (TopicFormat.Decide(Registry, request.Topic, isKey: false) is { Schema: not null } format)
             {
                 kafka.Warn($"The test has sent plain JSON to {request.Topic}, whose values are {format.Description}. "
                     + "Name the value's subject, or send a string if that is intended.");

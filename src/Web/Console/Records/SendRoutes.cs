@@ -63,7 +63,7 @@ internal static class SendRoutes
         }
 
         string topic = RecordImporter.Check(() => ReadChanges(call, times)).Topic ?? source.Name;
-        await RecordImporter.SendAsync(call, new ConsoleWriteTarget(call, topic) { IsCopy = true }, OptionsOf(call), _ =>
+        await RecordImporter.SendAsync(call, new ConsoleWriteTarget(call, topic, IdOrigin.SameCluster), OptionsOf(call), _ =>
         {
             RecordLine record = ReadChanges(call, times);
             Complete(record.Key, copy.Key);

@@ -18,8 +18,8 @@ internal sealed class ConsoleWriteTarget : WriteTarget
 
     private readonly ConsoleCall _call;
 
-    public ConsoleWriteTarget(ConsoleCall call, string topic)
-        : base(topic)
+    public ConsoleWriteTarget(ConsoleCall call, string topic, IdOrigin ids = IdOrigin.Unknown)
+        : base(topic, new WritePolicy { Ids = ids })
     {
         call.Caller.DemandTopic(AclOperation.Write, topic);
         _call = call;
@@ -50,11 +50,20 @@ internal sealed class ConsoleWriteTarget : WriteTarget
 
     public override TopicFormat Decide(bool isKey, FormatChoice choice)
     {
-        bool isReadable = !CreatesTopic && _call.Caller.MayTopic(AclOperation.Read, Topic);
-        return isReadable ? DecideWithSample(DecideBy, _call.Client, _call.Host.Time, _call.Aborted) : DecideBy(sample: null);
+        RemoteSchemas? registry = choice with { IgnoresStored = false } == default ? RegistryOfIds : Registry;
+        if (CreatesTopic || choice.IgnoresStored)
+        {
+            return DecideBy(sample: null);
+        }
 
-        TopicFormat DecideBy(StoredSample? sample) =>
-            TopicFormat.Decide(choice == default ? RegistryOfIds : Registry, Topic, isKey, choice, sample);
+        if (!_call.Caller.MayTopic(AclOperation.Read, Topic))
+        {
+            DenySample();
+        }
+
+        return DecideWithSample(DecideBy, _call.Client, _call.Host.Time, _call.Aborted);
+
+        TopicFormat DecideBy(StoredSample? sample) => TopicFormat.Decide(registry, Topic, isKey, choice, sample);
     }
 
     /// <summary>Refuses an internal topic, and a missing one that the request may not create.</summary>

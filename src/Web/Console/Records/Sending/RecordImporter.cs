@@ -14,14 +14,15 @@ namespace Compat.Web.Console.Records.Sending;
 /// <summary>Runs a <see cref="WritePlan"/> for a request, and answers it.</summary>
 internal static class RecordImporter
 {
-    /// <summary>The records are read twice, and must be new objects each time.</summary>
+    /// <summary>The records are read several times, and must be new objects each time.</summary>
     public static async Task SendAsync(
         ConsoleCall call, ConsoleWriteTarget target, WriteOptions options, Func<WriteWarnings, IEnumerable<RecordLine>> read)
     {
         target.DemandWritable();
         List<string> lines = [];
-        var warnings = new WriteWarnings((line, text) => lines.Add($"Line {line}: {text}"), options.File.Spell);
-        var plan = new WritePlan(target, options, warnings, call.NowMs);
+        List<string> notes = [];
+        var warnings = new WriteWarnings((line, text) => lines.Add($"Line {line}: {text}"), options.File.Spell) { Inform = notes.Add };
+        var plan = new WritePlan(target, options, warnings, call.NowMs, () => read(WriteWarnings.Silent()));
         var tombstones = new TombstonePlacement(call.Client, target.Topic, call.Host.Time, warnings, call.Aborted);
         RecordLine? first = await Worker.Compute(() => Check(() => CheckAll(read(warnings), plan, tombstones, call.Aborted)));
         if (plan.Count + plan.Skipped == 0)
@@ -43,7 +44,7 @@ internal static class RecordImporter
             reply = reply with { Records = [.. result.First.Select(each => new RecordPlace(each.Partition.Partition, each.Offset))] };
         }
 
-        string[] sentences = [Summarize(target, plan, tombstones.HasWarned ? null : first), .. plan.Describe(), .. lines];
+        string[] sentences = [Summarize(target, plan, tombstones.HasWarned ? null : first), .. plan.Describe(), .. notes, .. lines];
         List<string>? command = SendCommand.Of(target.Topic, plan, first, call.Bootstrap);
         await call.ReplyPlanAsync(string.Join(' ', sentences), command, reply, RecordJson.Default.SendReply);
     }

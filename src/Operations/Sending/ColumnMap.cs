@@ -1,0 +1,115 @@
+using Compat.Operations.Records;
+
+namespace Compat.Operations.Sending;
+
+/// <summary>A member of the object that a row becomes.</summary>
+/// <param name="Name">The member's name.</param>
+/// <param name="Column">Its column, or the first column of a nested object.</param>
+/// <param name="Field">Null if the schema does not declare it.</param>
+/// <param name="Nested">The members that dotted columns fill.</param>
+internal sealed record RowMember(string Name, int Column, SchemaField? Field = null, ColumnMap? Nested = null);
+
+/// <summary>Matches CSV columns to the fields of one object. A column such as <c>customer.id</c> fills a nested field.</summary>
+internal sealed class ColumnMap
+{
+    private const int MaxDepth = 32;
+
+    private readonly List<RowMember> _freeColumns;
+    private readonly List<SchemaField> _freeFields;
+
+    public ColumnMap(SchemaField[] fields, bool isOpen, IEnumerable<RowMember> columns, int keyColumn, int depth = 0)
+    {
+        _freeColumns = [.. columns];
+        _freeFields = [.. fields];
+        foreach ((string name, SchemaField field) in Match(_freeColumns.Select(column => column.Name)))
+        {
+            Fill(field, _freeColumns.FindAll(column => column.Name == name), nested: null);
+        }
+
+        if (depth < MaxDepth)
+        {
+            MatchDotted(isOpen, keyColumn, depth);
+        }
+
+        if (isOpen)
+        {
+            Members.AddRange(_freeColumns);
+        }
+        else
+        {
+            Dropped.AddRange(_freeColumns.Select(column => (column.Column, _freeFields.FirstOrDefault()?.Name)));
+        }
+
+        Members.Sort((left, right) => left.Column.CompareTo(right.Column));
+    }
+
+    /// <summary>In the order of their columns.</summary>
+    public List<RowMember> Members { get; } = [];
+
+    /// <summary>The columns without a field at any depth, each with a field of the same object that has no column.</summary>
+    public List<(int Column, string? Unfilled)> Dropped { get; } = [];
+
+    /// <summary>Dotted columns that keep their names although they resemble a nested field, because the schema allows both.</summary>
+    public List<int> Unnested { get; } = [];
+
+    public bool IsEmptyIn(CsvRow row) => Members.TrueForAll(member => member.Nested?.IsEmptyIn(row) ?? row.Cells[member.Column] is null or []);
+
+    private void MatchDotted(bool isOpen, int keyColumn, int depth)
+    {
+        ILookup<string, RowMember> groups =
+            _freeColumns.Where(column => column.Name.Contains('.')).ToLookup(column => column.Name.Split('.', 2)[0]);
+        foreach ((string prefix, SchemaField field) in Match(groups.Select(group => group.Key)))
+        {
+            // A key column need not be part of the value, so it creates no optional object by itself.
+            List<RowMember> columns = [.. groups[prefix]];
+            bool isOnlyKey = columns is [var only] && only.Column == keyColumn && !field.IsRequired;
+            if (isOnlyKey || field.Nested?.Invoke() is not [_, ..] fields)
+            {
+                continue;
+            }
+
+            if (isOpen && depth == 0 && !field.IsRequired)
+            {
+                Unnested.Add(columns[0].Column);
+                continue;
+            }
+
+            IEnumerable<RowMember> inner = columns.Select(column => column with { Name = column.Name[(prefix.Length + 1)..] });
+            var nested = new ColumnMap(fields, field.IsOpen, inner, keyColumn, depth + 1);
+            Fill(field, columns, nested);
+            Dropped.AddRange(nested.Dropped.Select(each => (each.Column, each.Unfilled is null ? null : $"{field.Name}.{each.Unfilled}")));
+        }
+    }
+
+    private void Fill(SchemaField field, List<RowMember> columns, ColumnMap? nested)
+    {
+        Members.Add(new RowMember(field.Name, columns[0].Column, field, nested));
+        _freeFields.Remove(field);
+        _freeColumns.RemoveAll(columns.Contains);
+    }
+
+    /// <summary>Pairs names with free fields, from exact to loose agreement. A name or field with several candidates stays free.</summary>
+    private Dictionary<string, SchemaField> Match(IEnumerable<string> names)
+    {
+        Dictionary<string, SchemaField> pairs = [];
+        HashSet<SchemaField> free = [.. _freeFields];
+        Pair(field => [field.Name], name => name);
+        Pair(field => field.Aliases, name => name);
+        Pair(field => [field.Name, .. field.Aliases], CsvRow.LooseName);
+        return pairs;
+
+        void Pair(Func<SchemaField, string[]> namesOf, Func<string, string> normalize)
+        {
+            ILookup<string, SchemaField> fields = free
+                .SelectMany(field => namesOf(field).Select(normalize).Distinct(), (field, name) => (Field: field, Name: name))
+                .ToLookup(entry => entry.Name, entry => entry.Field);
+            foreach (IGrouping<string, string> similar in names.Where(name => !pairs.ContainsKey(name)).ToLookup(normalize))
+            {
+                if (similar.ToList() is [var name] && fields[similar.Key].ToList() is [var field] && free.Remove(field))
+                {
+                    pairs[name] = field;
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,214 @@
+using Compat.Schemas.Serdes;
+using static Compat.Operations.Sending.EncodingReason;
+
+namespace Compat.Operations.Sending;
+
+/// <summary>
+/// Decides the encoding of a key or value for every entry point. The result depends only on the arguments, and nothing is changed.
+/// The order is: a given schema, what the record names, the options, and the topic's format.
+/// </summary>
+internal static class EncodingRules
+{
+    public static EncodingDecision Decide(in PartInput input, WritePolicy policy, IEncodingFacts facts)
+    {
+        if (input.NamesId || input.NamesSubject)
+        {
+            return ForNamedSchema(input, policy, facts);
+        }
+
+        bool mustBeText = (input.IsEvent && policy.EnforcesSchemas) || (policy.Ids == IdOrigin.Test && input.RequestsSchema);
+        return input.IsSerialized && !mustBeText ? ForBytes(input, policy, facts) : ForText(input, policy, facts);
+    }
+
+    private static EncodingDecision ForText(in PartInput input, WritePolicy policy, IEncodingFacts facts)
+    {
+        if (input.Format.IsPlain())
+        {
+            return new(EncodingAction.Encode, Stated, SchemaOrigin.None, input.Format);
+        }
+
+        if (input.RequestsSchema || facts.HasGivenSchema)
+        {
+            return WithSchema(EncodingAction.Encode, Stated, AvailableSchema(facts) ?? SchemaOrigin.Subject, input, facts);
+        }
+
+        if (policy.EncodesOnlyOnRequest)
+        {
+            return Keep(Stated);
+        }
+
+        // The consumers of a topic that holds text expect more text, whatever the registry has.
+        if (input.IsEvent && facts.Topic.HasSchema && (policy.EnforcesSchemas || !facts.Topic.HoldsText))
+        {
+            // Scripts send malformed events on purpose, but not as CSV.
+            bool keepsMisfit = !policy.EnforcesSchemas && !input.IsCsv;
+            EncodingReason reason = policy.RequiresValueSchema ? Stated : TopicHasSchema;
+            return WithSchema(EncodingAction.Encode, reason, SchemaOrigin.Topic, input, facts) with { KeepsMisfit = keepsMisfit };
+        }
+
+        bool lacksSchema = input is { IsEvent: true, IsKey: false } && policy.RequiresValueSchema;
+        return lacksSchema ? new(EncodingAction.Refuse, TopicHasNoSchema) : Keep(ReasonToKeepText(input, facts));
+    }
+
+    private static EncodingDecision ForNamedSchema(in PartInput input, WritePolicy policy, IEncodingFacts facts)
+    {
+        (SchemaOrigin schema, EncodingReason reason) = ResolveName(input, policy, facts);
+        bool keepsPayload = schema is SchemaOrigin.Given or SchemaOrigin.Topic && facts.FitsAfterId(schema);
+        return WithSchema(keepsPayload ? EncodingAction.ReplaceId : EncodingAction.Encode, reason, schema, input, facts);
+    }
+
+    private static (SchemaOrigin, EncodingReason) ResolveName(in PartInput input, WritePolicy policy, IEncodingFacts facts)
+    {
+        if (facts.HasGivenSchema)
+        {
+            return (SchemaOrigin.Given, Stated);
+        }
+
+        if (policy.Ids == IdOrigin.OtherRegistry && input.NamesId)
+        {
+            return (!input.NamesSubject && facts.Topic.HasSchema ? SchemaOrigin.Topic : SchemaOrigin.Subject, IdOfOtherRegistry);
+        }
+
+        if (input.NamesSubject || policy.Ids == IdOrigin.Test)
+        {
+            return (SchemaOrigin.Record, Stated);
+        }
+
+        bool isPrinted = input.IsPrinted(policy);
+        if (isPrinted && input.HasSubjectOption)
+        {
+            return (SchemaOrigin.Topic, Stated);
+        }
+
+        return facts.NamedId switch
+        {
+            IdStanding.Unknown when isPrinted && facts.Topic.HasSchema => (SchemaOrigin.Topic, IdOfOtherRegistry),
+            IdStanding.Unrelated when isPrinted && facts.Topic.HasSubject => (SchemaOrigin.Topic, IdOfOtherRegistry),
+            IdStanding.Unrelated when isPrinted || facts.Topic.HasSubject => (SchemaOrigin.Record, IdOfUnrelatedSubject),
+            _ => (SchemaOrigin.Record, Stated),
+        };
+    }
+
+    /// <summary>Keeps serialized bytes, unless their schema id has another meaning here.</summary>
+    private static EncodingDecision ForBytes(in PartInput input, WritePolicy policy, IEncodingFacts facts)
+    {
+        if (input.Format.IsPlain() || input.HasIdHeader || policy.Ids == IdOrigin.Test)
+        {
+            return Keep(Stated);
+        }
+
+        bool isRequested = input.RequestsSchema || facts.HasGivenSchema;
+        if (input.HasIdPrefix && !isRequested && IsIdConfirmed(input, policy, facts))
+        {
+            return Keep(facts.Topic.IsUnprefixed ? IdInUnprefixedTopic : Stated);
+        }
+
+        if ((isRequested || (input.HasIdPrefix && input.HasDecoded)) && AvailableSchema(facts) is { } schema)
+        {
+            return Convert(input, schema, isRequested, facts);
+        }
+
+        return Keep(ReasonToKeepBytes(input, policy, facts));
+    }
+
+    private static bool IsIdConfirmed(in PartInput input, WritePolicy policy, IEncodingFacts facts)
+    {
+        // Without a schema, the bytes may be numbers, and each would cause a request for another id.
+        if (!facts.HasRegistry || (!facts.Topic.HasSchema && input.MayBeNumber))
+        {
+            return false;
+        }
+
+        // Another topic's schema may happen to have the same fields.
+        bool isFromElsewhere = !input.HasDecoded && input.HasOrigin && policy.Ids != IdOrigin.SameCluster;
+        return facts.PrefixId switch
+        {
+            IdStanding.Related => true,
+            IdStanding.Unrelated => !facts.Topic.HasSubject && !isFromElsewhere,
+            _ => false,
+        };
+    }
+
+    private static EncodingDecision Convert(in PartInput input, SchemaOrigin schema, bool isRequested, IEncodingFacts facts)
+    {
+        EncodingDecision decision = WithSchema(EncodingAction.ReplaceId, isRequested ? Stated : IdOfOtherRegistry, schema, input, facts);
+        bool mayLackId = decision.Format == PayloadFormat.Unprefixed || !isRequested;
+        if (mayLackId && facts.FitsWithoutId(schema))
+        {
+            return Keep(Stated);
+        }
+
+        if (facts.FitsAfterId(schema))
+        {
+            return decision;
+        }
+
+        if (input.IsFullyDecoded)
+        {
+            return decision with { Action = EncodingAction.EncodeDecoded, KeepsMisfit = !isRequested };
+        }
+
+        return new(isRequested ? EncodingAction.Refuse : EncodingAction.Keep, BytesDoNotFit, schema);
+    }
+
+    private static EncodingReason ReasonToKeepText(in PartInput input, IEncodingFacts facts)
+    {
+        if (input.HasIdHeader || FitsUnprefixedTopic(facts))
+        {
+            return Stated;
+        }
+
+        if (facts.HasSchemaFile)
+        {
+            return TextBesideSchema;
+        }
+
+        return facts.Topic switch
+        {
+            { HasSchema: false } => TopicHasNoSchema,
+            { HoldsText: true } => TopicHoldsText,
+            _ => TextBesideSchema,
+        };
+    }
+
+    private static EncodingReason ReasonToKeepBytes(in PartInput input, WritePolicy policy, IEncodingFacts facts)
+    {
+        bool hasSchema = facts.HasSchemaFile || facts.Topic.HasSchema;
+        if (!input.HasIdPrefix)
+        {
+            return hasSchema ? ReasonToKeepText(input, facts) : Stated;
+        }
+
+        bool canMislead = input.HasDecoded || policy.Ids == IdOrigin.OtherRegistry || facts.HasRegistry;
+        bool isDoubtful = hasSchema || (canMislead && !input.MayBeNumber);
+        return isDoubtful && !FitsUnprefixedTopic(facts) ? UnconfirmedId : Stated;
+    }
+
+    private static bool FitsUnprefixedTopic(IEncodingFacts facts) =>
+        !facts.HasSchemaFile && facts.Topic.IsUnprefixed && facts.FitsTopicWithoutId;
+
+    private static SchemaOrigin? AvailableSchema(IEncodingFacts facts)
+    {
+        if (facts.HasGivenSchema)
+        {
+            return SchemaOrigin.Given;
+        }
+
+        return facts.Topic.HasSchema ? SchemaOrigin.Topic : null;
+    }
+
+    /// <summary>The formats auto and schema leave open whether the bytes begin with the schema id.</summary>
+    private static EncodingDecision WithSchema(
+        EncodingAction action, EncodingReason reason, SchemaOrigin schema, in PartInput input, IEncodingFacts facts)
+    {
+        bool omitsId = input.Format is PayloadFormat.Auto or PayloadFormat.Schema && schema switch
+        {
+            SchemaOrigin.Topic => facts.Topic.IsUnprefixed,
+            SchemaOrigin.Given => input.OptionFormat == PayloadFormat.Unprefixed,
+            _ => false,
+        };
+        return new(action, reason, schema, omitsId ? PayloadFormat.Unprefixed : input.Format);
+    }
+
+    private static EncodingDecision Keep(EncodingReason reason) => new(EncodingAction.Keep, reason);
+}
