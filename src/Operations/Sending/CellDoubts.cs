@@ -123,7 +123,8 @@ internal sealed partial class CellDoubts(WriteWarnings warnings)
         bool mayLoseDigits =
             isFloat ? cell.Bytes.Length > ExactFloatDigits : cell.Bytes.Length > ExactDoubleDigits && !cell.Bytes.Contains((byte)'.');
         CultureInfo culture = CultureInfo.InvariantCulture;
-        if (!mayLoseDigits || IsSettled(cell, Doubts.Precision) || !decimal.TryParse(cell.Text, NumberStyles.Float, culture, out decimal given))
+        if (!mayLoseDigits || IsSettled(cell, Doubts.Precision)
+            || !decimal.TryParse(cell.Text, NumberStyles.Float, culture, out decimal given))
         {
             return;
         }

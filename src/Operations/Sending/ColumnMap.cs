@@ -52,16 +52,21 @@ internal sealed class ColumnMap
     /// <summary>Dotted columns that keep their names although they resemble a nested field, because the schema allows both.</summary>
     public List<int> Unnested { get; } = [];
 
-    public bool IsEmptyIn(CsvRow row) => Members.TrueForAll(member => member.Nested?.IsEmptyIn(row) ?? row.Cells[member.Column] is null or []);
+    public bool IsEmptyIn(CsvRow row) =>
+        Members.TrueForAll(member => member.Nested?.IsEmptyIn(row) ?? row.Cells[member.Column] is null or []);
 
     private void MatchDotted(bool isOpen, int keyColumn, int depth)
     {
-        ILookup<string, RowMember> groups =
-            _freeColumns.Where(column => column.Name.Contains('.')).ToLookup(column => column.Name.Split('.', 2)[0]);
-        foreach ((string prefix, SchemaField field) in Match(groups.Select(group => group.Key)))
+        // Each prefix is matched alone, because the columns of one object may spell it differently.
+        ILookup<SchemaField, RowMember> groups = _freeColumns
+            .Where(column => column.Name.Contains('.'))
+            .GroupBy(column => column.Name.Split('.', 2)[0])
+            .SelectMany(group => Match([group.Key]).Values.SelectMany(field => group.Select(column => (Field: field, Column: column))))
+            .ToLookup(pair => pair.Field, pair => pair.Column);
+        foreach (SchemaField field in groups.Select(group => group.Key))
         {
             // A key column need not be part of the value, so it creates no optional object by itself.
-            List<RowMember> columns = [.. groups[prefix]];
+            List<RowMember> columns = [.. groups[field]];
             bool isOnlyKey = columns is [var only] && only.Column == keyColumn && !field.IsRequired;
             if (isOnlyKey || field.Nested?.Invoke() is not [_, ..] fields)
             {
@@ -74,7 +79,7 @@ internal sealed class ColumnMap
                 continue;
             }
 
-            IEnumerable<RowMember> inner = columns.Select(column => column with { Name = column.Name[(prefix.Length + 1)..] });
+            IEnumerable<RowMember> inner = columns.Select(column => column with { Name = column.Name.Split('.', 2)[1] });
             var nested = new ColumnMap(fields, field.IsOpen, inner, keyColumn, depth + 1);
             Fill(field, columns, nested);
             Dropped.AddRange(nested.Dropped.Select(each => (each.Column, each.Unfilled is null ? null : $"{field.Name}.{each.Unfilled}")));

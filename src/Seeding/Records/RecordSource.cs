@@ -218,8 +218,9 @@ internal sealed class RecordSource(DeclarationSet declarations, SeedSchemas sche
 
         string TopicOf(RecordLine record) => source.Entry.Topic ?? record.Topic ?? file.Stem;
 
-        WritePlan PlanOf(SeedWriteTarget target) => new(
-            target, target.Options, warnings, _nowMs, () => ReadRecords(WriteWarnings.Silent()).Where(each => TopicOf(each) == target.Topic));
+        IEnumerable<RecordLine> ReadAgain(string topic) => ReadRecords(WriteWarnings.Silent()).Where(record => TopicOf(record) == topic);
+
+        WritePlan PlanOf(SeedWriteTarget target) => new(target, target.Options, warnings, _nowMs, () => ReadAgain(target.Topic));
 
         IEnumerable<RecordLine> ReadRecords(WriteWarnings receiver)
         {

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using Compat.Tools.Tests;
 
 namespace Compat.Operations.Tests.EntryPoints;
@@ -49,7 +50,11 @@ public sealed class WritePropertyTests(SharedKafka shared)
 
             WriteOutcome first = await scene.WriteEverywhereAsync("jsonl", JsonOf(rows), options);
             Assert.Equal(format == "auto", first.Records.Contains(">#", StringComparison.Ordinal));
-            Assert.Equal(first, await scene.WriteEverywhereAsync("csv", CsvOf(rows), options));
+
+            // Protobuf's price is a float, and a cell that loses its cents gets a warning.
+            WriteOutcome csv = await scene.WriteEverywhereAsync("csv", CsvOf(rows), options);
+            string said = schema == Protobuf ? Regex.Replace(csv.Said, "^.*\"price\" has .* its field rounds.*$", "") : csv.Said;
+            Assert.Equal(first, csv with { Said = said });
             await AssertRoundTripsAsync(scene, first, format);
 
             int broken = random.Next(Events);
