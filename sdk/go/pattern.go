@@ -105,10 +105,10 @@ func (p *pattern) walkStruct(path []string, value reflect.Value) error {
 			}
 		}
 	}
-	if !hasExported && len(omissions) > 0 && !value.IsZero() {
+	isWholePattern := len(path) == 1
+	if isWholePattern && !hasExported && len(omissions) > 0 && !value.IsZero() {
 		return fmt.Errorf("%s (%s) has only unexported fields, so it would match every object; %s", strings.Join(path, "."), value.Type(), patternRemedy)
 	}
-	isWholePattern := len(path) == 1
 	for _, omitted := range omissions {
 		omitted.isIntended = omitted.isIntended || (isWholePattern && !hasCompared)
 		p.omissions = append(p.omissions, omitted)

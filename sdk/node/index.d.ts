@@ -68,7 +68,7 @@ export interface TestKafka extends AsyncDisposable {
     expectNoRecord(topic: string, match: Match & Required<Wait>): Promise<void>;
     /**
      * Waits until the topic has that many records. More are a failure, but 0 waits until it is empty.
-     * A result above 32 MB is read at its first use, so the cluster must still have the records then.
+     * A result above 32 MB is read at its first use, or before `close`, `restore`, `compact` and `advanceClock`.
      */
     expectCount(topic: string, count: number, options?: Range & Wait): Promise<KafkaRecord[]>;
     expectCommit(group: string, topic: string, offset: number, options?: Wait & { partition?: number }): Promise<void>;
@@ -160,11 +160,12 @@ export interface Match extends Range, Formats {
 
 /**
  * Text, bytes or JSON. A nested Date matches each notation of its instant.
+ * Members are checked at run time, so that unknown and generic values compile.
  * An undefined member warns if the record has it. If all members are undefined, they must be absent or null.
  */
-export type DataPattern = string | number | boolean | null | Uint8Array | DataObject | { [member: string]: DataPattern | undefined };
+export type DataPattern = Data | DataObject | { [member: string]: unknown };
 
-/** An array, or a value of an interface or class. This excludes functions, RegExp, Map, Set and Promise, which JSON loses. */
+/** An array, or a value of an interface or class. */
 export interface DataObject {
     toString(): string;
     [Symbol.hasInstance]?: never;

@@ -57,6 +57,7 @@ public sealed partial class TestKafka
             throw new InvalidOperationException($"Topic {name} cannot be deleted: {refusal.ErrorMessage ?? refusal.ErrorCode.Message()}");
         }
 
+        StartOffsets.NoteDeletion(name);
         await Patience.RetryAsync(() => Task.FromResult(Brokers.Any(HasTopic) ? $"A broker still has topic {name}" : null));
 
         bool HasTopic(KafkaBroker broker) => broker is { Awake: { } awake, IsIsolated: false } && awake.Parts.Image.Topics.TryGet(id, out _);

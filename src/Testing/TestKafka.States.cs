@@ -85,6 +85,7 @@ public sealed partial class TestKafka
         try
         {
             await restore();
+            NoteRestore();
         }
         catch (Exception failure) when (!_disposing.IsCancellationRequested)
         {
@@ -106,6 +107,7 @@ public sealed partial class TestKafka
 
     private async Task KillForRestoreAsync()
     {
+        await LargeCounts.LoadAsync();
         await Task.WhenAll(Brokers.Select(broker => broker.KillAsync()));
         Consumers.ForgetClosed();
         TrafficLog.Writes.ForgetRetries();

@@ -32,7 +32,9 @@ public sealed partial class TestKafka
     /// <summary>
     /// Passes up to 100 warnings to <see cref="TestKafkaOptions.OnWarning"/>. <see cref="ResetAsync"/> and <see cref="DisposeAsync"/> call it.
     /// </summary>
-    /// <exception cref="KafkaAssertionException">There are warnings, and <see cref="TestKafkaOptions.Strict"/> is set.</exception>
+    /// <exception cref="KafkaAssertionException">
+    /// There are warnings, and <see cref="TestKafkaOptions.Strict"/> is set; or an unwanted record has arrived late, and was never expected.
+    /// </exception>
     public void ReportWarnings() => TakeWarnings().ForEach(_options.OnWarning ?? TestWarnings.Show);
 
     /// <summary>Removes the warnings, and returns or throws them.</summary>
@@ -45,6 +47,11 @@ public sealed partial class TestKafka
         {
             taken = [.. _warnings];
             _warnings.Clear();
+        }
+
+        if (LateRecords.TakeFailures() is { Count: > 0 } failures)
+        {
+            throw new KafkaAssertionException(string.Join('\n', failures.Concat(taken)));
         }
 
         return taken.Count > 0 && (isStrict ?? _options.Strict) ? throw new KafkaAssertionException(string.Join('\n', taken)) : taken;

@@ -174,6 +174,7 @@ public sealed partial class TestKafka : IAsyncDisposable
     /// <exception cref="KafkaAssertionException">There are warnings, and <see cref="TestKafkaOptions.Strict"/> is set.</exception>
     public async ValueTask DisposeAsync()
     {
+        await LargeCounts.LoadAsync();
         await StopAsync();
         Faults.Unfinished.ThrowIfAny();
         ReportWarnings();

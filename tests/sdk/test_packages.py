@@ -5,9 +5,7 @@ import re
 import signal
 import subprocess
 import sys
-from collections.abc import Callable, Iterator
 from pathlib import Path
-from tempfile import TemporaryDirectory
 from typing import Any
 
 import pytest
@@ -15,31 +13,6 @@ from projects import RELEASE, VERSION, Go, Java, Node, Project, Python
 from workspace import HERE, JUNIT, NODE_MODULES, Workspace, conda_tool, expect_no_process
 
 SCENARIOS = [line.split()[0] for line in (HERE / "scenarios.txt").read_text().splitlines()]
-
-
-def installed(install: Callable[[Path], Project]) -> Iterator[Project]:
-    with TemporaryDirectory(prefix="compat-sdk-") as folder:
-        yield install(Path(folder).resolve())
-
-
-@pytest.fixture(scope="session")
-def python() -> Iterator[Project]:
-    yield from installed(Python)
-
-
-@pytest.fixture(scope="session")
-def node() -> Iterator[Project]:
-    yield from installed(Node)
-
-
-@pytest.fixture(scope="session")
-def java() -> Iterator[Project]:
-    yield from installed(Java)
-
-
-@pytest.fixture(scope="session")
-def go() -> Iterator[Project]:
-    yield from installed(Go)
 
 
 @pytest.fixture(params=["python", "node", "java", "go"])
@@ -122,7 +95,7 @@ def test_node_sample_passes_with_kafkajs(node: Node) -> None:
 
 
 def test_node_features_pass(node: Node) -> None:
-    assert "pass 10" in node.run("node", "features.mjs")
+    assert "pass 12" in node.run("node", "features.mjs")
 
 
 @pytest.mark.parametrize("library", ["msw", "nock"])

@@ -29,7 +29,7 @@ public sealed class FinalityTests : IAsyncLifetime
         Task sending = _kafka.ProduceAsync("orders", "42", "hello");
         await fault.HitAsync();
 
-        await Assert.ThrowsAsync<KafkaAssertionException>(() => Orders.ShouldNotReceiveAsync(TimeSpan.Zero, key: "42"));
+        await FailsByTheEndAsync(Orders.ShouldNotReceiveAsync(TimeSpan.Zero, key: "42"));
         await sending;
     }
 
@@ -50,8 +50,38 @@ public sealed class FinalityTests : IAsyncLifetime
         fault.Dispose();
         producer.CommitTransaction(Eventually.Patience);
 
-        await Assert.ThrowsAsync<KafkaAssertionException>(() => count);
+        await FailsByTheEndAsync(count);
         Assert.Empty(_kafka.TrafficLog.Writes.Of("orders").Retries);
+    }
+
+    [Theory]
+    [InlineData("record", true)]
+    [InlineData("count", true)]
+    [InlineData("read", true)]
+    [InlineData("other record", false)]
+    public async Task A_late_record_fails_the_disposal_unless_the_test_expects_it(string expectation, bool passes)
+    {
+        await Orders.ProduceAsync("1", "other");
+        using IProducer<string, string> open = _kafka.CreateProducer(config => config.TransactionalId = "open");
+        open.InitTransactions(Eventually.Patience);
+        open.BeginTransaction();
+        await open.ProduceAsync("orders", new() { Value = "open" });
+        await Orders.ProduceAsync("42", "late");
+
+        await Orders.ShouldNotReceiveAsync(TimeSpan.Zero, key: "42");
+        open.AbortTransaction();
+        await Orders.ShouldNotReceiveAsync(TimeSpan.Zero, key: "42");
+        Task expecting = expectation switch
+        {
+            "record" => Orders.ShouldReceiveAsync(value: "late"),
+            "count" => Orders.ShouldHaveAsync(2),
+            "read" => _kafka.WaitUntilAsync(async () => (await Orders.ReadAsync()).Count == 2),
+            _ => Orders.ShouldReceiveAsync(value: "other"),
+        };
+        await expecting;
+
+        Exception? failure = await Record.ExceptionAsync(() => _kafka.DisposeAsync().AsTask());
+        Assert.Equal(passes ? null : typeof(KafkaAssertionException), failure?.GetType());
     }
 
     [Fact]
@@ -137,10 +167,10 @@ public sealed class FinalityTests : IAsyncLifetime
         await held.HitAsync();
 
         await Orders.ShouldHaveAsync(0);
+        Assert.Contains("still holds a Produce", Assert.Single(_kafka.Warnings), StringComparison.Ordinal);
         held.Release();
 
-        await Assert.ThrowsAsync<KafkaAssertionException>(() => Orders.ShouldHaveAsync(0));
-        Assert.Contains("still holds a Produce", Assert.Single(_kafka.Warnings), StringComparison.Ordinal);
+        await FailsByTheEndAsync(Orders.ShouldHaveAsync(0));
         await sending;
     }
 
@@ -160,14 +190,15 @@ public sealed class FinalityTests : IAsyncLifetime
 
         await Task.WhenAll(
             Orders.ShouldNotReceiveAsync(TimeSpan.Zero, where: record => record.Value is "open" or "aborted"),
-            Assert.ThrowsAsync<KafkaAssertionException>(() => Orders.ShouldNotReceiveAsync(TimeSpan.Zero, value: "committed")),
-            Assert.ThrowsAsync<KafkaAssertionException>(() => Orders.ShouldNotReceiveAsync(TimeSpan.Zero, value: "plain")),
-            Assert.ThrowsAsync<KafkaAssertionException>(() => Orders.ShouldHaveAsync(0)));
+            Orders.ShouldNotReceiveAsync(TimeSpan.Zero, value: "committed"),
+            Orders.ShouldNotReceiveAsync(TimeSpan.Zero, value: "plain"));
         Assert.Contains("has an open transaction", Assert.Single(_kafka.Warnings), StringComparison.Ordinal);
+        Assert.Equal(2, _kafka.LateRecords.TakeFailures().Count);
+        await FailsByTheEndAsync(Orders.ShouldHaveAsync(0));
 
         Task absence = Orders.ShouldNotReceiveAsync(TimeSpan.Zero, value: "open");
         open.CommitTransaction();
-        await Assert.ThrowsAsync<KafkaAssertionException>(() => absence);
+        await FailsByTheEndAsync(absence);
 
         static Task BeginAsync(IProducer<string, string> producer, string value)
         {
@@ -204,4 +235,11 @@ public sealed class FinalityTests : IAsyncLifetime
             }
         }
     }
+
+    // The record may arrive during the absence, or after its time.
+    private Task<KafkaAssertionException> FailsByTheEndAsync(Task absence) => Assert.ThrowsAsync<KafkaAssertionException>(async () =>
+    {
+        await absence;
+        _kafka.ReportWarnings();
+    });
 }

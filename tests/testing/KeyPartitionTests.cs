@@ -44,6 +44,27 @@ public class KeyPartitionTests
         Assert.Equal(!areTogether, kafka.Warnings.Any(warning => warning.Contains("init.partitioner=murmur2_random", StringComparison.Ordinal)));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_stored_key_of_a_compacted_topic_keeps_its_partition_until_it_is_removed(bool restores)
+    {
+        await using TestKafka kafka = await TestKafka.StartAsync();
+        await kafka.CreateTopicAsync("prices", partitions: 6, settings: new Dictionary<string, string> { ["cleanup.policy"] = "compact" });
+        KafkaTopic prices = kafka.Topic("prices");
+        KafkaMoment empty = await kafka.SnapshotAsync();
+        const int JavaPartition = 4;
+        await prices.ProduceAsync("a", "old", partition: JavaPartition);
+
+        await prices.ProduceAsync("a", "new");
+        await prices.CompactAsync();
+        Assert.Equal("new", Assert.Single(await prices.ReadAsync()).Value);
+
+        await (restores ? kafka.RestoreAsync(empty) : kafka.ResetAsync());
+        await prices.ProduceAsync("a", "first");
+        Assert.NotEqual(JavaPartition, Assert.Single(await prices.ReadAsync()).Partition);
+    }
+
     [Fact]
     public async Task A_given_partition_wins_and_a_record_without_a_key_goes_to_the_first()
     {

@@ -4,6 +4,7 @@ const { AssertionError } = require('node:assert');
 const { resolve } = require('node:path');
 const { CompatError } = require('./binary.js');
 const { Client } = require('./client.js');
+const { LargeCounts } = require('./large-counts.js');
 const { Pattern } = require('./pattern.js');
 const { decodeRecord, encodeRecord, lazyRecords } = require('./records.js');
 const { Server } = require('./server.js');
@@ -101,10 +102,20 @@ function connect(client, cluster, end, strict) {
         // Test runners show the console's output with the current test.
         warnings.forEach((warning) => console.warn(`Kafka warning: ${warning}`));
     };
+    const largeCounts = new LargeCounts();
+    /** @type {(operation: string, body: object) => Promise<any>} */
+    const removeRecords = async (operation, body) => {
+        await largeCounts.load();
+        return call(operation, body);
+    };
+    let isClosed = false;
     /** @type {Promise<void> | undefined} */
     let closing;
     const close = async () => {
-        closing ??= end().then(warn);
+        closing ??= largeCounts.load().finally(async () => {
+            isClosed = true;
+            warn(await end());
+        });
         await closing;
     };
 
@@ -133,7 +144,9 @@ function connect(client, cluster, end, strict) {
         createTopic: (topic, options) => run('create-topic', { topic, ...options }),
         deleteTopic: (topic) => run('delete-topic', { topic }),
         emptyTopic: (topic) => run('empty-topic', { topic }),
-        compact: (topic) => run('compact', { topic }),
+        async compact(topic) {
+            await removeRecords('compact', { topic });
+        },
         send: async (topic, record) => call('send', encodeRecord(topic, record)),
         read: async (topic, range) => (await call('read', { topic, ...range })).records.map(decodeRecord),
         endOffsets: async (topic) => (await call('end-offsets', { topic })).offsets,
@@ -141,24 +154,34 @@ function connect(client, cluster, end, strict) {
 
         async expectRecord(topic, match = {}) {
             const pattern = new Pattern(topic, match, { isWanted: true });
-            const record = decodeRecord(await search('expect-record', pattern, match));
+            const record = decodeRecord(await search('expect-record', pattern, match).catch((error) => {
+                throw pattern.explain(error);
+            }));
             warn({ warnings: pattern.describeWildcards(record) });
             return record;
         },
         async expectNoRecord(topic, match) {
-            await search('expect-no-record', new Pattern(topic, match, { isWanted: false }), match);
+            const pattern = new Pattern(topic, match, { isWanted: false });
+            await search('expect-no-record', pattern, match);
+            warn({ warnings: pattern.describeDoubtsOfAbsence() });
         },
         async expectCount(topic, count, options) {
-            const { records, until } = await call('expect-count', { topic, count, lazy: true, ...options });
-            return records?.map(decodeRecord) ?? lazyRecords(count, () => {
+            const { records, until, bytes = 0 } = await call('expect-count', { topic, count, lazy: true, ...options });
+            if (records) {
+                return records.map(decodeRecord);
+            }
+
+            const result = lazyRecords(count, () => {
                 const range = { topic, partition: options?.partition, from: options?.from, until };
-                const counted = closing ? [] : client.postSync(`${path}/read`, range).records;
+                const counted = isClosed ? [] : client.postSync(`${path}/read`, range).records;
                 if (counted.length !== count) {
                     throw new CompatError(`The counted records of ${topic} are gone. Use a large result right after the count.`);
                 }
 
                 return counted.map(decodeRecord);
             });
+            largeCounts.add(result, bytes);
+            return result;
         },
         expectCommit: (group, topic, offset, options) => run('expect-commit', { group, topic, offset, ...options }),
         expectCaughtUp: (group, topic, wait) => run('expect-caught-up', { group, topic, ...wait }),
@@ -192,10 +215,12 @@ function connect(client, cluster, end, strict) {
             };
         },
         clearFaults: () => run('clear-faults'),
-        advanceClock: async (ms) => new Date((await call('advance-clock', { ms })).now),
+        advanceClock: async (ms) => new Date((await removeRecords('advance-clock', { ms })).now),
         snapshot: async () => (await call('snapshot')).snapshot,
         save: (file) => run('save', { path: resolve(file) }),
-        restore: (source) => run('restore', typeof source === 'number' ? { snapshot: source } : { path: resolve(source) }),
+        async restore(source) {
+            await removeRecords('restore', typeof source === 'number' ? { snapshot: source } : { path: resolve(source) });
+        },
 
         committed: async (group, topic, partition) => (await call('committed', { group, topic, partition })).offset,
         traffic: async () => (await call('traffic')).requests,

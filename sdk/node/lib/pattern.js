@@ -1,10 +1,13 @@
 'use strict';
 /** @import * as Api from '../index.js' */
+const { AssertionError } = require('node:assert');
 const { inspect, types } = require('node:util');
 const { checkRecord, encodeRecord, hasJsonForm, kindOf } = require('./records.js');
 
 // JSON.stringify writes these as {} or null if they have no JSON form.
 const LOSSY_KINDS = ['Map', 'Set', 'Error', 'Number', 'Date'];
+// These may be meant as conditions. Only beside data are they taken for members of the application's own object.
+const CODE_KINDS = ['Function', 'AsyncFunction', 'Symbol', 'Promise', 'WeakMap', 'WeakSet'];
 
 /** Divides a match into data that the server compares, and conditions that run in the test. */
 class Pattern {
@@ -12,7 +15,7 @@ class Pattern {
     #conditions = [];
     /** @type {{ part: 'key' | 'value', path: string[] }[]} */
     #undefinedMembers = [];
-    /** @type {{ part: 'key' | 'value', path: string[], given: unknown }[]} */
+    /** @type {{ part: 'key' | 'value', path: string[], given: unknown, needsData: boolean }[]} */
     #lossyMembers = [];
     /** @type {Set<'key' | 'value'>} */
     #comparedParts = new Set();
@@ -88,19 +91,44 @@ class Pattern {
         return warnings;
     }
 
+    /** Returns a warning for each reason why an absence may have missed its record. */
+    describeDoubtsOfAbsence() {
+        const { key, value, where } = this.#match;
+        return [
+            ...[key, value, where].filter(returnsNothing).map((test) => `The predicate ${test} returns nothing, so it matches no record.`),
+            ...this.#lossyMembers.map(({ part, path, given }) =>
+                `${part}.${path.join('.')}: ${show(given)} was compared as its JSON form ${JSON.stringify(given)}. Use plain data.`),
+        ];
+    }
+
     /**
-     * A test may expect the very object that the application has serialized. So beside data, a Map or NaN must equal its JSON form.
+     * Adds the meaning of null to a failure.
+     * @param {unknown} error
+     */
+    explain(error) {
+        if (!(error instanceof AssertionError) || !this.body.tombstone || this.#match.tombstone) {
+            return error;
+        }
+
+        const message = `${error.message.trimEnd()}\nBeside a key, value: null expects a tombstone. Omit value to match any value.`;
+        return new AssertionError({ message, operator: 'fail' });
+    }
+
+    /**
+     * A test may expect the very object that the application has serialized. So a nested Map or NaN must equal its JSON form.
      * @param {boolean} isWanted
      */
     #requireLossyMembers(isWanted) {
-        for (const { part, path, given } of this.#lossyMembers) {
+        for (const { part, path, given, needsData } of this.#lossyMembers) {
             const name = [part, ...path].join('.');
-            if (!isWanted || !this.#comparedParts.has(part)) {
+            if (path.length === 0 || (needsData && !this.#comparedParts.has(part))) {
                 throw notComparable(part, name, given);
             }
 
-            const json = JSON.stringify(given);
-            this.#addForText(part, `${name} is ${json}, the JSON form of ${show(given)}`, (text) => JSON.stringify(memberAt(text, path)) === json);
+            if (isWanted) {
+                const json = JSON.stringify(given) ?? 'null';
+                this.#addForText(part, `${name} is ${json}, the JSON form of ${show(given)}`, (text) => JSON.stringify(memberAt(text, path)) === json);
+            }
         }
     }
 
@@ -156,8 +184,9 @@ class Pattern {
             return;
         }
 
-        if (!hasJsonForm(given) && LOSSY_KINDS.includes(kindOf(given))) {
-            this.#lossyMembers.push({ part, path, given });
+        const isCode = CODE_KINDS.includes(kindOf(given));
+        if (isCode || (!hasJsonForm(given) && LOSSY_KINDS.includes(kindOf(given)))) {
+            this.#lossyMembers.push({ part, path, given, needsData: isCode });
             return;
         }
 
@@ -175,7 +204,7 @@ class Pattern {
         const isInstance = kindOf(data) === 'Object' && !isPlain(data);
         const members = Object.entries(data).filter(([, member]) => !isInstance || typeof member !== 'function');
         if (isInstance && members.length === 0) {
-            throw new TypeError(`${name} has no public data, so it would match every object: ${inspect(given)}. Use a plain object.`);
+            this.#lossyMembers.push({ part, path, given, needsData: true });
         }
 
         for (const [key, member] of members) {
@@ -218,6 +247,15 @@ function testOf(pattern, parse) {
     }
 
     return typeof pattern === 'function' ? (text) => pattern(parse(text)) : undefined;
+}
+
+/**
+ * Recognizes a block without `return`. The result alone proves nothing, because `(order) => order.error` may be undefined too.
+ * @param {unknown} test
+ */
+function returnsNothing(test) {
+    const source = typeof test === 'function' ? String(test) : '';
+    return source.endsWith('}') && !/\breturn\b|\[native code]/.test(source);
 }
 
 /**

@@ -11,7 +11,7 @@ from contextlib import suppress
 from datetime import datetime, timezone
 from typing import Any, Literal, cast
 
-from ._patterns import ANY, Conditions, Pattern, Predicate
+from ._patterns import ANY, Conditions, Pattern, Predicate, describe_missing_returns
 from ._server import CompatError, find_attached, shared_server
 from ._values import (
     Broker,
@@ -256,13 +256,20 @@ class TestKafka:
         Beside a key, the value None means a tombstone, as in `send`. A compiled regular expression searches the text.
         A predicate gets the key's text, or the value's parsed JSON or else its text. `where` gets the Record.
         """
-        if value is None and tombstone is None and key not in (None, ANY):
+        implies_tombstone = value is None and tombstone is None and key not in (None, ANY)
+        if implies_tombstone:
             tombstone = True
         conditions = Conditions(where)
         body = encode_record(topic, conditions.split("key", key), conditions.split("value", value), headers)
         body.update(tombstone=tombstone, noKey=no_key, keyFormat=key_format, valueFormat=value_format)
         body.update({"partition": partition, "from": since})
-        record = decode_record(self._search("record", within, conditions, body))
+        try:
+            record = decode_record(self._search("record", within, conditions, body))
+        except AssertionError as error:
+            if implies_tombstone:
+                hint = "Beside a key, the value None expects a tombstone. Pass compat_kafka.ANY to match any value."
+                error.args = (f"{str(error).rstrip()}\n{hint}",)
+            raise
         if key is None and record.key is not None:
             self._warn([f"key=None matched the key {record.key!r}. Omit it, or use no_key=True."])
         if value is None and tombstone is None and record.value is not None:
@@ -291,6 +298,7 @@ class TestKafka:
         body.update(tombstone=tombstone, noKey=no_key, keyFormat=key_format, valueFormat=value_format)
         body.update({"partition": partition, "from": since})
         self._search("no-record", within, conditions, body)
+        self._warn(describe_missing_returns(key, value, where))
 
     def expect_count(
         self,

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import dis
 import inspect
 import json
 import re
@@ -72,6 +73,29 @@ def _describe(predicate: object) -> str:
     if isinstance(predicate, type) or not callable(predicate):
         raise TypeError(f"A predicate must be a function, but is {predicate!r}")
     return getattr(predicate, "__name__", repr(predicate))
+
+
+def describe_missing_returns(*patterns: object) -> list[str]:
+    """Returns a warning for each predicate that can only return None."""
+    return [
+        f"The predicate {_describe(pattern)} returns nothing, so it matches no record."
+        for pattern in patterns
+        if _returns_nothing(pattern)
+    ]
+
+
+def _returns_nothing(pattern: object) -> bool:
+    # The result alone proves nothing, because correct predicates pass on the None of re.search or dict.get.
+    if not (inspect.isfunction(pattern) or inspect.ismethod(pattern)):
+        return False
+    is_none_loaded = False
+    for step in dis.get_instructions(pattern):
+        if step.opname == "RETURN_CONST" and step.argval is not None:
+            return False
+        if step.opname == "RETURN_VALUE" and (step.is_jump_target or not is_none_loaded):
+            return False
+        is_none_loaded = step.opname == "LOAD_CONST" and step.argval is None
+    return True
 
 
 def _json_or_text(text: str) -> object:

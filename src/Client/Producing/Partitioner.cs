@@ -1,12 +1,16 @@
 using System.Buffers.Binary;
+using System.IO.Hashing;
 
 namespace Compat.Client.Producing;
 
-/// <summary>Maps keys to partitions as Java's producer does.</summary>
+/// <summary>Maps keys to partitions as Kafka's clients do.</summary>
 public static class Partitioner
 {
-    /// <summary>The partition of a key.</summary>
+    /// <summary>The partition of a key in Java's producer.</summary>
     public static int PartitionOf(ReadOnlySpan<byte> key, int partitions) => (int)(Murmur2(key) & int.MaxValue) % partitions;
+
+    /// <summary>The partition of a key in librdkafka.</summary>
+    public static int Crc32PartitionOf(ReadOnlySpan<byte> key, int partitions) => (int)(Crc32.HashToUInt32(key) % (uint)partitions);
 
     /// <summary>MurmurHash2 with Kafka's seed.</summary>
     internal static uint Murmur2(ReadOnlySpan<byte> data)

@@ -101,7 +101,7 @@ internal sealed class KeyPartitions
     /// <summary>The default partitions of Java and librdkafka are read first, so that the limits seldom hide a key.</summary>
     private bool IsLikely(TopicPartition candidate, int count) =>
         _firstWanted is { } key
-        && (candidate.Partition == Partitioner.PartitionOf(key, count) || candidate.Partition == Crc32.HashToUInt32(key) % count);
+        && (candidate.Partition == Partitioner.PartitionOf(key, count) || candidate.Partition == Partitioner.Crc32PartitionOf(key, count));
 
     private async Task ScanAsync(KafkaClient client, List<TopicPartition> partitions, CancellationToken cancellation)
     {

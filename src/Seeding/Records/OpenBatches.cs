@@ -1,4 +1,3 @@
-using System.IO.Hashing;
 using Compat.Client.Producing;
 using Compat.Operations.Records;
 using Compat.Platform.Network;
@@ -81,7 +80,7 @@ internal sealed class OpenBatches(SeedTarget target, long nowMs) : IDisposable
     // Clients choose at random where no key decides. Round-robin gives the same result at each start.
     private int PartitionOf(ReadOnlyMemory<byte>? key, TopicBatches open) =>
         key is not { } bytes || (_usesCrc && bytes.IsEmpty) ? (int)(open.Turn++ % open.Builders.Length)
-        : _usesCrc ? (int)(Crc32.HashToUInt32(bytes.Span) % open.Builders.Length)
+        : _usesCrc ? Partitioner.Crc32PartitionOf(bytes.Span, open.Builders.Length)
         : Partitioner.PartitionOf(bytes.Span, open.Builders.Length);
 
     private void Write(TopicBatches open, int partition)

@@ -35,6 +35,12 @@ internal static class RunCommand
 
             Announce(cluster);
             int exitCode = await RunAsync(new ChildCommand(arguments.Command) { Variables = variables });
+            if (cluster.Kafka.LateRecords.TakeFailures() is { Count: > 0 } failures)
+            {
+                Notices.WriteAll(failures);
+                exitCode = exitCode == 0 ? 1 : exitCode;
+            }
+
             Notices.WriteAll(cluster.Kafka.TakeWarnings());
             if (!cluster.Kafka.HasHadClients)
             {

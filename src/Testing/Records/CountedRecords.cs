@@ -1,4 +1,5 @@
 using System.Collections;
+using Compat.Client.Cluster;
 
 namespace Compat.Testing.Records;
 
@@ -12,9 +13,12 @@ internal sealed class CountedRecords(TestKafka kafka, TopicRange range, RecordDe
 
     private const int BytesPerRun = 200;
 
+    // A list that the test may never use gets at most a quarter of the memory.
+    private const int MemoryShare = 4;
+
     private readonly Lock _lock = new();
     private List<RecordRun> _kept = [];
-    private long _bytes;
+    private bool _hasKeptAll;
 
     // After a restore, the same offsets may have other records.
     private long _checksum;
@@ -25,7 +29,10 @@ internal sealed class CountedRecords(TestKafka kafka, TopicRange range, RecordDe
     public int Count { get; private set; }
 
     /// <summary>Whether it has kept only the first records.</summary>
-    public bool IsLarge => _bytes > maxBytes;
+    public bool IsLarge => Bytes > maxBytes && !_hasKeptAll;
+
+    /// <summary>The memory that all batches would need.</summary>
+    public long Bytes { get; private set; }
 
     /// <summary>The kept records.</summary>
     public IEnumerable<KafkaRecord> Kept => _kept.SelectMany(run => run.Decode(decoding));
@@ -54,7 +61,7 @@ internal sealed class CountedRecords(TestKafka kafka, TopicRange range, RecordDe
         {
             Count += run.Count();
             _checksum += run.Checksum();
-            _bytes += run.Batch.SizeInBytes + BytesPerRun;
+            Bytes += run.Batch.SizeInBytes + BytesPerRun;
             if (!IsLarge)
             {
                 _kept.Add(run.Copy());
@@ -68,6 +75,34 @@ internal sealed class CountedRecords(TestKafka kafka, TopicRange range, RecordDe
     {
         await Reader.RepeatUntilCompleteAsync(() => AddAsync(Reader.ReadAsync()));
         _kept = [.. _kept.OrderBy(run => run.Partition)];
+    }
+
+    /// <summary>Keeps all batches of a large count. If the topic no longer has them, the use of the list reports that.</summary>
+    public async Task TryKeepAllAsync()
+    {
+        if (_all is not null || Bytes > GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / MemoryShare)
+        {
+            return;
+        }
+
+        var again = new CountedRecords(kafka, Reader.Covered, decoding, maxBytes: long.MaxValue);
+        try
+        {
+            await again.AddAsync(again.Reader.ReadAsync());
+        }
+        catch (Exception e) when (e is InvalidOperationException or ArgumentException or KafkaException)
+        {
+            return;
+        }
+
+        lock (_lock)
+        {
+            if ((again.Count, again._checksum) == (Count, _checksum))
+            {
+                _kept = again._kept;
+                _hasKeptAll = true;
+            }
+        }
     }
 
     /// <summary>Passes on the records batch by batch, without keeping them.</summary>

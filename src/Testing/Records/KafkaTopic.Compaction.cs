@@ -23,6 +23,7 @@ public sealed partial class KafkaTopic
             throw new InvalidOperationException(Report.NoPartition(topics, Name, partition: 0));
         }
 
+        await _kafka.LargeCounts.LoadAsync();
         await Task.WhenAll(
             from broker in _kafka.Brokers
             where broker.Awake is not null

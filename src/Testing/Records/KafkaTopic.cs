@@ -110,11 +110,20 @@ public sealed partial class KafkaTopic
 
     /// <summary>Waits until the topic has this many readable records, and fails if it has more.</summary>
     /// <remarks>It also waits a few seconds for a pending retry, a held request or an open transaction, and then adds a warning.</remarks>
-    /// <returns>The records. Beyond 32 MB, the list reads them from the topic at its first use.</returns>
+    /// <returns>The records. Beyond 32 MB, the list reads them from the topic at its first use, or before a restore, compaction or disposal.</returns>
     /// <param name="records">The number of records.</param>
     /// <param name="within">How long to wait; 30 seconds by default.</param>
     /// <exception cref="KafkaAssertionException">It has fewer or more, or a partition cannot be read.</exception>
-    public async Task<IReadOnlyList<KafkaRecord>> ShouldHaveAsync(int records, TimeSpan? within = null) => await Assertions.ExpectCountAsync(records, within);
+    public async Task<IReadOnlyList<KafkaRecord>> ShouldHaveAsync(int records, TimeSpan? within = null)
+    {
+        CountedRecords counted = await Assertions.ExpectCountAsync(records, within);
+        if (counted.IsLarge)
+        {
+            _kafka.LargeCounts.Add(counted);
+        }
+
+        return counted;
+    }
 
     /// <inheritdoc cref="ShouldNotReceiveAsync(TimeSpan, string?, string?, Func{KafkaRecord, bool}?, IEnumerable{KeyValuePair{string, string?}}?)"/>
     [EditorBrowsable(EditorBrowsableState.Never)]
@@ -122,7 +131,10 @@ public sealed partial class KafkaTopic
         ShouldNotReceiveAsync(during, key, value, where, headers: null);
 
     /// <summary>Checks that no matching record arrives. Choose a duration in which it would certainly have arrived.</summary>
-    /// <remarks>It waits for pending writes as <see cref="ShouldHaveAsync"/> does. A missing topic or a delayed request adds a warning.</remarks>
+    /// <remarks>
+    /// It waits for pending writes as <see cref="ShouldHaveAsync"/> does. A record from those fails the cluster's reset or disposal, unless
+    /// the test expects it first. A missing topic or a delayed request adds a warning.
+    /// </remarks>
     /// <param name="during">How long to watch.</param>
     /// <param name="key">Its key; null matches any.</param>
     /// <param name="value">Its value; null matches any.</param>
@@ -142,7 +154,7 @@ public sealed partial class KafkaTopic
     internal async Task<Delivery> AppendAsync(ProducerRecord record, KeyHash usualHash)
     {
         TopicImage topic = await CreateIfMissingAsync(Math.Max((record.Partition ?? 0) + 1, _kafka.DefaultPartitions));
-        int partition = record.Partition ?? PartitionOf(topic, record.Key, usualHash);
+        int partition = record.Partition ?? await ChoosePartitionAsync(topic, record.Key, usualHash);
         if (partition < 0 || partition >= topic.Partitions.Length)
         {
             throw new InvalidOperationException(Report.NoPartition(_kafka.Client.Image.Topics, Name, partition));
@@ -161,7 +173,9 @@ public sealed partial class KafkaTopic
         long timestamp = record.Timestamp ?? _kafka.Clock.GetUtcNow().ToUnixTimeMilliseconds();
         try
         {
-            return await producer.ProduceAsync(record with { Partition = partition, Timestamp = timestamp });
+            Delivery delivery = await producer.ProduceAsync(record with { Partition = partition, Timestamp = timestamp });
+            _kafka.OwnRecords.Add(delivery.Partition, delivery.Offset, timestamp);
+            return delivery;
         }
         catch (KafkaException e) when (e.Error.IsRetriable())
         {
@@ -173,12 +187,35 @@ public sealed partial class KafkaTopic
         }
     }
 
-    private int PartitionOf(TopicImage topic, ReadOnlyMemory<byte>? key, KeyHash usualHash) => key switch
+    private async Task<int> ChoosePartitionAsync(TopicImage topic, ReadOnlyMemory<byte>? key, KeyHash usualHash)
     {
-        null => 0,
-        { } bytes when _kafka.ConfiguredHash is { } hash => KeyHashes.PartitionOf(bytes.Span, hash, topic.Partitions.Length),
-        { } bytes => _kafka.TrafficLog.Hashes.Choose(topic, bytes.Span, usualHash),
-    };
+        if (key is not { } bytes)
+        {
+            return 0;
+        }
+
+        if (_kafka.ConfiguredHash is { } configured)
+        {
+            return PartitionBy(configured);
+        }
+
+        KeyHash hash = _kafka.TrafficLog.Hashes.Choose(topic, usualHash);
+        int chosen = PartitionBy(hash);
+        int other = PartitionBy(hash == KeyHash.Crc32 ? KeyHash.Murmur2 : KeyHash.Crc32);
+
+        // Tests rely on their language's usual hash. A stored key overrides it only where the old value would survive compaction.
+        bool isCompacted = _kafka.LeaderReplicaOf(topic, other) is { Log.Config.CleanupCompact: true };
+        if (chosen == other || (hash == usualHash && !isCompacted))
+        {
+            return chosen;
+        }
+
+        return await HasKeyAsync(other) == true && await HasKeyAsync(chosen) == false ? other : chosen;
+
+        int PartitionBy(KeyHash candidate) => KeyHashes.PartitionOf(bytes.Span, candidate, topic.Partitions.Length);
+
+        Task<bool?> HasKeyAsync(int partition) => _kafka.StoredKeys.ContainsAsync(_kafka, topic, partition, bytes);
+    }
 
     private async Task<TopicImage> CreateIfMissingAsync(int partitions)
     {

@@ -35,6 +35,9 @@ internal sealed class PayloadPattern(byte[] bytes, PatternKind kind, PayloadForm
 
     public PayloadFormat Format => format;
 
+    /// <summary>Whether the test has chosen an encoding other than that of the registry's serializers.</summary>
+    public bool NamesEncoding => kind == PatternKind.Bytes || format == PayloadFormat.Unprefixed;
+
     /// <inheritdoc cref="ValuePattern.ComparesInstants"/>
     public bool ComparesInstants { get; init; }
 
@@ -86,6 +89,12 @@ internal sealed class PayloadPattern(byte[] bytes, PatternKind kind, PayloadForm
         if (kind == PatternKind.Json && Value.MatchesJson(actual))
         {
             return true;
+        }
+
+        if (kind == PatternKind.Text && _undecoded is null && _text.AsSpan().TrimStart() is ['{' or '[', ..] && Value.MatchesJson(actual))
+        {
+            _undecoded = $"The pattern {this} was compared as text, but as JSON it matches {KafkaRecord.Show(actual.ToArray())}. "
+                + "Use a predicate in where. Outside .NET, you can also pass an object instead of a string.";
         }
 
         if (bytes is [(byte)'{' or (byte)'[', ..] && !RecordLineWriter.IsText(actual))

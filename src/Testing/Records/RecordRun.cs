@@ -41,5 +41,5 @@ internal readonly record struct RecordRun(int Partition, RecordBatch Batch, long
         return records;
     }
 
-    private bool Covers(long offset) => offset >= From && offset < Until;
+    public bool Covers(long offset) => offset >= From && offset < Until;
 }

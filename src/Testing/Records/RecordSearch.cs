@@ -6,6 +6,9 @@ internal sealed class RecordSearch(WantedRecord wanted, RecordDecoding decoding,
     private const int PageBytes = 1 << 20;
     private const int PageRecords = 1000;
 
+    /// <summary>Selects records that it does not compare.</summary>
+    public Predicate<KafkaRecord> Skips { get; init; } = _ => false;
+
     public KafkaRecord? Found { get; private set; }
 
     /// <summary>How many records it has compared.</summary>
@@ -42,6 +45,7 @@ internal sealed class RecordSearch(WantedRecord wanted, RecordDecoding decoding,
 
     private async Task<bool> CompareAsync(List<KafkaRecord> page)
     {
+        page.RemoveAll(Skips);
         Count += page.Count;
         Found = await wanted.FindAsync(page);
         if (Found is null && keepsNearest)

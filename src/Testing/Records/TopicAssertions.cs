@@ -22,6 +22,7 @@ internal sealed class TopicAssertions(TestKafka kafka, TopicRange range, bool de
             ends = kafka.PartitionsOf(range.Topic) == 0 ? [] : kafka.LogsOf(range.Topic)?.Select(log => log.LogEndOffset).ToArray();
             return Task.FromResult(ends is null ? $"{range.Topic} has a partition without a running leader" : null);
         });
+        kafka.StartOffsets.Add(range.Topic, ends!);
         return ends!;
     }
 
@@ -29,6 +30,12 @@ internal sealed class TopicAssertions(TestKafka kafka, TopicRange range, bool de
     {
         var records = new CountedRecords(kafka, range, CreateDecoding(), maxKeptBytes);
         await records.AddAllAsync();
+        if (maxKeptBytes > 0 && records.Count > 0)
+        {
+            // The test gets the records, and judges them itself.
+            kafka.LateRecords.Accept(records.Reader.Covered);
+        }
+
         return records;
     }
 
@@ -54,7 +61,10 @@ internal sealed class TopicAssertions(TestKafka kafka, TopicRange range, bool de
         var patience = new Patience(within);
         if (await patience.UntilAsync(() => search.FindAsync(reader.ReadAsync())))
         {
-            return search.Found!;
+            KafkaRecord found = search.Found!;
+            kafka.LateRecords.Accept(found);
+            await new SerializerCheck(kafka, TopicRange.Of(found.Topic, found.Partition, found.Offset, found.Offset + 1), wanted).RunAsync();
+            return found;
         }
 
         string doubt = wanted.Doubt is null ? "" : $"\n{wanted.Doubt}";
@@ -64,26 +74,29 @@ internal sealed class TopicAssertions(TestKafka kafka, TopicRange range, bool de
     public async Task ExpectNoneAsync(WantedRecord unwanted, TimeSpan during)
     {
         var reader = new TopicReader(kafka, range);
-        var search = new RecordSearch(unwanted, CreateDecoding(unwanted), keepsNearest: false);
+        RecordSearch search = CreateAbsenceSearch(unwanted);
         await new Patience(during).UntilAsync(async () =>
         {
-            await CheckAsync(reader.ReadAsync());
+            await CheckAsync();
             return false;
         });
 
         // An unreadable partition may have the record.
-        var finality = new Finality(kafka, range, isAbsence: true);
-        await reader.RepeatUntilCompleteAsync(() => CheckUntilFinalAsync(finality, reader, CheckAsync));
+        if (reader.Problem is not null)
+        {
+            await reader.RepeatUntilCompleteAsync(CheckAsync);
+        }
+
         string assertion = $"The check that {range} has no record{unwanted}";
-        WarnOfDoubts(finality, assertion);
+        await FinishAbsenceAsync(reader, unwanted, assertion);
         if (unwanted.Doubt is { } doubt)
         {
             kafka.Warn($"{assertion} may prove nothing. {doubt}");
         }
 
-        async Task CheckAsync(IAsyncEnumerable<RecordRun> runs)
+        async Task CheckAsync()
         {
-            if (await search.FindAsync(runs))
+            if (await search.FindAsync(reader.ReadAsync()))
             {
                 throw new KafkaAssertionException(
                     $"A record{unwanted} has come to {range}, which it should not:\n  {search.Found}\n{OpenTransactions}".TrimEnd());
@@ -104,7 +117,16 @@ internal sealed class TopicAssertions(TestKafka kafka, TopicRange range, bool de
             throw Failure($"{wish}{outcome}.", reader, records.Kept, records.Count);
         }
 
-        WarnOfDoubts(finality!, $"The check that {range} has {Report.Count(count, "record")}");
+        string assertion = $"The check that {range} has {Report.Count(count, "record")}";
+        if (count == 0)
+        {
+            await FinishAbsenceAsync(reader, new WantedRecord(), assertion);
+            return records;
+        }
+
+        WarnOfDoubts(finality!, assertion);
+        kafka.LateRecords.Accept(reader.Covered);
+        await new SerializerCheck(kafka, reader.Covered, wanted: null).RunAsync();
         return records;
 
         async Task<bool> IsMetAsync()
@@ -115,8 +137,12 @@ internal sealed class TopicAssertions(TestKafka kafka, TopicRange range, bool de
                 return false;
             }
 
-            finality ??= new Finality(kafka, range, isAbsence: count == 0);
-            await CheckUntilFinalAsync(finality, reader, CheckAsync);
+            if (count > 0)
+            {
+                finality ??= new Finality(kafka, range, isAbsence: false);
+                await CheckUntilFinalAsync(finality, reader, CheckAsync);
+            }
+
             return reader.Problem is null;
         }
 
@@ -141,6 +167,36 @@ internal sealed class TopicAssertions(TestKafka kafka, TopicRange range, bool de
         await check(reader.ReadHiddenAsync());
     }
 
+    // An earlier absence has waited for its late record, which would otherwise still be in flight.
+    private RecordSearch CreateAbsenceSearch(WantedRecord unwanted) =>
+        new(unwanted, CreateDecoding(unwanted), keepsNearest: false) { Skips = kafka.LateRecords.Contains };
+
+    /// <summary>Waits for the writes that are in flight at the end of an absence, and notes an unwanted record among them.</summary>
+    private async Task FinishAbsenceAsync(TopicReader reader, WantedRecord unwanted, string assertion)
+    {
+        RecordSearch search = CreateAbsenceSearch(unwanted);
+        var finality = new Finality(kafka, range, isAbsence: true);
+        await Patience.RetryAsync(async () =>
+        {
+            await new Patience(Timeout.InfiniteTimeSpan).UntilAsync(IsDecidedAsync);
+            return search.Found is null ? reader.Problem : null;
+        });
+        if (search.Found is { } late)
+        {
+            kafka.LateRecords.Add(range, unwanted, late);
+            return;
+        }
+
+        WarnOfDoubts(finality, assertion);
+
+        async Task<bool> IsDecidedAsync()
+        {
+            bool isFinal = finality.IsReached();
+            bool isFound = await search.FindAsync(reader.ReadAsync()) || (isFinal && await search.FindAsync(reader.ReadHiddenAsync()));
+            return isFound || isFinal;
+        }
+    }
+
     private string ExplainDuplicate() =>
         kafka.Traffic.Any(request => request is { Api: Api.Produce, Fault: "LoseAnswer" or "CutAnswer" } && request.Topics.Contains(range.Topic))
             ? "\nA Produce response was lost. A producer without idempotence then stores its records again."
@@ -149,6 +205,10 @@ internal sealed class TopicAssertions(TestKafka kafka, TopicRange range, bool de
     private void WarnOfDoubts(Finality finality, string assertion)
     {
         finality.WarnOfDoubts(assertion);
+        if (kafka.StartOffsets.AreStale(range))
+        {
+            kafka.Warn($"{assertion} may prove nothing. Its start offsets are from before a restore or a deletion, so they hide new records. Take them again.");
+        }
 
         // This is no failure, because a correct application may never create its dead-letter topic.
         if (kafka.Client.LatestImage?.Topics is { } topics && !topics.TryGet(range.Topic, out TopicImage? _))

@@ -12,6 +12,13 @@ internal sealed record TopicRange(string Topic)
     /// <summary>The offset after the last one of each partition; null for no end.</summary>
     public IReadOnlyList<long>? Until { get; init; }
 
+    /// <summary>The records of one partition between two offsets.</summary>
+    public static TopicRange Of(string topic, int partition, long from, long until) =>
+        new(topic) { Partition = partition, From = [.. new long[partition], from], Until = [.. new long[partition], until] };
+
+    public bool Includes(KafkaRecord record) =>
+        record.Topic == Topic && Includes(record.Partition) && record.Offset >= StartOf(record.Partition) && record.Offset < EndOf(record.Partition);
+
     public bool Includes(int partition) => (Partition ?? partition) == partition;
 
     public long StartOf(int partition) => From.ElementAtOrDefault(partition);

@@ -49,6 +49,9 @@ internal sealed record WantedRecord
         return records.FindAll(HasAllParts) is { Count: > 0 } candidates ? await Condition.FindAsync(candidates) : null;
     }
 
+    /// <summary>Whether the record matches, apart from the condition.</summary>
+    public bool HasAllParts(KafkaRecord record) => HasKey(record) && HasHeaders(record) && HasValue(record);
+
     /// <summary>The records ordered by similarity: first those with the key, the value or the headers, then the newest.</summary>
     public IEnumerable<KafkaRecord> Nearest(IEnumerable<KafkaRecord> records) =>
         records.OrderByDescending(HasKey).ThenByDescending(HasValue).ThenByDescending(HasHeaders).ThenByDescending(record => record.Timestamp);
@@ -72,8 +75,6 @@ internal sealed record WantedRecord
         false => $" with a {part}",
         null => null,
     };
-
-    private bool HasAllParts(KafkaRecord record) => HasKey(record) && HasHeaders(record) && HasValue(record);
 
     private bool HasKey(KafkaRecord record) => Key?.Matches(record.KeyBytes, record.DecodedKey) ?? LacksKey != record.KeyBytes.HasValue;
 

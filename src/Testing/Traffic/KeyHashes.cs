@@ -1,4 +1,3 @@
-using System.IO.Hashing;
 using Compat.Client.Producing;
 using Compat.Replication.Metadata;
 using Compat.Wire;
@@ -17,14 +16,14 @@ internal sealed class KeyHashes(Action<string> warn)
     private readonly Lock _lock = new();
     private readonly Dictionary<Uuid, Usage> _topics = [];
 
-    /// <summary>The partition for a key of the test. The first key fixes the hash for its topic.</summary>
-    public int Choose(TopicImage topic, ReadOnlySpan<byte> key, KeyHash usual)
+    /// <summary>The hash for a key of the test. The first key fixes it for its topic.</summary>
+    public KeyHash Choose(TopicImage topic, KeyHash usual)
     {
         lock (_lock)
         {
             Usage usage = UsageOf(topic);
             usage.OfTest ??= usage.OfClients is [var only] ? only : usual;
-            return PartitionOf(key, usage.OfTest.Value, topic.Partitions.Length);
+            return usage.OfTest.Value;
         }
     }
 
@@ -62,7 +61,7 @@ internal sealed class KeyHashes(Action<string> warn)
     public static KeyHash Named(string name) => name == NameOf(KeyHash.Crc32) ? KeyHash.Crc32 : KeyHash.Murmur2;
 
     public static int PartitionOf(ReadOnlySpan<byte> key, KeyHash hash, int partitions) =>
-        hash == KeyHash.Crc32 ? (int)(Crc32.HashToUInt32(key) % (uint)partitions) : Partitioner.PartitionOf(key, partitions);
+        hash == KeyHash.Crc32 ? Partitioner.Crc32PartitionOf(key, partitions) : Partitioner.PartitionOf(key, partitions);
 
     private static string NameOf(KeyHash hash) => hash == KeyHash.Crc32 ? "consistent_random" : "murmur2_random";
 

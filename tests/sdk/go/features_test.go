@@ -63,6 +63,7 @@ func TestFeatureLossyPatternIsRefused(t *testing.T) {
 		"Value.status was not compared":         &order{ID: 1, status: "sent"},
 		"Value.id was not compared":             struct{ order }{},
 		"Value.lines.0.status was not compared": map[string]any{"lines": []order{{ID: 1, status: "sent"}}},
+		"Value.lines.0.id was not compared":     map[string]any{"lines": []struct{ id int }{{2}}},
 		"regular expression":                    map[string]any{"status": regexp.MustCompile("sent")},
 		"Match.Where":                           func() bool { return false },
 	} {

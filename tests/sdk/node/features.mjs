@@ -22,25 +22,17 @@ test('a pattern that JSON would lose is refused', () => withKafka(async (kafka) 
     await kafka.send('orders', { value: { id: 1 } });
     /** @type {import('compat-kafka').Match[]} */
     const matches = [
-        // @ts-expect-error
         { value: new Map([['id', 2]]) },
-        // @ts-expect-error
         { value: Promise.resolve({ id: 2 }) },
-        // @ts-expect-error
         { value: { id: () => false } },
-        // @ts-expect-error
         { value: { customer: { name: /a/ } } },
-        // @ts-expect-error
-        { value: { tags: new Set(['a']) } },
+        { value: { id: 1, name: /a/ } },
         // @ts-expect-error
         { key: Symbol('id') },
-        // @ts-expect-error
         { value: { id: 2n } },
-        // @ts-expect-error
         { headers: { trace: /a/ } },
         // @ts-expect-error
         { headers: () => false },
-        // @ts-expect-error
         { value: { toJSON: () => undefined } },
         { value: { lines: [{ name: /a/ }] } },
         { value: NaN },
@@ -114,7 +106,24 @@ test('a Map or NaN beside data matches only its JSON form, with a warning', (t) 
     await kafka.send('orders', { value: order });
     assert.equal((await kafka.expectRecord('orders', { value: order })).offset, 1);
     assert.match(warn.mock.calls[1].arguments[0], /value.total: NaN matched its JSON form null/);
-    await assert.rejects(kafka.expectNoRecord('orders', { value: order, withinMs: 0 }), TypeError);
+    await assert.rejects(kafka.expectNoRecord('orders', { value: order, withinMs: 0 }), assert.AssertionError);
+    await kafka.expectNoRecord('orders', { value: { ...order, id: 2 }, withinMs: 0 });
+    assert.match(warn.mock.calls[3].arguments[0], /value.total: NaN was compared as its JSON form null/);
+}));
+
+test('a member that JSON shortens does not match other data', () => withKafka(async (kafka) => {
+    await kafka.send('orders', { key: '1', value: { id: 1, status: 'failed', tags: { a: 1 } } });
+    for (const value of [{ id: 1, status: () => false }, { tags: new Set(['b']) }, { id: 1, tags: new Hidden() }]) {
+        await assert.rejects(kafka.expectRecord('orders', { value, withinMs: 0 }), /the JSON form of/);
+    }
+
+    await assert.rejects(kafka.expectRecord('orders', { key: '1', value: null, withinMs: 0 }), /Omit value to match any/);
+}));
+
+test('an absence warns of a predicate that returns nothing', () => withKafka({ strict: true }, async (kafka) => {
+    await kafka.send('orders', { value: { id: 1 } });
+    await kafka.expectNoRecord('orders', { value: (order) => order.error, withinMs: 0 });
+    await assert.rejects(kafka.expectNoRecord('orders', { value: (order) => { order.id === 1; }, withinMs: 0 }), /returns nothing/);
 }));
 
 test('a missed fault warns, or fails a strict test', async (t) => {

@@ -51,6 +51,23 @@ def test_none_hides_no_record(kafka: TestKafka) -> None:
         kafka.expect_record("users", key=None)
 
 
+def test_none_beside_a_key_names_any(kafka: TestKafka) -> None:
+    kafka.send("users", "active", key="1")
+    with pytest.raises(AssertionError, match="ANY"):
+        kafka.expect_record("users", None, key="1", within=0)
+
+
+@pytest.mark.kafka(strict=True)
+def test_absence_warns_of_a_predicate_that_returns_nothing(kafka: TestKafka) -> None:
+    def is_failed(order: Any) -> None:
+        order["status"].startswith("failed")
+
+    kafka.send("orders", {"status": "failed"})
+    kafka.expect_no_record("orders", lambda order: order.get("error") or None, within=0)
+    with pytest.raises(AssertionError, match="is_failed returns nothing"):
+        kafka.expect_no_record("orders", is_failed, within=0)
+
+
 def test_none_without_a_key_matches_any_value(kafka: TestKafka) -> None:
     kafka.send("users", "active", key="1")
     assert kafka.expect_record("users", ANY, key="1").value == "active"

@@ -162,7 +162,7 @@ public sealed class ExpectationTests(ControlApiTests.SharedServer server) : ICla
             await PassAsync("send", $"'value':'{new string('x', 1_000_000)}'");
         }
 
-        Assert.Equal("""{"records":null,"until":[35,0]}""", (await PassAsync("expect-count", "'count':35,'lazy':true")).ToJsonString());
+        Assert.Matches("""^{"records":null,"until":\[35,0],"bytes":350\d{5}}$""", (await PassAsync("expect-count", "'count':35,'lazy':true")).ToJsonString());
         Assert.Equal(35, (await PassAsync("expect-count", "'count':35"))["records"]!.AsArray().Count);
         Assert.Equal(3, (await PassAsync("read", "'from':[30],'until':[33]"))["records"]!.AsArray().Count);
         Assert.Equal(2, (await PassAsync("expect-record", "'where':''"))["candidates"]!.AsArray().Count);

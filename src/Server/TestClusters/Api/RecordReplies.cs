@@ -6,7 +6,7 @@ namespace Compat.Server.TestClusters.Api;
 internal sealed record RecordsReply(CountedRecords Records) : Reply;
 
 /// <summary>A count whose records are null. The client can read them up to these offsets.</summary>
-internal sealed record LargeCountReply(IReadOnlyList<RecordReply>? Records, IReadOnlyList<long> Until) : Reply;
+internal sealed record LargeCountReply(IReadOnlyList<RecordReply>? Records, IReadOnlyList<long> Until, long Bytes) : Reply;
 
 internal sealed record EndOffsetsReply(IReadOnlyList<long> Offsets) : Reply;
 

@@ -78,7 +78,9 @@ internal static class TopicRoutes
         }
 
         CountedRecords records = await topic.ExpectCountAsync(request.Count, within);
-        return request.Lazy == true && records.IsLarge ? new LargeCountReply(Records: null, records.Reader.Covered.Until!) : new RecordsReply(records);
+        return request.Lazy == true && records.IsLarge
+            ? new LargeCountReply(Records: null, records.Reader.Covered.Until!, records.Bytes)
+            : new RecordsReply(records);
     }
 
     private static Task<Reply> ExpectNoneAsync(HostedCluster cluster, RecordExpectation request)

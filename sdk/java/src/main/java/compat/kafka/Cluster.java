@@ -15,6 +15,7 @@ final class Cluster {
     private final boolean attached;
     private final Json options;
     private final Set<String> pending = new LinkedHashSet<>();
+    private final LargeCounts largeCounts = new LargeCounts();
     private boolean closed;
 
     private Cluster(Server server, Json description, boolean attached, Json options) {
@@ -43,6 +44,10 @@ final class Cluster {
     /** Returns null if number keys are sent as text. */
     String numberKeyFormat() {
         return options.text("numberKeyFormat");
+    }
+
+    LargeCounts largeCounts() {
+        return largeCounts;
     }
 
     Json currentState() {

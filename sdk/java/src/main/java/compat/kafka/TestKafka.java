@@ -55,6 +55,7 @@ public final class TestKafka implements AutoCloseable {
     @Override
     public void close() {
         if (!borrowed) {
+            cluster.largeCounts().load();
             cluster.close();
         }
     }
@@ -118,7 +119,7 @@ public final class TestKafka implements AutoCloseable {
     }
 
     public void compact(String topic) {
-        call("compact", Json.of("topic", topic));
+        removeRecords("compact", Json.of("topic", topic));
     }
 
     /** Writes a record, and creates a missing topic. */
@@ -152,7 +153,9 @@ public final class TestKafka implements AutoCloseable {
         if (result.has("records")) {
             return records(result);
         }
-        return new CountedRecords(count, () -> records(call("read", visible(topic, Json.of("until", result.list("until"))))));
+        var counted = new CountedRecords(count, () -> records(call("read", visible(topic, Json.of("until", result.list("until"))))));
+        cluster.largeCounts().add(counted, result.has("bytes") ? result.number("bytes") : 0);
+        return counted;
     }
 
     public void expectCommit(String group, String topic, int partition, long offset) {
@@ -281,7 +284,7 @@ public final class TestKafka implements AutoCloseable {
 
     /** Moves the brokers' clock forward, and returns its new time. */
     public Instant advanceClock(Duration duration) {
-        return Instant.ofEpochMilli(call("advance-clock", Json.of("ms", duration.toMillis())).number("now"));
+        return Instant.ofEpochMilli(removeRecords("advance-clock", Json.of("ms", duration.toMillis())).number("now"));
     }
 
     public Snapshot snapshot() {
@@ -295,12 +298,12 @@ public final class TestKafka implements AutoCloseable {
 
     /** Restarts the brokers with the data of a snapshot. */
     public void restore(Snapshot snapshot) {
-        call("restore", Json.of("snapshot", snapshot.id()));
+        removeRecords("restore", Json.of("snapshot", snapshot.id()));
     }
 
     /** Restarts the brokers with the data of a state file. */
     public void restore(Path file) {
-        call("restore", Json.of("path", file.toAbsolutePath().toString()));
+        removeRecords("restore", Json.of("path", file.toAbsolutePath().toString()));
     }
 
     public OptionalLong committed(String group, String topic, int partition) {
@@ -324,6 +327,11 @@ public final class TestKafka implements AutoCloseable {
 
     private Json call(String operation, Json body) {
         return cluster.call(operation, body, withinMs == null ? 0 : withinMs);
+    }
+
+    private Json removeRecords(String operation, Json body) {
+        cluster.largeCounts().load();
+        return call(operation, body);
     }
 
     private Json expect(String subject, Json body) {
