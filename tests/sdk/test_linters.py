@@ -8,6 +8,7 @@ from pathlib import Path
 from workspace import HERE, JUNIT, NODE_MODULES, QUICK_JVM, ROOT, SPRING, conda_tool
 
 PYTHON = ["sdk/python", "samples/python", *HERE.glob("*.py"), "tests/sdk/python", *ROOT.glob("scripts/*.py")]
+RELEASED = HERE / "released"
 
 
 def run(*command: object, folder: Path = ROOT) -> str:
@@ -26,12 +27,14 @@ def folders(language: str) -> list[Path]:
 
 def test_ruff() -> None:
     options = ["--no-cache", "--config", "sdk/python/ruff.toml"]
-    run(conda_tool("ruff"), "check", *options, *PYTHON)
-    run(conda_tool("ruff"), "format", "--diff", *options, *PYTHON)
+    run(conda_tool("ruff"), "check", *options, *PYTHON, RELEASED)
+    run(conda_tool("ruff"), "format", "--diff", *options, *PYTHON, RELEASED)
 
 
 def test_mypy() -> None:
-    run(sys.executable, "-m", "mypy", "--config-file", "sdk/python/mypy.ini", "--cache-dir", os.devnull, *PYTHON)
+    frozen = RELEASED.glob("*/*.py")
+    options = ["--config-file", "sdk/python/mypy.ini", "--cache-dir", os.devnull]
+    run(sys.executable, "-m", "mypy", *options, *PYTHON, *frozen)
 
 
 def test_eslint() -> None:
@@ -43,7 +46,7 @@ def test_typescript() -> None:
 
 
 def test_checkstyle() -> None:
-    run("checkstyle", "-c", "sdk/java/checkstyle.xml", *folders("java"))
+    run("checkstyle", "-c", "sdk/java/checkstyle.xml", *folders("java"), RELEASED)
 
 
 def test_javac(tmp_path: Path) -> None:
@@ -53,7 +56,7 @@ def test_javac(tmp_path: Path) -> None:
 
 
 def test_gofmt() -> None:
-    assert run("gofmt", "-d", *folders("go")) == ""
+    assert run("gofmt", "-d", *folders("go"), RELEASED) == ""
 
 
 def test_go_vet() -> None:

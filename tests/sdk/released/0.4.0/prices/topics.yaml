@@ -1,0 +1,1 @@
+topics: {prices: {partitions: 6}}
