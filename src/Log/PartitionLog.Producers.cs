@@ -57,15 +57,24 @@ public sealed partial class PartitionLog
         }
     }
 
+    /// <summary>The state of a producer that has no record at or after an offset; otherwise null.</summary>
+    public ProducerDescription? FindProducerIdleSince(long producerId, long offset)
+    {
+        lock (_lock)
+        {
+            return _producers.Find(producerId) is { } state && state.LastOffset < offset ? ProducerDescription.Of(state, _logStartOffset) : null;
+        }
+    }
+
     /// <summary>
     /// Refuses a producer's records until <see cref="ReleaseProducer"/>, so that a marker ends exactly the expected transaction. False if the
-    /// producer's state has changed or is held already.
+    /// transaction has ended or the producer is held already.
     /// </summary>
     public bool TryHoldProducer(ProducerDescription expected)
     {
         lock (_lock)
         {
-            if (_producers.Find(expected.ProducerId) is not { IsHeld: false } state || ProducerDescription.Of(state, _logStartOffset) != expected)
+            if (_producers.Find(expected.ProducerId) is not { IsHeld: false } state || !expected.IsInSameTransaction(ProducerDescription.Of(state, _logStartOffset)))
             {
                 return false;
             }

@@ -20,6 +20,10 @@ public readonly record struct ProducerDescription(
     long TransactionStartOffset,
     int DeletedSequence = -1)
 {
+    /// <summary>Whether two states of one producer have the same open transaction.</summary>
+    public bool IsInSameTransaction(ProducerDescription other) =>
+        ProducerEpoch == other.ProducerEpoch && TransactionStartOffset == other.TransactionStartOffset;
+
     internal static ProducerDescription Of(ProducerState state, long logStartOffset) => new(
         state.ProducerId,
         state.Epoch,

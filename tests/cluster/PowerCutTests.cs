@@ -19,6 +19,14 @@ public class PowerCutTests
     [Fact]
     public Task Offline_partitions_lagging_replicas_slow_coordinators_and_commits_beyond_the_end_cause_no_repair() => PassAsync(quick: 1, "--false-alarms");
 
+    [Fact]
+    public Task Missing_rights_elections_reassignments_and_late_responses_cause_no_repair() => PassAsync(quick: 1, "--lossless");
+
+    [Theory]
+    [InlineData("1")]
+    [InlineData("3")]
+    public Task A_producer_that_survives_a_loss_commits_only_whole_transactions(string brokers) => PassAsync(quick: 1, "--torn-transactions", "--brokers", brokers);
+
     [Theory]
     [InlineData("no-offset-repair", "skips [0-9]+ new records")]
     [InlineData("no-transaction-repair", "before read_committed consumers")]

@@ -75,6 +75,8 @@ internal enum Scenario
     RandomFaults,
     PowerCuts,
     FalseAlarms,
+    Lossless,
+    TornTransactions,
 }
 
 /// <summary>The names of mistakes.</summary>
@@ -146,7 +148,7 @@ internal sealed record Arguments
     public bool IsTwice { get; private init; }
 
     public static string Usage =>
-        $"compat-simulation [--seed N] [--seeds N | --seconds N] [--brokers N] [--power-cuts [--flush-topic] | --false-alarms] [--flush] [--mutant {string.Join('|', Mutants.All)}] [--until-failure] [--twice] [--verbose]";
+        $"compat-simulation [--seed N] [--seeds N | --seconds N] [--brokers N] [--power-cuts [--flush-topic] | --false-alarms | --lossless | --torn-transactions] [--flush] [--mutant {string.Join('|', Mutants.All)}] [--until-failure] [--twice] [--verbose]";
 
     /// <exception cref="FormatException">They are not understood.</exception>
     public static Arguments Parse(string[] args)
@@ -166,6 +168,8 @@ internal sealed record Arguments
                 "--flush-topic" => arguments with { IsTopicFlushed = true },
                 "--power-cuts" => arguments with { Scenario = Scenario.PowerCuts },
                 "--false-alarms" => arguments with { Scenario = Scenario.FalseAlarms },
+                "--lossless" => arguments with { Scenario = Scenario.Lossless },
+                "--torn-transactions" => arguments with { Scenario = Scenario.TornTransactions },
                 "--mutant" => arguments with { Mutant = Mutants.Parse(args[++index]) },
                 "--until-failure" => arguments with { IsUntilFailure = true },
                 "--twice" => arguments with { IsTwice = true },

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Compat.Simulation.PowerCuts;
+using Compat.Simulation.Repairing;
 
 namespace Compat.Simulation;
 
@@ -46,6 +47,8 @@ internal static class SeedRunner
         {
             Scenario.PowerCuts => new PowerCutRun(seed, arguments),
             Scenario.FalseAlarms => new FalseAlarmRun(seed, arguments),
+            Scenario.Lossless => new LosslessRun(seed, arguments),
+            Scenario.TornTransactions => new TornTransactionRun(seed, arguments),
             _ => new SimulationRun(seed, arguments),
         };
 
@@ -55,6 +58,8 @@ internal static class SeedRunner
         string Replay(int seed) => $"--seed {seed} --brokers {arguments.Brokers}{(arguments.IsFlushed ? " --flush" : "")}"
             + (arguments.Scenario == Scenario.PowerCuts ? " --power-cuts" : "")
             + (arguments.Scenario == Scenario.FalseAlarms ? " --false-alarms" : "")
+            + (arguments.Scenario == Scenario.Lossless ? " --lossless" : "")
+            + (arguments.Scenario == Scenario.TornTransactions ? " --torn-transactions" : "")
             + (arguments.IsTopicFlushed ? " --flush-topic" : "")
             + (arguments.Mutant == Mutant.None ? "" : $" --mutant {Mutants.NameOf(arguments.Mutant)}");
     }

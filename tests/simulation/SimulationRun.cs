@@ -154,11 +154,6 @@ internal sealed class SimulationRun : ISeedRun
             return e.Message;
         }
 
-        if (Story.Repairs > 0)
-        {
-            return "something was repaired, although no committed record was lost";
-        }
-
         Anomaly[] anomalies = [.. HistoryChecker.Check(_context.Recorder.History), .. TransactionChecker.Check(_context.Transactions)];
         return anomalies.Length == 0 ? null : string.Join("; ", anomalies.Take(5));
     }
@@ -262,6 +257,10 @@ internal sealed class SimulationRun : ISeedRun
             {
                 _checkedAt = _timeline.Now;
                 Invariant.CheckAll(_invariants, _context.Brokers);
+                if (_context.Mutant == Mutant.None)
+                {
+                    NoRepairWithoutLoss.Check(Story);
+                }
             }
         }
     }

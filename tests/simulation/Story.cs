@@ -1,3 +1,4 @@
+using Compat.Simulation.Invariants;
 using Compat.Simulation.Time;
 using Microsoft.Extensions.Logging;
 
@@ -15,9 +16,13 @@ internal sealed class Story(Timeline timeline, TextWriter? live)
     /// <summary>The number of repairs that brokers have logged.</summary>
     public int Repairs { get; private set; }
 
+    /// <summary>The log line of the first repair of any kind; null if there was none.</summary>
+    public string? FirstRepair { get; private set; }
+
     public void Tell(string who, string what)
     {
         Repairs += what.Contains("Coordinator: Repaired ", StringComparison.Ordinal) ? 1 : 0;
+        FirstRepair ??= NoRepairWithoutLoss.IsRepair(what) ? what : null;
         string line = $"{timeline.Elapsed.TotalSeconds,10:F4} {who,-10} {what}";
         live?.WriteLine(line);
         _lines.Enqueue(line);

@@ -64,6 +64,11 @@ internal sealed partial class AccessChecks
                 response.TransactionStates.ForEach(state => state.Topics.RemoveAll(topic => !rights.Sees(AclOperation.Describe, AclResourceType.Topic, topic.Topic)))));
         Add<ListTransactionsRequest, ListTransactionsResponse>(async (request, rights, handler) =>
         {
+            if (request.OpenTransactions.Count > 0 && !rights.MayToCluster(AclOperation.ClusterAction))
+            {
+                return await Deny(request, rights, OfCluster);
+            }
+
             ListTransactionsResponse response = (await handler.HandleAsync(request, rights.Context))!;
             response.TransactionStates.RemoveAll(state => !rights.Sees(AclOperation.Describe, AclResourceType.TransactionalId, state.TransactionalId));
             return response;

@@ -46,6 +46,12 @@ internal sealed class TransactionGate(
         foreach (Partition partition in partitions)
         {
             ErrorCode error = partition.Log.BeginVerification(producerId, epoch, isAdding, out TransactionVerification? verification);
+            if (error == ErrorCode.None && verification is null && !isAdding && Lost is not null)
+            {
+                // With protocol version 2, the epoch already shows that the write continues the open transaction.
+                error = await Lost.CheckInheritedAsync(partition, transactionalId, producerId);
+            }
+
             if (error != ErrorCode.None)
             {
                 errors[partition.TopicPartition] = error;

@@ -1,4 +1,5 @@
 using Compat.Coordination.Runtime;
+using Compat.Replication.Metadata;
 using Compat.Text.Patterns;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -25,6 +26,11 @@ public sealed partial class TransactionCoordinator
     /// <summary>ListTransactions: the transactional ids of all locally led partitions that pass the filters.</summary>
     public async ValueTask<ListTransactionsResponse> ListAsync(ListTransactionsRequest request)
     {
+        if (request.OpenTransactions.Count > 0)
+        {
+            return await JudgeAsync(request).ConfigureAwait(false);
+        }
+
         UserPattern? pattern = null;
         if (!string.IsNullOrEmpty(request.TransactionalIdPattern) && !UserPattern.TryParse(request.TransactionalIdPattern, PatternDialect.Re2, out pattern, out _))
         {
@@ -91,6 +97,22 @@ public sealed partial class TransactionCoordinator
             "resume-producer", (shard, state, turn) => shard.ResumeProducer(transactionalId, state, turn), static (_, error) => new AddPartitionsResult(error));
         AddPartitionsResult result = await Runtime.RunAsync(PartitionFor(transactionalId), decision, TransactionRecord.StateOf(former)).ConfigureAwait(false);
         return result.Error == ErrorCode.None;
+    }
+
+    /// <summary>Answers a <see cref="TransactionSurvey"/>.</summary>
+    private async Task<ListTransactionsResponse> JudgeAsync(ListTransactionsRequest request)
+    {
+        int partitions = Metadata.Image.Topics.TryGet(Topic, out TopicImage? topic) ? topic.Partitions.Length : 0;
+        if (request.Coordinators.Count == 0 || request.Coordinators.Count > partitions)
+        {
+            return request.Refuse(ErrorCode.InvalidRequest);
+        }
+
+        List<TransactionVerdict>[] shards = await Task.WhenAll(
+            from shard in request.Coordinators
+            let call = new TransactionShard.JudgeCall(request.OpenTransactions, shard.LeaderEpoch)
+            select Runtime.RunIfSureAsync(shard.Partition, TransactionShard.JudgeDecision, call).AsTask()).ConfigureAwait(false);
+        return new ListTransactionsResponse { Verdicts = TransactionSurvey.Combine(shards).ConvertAll(verdict => (sbyte)verdict) };
     }
 
     // Runs outside the shards, so that a slow pattern delays no transaction.

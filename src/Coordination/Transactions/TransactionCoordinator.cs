@@ -41,8 +41,8 @@ public sealed partial class TransactionCoordinator(
     /// <summary>Null if all commits take two phases.</summary>
     public OnePhaseCommits? OnePhase { get; init; }
 
-    /// <summary>The epochs in partitions, which loaded producers are compared with; null for no comparison.</summary>
-    public ProducerEpochs? Epochs { get; init; }
+    /// <summary>Searches the partitions for loaded producers; null for no comparison.</summary>
+    public ProducerSearch? Search { get; init; }
 
     /// <summary>InitProducerId with a transactional id: fences the previous producer, and gives the new one its id and epoch.</summary>
     public async Task<InitProducerIdResponse> InitProducerIdAsync(InitProducerIdRequest request, short version, CancellationToken cancellation)
@@ -60,22 +60,7 @@ public sealed partial class TransactionCoordinator(
         // If no producer id is available, the shard refuses only the requests that need one.
         await producerIds.PrepareAsync(cancellation).ConfigureAwait(false);
         int partition = PartitionFor(request.TransactionalId);
-        var call = new TransactionShard.InitCall(request, LoadedProducerId: null, RecordBatch.NoProducerEpoch);
-        if (Epochs is not null)
-        {
-            (ErrorCode error, long? loaded) = await Runtime.RunIfSureAsync(partition, TransactionShard.FindLoadedDecision, request.TransactionalId).ConfigureAwait(false);
-            if (error != ErrorCode.None)
-            {
-                return request.Refuse(error);
-            }
-
-            if (loaded is { } producerId)
-            {
-                call = new TransactionShard.InitCall(request, producerId, await Epochs.FindHighestAsync(producerId).ConfigureAwait(false));
-            }
-        }
-
-        InitProducerIdResponse response = await Runtime.RunIfSureAsync(partition, TransactionShard.InitDecision, call).ConfigureAwait(false);
+        InitProducerIdResponse response = await Runtime.RunIfSureAsync(partition, TransactionShard.InitDecision, request).ConfigureAwait(false);
         response.ErrorCode = ToClient(response.ErrorCode, version >= FencedErrorOfInitProducerId);
         return response;
     }
@@ -114,5 +99,6 @@ public sealed partial class TransactionCoordinator(
     public static ErrorCode ToClient(ErrorCode error, bool knowsFenced) =>
         error == ErrorCode.ProducerFenced && !knowsFenced ? ErrorCode.InvalidProducerEpoch : error;
 
-    private protected override ICoordinatorShard NewShard() => new TransactionShard(config, producerIds, markers, Metadata, Logger) { OnePhase = OnePhase };
+    private protected override ICoordinatorShard NewShard() =>
+        new TransactionShard(config, producerIds, markers, Metadata, Logger) { OnePhase = OnePhase, Search = Search };
 }

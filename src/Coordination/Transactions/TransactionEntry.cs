@@ -1,4 +1,6 @@
+using Compat.Coordination.Logs;
 using Compat.Coordination.Runtime;
+using Compat.Wire;
 
 namespace Compat.Coordination.Transactions;
 
@@ -11,8 +13,20 @@ internal sealed class TransactionEntry(TransactionShard shard, string transactio
 
     public TransactionState State { get; set; } = state;
 
-    /// <summary>The producer id that the shard was loaded with, whose latest epochs the log may have lost; null for a later entry.</summary>
-    public long? LoadedProducerId { get; set; }
+    /// <summary>The progress of comparing the loaded state, whose latest changes may be lost, with the partitions.</summary>
+    public SearchStatus Search { get; set; }
+
+    /// <summary>The transaction's partitions when the shard was loaded; null after the first search.</summary>
+    public IReadOnlySet<TopicPartition>? LoadedPartitions { get; set; }
+
+    /// <summary>The highest epoch that the latest search has found.</summary>
+    public ProducerInPartition? HighestInLogs { get; set; }
+
+    /// <summary>Whether a partition has a later epoch of the producer than the coordinator.</summary>
+    public bool HasLostEpochs => HighestInLogs is { } highest && highest.ProducerId == State.ProducerId && highest.Epoch > State.ProducerEpoch;
+
+    /// <summary>The verifications that leaders have requested from this coordinator.</summary>
+    public VerifiedPartitions Verified => field ??= new();
 
     /// <summary>The markers of the transaction that is ending; null if none is.</summary>
     public MarkersToWrite? Markers { get; set; }
@@ -26,7 +40,10 @@ internal sealed class TransactionEntry(TransactionShard shard, string transactio
     /// <summary>The open transaction has exceeded its timeout, or a delayed completion is due.</summary>
     public override void Ring(Turn turn) => shard.TimeOut(this, turn);
 
-    /// <summary>Holds a request until the transaction's markers are written.</summary>
+    /// <inheritdoc cref="TransactionShard.AwaitsSearch"/>
+    public bool AwaitsSearch(Turn turn) => shard.AwaitsSearch(this, turn);
+
+    /// <summary>Holds a request until the transaction's markers are written and the search has ended.</summary>
     public void Wait(WaitingRequest request, int maxWaitMs, Turn turn)
     {
         _waiting.Add(request);

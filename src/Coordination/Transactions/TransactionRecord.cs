@@ -48,10 +48,11 @@ internal sealed class TransactionRecord(string transactionalId, TransactionState
     public override void WriteValue(ref WireWriter writer)
     {
         bool hasTags = valueVersion >= 1;
+        short impliedEpoch = ImpliedPreviousEpoch(state!.ClientVersion, state.ProducerEpoch, state.Status);
         writer.WriteInt16(valueVersion);
         new TransactionLogValue
         {
-            ProducerId = state!.ProducerId,
+            ProducerId = state.ProducerId,
             PreviousProducerId = hasTags ? state.PreviousProducerId : RecordBatch.NoProducerId,
             NextProducerId = hasTags ? state.NextProducerId : RecordBatch.NoProducerId,
             ProducerEpoch = state.ProducerEpoch,
@@ -62,8 +63,16 @@ internal sealed class TransactionRecord(string transactionalId, TransactionState
             TransactionStartTimestampMs = state.StartMs,
             ClientTransactionVersion = state.ClientVersion,
             OnePhaseStartOffset = hasTags ? state.OnePhaseStartOffset : TransactionState.NoOffset,
+            PreviousProducerEpoch = hasTags && state.PreviousEpoch != impliedEpoch ? state.PreviousEpoch : RecordBatch.NoProducerEpoch,
+            IsCommitForbidden = hasTags && state.IsCommitForbidden,
         }.Write(ref writer, valueVersion);
     }
+
+    // Every end raises the epoch by one in protocol version 2, so these records need no tag and keep Kafka's bytes.
+    private static short ImpliedPreviousEpoch(short clientVersion, short epoch, TransactionStatus status) =>
+        clientVersion >= TransactionState.EpochBumpVersion && status is not (TransactionStatus.Empty or TransactionStatus.Ongoing)
+            ? (short)(epoch - 1)
+            : RecordBatch.NoProducerEpoch;
 
     private static List<TransactionLogValue.PartitionsSchema> PartitionsOf(TransactionState state) =>
     [
@@ -85,5 +94,9 @@ internal sealed class TransactionRecord(string transactionalId, TransactionState
         LastUpdateMs = value.TransactionLastUpdateTimestampMs,
         ClientVersion = value.ClientTransactionVersion,
         OnePhaseStartOffset = value.OnePhaseStartOffset,
+        PreviousEpoch = value.PreviousProducerEpoch != RecordBatch.NoProducerEpoch
+            ? value.PreviousProducerEpoch
+            : ImpliedPreviousEpoch(value.ClientTransactionVersion, value.ProducerEpoch, (TransactionStatus)value.TransactionStatus),
+        IsCommitForbidden = value.IsCommitForbidden,
     };
 }

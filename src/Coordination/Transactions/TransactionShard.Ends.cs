@@ -101,7 +101,9 @@ internal sealed partial class TransactionShard
             return null;
         }
 
-        if (step is { Error: ErrorCode.None, IsDone: false } && call.Request.Committed && state.Partitions.Contains(LostPartition))
+        // The commit of a transaction that the coordinator has lost looks like a retry, so the status does not matter.
+        bool isCurrent = call.Request.ProducerId == state.ProducerId && call.Request.ProducerEpoch == state.ProducerEpoch;
+        if (isCurrent && call.Request.Committed && (state.IsCommitForbidden || state.Partitions.Contains(LostPartition)))
         {
             // Clients abort after these errors and continue. Fencing would stop them permanently.
             step = new EndStep(call.ClientVersion >= TransactionState.EpochBumpVersion ? ErrorCode.TransactionAbortable : ErrorCode.UnknownProducerId);

@@ -24,6 +24,12 @@ internal sealed partial class TransactionShard
             return null;
         }
 
+        if (request.ClientVersion >= TransactionState.EpochBumpVersion)
+        {
+            // A leader that adds a partition does not verify it.
+            entry.Verified.Clear();
+        }
+
         ErrorCode error = Check(state, request);
         if (error != ErrorCode.None || (state.Status == TransactionStatus.Ongoing && request.Partitions.All(state.Partitions.Contains)))
         {
@@ -39,6 +45,7 @@ internal sealed partial class TransactionShard
 
         if (state.IsOver)
         {
+            entry.Verified.BeginTransaction();
             SetTimeout(entry, state.TimeoutMs, turn);
         }
 
@@ -51,6 +58,11 @@ internal sealed partial class TransactionShard
         if (answer.Error != ErrorCode.ConcurrentTransactions && request.Partitions.Any(partition => answer.Of(partition) != ErrorCode.None))
         {
             Confirm(request.TransactionalId, turn);
+        }
+
+        foreach (TopicPartition partition in request.Partitions.Where(partition => answer.Of(partition) == ErrorCode.None))
+        {
+            _transactions[request.TransactionalId].Verified.Add(partition, metadata.Image.Topics.Partition(partition)?.LeaderEpoch);
         }
 
         return answer;

@@ -8,23 +8,21 @@ namespace Compat.Coordination.Transactions;
 /// <summary>InitProducerId: a producer takes over a transactional id, or continues with it after an error (KIP-360).</summary>
 internal sealed partial class TransactionShard
 {
-    public static readonly WaitingDecision<TransactionShard, InitCall, InitProducerIdResponse> InitDecision = new(
+    public static readonly WaitingDecision<TransactionShard, InitProducerIdRequest, InitProducerIdResponse> InitDecision = new(
         "init-producer-id",
-        static (shard, call, reply, turn) => shard.Init(call, reply, turn),
-        static (call, error) => call.Request.Refuse(error));
+        static (shard, request, reply, turn) => shard.Init(request, reply, turn),
+        static (request, error) => request.Refuse(error));
 
-    // Not a query, because a snapshot does not know what was loaded.
-    public static readonly Decision<TransactionShard, string, LoadedProducer> FindLoadedDecision = new(
-        "find-loaded-producer",
-        static (shard, transactionalId, _) => new LoadedProducer(ErrorCode.None, shard._transactions.GetValueOrDefault(transactionalId)?.LoadedProducerId),
-        static (_, error) => new LoadedProducer(error, null));
-
-    private void Init(InitCall call, Reply<InitProducerIdResponse> reply, Turn turn)
+    private void Init(InitProducerIdRequest request, Reply<InitProducerIdResponse> reply, Turn turn)
     {
-        InitProducerIdRequest request = call.Request;
-        if (_transactions.ContainsKey(request.TransactionalId!))
+        if (_transactions.TryGetValue(request.TransactionalId!, out TransactionEntry? known))
         {
-            Decide(request.TransactionalId!, reply, (entry, later) => Init(entry, call, later), turn);
+            if (known.Search == SearchStatus.Partial)
+            {
+                known.Search = SearchStatus.Due;
+            }
+
+            Decide(request.TransactionalId!, reply, (entry, later) => Init(entry, request, later), turn);
             return;
         }
 
@@ -33,9 +31,8 @@ internal sealed partial class TransactionShard
             : request.Refuse(ErrorCode.CoordinatorLoadInProgress));
     }
 
-    private InitProducerIdResponse? Init(TransactionEntry entry, InitCall call, Turn turn)
+    private InitProducerIdResponse? Init(TransactionEntry entry, InitProducerIdRequest request, Turn turn)
     {
-        InitProducerIdRequest request = call.Request;
         TransactionState state = entry.State;
         bool isSameProcess = request.ProducerId != RecordBatch.NoProducerId;
         if (isSameProcess && !MayContinue(request, state))
@@ -56,28 +53,30 @@ internal sealed partial class TransactionShard
             return error == ErrorCode.None ? null : request.Refuse(error);
         }
 
-        return state.IsEnding ? null : NextEpoch(call, state, isSameProcess, turn);
+        return state.IsEnding ? null : NextEpoch(entry, request, isSameProcess, turn);
     }
 
-    private InitProducerIdResponse NextEpoch(InitCall call, TransactionState state, bool isSameProcess, Turn turn)
+    private InitProducerIdResponse NextEpoch(TransactionEntry entry, InitProducerIdRequest request, bool isSameProcess, Turn turn)
     {
-        InitProducerIdRequest request = call.Request;
+        TransactionState state = entry.State;
+        entry.Verified.Clear();
         int timeoutMs = request.TransactionTimeoutMs;
         short previousEpoch = isSameProcess ? state.ProducerEpoch : RecordBatch.NoProducerEpoch;
         bool isCurrent = !isSameProcess || request.ProducerEpoch == state.ProducerEpoch;
 
         // Partitions would reject an epoch that is given out again, or drop its records as duplicates.
-        bool hasLostEpochs = call.LoadedProducerId == state.ProducerId && call.EpochInLogs > state.ProducerEpoch;
-        if (isCurrent && (state.IsEpochExhausted || hasLostEpochs))
+        if (isCurrent && (state.IsEpochExhausted || entry.HasLostEpochs))
         {
             if (!producerIds.TryGenerate(out long producerId))
             {
                 return request.Refuse(ErrorCode.CoordinatorLoadInProgress);
             }
 
-            if (hasLostEpochs)
+            if (entry.HasLostEpochs)
             {
-                TransactionCoordinatorLog.ReplacedProducer(logger, request.TransactionalId!, state.ProducerId, call.EpochInLogs, state.ProducerEpoch);
+                int epochInLogs = entry.HighestInLogs!.Epoch;
+                turn.AfterCommit(new RepairMessage(() =>
+                    TransactionCoordinatorLog.ReplacedProducer(logger, entry.TransactionalId, state.ProducerId, epochInLogs, state.ProducerEpoch)));
             }
 
             return Begin(request, state.NextProducer(producerId, previousEpoch, timeoutMs, turn.NowMs), turn);
@@ -115,10 +114,4 @@ internal sealed partial class TransactionShard
     private static bool HasProducerId(InitProducerIdRequest request, TransactionState state) =>
         request.ProducerId == state.ProducerId
         || (request.ProducerId == state.PreviousProducerId && request.ProducerEpoch >= TransactionState.LastEpoch);
-
-    /// <summary>An InitProducerId request, with the highest epoch that partitions have for the loaded producer id.</summary>
-    internal sealed record InitCall(InitProducerIdRequest Request, long? LoadedProducerId, int EpochInLogs);
-
-    /// <summary>See <see cref="TransactionEntry.LoadedProducerId"/>.</summary>
-    internal sealed record LoadedProducer(ErrorCode Error, long? Id);
 }

@@ -17,6 +17,9 @@ internal sealed partial class TransactionShard(
     // The limit of expired ids removed in one turn, so that requests can run in between.
     private const int MaxExpired = 10_000;
 
+    // Longer than a search waits for other brokers.
+    private const int MaxSearchWaitMs = 3_000;
+
     private readonly Dictionary<string, TransactionEntry> _transactions = [];
     private readonly Dictionary<TransactionStatus, int> _counts = [];
 
@@ -48,9 +51,11 @@ internal sealed partial class TransactionShard(
     /// <inheritdoc/>
     public void ResumeAfterLoad(Turn turn)
     {
+        Search?.Invalidate();
         foreach (TransactionEntry entry in _transactions.Values)
         {
-            entry.LoadedProducerId = entry.State.ProducerId;
+            entry.Search = SearchStatus.Due;
+            entry.LoadedPartitions = entry.State.Partitions;
             if (entry.State.IsEnding)
             {
                 WriteMarkers(entry, turn);
@@ -127,7 +132,9 @@ internal sealed partial class TransactionShard(
         var request = new WaitingRequest<TResponse>(entry, reply, decide);
         if (!request.TryDecide(turn))
         {
-            entry.Wait(request, maxWaitMs, turn);
+            // A client's request must outlast the search, because its retry could start another one.
+            bool outlastsSearch = entry.Search == SearchStatus.Running && maxWaitMs == WaitingRequest.MaxWaitMs;
+            entry.Wait(request, outlastsSearch ? MaxSearchWaitMs : maxWaitMs, turn);
         }
     }
 

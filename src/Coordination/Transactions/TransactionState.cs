@@ -34,8 +34,7 @@ internal sealed record TransactionState
     public required short ProducerEpoch { get; init; }
 
     /// <summary>
-    /// The producer's epoch before it requested the current one, which allows a retry after a lost response. None if another process took over the transactional id. Not
-    /// logged.
+    /// The producer's epoch before it requested the current one, which allows a retry after a lost response. None if another process took over the transactional id.
     /// </summary>
     public short PreviousEpoch { get; init; } = RecordBatch.NoProducerEpoch;
 
@@ -59,6 +58,12 @@ internal sealed record TransactionState
 
     /// <summary>The partition's log end when the open transaction began, if it may commit in one phase. All earlier markers are below it.</summary>
     public long OnePhaseStartOffset { get; init; } = NoOffset;
+
+    /// <summary>
+    /// Whether a part of a transaction of this epoch is lost. It lasts until the next epoch, because the coordinator cannot tell which of
+    /// the epoch's transactions the producer is in.
+    /// </summary>
+    public bool IsCommitForbidden { get; init; }
 
     /// <summary>True if no transaction is open or ending.</summary>
     public bool IsOver => Status is TransactionStatus.Empty or TransactionStatus.CompleteCommit or TransactionStatus.CompleteAbort;
@@ -91,7 +96,8 @@ internal sealed record TransactionState
         Begin(producerId, epoch: 0, previousEpoch, timeoutMs, nowMs);
 
     /// <summary>Repeats the current id and epoch for a producer that missed the response.</summary>
-    public TransactionState SameEpoch(int timeoutMs, long nowMs) => Begin(ProducerId, ProducerEpoch, PreviousEpoch, timeoutMs, nowMs);
+    public TransactionState SameEpoch(int timeoutMs, long nowMs) =>
+        Begin(ProducerId, ProducerEpoch, PreviousEpoch, timeoutMs, nowMs) with { IsCommitForbidden = IsCommitForbidden };
 
     /// <summary>Adds partitions to the transaction, and opens one if necessary.</summary>
     public TransactionState Add(IEnumerable<TopicPartition> partitions, short clientVersion, long nowMs) => this with
@@ -121,6 +127,7 @@ internal sealed record TransactionState
             PreviousEpoch = clientVersion >= EpochBumpVersion ? ProducerEpoch : isFenced ? RecordBatch.NoProducerEpoch : PreviousEpoch,
             Status = isCommitted ? TransactionStatus.PrepareCommit : TransactionStatus.PrepareAbort,
             OnePhaseStartOffset = NoOffset,
+            IsCommitForbidden = IsCommitForbidden && !isBumped,
 
             // A client of version 2 may abort without knowing whether anything was written.
             StartMs = IsOver ? nowMs : StartMs,

@@ -30,7 +30,7 @@ internal sealed class WaitingRequest<TResponse>(TransactionEntry entry, Reply<TR
 
     public override bool TryDecide(Turn turn)
     {
-        if (decide(entry, turn) is not { } response)
+        if (entry.AwaitsSearch(turn) || decide(entry, turn) is not { } response)
         {
             return false;
         }

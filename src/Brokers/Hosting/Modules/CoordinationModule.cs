@@ -77,13 +77,13 @@ internal sealed class CoordinationModule
             node.Logger<TransactionCoordinator>())
         {
             OnePhase = new OnePhaseCommits(partition => replicas.TryGet(partition, out Partition? replica) ? replica : null),
-            Epochs = options.Repairs.HasFlag(Repairs.ProducerEpochs) ? new ProducerEpochs(logs) : null,
+            Search = options.Repairs.HasFlag(Repairs.ProducerEpochs) ? new ProducerSearch(logs) : null,
         };
         var participation = new TransactionParticipation(node.NodeId, Transactions, _participation, config.Brokers.RequestTimeout);
         LostTransactions? lost = null;
         if (options.Repairs.HasFlag(Repairs.Transactions))
         {
-            lost = new LostTransactions(Transactions, participation, logs, Endings.AppendAsync, node.Logger<TransactionCoordinator>());
+            lost = new LostTransactions(Transactions, logs, Endings.AppendAsync, () => storage.Context.VerifiesTransactions, node.Logger<TransactionCoordinator>());
             RepairSchedules.Add(new RepairSchedule(Transactions.Topic, lost.RepairAsync, node.Time, node.Logger<TransactionCoordinator>()));
         }
 

@@ -56,9 +56,8 @@ internal sealed class TransactionalProducer(
                 return error;
             }
 
-            // A request that was given up may be the last one that arrives. And which epoch a process had before is not in the coordinator's log, as in
-            // Kafka: another coordinator does not know the same question again.
-            _isDoubtful |= error == ErrorCode.NetworkException || isSameProcess;
+            // A request that was given up may be the last one that arrives.
+            _isDoubtful |= error == ErrorCode.NetworkException;
             await client.PauseAsync(10, 100);
         }
     }
