@@ -1,4 +1,5 @@
 using Compat.Client.Peers;
+using Compat.Replication.Metadata;
 using Compat.Simulation.Clients;
 using Compat.Simulation.Clients.Transactions;
 using Compat.Simulation.Invariants;

@@ -1,3 +1,4 @@
+using Compat.Replication.Metadata;
 using Compat.Simulation.Clients;
 using Compat.Simulation.Clients.Transactions;
 using Compat.Simulation.Nodes;
