@@ -85,6 +85,7 @@ public sealed partial class PartitionRegistry(
     private void ApplyLocked(MetadataDelta delta, MetadataImage image)
     {
         Load(image);
+        bool haveBrokersChanged = !ReferenceEquals(_environment.Cluster, image.Cluster);
         _environment.Cluster = image.Cluster;
         if (!_isRegistered && IsRegistered(image.Cluster))
         {
@@ -97,6 +98,14 @@ public sealed partial class PartitionRegistry(
         {
             ApplyConfig(resource, image);
         }
+        if (delta.Configs is not null)
+        {
+            // The internal topics are durable while any other topic is, even one without a replica here.
+            foreach (string name in TopicName.Internal)
+            {
+                ApplyConfig(ConfigResource.Topic(name), image);
+            }
+        }
         // Deletions come first, because a recreated topic needs its log's name.
         foreach (TopicImage topic in delta.Topics?.Deleted ?? [])
         {
@@ -105,6 +114,14 @@ public sealed partial class PartitionRegistry(
         foreach (TopicDelta topic in delta.Topics?.Changed ?? [])
         {
             ApplyTopic(topic, image);
+        }
+        if (haveBrokersChanged)
+        {
+            // Writes and deletions also wait for live followers outside the ISR. Fencing those changes no partition.
+            foreach (Partition partition in All.Where(each => each.IsLeader))
+            {
+                partition.AdvanceHighWatermark();
+            }
         }
         _listeners.ForEach(listener => listener.OnImageApplied(image));
     }
@@ -253,7 +270,6 @@ public sealed partial class PartitionRegistry(
         {
             Uuid directory = registration.DirectoryOf(options.BrokerId);
             PartitionLog log = logs.GetOrCreate(name, topicId, config, DirectoryIds.IsReserved(directory) ? Uuid.Zero : directory, IsLedElsewhere(registration));
-            options.OnLogOpened(log, () => Volatile.Read(ref _latest));
             var partition = new Partition(log, topicId, registration, _environment);
             TopicPartitions topic = _byId.GetOrAdd(topicId, static id => new TopicPartitions());
             topic.Set(name.Partition, partition);
@@ -414,7 +430,4 @@ public sealed record PartitionRegistryOptions(int BrokerId, Uuid IncarnationId, 
 
     /// <summary>Asks for another leader of a partition that has no disk space here. Returns at once.</summary>
     public Action<Handover> HandOver { get; init; } = _ => { };
-
-    /// <summary>Called before a replica's log is used, with the source of the newest image.</summary>
-    public Action<PartitionLog, Func<MetadataImage>> OnLogOpened { get; init; } = (_, _) => { };
 }
