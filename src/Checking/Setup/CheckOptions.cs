@@ -45,6 +45,9 @@ public sealed record CheckOptions
     /// <summary>The output topics. Without them, they are learned from the run without faults.</summary>
     public IReadOnlyList<string> Outputs { get; init; } = [];
 
+    /// <summary>The topics that are neither counted nor hit by faults, such as logs.</summary>
+    public IReadOnlyList<string> IgnoredTopics { get; init; } = [];
+
     /// <summary>The topics in which an input does not count as lost.</summary>
     public IReadOnlyList<string> DeadLetters { get; init; } = [];
 

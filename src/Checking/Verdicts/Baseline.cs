@@ -26,7 +26,7 @@ internal sealed partial class Baseline
         _copies = history.Inputs.ToLookup(input => input.Sample);
         _seenPlaces = [.. history.Sightings.Select(sighting => sighting.Place)];
         Places = FindPlaces();
-        Targets = [.. Places.Union(_seenPlaces.Where(IsOnTheWay).Order(StringComparer.Ordinal)).Except([History.Results])];
+        Targets = [.. Places.Union(Candidates.Where(IsOnTheWay)).Except([History.Results])];
         OutputDelay = Durations.Longest(
             history.Sightings.Join(history.Inputs, seen => seen.Input, input => input.Number, (seen, input) => seen.At - input.SentAt));
 
@@ -72,6 +72,8 @@ internal sealed partial class Baseline
     public bool CommitsTooLow => History.Inputs.GroupBy(input => input.Partition)
         .All(partition => partition.Count(input => input.State == InputState.Uncommitted) == 1);
 
+    private IEnumerable<string> Candidates => _seenPlaces.Except(_options.IgnoredTopics).Order(StringComparer.Ordinal);
+
     private TimeSpan LongestCommitGap =>
         Durations.Longest(History.CommitTimes.Zip(History.CommitTimes.Skip(1), (earlier, later) => later - earlier));
 
@@ -102,6 +104,12 @@ internal sealed partial class Baseline
     public bool MayHoldDeadLetters(string place, ClientFacts client) =>
         !Places.Contains(place) && (IsNamedDeadLetterTopic(place) || !(_seenPlaces.Contains(place) || IsInternal(place, client)));
 
+    /// <summary>A sentence that names the option to exclude a learned topic; empty if nothing else would show the work.</summary>
+    public string IgnoreAdvice(string place) =>
+        _options.Outputs.Count == 0 && History.IsTopic(place) && (Places.Count > 1 || _options.State is not null)
+            ? $" If {place} is only a log, add --ignore-topic {place}."
+            : "";
+
     /// <summary>Why no other run can be compared with this one; null if they can.</summary>
     public string? FindProblem()
     {
@@ -131,7 +139,7 @@ internal sealed partial class Baseline
                 return $"Without any fault, copies of sample record {input.Sample + 1} had {Fewest(input, place)} to {Most(input, place)} "
                     + $"outputs in {place}. The application loses or repeats records by itself, aggregates them, or drops those with "
                     + "a repeated field. Put a placeholder into every field that must be unique. For late outputs, raise --settle."
-                    + SpreadAdvice(input);
+                    + SpreadAdvice(input) + IgnoreAdvice(place);
             }
         }
 
@@ -193,8 +201,7 @@ internal sealed partial class Baseline
         List<string> places = [.. _options.Outputs.Distinct()];
         if (places.Count == 0)
         {
-            List<string> topics =
-                [.. _seenPlaces.Where(place => History.IsTopic(place) && !IsNamedDeadLetterTopic(place)).Order(StringComparer.Ordinal)];
+            List<string> topics = [.. Candidates.Where(place => History.IsTopic(place) && !IsNamedDeadLetterTopic(place))];
 
             // A service often consumes its own events.
             places = topics.FindAll(topic => _options.HasRequests ? !History.IsChangelog(topic) : !IsInternal(topic, Client));

@@ -357,5 +357,6 @@ internal sealed class Judge(History history, Baseline baseline, Reading reading,
     private Level LevelOf(Verdict verdict) => reading.WarnsOf == verdict ? Level.Warning : Level.Note;
 
     private string Counts(Input input, string place, int expected) =>
-        $"It has {Wording.Count(_comparison.CountOf(input, place), "output")} in {place}, and had {expected} without faults.";
+        $"It has {Wording.Count(_comparison.CountOf(input, place), "output")} in {place}, and had {expected} without faults."
+        + baseline.IgnoreAdvice(place);
 }

@@ -70,6 +70,8 @@ internal sealed class CheckCommand(ToolRun run)
         UsageException.ThrowIf(
             (Arguments.Has("post") || Arguments.Has("send")) && (Arguments.Has("ordered") || Arguments.Has("value-format")),
             "--ordered and --value-format need an input topic, so they do not work with --post or --send");
+        UsageException.ThrowIf(
+            Arguments.All("ignore-topic").Intersect(Arguments.All("output")).Any(), "--output and --ignore-topic must name different topics");
         var variables = new CommandVariables(Arguments.All("env"));
         string artifacts = Arguments.Text("artifacts") ?? Path.Combine(Path.GetTempPath(), $"check-report-{Path.GetRandomFileName()}");
         return new CheckOptions
@@ -86,6 +88,7 @@ internal sealed class CheckCommand(ToolRun run)
             Http = OpenStub(),
             State = Arguments.Text("state"),
             Outputs = Arguments.All("output"),
+            IgnoredTopics = Arguments.All("ignore-topic"),
             DeadLetters = Arguments.All("dead-letters"),
             Results = Arguments.Text("results"),
             Outage = Arguments.Text("outage"),

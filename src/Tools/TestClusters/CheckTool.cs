@@ -29,6 +29,7 @@ internal static class CheckTool
             Option.Value("value-format", "FORMAT", "the input topic's format; unprefixed is Avro or Protobuf without a schema id")
                 .Suggests([.. PayloadFormats.Names]),
             Option.Value("output", "TOPIC", "a topic of outputs; default: those of the run without faults").Repeated(),
+            Option.Value("ignore-topic", "TOPIC", "a topic whose records are no outputs, such as a log").Repeated(),
             Option.Value("results", "COMMAND", "prints one line for each output, such as a database query"),
             Option.Value("state", "COMMAND", "prints state without ids, such as totals, which faults must not change"),
             Option.Value("dead-letters", "TOPIC", "an input in this topic is reported, but not lost").Repeated(),

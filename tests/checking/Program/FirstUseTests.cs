@@ -48,10 +48,11 @@ public sealed class FirstUseTests
 
     [Fact]
     [Trait("Needs", "Time")]
-    public async Task Output_topic_that_the_client_does_not_create_ends_the_first_run_early()
+    public async Task Output_topic_that_the_client_does_not_create_is_named_while_the_check_still_waits()
     {
         using var check = new CheckCall();
-        await check.RunAsync(2, Worker("creates-no-topics"));
+        check.Start(Worker("creates-no-topics"));
+        await Wait.UntilAsync(() => check.Output.Contains("keeps waiting", StringComparison.Ordinal), "the hint");
         Assert.Matches("no output within .* add --output invoices", check.Output);
     }
 

@@ -85,6 +85,19 @@ public sealed class BaselineTests
     }
 
     [Fact]
+    public void Duplicate_in_a_log_topic_names_the_option_that_excludes_the_topic()
+    {
+        History usual = Complete.AlsoIn(History.Results, 0, 1, 2, 3);
+        History repeated = usual.AlsoIn("invoices", 1);
+        var options = Options with { Results = "query", IsExactlyOnce = true };
+        Assert.Contains("--ignore-topic invoices", Assert.Single(repeated.Judged(baseline: usual, options: options)).Evidence);
+
+        options = options with { IgnoredTopics = ["invoices"] };
+        Assert.Empty(repeated.Judged(baseline: usual, options: options));
+        Assert.Empty(new Baseline(usual, options).Targets);
+    }
+
+    [Fact]
     public void Regular_records_of_a_sink_count_beside_its_rows()
     {
         History history = Complete.AlsoIn(History.Results, 0, 1, 2, 3).AlsoIn("summaries", 3);
