@@ -5,7 +5,13 @@ namespace Compat.Checking;
 /// <summary>The result of a check, in each format.</summary>
 public sealed class CheckResult
 {
-    internal CheckResult(Report report) => Report = report;
+    private readonly bool _showsNotes;
+
+    internal CheckResult(Report report, bool showsNotes)
+    {
+        Report = report;
+        _showsNotes = showsNotes;
+    }
 
     /// <summary>0 if nothing failed, 1 after a failure, and 2 if the check could not judge.</summary>
     public int ExitCode => Report.ExitCode;
@@ -14,6 +20,9 @@ public sealed class CheckResult
     public bool HasArtifacts => Report.Scenarios.Any(scenario => scenario.LogFile is not null);
 
     internal Report Report { get; }
+
+    /// <summary>The problems and the summary for a terminal, not yet escaped.</summary>
+    public List<string> ToLines() => [.. TextReport.ProblemsOf(Report, _showsNotes), "", Report.Summary];
 
     /// <summary>The report for scripts.</summary>
     public string ToJson() => Report.ToJson();

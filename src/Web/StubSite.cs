@@ -47,7 +47,7 @@ public static class StubSite
             string content = await body.ReadToEndAsync();
             string target = Uri.UnescapeDataString($"{request.Path}{request.QueryString}");
             string text = request.HasFormContentType ? Uri.UnescapeDataString(content) : content;
-            return $"{target}\n{string.Join('\n', request.Headers.Values)}\n{text}";
+            return $"{target}\n{string.Join('\n', request.Headers.Values)}\n\n{text}";
         }
     }
 }

@@ -17,9 +17,9 @@ internal sealed class ShellCommands(IReadOnlyDictionary<string, string> variable
 
     /// <summary>Runs a command. What it starts in the background, such as a database, lives until the end of the run.</summary>
     /// <exception cref="CheckException">It failed.</exception>
-    public async Task RunAsync(string option, string line)
+    public async Task RunAsync(string option, string line, string? inputFile = null)
     {
-        ProcessTree process = Start(line);
+        ProcessTree process = Start(inputFile is null ? ChildCommand.InShell(line) : ChildCommand.InShell(line, inputFile));
         _actions.Add(process);
         var log = new CapturedText();
         Task reading = Task.WhenAll(log.ReadAsync(process.Output), log.ReadAsync(process.Error));
@@ -31,7 +31,7 @@ internal sealed class ShellCommands(IReadOnlyDictionary<string, string> variable
     /// <exception cref="CheckException">It failed, which is not the same as an empty output.</exception>
     public async Task<string> QueryAsync(string option, string line)
     {
-        await using ProcessTree process = Start(line);
+        await using ProcessTree process = Start(ChildCommand.InShell(line));
         var output = new CapturedText(MaxResultLength);
         var errors = new CapturedText();
         Task readingErrors = errors.ReadAsync(process.Error);
@@ -69,8 +69,8 @@ internal sealed class ShellCommands(IReadOnlyDictionary<string, string> variable
         }
     }
 
-    private ProcessTree Start(string line) =>
-        ProcessTree.Start(ChildCommand.InShell(line) with { Variables = variables, Streams = ChildStreams.Captured });
+    private ProcessTree Start(ChildCommand command) =>
+        ProcessTree.Start(command with { Variables = variables, Streams = ChildStreams.Captured });
 
     private async Task WaitAsync(string option, Task end, TimeSpan limit)
     {

@@ -37,6 +37,9 @@ internal sealed record History
     /// <summary>The exits without progress that ended the run; 0 if it ended otherwise.</summary>
     public int FatalExits { get; init; }
 
+    /// <summary>Whether the application has ever exited by itself.</summary>
+    public bool HasExited { get; init; }
+
     /// <summary>Whether the final stop needed a kill, so that the application could not write what it still held.</summary>
     public bool IsStopForced { get; init; }
 
@@ -130,4 +133,7 @@ internal sealed record Sighting(int Input, string Place, int Partition, long Off
 {
     /// <summary>Whether the application reads this topic itself, and has not committed the record.</summary>
     public bool IsPending { get; init; }
+
+    /// <summary>The output's content; null if it exceeds a limit or belongs to several inputs.</summary>
+    public Answer? Answer { get; init; }
 }

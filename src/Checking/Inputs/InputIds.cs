@@ -28,6 +28,10 @@ internal sealed partial class InputIds(Random random)
     private static readonly Regex[] Patterns = [Id(), Uuid(), Number()];
 
     private readonly ConcurrentDictionary<string, int> _inputs = new(StringComparer.OrdinalIgnoreCase);
+    private readonly ConcurrentDictionary<int, Placeholders> _values = new();
+
+    /// <summary>An input's values, which are added at the first call.</summary>
+    public Placeholders Of(int input) => _values.GetValueOrDefault(input) ?? Add(input);
 
     public Placeholders Add(int input)
     {
@@ -38,6 +42,7 @@ internal sealed partial class InputIds(Random random)
         }
         while (!_inputs.TryAdd(values.Number, input));
 
+        _values[input] = values;
         _inputs[values.Id] = input;
         _inputs[values.Uuid] = input;
         _inputs[values.Uuid.Replace("-", "", StringComparison.Ordinal)] = input;

@@ -1,3 +1,4 @@
+using Compat.Checking.Setup;
 using Compat.Client.Producing;
 using Compat.Operations.Records;
 
@@ -11,9 +12,10 @@ internal static class InputPlan
     public const int Partitions = 3;
     public const int Wave = Partitions;
     public const int WarmUp = 2 * Wave;
-    public const int Main = 10 * Wave;
     public const int ClosingWaves = 3;
-    public const int Total = WarmUp + Main + (ClosingWaves * Wave);
+
+    /// <summary>The number of inputs between the warm-up and the closing waves.</summary>
+    public static int MainOf(int total) => total - WarmUp - (ClosingWaves * Wave);
 
     /// <summary>The partition that all copies of a sample need; null if any will do.</summary>
     public static int? HomeOf(RecordLine encoded, bool hasFixedKey, int partitions)
@@ -36,7 +38,7 @@ internal static class InputPlan
         List<int> all = [.. Enumerable.Range(0, homes.Count)];
         int[] copies = new int[homes.Count];
         List<PlannedInput> plan = [];
-        while (plan.Count < Total)
+        while (plan.Count < CheckOptions.MaxCount)
         {
             int partition = used[plan.Count % used.Length];
             List<int> own = all.FindAll(each => (homes[each] ?? partition) == partition);

@@ -85,6 +85,25 @@ internal sealed class RecordCodec : IDisposable
         return Ids.FindIn(text.ToString());
     }
 
+    /// <summary>A record's value, decoded if it has a schema.</summary>
+    public string ValueOf(in Record record, string topic)
+    {
+        lock (_lock)
+        {
+            // The first decoder is for the key.
+            foreach (PayloadDecoder decoder in DecodersOf(topic).Skip(1))
+            {
+                decoder.Decode(record);
+                if (decoder.Kind != PayloadKind.Stored)
+                {
+                    return Encoding.UTF8.GetString(decoder.Text);
+                }
+            }
+        }
+
+        return Encoding.UTF8.GetString(record.Value);
+    }
+
     public void Dispose() => _registry.Dispose();
 
     private static string Spell(string option, string value) => option switch

@@ -10,7 +10,7 @@ namespace Compat.Checking.Inputs;
 /// <summary>The user's sample records. Placeholders are filled before parsing, so that <c>{number}</c> needs no quotes in JSON.</summary>
 internal sealed class Samples
 {
-    /// <summary>Later records are not used.</summary>
+    /// <summary>Later records are not used by default, so that each sample has three copies.</summary>
     public const int MaxCount = 15;
 
     private readonly string _path;
@@ -18,20 +18,20 @@ internal sealed class Samples
     private readonly List<bool> _hasFixedKey = [];
 
     /// <exception cref="CheckException">The records are not usable.</exception>
-    public Samples(string path, string text, bool needsIds = true)
+    public Samples(string path, string text, bool needsIds = true, int maxCount = MaxCount)
     {
         _path = path;
         _text = text;
         var ids = new InputIds(HostMachine.CreateRandom());
-        List<RecordLine> records = Parse(ids.Add(0), MaxCount + 1);
+        List<RecordLine> records = Parse(ids.Add(0), maxCount + 1);
         if (records.Count == 0)
         {
             throw new CheckException($$$"""{{{path}}} has no records. Write one on each line: {"key": "a", "value": {"id": "{id}"}}""");
         }
 
-        HasUnused = records.Count > MaxCount;
+        HasUnused = records.Count > maxCount;
         Topic = records[0].Topic ?? Path.GetFileNameWithoutExtension(path);
-        foreach (RecordLine record in records.Take(MaxCount))
+        foreach (RecordLine record in records.Take(maxCount))
         {
             Validate(record, ids, needsIds);
             _hasFixedKey.Add(TextOf(record.Key.Bytes) is { } key && ids.FindIn(key).Count == 0);
@@ -46,7 +46,8 @@ internal sealed class Samples
 
     public bool HasAnyFixedKey => _hasFixedKey.Contains(true);
 
-    public static Samples Read(string path, bool needsIds) => new(path, SavedText.Decode(HostMachine.ReadFile("--input", path)), needsIds);
+    public static Samples Read(string path, bool needsIds, int maxCount) =>
+        new(path, SavedText.Decode(HostMachine.ReadFile("--input", path)), needsIds, maxCount);
 
     public static string? TextOf(ReadOnlyMemory<byte>? bytes) => bytes is { } known ? Encoding.UTF8.GetString(known.Span) : null;
 

@@ -14,7 +14,7 @@ internal sealed class HttpOutputs(InputIds ids, RequestGate gate, Timeline timel
     /// <summary>The status for a request; null closes its connection.</summary>
     public async Task<int?> DecideAsync(string text)
     {
-        using var call = new Call([.. ids.FindIn(text)], _sightings, timeline);
+        using var call = new Call([.. ids.FindIn(text)], BodyOf(text), _sightings, timeline);
         await gate.RouteAsync(call);
         return (int?)await call.Status;
     }
@@ -28,7 +28,10 @@ internal sealed class HttpOutputs(InputIds ids, RequestGate gate, Timeline timel
     // A spread reads the count first, and the queue may grow after that.
     public History AddTo(History history) => history with { Sightings = [.. history.Sightings, .. _sightings.ToArray()] };
 
-    private sealed class Call(List<int> inputs, ConcurrentQueue<Sighting> sightings, Timeline timeline) : HeldRequest(timeline)
+    // An empty line ends the target and the headers.
+    private static string BodyOf(string text) => text.Split("\n\n", 2)[^1];
+
+    private sealed class Call(List<int> inputs, string body, ConcurrentQueue<Sighting> sightings, Timeline timeline) : HeldRequest(timeline)
     {
         private readonly TaskCompletionSource<HttpStatusCode?> _status = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -43,7 +46,8 @@ internal sealed class HttpOutputs(InputIds ids, RequestGate gate, Timeline timel
             if (sightings.Count <= OutputReader.MaxSightings)
             {
                 long position = sightings.Count;
-                inputs.ForEach(input => sightings.Enqueue(new Sighting(input, History.Http, 0, position, Timeline.Now)));
+                var answer = Answer.Of(body, inputs.Count, sightings.Count);
+                inputs.ForEach(input => sightings.Enqueue(new Sighting(input, History.Http, 0, position, Timeline.Now) { Answer = answer }));
             }
 
             NoteWrites("was accepted");

@@ -18,10 +18,12 @@ internal sealed class ResultOutputs(string command, ShellCommands commands, Inpu
         List<Sighting> found = [];
         foreach ((int index, string line) in lines.Index())
         {
-            foreach (int input in ids.FindIn(line))
+            HashSet<int> inputs = ids.FindIn(line);
+            var answer = Answer.Of(line, inputs.Count, found.Count);
+            foreach (int input in inputs)
             {
                 _firstSeen.TryAdd(input, now);
-                found.Add(new Sighting(input, History.Results, 0, index + 1, _firstSeen[input]));
+                found.Add(new Sighting(input, History.Results, 0, index + 1, _firstSeen[input]) { Answer = answer });
             }
 
             OutputReader.RequireRoom(found.Count);

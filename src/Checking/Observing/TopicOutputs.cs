@@ -107,9 +107,10 @@ internal sealed class TopicOutputs(
                     _unreadableDeadLetters++;
                 }
 
+                var answer = Answer.Of(codec.ValueOf(record, partition.Topic), inputs.Count, _sightings.Count);
                 foreach (int input in inputs)
                 {
-                    _sightings.Add(new Sighting(input, partition.Topic, partition.Partition, record.Offset, timeline.Now));
+                    _sightings.Add(new Sighting(input, partition.Topic, partition.Partition, record.Offset, timeline.Now) { Answer = answer });
                 }
 
                 _positions[partition] = record.Offset + 1;

@@ -30,6 +30,9 @@ internal sealed class CauseReport
 
     internal IReadOnlyList<Occurrence> Occurrences { get; }
 
+    /// <summary>Whether the terminal explains it unasked. Other notes are normal in at-least-once delivery.</summary>
+    internal bool IsProminent => Level != Level.Note || Example.Finding.Verdict == Verdict.AnswerDiffers;
+
     /// <summary>The occurrence that the reports explain in full.</summary>
     internal Occurrence Example => Occurrences[0];
 

@@ -28,6 +28,9 @@ internal sealed record FindingReport(
     private const int FirstSteps = 12;
     private const int LastSteps = 4;
 
+    /// <inheritdoc cref="Finding.Differences"/>
+    public IReadOnlyList<string> Differences { get; init; } = [];
+
     internal Cause? Cause { get; private init; }
 
     internal ClientLibrary? Library { get; private init; }
@@ -37,12 +40,16 @@ internal sealed record FindingReport(
         ? Wording.Shorten(Evidence.Split(". ")[0].TrimEnd('.'), MaxTextLength)
         : Title;
 
+    /// <summary>A finding that belongs to no run.</summary>
+    public static FindingReport Of(Finding finding) => Of(finding, new History { InputTopic = "" }, library: null);
+
     public static FindingReport Of(Finding finding, History history, ClientLibrary? library)
     {
         string verdict = finding.Verdict switch
         {
             Verdict.NotJudged => "not judged",
             Verdict.StateDiffers => "state differs",
+            Verdict.AnswerDiffers => "answered differently",
             _ => Report.NameOf(finding.Verdict),
         };
         string noun = NounOf(history);
@@ -55,8 +62,9 @@ internal sealed record FindingReport(
             finding.Cause?.Text,
             finding.Cause is null ? null : LibraryAdvice.For(library, finding.Cause),
             [.. finding.Inputs.Select(input => RecordOf(input, history.InputTopic))],
-            finding.Inputs is [var first, ..] ? TimelineOf(first, history) : [])
+            TimelineOf(StepsOf(finding, history)))
         {
+            Differences = finding.Differences,
             Cause = finding.Cause,
             Library = library,
         };
@@ -69,15 +77,24 @@ internal sealed record FindingReport(
 
     private static string? Cut(string? text) => text is null ? null : Wording.Shorten(text, MaxTextLength);
 
-    private static List<StepReport> TimelineOf(Input input, History history)
+    private static IEnumerable<Step> StepsOf(Finding finding, History history)
+    {
+        if (finding.Inputs is [var input, ..])
+        {
+            var sent = new Step(input.SentAt, StepKind.Input, $"The {NounOf(history)} was sent.");
+            return history.Steps.Where(step => step.Concerns(input)).Append(sent);
+        }
+
+        // A state does not show which input is concerned.
+        return finding.Verdict == Verdict.StateDiffers
+            ? history.Steps.Where(step => step.Kind is StepKind.Process or StepKind.Fault or StepKind.Reset)
+            : [];
+    }
+
+    private static List<StepReport> TimelineOf(IEnumerable<Step> events)
     {
         List<StepReport> steps =
-        [
-            .. history.Steps.Where(step => step.Concerns(input))
-                .Append(new Step(input.SentAt, StepKind.Input, $"The {NounOf(history)} was sent."))
-                .OrderBy(step => step.At)
-                .Select(step => new StepReport(Math.Round(step.At.TotalSeconds, 3), step.Kind, step.Text)),
-        ];
+            [.. events.OrderBy(step => step.At).Select(step => new StepReport(Math.Round(step.At.TotalSeconds, 3), step.Kind, step.Text))];
         int omitted = steps.Count - FirstSteps - LastSteps;
         if (omitted <= 1)
         {

@@ -126,7 +126,12 @@ internal static class HtmlReport
     {
         if (finding.Records is [var first, ..])
         {
-            page.Add($"""<pre>{first.ToString()}</pre><ol aria-label="Timeline">""");
+            page.Add($"<pre>{first.ToString()}</pre>");
+        }
+
+        if (finding.Timeline.Count > 0)
+        {
+            page.Add($"""<ol aria-label="Timeline">""");
             foreach (StepReport step in finding.Timeline)
             {
                 string kind = Report.NameOf(step.Kind);
@@ -137,6 +142,11 @@ internal static class HtmlReport
         }
 
         page.Add($"<p>{finding.Evidence}</p>");
+        if (finding.Differences.Count > 0)
+        {
+            page.Add($"<pre>{string.Join('\n', finding.Differences)}</pre>");
+        }
+
         if (finding.Records.Count > 1)
         {
             page.Add($"<details><summary>All {finding.Records.Count} records</summary>");

@@ -20,6 +20,9 @@ internal sealed record Report(string Command, IReadOnlyList<string> Observed, IR
 {
     public const string BaselineName = "no-faults";
 
+    /// <summary>Whether a signal ended the check.</summary>
+    public bool Interrupted { get; init; }
+
     public int ExitCode
     {
         get
@@ -29,12 +32,13 @@ internal sealed record Report(string Command, IReadOnlyList<string> Observed, IR
                 return 1;
             }
 
-            return CountOf(Outcome.NotJudged) > 0 || (FaultRuns == 0 && !IsBaselineOnly) ? 2 : 0;
+            return Interrupted || CountOf(Outcome.NotJudged) > 0 || (FaultRuns == 0 && !IsBaselineOnly) ? 2 : 0;
         }
     }
 
     public string Summary => ExitCode switch
     {
+        _ when Interrupted => $"The check was interrupted{Part(Outcome.Failed, "failed")}{Part(Outcome.Passed, "passed")}{Others}.",
         0 when IsBaselineOnly => "The run without faults passed. No fault was tested.",
         0 => $"No failure found in {Wording.Count(FaultRuns, "scenario")}{Others}. This does not prove that the application is correct.",
         1 => $"{Wording.Count(CountOf(Outcome.Failed), "scenario")} failed{Others}.",
@@ -49,7 +53,12 @@ internal sealed record Report(string Command, IReadOnlyList<string> Observed, IR
     private int FaultRuns => Scenarios.Count(scenario => scenario is { Name: not BaselineName, Outcome: not Outcome.Skipped });
 
     private string Others =>
-        Part(Outcome.Warning, "with warnings") + Part(Outcome.NotJudged, "not judged") + Part(Outcome.Skipped, "skipped") + MissedKills;
+        Part(Outcome.Warning, "with warnings") + Part(Outcome.NotJudged, "not judged") + Part(Outcome.Skipped, "skipped") + MissedKills
+        + ChangedAnswers;
+
+    private string ChangedAnswers => string.Concat(Problems
+        .Where(problem => problem.Example.Finding.Verdict == Verdict.AnswerDiffers)
+        .Select(problem => $"; answers differed in {Wording.List(problem.Scenarios)}"));
 
     private string MissedKills => string.Concat(Scenarios
         .Where(scenario => scenario.Kills is { } kills && kills.Hit < kills.Planned)
@@ -108,6 +117,9 @@ internal sealed record ScenarioReport(string Name, string Description, Outcome O
 
     [JsonIgnore]
     public bool NeedsAttention => Outcome is not (Outcome.Passed or Outcome.Skipped);
+
+    public static ScenarioReport NotJudged(string name, string description, string reason) =>
+        new(name, description, Outcome.NotJudged) { Findings = [FindingReport.Of(Finding.NotJudged(reason))] };
 
     public static Outcome OutcomeOf(IEnumerable<Finding> findings, bool isStrict)
     {

@@ -32,13 +32,12 @@ internal static class TextReport
         yield return $"Of {history.Inputs.Count} {(hasRequests ? "requests" : $"records in {history.InputTopic}")}, "
             + $"{string.Join(", ", counts)} in {Wording.List(baseline.Places)}.";
         string commits = hasRequests ? "" : $", and commits {Wording.Seconds(baseline.CommitInterval)}";
-        yield return $"Outputs took up to {Wording.Seconds(baseline.OutputDelay)}{commits}. "
-            + $"A missing output gets {Wording.Seconds(baseline.Settle)}.";
+        yield return $"Outputs took up to {Wording.Seconds(baseline.OutputDelay)}{commits}.";
     }
 
     /// <summary>Each problem once, after an empty line.</summary>
     public static IEnumerable<string> ProblemsOf(Report report, bool showsNotes) => report.Problems
-        .Where(problem => problem.Level != Level.Note || (showsNotes && problem.Occurrences.Any(each => !each.Scenario.NeedsAttention)))
+        .Where(problem => problem.IsProminent || (showsNotes && problem.Occurrences.Any(each => !each.Scenario.NeedsAttention)))
         .SelectMany(problem => DetailsOf(problem).Prepend(""));
 
     /// <summary>A scenario's findings. One whose problem is explained in another scenario refers to that one.</summary>
@@ -56,6 +55,8 @@ internal static class TextReport
         return [.. lines, .. Line("Fault", scenario.Kills?.ToString())];
     }
 
+    public static List<string> AdviceOf(CauseReport problem) => [.. Line("Likely cause", problem.LikelyCause), .. Line("Fix", problem.Fix)];
+
     private static List<string> DetailsOf(CauseReport problem)
     {
         IEnumerable<string> others = problem.Occurrences.Skip(1).Select(each => $"  Also in {each.Scenario.Name}: {each.Finding.Title}");
@@ -63,8 +64,7 @@ internal static class TextReport
         [
             .. EvidenceOf(problem.Example),
             .. others,
-            .. Line("Likely cause", problem.LikelyCause),
-            .. Line("Fix", problem.Fix),
+            .. AdviceOf(problem),
             .. FilesOf(problem.Example.Scenario),
         ];
     }
@@ -81,6 +81,7 @@ internal static class TextReport
             .. Line("Record", finding.Records is [var first, ..] ? first.ToString() : null),
             .. finding.Timeline.Select(step => $"  {step.Seconds,7:0.00} s  {step.Text}"),
             $"  {finding.Evidence}",
+            .. finding.Differences.Select(line => $"    {line}"),
         ];
         if (occurrence.ShowsLog)
         {

@@ -57,7 +57,8 @@ internal sealed partial class ApplicationStart(Stage stage, Baseline? baseline, 
             if (!hasHinted && now - start > EvidentAfter && MayNeedRequests())
             {
                 // This does not end the wait, because a consumer may open a port long before it subscribes.
-                stage.Hint?.Invoke($"The application has no consumer yet. {RequestAdvice}");
+                stage.Hint?.Invoke($"The application has no consumer yet, and gets {Wording.Seconds(limit)} to start one. "
+                    + "Only if it never reads a topic, add --post URL or --send COMMAND.");
                 hasHinted = true;
             }
 
@@ -79,7 +80,8 @@ internal sealed partial class ApplicationStart(Stage stage, Baseline? baseline, 
             : FailedConnection().IsMatch(stage.Application.Log.ToString());
     }
 
-    private bool MayNeedRequests() => !stage.Options.HasRequests && (IsConnected ? !HasConsumer : OnlyServesHttp());
+    private bool MayNeedRequests() =>
+        !stage.Options.HasRequests && !Client.Names.Contains(stage.Topic) && (IsConnected ? !HasConsumer : OnlyServesHttp());
 
     private bool OnlyServesHttp()
     {

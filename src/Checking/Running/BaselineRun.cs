@@ -17,10 +17,17 @@ internal sealed class BaselineRun(Stage stage, Action<string> status)
 
     private readonly Supervisor _supervisor = new(stage, baseline: null, status);
 
-    public Task<History> RecordAsync() => _supervisor.RecordAsync(async () =>
+    /// <param name="omitted">How many inputs after the warm-up are left out, as if the application had lost them.</param>
+    public Task<History> RecordAsync(int omitted = 0) => _supervisor.RecordAsync(async () =>
     {
         // The inputs must change the state, so it is read before them.
         await stage.Outputs.PollAsync();
+        if (stage.Observe().Sightings.Any(seen => seen.Place == History.Results))
+        {
+            throw new CheckException("--results prints the rows of --prepare before their inputs are sent, so it cannot show a loss. "
+                + "Select only the rows that the application has updated, for example with: where status = 'paid'");
+        }
+
         var obstacles = new ObstacleWatch(stage);
         await stage.Inputs.SendAsync(InputPlan.WarmUp);
         await RequireAcceptanceAsync();
@@ -33,7 +40,8 @@ internal sealed class BaselineRun(Stage stage, Action<string> status)
             await _supervisor.WatchAsync("the first commit", CommitLimit, obstacles.Guard(IsConsumed));
         }
 
-        await stage.Inputs.SendAsync(InputPlan.Total - InputPlan.WarmUp);
+        stage.Inputs.Omit(omitted);
+        await stage.Inputs.SendAsync(stage.Options.Count - InputPlan.WarmUp - omitted);
         await RequireAcceptanceAsync();
         await _supervisor.WatchAsync(
             "outputs and commits",
@@ -63,7 +71,7 @@ internal sealed class BaselineRun(Stage stage, Action<string> status)
         {
             throw new CheckException($"Without any fault, a request with sample {failed.Sample + 1} {failed.Response ?? "was not sent"}. "
                 + "Check its address, value and headers. Put a placeholder into every field that must be unique. "
-                + "If the application needs a topic to exist, name it with --output.");
+                + $"If the application needs a topic to exist, name it with --output. {RunDiagnosis.PrepareAdvice}");
         }
     }
 

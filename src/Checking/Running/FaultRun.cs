@@ -37,14 +37,16 @@ internal sealed class FaultRun(Stage stage, Baseline baseline, Action<string> st
     /// <summary>The scenario's previous run, if there was one.</summary>
     public FaultRun? Previous { get; init; }
 
-    /// <summary>How long before a periodic commit the next run should send its burst.</summary>
+    /// <summary>How long before its kill the next run should send its burst.</summary>
     public TimeSpan? NextLead { get; set; }
 
     /// <summary>Whether the application did not work even before the fault.</summary>
     public bool HasFailedEarly { get; private set; }
 
+    public int MainCount => InputPlan.MainOf(stage.Options.Count);
+
     /// <summary>The inputs that remain before the closing waves.</summary>
-    public int MainLeft => Math.Max(0, InputPlan.WarmUp + InputPlan.Main - stage.Inputs.Sent.Count(input => input.Poison is null));
+    public int MainLeft => Math.Max(0, InputPlan.WarmUp + MainCount - stage.Inputs.Sent.Count(input => input.Poison is null));
 
     /// <summary>A fault with a series of kills counts them here, because the application may not reach them all.</summary>
     public KillCount? Kills { get; set; }
@@ -57,9 +59,9 @@ internal sealed class FaultRun(Stage stage, Baseline baseline, Action<string> st
 
     public TimeSpan StepLimit => baseline.StepLimit;
 
-    public async Task<History> RecordAsync(Func<FaultRun, Task> fault, Reading reading, Confirmations confirmations)
+    public async Task<History> RecordAsync(Func<FaultRun, Task> fault, Reading reading, Confirmations confirmations, Action<string> suspect)
     {
-        var recovery = new Recovery(stage, baseline, Supervisor, reading, confirmations);
+        var recovery = new Recovery(stage, baseline, Supervisor, reading, confirmations, suspect);
         History history = await Supervisor.RecordAsync(RunAsync, CommitStartOffsetsAsync);
         return history with
         {
@@ -102,7 +104,7 @@ internal sealed class FaultRun(Stage stage, Baseline baseline, Action<string> st
         HashSet<int> held = [.. request.Writes.SelectMany(write => write.Inputs)];
 
         // An output may precede its input's acknowledgement, but every run has the same plan.
-        IEnumerable<Input> sent = baseline.History.Inputs.Take(InputPlan.WarmUp + InputPlan.Main - InputPlan.Wave);
+        IEnumerable<Input> sent = baseline.History.Inputs.Take(InputPlan.WarmUp + MainCount - InputPlan.Wave);
         List<Input> expected = [.. sent.Where(input => baseline.Fewest(input, Target!) > 0)];
         List<Input> seen = expected.FindAll(input => stage.Traffic.Gate.HasSeen(input.Number, Target!));
         ILookup<bool, Input> isHeld = seen.ToLookup(input => held.Contains(input.Number));

@@ -6,13 +6,17 @@ using Compat.Checking.Verdicts;
 namespace Compat.Checking.Running;
 
 /// <summary>The part of a run after its fault. It sends the closing waves, and waits only while something is amiss.</summary>
-internal sealed class Recovery(Stage stage, Baseline baseline, Supervisor supervisor, Reading reading, Confirmations confirmations)
+internal sealed class Recovery(
+    Stage stage, Baseline baseline, Supervisor supervisor, Reading reading, Confirmations confirmations, Action<string> suspect)
 {
     // A record in a retry topic gets this many settling times.
     private const int PendingFactor = 4;
+    private const int PauseFactor = 3;
 
     private static readonly TimeSpan WavePause = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan StateRest = TimeSpan.FromSeconds(1);
+
+    private readonly HashSet<Verdict> _announced = [];
 
     /// <summary>How long a missing output was awaited.</summary>
     public TimeSpan Waited { get; private set; } = baseline.Settle;
@@ -20,13 +24,16 @@ internal sealed class Recovery(Stage stage, Baseline baseline, Supervisor superv
     /// <inheritdoc cref="History.FirstLateInput"/>
     public int? FirstLateInput { get; private set; }
 
+    // Clients need several seconds to reconnect or to join their group again.
+    private TimeSpan LongPause => PauseFactor * baseline.Overdue;
+
     public async Task RunAsync()
     {
         await SendWavesAsync();
-        if (!await supervisor.WatchAsync("missing outputs", baseline.Settle, IsFinished))
+        if (!await WatchAsync("missing outputs", baseline.Settle, IsFinished))
         {
             await WaitForCommitsAsync();
-            if (confirmations.ConfirmsStall && IsStalled(stage.Observe()))
+            if (confirmations.ConfirmsStall && OpenFindings(stage.Observe()).Exists(IsStall))
             {
                 confirmations.ConfirmsStall = await WaitLongerAsync("a late recovery", Confirmations.StallLimit, IsFinished);
             }
@@ -35,18 +42,76 @@ internal sealed class Recovery(Stage stage, Baseline baseline, Supervisor superv
         // A repeated request may have caused new work since the last look.
         await stage.Inputs.FinishAsync();
         await stage.Outputs.ReadAllAsync();
-        await supervisor.WatchAsync("missing outputs", baseline.Settle, IsComplete);
+        await WatchAsync("missing outputs", baseline.Settle, IsComplete);
         if (confirmations.ConfirmsLoss && MayBeLate(stage.Observe()))
         {
             confirmations.ConfirmsLoss = await WaitLongerAsync("late outputs", Confirmations.LossLimit, history => !MayBeLate(history));
         }
+
+        // A row may pass through other values, such as "pending".
+        await supervisor.WatchAsync(
+            "the usual answers",
+            stage.Options.NeedsSameAnswers ? baseline.Settle : baseline.Overdue,
+            history => AnswerComparison.InOutputs(history, baseline).Count == 0);
     }
+
+    private static bool IsStall(Finding finding) => finding is { Level: Level.Failure, Verdict: Verdict.Stuck or Verdict.StateDiffers };
+
+    /// <summary>Waits for a condition, or until all that is amiss has a confirmed cause. It announces any other finding.</summary>
+    private Task<bool> WatchAsync(string what, TimeSpan limit, Func<History, bool> condition) => supervisor.WatchAsync(what, limit, history =>
+    {
+        if (condition(history))
+        {
+            return true;
+        }
+
+        if (supervisor.Quiet <= baseline.Overdue && !supervisor.KeepsExiting)
+        {
+            return false;
+        }
+
+        List<Finding> open = OpenFindings(history);
+        if (open.Find(finding => !confirmations.Covers(finding)) is { } unconfirmed)
+        {
+            Announce(unconfirmed);
+            return false;
+        }
+
+        // Outputs of the last wave show that the application is not merely pausing.
+        bool hasMovedOn = baseline.Places.Count > 0 && !Compare(history).Missing().Intersect(history.Inputs.TakeLast(InputPlan.Wave)).Any();
+        TimeSpan needed = hasMovedOn ? baseline.Overdue : LongPause;
+        if (open.Count == 0 || !HasArrived(history) || supervisor.Quiet <= needed)
+        {
+            return false;
+        }
+
+        Waited = needed;
+        return true;
+    });
+
+    private void Announce(Finding finding)
+    {
+        bool isOrdinaryPause = finding.Verdict == Verdict.Stuck && supervisor.Quiet <= LongPause && !supervisor.KeepsExiting;
+        if (isOrdinaryPause || !_announced.Add(finding.Verdict))
+        {
+            return;
+        }
+
+        string symptom = finding.Inputs.Count == 0 || baseline.Places.Count == 0
+            ? "The state differs."
+            : $"Outputs of {Wording.Count(finding.Inputs.Count, "input")} are missing.";
+        string cause = finding.Cause is null ? "" : $" Likely cause: {finding.Cause.Text}";
+        suspect(symptom + cause);
+    }
+
+    private List<Finding> OpenFindings(History history) => new Judge(history with { HasFaultHit = true }, baseline, reading, stage.Options)
+        .Decide().FindAll(finding => Finding.MayBeLateness(finding.Verdict, finding.Level));
 
     /// <summary>Returns false if the whole time has passed in vain.</summary>
     private async Task<bool> WaitLongerAsync(string what, TimeSpan limit, Func<History, bool> condition)
     {
         Waited = Durations.Longest(limit, baseline.Settle);
-        return await supervisor.WatchAsync($"{what}; --settle shortens this", Waited, condition) || supervisor.IsCrashLoop;
+        return await WatchAsync($"{what}; --settle shortens this", Waited, condition) || supervisor.IsCrashLoop;
     }
 
     // A client may need several attempts to recover. Only a later commit tells a loss from a stall.
@@ -55,10 +120,10 @@ internal sealed class Recovery(Stage stage, Baseline baseline, Supervisor superv
         for (int wave = 1; wave <= InputPlan.ClosingWaves; wave++)
         {
             await supervisor.WaitForReadingAsync();
-            await supervisor.WatchAsync("outputs", WavePause, history => IsComplete(history) && HasArrived(history) && IsWorking(history));
+            await supervisor.WatchAsync("outputs", WavePause, history => HasCaughtUp(history) && HasArrived(history) && IsWorking(history));
             if (wave == InputPlan.ClosingWaves && !await supervisor.WatchAsync("a recovery", baseline.Settle, IsWorking))
             {
-                FirstLateInput = InputPlan.Total - InputPlan.Wave;
+                FirstLateInput = stage.Options.Count - InputPlan.Wave;
             }
 
             await stage.Inputs.SendAsync(InputPlan.Wave);
@@ -98,6 +163,15 @@ internal sealed class Recovery(Stage stage, Baseline baseline, Supervisor superv
         return comparison.Missing().Count == 0 && comparison.Inconsistent().Count == 0;
     }
 
+    // The next wave need not wait for records that the consumer has left behind.
+    private bool HasCaughtUp(History history)
+    {
+        Comparison comparison = Compare(history);
+        return stage.Options.HasRequests
+            ? IsComplete(history)
+            : comparison.Missing().TrueForAll(input => input.IsSkipped || comparison.IsOvertaken(input));
+    }
+
     private bool IsFinished(History history)
     {
         Comparison comparison = Compare(history);
@@ -107,9 +181,6 @@ internal sealed class Recovery(Stage stage, Baseline baseline, Supervisor superv
         return IsComplete(history) && HasArrived(history) && comparison.HasSameState && isStateFinal
             && comparison.Unaccepted().TrueForAll(input => input.IsRefused);
     }
-
-    private bool IsStalled(History history) => new Judge(history with { HasFaultHit = true }, baseline, reading, stage.Options).Decide()
-        .Exists(finding => finding is { Level: Level.Failure, Verdict: Verdict.Stuck or Verdict.StateDiffers });
 
     // The application cannot hold a record that it has never fetched.
     private bool MayBeLate(History history)

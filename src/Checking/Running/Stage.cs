@@ -36,7 +36,7 @@ internal sealed class Stage : IAsyncDisposable
         Topic = options.HasRequests ? History.Requests : samples.Topic;
         Cancellation = cancellation;
         string applicationFolder = Path.Combine(_folder, "dir");
-        var placeholders = new Dictionary<string, string> { ["dir"] = applicationFolder, ["http"] = HttpUrl };
+        var placeholders = new Dictionary<string, string> { ["dir"] = applicationFolder, ["http"] = HttpUrl, ["bootstrap"] = Bootstrap };
         IReadOnlyDictionary<string, string> variables = options.Variables(kafka, placeholders);
         _codec = new RecordCodec(kafka.SchemaRegistryUrl, samples, options.ValueFormat, text => Hint?.Invoke(text), cancellation);
         Traffic = new ClientTraffic(Topic, new TopicNames(kafka), _codec, Timeline);
@@ -80,6 +80,12 @@ internal sealed class Stage : IAsyncDisposable
     public ClientFacts Client => Traffic.Profile.Facts;
 
     public bool IsReading => Application.IsStarted && Inputs.IsReady;
+
+    /// <summary>Whether the application has logged an input's id, and so could decode the input.</summary>
+    public bool HasLoggedId => _codec.Ids.FindIn(Application.Log.ToString()).Count > 0;
+
+    // Many applications take only one address. Their clients learn the other brokers from that one.
+    private string Bootstrap => Kafka.BootstrapServers.Split(',')[0];
 
     private string HttpUrl => Options.Http?.Url ?? AddressPlaceholders.Http;
 
@@ -126,7 +132,7 @@ internal sealed class Stage : IAsyncDisposable
         }
 
         string[] inputTopics = Options.HasRequests ? [] : [Topic];
-        foreach (string topic in Options.Outputs.Concat(Options.DeadLetters).Concat(inputTopics).Where(IsMissing))
+        foreach (string topic in Options.Outputs.Concat(Options.DeadLetters).Concat(Options.OtherTopics).Concat(inputTopics).Where(IsMissing))
         {
             try
             {
@@ -142,6 +148,14 @@ internal sealed class Stage : IAsyncDisposable
         _isObserving = true;
 
         bool IsMissing(string topic) => Kafka.PartitionsOf(topic) == 0;
+    }
+
+    /// <summary>Runs the command of <c>--prepare</c>. The application has started, so its tables and its API exist.</summary>
+    public async Task PrepareRowsAsync(string command)
+    {
+        string file = Path.Combine(_folder, "inputs.jsonl");
+        _storage.WriteAllBytes(file, InputListing.Of(Inputs, _codec.Ids, Options.Count), flush: false);
+        await Commands.RunAsync("--prepare", command, file);
     }
 
     public Task DelayAsync(TimeSpan time) => Task.Delay(time, HostMachine.Time, Cancellation);
@@ -231,13 +245,15 @@ internal sealed class Stage : IAsyncDisposable
         return settings;
     }
 
-    private string FillAddresses(string word) => AddressPlaceholders.Fill(word, Kafka.BootstrapServers, HttpUrl);
+    private string FillAddresses(string word) => AddressPlaceholders.Fill(word, Bootstrap, HttpUrl);
 
     private IInputs CreateInputs(Samples samples, IReadOnlyDictionary<string, string> variables)
     {
         if (Options.HasRequests)
         {
-            ICaller caller = Options.Post is { } url ? new HttpCaller(url) : new CommandCaller(Options.Send!, variables, _folder);
+            ICaller caller = Options.Post is { } url
+                ? new HttpCaller(url, Options.Method)
+                : new CommandCaller(Options.Send!, variables, _folder);
             return new RequestInputs(caller, samples, _codec.Ids, Timeline, Cancellation);
         }
 

@@ -1,6 +1,5 @@
 using Compat.Checking.Applications;
 using Compat.Checking.Histories;
-using Compat.Checking.Inputs;
 using Compat.Checking.Setup;
 using Compat.Checking.Verdicts;
 using Compat.Client.Admin;
@@ -34,6 +33,7 @@ internal sealed class Supervisor(Stage stage, Baseline? baseline, Action<string>
     private TimeSpan _firstExitAt;
     private int _progress;
     private int _exits;
+    private bool _hasExited;
     private bool _isStarting;
 
     /// <summary>The time since the last progress, input or start, without the time for which a broker has held a join.</summary>
@@ -43,6 +43,9 @@ internal sealed class Supervisor(Stage stage, Baseline? baseline, Action<string>
     public bool IsCrashLoop => !stage.Application.IsStarted
         && _exits >= (stage.Client.GroupType == GroupView.Share ? MaxExitsInShareGroup : MaxExits)
         && _startedAt - _firstExitAt >= (baseline?.Settle ?? TimeSpan.Zero);
+
+    /// <summary>Each restart resets <see cref="Quiet"/>, so only this shows the beginning of a crash loop.</summary>
+    public bool KeepsExiting => _exits >= MaxExits;
 
     private TimeSpan StopLimit => Durations.Longest(Baseline.DefaultSettle, baseline?.Settle ?? stage.Options.Settle ?? default);
 
@@ -60,6 +63,13 @@ internal sealed class Supervisor(Stage stage, Baseline? baseline, Action<string>
             stage.Application.NeedsGroupSignal = baseline?.History.NeedsGroupSignal;
             await new ApplicationStart(stage, baseline, status).RunAsync();
             await WaitForOwnConsumerAsync();
+            if (stage.Options.Prepare is { } prepare)
+            {
+                status("running --prepare");
+                await stage.PrepareRowsAsync(prepare);
+                Forgive();
+            }
+
             await steps();
             await stage.Inputs.FinishAsync();
             int fatalExits = IsCrashLoop ? _exits : 0;
@@ -71,6 +81,7 @@ internal sealed class Supervisor(Stage stage, Baseline? baseline, Action<string>
             {
                 Client = stage.Client with { Library = stage.Client.Library?.Refine(stage.Application.Log.ToString(), HasPackage) },
                 FatalExits = fatalExits,
+                HasExited = _hasExited,
                 IsStopForced = !isClean,
             };
         }
@@ -103,6 +114,7 @@ internal sealed class Supervisor(Stage stage, Baseline? baseline, Action<string>
             await stage.Application.RemoveExitedAsync();
             _firstExitAt = _exits == 0 ? stage.Timeline.Now : _firstExitAt;
             _exits++;
+            _hasExited = true;
             await stage.DelayAsync(Durations.Shorter(RestartPause * _exits, LongestRestartPause));
         }
 
@@ -192,7 +204,7 @@ internal sealed class Supervisor(Stage stage, Baseline? baseline, Action<string>
     {
         int progress = history.Inputs.Count(input => input.State != InputState.Uncommitted)
             + CountOutputs(history)
-            + Math.Min(history.StateChanges, InputPlan.Total);
+            + Math.Min(history.StateChanges, CheckOptions.MaxCount);
         if (progress <= _progress)
         {
             return false;

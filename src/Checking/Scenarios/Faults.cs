@@ -75,20 +75,6 @@ internal static class Faults
         }
     }
 
-    public static async Task KillAfterInputAsync(FaultRun run)
-    {
-        await run.Stage.Inputs.SendAsync(InputPlan.Main / 2);
-        if (await WaitAsync(run, run.StepLimit, () => CountMainArrivals(run) >= InputPlan.Wave))
-        {
-            await KillBetweenInputsAsync(run, "The application was killed directly after it had received inputs.");
-        }
-    }
-
-    public static Task KillNewGroupAsync(FaultRun run) =>
-        KillBetweenInputsAsync(run, "The application was killed before its group had committed an input.");
-
-    public static Task KillAfterCommitAsync(FaultRun run) => new CommitKills(run).RunAsync();
-
     public static async Task KillBeforeCommitAsync(FaultRun run)
     {
         using HeldRequest held = await run.CatchAsync(run.IsCommit);
@@ -153,7 +139,7 @@ internal static class Faults
 
     public static async Task PoisonAsync(FaultRun run)
     {
-        List<Input> poison = await ((TopicInputs)run.Stage.Inputs).SendWithPoisonAsync(InputPlan.Main);
+        List<Input> poison = await ((TopicInputs)run.Stage.Inputs).SendWithPoisonAsync(run.MainCount);
         if (await run.WaitForFetchAsync(poison))
         {
             run.Hit($"The inputs included {Wording.Count(poison.Count, "poison record")}.");
@@ -164,7 +150,7 @@ internal static class Faults
 
     public static async Task KillInOutageAsync(FaultRun run)
     {
-        await CommitKills.ApproachAsync(run, OutageBeforeCommit);
+        await PeriodicCommitKills.ApproachAsync(run, OutageBeforeCommit);
         Task outage = RunOutageAsync(run);
         await run.SendSlowlyAsync(Task.WhenAny(outage, run.Stage.DelayAsync(OutageBeforeCommit + Hold)));
         if (outage.IsCompleted)
@@ -212,16 +198,7 @@ internal static class Faults
         }
     }
 
-    private static int CountMainArrivals(FaultRun run) => run.Stage.Inputs.Sent.Skip(InputPlan.WarmUp).Count(input => input.HasArrived);
-
-    // The remaining inputs follow before the restart. The dead instance's last fetch must not get them.
-    private static async Task KillBetweenInputsAsync(FaultRun run, string text)
-    {
-        await run.Stage.Application.KillAsync();
-        run.Hit(text);
-        await run.Stage.ClearInstanceAsync();
-        await run.Stage.DelayAsync(Hold);
-    }
+    public static int CountMainArrivals(FaultRun run) => run.Stage.Inputs.Sent.Skip(InputPlan.WarmUp).Count(input => input.HasArrived);
 
     private static async Task RunOutageAsync(FaultRun run)
     {
@@ -264,7 +241,7 @@ internal static class Faults
     }
 
     /// <summary>Unlike the supervisor's waits, it does not restart the application.</summary>
-    private static async Task<bool> WaitAsync(FaultRun run, TimeSpan limit, Func<bool> condition)
+    public static async Task<bool> WaitAsync(FaultRun run, TimeSpan limit, Func<bool> condition)
     {
         TimeSpan deadline = run.Stage.Timeline.Now + limit;
         while (!condition() && run.Stage.Timeline.Now < deadline)

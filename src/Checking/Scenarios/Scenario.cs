@@ -20,13 +20,16 @@ internal sealed record Scenario(string Name, string Description, Func<FaultRun, 
             Runs = baseline => baseline.MayHaveWorkerPool() ? CommitKills.FewRuns : 1,
         },
         new("kill-after-output", "a crash directly after an output", Faults.KillAfterOutputAsync, Need.NoCommits, Need.Producer),
-        new("kill-after-input", "a crash directly after inputs have arrived", Faults.KillAfterInputAsync, Need.NoCommits),
-        new("kill-after-commit", "crashes directly after commits", Faults.KillAfterCommitAsync, Need.AnyCommits)
+        new("kill-after-input", "a crash directly after inputs have arrived", InputKills.RunAsync, Need.NoCommits)
+        {
+            Runs = InputKills.RunsFor,
+        },
+        new("kill-after-commit", "crashes directly after commits", CommitKills.RunAsync, Need.AnyCommits)
         {
             Runs = CommitKills.RunsFor,
         },
         new("kill-before-commit", "a crash before a commit takes effect", Faults.KillBeforeCommitAsync, Need.AnyCommits),
-        new("new-group", "a crash before the group's first commit", Faults.KillNewGroupAsync, Need.InputTopic, Need.Commits)
+        new("new-group", "a crash before the group's first commit", InputKills.KillNewGroupAsync, Need.InputTopic, Need.Commits)
         {
             HasNewGroup = true,
         },
@@ -77,6 +80,10 @@ internal sealed record Scenario(string Name, string Description, Func<FaultRun, 
 
     /// <summary>How often the fault runs for each target, unless the scenario ends early.</summary>
     public Func<Baseline, int> Runs { get; init; } = _ => 1;
+
+    /// <summary>Why it does not apply to an application; null if it does.</summary>
+    public string? SkipReasonFor(Baseline baseline, CheckOptions options) =>
+        Array.Find(Needs, need => !need.IsMet(baseline, options))?.SkipReason;
 
     /// <summary>The <see cref="FaultRun.Target"/> of each of its runs.</summary>
     public List<string?> TargetsFor(Baseline baseline)

@@ -1,4 +1,5 @@
 using Compat.Checking.Applications;
+using Compat.Checking.Inputs;
 using Compat.Operations.Records;
 using Compat.Platform.Files;
 using Compat.Platform.Processes;
@@ -12,7 +13,7 @@ internal sealed class CommandCaller(string line, IReadOnlyDictionary<string, str
 
     public Task<bool?> ProbeAsync(CancellationToken cancellation) => Task.FromResult<bool?>(null);
 
-    public async Task<CallResult> CallAsync(RecordLine sample, CancellationToken cancellation)
+    public async Task<CallResult> CallAsync(RecordLine sample, Placeholders values, CancellationToken cancellation)
     {
         // The run deletes the folder.
         string file = Path.Combine(folder, Path.GetRandomFileName());

@@ -7,9 +7,11 @@ using Compat.Wire.Records;
 
 namespace Compat.Checking.Sending;
 
-/// <summary>Posts a sample's value with its headers.</summary>
-internal sealed class HttpCaller(Uri url) : ICaller
+/// <summary>Sends a sample's value with its headers.</summary>
+internal sealed class HttpCaller(Uri url, HttpMethod method) : ICaller
 {
+    private const string KeyPlaceholder = "{key}";
+
     private readonly HttpClient _client = new(new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false, UseCookies = false });
 
     public static CallOutcome OutcomeOf(HttpStatusCode status) => status switch
@@ -33,9 +35,9 @@ internal sealed class HttpCaller(Uri url) : ICaller
         }
     }
 
-    public async Task<CallResult> CallAsync(RecordLine sample, CancellationToken cancellation)
+    public async Task<CallResult> CallAsync(RecordLine sample, Placeholders values, CancellationToken cancellation)
     {
-        using HttpRequestMessage request = RequestOf(sample);
+        using HttpRequestMessage request = RequestOf(sample, UrlOf(sample, values));
         try
         {
             using HttpResponseMessage response = await _client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellation);
@@ -50,12 +52,25 @@ internal sealed class HttpCaller(Uri url) : ICaller
 
     public void Dispose() => _client.Dispose();
 
-    private HttpRequestMessage RequestOf(RecordLine sample)
+    private Uri UrlOf(RecordLine sample, Placeholders values)
+    {
+        string text = values.Fill(url.OriginalString);
+        if (!text.Contains(KeyPlaceholder, StringComparison.Ordinal))
+        {
+            return new Uri(text);
+        }
+
+        string key = Samples.TextOf(sample.Key.Bytes)
+            ?? throw new CheckException($"--input, line {sample.Line}: the sample needs a key, because the URL has {KeyPlaceholder}.");
+        return new Uri(text.Replace(KeyPlaceholder, Uri.EscapeDataString(key), StringComparison.Ordinal));
+    }
+
+    private HttpRequestMessage RequestOf(RecordLine sample, Uri target)
     {
         var content = new ReadOnlyMemoryContent(sample.Value.Bytes ?? default);
 
         // On a reused connection, a request to a dead instance would look as if it might have arrived.
-        var request = new HttpRequestMessage(HttpMethod.Post, url) { Content = content, Headers = { ConnectionClose = true } };
+        var request = new HttpRequestMessage(method, target) { Content = content, Headers = { ConnectionClose = true } };
         foreach (RecordHeader header in sample.Headers ?? [])
         {
             string value = Samples.TextOf(header.Value) ?? "";

@@ -1,3 +1,4 @@
+using Compat.Checking.Inputs;
 using Compat.Operations.Records;
 
 namespace Compat.Checking.Sending;
@@ -26,5 +27,5 @@ internal interface ICaller : IDisposable
     /// <summary>Whether the application accepts connections; null if only a request can tell.</summary>
     Task<bool?> ProbeAsync(CancellationToken cancellation);
 
-    Task<CallResult> CallAsync(RecordLine sample, CancellationToken cancellation);
+    Task<CallResult> CallAsync(RecordLine sample, Placeholders values, CancellationToken cancellation);
 }

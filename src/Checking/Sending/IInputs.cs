@@ -1,4 +1,5 @@
 using Compat.Checking.Histories;
+using Compat.Operations.Records;
 
 namespace Compat.Checking.Sending;
 
@@ -16,6 +17,12 @@ internal interface IInputs : IAsyncDisposable
 
     /// <summary>Sends the next inputs of the plan. It never waits for the application, which a fault may block.</summary>
     Task SendAsync(int count);
+
+    /// <summary>Leaves out the next inputs of the plan.</summary>
+    void Omit(int count);
+
+    /// <summary>An input of the plan with its placeholders filled, and not yet encoded.</summary>
+    RecordLine Fill(int number);
 
     /// <summary>Ends all attempts, so that no further input arrives.</summary>
     Task FinishAsync();

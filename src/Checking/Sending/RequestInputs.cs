@@ -21,6 +21,7 @@ internal sealed class RequestInputs(ICaller caller, Samples samples, InputIds id
     private readonly SemaphoreSlim _slots = new(InputPlan.Wave);
     private readonly CancellationTokenSource _finished = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
     private Task? _listening;
+    private int _planned;
 
     public IReadOnlyList<Input> Sent => [.. _sent.Values.OrderBy(input => input.Number)];
 
@@ -41,13 +42,16 @@ internal sealed class RequestInputs(ICaller caller, Samples samples, InputIds id
         }
     }
 
+    public void Omit(int count) => _planned += count;
+
+    public RecordLine Fill(int number) => samples.Copy(number % samples.Count, ids.Of(number));
+
     public Task SendAsync(int count)
     {
-        foreach (int number in Enumerable.Range(_sent.Count, count))
+        foreach (int number in Enumerable.Range(_planned, count))
         {
-            int sample = number % samples.Count;
-            RecordLine line = samples.Copy(sample, ids.Add(number));
-            _sent[number] = new Input(number, sample, Partition: 0, Offset: number)
+            RecordLine line = Fill(number);
+            _sent[number] = new Input(number, number % samples.Count, Partition: 0, Offset: number)
             {
                 Value = Samples.TextOf(line.Value.Bytes),
                 SentAt = timeline.Now,
@@ -56,6 +60,7 @@ internal sealed class RequestInputs(ICaller caller, Samples samples, InputIds id
             _tasks.Add(UntilFinishedAsync(DeliverAsync(number, line)));
         }
 
+        _planned += count;
         return _tasks.Find(task => task.IsFaulted) ?? Task.CompletedTask;
     }
 
@@ -124,7 +129,7 @@ internal sealed class RequestInputs(ICaller caller, Samples samples, InputIds id
         while (true)
         {
             TimeSpan start = timeline.Now;
-            CallResult result = await CallAsync(line);
+            CallResult result = await CallAsync(line, ids.Of(number));
             if (result.Outcome != CallOutcome.NotSent)
             {
                 Record(_sent[number], result, start);
@@ -135,13 +140,13 @@ internal sealed class RequestInputs(ICaller caller, Samples samples, InputIds id
         }
     }
 
-    private async Task<CallResult> CallAsync(RecordLine line)
+    private async Task<CallResult> CallAsync(RecordLine line, Placeholders values)
     {
         using var timeout = new CancellationTokenSource(CallLimit, HostMachine.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
         try
         {
-            return await caller.CallAsync(line, either.Token);
+            return await caller.CallAsync(line, values, either.Token);
         }
         catch (OperationCanceledException) when (timeout.IsCancellationRequested)
         {

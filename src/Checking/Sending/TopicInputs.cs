@@ -1,5 +1,6 @@
 using Compat.Checking.Histories;
 using Compat.Checking.Inputs;
+using Compat.Checking.Setup;
 using Compat.Checking.Traffic;
 using Compat.Client.Cluster;
 using Compat.Client.Producing;
@@ -52,6 +53,10 @@ internal sealed class TopicInputs(
 
     public Task FinishAsync() => Task.CompletedTask;
 
+    public void Omit(int count) => _planned += count;
+
+    public RecordLine Fill(int number) => samples.Copy(Plan[number].Sample, codec.Ids.Of(number));
+
     public async Task SendAsync(int count) => Add(await DeliverAsync(_producer, Prepare(count)));
 
     /// <summary>Sends inputs as a transactional producer does that fails once: aborted first, and then committed.</summary>
@@ -78,7 +83,7 @@ internal sealed class TopicInputs(
             PlannedInput planned = Plan[poison.Count];
             ProducerRecord spoiled = kind.Spoil(UntrackedCopy(planned.Sample).ToRecord(samples.Topic));
             ProducerRecord record = spoiled with { Partition = planned.Partition };
-            var input = new Input(InputPlan.Total + poison.Count, planned.Sample, planned.Partition, Offset: -1) { Poison = kind.Name };
+            var input = new Input(CheckOptions.MaxCount + poison.Count, planned.Sample, planned.Partition, Offset: -1) { Poison = kind.Name };
             poison.Add(new Prepared(input, IsCompacted() ? record with { Key = record.Key ?? record.Value } : record));
         }
 
@@ -109,7 +114,7 @@ internal sealed class TopicInputs(
         List<Prepared> records = [];
         foreach (PlannedInput planned in Plan.GetRange(_planned, count))
         {
-            RecordLine line = samples.Copy(planned.Sample, codec.Ids.Add(_planned));
+            RecordLine line = Fill(_planned);
             var input = new Input(_planned, planned.Sample, planned.Partition, Offset: -1)
             {
                 Key = Samples.TextOf(line.Key.Bytes),

@@ -6,6 +6,12 @@ namespace Compat.Checking.Setup;
 /// <summary>What to check, and how.</summary>
 public sealed record CheckOptions
 {
+    /// <summary>The fewest inputs with which every scenario works.</summary>
+    public const int MinCount = 21;
+
+    /// <summary>The default and largest number of inputs.</summary>
+    public const int MaxCount = 45;
+
     /// <summary>The application's program and arguments.</summary>
     public required IReadOnlyList<string> Command { get; init; }
 
@@ -24,8 +30,14 @@ public sealed record CheckOptions
     /// <summary>The basis of each scenario's cluster.</summary>
     public TestKafkaOptions Cluster { get; init; } = new();
 
-    /// <summary>The URL to which the inputs are posted.</summary>
+    /// <summary>The number of inputs in each run.</summary>
+    public int Count { get; init; } = MaxCount;
+
+    /// <summary>The URL to which the inputs are posted. Its original text may have placeholders.</summary>
     public Uri? Post { get; init; }
+
+    /// <summary>The method of the requests to <see cref="Post"/>.</summary>
+    public HttpMethod Method { get; init; } = HttpMethod.Post;
 
     /// <summary>A shell command that reads one input, and exits with 0 if the application has accepted it.</summary>
     public string? Send { get; init; }
@@ -48,6 +60,9 @@ public sealed record CheckOptions
     /// <summary>The topics that are neither counted nor hit by faults, such as logs.</summary>
     public IReadOnlyList<string> IgnoredTopics { get; init; } = [];
 
+    /// <summary>Further topics that must exist when the application starts.</summary>
+    public IReadOnlyList<string> OtherTopics { get; init; } = [];
+
     /// <summary>The topics in which an input does not count as lost.</summary>
     public IReadOnlyList<string> DeadLetters { get; init; } = [];
 
@@ -59,6 +74,9 @@ public sealed record CheckOptions
 
     /// <summary>A shell command that runs before each scenario.</summary>
     public string? Reset { get; init; }
+
+    /// <summary>A shell command that reads all inputs of a run before the first is sent, and creates the rows that they need.</summary>
+    public string? Prepare { get; init; }
 
     /// <summary>The scenarios to run; empty for all.</summary>
     public IReadOnlyList<string> Scenarios { get; init; } = [];
@@ -74,6 +92,12 @@ public sealed record CheckOptions
 
     /// <summary>Whether every change of a key's order fails.</summary>
     public bool IsOrdered { get; init; }
+
+    /// <summary>Whether an answer that differs from the run without faults fails.</summary>
+    public bool NeedsSameAnswers { get; init; }
+
+    /// <summary>Whether the first failed scenario ends the check.</summary>
+    public bool FailsFast { get; init; }
 
     /// <summary>Whether warnings fail too.</summary>
     public bool IsStrict { get; init; }

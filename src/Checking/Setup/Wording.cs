@@ -7,6 +7,8 @@ internal static class Wording
 
     public static string Seconds(TimeSpan time) => $"{time.TotalSeconds:0.#} s";
 
+    public static string Minutes(TimeSpan time) => Count((int)Math.Ceiling(time.TotalMinutes), "minute");
+
     public static string Count(int count, string noun) => count == 1 ? $"1 {noun}" : $"{count} {noun}s";
 
     public static string List(IEnumerable<string> names)

@@ -9,6 +9,7 @@ internal sealed partial class Baseline
 {
     public static readonly TimeSpan DefaultSettle = TimeSpan.FromSeconds(30);
 
+    private static readonly TimeSpan ShortestOverdue = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan ShortestPeriod = TimeSpan.FromMilliseconds(400);
     private static readonly TimeSpan PeriodUnit = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan PeriodJitter = TimeSpan.FromMilliseconds(150);
@@ -17,6 +18,7 @@ internal sealed partial class Baseline
     private readonly OutputCounts _counts;
     private readonly ILookup<int, Input> _copies;
     private readonly HashSet<string> _seenPlaces;
+    private readonly TimeSpan _latency;
 
     public Baseline(History history, CheckOptions options)
     {
@@ -27,8 +29,12 @@ internal sealed partial class Baseline
         _seenPlaces = [.. history.Sightings.Select(sighting => sighting.Place)];
         Places = FindPlaces();
         Targets = [.. Places.Union(Candidates.Where(IsOnTheWay)).Except([History.Results])];
-        OutputDelay = Durations.Longest(
+        _latency = Durations.Longest(
             history.Sightings.Join(history.Inputs, seen => seen.Input, input => input.Number, (seen, input) => seen.At - input.SentAt));
+
+        // A consumer without commits may repeat its whole queue after a restart, without any new output.
+        bool mayRepeatQueue = Client.Group is null && !options.HasRequests;
+        OutputDelay = mayRepeatQueue ? _latency : OutputDelays.WithoutQueueing(history);
 
         // The consumer's work must show in another place than the topic that it reads.
         bool showsWork = Targets.Union(Places).Count() > 1 || options.State is not null;
@@ -49,7 +55,7 @@ internal sealed partial class Baseline
     /// <summary>Whether a service consumes and commits the records that it writes for its requests.</summary>
     public bool HasOwnConsumer { get; }
 
-    /// <summary>The longest time from an input to its output.</summary>
+    /// <summary>The longest time from an input to its output, without its time in a queue.</summary>
     public TimeSpan OutputDelay { get; }
 
     /// <summary>The longest time without a commit while an input was uncommitted.</summary>
@@ -63,8 +69,11 @@ internal sealed partial class Baseline
 
     public TimeSpan Settle => _options.Settle ?? Durations.Longest(DefaultSettle, 2 * OutputDelay, 2 * CommitInterval);
 
+    /// <summary>The time without progress after which an output is unusually late. That alone is no evidence of a loss.</summary>
+    public TimeSpan Overdue => Durations.Shorter(Settle, Durations.Longest(ShortestOverdue, 2 * OutputDelay));
+
     /// <summary>The limit for a step that the application has to take. A short <c>--settle</c> does not shorten it.</summary>
-    public TimeSpan StepLimit => Durations.Longest(DefaultSettle, Settle, 2 * OutputDelay, 2 * CommitInterval);
+    public TimeSpan StepLimit => Durations.Longest(DefaultSettle, Settle, 2 * _latency, 2 * CommitInterval);
 
     public bool HasOutputTopic => Targets.Any(History.IsTopic);
 
@@ -116,7 +125,7 @@ internal sealed partial class Baseline
         if (History.FatalExits > 0)
         {
             return $"The application exited {History.FatalExits} times without progress, although there was no fault. "
-                + "Check that it accepts the sample records.";
+                + $"Check that it accepts the sample records. {RunDiagnosis.PrepareAdvice}";
         }
 
         List<string> empty = [.. Places.Where(place => !_seenPlaces.Contains(place))];
@@ -144,7 +153,7 @@ internal sealed partial class Baseline
         }
 
         return _options.State is not null && History.StateChanges == 0
-            ? "The inputs did not change what the command of --state prints. Check the command and the samples."
+            ? $"The inputs did not change what the command of --state prints. Check the command and the samples. {RunDiagnosis.PrepareAdvice}"
             : null;
     }
 

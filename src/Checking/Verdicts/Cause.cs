@@ -126,6 +126,10 @@ internal sealed class Cause(string text, string rule, Cause? root = null)
         "An error has ended or blocked the consuming loop.",
         "Keep consuming after a temporary error, such as a failed commit. After any other error, exit, so that the process restarts.");
 
+    public static readonly Cause ErrorAsAnswer = new(
+        "A temporary error or a repeated input changes the application's answer.",
+        "Unless that is intended, retry after a temporary error, and give a repeated input its first answer.");
+
     public string Text => text;
 
     public string Rule => rule;

@@ -59,6 +59,10 @@ internal sealed class Comparison(History history, Baseline baseline)
         return withWork.Count > 0 && withWork.TrueForAll(input => PlaceWithTooFew(input) is not null && IsSetAside(input));
     }
 
+    /// <summary>Whether a later input of the same partition has all its outputs.</summary>
+    public bool IsOvertaken(Input input) =>
+        Valid.Any(later => input.Precedes(later) && baseline.OutputsOf(later) > 0 && PlaceWithTooFew(later) is null);
+
     public List<Input> SetAside() => [.. Valid.Where(input => PlaceWithTooFew(input) is not null && IsSetAside(input))];
 
     public List<Input> Duplicated() => [.. Valid.Where(input => PlaceWithTooMany(input) is not null)];

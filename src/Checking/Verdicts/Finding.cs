@@ -11,6 +11,7 @@ internal enum Verdict
     DeadLettered,
     Inconsistent,
     StateDiffers,
+    AnswerDiffers,
     NotJudged,
 }
 
@@ -26,6 +27,13 @@ internal enum Level
 /// <summary>A verdict on some inputs. The evidence is about the first of them.</summary>
 internal sealed record Finding(Verdict Verdict, Level Level, IReadOnlyList<Input> Inputs, string Evidence, Cause? Cause = null)
 {
+    /// <summary>The lines in which two states differ, if the evidence only counts them.</summary>
+    public IReadOnlyList<string> Differences { get; init; } = [];
+
+    /// <summary>Whether a late output could remove such a finding.</summary>
+    public static bool MayBeLateness(Verdict verdict, Level level) =>
+        level > Level.Note && verdict is not (Verdict.Duplicated or Verdict.Reordered or Verdict.AnswerDiffers);
+
     public static Finding NotJudged(string reason) => new(Verdict.NotJudged, Level.Unknown, [], reason);
 
     /// <summary>Something that the run could not test, through no fault of the application or the setup.</summary>

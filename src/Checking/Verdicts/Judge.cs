@@ -30,12 +30,12 @@ internal sealed class Judge(History history, Baseline baseline, Reading reading,
         }
 
         List<Finding?> findings =
-            [.. JudgeMissing(), JudgeConsistency(), JudgeAcceptance(), JudgeDuplicates(), JudgeOrder(), JudgeSetAside()];
+            [.. JudgeMissing(), JudgeConsistency(), JudgeAcceptance(), JudgeDuplicates(), JudgeOrder(), JudgeSetAside(), JudgeAnswers()];
 
         // Any other failure already explains a different state.
         if (!findings.Exists(finding => finding?.Level == Level.Failure))
         {
-            findings.Add(JudgeState());
+            findings.Add(JudgeState() is { } state ? state with { Differences = StateDifference.Lines(history, baseline.History) } : null);
         }
 
         return [.. findings.OfType<Finding>().OrderByDescending(finding => finding.Level)];
@@ -137,6 +137,21 @@ internal sealed class Judge(History history, Baseline baseline, Reading reading,
         return new Finding(Verdict.Stuck, Level.Failure, unaccepted, evidence + SlowAdvice, Cause.NoAcceptance);
     }
 
+    private Finding? JudgeAnswers()
+    {
+        List<ChangedAnswer> changes = [.. AnswerComparison.InOutputs(history, baseline), .. AnswerComparison.InResponses(history)];
+        if (changes is not [var first, ..])
+        {
+            return null;
+        }
+
+        List<Input> inputs = [.. changes.Select(change => change.Input).Distinct()];
+        var failure = new Finding(Verdict.AnswerDiffers, Level.Failure, inputs, first.Evidence, Cause.ErrorAsAnswer);
+        return options.NeedsSameAnswers
+            ? failure
+            : failure with { Level = Level.Note, Evidence = $"{first.Evidence} That may be intended; --same-answers makes it a failure." };
+    }
+
     private Finding? JudgeState()
     {
         if (_comparison.HasSameState)
@@ -212,7 +227,8 @@ internal sealed class Judge(History history, Baseline baseline, Reading reading,
 
         if (Client.Group is null && !options.HasRequests)
         {
-            return "the application commits no offsets to Kafka, so it may or may not read the record again.";
+            return "the application commits no offsets to Kafka, so it may or may not read the record again. "
+                + "If it stores its own offsets, store each in the transaction of the record's work.";
         }
 
         if (history.IsStopForced && input.State == InputState.Committed)

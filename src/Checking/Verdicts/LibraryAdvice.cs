@@ -7,6 +7,7 @@ namespace Compat.Checking.Verdicts;
 /// <summary>
 /// The table of changes that name a method or setting. Add a row only after an application with that change has passed the scenario.
 /// A framework does not inherit its library's rows, because it hides those methods and has other defaults.
+/// A change that suits only some applications names their situation, because a broker cannot see code or settings.
 /// </summary>
 internal static class LibraryAdvice
 {
@@ -15,13 +16,18 @@ internal static class LibraryAdvice
 
     private static readonly Change[] Changes =
     [
-        new(Librdkafka, "Set enable.auto.offset.store=false, and store each offset after the work.", EarlyCommit),
+        new(Librdkafka, "With automatic commits, set enable.auto.offset.store=false, and store each offset after the work.", EarlyCommit),
+        new(Librdkafka, "With manual commits, set only enable.auto.commit=false, and commit each message after its work.", EarlyCommit),
         new(Librdkafka, "Read each delivery report, because flush also returns after a failure.", UncheckedDelivery, EarlyResponse),
         new(Librdkafka, "Set auto.offset.reset=earliest.", ResetToLatest),
         new(Librdkafka, "Set enable.idempotence=true.", Retries),
         new(Librdkafka, "Set isolation.level=read_committed.", ReadUncommitted),
 
-        new(Dotnet, "Set EnableAutoOffsetStore = false, await ProduceAsync or the other work, and then call StoreOffset.", Unawaited),
+        new(
+            Dotnet,
+            "Await ProduceAsync or the other work. With automatic commits, set EnableAutoOffsetStore = false, and call StoreOffset "
+                + "after the work. With manual commits, set only EnableAutoCommit = false, and call Commit(result) after the work.",
+            Unawaited),
         new(Dotnet, "Retry after a ProduceException.", UncheckedDelivery),
         new(Dotnet, "Await ProduceAsync before the response.", EarlyResponse),
         new(Dotnet, "Set AutoOffsetReset = AutoOffsetReset.Earliest.", ResetToLatest),
@@ -40,6 +46,7 @@ internal static class LibraryAdvice
         new(KafkaFlow, "Retry the send inside the handler until it succeeds.", UncheckedDelivery),
 
         new(Java, "Set enable.auto.commit=false, wait with send(...).get(), and then call commitSync.", Unawaited),
+        new(Java, "Set isolation.level=read_committed.", ReadUncommitted),
 
         new(Spring, "Wait with send(...).get() in the listener. With @SendTo, set spring.kafka.producer.transaction-id-prefix.", Unawaited),
         new(
@@ -49,6 +56,7 @@ internal static class LibraryAdvice
             SwallowedError),
         new(Spring, "Its default error handler gives up after ten attempts, so remove that limit.", RetriesExhausted),
         new(Spring, "Wrap deserializers in ErrorHandlingDeserializer, and pass validation errors to addNotRetryableExceptions.", Poison),
+        new(Spring, "With Spring Boot, set spring.kafka.consumer.isolation-level=read_committed.", ReadUncommitted),
 
         new(SpringCloudStream, "Set spring.cloud.stream.kafka.default.producer.sync=true.", Unawaited),
         new(SpringCloudStream, "Its consumer gives up after three attempts by default, so remove that limit.", RetriesExhausted),
@@ -63,8 +71,9 @@ internal static class LibraryAdvice
         new(Streams, "Set processing.guarantee=exactly_once_v2.", [.. Unawaited, Redelivery]),
         new(
             Streams,
-            "Set deserialization.exception.handler to LogAndContinueExceptionHandler, "
-                + "and processing.exception.handler to LogAndContinueProcessingExceptionHandler.",
+            "If invalid records may be dropped, "
+                + "set deserialization.exception.handler to org.apache.kafka.streams.errors.LogAndContinueExceptionHandler, "
+                + "and processing.exception.handler to org.apache.kafka.streams.errors.LogAndContinueProcessingExceptionHandler.",
             Poison),
         new(Streams, "Exit from a state listener when the state is ERROR.", NoRecovery),
 
@@ -74,7 +83,11 @@ internal static class LibraryAdvice
         new(KafkaJs, "Create the producer with idempotent: true.", Retries),
         new(KafkaJs, "Give each record a key or a partition, because a retry chooses the partition again.", [.. Retries, ReusedSequence]),
 
-        new(NestJs, "Write await lastValueFrom(client.emit(...)).", [.. Unawaited, CommitAtStop]),
+        new(
+            NestJs,
+            "If the handler emits, write await lastValueFrom(client.emit(...)), and let its error leave the handler. "
+                + "NestJS does not await the reply of a @MessagePattern handler, so its caller must repeat a request without a reply.",
+            [.. Unawaited, CommitAtStop]),
         new(NestJs, "Call app.enableShutdownHooks().", CommitAtStop, NoCommitAtStop),
         new(NestJs, "Add subscribe: { fromBeginning: true } to the microservice's options.", ResetToLatest),
         new(NestJs, "Add producer: { idempotent: true } to the client's options, and emit each record with a key.", Retries),

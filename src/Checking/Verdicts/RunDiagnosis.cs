@@ -7,6 +7,8 @@ namespace Compat.Checking.Verdicts;
 /// <summary>Explains a run without faults that allows no verdict: what the broker saw, and which option is probably missing.</summary>
 internal static partial class RunDiagnosis
 {
+    public const string PrepareAdvice = "If the application updates rows that must exist, create them with --prepare.";
+
     private const string TypeHeaderAdvice = """Add the header to each sample: {"headers": {"NAME": "TYPE"}, "value": ...}. """
         + "Its name is __TypeId__ in Spring, Message-Type in KafkaFlow and message-type in Wolverine.";
 
@@ -14,7 +16,7 @@ internal static partial class RunDiagnosis
         "For Avro or Protobuf, give the schema with --from. If the application uses no registry, add --value-format unprefixed.";
 
     /// <summary>The problem, followed by its evident reasons. Without any, it lists the usual ones.</summary>
-    public static string Explain(string problem, History history, string log, CheckOptions options)
+    public static string Explain(string problem, History history, string log, CheckOptions options, bool hasLoggedId = false)
     {
         List<string> reasons = Obstacles(history.Client, log);
 
@@ -26,7 +28,7 @@ internal static partial class RunDiagnosis
 
         if (reasons.Count == 0 && history is { Problem: null, FatalExits: 0, Sightings: [], State: null })
         {
-            reasons.Add(UsualReasons(history, options));
+            reasons.Add(UsualReasons(history, options, hasLoggedId));
         }
 
         return string.Join(' ', [problem, .. reasons]);
@@ -39,7 +41,7 @@ internal static partial class RunDiagnosis
         if (client.MissingTopics is [var first, ..] missing)
         {
             found.Add($"It asked for {Wording.List(missing)}, which the broker does not have and was not asked to create. "
-                + $"For an output, add --output {first}. --dead-letters and --from create other topics.");
+                + $"Add --create-topic {first}, or for an output, add --output {first}.");
         }
 
         if (MissingType().IsMatch(log))
@@ -50,7 +52,7 @@ internal static partial class RunDiagnosis
         return found;
     }
 
-    private static string UsualReasons(History history, CheckOptions options)
+    private static string UsualReasons(History history, CheckOptions options, bool hasLoggedId)
     {
         if (history.Client.Writes.Count > 0)
         {
@@ -66,8 +68,11 @@ internal static partial class RunDiagnosis
             ? "For outputs outside Kafka, use --results, --state or {http}."
             : "Each line of --results, or request to {http}, must contain the field with the placeholder.";
         int committed = history.Inputs.Count(input => input.State == InputState.Committed);
-        return $"It committed {committed} of {history.Inputs.Count} inputs. {outputs} "
-            + $"A framework may skip records without a type header. {TypeHeaderAdvice} {FormatAdvice} For late outputs, raise --settle.";
+        string decoding = hasLoggedId
+            ? "Its log has the ids of inputs, so read what it says about them."
+            : $"A framework may skip records without a type header. {TypeHeaderAdvice} {FormatAdvice}";
+        return $"It committed {committed} of {history.Inputs.Count} inputs. {PrepareAdvice} {outputs} "
+            + $"{decoding} For late outputs, raise --settle.";
     }
 
     [GeneratedRegex("No type information in headers|no Message or MessageType name")]

@@ -35,22 +35,41 @@ internal sealed class CheckCommand(ToolRun run)
         List<string> files = [.. wanted.Append("input").Select(option => run.Files.FullPath(Arguments.Text(option)!))];
         UsageException.ThrowIf(files.Distinct().Count() < files.Count, "--input, --json, --junit and --html must name different files");
 
-        // A wrong path fails now, and an interrupted check leaves no report of an earlier one.
+        // A wrong path fails now, and a killed check leaves no report of an earlier one.
         wanted.ForEach(format => run.Files.WriteText(Arguments.Text(format)!, ""));
+        await using var check = new Check(options, Print, ShowStatus, run.Interrupted);
         CheckResult result;
         try
         {
-            result = await new Check(options, Print, ShowStatus, run.Interrupted).RunAsync();
+            result = await check.RunAsync();
         }
         finally
         {
             ShowStatus("");
         }
 
-        wanted.ForEach(format => Write(Arguments.Text(format)!, _formats[format](result)));
+        var reports = wanted.ToDictionary(format => Arguments.Text(format)!, format => _formats[format](result));
         if (result.HasArtifacts && !Arguments.Has("html"))
         {
-            Write(Path.Combine(options.Artifacts, "report.html"), result.ToHtml());
+            reports[Path.Combine(options.Artifacts, "report.html")] = result.ToHtml();
+        }
+
+        // The files come first, because Ctrl+C may also have ended the reader of a pipe.
+        try
+        {
+            foreach ((string path, string report) in reports)
+            {
+                run.Files.WriteText(path, report);
+            }
+        }
+        finally
+        {
+            result.ToLines().ForEach(Print);
+        }
+
+        foreach (string path in reports.Keys)
+        {
+            Print($"Report: {path}");
         }
 
         return result.ExitCode;
@@ -83,21 +102,27 @@ internal sealed class CheckCommand(ToolRun run)
             Repeat = RepeatCommand,
             Cluster = ProgramCluster.OptionsOf(new ClusterArguments(Arguments)),
             Post = ParseUrl(),
+            Method = ParseMethod(),
+            Count = Arguments.Int("count", CheckOptions.MinCount, CheckOptions.MaxCount) ?? CheckOptions.MaxCount,
             Send = Arguments.Text("send"),
             ValueFormat = ParseFormat(),
             Http = OpenStub(),
             State = Arguments.Text("state"),
             Outputs = Arguments.All("output"),
             IgnoredTopics = Arguments.All("ignore-topic"),
+            OtherTopics = Arguments.All("create-topic"),
             DeadLetters = Arguments.All("dead-letters"),
             Results = Arguments.Text("results"),
             Outage = Arguments.Text("outage"),
             Reset = Arguments.Text("reset"),
+            Prepare = Arguments.Text("prepare"),
             Scenarios = Arguments.All("scenario"),
             Settle = ParseTime("settle"),
             StartTimeout = ParseTime("start-timeout"),
             IsExactlyOnce = Arguments.Has("exactly-once"),
             IsOrdered = Arguments.Has("ordered"),
+            NeedsSameAnswers = Arguments.Has("same-answers"),
+            FailsFast = Arguments.Has("fail-fast"),
             IsStrict = Arguments.Has("strict"),
         };
     }
@@ -112,6 +137,19 @@ internal sealed class CheckCommand(ToolRun run)
         return Uri.TryCreate(text, UriKind.Absolute, out Uri? url) && url.Scheme is "http" or "https"
             ? url
             : throw UsageException.BadValue("post", "a URL such as http://localhost:8080/orders", text);
+    }
+
+    private HttpMethod ParseMethod()
+    {
+        if (Arguments.Text("method") is not { } text)
+        {
+            return HttpMethod.Post;
+        }
+
+        UsageException.ThrowIf(!Arguments.Has("post"), "--method needs a URL in --post");
+        return text.ToUpperInvariant() is "POST" or "PUT" or "PATCH" or "DELETE"
+            ? HttpMethod.Parse(text)
+            : throw UsageException.BadValue("method", "POST, PUT, PATCH or DELETE", text);
     }
 
     private PayloadFormat ParseFormat()
@@ -152,12 +190,6 @@ internal sealed class CheckCommand(ToolRun run)
         }
 
         return string.Join(' ', words.Append("--").Concat(Arguments.Words).Select(HostShell.Quote));
-    }
-
-    private void Write(string path, string report)
-    {
-        run.Files.WriteText(path, report);
-        Print($"Report: {path}");
     }
 
     private void Print(string line)

@@ -37,14 +37,14 @@ internal sealed partial class CommandVariables
 
     /// <summary>The variables with their placeholders replaced. Other braces stay, because a value may be JSON, but an unknown name gets a notice.</summary>
     /// <param name="kafka">The cluster.</param>
-    /// <param name="placeholders">Further placeholders, by their names without braces.</param>
+    /// <param name="placeholders">Further placeholders, by their names without braces. They may replace <c>bootstrap</c>.</param>
     public Dictionary<string, string> For(TestKafka kafka, IReadOnlyDictionary<string, string>? placeholders = null)
     {
         string address = kafka.BootstrapServers.Split(',')[0];
         int colon = address.LastIndexOf(':');
         var values = new Dictionary<string, string>(placeholders ?? new Dictionary<string, string>())
         {
-            ["bootstrap"] = kafka.BootstrapServers,
+            ["bootstrap"] = placeholders?.GetValueOrDefault("bootstrap") ?? kafka.BootstrapServers,
             ["host"] = address[..colon],
             ["port"] = address[(colon + 1)..],
             ["registry"] = kafka.SchemaRegistryUrl,

@@ -24,7 +24,9 @@ internal static class CheckTool
         Options =
         [
             Option.Value("input", "FILE", "sample records with {id}, {uuid} or {number}; the file's name is the input topic"),
-            Option.Value("post", "URL", "send the samples as HTTP requests, and not to a topic"),
+            Option.Value("count", "N", "the inputs of each run, from 21 to 45; fewer suit a slow application; default: 45"),
+            Option.Value("post", "URL", "send the samples as HTTP requests, and not to a topic; the URL may have placeholders and {key}"),
+            Option.Value("method", "METHOD", "the HTTP method for --post; default: POST").Suggests("POST", "PUT", "PATCH", "DELETE"),
             Option.Value("send", "COMMAND", "send each sample to this command's standard input; exit code 0 means accepted"),
             Option.Value("value-format", "FORMAT", "the input topic's format; unprefixed is Avro or Protobuf without a schema id")
                 .Suggests([.. PayloadFormats.Names]),
@@ -33,11 +35,15 @@ internal static class CheckTool
             Option.Value("results", "COMMAND", "prints one line for each output, such as a database query"),
             Option.Value("state", "COMMAND", "prints state without ids, such as totals, which faults must not change"),
             Option.Value("dead-letters", "TOPIC", "an input in this topic is reported, but not lost").Repeated(),
+            Option.Value("create-topic", "TOPIC", "another topic that must exist, such as a second subscription").Repeated(),
             Option.Flag("exactly-once", "every duplicate fails"),
             Option.Flag("ordered", "every change in the order of a key's records fails"),
+            Option.Flag("same-answers", "every answer that differs from the run without faults fails"),
             Option.Flag("strict", "warnings fail too"),
+            Option.Flag("fail-fast", "stop after the first failed scenario"),
             Option.Value("outage", "COMMAND", "keeps the application's database unavailable while it runs"),
             Option.Value("reset", "COMMAND", "runs before each scenario"),
+            Option.Value("prepare", "COMMAND", "reads a run's inputs as JSON lines, and creates the rows that they update"),
             Option.Value("env", "NAME=VALUE", "a variable, as for compat run; {dir} is a new folder, {http} a URL for outputs")
                 .Repeated(),
             ClusterOptions.Port("a free one"),

@@ -10,6 +10,8 @@ public sealed class FirstUseTests
     [InlineData("a URL such as", "--post", "localhost/orders", "--", "true")]
     [InlineData("either --post or --send", "--post", "http://localhost/", "--send", "true", "--", "true")]
     [InlineData("need an input topic", "--send", "true", "--ordered", "--", "true")]
+    [InlineData("from 21 to 45", "--count", "5", "--", "true")]
+    [InlineData("--method needs a URL", "--method", "PUT", "--", "true")]
     [InlineData("no-such-program", "--", "./no-such-program")]
     [InlineData("did not connect within", "--start-timeout", "1s", "--", "sleep", "600")]
     public async Task Wrong_call_exits_with_2_and_an_explanation(string explanation, params string[] arguments)

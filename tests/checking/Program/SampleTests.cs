@@ -11,7 +11,7 @@ public sealed class DefaultWorkerTests
     {
         using var check = new CheckCall();
         await check.RunAsync(1, [.. Only("kill-before-output", "response-lost", "output-refused"), "--settle", "10s", .. Sample()]);
-        check.AssertFinding("kill-before-output", "lost", "Confluent.Kafka: Set EnableAutoOffsetStore = false");
+        check.AssertFinding("kill-before-output", "lost", "With automatic commits, set EnableAutoOffsetStore = false");
         check.AssertFinding("response-lost", "duplicated", "EnableIdempotence");
         check.AssertFinding("output-refused", "lost", "ProduceException");
         Assert.Contains("Also in output-refused", check.Output);

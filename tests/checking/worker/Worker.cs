@@ -83,7 +83,8 @@ internal sealed class Worker(string[] traits, CancellationToken stopping) : IDis
         }
 
         using IConsumer<byte[], byte[]> consumer = new ConsumerBuilder<byte[], byte[]>(config).Build();
-        consumer.Subscribe("orders");
+        string[] topics = traits.Contains("needs-refunds") ? ["orders", "refunds"] : ["orders"];
+        consumer.Subscribe(topics);
         while (!stopping.IsCancellationRequested)
         {
             try
@@ -93,7 +94,7 @@ internal sealed class Worker(string[] traits, CancellationToken stopping) : IDis
                     Handle(consumer, order);
                 }
             }
-            catch (ConsumeException e)
+            catch (ConsumeException e) when (!traits.Contains("needs-refunds"))
             {
                 Console.Error.WriteLine(e.Message);
             }

@@ -1,0 +1,159 @@
+using Compat.Checking.Histories;
+using Compat.Checking.Inputs;
+using Compat.Checking.Reports;
+using Compat.Checking.Running;
+using Compat.Checking.Scenarios;
+using Compat.Checking.Setup;
+using Compat.Checking.Verdicts;
+
+namespace Compat.Checking;
+
+/// <summary>Runs the scenarios with faults. They take turns, because they share ports and databases.</summary>
+internal sealed class ScenarioRunner(CheckOptions options, Samples samples, Baseline baseline, LiveReport live, CancellationToken cancellation)
+{
+    private static readonly TimeSpan UsualFault = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan SlowWork = TimeSpan.FromSeconds(30);
+
+    private readonly Confirmations _confirmations = new(isEnabled: options.Settle is null);
+    private string? _reasonToSkipRest;
+    private string? _failedTarget;
+    private bool _swallowsErrors;
+
+    public static ScenarioReport Skipped(Scenario scenario, string reason) =>
+        new(scenario.Name, scenario.Description, Outcome.Skipped) { SkipReason = reason };
+
+    /// <summary>How long the scenarios will take. Each run repeats the work of the run without faults, with a fault and a restart.</summary>
+    public IEnumerable<string> Estimate(List<Scenario> scenarios)
+    {
+        List<Scenario> applicable = scenarios.FindAll(scenario => scenario.SkipReasonFor(baseline, options) is null);
+        if (applicable.Count == 0)
+        {
+            yield break;
+        }
+
+        TimeSpan end = Durations.Longest(baseline.History.Sightings.Select(seen => seen.At).Concat(baseline.History.CommitTimes));
+        TimeSpan total = applicable.Sum(scenario => scenario.TargetsFor(baseline).Count) * (end + baseline.StartTime + UsualFault);
+        string outages = applicable.Exists(scenario => scenario.Needs.Contains(Need.OutageCommand)) ? ", plus the outages" : "";
+        bool suggestsFewer = end - baseline.StartTime > SlowWork && options.Count > CheckOptions.MinCount;
+        string advice = suggestsFewer ? $" --count {CheckOptions.MinCount} sends fewer inputs." : "";
+        yield return $"Estimate: about {Wording.Minutes(total)} for {Wording.Count(applicable.Count, "scenario")}{outages}.{advice}";
+        yield return options.Settle is null && baseline.Settle < Confirmations.LossLimit
+            ? $"The first missing output gets {Wording.Seconds(Confirmations.LossLimit)} to arrive, "
+                + $"and one with another cause {Wording.Seconds(baseline.Settle)}. --settle changes that."
+            : $"A missing output gets {Wording.Seconds(baseline.Settle)}.";
+    }
+
+    /// <param name="scenarios">What to run.</param>
+    /// <param name="blindSpot">Why a pass says nothing about losses; null if it does.</param>
+    public async Task RunAsync(List<Scenario> scenarios, Finding? blindSpot)
+    {
+        foreach ((int index, Scenario scenario) in scenarios.Index())
+        {
+            ScenarioReport report = await RunAsync(scenario, text => live.ShowStatus($"{scenario.Name} ({index + 1}/{scenarios.Count}): {text}"));
+            if (blindSpot is not null && report.Outcome == Outcome.Passed)
+            {
+                Outcome outcome = ScenarioReport.OutcomeOf([blindSpot], options.IsStrict);
+                report = report with { Outcome = outcome, Findings = [FindingReport.Of(blindSpot), .. report.Findings] };
+            }
+
+            live.Add(report);
+        }
+    }
+
+    private async Task<ScenarioReport> RunAsync(Scenario scenario, Action<string> show)
+    {
+        if (options.FailsFast && live.HasFailure)
+        {
+            return Skipped(scenario, "--fail-fast");
+        }
+
+        if ((_reasonToSkipRest ?? scenario.SkipReasonFor(baseline, options)) is { } skipReason)
+        {
+            return Skipped(scenario, skipReason);
+        }
+
+        try
+        {
+            return await RunForEachTargetAsync(scenario, show);
+        }
+        catch (Exception e) when (Supervisor.IsExpected(e))
+        {
+            cancellation.ThrowIfCancellationRequested();
+            return ScenarioReport.NotJudged(scenario.Name, scenario.Description, e.Message);
+        }
+    }
+
+    // The report shows the run with the gravest finding.
+    private async Task<ScenarioReport> RunForEachTargetAsync(Scenario scenario, Action<string> show)
+    {
+        ScenarioReport? report = null;
+        FaultRun? previous = null;
+        Level? gravest = null;
+        TimeSpan total = TimeSpan.Zero;
+
+        // A failure ends the scenario, so an output that has failed before comes first.
+        foreach (string? target in scenario.TargetsFor(baseline).OrderByDescending(target => target == _failedTarget))
+        {
+            await using Stage stage = await Stage.StartAsync(options, samples, scenario.Brokers, cancellation);
+            var run = new FaultRun(stage, baseline, show)
+            {
+                Target = target,
+                HasNewGroup = scenario.HasNewGroup,
+                Previous = previous,
+            };
+            History history =
+                await run.RecordAsync(scenario.Fault, ReadingOf(scenario), _confirmations, text => live.Suspect(scenario.Name, text));
+            previous = run;
+            List<Finding> findings = Conclude(run, history, ReadingOf(scenario));
+            Level? level = findings.Max(finding => (Level?)finding.Level);
+            if (run.SkipReason is { } reason && level is null or Level.Note)
+            {
+                return Skipped(scenario, reason);
+            }
+
+            total += stage.Timeline.Now;
+            bool outranksNote = gravest == Level.Note && findings.Exists(finding => finding.Verdict == Verdict.AnswerDiffers);
+            if (report is null || outranksNote || Nullable.Compare(level, gravest) > 0)
+            {
+                gravest = level;
+                report = await RunReports.CreateAsync(scenario.Name, scenario.Description, stage, history, findings);
+            }
+
+            bool endsRepeats = target is null && report.NeedsAttention;
+            if (report.Outcome == Outcome.Failed || endsRepeats || _reasonToSkipRest is not null)
+            {
+                _failedTarget = target ?? _failedTarget;
+                break;
+            }
+        }
+
+        return report! with { Seconds = Math.Round(total.TotalSeconds, 3) };
+    }
+
+    // An application that loses records in an outage loses them for the same reason if it is also killed.
+    private Reading ReadingOf(Scenario scenario) =>
+        _swallowsErrors && scenario.Needs.Contains(Need.OutageCommand) ? new Reading { Loss = Cause.SwallowedError } : scenario.Reading;
+
+    /// <summary>Judges a run, and notes what it means for the later ones.</summary>
+    private List<Finding> Conclude(FaultRun run, History history, Reading reading)
+    {
+        List<Finding> findings = new Judge(history, run.Baseline, reading, options).Decide();
+        if (run.Untested is { } untested)
+        {
+            findings.Add(Finding.Untested(untested, options.IsStrict));
+        }
+
+        _confirmations.Add(findings);
+        _swallowsErrors |= findings.Exists(finding => finding.Cause == Cause.SwallowedError);
+        if (run.Stage.HasSurvivor)
+        {
+            _reasonToSkipRest = "an earlier instance still runs";
+        }
+        else if (run.HasFailedEarly)
+        {
+            _reasonToSkipRest = "the application did not work with a new broker";
+        }
+
+        return findings;
+    }
+}
