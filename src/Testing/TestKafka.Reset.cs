@@ -2,9 +2,11 @@ using Compat.Brokers.Configuration;
 using Compat.Brokers.Faults;
 using Compat.Brokers.Transport;
 using Compat.Client.Admin;
+using Compat.Platform.Processes;
 using Compat.Replication.Metadata;
 using Compat.Testing.Cluster;
 using Compat.Testing.Records;
+using Compat.Testing.Traffic;
 using Compat.Wire;
 
 namespace Compat.Testing;
@@ -15,8 +17,8 @@ public sealed partial class TestKafka
     private bool _hadTrafficBeforeReset;
     private (TopicImage[] Topics, IReadOnlyDictionary<TopicPartition, long> Starts)? _lastReset;
 
-    /// <summary>The consumers that a reset or a restore waits for.</summary>
-    internal RunningConsumers Consumers { get; } = new();
+    /// <summary>The consumers that assertions, resets and the clock wait for.</summary>
+    internal ConsumerModel Consumers { get; } = new(HostMachine.Time);
 
     /// <summary>Whether any client has used the brokers or the schema registry.</summary>
     internal bool HasHadClients => _hadTrafficBeforeReset || Traffic.Count > 0 || _registry.IsUsed;

@@ -20,14 +20,14 @@ internal sealed class FaultInterceptor(
     private readonly Fault _newSession = new() { Effect = FaultEffect.Answer, Error = ErrorCode.FetchSessionIdNotFound };
 
     /// <inheritdoc/>
-    public InterceptedRequest? Intercept(ConnectionInfo connection, in RequestHeader header, ApiHandler handler, ReadOnlyMemory<byte> body)
+    public InterceptedRequest? Intercept(ArrivingRequest arrival)
     {
-        if (faults.IsEmpty || IsExempt(connection, header.Key))
+        RequestHeader header = arrival.Header;
+        if (faults.IsEmpty || IsExempt(arrival.Connection, header.Key))
         {
             return null;
         }
 
-        object? request = null;
         foreach (Fault fault in faults.All)
         {
             if (!Selects(fault, header.Key, header.ClientId))
@@ -35,15 +35,13 @@ internal sealed class FaultInterceptor(
                 continue;
             }
 
-            request ??= handler.Decode(body, header.Version);
-            if (IsFromNode(request) || (fault.Topic is not null && !IsAbout(request, header.Version, fault.Topic)))
+            IRequest request = arrival.Body;
+            if (arrival.IsFromNode || (fault.Topic is not null && !IsAbout(request, header.Version, fault.Topic)))
             {
                 continue;
             }
 
-            InterceptedRequest? hit = fault.Partitions is not null ? HitPartitions(fault, handler, request, handler.Decode(body, header.Version))
-                : fault.TryHit() ? new FaultyRequest(fault, handler, request, time)
-                : null;
+            InterceptedRequest? hit = fault.Partitions is null ? HitWhole(fault, arrival) : HitPartitions(fault, arrival);
             if (hit is not null)
             {
                 return hit;
@@ -72,15 +70,16 @@ internal sealed class FaultInterceptor(
     private bool Selects(Fault fault, ApiKey api, string? client) =>
         !fault.IsForRegistry && (fault.Api ?? api) == api && (fault.Broker ?? broker) == broker && (fault.ClientId ?? client) == client;
 
+    private FaultyRequest? HitWhole(Fault fault, ArrivingRequest arrival) =>
+        fault.TryHit() ? new FaultyRequest(fault, arrival.Handler, arrival.Body, time) : null;
+
     /// <summary>Fails some partitions of a request. Returns null if the request names none of them, or the fault does not hit.</summary>
-    /// <param name="fault">The fault.</param>
-    /// <param name="handler">Processes the other partitions.</param>
-    /// <param name="request">The request.</param>
-    /// <param name="failed">A copy of the request, which is reduced to the failing partitions.</param>
-    private FaultyRequest? HitPartitions(Fault fault, ApiHandler handler, object request, object failed)
+    private FaultyRequest? HitPartitions(Fault fault, ArrivingRequest arrival)
     {
+        ApiHandler handler = arrival.Handler;
+        IRequest failed = arrival.Copy();
         bool isNamed = PartitionErrors.Keep(failed, topicOf, IsMeant);
-        if (request is FetchRequest { SessionEpoch: > 0 } within)
+        if (arrival.Body is FetchRequest { SessionEpoch: > 0 } within)
         {
             // An incremental fetch does not name all its partitions. Ending the session makes the client send a full fetch, which is then hit.
             return (isNamed || sessionOf(within).Any(IsMeant)) && !fault.IsOver ? new FaultyRequest(_newSession, handler, new FetchRequest(), time) : null;
@@ -91,6 +90,7 @@ internal sealed class FaultInterceptor(
             return null;
         }
 
+        IRequest request = arrival.Copy();
         if (!PartitionErrors.Keep(request, topicOf, partition => !IsMeant(partition)))
         {
             return new FaultyRequest(fault, handler, failed, time);
@@ -109,7 +109,4 @@ internal sealed class FaultInterceptor(
 
     private bool IsAbout(object request, short version, string topic) =>
         new RequestNames((IRequest)request, version, topicOf).Topics.Contains(topic) || sessionOf(request).Any(partition => partition.Topic == topic);
-
-    // ApiVersions is the request that reveals a connection's software, so the connection does not have the name yet.
-    private static bool IsFromNode(object request) => request is ApiVersionsRequest { ClientSoftwareName: PeerOptions.SoftwareName };
 }

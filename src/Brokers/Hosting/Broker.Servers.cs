@@ -21,7 +21,7 @@ public sealed partial class Broker
 
     private void CreateClientServer(BrokerParts parts, ApiHandlers handlers)
     {
-        _server = CreateServer(handlers, isForClients: true, RequestObservers.Join(parts.Views.Clients.Recorder, _options.ObserveRequests?.Invoke(parts)), InterceptorOf(parts));
+        _server = CreateServer(handlers, isForClients: true, parts.Views.Clients.Recorder, InterceptorOf(parts));
         ApplyLimits(parts.Config, _server.Connections);
         parts.Views.Clients.Connections = _server.Connections.Connections;
     }

@@ -86,9 +86,6 @@ public sealed record BrokerOptions
     /// <summary>The clock of the group coordinator, whose timers a test may delay; null for <see cref="Time"/>.</summary>
     internal TimeProvider? GroupTime { get; init; }
 
-    /// <summary>Creates an additional observer of client requests; null for none.</summary>
-    internal Func<BrokerParts, IRequestObserver>? ObserveRequests { get; init; }
-
     /// <summary>Finds the machine's host name; null if it has no usable one.</summary>
     internal Func<string?> FindMachineName { get; init; } = HostMachine.FindName;
 

@@ -9,12 +9,11 @@ namespace Compat.Brokers.Requests;
 /// </summary>
 public sealed class HookedRequest
 {
-    private readonly ApiHandler _handler;
     private int _isEnded;
 
-    internal HookedRequest(ApiHandler handler, IRequest body, RequestContext context, int broker)
+    internal HookedRequest(ArrivingRequest arrival, IRequest body, RequestContext context, int broker)
     {
-        _handler = handler;
+        Arrival = arrival;
         Body = body;
         Context = context;
         Broker = broker;
@@ -35,6 +34,9 @@ public sealed class HookedRequest
     /// <summary>The handler's response; null if there is none.</summary>
     public IResponse? Response { get; private set; }
 
+    /// <summary>The request as it arrived.</summary>
+    internal ArrivingRequest Arrival { get; }
+
     /// <summary>Runs the normal handler, without sending its <see cref="Response"/>.</summary>
     public async Task HandleAsync()
     {
@@ -43,11 +45,11 @@ public sealed class HookedRequest
             Context.Connection, Context.ApiKey, Context.ApiVersion, Context.CorrelationId, Context.ClientId, owner)
         {
             Frame = Context.Frame,
-            Kind = _handler,
+            Kind = Arrival.Handler,
             ReceivedAt = Context.ReceivedAt,
             Observer = owner,
         };
-        _handler.StartDecoded(Body, inner);
+        Arrival.Handler.StartDecoded(Body, inner);
         await owner.Completion.Task;
         Context.Request = Body;
         Context.Resources = inner.Resources;

@@ -1,5 +1,4 @@
 using Compat.Brokers.Transport;
-using Compat.Wire;
 
 namespace Compat.Brokers.Requests;
 
@@ -7,11 +6,7 @@ namespace Compat.Brokers.Requests;
 internal interface IRequestInterceptor
 {
     /// <summary>The replacement for the handler; null to handle the request normally.</summary>
-    /// <param name="connection">The connection that the request came over.</param>
-    /// <param name="header">Its header.</param>
-    /// <param name="handler">The request's normal handler.</param>
-    /// <param name="body">The bytes after the header, valid until the request is answered.</param>
-    InterceptedRequest? Intercept(ConnectionInfo connection, in RequestHeader header, ApiHandler handler, ReadOnlyMemory<byte> body);
+    InterceptedRequest? Intercept(ArrivingRequest arrival);
 }
 
 /// <summary>Stands between a request and its connection, so that it can act on the request after its handler has started.</summary>

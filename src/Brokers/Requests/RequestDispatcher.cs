@@ -59,9 +59,10 @@ internal sealed class RequestDispatcher(
             {
                 ReadOnlyMemory<byte> body = reader.PeekRemaining();
                 IRequestWatch? watch = Watch?.Invoke(connection, header.Key);
-                InterceptedRequest? intercepted = interceptor?.Intercept(connection.Info, header, handler, body);
+                ArrivingRequest? arrival = interceptor is null ? null : new(connection, header, handler, body);
+                InterceptedRequest? intercepted = interceptor?.Intercept(arrival!);
                 RequestContext context = Admit(
-                    connection, frame, header, intercepted ?? (RequestKind)handler, intercepted?.Version ?? header.Version, watch);
+                    connection, frame, header, intercepted ?? (RequestKind)handler, intercepted?.Version ?? header.Version, watch, arrival?.Observer);
                 isAdmitted = true;
                 if (intercepted is null)
                 {
@@ -101,14 +102,15 @@ internal sealed class RequestDispatcher(
     }
 
     private RequestContext Admit(
-        Connection connection, Frame frame, RequestHeader header, RequestKind kind, short version, IRequestOwner? owner = null)
+        Connection connection, Frame frame, RequestHeader header, RequestKind kind, short version, IRequestOwner? owner = null,
+        IRequestObserver? ownObserver = null)
     {
         var context = new RequestContext(connection.Info, header.Key, version, header.CorrelationId, header.ClientId, owner ?? connection)
         {
             Frame = frame,
             Kind = kind,
             ReceivedAt = time.GetTimestamp(),
-            Observer = observer,
+            Observer = RequestObservers.Join(observer, ownObserver),
             TimeQuota = timeQuota is { IsSet: true } ? timeQuota : null,
             IsFromNode = IsForNodes,
         };

@@ -4,6 +4,7 @@ using Compat.Checking.Setup;
 using Compat.Checking.Traffic;
 using Compat.Checking.Verdicts;
 using Compat.Client.Admin;
+using Compat.Testing.Traffic;
 using Compat.Wire;
 
 namespace Compat.Checking.Running;

@@ -39,7 +39,7 @@ internal sealed class Stage : IAsyncDisposable
         var placeholders = new Dictionary<string, string> { ["dir"] = applicationFolder, ["http"] = HttpUrl };
         IReadOnlyDictionary<string, string> variables = options.Variables(kafka, placeholders);
         _codec = new RecordCodec(kafka.SchemaRegistryUrl, samples, options.ValueFormat, text => Hint?.Invoke(text), cancellation);
-        Traffic = new ClientTraffic(Topic, new TopicNames(kafka), _codec, Timeline);
+        Traffic = new ClientTraffic(Topic, _codec, Timeline);
         Commands = new ShellCommands(variables, cancellation);
         var command = new ChildCommand([.. options.Command.Select(FillAddresses)]) { Variables = variables };
         Application = new Application(command, Timeline, cancellation);

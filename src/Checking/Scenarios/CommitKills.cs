@@ -5,6 +5,7 @@ using Compat.Checking.Setup;
 using Compat.Checking.Traffic;
 using Compat.Checking.Verdicts;
 using Compat.Client.Admin;
+using Compat.Testing.Traffic;
 
 namespace Compat.Checking.Scenarios;
 

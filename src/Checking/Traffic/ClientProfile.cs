@@ -1,7 +1,7 @@
 using Compat.Brokers.Requests;
 using Compat.Checking.Histories;
 using Compat.Checking.Setup;
-using Compat.Client.Admin;
+using Compat.Testing.Traffic;
 using Compat.Wire;
 using Compat.Wire.Messages;
 
@@ -11,7 +11,7 @@ namespace Compat.Checking.Traffic;
 internal sealed record Join(string Group, IRequest Request);
 
 /// <summary>Learns the application's library, topics, groups and transactions from its requests. It is thread-safe.</summary>
-internal sealed class ClientProfile(string inputTopic, TopicNames names)
+internal sealed class ClientProfile(string inputTopic)
 {
     private const int MaxNames = 1000;
 
@@ -51,9 +51,9 @@ internal sealed class ClientProfile(string inputTopic, TopicNames names)
         }
     }
 
-    public void OnRequest(HookedRequest request, List<Commit> commits, List<WrittenBatch> batches)
+    public void OnRequest(HookedRequest request, ObservedRequest observed, List<Commit> commits, List<WrittenBatch> batches)
     {
-        var named = new RequestNames(request.Body, request.Context.ApiVersion, names.Of);
+        RequestNames named = observed.Names;
         lock (_lock)
         {
             TransactionalIds = Union(TransactionalIds, named.TransactionalIds);
@@ -79,7 +79,8 @@ internal sealed class ClientProfile(string inputTopic, TopicNames names)
                 OnProduce(produce, batches, named.Topics);
             }
 
-            if (TypeJoinedBy(request.Body) is { } type && named.Groups is [var group, ..] && _joins.Count < MaxNames)
+            if (observed.Events.OfType<ClientEvent.Joining>().FirstOrDefault() is { GroupType: var type, Member.Group: var group }
+                && _joins.Count < MaxNames)
             {
                 Facts = Facts with { GroupType = Facts.GroupType ?? type };
                 _joins.TryAdd(group, new Join(group, Detach(request.Body)));
@@ -96,16 +97,9 @@ internal sealed class ClientProfile(string inputTopic, TopicNames names)
         }
     }
 
-    public void OnSuccess(IWireMessage request, IWireMessage response)
+    public void OnSuccess(List<ClientEvent> outcome)
     {
-        string? reassigned = (request, response) switch
-        {
-            (SyncGroupRequest sync, _) => sync.GroupId,
-            (ConsumerGroupHeartbeatRequest beat, ConsumerGroupHeartbeatResponse to) when to.MemberEpoch > beat.MemberEpoch => beat.GroupId,
-            (ShareGroupHeartbeatRequest beat, ShareGroupHeartbeatResponse to) when to.MemberEpoch > beat.MemberEpoch => beat.GroupId,
-            (StreamsGroupHeartbeatRequest beat, StreamsGroupHeartbeatResponse to) when to.MemberEpoch > beat.MemberEpoch => beat.GroupId,
-            _ => null,
-        };
+        string? reassigned = outcome.OfType<ClientEvent.Rebalanced>().FirstOrDefault()?.Group;
         lock (_lock)
         {
             if (reassigned is not null && _joins.ContainsKey(reassigned))
@@ -131,15 +125,6 @@ internal sealed class ClientProfile(string inputTopic, TopicNames names)
         string software = (request.Body as ApiVersionsRequest)?.ClientSoftwareName ?? request.Context.Connection.SoftwareName;
         return ClientLibrary.Recognize(software, request.Context.ClientId, assignor);
     }
-
-    private static string? TypeJoinedBy(IRequest request) => request switch
-    {
-        JoinGroupRequest => GroupView.Classic,
-        ConsumerGroupHeartbeatRequest { MemberEpoch: 0 } => GroupView.Consumer,
-        ShareGroupHeartbeatRequest { MemberEpoch: 0 } => GroupView.Share,
-        StreamsGroupHeartbeatRequest { MemberEpoch: 0 } => GroupView.Streams,
-        _ => null,
-    };
 
     // The metadata is a slice of the connection's buffer.
     private static IRequest Detach(IRequest request)

@@ -1,12 +1,14 @@
 using Compat.Brokers.Requests;
 using Compat.Checking.Histories;
+using Compat.Testing.Traffic;
 using Compat.Wire;
 using Compat.Wire.Messages;
 
 namespace Compat.Checking.Traffic;
 
 /// <summary>A request of the application to a broker.</summary>
-internal sealed class ClientRequest(HookedRequest hooked, ClientTraffic traffic, Timeline timeline) : HeldRequest(timeline)
+internal sealed class ClientRequest(HookedRequest hooked, ObservedRequest observed, ClientTraffic traffic, Timeline timeline)
+    : HeldRequest(timeline)
 {
     public IRequest Body => hooked.Body;
 
@@ -26,14 +28,15 @@ internal sealed class ClientRequest(HookedRequest hooked, ClientTraffic traffic,
     public override async Task<bool> ApplyAsync()
     {
         await hooked.HandleAsync();
-        traffic.Fetches.OnResponse(Body, Response);
+        List<ClientEvent> outcome = observed.EventsOf(hooked.Context, Response);
+        traffic.Fetches.Apply(outcome);
         if (Response is null)
         {
             NoteWrites("got no acknowledgement");
             return Body is ProduceRequest { Acks: 0 };
         }
 
-        Batches.ForEach(OnAnswered);
+        Batches.ForEach(batch => OnAnswered(batch, outcome));
         traffic.Profile.OnResponse(hooked.Context.ApiKey, Body, Response);
         if (Response.FindErrors() is [var error, ..])
         {
@@ -42,7 +45,7 @@ internal sealed class ClientRequest(HookedRequest hooked, ClientTraffic traffic,
         }
 
         traffic.Commits.OnSuccess(Body, Offsets);
-        traffic.Profile.OnSuccess(Body, Response);
+        traffic.Profile.OnSuccess(outcome);
         return true;
     }
 
@@ -55,7 +58,7 @@ internal sealed class ClientRequest(HookedRequest hooked, ClientTraffic traffic,
         var refused = new ProduceRequest
         {
             Acks = produce.Acks,
-            TopicData = produce.TopicData.FindAll(topic => traffic.Names.Of(topic.Name, topic.TopicId) == place),
+            TopicData = produce.TopicData.FindAll(topic => observed.Topics.Of(topic.Name, topic.TopicId) == place),
         };
         produce.TopicData.RemoveAll(refused.TopicData.Contains);
         foreach (WrittenBatch batch in Batches.FindAll(each => each.Partition.Topic == place))
@@ -96,14 +99,9 @@ internal sealed class ClientRequest(HookedRequest hooked, ClientTraffic traffic,
             : ErrorCode.TopicAuthorizationFailed;
     }
 
-    private void OnAnswered(WrittenBatch batch)
+    private void OnAnswered(WrittenBatch batch, List<ClientEvent> outcome)
     {
-        IEnumerable<ErrorCode> errors =
-            from topic in ((ProduceResponse)Response!).Responses
-            from part in topic.PartitionResponses
-            where new TopicPartition(traffic.Names.Of(topic.Name, topic.TopicId), part.Index) == batch.Partition
-            select part.ErrorCode;
-        if (errors.FirstOrDefault() is not ErrorCode.None and var error)
+        if (outcome.OfType<ClientEvent.ProduceFailed>().FirstOrDefault(each => each.Partition == batch.Partition) is { Error: var error })
         {
             Note(WriteOf(batch), $"failed with {error.KafkaName()}");
             return;

@@ -4,6 +4,7 @@ using Compat.Brokers.Requests;
 using Compat.Brokers.Transport;
 using Compat.Checking.Histories;
 using Compat.Checking.Inputs;
+using Compat.Testing.Traffic;
 using Compat.Wire.Messages;
 
 namespace Compat.Checking.Traffic;
@@ -21,18 +22,15 @@ internal sealed class ClientTraffic
     private ExceptionDispatchInfo? _failure;
     private long _requests;
 
-    public ClientTraffic(string inputTopic, TopicNames names, RecordCodec codec, Timeline timeline)
+    public ClientTraffic(string inputTopic, RecordCodec codec, Timeline timeline)
     {
-        Names = names;
         _codec = codec;
         _timeline = timeline;
-        Profile = new ClientProfile(inputTopic, names);
+        Profile = new ClientProfile(inputTopic);
         Commits = new CommitLedger(inputTopic, timeline);
-        Fetches = new FetchLedger(inputTopic, names, Commits, timeline);
+        Fetches = new FetchLedger(inputTopic, Commits, timeline);
         Sequences = new SequenceLedger(timeline);
     }
-
-    public TopicNames Names { get; }
 
     public RequestGate Gate { get; } = new();
 
@@ -97,10 +95,11 @@ internal sealed class ClientTraffic
             fetch.MaxWaitMs = Math.Min(fetch.MaxWaitMs, MaxFetchWaitMs);
         }
 
-        var request = new ClientRequest(hooked, this, _timeline)
+        var observed = ObservedRequest.Of(hooked);
+        var request = new ClientRequest(hooked, observed, this, _timeline)
         {
-            Batches = WrittenBatch.In(hooked.Body, Names, _codec),
-            Offsets = [.. Commit.In(hooked.Body, Names)],
+            Batches = WrittenBatch.In(observed.Batches, _codec),
+            Offsets = [.. observed.Commits],
         };
         if (hooked.Body is ShareFetchRequest share && request.Offsets.Count > 0)
         {
@@ -108,9 +107,9 @@ internal sealed class ClientTraffic
             share.MaxWaitMs = 0;
         }
 
-        Profile.OnRequest(hooked, request.Offsets, request.Batches);
+        Profile.OnRequest(hooked, observed, request.Offsets, request.Batches);
         Commits.OnRequest(request.Offsets);
-        Fetches.OnRequest(hooked.Body);
+        Fetches.Apply(observed.Events);
         return request;
     }
 

@@ -1,5 +1,6 @@
 using Compat.Checking.Histories;
 using Compat.Client.Consuming;
+using Compat.Testing.Traffic;
 using Compat.Wire;
 using Compat.Wire.Messages;
 

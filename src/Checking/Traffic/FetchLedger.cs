@@ -1,12 +1,11 @@
 using Compat.Checking.Histories;
-using Compat.Client.Admin;
+using Compat.Testing.Traffic;
 using Compat.Wire;
-using Compat.Wire.Messages;
 
 namespace Compat.Checking.Traffic;
 
 /// <summary>What the application has fetched from the input topic. It is thread-safe.</summary>
-internal sealed class FetchLedger(string inputTopic, TopicNames names, CommitLedger commits, Timeline timeline)
+internal sealed class FetchLedger(string inputTopic, CommitLedger commits, Timeline timeline)
 {
     private readonly Lock _lock = new();
 
@@ -64,79 +63,55 @@ internal sealed class FetchLedger(string inputTopic, TopicNames names, CommitLed
         }
     }
 
-    public void OnRequest(IRequest request)
+    public void Apply(List<ClientEvent> events)
     {
         lock (_lock)
         {
-            if (request is ListOffsetsRequest list)
-            {
-                _askedForEnd.UnionWith(list.Topics.Where(topic => topic.Name == inputTopic).SelectMany(topic => topic.Partitions)
-                    .Where(part => part.Timestamp == OffsetRequests.Latest).Select(part => part.PartitionIndex));
-            }
-            else if (request is FetchRequest fetch)
-            {
-                // A request may name a topic several times.
-                fetch.Topics.FindAll(topic => names.Of(topic.Topic, topic.TopicId) == inputTopic)
-                    .ForEach(topic => topic.Partitions.ForEach(Move));
-            }
+            events.ForEach(Apply);
         }
     }
 
-    public void OnResponse(IRequest request, IResponse? response)
+    private void Apply(ClientEvent happened)
     {
-        lock (_lock)
+        switch (happened)
         {
-            if (response is FetchResponse fetch)
-            {
-                fetch.Responses.FindAll(topic => names.Of(topic.Topic, topic.TopicId) == inputTopic)
-                    .ForEach(topic => topic.Partitions.ForEach(OnFetched));
-            }
-            else if (response is ShareFetchResponse { ErrorCode: ErrorCode.None } share && request is ShareFetchRequest asked)
-            {
-                // A share partition has its start offset only after its first fetch.
-                asked.Topics.FindAll(topic => names.Of(topic.TopicId) == inputTopic)
-                    .ForEach(topic => topic.Partitions.ForEach(part => _positions.TryAdd(part.PartitionIndex, 0)));
-                share.Responses.FindAll(topic => names.Of(topic.TopicId) == inputTopic)
-                    .ForEach(topic => topic.Partitions.ForEach(OnAcquired));
-            }
+            case ClientEvent.SeekingEnd(var partition) when partition.Topic == inputTopic:
+                _askedForEnd.Add(partition.Partition);
+                break;
+            case ClientEvent.Fetching(var partition, var offset) when partition.Topic == inputTopic:
+                Move(partition, offset);
+                break;
+            case ClientEvent.Fetched(var partition, var highWatermark)
+                when partition.Topic == inputTopic && _positions.TryGetValue(partition.Partition, out long position):
+                // The records are still in their segments. The few inputs fit into one response.
+                Add(new OffsetRange(partition.Partition, position, highWatermark));
+                break;
+            case ClientEvent.ShareFetched(var partition) when partition.Topic == inputTopic:
+                _positions.TryAdd(partition.Partition, 0);
+                break;
+            case ClientEvent.Acquired acquired when acquired.Partition.Topic == inputTopic:
+                Add(new OffsetRange(acquired.Partition.Partition, acquired.From, acquired.To));
+                break;
         }
     }
 
-    private void Move(FetchRequest.FetchPartition part)
+    private void Move(TopicPartition partition, long offset)
     {
-        var partition = new TopicPartition(inputTopic, part.Partition);
-        long offset = part.FetchOffset;
-        bool isFirst = !_positions.ContainsKey(part.Partition);
-        bool isJump = isFirst || offset > _fetchedEnds.GetValueOrDefault(part.Partition);
-        var passed = new OffsetRange(part.Partition, 0, offset);
-        _positions[part.Partition] = offset;
-        _startOffsets.TryAdd(part.Partition, offset);
+        int index = partition.Partition;
+        bool isFirst = !_positions.ContainsKey(index);
+        bool isJump = isFirst || offset > _fetchedEnds.GetValueOrDefault(index);
+        var passed = new OffsetRange(index, 0, offset);
+        _positions[index] = offset;
+        _startOffsets.TryAdd(index, offset);
         long committed = commits.OffsetOf(partition);
-        if (_askedForEnd.Remove(part.Partition) && isJump && offset > committed)
+        if (_askedForEnd.Remove(index) && isJump && offset > committed)
         {
-            _skipped.Add(passed with { From = _fetchedEnds.GetValueOrDefault(part.Partition) });
+            _skipped.Add(passed with { From = _fetchedEnds.GetValueOrDefault(index) });
             timeline.Add(StepKind.Reset, $"The application went to the end of {partition} at {offset}.", passed with { From = committed });
         }
         else if (isFirst && offset > 0)
         {
             timeline.Add(StepKind.Fetch, $"The application continued {partition} at offset {offset}.", passed);
-        }
-    }
-
-    private void OnFetched(FetchResponse.PartitionData data)
-    {
-        if (data.Records.Size > 0 && _positions.TryGetValue(data.PartitionIndex, out long position))
-        {
-            // The records are still in their segments. The few inputs fit into one response.
-            Add(new OffsetRange(data.PartitionIndex, position, data.HighWatermark));
-        }
-    }
-
-    private void OnAcquired(ShareFetchResponse.PartitionData data)
-    {
-        if (data.ErrorCode == ErrorCode.None)
-        {
-            data.AcquiredRecords.ForEach(records => Add(new OffsetRange(data.PartitionIndex, records.FirstOffset, records.LastOffset + 1)));
         }
     }
 

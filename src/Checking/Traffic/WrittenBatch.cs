@@ -1,7 +1,7 @@
 using Compat.Checking.Inputs;
 using Compat.Schemas.Remote;
+using Compat.Testing.Traffic;
 using Compat.Wire;
-using Compat.Wire.Messages;
 using Compat.Wire.Records;
 
 namespace Compat.Checking.Traffic;
@@ -14,14 +14,8 @@ internal sealed record WrittenBatch(TopicPartition Partition, List<int> Inputs, 
 {
     public bool IsIdempotent => Sequence is not null;
 
-    public static List<WrittenBatch> In(IRequest request, TopicNames names, RecordCodec codec)
-    {
-        IEnumerable<WrittenBatch?> batches =
-            from topic in (request as ProduceRequest)?.TopicData ?? []
-            from part in topic.PartitionData
-            select Read(new TopicPartition(names.Of(topic.Name, topic.TopicId), part.Index), part.Records.Memory, codec);
-        return [.. batches.OfType<WrittenBatch>()];
-    }
+    public static List<WrittenBatch> In(IEnumerable<ProducedBatch> batches, RecordCodec codec) =>
+        [.. batches.Select(batch => Read(batch.Partition, batch.Bytes, codec)).OfType<WrittenBatch>()];
 
     private static WrittenBatch? Read(TopicPartition partition, ReadOnlyMemory<byte> records, RecordCodec codec)
     {

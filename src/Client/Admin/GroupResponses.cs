@@ -24,7 +24,7 @@ public static class GroupResponses
         Members = group.Members.ConvertAll(member => new MemberView(member.MemberId, member.ClientId, member.ClientHost)
         {
             InstanceId = member.GroupInstanceId,
-            Assignment = group.ProtocolType == GroupView.Consumer ? ReadAssignment(member.MemberAssignment) : [],
+            Assignment = group.ProtocolType == GroupView.Consumer ? ConsumerProtocolBytes.Assigned(member.MemberAssignment) : [],
         }),
     };
 
@@ -125,21 +125,4 @@ public static class GroupResponses
         group.Topology?.Subtopologies?.Find(each => each.SubtopologyId == subtopology) is { } found
             ? found.SourceTopics.Concat(found.RepartitionSourceTopics.Select(topic => topic.Name))
             : [];
-
-    private static List<TopicPartition> ReadAssignment(ReadOnlyMemory<byte> bytes)
-    {
-        try
-        {
-            // All versions start with the partitions. A member has no assignment during a rebalance.
-            var reader = new WireReader(bytes);
-            return bytes.IsEmpty || reader.ReadInt16() < 0
-                ? []
-                : [.. ConsumerProtocolAssignment.Read(ref reader, 0).AssignedPartitions.SelectMany(topic => PartitionsOf(topic.Topic, topic.Partitions))];
-        }
-        catch (WireFormatException)
-        {
-            // The group's leader wrote these bytes, and the broker has not checked them.
-            return [];
-        }
-    }
 }

@@ -102,16 +102,8 @@ internal sealed class ClassicMember(KafkaClient client, ConsumerOptions options,
     private static T Decode<T>(ReadOnlyMemory<byte> bytes)
         where T : class, IWireMessage<T>, new()
     {
-        try
-        {
-            // Later versions only append fields.
-            var reader = new WireReader(bytes);
-            return bytes.IsEmpty ? new T() : T.Read(ref reader, Math.Min(reader.ReadInt16(), T.HighestVersion));
-        }
-        catch (WireFormatException e)
-        {
-            throw new KafkaException(ErrorCode.InconsistentGroupProtocol, $"another member of the group sent malformed data: {e.Message}");
-        }
+        T? message = bytes.IsEmpty ? new T() : ConsumerProtocolBytes.Read<T>(bytes, out _);
+        return message ?? throw new KafkaException(ErrorCode.InconsistentGroupProtocol, "another member of the group sent malformed data");
     }
 
     /// <summary>False if the member has to join again.</summary>

@@ -4,7 +4,6 @@ using Compat.Brokers.Http;
 using Compat.Brokers.Requests;
 using Compat.Platform.Network;
 using Compat.Platform.Processes;
-using Compat.Replication.Metadata;
 using Compat.Testing.Traffic;
 using Compat.Testing.Versions;
 
@@ -26,16 +25,13 @@ internal sealed class BrokerProcess
         _disk = new ProcessDisk(machine.Device, machine.Disk);
         _loggers = new ProcessLoggers(kafka.Loggers);
         var time = new ProcessClock(kafka.Clock, _gate);
-        var members = new LiveMembers(kafka.Clock);
-        BrokerParts? observed = null;
-        var progress = new ProgressWatch(kafka.TrafficLog, () => observed!.Image.Topics);
         KafkaBroker owner = kafka.Broker(config.Node.NodeId);
         Broker = new Broker(new BrokerOptions
         {
             Config = config,
             Storage = _disk,
             Time = time,
-            GroupTime = new ProcessClock(kafka.Clock, _gate, members.IsAnyBehind),
+            GroupTime = new ProcessClock(kafka.Clock, _gate, () => kafka.Consumers.AwaitsHeartbeat(owner.Id, kafka.Clock.LastJump)),
             CreateRandom = HostMachine.CreateRandom,
             Loggers = _loggers,
             Gate = kafka.SeedGate,
@@ -48,17 +44,7 @@ internal sealed class BrokerProcess
             CreateConsole = kafka.Web.CreateConsole,
             HiddenListener = InternalListeners.Name,
             Faults = kafka.Faults.List,
-            Intercept = faults => Intercept(
-                new RunningConsumers.Watch(kafka.Consumers, owner, () => observed!.Image.Topics, progress.Watch(members.Watch(faults))),
-                config.Node.NodeId,
-                options),
-            ObserveRequests = parts =>
-            {
-                observed = parts;
-                var traffic = new TrafficRecorder(
-                    kafka.TrafficLog, members, progress, config.Node.NodeId, id => parts.Image.Topics.TryGet(id, out TopicImage? topic) ? topic.Name : null, time);
-                return RequestObservers.Join(traffic, new RunningConsumers.Observer(kafka.Consumers, owner))!;
-            },
+            Intercept = faults => CreateObserver(kafka, owner, [.. Interceptors(faults, owner.Id, options)]),
         });
         _registry = new(() => RegistryPorts.CreatePort(Broker.Options, () => _host?.Open()));
         if (config.Registry.Listeners.Count > 0)
@@ -133,9 +119,24 @@ internal sealed class BrokerProcess
         }
     }
 
-    private static IRequestInterceptor Intercept(IRequestInterceptor faults, int broker, TestKafkaOptions options)
+    private static IEnumerable<IRequestInterceptor> Interceptors(IRequestInterceptor faults, int broker, TestKafkaOptions options)
     {
-        IRequestInterceptor hooked = options.Hook is { } hook ? new HookInterceptor(hook, broker, faults) : faults;
-        return options.Release is { } release ? new ReleaseInterceptor(release, hooked) : hooked;
+        if (options.Release is { } release)
+        {
+            yield return new ReleaseInterceptor(release);
+        }
+
+        yield return faults;
+        if (options.Hook is { } hook)
+        {
+            yield return new HookInterceptor(hook, broker);
+        }
+    }
+
+    private ClientObserver CreateObserver(TestKafka kafka, KafkaBroker owner, IRequestInterceptor[] interceptors)
+    {
+        // Requests may end after the broker has dropped its parts.
+        BrokerParts parts = Broker.Parts;
+        return new ClientObserver(kafka, owner, new TopicNames(() => parts.Image.Topics), interceptors);
     }
 }

@@ -58,8 +58,12 @@ internal sealed class TopicEmptier(TestKafka kafka, IReadOnlyList<TopicImage> to
 
     /// <summary>Waits until consumers that were behind have a new position. One that jumps to the end later would skip new records.</summary>
     /// <param name="assigned">A partition for each group member that reads it, and that may not have sent its first fetch yet.</param>
-    public Task WaitForConsumersAsync(List<TopicPartition> assigned) =>
-        kafka.Consumers.WaitForAsync(_ends, assigned.FindAll(_changed.Contains), ClientTimeout);
+    public async Task WaitForConsumersAsync(List<TopicPartition> assigned)
+    {
+        List<TopicPartition> awaited = assigned.FindAll(_changed.Contains);
+        await new Patience(ClientTimeout).UntilAsync(() => Task.FromResult(kafka.Consumers.HaveReached(_ends, awaited)));
+        kafka.Consumers.ForgetBehind(_ends);
+    }
 
     private IEnumerable<TopicPartition> Partitions =>
         topics.SelectMany(topic => Enumerable.Range(0, topic.Partitions.Length).Select(index => new TopicPartition(topic.Name, index)));

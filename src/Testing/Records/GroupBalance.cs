@@ -52,7 +52,7 @@ internal sealed class GroupBalance(TestKafka kafka)
 
         IEnumerable<TopicPartition> unread = group.Type == GroupView.Share
             ? assigned.Except(await FindStartedAsync(group.Id, coordinator) ?? [])
-            : group.Members.SelectMany(member => member.Assignment.Where(each => !kafka.TrafficLog.Positions.HasPosition(group.Id, member.MemberId, each)));
+            : group.Members.SelectMany(member => member.Assignment.Where(each => !kafka.Consumers.HasPosition(new MemberKey(group.Id, member.MemberId), each)));
         Unread = [.. unread.Take(MaxListed)];
         return true;
     }
@@ -69,7 +69,7 @@ internal sealed class GroupBalance(TestKafka kafka)
         GroupView.Streams => AskAsync(coordinator, new StreamsGroupDescribeRequest { GroupIds = [summary.GroupId] }, response => new Description(
             GroupResponses.ToView(response.Groups[0]), Subscribed: [])),
         _ => AskAsync(coordinator, new DescribeGroupsRequest { Groups = [summary.GroupId] }, response => new Description(
-            GroupResponses.ToView(response.Groups[0]), [.. response.Groups[0].Members.SelectMany(member => ConsumerProtocolBytes.Subscribed(member.MemberMetadata))])),
+            GroupResponses.ToView(response.Groups[0]), [.. response.Groups[0].Members.SelectMany(member => ConsumerProtocolBytes.Subscribed(member.MemberMetadata) ?? [])])),
     };
 
     /// <summary>The partitions in which a share group has a start offset. The broker sets it at the first fetch.</summary>

@@ -1,5 +1,5 @@
 using Compat.Brokers.Faults;
-using Compat.Brokers.Transport;
+using Compat.Brokers.Requests;
 using Compat.Platform.Processes;
 
 namespace Compat.Testing.Traffic;
@@ -28,27 +28,30 @@ internal sealed class PendingWrites
     private const int MaxRetries = 1000;
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<(ConnectionInfo Connection, int CorrelationId), HeldWrite> _held = [];
+    private readonly Dictionary<ObservedRequest, HeldWrite> _held = [];
     private readonly List<OwedRetry> _retries = [];
 
     /// <summary>Applies the faults to a request. A test that has seen the hit also sees the entry, because the lock covers both.</summary>
-    public void Begin(ConnectionInfo connection, int correlationId, Func<HeldWrite?> applyFaults)
+    public InterceptedRequest? Begin(ObservedRequest request, Func<InterceptedRequest?> applyFaults)
     {
         lock (_lock)
         {
-            if (applyFaults() is { } held)
+            InterceptedRequest? taken = applyFaults();
+            if (taken is FaultyRequest faulty)
             {
-                _held[(connection, correlationId)] = held;
+                _held[request] = new HeldWrite(request.Names.Topics, request.Client, faulty.Fault);
             }
+
+            return taken;
         }
     }
 
     /// <summary>Ends a request. Call it after <see cref="Fail"/>, so that the write never looks finished in between.</summary>
-    public void End(ConnectionInfo connection, int correlationId)
+    public void End(ObservedRequest request)
     {
         lock (_lock)
         {
-            _held.Remove((connection, correlationId));
+            _held.Remove(request);
         }
     }
 

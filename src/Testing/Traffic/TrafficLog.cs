@@ -11,8 +11,6 @@ internal sealed class TrafficLog(Action<string> warn)
 
     public PendingWrites Writes { get; } = new();
 
-    public ReaderPositions Positions { get; } = new();
-
     public StreamsSources Streams { get; } = new();
 
     public KeyHashes Hashes { get; } = new(warn);

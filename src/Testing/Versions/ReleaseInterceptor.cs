@@ -1,28 +1,28 @@
 using Compat.Brokers.Requests;
 using Compat.Brokers.Transport;
-using Compat.Client.Peers;
 using Compat.Wire;
 using Compat.Wire.Messages;
 
 namespace Compat.Testing.Versions;
 
 /// <summary>Limits clients to the protocol of an earlier release. Requests between brokers are not limited.</summary>
-internal sealed class ReleaseInterceptor(KafkaRelease release, IRequestInterceptor next) : IRequestInterceptor
+internal sealed class ReleaseInterceptor(KafkaRelease release) : IRequestInterceptor
 {
     /// <inheritdoc/>
-    public InterceptedRequest? Intercept(ConnectionInfo connection, in RequestHeader header, ApiHandler handler, ReadOnlyMemory<byte> body)
+    public InterceptedRequest? Intercept(ArrivingRequest arrival)
     {
-        bool isOfBroker = connection.SoftwareName == PeerOptions.SoftwareName || connection.IsFromConsole
-            || (header.Key == ApiKey.ApiVersions && handler.Decode(body, header.Version) is ApiVersionsRequest { ClientSoftwareName: PeerOptions.SoftwareName });
-        if (isOfBroker)
+        if (!arrival.IsFromClient)
         {
-            return next.Intercept(connection, header, handler, body);
+            return null;
         }
 
-        bool isKnown = header.Version <= ReleaseTable.LatestOf(header.Key, release);
-        return header.Key == ApiKey.ApiVersions ? new LimitedVersions(release, handler, isKnown)
-            : isKnown ? next.Intercept(connection, header, handler, body)
-            : new UnknownRequest(release, handler);
+        bool isKnown = arrival.Header.Version <= ReleaseTable.LatestOf(arrival.Header.Key, release);
+        if (arrival.Header.Key == ApiKey.ApiVersions)
+        {
+            return new LimitedVersions(release, arrival.Handler, isKnown);
+        }
+
+        return isKnown ? null : new UnknownRequest(release, arrival.Handler);
     }
 
     /// <summary>The release's ApiVersions response. It has version 0 if the release does not know the requested version (KIP-511).</summary>

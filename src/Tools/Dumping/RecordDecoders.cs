@@ -120,18 +120,7 @@ internal static class RecordDecoders
             ? ConsumerProtocol(name == "Subscription", bytes)
             : null;
 
-    private static FieldList? ConsumerProtocol(bool isSubscription, ReadOnlyMemory<byte> bytes)
-    {
-        try
-        {
-            // Later versions only add fields at the end.
-            var reader = new WireReader(bytes);
-            short version = Math.Min(reader.ReadInt16(), ConsumerProtocolSubscription.MaxVersion);
-            return isSubscription ? ConsumerProtocolSubscription.Read(ref reader, version).ListFields(version) : ConsumerProtocolAssignment.Read(ref reader, version).ListFields(version);
-        }
-        catch (WireFormatException)
-        {
-            return null;
-        }
-    }
+    private static FieldList? ConsumerProtocol(bool isSubscription, ReadOnlyMemory<byte> bytes) => isSubscription
+        ? ConsumerProtocolBytes.Read<ConsumerProtocolSubscription>(bytes, out short version)?.ListFields(version)
+        : ConsumerProtocolBytes.Read<ConsumerProtocolAssignment>(bytes, out version)?.ListFields(version);
 }

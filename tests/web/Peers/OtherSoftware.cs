@@ -34,9 +34,11 @@ internal sealed class OtherSoftware(PeerKind kind) : IRequestInterceptor
 
     public BrokerOptions ApplyTo(BrokerOptions options) => options with { Faults = new FaultList(), Intercept = _ => this };
 
-    public InterceptedRequest? Intercept(ConnectionInfo connection, in RequestHeader header, ApiHandler handler, ReadOnlyMemory<byte> body)
+    public InterceptedRequest? Intercept(ArrivingRequest arrival)
     {
-        var request = (IRequest)handler.Decode(body, header.Version);
+        IRequest request = arrival.Body;
+        RequestHeader header = arrival.Header;
+        ApiHandler handler = arrival.Handler;
         HasGotPrivateApi |= ApiCatalog.IsPrivate(header.Key);
         if (header.Key == Denied || ApiCatalog.IsPrivate(header.Key))
         {

@@ -152,8 +152,8 @@ internal sealed partial class ClassicGroup
         member.Touch(turn);
 
         // The old assignment is wrong for other topics. Other metadata, such as the owned partitions, differs after every restart.
-        bool hasOtherTopics = _protocolType == ConsumerProtocol.Type && ConsumerProtocol.ReadTopics(oldMetadata) is { } topics
-            && ConsumerProtocol.ReadTopics(member.Protocols.Metadata(Protocol))?.SetEquals(topics) == false;
+        bool hasOtherTopics = _protocolType == ConsumerProtocol.Type && ConsumerProtocolBytes.Subscribed(oldMetadata) is { } topics
+            && ConsumerProtocolBytes.Subscribed(member.Protocols.Metadata(Protocol))?.SetEquals(topics) == false;
         if (State == ClassicGroupState.Stable && !hasOtherTopics && _members.SelectProtocol() == Protocol)
         {
             ResumeStatic(member, oldLeader, call.Context.ApiVersion, reply, turn);

@@ -1,5 +1,6 @@
 using Compat.Coordination.Groups.Common;
 using Compat.Coordination.Runtime;
+using Compat.Wire;
 using Compat.Wire.Messages;
 
 namespace Compat.Coordination.Groups.Classic;
@@ -24,7 +25,7 @@ internal sealed partial class ClassicGroup
         {
             if (isJoining && isOfConsumers && member.Protocols.All is [var first, ..])
             {
-                topics.UnionWith(ConsumerProtocol.ReadTopics(first.Metadata) ?? []);
+                topics.UnionWith(ConsumerProtocolBytes.Subscribed(first.Metadata) ?? []);
             }
 
             // A waiting request keeps the member alive; it sends no heartbeats meanwhile.

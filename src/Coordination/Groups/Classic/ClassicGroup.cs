@@ -218,7 +218,7 @@ internal sealed partial class ClassicGroup : Group, IClassicMembership
         HashSet<string> all = [];
         foreach (ClassicMember member in _members.All)
         {
-            if (ConsumerProtocol.ReadTopics(member.Protocols.Metadata(Protocol)) is not { } topics)
+            if (ConsumerProtocolBytes.Subscribed(member.Protocols.Metadata(Protocol)) is not { } topics)
             {
                 ClassicGroupLog.SubscriptionUnreadable(_environment.Logger, GroupId, member.MemberId);
                 return null;

@@ -2,7 +2,7 @@ using Compat.Client.Consuming;
 using Compat.Wire;
 using Compat.Wire.Messages;
 
-namespace Compat.Checking.Traffic;
+namespace Compat.Testing.Traffic;
 
 /// <summary>A committed offset, or a share consumer's final acknowledgement of the one record before <paramref name="Offset"/>.</summary>
 internal sealed record Commit(string Group, TopicPartition Partition, long Offset, Acknowledgement? Share = null)

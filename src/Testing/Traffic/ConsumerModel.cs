@@ -1,0 +1,222 @@
+using Compat.Wire;
+using static Compat.Testing.Traffic.ClientEvent;
+
+namespace Compat.Testing.Traffic;
+
+/// <summary>
+/// The consumers of a cluster, as their events show them. Assertions, resets and the clock ask it. It is thread-safe. It keeps
+/// 10,000 connections and as many members, and forgets the disconnected ones when it is full.
+/// </summary>
+/// <param name="time">The machine's clock, which the clients follow.</param>
+internal sealed partial class ConsumerModel(TimeProvider time)
+{
+    public const int Limit = 10_000;
+
+    private readonly Lock _lock = new();
+    private readonly ReaderPositions _positions = new(time);
+    private readonly Dictionary<MemberKey, GroupMember> _members = [];
+
+    // The open and the interrupted connections that have fetched or sent heartbeats.
+    private readonly HashSet<ClientConnection> _connections = [];
+
+    public void Apply(ClientConnection connection, List<ClientEvent> events)
+    {
+        lock (_lock)
+        {
+            events.ForEach(each => Apply(connection, each));
+        }
+    }
+
+    /// <summary>Stops expecting the clients whose connections the cluster has closed.</summary>
+    public void ForgetClosed()
+    {
+        lock (_lock)
+        {
+            _connections.Where(each => !each.IsOpen).ToList().ForEach(End);
+        }
+    }
+
+    /// <summary>Notes that a member is no longer in its group.</summary>
+    public void Forget(MemberKey key)
+    {
+        lock (_lock)
+        {
+            if (_members.Remove(key, out GroupMember? member))
+            {
+                _positions.Keep(member, []);
+                Detach(member);
+            }
+        }
+    }
+
+    private void Apply(ClientConnection connection, ClientEvent happened)
+    {
+        switch (happened)
+        {
+            case Heartbeat heartbeat:
+                Attach(connection, heartbeat.Member);
+                break;
+            case HeartbeatEnded ended:
+                OnHeartbeatEnded(connection, ended);
+                break;
+            case Joining joining when _members.TryGetValue(joining.Member, out GroupMember? member):
+                _positions.Keep(member, joining.Kept);
+                break;
+            case Assigned assigned:
+                OnAssigned(assigned);
+                break;
+            case Left left:
+                Forget(left.Member);
+                break;
+            case CommitFound found:
+                _positions.OnCommitFound(found.Group, found.Partition);
+                break;
+            case OffsetListed listed:
+                _positions.OnLookup(connection, listed.Partition, listed.IsOfEnd);
+                break;
+            case Fetching fetch:
+                OnFetch(connection, fetch);
+                break;
+            case FetchStopped stopped:
+                connection.Offsets.Remove(stopped.Partition);
+                break;
+            case FaultHit hit:
+                connection.IsDisturbed = true;
+                connection.LastHeartbeat = hit.IsOfHeartbeat ? null : connection.LastHeartbeat;
+                break;
+            case Closed closed:
+                OnClosed(connection, closed.IsByClient);
+                break;
+        }
+    }
+
+    private void Attach(ClientConnection connection, MemberKey key)
+    {
+        Track(connection);
+        if (!_members.TryGetValue(key, out GroupMember? member))
+        {
+            Add(connection, key);
+            return;
+        }
+
+        // A waiting request may end after its client has moved to another connection.
+        if (member.Connection != connection && connection.IsOpen)
+        {
+            Detach(member);
+            member.Connection = connection;
+            connection.Members.Add(member);
+            _positions.Index(member);
+        }
+    }
+
+    private void Add(ClientConnection connection, MemberKey key)
+    {
+        if (_members.Count == Limit)
+        {
+            ForgetDisconnectedMembers();
+        }
+
+        if (key.Id.Length > 0 && _members.Count < Limit)
+        {
+            _members[key] = new GroupMember(key, connection);
+            connection.Members.Add(_members[key]);
+        }
+    }
+
+    private void Detach(GroupMember member)
+    {
+        member.Connection.Members.Remove(member);
+        EndIfReplaced(member.Connection);
+    }
+
+    private void OnHeartbeatEnded(ClientConnection connection, HeartbeatEnded ended)
+    {
+        Attach(connection, ended.Member);
+        connection.LastHeartbeat = ended.Error == ErrorCode.None ? (ended.ReceivedAt, time.GetTimestamp()) : null;
+        if (connection.IsOpen && ended.Error is { } error)
+        {
+            connection.IsDisturbed = error.IsRetriable();
+        }
+    }
+
+    private void OnAssigned(Assigned assigned)
+    {
+        if (!_positions.HasRoomFor(assigned.Partitions.Count))
+        {
+            ForgetDisconnectedMembers();
+        }
+
+        if (_members.TryGetValue(assigned.Member, out GroupMember? member))
+        {
+            _positions.Assign(member, assigned.Partitions);
+        }
+    }
+
+    private void OnFetch(ClientConnection connection, Fetching fetch)
+    {
+        Track(connection);
+        bool isFirst = connection.FetchedPartitions.Add(fetch.Partition);
+        _positions.OnFetch(connection.Client, fetch.Partition, isFirst);
+
+        // The client may have reconnected, or followed the leader.
+        if (!connection.Offsets.ContainsKey(fetch.Partition) && _connections.FirstOrDefault(IsPredecessor) is { } predecessor)
+        {
+            predecessor.Offsets.Remove(fetch.Partition);
+            EndIfReplaced(predecessor);
+        }
+
+        connection.Offsets[fetch.Partition] = fetch.Offset;
+
+        bool IsPredecessor(ClientConnection other) =>
+            other.Client == connection.Client && (!other.IsOpen || other.Broker != connection.Broker) && other.Offsets.ContainsKey(fetch.Partition);
+    }
+
+    private void OnClosed(ClientConnection connection, bool isByClient)
+    {
+        connection.State = ClientConnectionState.Interrupted;
+        connection.IsDisturbed |= !isByClient;
+        foreach (GroupMember member in connection.Members)
+        {
+            _positions.Index(member);
+        }
+
+        if (isByClient)
+        {
+            End(connection);
+        }
+        else
+        {
+            EndIfReplaced(connection);
+        }
+    }
+
+    private void Track(ClientConnection connection)
+    {
+        if (_connections.Count == Limit && !_connections.Contains(connection))
+        {
+            ForgetClosed();
+        }
+
+        if (connection.IsOpen && _connections.Count < Limit)
+        {
+            _connections.Add(connection);
+        }
+    }
+
+    private void EndIfReplaced(ClientConnection connection)
+    {
+        if (connection is { IsOpen: false, Members.Count: 0, Offsets.Count: 0 })
+        {
+            End(connection);
+        }
+    }
+
+    private void End(ClientConnection connection)
+    {
+        connection.State = ClientConnectionState.Ended;
+        _connections.Remove(connection);
+    }
+
+    private void ForgetDisconnectedMembers() =>
+        _members.Values.Where(member => !member.Connection.IsOpen).Select(member => member.Key).ToList().ForEach(Forget);
+}

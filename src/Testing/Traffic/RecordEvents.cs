@@ -1,0 +1,94 @@
+using Compat.Client.Admin;
+using Compat.Wire;
+using Compat.Wire.Messages;
+using static Compat.Testing.Traffic.ClientEvent;
+
+namespace Compat.Testing.Traffic;
+
+/// <summary>Translates the requests about records and offsets into events.</summary>
+internal sealed class RecordEvents(TopicNames names)
+{
+    public IEnumerable<ClientEvent> OfRequest(IRequest request) => request switch
+    {
+        FetchRequest fetch => OfFetch(fetch),
+        ProduceRequest produce =>
+            from topic in produce.TopicData
+            from part in topic.PartitionData
+            select new Producing(new ProducedBatch(names.PartitionOf(topic.Name, topic.TopicId, part.Index), part.Records.Memory)),
+        ListOffsetsRequest list =>
+            from topic in list.Topics
+            from part in topic.Partitions
+            where part.Timestamp == OffsetRequests.Latest
+            select new SeekingEnd(new TopicPartition(topic.Name, part.PartitionIndex)),
+        _ => Commit.In(request, names).Select(commit => new Committing(commit)),
+    };
+
+    public IEnumerable<ClientEvent> OfResponse(IRequest request, IResponse? response) => response switch
+    {
+        ProduceResponse produced =>
+            from topic in produced.Responses
+            from part in topic.PartitionResponses
+            where part.ErrorCode != ErrorCode.None
+            select new ProduceFailed(names.PartitionOf(topic.Name, topic.TopicId, part.Index), part.ErrorCode),
+        FetchResponse fetched =>
+            from topic in fetched.Responses
+            from part in topic.Partitions
+            where part.Records.Size > 0
+            select new Fetched(names.PartitionOf(topic.Topic, topic.TopicId, part.PartitionIndex), part.HighWatermark),
+        ShareFetchResponse { ErrorCode: ErrorCode.None } shared => OfShareFetch((ShareFetchRequest)request, shared),
+        OffsetFetchResponse commits => OfOffsetFetch((OffsetFetchRequest)request, commits),
+        ListOffsetsResponse listed => OfListOffsets((ListOffsetsRequest)request, listed),
+        _ => [],
+    };
+
+    private static IEnumerable<ClientEvent> OfListOffsets(ListOffsetsRequest request, ListOffsetsResponse response)
+    {
+        bool isOfEnd = request.Topics.SelectMany(topic => topic.Partitions).All(part => part.Timestamp == OffsetRequests.Latest);
+        return
+            from topic in response.Topics
+            from part in topic.Partitions
+            where part.ErrorCode == ErrorCode.None
+            select new OffsetListed(new TopicPartition(topic.Name, part.PartitionIndex), isOfEnd);
+    }
+
+    private IEnumerable<ClientEvent> OfFetch(FetchRequest fetch)
+    {
+        IEnumerable<ClientEvent> stopped =
+            from topic in fetch.ForgottenTopicsData
+            from index in topic.Partitions
+            select new FetchStopped(names.PartitionOf(topic.Topic, topic.TopicId, index));
+        IEnumerable<Fetching> named =
+            from topic in fetch.Topics
+            from part in topic.Partitions
+            select new Fetching(names.PartitionOf(topic.Topic, topic.TopicId, part.Partition), part.FetchOffset);
+        return stopped.Concat(named.Where(each => names.Exists(each.Partition)));
+    }
+
+    private IEnumerable<ClientEvent> OfShareFetch(ShareFetchRequest request, ShareFetchResponse response)
+    {
+        IEnumerable<ClientEvent> named =
+            from topic in request.Topics
+            from part in topic.Partitions
+            select new ShareFetched(names.PartitionOf(null, topic.TopicId, part.PartitionIndex));
+        IEnumerable<ClientEvent> acquired =
+            from topic in response.Responses
+            from part in topic.Partitions
+            where part.ErrorCode == ErrorCode.None
+            from records in part.AcquiredRecords
+            select new Acquired(names.PartitionOf(null, topic.TopicId, part.PartitionIndex), records.FirstOffset, records.LastOffset + 1);
+        return named.Concat(acquired);
+    }
+
+    private IEnumerable<ClientEvent> OfOffsetFetch(OffsetFetchRequest request, OffsetFetchResponse response)
+    {
+        IEnumerable<ClientEvent> ofOneGroup =
+            GroupResponses.ToView(request.GroupId, response).Offsets.Select(offset => new CommitFound(request.GroupId, offset.Partition));
+        IEnumerable<ClientEvent> ofSeveralGroups =
+            from each in response.Groups
+            from topic in each.Topics
+            from part in topic.Partitions
+            where part.CommittedOffset >= 0
+            select new CommitFound(each.GroupId, names.PartitionOf(topic.Name, topic.TopicId, part.PartitionIndex));
+        return ofOneGroup.Concat(ofSeveralGroups);
+    }
+}

@@ -1,0 +1,122 @@
+using Compat.Testing.Traffic;
+using Compat.Wire;
+using Compat.Wire.Messages;
+using Microsoft.Extensions.Time.Testing;
+using static Compat.Testing.Traffic.ClientEvent;
+
+namespace Compat.Testing.Tests;
+
+/// <summary>What the model concludes from sequences of events.</summary>
+public class ConsumerModelTests
+{
+    private const int Broker = 1;
+
+    private static readonly TopicPartition Orders = new("orders", 0);
+    private static readonly MemberKey Billing = new("billing", "a");
+
+    private readonly FakeTimeProvider _time = new();
+    private readonly ConsumerModel _model;
+
+    public ConsumerModelTests() => _model = new ConsumerModel(_time);
+
+    [Fact]
+    public void A_lookup_of_the_start_is_a_position_once_no_second_lookup_follows()
+    {
+        _model.Apply(Join(Billing), [new OffsetListed(Orders, IsOfEnd: false)]);
+        Assert.False(_model.HasPosition(Billing, Orders));
+
+        _time.Advance(TimeSpan.FromSeconds(1));
+        Assert.True(_model.HasPosition(Billing, Orders));
+    }
+
+    [Fact]
+    public void A_partition_that_moves_has_no_position()
+    {
+        MemberKey successor = Billing with { Id = "b" };
+        _model.Apply(Join(Billing), [new CommitFound("billing", Orders)]);
+        Assert.True(_model.HasPosition(Billing, Orders));
+
+        Join(successor);
+
+        Assert.False(_model.HasPosition(Billing, Orders));
+        Assert.False(_model.HasPosition(successor, Orders));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_member_that_has_left_counts_for_nothing(bool isBatched)
+    {
+        var leave = isBatched
+            ? new LeaveGroupRequest { GroupId = "billing", Members = [new() { MemberId = "a" }] }
+            : new LeaveGroupRequest { GroupId = "billing", MemberId = "a" };
+        var events = new GroupEvents(new TopicNames(() => throw new NotSupportedException()), new StreamsSources());
+        _model.Apply(Join(Billing), [.. events.OfResponse(leave, new LeaveGroupResponse(), receivedAt: 0)]);
+        Assert.False(_model.HasMemberOf("billing"));
+        Assert.False(_model.AwaitsHeartbeat(Broker, jumpedAt: 1));
+
+        var next = new MemberKey("next", "b");
+        _model.Apply(Join(next), [new Fetching(Orders, 0)]);
+        Assert.True(_model.HasPosition(next, Orders));
+    }
+
+    [Theory]
+    [InlineData(100)]
+    [InlineData(ConsumerModel.Limit)]
+    public void A_new_member_is_followed_after_many_dead_ones(int dead)
+    {
+        for (int index = 0; index < dead; index++)
+        {
+            _model.Apply(Join(new MemberKey($"{index}", "a")), [new Closed(IsByClient: true)]);
+        }
+
+        _model.Apply(Join(Billing), [new Fetching(Orders, 0)]);
+
+        Assert.True(_model.HasPosition(Billing, Orders));
+    }
+
+    [Fact]
+    public void An_interrupted_consumer_is_awaited_until_it_fetches_again()
+    {
+        var starts = new Dictionary<TopicPartition, long> { [Orders] = 5 };
+        _model.Apply(Join(Billing), [new Fetching(Orders, 0), new Closed(IsByClient: false)]);
+        Assert.True(_model.HasMemberOf("billing"));
+        Assert.False(_model.HaveReached(starts, [Orders]));
+
+        var again = new ClientConnection(Broker);
+        _model.Apply(again, [new Heartbeat(Billing), new Fetching(Orders, 5)]);
+        Assert.True(_model.HaveReached(starts, [Orders]));
+        Assert.True(_model.HasPosition(Billing, Orders));
+
+        _model.Apply(again, [new Closed(IsByClient: true)]);
+        Assert.False(_model.HasMemberOf("billing"));
+    }
+
+    [Fact]
+    public void A_jump_waits_for_a_member_until_it_is_heard_or_dead()
+    {
+        Action<ClientConnection>[] endings =
+        [
+            connection => _model.Apply(connection, [new HeartbeatEnded(Billing, ErrorCode.None, ReceivedAt: 2)]),
+            connection => _model.Apply(connection, [new HeartbeatEnded(Billing, ErrorCode.RebalanceInProgress, ReceivedAt: 0)]),
+            connection => _model.Apply(connection, [new FaultHit(IsOfHeartbeat: true)]),
+            connection => _model.Apply(connection, [new Closed(IsByClient: false)]),
+            _ => _time.Advance(TimeSpan.FromSeconds(15)),
+        ];
+        Assert.All(endings, end =>
+        {
+            ClientConnection connection = Join(Billing);
+            Assert.True(_model.AwaitsHeartbeat(Broker, jumpedAt: 1));
+            Assert.False(_model.AwaitsHeartbeat(Broker + 1, jumpedAt: 1));
+            end(connection);
+            Assert.False(_model.AwaitsHeartbeat(Broker, jumpedAt: 1));
+        });
+    }
+
+    private ClientConnection Join(MemberKey member)
+    {
+        var connection = new ClientConnection(Broker);
+        _model.Apply(connection, [new Heartbeat(member), new HeartbeatEnded(member, ErrorCode.None, ReceivedAt: 0), new Assigned(member, [Orders])]);
+        return connection;
+    }
+}
