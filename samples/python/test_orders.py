@@ -26,7 +26,7 @@ def read_order(bootstrap_servers: str) -> object:
 
 
 def test_order_is_stored_once_when_the_response_is_lost(kafka: TestKafka) -> None:
-    fault = kafka.add_fault("Produce", lose_answer=True, times=1)
+    fault = kafka.add_fault("Produce", topic="orders", lose_answer=True, times=1)
 
     publish_order(kafka.bootstrap_servers, 42)
 

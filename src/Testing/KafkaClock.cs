@@ -32,6 +32,9 @@ public sealed class KafkaClock : TimeProvider
         _begin = machine.GetTimestamp();
     }
 
+    /// <summary>Raised by <see cref="Advance"/>, for effects that must be visible when it returns.</summary>
+    internal event Action? Advanced;
+
     /// <summary>How far its date is ahead of the machine's. A restore or a reset sets the date back.</summary>
     public TimeSpan Ahead
     {
@@ -55,7 +58,7 @@ public sealed class KafkaClock : TimeProvider
 
     /// <summary>
     /// Moves the clock forward. Timers that become due run on the thread pool, the earliest first. Group members that still send heartbeats keep their
-    /// sessions.
+    /// sessions. If a retention check becomes due, the expired records are gone when the call returns.
     /// </summary>
     /// <param name="by">How much time passes.</param>
     /// <exception cref="ArgumentOutOfRangeException">The time is negative.</exception>
@@ -75,6 +78,8 @@ public sealed class KafkaClock : TimeProvider
         {
             timer.Rearm();
         }
+
+        Advanced?.Invoke();
     }
 
     /// <inheritdoc/>

@@ -25,8 +25,8 @@ public sealed partial class TestKafka
 
     /// <summary>
     /// Prepares the cluster for the next test while the application keeps running. It removes all faults, repairs and starts all
-    /// brokers, sets the clock back, empties the topics, deletes groups without members, clears <see cref="Traffic"/> and reports the
-    /// <see cref="Warnings"/>. Topics, schemas and group members stay, and offsets do not start again at 0.
+    /// brokers, sets the clock back, empties the topics, removes dead group members, deletes groups without members, clears
+    /// <see cref="Traffic"/> and reports the <see cref="Warnings"/>. Topics, schemas and live members stay, and offsets do not start again at 0.
     /// </summary>
     /// <param name="keep">The topics that keep their records.</param>
     /// <exception cref="ArgumentException">One of these topics does not exist.</exception>
@@ -89,6 +89,7 @@ public sealed partial class TestKafka
         _lastReset = (emptied, emptier.Ends);
         EndFaults(_ => true);
         await emptier.WaitForConsumersAsync(await RunningGroups.FindAssignedAsync(this));
+        await RunningGroups.RemoveDeadMembersAsync(this);
         await RunningGroups.DeleteEmptyAsync(this, keep);
         RunningGroups groups = await RunningGroups.FindAsync(this, onlyRebalancing: true);
         await groups.WaitUntilReadingAsync();

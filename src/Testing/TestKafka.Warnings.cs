@@ -1,4 +1,5 @@
 using Compat.Testing.Cluster;
+using Compat.Testing.Traffic;
 
 namespace Compat.Testing;
 
@@ -25,6 +26,9 @@ public sealed partial class TestKafka
         }
     }
 
+    /// <summary>Finds the warnings that single requests cause.</summary>
+    internal RequestWarnings RequestWarnings { get; }
+
     private IEnumerable<string> DiskWarnings => Brokers
         .Where(broker => !broker.Machine.Disk.IsBroken && broker.HasOfflineDisk)
         .Select(broker => $"Broker {broker.Id} does not use its repaired disk. Restart it after the repair.");
@@ -42,6 +46,7 @@ public sealed partial class TestKafka
     internal List<string> TakeWarnings(bool? isStrict = null)
     {
         CollectWarnings();
+        RequestWarnings.Forget();
         List<string> taken;
         lock (_warnings)
         {

@@ -34,8 +34,10 @@ public sealed partial class TestKafka : IAsyncDisposable
         _registry = new RegistryEndpoint(Brokers, Web);
         DefaultPartitions = configs[0].Topics.DefaultPartitions;
         Client = new ClusterClient(this);
-        Loggers = options.Log is { } write ? new LineLoggers(write, Clock) : options.Loggers;
+        Loggers = options.Log is { } write ? new LineLoggers(write, Clock) { GroupLevel = LogLevel.Debug } : options.Loggers;
         Faults.List.Added += _missedFaults.Add;
+        RequestWarnings = new RequestWarnings(this);
+        Clock.Advanced += ApplyDueRetention;
     }
 
     /// <summary>The first listener's addresses, for a client's <c>bootstrap.servers</c>. They never change.</summary>
@@ -204,6 +206,14 @@ public sealed partial class TestKafka : IAsyncDisposable
         if (workers < MinThreads)
         {
             ThreadPool.SetMinThreads(MinThreads, completions);
+        }
+    }
+
+    private void ApplyDueRetention()
+    {
+        foreach (KafkaBroker broker in Brokers)
+        {
+            broker.Process?.AwakeParts?.Logs.ApplyDueRetention();
         }
     }
 

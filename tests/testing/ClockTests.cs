@@ -74,6 +74,26 @@ public class ClockTests
     }
 
     [Fact]
+    public async Task Expired_records_are_gone_when_the_jump_to_a_retention_check_returns()
+    {
+        var settings = new Dictionary<string, string>
+        {
+            ["log.retention.ms"] = "1000",
+            ["log.initial.task.delay.ms"] = "7200000",
+            ["log.retention.check.interval.ms"] = "7200000",
+        };
+        await using TestKafka kafka = await TestKafka.StartAsync(new() { Settings = settings });
+        await kafka.Topic("orders").ProduceAsync("1", "old");
+        var log = kafka.LogsOf("orders")![0];
+
+        kafka.Clock.Advance(Hour);
+        Assert.Equal(0, log.LogStartOffset);
+
+        kafka.Clock.Advance(Hour);
+        Assert.Equal(1, log.LogStartOffset);
+    }
+
+    [Fact]
     public async Task A_transaction_that_nobody_ends_is_aborted_when_its_time_has_passed()
     {
         await using TestKafka kafka = await TestKafka.StartAsync();

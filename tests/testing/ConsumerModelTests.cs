@@ -113,6 +113,28 @@ public class ConsumerModelTests
         });
     }
 
+    [Fact]
+    public void Only_a_member_that_closes_a_healthy_connection_is_dead()
+    {
+        _model.Apply(Join(Billing), [new Closed(IsByClient: true)]);
+        Assert.Equal(Liveness.Dead, _model.LivenessOf(Billing));
+
+        List<ClientEvent>[] disturbances =
+        [
+            [new Closed(IsByClient: false)],
+            [new FaultHit(IsOfHeartbeat: false), new Closed(IsByClient: true)],
+            [new HeartbeatEnded(Billing, ErrorCode.NotCoordinator, ReceivedAt: 0), new Closed(IsByClient: true)],
+        ];
+        Assert.All(disturbances, events =>
+        {
+            _model.Apply(Join(Billing), events);
+            Assert.Equal(Liveness.Missing, _model.LivenessOf(Billing));
+        });
+
+        _model.Apply(new ClientConnection(Broker), [new Fetching(Orders, 0)]);
+        Assert.Equal(Liveness.Alive, _model.LivenessOf(Billing));
+    }
+
     private ClientConnection Join(MemberKey member)
     {
         var connection = new ClientConnection(Broker);

@@ -13,6 +13,7 @@ public sealed partial class LogManager
     private const int WatchIntervalMs = 1_000;
 
     private readonly List<ITimer> _timers = [];
+    private long _retentionDueAt = long.MaxValue;
     private int _isClosed;
     private volatile bool _hasStartedLoading;
     private volatile bool _hasLoaded;
@@ -21,13 +22,23 @@ public sealed partial class LogManager
     public void Start()
     {
         AddTask(WatchIntervalMs, WatchDirectories);
-        AddTask(_options.RetentionCheckIntervalMs, () => DeleteOldSegments());
+        _retentionDueAt = TimestampAfter(Math.Min(_options.InitialTaskDelayMs, _options.RetentionCheckIntervalMs));
+        AddTask(_options.RetentionCheckIntervalMs, CheckRetention);
         AddTask(_options.FlushOffsetCheckpointIntervalMs, () => WriteRecoveryPoints());
         AddTask(_options.FlushStartOffsetCheckpointIntervalMs, () => WriteLogStartOffsets());
         AddTask(_options.HighWatermarkCheckpointIntervalMs, () => WriteHighWatermarks());
         AddTask(_options.ProducerIdExpirationCheckIntervalMs, RemoveExpiredProducers);
         Cleaner.Start();
         Mover.Start();
+    }
+
+    /// <summary>Applies retention on this thread if its periodic check is due or still running, as after a jump of the clock.</summary>
+    public void ApplyDueRetention()
+    {
+        if (_context.Time.GetTimestamp() >= Volatile.Read(ref _retentionDueAt))
+        {
+            CheckRetention();
+        }
     }
 
     /// <summary>Applies retention to all logs.</summary>
@@ -216,6 +227,16 @@ public sealed partial class LogManager
             }
         };
     }
+
+    private void CheckRetention()
+    {
+        long next = TimestampAfter(_options.RetentionCheckIntervalMs);
+        DeleteOldSegments();
+        Volatile.Write(ref _retentionDueAt, next);
+    }
+
+    private long TimestampAfter(long delayMs) =>
+        _context.Time.GetTimestamp() + (Math.Clamp(delayMs, 0, int.MaxValue) * _context.Time.TimestampFrequency / 1000);
 
     private void RemoveExpiredProducers()
     {

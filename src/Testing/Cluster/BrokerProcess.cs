@@ -18,6 +18,7 @@ internal sealed class BrokerProcess
     private readonly ProcessLoggers _loggers;
     private readonly Lazy<HttpPort> _registry;
     private RegistryHost? _host;
+    private BrokerParts? _parts;
 
     public BrokerProcess(BrokerConfig config, Machine machine, TestKafka kafka, TestKafkaOptions options)
     {
@@ -62,6 +63,9 @@ internal sealed class BrokerProcess
 
     public bool IsPaused => _gate.IsHeld;
 
+    /// <summary>The broker's components, for callers that may race with its stop; null before the start and during a pause.</summary>
+    public BrokerParts? AwakeParts => IsPaused ? null : _parts;
+
     /// <summary>Blocks all writes to the disk until the result is disposed, on the same thread.</summary>
     public IDisposable HoldDisk() => _disk.Hold();
 
@@ -75,7 +79,8 @@ internal sealed class BrokerProcess
             Broker.Listen();
         }
 
-        _host = Broker.Parts.Registry;
+        _parts = Broker.Parts;
+        _host = _parts.Registry;
     }
 
     /// <summary>Gives a client's connection to the schema registry. Like a Kafka connection, it is paused, cut off and ended with the process.</summary>

@@ -4,6 +4,7 @@ using Compat.Coordination.Groups;
 using Compat.Operations.Offsets;
 using Compat.Platform.Processes;
 using Compat.Replication.Metadata;
+using Compat.Testing.Traffic;
 using Compat.Wire;
 using Compat.Wire.Messages;
 
@@ -40,6 +41,20 @@ internal sealed class RunningGroups(TestKafka kafka, List<GroupSummary> groups)
     public static Task RemoveMembersAsync(TestKafka kafka) => ForEachAsync(kafka, (client, group) =>
         MemberRemoval.RemoveAsync(client, group, [.. group.Members.Select(member => member.MemberId)], CancellationToken.None));
 
+    /// <summary>Removes the members that have ended without leaving. The next rebalance would wait for their sessions to expire.</summary>
+    public static Task RemoveDeadMembersAsync(TestKafka kafka)
+    {
+        var reconnection = new Patience(RejoinTimeout);
+        return ForEachAsync(kafka, async (client, group) =>
+        {
+            List<MemberKey> members = [.. group.Members.Select(member => new MemberKey(group.Id, member.MemberId))];
+            await reconnection.UntilAsync(() => Task.FromResult(members.TrueForAll(each => kafka.Consumers.LivenessOf(each) != Liveness.Missing)));
+            List<MemberKey> dead = members.FindAll(each => kafka.Consumers.LivenessOf(each) != Liveness.Alive);
+            await MemberRemoval.RemoveAsync(client, group, dead.ConvertAll(member => member.Id), CancellationToken.None);
+            dead.ForEach(kafka.Consumers.Forget);
+        });
+    }
+
     /// <summary>The partitions of all connected members that keep their own positions.</summary>
     public static async Task<List<TopicPartition>> FindAssignedAsync(TestKafka kafka)
     {
@@ -50,7 +65,14 @@ internal sealed class RunningGroups(TestKafka kafka, List<GroupSummary> groups)
             return Task.CompletedTask;
         });
         IEnumerable<GroupView> connected = found.Values.Where(group => group.Type != GroupView.Share && kafka.Consumers.HasMemberOf(group.Id));
-        return [.. connected.SelectMany(group => group.Members).SelectMany(member => member.Assignment)];
+        return
+        [
+            .. from each in connected
+               from member in each.Members
+               where kafka.Consumers.LivenessOf(new MemberKey(each.Id, member.MemberId)) != Liveness.Dead
+               from partition in member.Assignment
+               select partition,
+        ];
     }
 
     /// <summary>Deletes the groups without members, unless they have a position in a kept topic.</summary>

@@ -33,10 +33,12 @@ internal sealed class ClientObserver(TestKafka kafka, KafkaBroker broker, TopicN
 
         var request = new ObservedRequest(this, arrival, ConnectionOf(arrival));
         arrival.Observer = request;
+        request.ImpossibleCommits = kafka.RequestWarnings.FindImpossible(request.Commits);
         kafka.Consumers.Apply(request.Connection, request.Events);
         InterceptedRequest? taken = IsWrite(arrival.Header.Key) ? kafka.TrafficLog.Writes.Begin(request, () => Offer(arrival)) : Offer(arrival);
-        if (taken is FaultyRequest)
+        if (taken is FaultyRequest hit)
         {
+            kafka.RequestWarnings.CheckHit(request, hit);
             kafka.Consumers.Apply(request.Connection, [new FaultHit(IsOfHeartbeat: request.Events.Exists(each => each is Heartbeat))]);
         }
 
@@ -55,6 +57,11 @@ internal sealed class ClientObserver(TestKafka kafka, KafkaBroker broker, TopicN
         else
         {
             kafka.Consumers.Apply(request.Connection, request.EventsOf(context, received));
+        }
+
+        if (request.ImpossibleCommits.Count > 0 && response is not null && response.FindErrors() is null)
+        {
+            request.ImpossibleCommits.ForEach(kafka.RequestWarnings.Report);
         }
 
         TimeSpan duration = kafka.Clock.GetElapsedTime(context.ReceivedAt);

@@ -2,6 +2,18 @@ using Compat.Wire;
 
 namespace Compat.Testing.Traffic;
 
+internal enum Liveness
+{
+    /// <summary>The member is connected, or nothing shows that it has ended.</summary>
+    Alive,
+
+    /// <summary>It lost its connection during a fault, and no consumer with its client id is connected.</summary>
+    Missing,
+
+    /// <summary>It closed a healthy connection without leaving its group.</summary>
+    Dead,
+}
+
 /// <summary>What assertions, resets and the clock ask.</summary>
 internal sealed partial class ConsumerModel
 {
@@ -23,6 +35,20 @@ internal sealed partial class ConsumerModel
         lock (_lock)
         {
             return _connections.SelectMany(connection => connection.Members).Any(member => member.Key.Group == group);
+        }
+    }
+
+    public Liveness LivenessOf(MemberKey key)
+    {
+        lock (_lock)
+        {
+            return _members.GetValueOrDefault(key) switch
+            {
+                null or { Connection.IsOpen: true } => Liveness.Alive,
+                { Connection.IsDisturbed: false } => Liveness.Dead,
+                { Client: var client } when _connections.Any(other => other.IsOpen && other.Client == client) => Liveness.Alive,
+                _ => Liveness.Missing,
+            };
         }
     }
 

@@ -1,4 +1,5 @@
 using Compat.Brokers.Logging;
+using Compat.Coordination.Groups;
 using Microsoft.Extensions.Logging;
 
 namespace Compat.Testing.Traffic;
@@ -6,7 +7,11 @@ namespace Compat.Testing.Traffic;
 /// <summary>Passes the brokers' log lines to a callback, such as a test's output.</summary>
 internal sealed class LineLoggers(Action<string> write, TimeProvider time, LogLevel least = LogLevel.Information) : ILoggerFactory, ILogger
 {
-    public ILogger CreateLogger(string categoryName) => this;
+    /// <summary>The least level of the group coordinator's lines, if it differs.</summary>
+    public LogLevel? GroupLevel { get; init; }
+
+    public ILogger CreateLogger(string categoryName) =>
+        GroupLevel is { } level && categoryName == typeof(GroupCoordinator).FullName ? new LineLoggers(write, time, level) : this;
 
     public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException("Lines go to the test's output only.");
 

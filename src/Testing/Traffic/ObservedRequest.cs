@@ -24,6 +24,9 @@ internal sealed class ObservedRequest(ClientObserver observer, ArrivingRequest a
 
     public IEnumerable<Commit> Commits => Events.OfType<Committing>().Select(each => each.Commit);
 
+    /// <summary>The commits that cause a warning if they succeed.</summary>
+    public List<ImpossibleCommit> ImpossibleCommits { get; set; } = [];
+
     public bool ReadsFrame => true;
 
     /// <summary>The observation of a request that a hook has taken over.</summary>

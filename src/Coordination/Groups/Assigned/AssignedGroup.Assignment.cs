@@ -2,6 +2,7 @@ using Compat.Coordination.Groups.Common;
 using Compat.Coordination.Runtime;
 using Compat.Replication.Controller;
 using Compat.Wire;
+using Microsoft.Extensions.Logging;
 
 namespace Compat.Coordination.Groups.Assigned;
 
@@ -33,6 +34,7 @@ internal abstract partial class AssignedGroup<TKey, TMember>
         turn.Append(Record(type.Epoch, null, EpochValue(Epoch + 1)));
         _busyUntilMs = turn.UptimeMs + BusyMs;
         History.AddRebalance(turn.NowMs);
+        AssignedGroupLog.Rebalancing(Environment.Logger, GroupId, Epoch, MemberCount);
         CountRebalance();
     }
 
@@ -65,6 +67,7 @@ internal abstract partial class AssignedGroup<TKey, TMember>
             if (!_targets.TryGetValue(memberId, out PartitionSet<TKey>? before) || !target.Equals(before))
             {
                 turn.Append(TargetRecord(memberId, target));
+                LogIfAwaited(memberId, target, turn);
             }
         }
 
@@ -183,6 +186,16 @@ internal abstract partial class AssignedGroup<TKey, TMember>
         turn.UptimeMs < _busyUntilMs || member.Holding.State == MemberState.Waiting || Epoch > TargetEpoch
             ? Math.Min(configuredMs, BusyHeartbeatIntervalMs)
             : configuredMs;
+
+    private void LogIfAwaited(string memberId, PartitionSet<TKey> target, Turn turn)
+    {
+        // A member of a share group has no rebalance timeout, because its partitions are not exclusive.
+        if (Environment.Logger.IsEnabled(LogLevel.Debug)
+            && Find(memberId) is { RebalanceTimeoutMs: < int.MaxValue } member && !member.Holding.All.Except(target).IsEmpty)
+        {
+            GroupLog.Waiting(Environment.Logger, GroupId, memberId, "revoke partitions", member.Session.DueAt - turn.UptimeMs);
+        }
+    }
 
     // A generous estimate: the fixed part, each key, and each partition with its epoch.
     private static int SizeInRecord(PartitionSet<TKey> target)

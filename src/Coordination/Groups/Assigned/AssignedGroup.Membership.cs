@@ -165,15 +165,6 @@ internal abstract partial class AssignedGroup<TKey, TMember>
             return;
         }
 
-        if (isSession)
-        {
-            AssignedGroupLog.SessionExpired(environment.Logger, GroupId, member.MemberId);
-        }
-        else
-        {
-            AssignedGroupLog.RebalanceExpired(environment.Logger, GroupId, member.MemberId, member.Holding.Epoch);
-        }
-
         NoteDeparture(member, isSession ? DepartureCauses.Expired : DepartureCauses.Late, turn);
         Remove([member], turn);
     }

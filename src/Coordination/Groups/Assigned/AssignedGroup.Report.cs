@@ -38,16 +38,20 @@ internal abstract partial class AssignedGroup<TKey, TMember>
     }
 
     /// <summary>Adds a member to the history, before it is removed.</summary>
-    protected void NoteDeparture(TMember member, string cause, Turn turn) => History.AddDeparture(new()
+    protected void NoteDeparture(TMember member, string cause, Turn turn)
     {
-        MemberId = member.MemberId,
-        ClientId = ReportClient(member).ClientId,
-        Cause = cause,
-        JoinedMs = member.JoinedMs,
-        LeftMs = turn.NowMs,
-        PollIntervalMs = member.RebalanceTimeoutMs,
-        Held = Report(member.Holding.All),
-    });
+        GroupLog.Departed(Environment.Logger, GroupId, member.MemberId, cause);
+        History.AddDeparture(new()
+        {
+            MemberId = member.MemberId,
+            ClientId = ReportClient(member).ClientId,
+            Cause = cause,
+            JoinedMs = member.JoinedMs,
+            LeftMs = turn.NowMs,
+            PollIntervalMs = member.RebalanceTimeoutMs,
+            Held = Report(member.Holding.All),
+        });
+    }
 
     /// <summary>A member's report with its client id and host.</summary>
     protected abstract ReportGroupsResponse.MemberReport ReportClient(TMember member);

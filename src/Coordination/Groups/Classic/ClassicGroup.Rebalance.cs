@@ -1,6 +1,7 @@
 using Compat.Coordination.Groups.Common;
 using Compat.Coordination.Runtime;
 using Compat.Wire;
+using Microsoft.Extensions.Logging;
 
 namespace Compat.Coordination.Groups.Classic;
 
@@ -68,6 +69,7 @@ internal sealed partial class ClassicGroup
         if (State == ClassicGroupState.PreparingRebalance)
         {
             MaybeCompleteJoin(turn);
+            LogAwaitedMembers(turn);
         }
         else
         {
@@ -104,6 +106,22 @@ internal sealed partial class ClassicGroup
         {
             _isInitialDelay = false;
             turn.Set(_joinTimer, _members.RebalanceTimeoutMs);
+            LogAwaitedMembers(turn);
+        }
+    }
+
+    private void LogAwaitedMembers(Turn turn)
+    {
+        const int MaxLines = 3;
+        if (State != ClassicGroupState.PreparingRebalance || !_environment.Logger.IsEnabled(LogLevel.Debug))
+        {
+            return;
+        }
+
+        foreach (ClassicMember member in _members.All.Where(member => member.AwaitingJoin is null).Take(MaxLines))
+        {
+            long leftMs = member.Session.DueAt - turn.UptimeMs;
+            GroupLog.Waiting(_environment.Logger, GroupId, member.MemberId, "rejoin", leftMs);
         }
     }
 
@@ -138,7 +156,6 @@ internal sealed partial class ClassicGroup
         _isInitialDelay = false;
         foreach (ClassicMember late in _members.All.Where(member => member is { AwaitingJoin: null, GroupInstanceId: null }).ToArray())
         {
-            ClassicGroupLog.MemberLate(_environment.Logger, GroupId, late.MemberId, Generation + 1);
             NoteDeparture(late.MemberId, DepartureCauses.Late, turn);
             Remove(late.MemberId, turn);
         }

@@ -73,6 +73,7 @@ internal sealed partial class ClassicGroup
             return;
         }
 
+        GroupLog.Departed(_environment.Logger, GroupId, memberId, cause);
         History.AddDeparture(new()
         {
             MemberId = memberId,

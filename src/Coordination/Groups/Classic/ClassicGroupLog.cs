@@ -14,9 +14,6 @@ internal static partial class ClassicGroupLog
     [LoggerMessage(LogLevel.Debug, "Group {Group}: generation {Generation} is empty.")]
     public static partial void BecameEmpty(ILogger logger, string group, int generation);
 
-    [LoggerMessage(LogLevel.Debug, "Group {Group}: removed {Member}, which did not join generation {Generation} in time.")]
-    public static partial void MemberLate(ILogger logger, string group, string member, int generation);
-
     [LoggerMessage(LogLevel.Warning, "Group {Group}: the assignment of its {Members} members does not fit into a record of __consumer_offsets ({MaxBytes} bytes, max.message.bytes of that topic), so the group cannot start.")]
     public static partial void AssignmentTooLarge(ILogger logger, string group, int members, int maxBytes);
 
