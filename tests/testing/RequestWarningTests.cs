@@ -24,17 +24,6 @@ public class RequestWarningTests
     }
 
     [Fact]
-    public async Task A_delay_of_zero_warns()
-    {
-        await using TestKafka kafka = await TestKafka.StartAsync(new() { OnWarning = _ => { } });
-        kafka.Faults.On(Api.Produce).Delay(TimeSpan.Zero);
-
-        await kafka.ProduceAsync("orders", "42", "placed");
-
-        Assert.EndsWith("Its delay is 0.", Assert.Single(kafka.Warnings));
-    }
-
-    [Fact]
     public async Task Accepted_commits_beyond_the_end_warn_once_per_test()
     {
         await using TestKafka kafka = await TestKafka.StartAsync(new() { OnWarning = _ => { } });

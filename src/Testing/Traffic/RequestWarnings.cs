@@ -21,17 +21,10 @@ internal sealed class RequestWarnings(TestKafka kafka)
 
     public void CheckHit(ObservedRequest request, FaultyRequest hit)
     {
-        string? reason = hit switch
+        if (hit is { TakesAnswer: true, Fault.IsOptional: false } && request.Body is ProduceRequest { Acks: 0 })
         {
-            { Fault.IsOptional: true } => null,
-            { TakesAnswer: true } when request.Body is ProduceRequest { Acks: 0 } =>
-                "The producer has acks=0, so it gets no response and never retries. Set acks=all.",
-            { Effect: FaultEffect.Delay, Fault.Delay.Ticks: 0 } => "Its delay is 0.",
-            _ => null,
-        };
-        if (reason is not null)
-        {
-            kafka.Warn($"The fault that {FaultText.Describe(hit.Fault)} could not affect the request that it hit. {reason}");
+            kafka.Warn($"The fault that {FaultText.Describe(hit.Fault)} could not affect the request that it hit. "
+                + "The producer has acks=0, so it gets no response and never retries. Set acks=all.");
         }
     }
 
