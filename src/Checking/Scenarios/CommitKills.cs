@@ -3,7 +3,6 @@ using Compat.Checking.Inputs;
 using Compat.Checking.Running;
 using Compat.Checking.Verdicts;
 using Compat.Client.Admin;
-using Compat.Testing.Traffic;
 
 namespace Compat.Checking.Scenarios;
 

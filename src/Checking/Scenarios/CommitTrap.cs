@@ -3,6 +3,7 @@ using Compat.Checking.Inputs;
 using Compat.Checking.Running;
 using Compat.Checking.Traffic;
 using Compat.Client.Admin;
+using Compat.Testing.Traffic;
 
 namespace Compat.Checking.Scenarios;
 
