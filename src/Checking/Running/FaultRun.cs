@@ -62,7 +62,7 @@ internal sealed class FaultRun(Stage stage, Baseline baseline, Action<string> st
 
     public async Task<History> RecordAsync(Func<FaultRun, Task> fault, Reading reading, Confirmations confirmations, Action<string> suspect)
     {
-        var recovery = new Recovery(stage, baseline, Supervisor, reading, confirmations, suspect);
+        var recovery = new Recovery(stage, baseline, Supervisor, reading, confirmations, suspect) { HasNewGroup = HasNewGroup };
         History history = await Supervisor.RecordAsync(RunAsync, CommitStartOffsetsAsync);
         return history with
         {
@@ -70,7 +70,7 @@ internal sealed class FaultRun(Stage stage, Baseline baseline, Action<string> st
             Kills = Kills,
             Settle = recovery.Waited,
             FirstLateInput = recovery.FirstLateInput,
-            HadOffsets = !HasNewGroup && history.Groups.Intersect(baseline.History.Groups).Any(),
+            HadOffsets = recovery.HadOffsets(history),
         };
 
         async Task RunAsync()

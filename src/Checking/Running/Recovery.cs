@@ -18,6 +18,9 @@ internal sealed class Recovery(
 
     private readonly HashSet<Verdict> _announced = [];
 
+    /// <inheritdoc cref="FaultRun.HasNewGroup"/>
+    public bool HasNewGroup { get; init; }
+
     /// <summary>How long a missing output was awaited.</summary>
     public TimeSpan Waited { get; private set; } = baseline.Settle;
 
@@ -26,6 +29,9 @@ internal sealed class Recovery(
 
     // Clients need several seconds to reconnect or to join their group again.
     private TimeSpan LongPause => PauseFactor * baseline.Overdue;
+
+    /// <inheritdoc cref="History.HadOffsets"/>
+    public bool HadOffsets(History history) => !HasNewGroup && history.Groups.Intersect(baseline.History.Groups).Any();
 
     public async Task RunAsync()
     {
@@ -104,8 +110,9 @@ internal sealed class Recovery(
         suspect(symptom + cause);
     }
 
-    private List<Finding> OpenFindings(History history) => new Judge(history with { HasFaultHit = true }, baseline, reading, stage.Options)
-        .Decide().FindAll(finding => Finding.MayBeLateness(finding.Verdict, finding.Level));
+    private List<Finding> OpenFindings(History history) =>
+        new Judge(history with { HasFaultHit = true, HadOffsets = HadOffsets(history) }, baseline, reading, stage.Options)
+            .Decide().FindAll(finding => Finding.MayBeLateness(finding.Verdict, finding.Level));
 
     /// <summary>Returns false if the whole time has passed in vain.</summary>
     private async Task<bool> WaitLongerAsync(string what, TimeSpan limit, Func<History, bool> condition)

@@ -47,7 +47,8 @@ internal sealed class Supervisor(Stage stage, Baseline? baseline, Action<string>
     /// <summary>Each restart resets <see cref="Quiet"/>, so only this shows the beginning of a crash loop.</summary>
     public bool KeepsExiting => _exits >= MaxExits;
 
-    private TimeSpan StopLimit => Durations.Longest(Baseline.DefaultSettle, baseline?.Settle ?? stage.Options.Settle ?? default);
+    // An application may finish its whole queue before it stops.
+    private TimeSpan StopLimit => baseline?.StepLimit ?? Durations.Longest(Baseline.DefaultSettle, stage.Options.Settle ?? default);
 
     /// <summary>Whether an exception means that a run cannot be judged, and not that this program has a bug.</summary>
     public static bool IsExpected(Exception e) => e is CheckException or KafkaException or IOException or UnauthorizedAccessException
