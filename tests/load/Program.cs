@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using Compat.Load.Cluster;
 using Compat.Load.CommandLine;
 using Compat.Load.Failover;
+using Compat.Load.Growth;
 
 if (args.Length == 0 || args[0] is "--help" or "help")
 {
@@ -23,6 +24,7 @@ try
         "transactions" => await new TransactionsRun(options).RunAsync(),
         "catchup" => await new CatchUpRun(options).RunAsync(),
         "idle-cluster" => await new IdleClusterRun(options).RunAsync(),
+        "growth" => await new GrowthRun(options).RunAsync(),
         _ => await Comparison.RunAsync(args[0], options),
     };
 }

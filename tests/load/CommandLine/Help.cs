@@ -17,6 +17,10 @@ internal static class Help
                                                                         by TLS with a PEM file of a certificate and its key; with more
                                                                         replicas, followers get the records from the file over loopback
             compat-load echo                                            send back what is received until ended, for the scenario echo
+            compat-load growth --command "PROGRAM ARGS" | --bootstrap HOST:PORT[@PID,...]
+                    [--partitions 30] [--groups 300] [--acls 200] [--factor 100] [--rounds 5] [--seconds 0.2] [--warmup 0.5] [--settle 2]
+                                                                        compare the cost of operations beside these unrelated resources
+                                                                        and beside --factor times as many; a count of 0 skips its rows
 
             Three brokers that the tool starts and ends, with --command "PROGRAM ARGS" [--logs]:
               failover [--victim leader|controller] [--signal KILL|TERM] [--rounds 20] [--partitions 6]

@@ -111,7 +111,7 @@ internal sealed class GroupsScenario : Scenario
         }
     }
 
-    private static JoinGroupRequest Join(string group, string member) => new()
+    internal static JoinGroupRequest Join(string group, string member) => new()
     {
         GroupId = group,
         MemberId = member,
@@ -121,7 +121,7 @@ internal sealed class GroupsScenario : Scenario
         Protocols = { new JoinGroupRequest.JoinGroupRequestProtocol { Name = "range", Metadata = new byte[] { 0, 0, 0, 0, 0, 0, 0, 0, 0, 0 } } },
     };
 
-    private static SyncGroupRequest Sync(string group, string member, JoinGroupResponse joined) => new()
+    internal static SyncGroupRequest Sync(string group, string member, JoinGroupResponse joined) => new()
     {
         GroupId = group,
         MemberId = member,
