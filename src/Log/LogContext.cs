@@ -131,7 +131,7 @@ public sealed class LogContext(IStorage storage, TimeProvider time, Random rando
     /// Deletes a directory after a delay, and retries until it is gone. Where open files keep their names, the deletion has to wait for the
     /// responses that still read them. The next startup deletes any leftovers.
     /// </summary>
-    internal void DeleteLater(TimeSpan delay, string path, Action? delete = null, Action? whenGone = null) => Later.Add(delay, () =>
+    internal void DeleteLater(TimeSpan delay, string path, Action? delete = null, Action? whenGone = null) => Later.AddDeletion(delay, () =>
     {
         try
         {

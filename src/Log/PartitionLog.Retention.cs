@@ -155,7 +155,7 @@ public sealed partial class PartitionLog
     }
 
     private void DeleteFilesLater(IReadOnlyList<Segment> removed) =>
-        _context.Later.Add(TimeSpan.FromMilliseconds(Math.Min(Config.FileDeleteDelayMs, int.MaxValue)), () =>
+        _context.Later.AddDeletion(TimeSpan.FromMilliseconds(Math.Min(Config.FileDeleteDelayMs, int.MaxValue)), () =>
         {
             foreach (Segment segment in removed)
             {

@@ -30,7 +30,8 @@ public sealed partial class TestKafka : IAsyncDisposable
         Clock = new KafkaClock(options.Time ?? HostMachine.Time);
         IReadOnlyList<BrokerConfig> configs = ClusterConfigs.Create(options);
         _configs = configs;
-        Brokers = [.. configs.Select(config => new KafkaBroker(this, config, ClusterConfigs.StorageOf(options, Clock)))];
+        var memory = new ClusterMemory(configs[0].Storage.MaxMemoryBytes, OnMemoryFull);
+        Brokers = [.. configs.Select(config => new KafkaBroker(this, config, ClusterConfigs.StorageOf(options, Clock, memory)))];
         _registry = new RegistryEndpoint(Brokers, Web);
         DefaultPartitions = configs[0].Topics.DefaultPartitions;
         Client = new ClusterClient(this);

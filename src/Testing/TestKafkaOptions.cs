@@ -66,6 +66,9 @@ public sealed record TestKafkaOptions
     /// <summary>Takes over the requests of clients; null lets the brokers handle them directly.</summary>
     internal Action<HookedRequest>? Hook { get; init; }
 
+    /// <summary>Receives the warning about a memory limit as soon as that limit is first reached.</summary>
+    internal Action<string>? OnMemoryLimit { get; init; }
+
     /// <summary>How long the disposal waits for a broker.</summary>
     internal TimeSpan StopTimeout { get; init; } = TimeSpan.FromMinutes(1);
 

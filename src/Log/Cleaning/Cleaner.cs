@@ -1,5 +1,6 @@
 using System.Buffers;
 using Compat.Log.Segments;
+using Compat.Platform.Processes;
 using Compat.Wire;
 using Compat.Wire.Records;
 
@@ -15,6 +16,8 @@ namespace Compat.Log.Cleaning;
 /// <param name="cancellation">Stops the run after the current batch.</param>
 internal sealed class Cleaner(LogContext context, CleanerLimits limits, CleanerPace pace, CancellationToken cancellation)
 {
+    private const long MinSpareBytes = 1024 * 1024;
+
     private readonly ArrayBufferWriter<byte> _batch = new();
 
     /// <summary>The statistics of the last run.</summary>
@@ -48,8 +51,13 @@ internal sealed class Cleaner(LogContext context, CleanerLimits limits, CleanerP
         }
     }
 
-    private OffsetMap NewMap(LogToClean dirty) => new(
-        limits.DedupeBufferBytes, limits.LoadFactor, dirty.FirstUncleanableOffset - dirty.FirstDirtyOffset, context.NextRandom(long.MaxValue));
+    private OffsetMap NewMap(LogToClean dirty)
+    {
+        // Requests need most of the free memory.
+        long spareBytes = Math.Max(MinSpareBytes, (HostMachine.MemoryBytes - HostMachine.UsedMemoryBytes) / 4);
+        long maxKeys = dirty.FirstUncleanableOffset - dirty.FirstDirtyOffset;
+        return new OffsetMap(Math.Min(limits.DedupeBufferBytes, spareBytes), limits.LoadFactor, maxKeys, context.NextRandom(long.MaxValue));
+    }
 
     private bool CleanUpTo(LogToClean dirty, OffsetMap map)
     {
@@ -96,13 +104,26 @@ internal sealed class Cleaner(LogContext context, CleanerLimits limits, CleanerP
         }
 
         // Once the swap starts, the cleaned files may be the only copy of the records. A failure must not delete them.
-        bool isInPlace = dirty.Log.TryReplaceSegments(old, finished, dirty.Cuts);
+        bool isInPlace = TrySwap(dirty, old, finished);
         if (!isInPlace)
         {
             cleaned.Abandon();
         }
 
         return isInPlace;
+    }
+
+    private static bool TrySwap(LogToClean dirty, Segment[] old, IReadOnlyList<Segment> cleaned)
+    {
+        try
+        {
+            return dirty.Log.TryReplaceSegments(old, cleaned, dirty.Cuts);
+        }
+        catch (OutOfMemoryException exception)
+        {
+            // Only the recovery at startup can complete a partial swap, so this must not be retried.
+            throw new LogCleaningException("The process ran out of memory while it swapped in the cleaned segments.", exception);
+        }
     }
 
     private void CopySegment(PartitionLog log, Segment segment, CleanerFilter filter, BatchFilter copier, CleanedSegments cleaned)

@@ -39,13 +39,26 @@ internal sealed class CleanerThread : IDisposable
         _end.Dispose();
     }
 
+    private bool TryCleanNext()
+    {
+        try
+        {
+            return _cleanNext(_cleaner);
+        }
+        catch (OutOfMemoryException)
+        {
+            // Even selecting a log or logging needs memory. The thread tries again after its backoff.
+            return false;
+        }
+    }
+
     private void Run()
     {
         try
         {
             while (!_end.IsCancellationRequested)
             {
-                if (!_cleanNext(_cleaner))
+                if (!TryCleanNext())
                 {
                     Task.Delay(_backoff, _context.Time, _end.Token).GetAwaiter().GetResult();
                 }

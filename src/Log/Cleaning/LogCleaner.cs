@@ -18,6 +18,7 @@ public sealed class LogCleaner(
     private readonly Lock _threadsLock = new();
     private readonly HashSet<PartitionLog> _inProgress = [];
     private readonly HashSet<PartitionLog> _uncleanable = [];
+    private readonly HashSet<PartitionLog> _postponed = [];
     private volatile LogCleanerOptions _options = options;
     private volatile CleanerThread[] _threads = [];
     private long _lastRunTimestamp = context.Time.GetTimestamp();
@@ -159,7 +160,11 @@ public sealed class LogCleaner(
         }
         catch (StorageFullException exception)
         {
-            LogMessages.NoSpaceToClean(context.Logger, log.TopicPartition, exception.Message);
+            Postpone(log, exception.Message);
+        }
+        catch (OutOfMemoryException)
+        {
+            Postpone(log, "The process is out of memory. Give it more if this warning repeats.");
         }
         catch (IOException) when (log.Cuts != dirty.Cuts)
         {
@@ -191,7 +196,13 @@ public sealed class LogCleaner(
             List<LogToClean> dirty = [.. logs().Where(IsCandidate).Select(TryInspect).OfType<LogToClean>()];
             MaxDirtyPercent = dirty.Count == 0 ? 0 : (int)(100 * dirty.Max(each => each.DirtyRatio));
             MaxCompactionDelaySeconds = dirty.Count == 0 ? 0 : (int)(dirty.Max(each => each.MaxDelayMs) / 1000);
-            LogToClean? dirtiest = dirty.Where(each => each.IsDue).MaxBy(each => each.DirtyRatio);
+            LogToClean? dirtiest = dirty.Where(each => each.IsDue && !_postponed.Contains(each.Log)).MaxBy(each => each.DirtyRatio);
+            if (dirtiest is null && _postponed.Count > 0)
+            {
+                _postponed.Clear();
+                dirtiest = dirty.Where(each => each.IsDue).MaxBy(each => each.DirtyRatio);
+            }
+
             if (dirtiest is not null)
             {
                 _inProgress.Add(dirtiest.Log);
@@ -218,6 +229,17 @@ public sealed class LogCleaner(
 
             return null;
         }
+    }
+
+    // The other logs go first, because they may need less and may free space.
+    private void Postpone(PartitionLog log, string problem)
+    {
+        lock (_lock)
+        {
+            _postponed.Add(log);
+        }
+
+        LogMessages.NoSpaceToClean(context.Logger, log.TopicPartition, problem);
     }
 
     private void MarkUncleanable(PartitionLog log, Exception exception)

@@ -18,7 +18,7 @@ public sealed record LogCleanerOptions(SettingReader Read = default) : SettingSe
         "Maximum bytes per second that compaction reads and writes.");
 
     public long DedupeBufferBytes { get; init; } = Read.ClusterWide.Long("log.cleaner.dedupe.buffer.size", 134_217_728, null,
-        "Maximum memory in bytes for compaction's key maps, across all threads. Each key uses 24 bytes. A log with more keys is compacted in several passes.");
+        "Maximum memory in bytes for compaction's key maps, across all threads. Each key uses 24 bytes. A map grows with its keys, up to a quarter of the free memory. A log with more keys is compacted in several passes.");
 
     public int IoBufferBytes { get; init; } = Read.ClusterWide.Int("log.cleaner.io.buffer.size", 524_288, AtLeast(0),
         "Memory in bytes for compaction's read and write buffers, across all threads.");

@@ -13,6 +13,9 @@ public record StorageConfig(SettingReader Read = default) : SettingSet
     /// <summary>The name of <see cref="CordonedEntries"/>.</summary>
     public const string CordonedSetting = "cordoned.log.dirs";
 
+    /// <summary>The name of <see cref="MaxMemoryBytes"/>.</summary>
+    public const string MaxMemorySetting = "log.dirs.memory.max.bytes";
+
     /// <summary>The log directories as absolute paths; at least one.</summary>
     public IReadOnlyList<string> LogDirs { get; init; } = FullPaths(
         Read.Path.List("log.dir", "/tmp/kafka-logs", ListOf(false, false), "Directory for log data. Used if log.dirs is not set."),
@@ -20,6 +23,9 @@ public record StorageConfig(SettingReader Read = default) : SettingSet
 
     public IReadOnlyList<string> CordonedEntries { get; init; } = Read.PerBroker.Path.List(CordonedSetting, "", ListOf(true, true),
         "Entries of log.dirs that accept no new replicas, or * for all entries.");
+
+    public long MaxMemoryBytes { get; init; } = Read.Long(MaxMemorySetting, long.MaxValue, AtLeast(1),
+        "Maximum bytes that each broker of a test cluster stores in memory. At the limit, it rejects records as on a full disk. By default, only the memory of the process limits them. It does not affect data on a disk.");
 
     public string? MetadataLogDir { get; init; } = Read.Path.Text("metadata.log.dir", null, null,
         "Directory for the metadata log. If not set, the first log directory is used.") is { } directory ? Path.GetFullPath(directory) : null;

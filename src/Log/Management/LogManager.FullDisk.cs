@@ -12,6 +12,9 @@ public sealed partial class LogManager
 {
     private readonly ConcurrentDictionary<TopicPartition, LogDirectory> _awaitingSpace = new();
 
+    /// <summary>Frees the space of deleted logs and segments before <c>file.delete.delay.ms</c> ends. A response that still reads them fails.</summary>
+    public void ExpediteDeletions() => _context.Later.ExpediteDeletions();
+
     /// <summary>Why a directory rejected a write for lack of space within the last <paramref name="window"/>; null if it rejected none.</summary>
     public string? RecentRefusal(LogDirectory directory, TimeSpan window) =>
         _context.RefusedWrites.RecentReason(Path.GetDirectoryName(Path.Combine(directory.Path, "log")) ?? "", window);

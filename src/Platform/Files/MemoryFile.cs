@@ -1,13 +1,12 @@
 namespace Compat.Platform.Files;
 
 /// <summary>The bytes of one file of a <see cref="MemoryStorage"/>.</summary>
-internal sealed class MemoryFile(TimeProvider time)
+internal sealed class MemoryFile(TimeProvider time, MemorySpace space)
 {
-    private const int SmallestCapacity = 256;
-
     private readonly Lock _lock = new();
-    private byte[] _bytes = [];
-    private int _length;
+    private PagedBytes _bytes = new();
+    private MemorySpace? _space = space;
+    private long _length;
     private long _lastModifiedMs = time.GetUtcNow().ToUnixTimeMilliseconds();
 
     public long Length
@@ -33,15 +32,32 @@ internal sealed class MemoryFile(TimeProvider time)
     }
 
     /// <summary>Whether it was deleted, so that only open handles still reach it.</summary>
-    public bool IsDeleted { get; set; }
+    public bool IsDeleted { get; private set; }
 
-    public MemoryFile Copy()
+    public void Delete()
+    {
+        IsDeleted = true;
+        ReleaseSpace();
+    }
+
+    /// <summary>Stops counting the file, because it has lost its name.</summary>
+    public void ReleaseSpace()
     {
         lock (_lock)
         {
-            return new MemoryFile(time)
+            _space?.Add(-_length);
+            _space = null;
+        }
+    }
+
+    public MemoryFile CopyTo(MemorySpace target)
+    {
+        lock (_lock)
+        {
+            target.Add(_length);
+            return new MemoryFile(time, target)
             {
-                _bytes = _bytes.AsSpan(0, _length).ToArray(),
+                _bytes = _bytes.Copy(),
                 _length = _length,
                 _lastModifiedMs = _lastModifiedMs,
             };
@@ -52,60 +68,58 @@ internal sealed class MemoryFile(TimeProvider time)
     {
         lock (_lock)
         {
-            if (position >= _length)
-            {
-                return 0;
-            }
-
-            int count = Math.Min(destination.Length, _length - (int)position);
-            _bytes.AsSpan((int)position, count).CopyTo(destination);
+            int count = (int)Math.Clamp(_length - position, 0, destination.Length);
+            _bytes.Read(destination[..count], position);
             return count;
         }
     }
 
-    public void Write(ReadOnlySpan<byte> source, long position)
+    public void Write(string path, ReadOnlySpan<byte> source, long position)
     {
+        ArgumentOutOfRangeException.ThrowIfNegative(position);
         lock (_lock)
         {
-            long end = position + source.Length;
-            EnsureCapacity(end);
-            source.CopyTo(_bytes.AsSpan((int)position));
-            _length = Math.Max(_length, (int)end);
+            long growth = Math.Max(0, position + source.Length - _length);
+            _space?.Take(path, growth);
+            try
+            {
+                _bytes.Write(source, position);
+            }
+            catch (OutOfMemoryException exception)
+            {
+                _bytes.DiscardFrom(_length);
+                _space?.Add(-growth);
+                throw _space?.Limit?.ReportOutOfMemory() ?? new StorageFullException($"The process has no memory left for {path}.", exception);
+            }
+
+            _length += growth;
             _lastModifiedMs = time.GetUtcNow().ToUnixTimeMilliseconds();
         }
     }
 
-    public void Truncate(long length)
+    public void Truncate(string path, long length)
     {
+        ArgumentOutOfRangeException.ThrowIfNegative(length);
         lock (_lock)
         {
-            EnsureCapacity(length);
-            int from = (int)Math.Min(length, _length);
+            if (length < _length)
+            {
+                _bytes.DiscardFrom(length);
+                _space?.Add(length - _length);
+            }
+            else
+            {
+                _space?.Take(path, length - _length);
+            }
 
-            // A file that grows again must read as zeros, not as the truncated bytes.
-            _bytes.AsSpan(from).Clear();
-            _length = (int)length;
+            _length = length;
             _lastModifiedMs = time.GetUtcNow().ToUnixTimeMilliseconds();
-        }
-    }
-
-    private void EnsureCapacity(long length)
-    {
-        if (length > Array.MaxLength)
-        {
-            throw new StorageFullException($"A file in memory holds at most {Array.MaxLength} bytes.");
-        }
-
-        if (length > _bytes.Length)
-        {
-            long doubled = Math.Min(Math.Max(SmallestCapacity, _bytes.Length * 2L), Array.MaxLength);
-            Array.Resize(ref _bytes, (int)Math.Max(length, doubled));
         }
     }
 }
 
 /// <summary>An open handle on a <see cref="MemoryFile"/>: it keeps reading a file that was renamed or deleted.</summary>
-internal sealed class MemoryFileHandle(MemoryFile file) : IStorageFile
+internal sealed class MemoryFileHandle(MemoryFile file, string path) : IStorageFile
 {
     private bool _disposed;
 
@@ -124,9 +138,9 @@ internal sealed class MemoryFileHandle(MemoryFile file) : IStorageFile
 
     public int Read(Span<byte> destination, long position) => Open.Read(destination, position);
 
-    public void Write(ReadOnlySpan<byte> source, long position) => Open.Write(source, position);
+    public void Write(ReadOnlySpan<byte> source, long position) => Open.Write(path, source, position);
 
-    public void Truncate(long length) => Open.Truncate(length);
+    public void Truncate(long length) => Open.Truncate(path, length);
 
     public void Flush() => ObjectDisposedException.ThrowIf(_disposed, this);
 

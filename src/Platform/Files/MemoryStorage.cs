@@ -1,5 +1,3 @@
-using MemoryDirectory = System.Collections.Generic.Dictionary<string, Compat.Platform.Files.MemoryFile>;
-
 namespace Compat.Platform.Files;
 
 /// <summary>
@@ -7,21 +5,29 @@ namespace Compat.Platform.Files;
 /// cache outlives a process. Reopening the storage without closing anything simulates a killed process.
 /// </summary>
 /// <param name="time">The clock of modification times.</param>
-public sealed class MemoryStorage(TimeProvider time) : IStorage
+/// <param name="limit">Decides when the storage and its copies are full; null permits all memory of the process.</param>
+public sealed class MemoryStorage(TimeProvider time, IMemoryLimit? limit = null) : IStorage
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<string, MemoryDirectory> _directories = new(StringComparer.Ordinal);
     private readonly HashSet<string> _locks = new(StringComparer.Ordinal);
+    private readonly MemorySpace _space = new(limit);
 
-    /// <summary>A copy of the content without the locks: the state that a killed process would find at its next start.</summary>
+    /// <summary>The length of all files together.</summary>
+    public long UsedBytes => _space.UsedBytes;
+
+    /// <summary>
+    /// A copy of the content without the locks: the state that a killed process would find at its next start. Unchanged bytes share
+    /// their memory with the original.
+    /// </summary>
     public MemoryStorage Copy()
     {
-        MemoryStorage copy = new(time);
+        MemoryStorage copy = new(time, _space.Limit);
         lock (_lock)
         {
             foreach ((string path, MemoryDirectory directory) in _directories)
             {
-                copy._directories[path] = directory.ToDictionary(file => file.Key, file => file.Value.Copy());
+                copy.EnsureDirectory(path).Files = directory.Files.ToDictionary(file => file.Key, file => file.Value.CopyTo(copy._space));
             }
         }
 
@@ -39,22 +45,22 @@ public sealed class MemoryStorage(TimeProvider time) : IStorage
                 throw new DirectoryNotFoundException($"Could not find a part of the path '{path}'.");
             }
 
-            if (!directory.TryGetValue(name, out MemoryFile? file))
+            if (!directory.Files.TryGetValue(name, out MemoryFile? file))
             {
                 if (mode == StorageOpenMode.Existing)
                 {
                     throw new FileNotFoundException($"Could not find file '{path}'.", path);
                 }
 
-                file = new MemoryFile(time);
-                directory[name] = file;
+                file = new MemoryFile(time, _space);
+                directory.Files[name] = file;
             }
             else if (mode == StorageOpenMode.Truncate)
             {
-                file.Truncate(0);
+                file.Truncate(path, 0);
             }
 
-            return new MemoryFileHandle(file);
+            return new MemoryFileHandle(file, path);
         }
     }
 
@@ -75,9 +81,9 @@ public sealed class MemoryStorage(TimeProvider time) : IStorage
     {
         lock (_lock)
         {
-            for (string? each = Normalize(path); !string.IsNullOrEmpty(each); each = Path.GetDirectoryName(each))
+            if (path.Length > 0)
             {
-                _directories.TryAdd(each, new MemoryDirectory());
+                EnsureDirectory(Normalize(path));
             }
         }
     }
@@ -93,11 +99,11 @@ public sealed class MemoryStorage(TimeProvider time) : IStorage
                 return [];
             }
 
-            List<StorageEntry> entries = [.. content.Select(file => new StorageEntry(file.Key, false, file.Value.Length))];
-            entries.AddRange(_directories.Keys
-                .Where(other => Path.GetDirectoryName(other) == path && other != path)
-                .Select(other => new StorageEntry(Path.GetFileName(other), true, 0)));
-            return entries;
+            return
+            [
+                .. content.Files.Select(file => new StorageEntry(file.Key, false, file.Value.Length)),
+                .. content.Children.Select(child => new StorageEntry(Path.GetFileName(child), true, 0)),
+            ];
         }
     }
 
@@ -124,12 +130,12 @@ public sealed class MemoryStorage(TimeProvider time) : IStorage
         (string directoryPath, string name) = Split(path);
         lock (_lock)
         {
-            if (!_directories.TryGetValue(directoryPath, out MemoryDirectory? directory) || !directory.Remove(name, out MemoryFile? file))
+            if (!_directories.TryGetValue(directoryPath, out MemoryDirectory? directory) || !directory.Files.Remove(name, out MemoryFile? file))
             {
                 return false;
             }
 
-            file.IsDeleted = true;
+            file.Delete();
             return true;
         }
     }
@@ -140,12 +146,9 @@ public sealed class MemoryStorage(TimeProvider time) : IStorage
         string root = Normalize(path);
         lock (_lock)
         {
-            foreach (string each in Below(root))
+            foreach (MemoryFile file in RemoveTree(root).SelectMany(removed => removed.Directory.Files.Values))
             {
-                if (_directories.Remove(each, out MemoryDirectory? directory))
-                {
-                    directory.Values.ToList().ForEach(file => file.IsDeleted = true);
-                }
+                file.Delete();
             }
         }
     }
@@ -202,7 +205,7 @@ public sealed class MemoryStorage(TimeProvider time) : IStorage
         lock (_lock)
         {
             return _directories.TryGetValue(directoryPath, out MemoryDirectory? directory)
-                ? directory.GetValueOrDefault(name)
+                ? directory.Files.GetValueOrDefault(name)
                 : null;
         }
     }
@@ -214,10 +217,9 @@ public sealed class MemoryStorage(TimeProvider time) : IStorage
             throw new IOException($"Cannot create '{target}' because it already exists.");
         }
 
-        foreach (string each in Below(source))
+        foreach ((string path, MemoryDirectory directory) in RemoveTree(source))
         {
-            _directories.Remove(each, out MemoryDirectory? directory);
-            _directories[target + each[source.Length..]] = directory!;
+            EnsureDirectory(target + path[source.Length..]).Files = directory.Files;
         }
     }
 
@@ -226,7 +228,7 @@ public sealed class MemoryStorage(TimeProvider time) : IStorage
         (string sourcePath, string sourceName) = Split(from);
         (string targetPath, string targetName) = Split(to);
         if (!_directories.TryGetValue(sourcePath, out MemoryDirectory? source)
-            || !source.TryGetValue(sourceName, out MemoryFile? file))
+            || !source.Files.TryGetValue(sourceName, out MemoryFile? file))
         {
             throw new FileNotFoundException($"Could not find file '{from}'.", from);
         }
@@ -236,12 +238,54 @@ public sealed class MemoryStorage(TimeProvider time) : IStorage
             throw new DirectoryNotFoundException($"Could not find a part of the path '{to}'.");
         }
 
-        source.Remove(sourceName);
-        target[targetName] = file;
+        source.Files.Remove(sourceName);
+        target.Files.GetValueOrDefault(targetName)?.ReleaseSpace();
+        target.Files[targetName] = file;
     }
 
-    private List<string> Below(string root) =>
-        [.. _directories.Keys.Where(each => each == root || each.StartsWith(root + Path.DirectorySeparatorChar, StringComparison.Ordinal))];
+    private MemoryDirectory EnsureDirectory(string path)
+    {
+        if (_directories.TryGetValue(path, out MemoryDirectory? directory))
+        {
+            return directory;
+        }
+
+        if (Path.GetDirectoryName(path) is { Length: > 0 } parent)
+        {
+            EnsureDirectory(parent).Children.Add(path);
+        }
+
+        directory = new MemoryDirectory();
+        _directories[path] = directory;
+        return directory;
+    }
+
+    /// <summary>Removes a directory and all below it, and returns them with parents first.</summary>
+    private List<(string Path, MemoryDirectory Directory)> RemoveTree(string root)
+    {
+        _directories.GetValueOrDefault(Path.GetDirectoryName(root) ?? "")?.Children.Remove(root);
+        List<(string, MemoryDirectory)> removed = [];
+        List<string> paths = [root];
+        for (int index = 0; index < paths.Count; index++)
+        {
+            if (_directories.Remove(paths[index], out MemoryDirectory? directory))
+            {
+                removed.Add((paths[index], directory));
+                paths.AddRange(directory.Children);
+            }
+        }
+
+        return removed;
+    }
+
+    private sealed class MemoryDirectory
+    {
+        /// <summary>The files by name.</summary>
+        public Dictionary<string, MemoryFile> Files { get; set; } = [];
+
+        /// <summary>The full paths of the subdirectories.</summary>
+        public HashSet<string> Children { get; } = [];
+    }
 
     private sealed class HeldLock(MemoryStorage storage, string name) : IDisposable
     {

@@ -82,6 +82,9 @@ public static class HostMachine
     /// <summary>The memory available to the managed heap: three quarters of the container's limit, if there is one.</summary>
     public static long MemoryBytes => GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
 
+    /// <summary>The part of <see cref="MemoryBytes"/> that objects occupy, including garbage.</summary>
+    public static long UsedMemoryBytes => GC.GetTotalMemory(forceFullCollection: false);
+
     /// <summary>This machine's host name, fully qualified if the domain is known. Null if the name does not resolve or is localhost.</summary>
     public static string? FindName()
     {

@@ -21,6 +21,9 @@ internal static class ProgramCluster
 
         // Each command decides which warnings it shows.
         OnWarning = static _ => { },
+
+        // Clients retry for minutes, and then report only a timeout.
+        OnMemoryLimit = Notices.Write,
     };
 
     /// <summary>The cluster of a command line. KAFKA_* variables are not read, because they belong to the user's application.</summary>

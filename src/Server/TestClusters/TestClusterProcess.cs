@@ -19,7 +19,6 @@ internal static class TestClusterProcess
     public static async Task<int> RunAsync(TestClusterArguments arguments)
     {
         ProcessMemory.KeepFlat();
-        using var idleMemory = new IdleMemory(HostMachine.Time);
         if ((arguments.MaxClusters ?? ReadLimit()) is not { } limit)
         {
             string command = arguments is RunArguments ? RunCommand.Name : "compat test-server";
@@ -28,6 +27,8 @@ internal static class TestClusterProcess
         }
 
         var clusters = new ClusterTable(limit);
+        using var idleMemory = new IdleMemory(HostMachine.Time, () => clusters.StoredBytes);
+        clusters.Deleted += idleMemory.NoteRelease;
         return await (arguments is RunArguments run ? RunCommand.RunAsync(run, clusters) : ServeAsync(clusters));
     }
 

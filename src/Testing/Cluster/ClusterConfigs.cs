@@ -23,8 +23,8 @@ internal static class ClusterConfigs
     }
 
     /// <summary>The storage for the data: the real file system, or a new one in memory.</summary>
-    public static IStorage StorageOf(TestKafkaOptions options, TimeProvider time) =>
-        options.DataDirectory is null ? new MemoryStorage(time) : HostMachine.CreateStorage();
+    public static IStorage StorageOf(TestKafkaOptions options, TimeProvider time, IMemoryLimit? limit = null) =>
+        options.DataDirectory is null ? new MemoryStorage(time, limit) : HostMachine.CreateStorage();
 
     private static ConfigInputs Inputs(TestKafkaOptions options)
     {

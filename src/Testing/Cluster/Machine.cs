@@ -39,5 +39,11 @@ internal sealed class Machine(IStorage device) : IDisposable
         {
             port.Dispose();
         }
+
+        // Test frameworks keep disposed fixtures until the run ends.
+        if (Device is MemoryStorage)
+        {
+            Device = new MemoryStorage(HostMachine.Time);
+        }
     }
 }

@@ -107,6 +107,7 @@ internal sealed class TopicEmptier(TestKafka kafka, IReadOnlyList<TopicImage> to
             if (broker.Broker.Parts.Partitions.TryGet(partition.Topic, partition.Partition, out Partition? replica))
             {
                 replica.Log.Roll();
+                replica.Log.DeleteOldSegments();
             }
         }
 

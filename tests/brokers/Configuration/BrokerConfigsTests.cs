@@ -12,7 +12,7 @@ public class BrokerConfigsTests
         "cluster.id", "faults.enable", "java.security.auth.login.config", "java.system.properties", "metrics.host", "metrics.port", "super.users", "allow.everyone.if.no.acl.found",
         "org.apache.kafka.sasl.oauthbearer.allowed.urls", "org.apache.kafka.sasl.oauthbearer.allowed.files", "sasl.oauthbearer.expected.token.type",
         "zookeeper.connect", "zookeeper.session.timeout.ms", "zookeeper.connection.timeout.ms", "zookeeper.controller.address",
-        "schema.registry.validate.new.schemas",
+        "schema.registry.validate.new.schemas", "log.dirs.memory.max.bytes",
         "schema.registry.listeners", "schema.registry.security.listener", "schema.registry.compatibility.level", "console.access", "console.hosts",
         "init.from", "init.partitioner", "group.disconnected.member.timeout.ms", "create.topics",
     ];

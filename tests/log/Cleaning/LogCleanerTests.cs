@@ -216,6 +216,32 @@ public sealed class LogCleanerTests : IDisposable
         Assert.Equal("0\n1\nt 0 0\n", _storage.ReadAllText("/data/cleaner-offset-checkpoint"));
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void A_log_that_lacks_memory_does_not_block_others_and_is_retried(int failing)
+    {
+        PartitionLog[] logs = [Dirty(First), Dirty(new TopicPartition("t", 1))];
+        int tries = 0;
+        _storage.Fault = (operation, path) =>
+            operation == StorageOperation.Write && path.Contains($"t-{failing}") && path.EndsWith(".cleaned", StringComparison.Ordinal) && ++tries > 0
+                ? new InsufficientMemoryException()
+                : null;
+        _manager.Cleaner.Start();
+        Eventually.Holds(() => IsCleanedAfterBackoff(logs[1 - failing]) && tries > 0);
+
+        _storage.Fault = (_, _) => null;
+
+        Eventually.Holds(() => IsCleanedAfterBackoff(logs[failing]));
+        Assert.Empty(_manager.Cleaner.Uncleanable);
+
+        bool IsCleanedAfterBackoff(PartitionLog log)
+        {
+            _time.Advance(TimeSpan.FromSeconds(15));
+            return log.CleanedOffset == 2;
+        }
+    }
+
     [Fact]
     public void A_full_device_is_tried_again_and_a_failing_one_goes_offline()
     {

@@ -69,6 +69,30 @@ public class OffsetMapTests
     }
 
     [Fact]
+    public void Many_records_with_few_keys_need_little_memory()
+    {
+        long before = GC.GetAllocatedBytesForCurrentThread();
+        OffsetMap map = new(memoryBytes: 128 << 20, loadFactor: 0.9, maxKeys: long.MaxValue, seed: 1);
+        for (int offset = 0; offset < 10_000; offset++)
+        {
+            map.TryPut("a"u8, offset);
+        }
+
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 64 * 1024);
+    }
+
+    [Fact]
+    public void A_growing_map_keeps_its_keys_and_stops_at_its_limit()
+    {
+        OffsetMap map = new(10_001 * OffsetMap.BytesPerEntry, loadFactor: 0.9, maxKeys: long.MaxValue, seed: 1);
+
+        Assert.All(Enumerable.Range(0, 9000), key => Assert.True(map.TryPut(Bytes(key), key)));
+
+        Assert.False(map.TryPut(Bytes(9000), 9000));
+        Assert.All(Enumerable.Range(0, 9000), key => Assert.Equal(key, map.OffsetOf(Bytes(key))));
+    }
+
+    [Fact]
     public void Any_keys_are_found_at_any_load() => SeededProperties.ForAll(
         Gen.Select(Gen.Int[1, 300].Array[1, 400], Gen.Int[1, 200], Gen.Double[0.01, 1.0], Gen.Long),
         (keys, slots, loadFactor, seed) =>

@@ -18,6 +18,12 @@ internal sealed class ClusterTable(int limit)
     private readonly SemaphoreSlim _places = new(limit);
     private long _lastId;
 
+    /// <summary>Raised after a deleted cluster has stopped.</summary>
+    public event Action? Deleted;
+
+    /// <summary>The bytes of all clusters' files.</summary>
+    public long StoredBytes => _clusters.Values.Sum(cluster => cluster.Kafka.StoredBytes);
+
     public async Task<HostedCluster> CreateAsync(TestKafkaOptions options)
     {
         if (!await _places.WaitAsync(TimeSpan.Zero))
@@ -59,6 +65,7 @@ internal sealed class ClusterTable(int limit)
         finally
         {
             _places.Release();
+            Deleted?.Invoke();
         }
     }
 
