@@ -12,8 +12,8 @@ namespace Compat.Testing.Cluster;
 /// <param name="onFull">Receives the reason of rejected writes on a pool thread, one call at a time.</param>
 internal sealed class ClusterMemory(long maxBytes, Action<string> onFull) : IMemoryLimit
 {
-    private const int RecordsPercent = 80;
-    private const int ReservePercent = 90;
+    private const int RecordsPercent = 90;
+    private const int ReservePercent = 95;
     private const long ReserveBytes = 16 * 1024 * 1024;
     private const string Remedies = "write less, or delete topics.";
 
