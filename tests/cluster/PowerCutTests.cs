@@ -9,6 +9,7 @@ public class PowerCutTests
     [InlineData("3", "--flush")]
     [InlineData("1", "--flush-topic")]
     [InlineData("3", "--flush-topic")]
+    [InlineData("1", "--flush-all-topics")]
     public Task With_flushes_nothing_acknowledged_is_missing(string brokers, string flush) => PassAsync(quick: 1, "--power-cuts", "--brokers", brokers, flush);
 
     [Theory]
@@ -18,6 +19,14 @@ public class PowerCutTests
 
     [Fact]
     public Task Offline_partitions_lagging_replicas_slow_coordinators_and_commits_beyond_the_end_cause_no_repair() => PassAsync(quick: 1, "--false-alarms");
+
+    [Fact]
+    public Task Missing_rights_elections_reassignments_and_late_responses_cause_no_repair() => PassAsync(quick: 1, "--lossless");
+
+    [Theory]
+    [InlineData("1")]
+    [InlineData("3")]
+    public Task A_producer_that_survives_a_loss_commits_only_whole_transactions(string brokers) => PassAsync(quick: 1, "--torn-transactions", "--brokers", brokers);
 
     [Theory]
     [InlineData("no-offset-repair", "skips [0-9]+ new records")]

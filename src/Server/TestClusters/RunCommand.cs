@@ -35,11 +35,17 @@ internal static class RunCommand
 
             Announce(cluster);
             int exitCode = await RunAsync(new ChildCommand(arguments.Command) { Variables = variables });
+            if (cluster.Kafka.LateRecords.TakeFailures() is { Count: > 0 } failures)
+            {
+                Notices.WriteAll(failures);
+                exitCode = exitCode == 0 ? 1 : exitCode;
+            }
+
             Notices.WriteAll(cluster.Kafka.TakeWarnings());
             if (!cluster.Kafka.HasHadClients)
             {
                 Notices.Write("no Kafka client connected. If the command does not read KAFKA_BOOTSTRAP_SERVERS, "
-                    + "add --env 'NAME={bootstrap}' or --port 9092.");
+                    + "add --env \"NAME={bootstrap}\" or --port 9092.");
             }
 
             return exitCode;
