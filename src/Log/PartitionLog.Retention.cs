@@ -7,6 +7,9 @@ namespace Compat.Log;
 /// <summary>Deletes the segments that <see cref="LogRetention"/> selects.</summary>
 public sealed partial class PartitionLog
 {
+    /// <summary>Called without locks held after retention has advanced the log start offset.</summary>
+    public Action? OnSegmentsDeleted { get; set; }
+
     /// <summary>Records the current time as the time of loading seed data, from which its retention counts.</summary>
     /// <exception cref="IOException">The device fails.</exception>
     public void MarkLoaded()
@@ -45,6 +48,22 @@ public sealed partial class PartitionLog
     /// <returns>The number of segments deleted.</returns>
     /// <exception cref="IOException">The device fails.</exception>
     public int DeleteOldSegments()
+    {
+        long start = LogStartOffset;
+        try
+        {
+            return ApplyRetention();
+        }
+        finally
+        {
+            if (LogStartOffset != start)
+            {
+                OnSegmentsDeleted?.Invoke();
+            }
+        }
+    }
+
+    private int ApplyRetention()
     {
         using Lock.Scope maintenance = _maintenanceLock.EnterScope();
         (int count, long end, bool isAll) = CountOldSegments();

@@ -1,5 +1,6 @@
 using Compat.Brokers.Fetching;
 using Compat.Replication.Metadata;
+using Compat.Replication.Partitions;
 using Compat.Wire;
 using Compat.Wire.Messages;
 
@@ -75,7 +76,8 @@ internal sealed partial class ConnectionActivity
                 topic.Read += target.FetchOffset > position.Start && target.FetchOffset <= position.Limit ? target.FetchOffset - position.End : 0;
                 long end = plan.Isolation == Log.FetchIsolation.TransactionCommitted ? data.LastStableOffset : data.HighWatermark;
                 position.First = position.First >= 0 && target.FetchOffset >= position.First && target.FetchOffset <= position.Limit ? position.First : target.FetchOffset;
-                (position.Start, position.FetchedAt) = (target.FetchOffset, receivedAt);
+                position.Start = target.FetchOffset;
+                position.CountFetch(receivedAt, target.Skipped);
                 position.Limit = data.Records.Size == 0 ? position.Start : end;
                 position.End = data.Records.Size < target.MaxBytes && read.Bytes < plan.MaxBytes ? position.Limit : Math.Min(position.Start + 1, position.Limit);
                 topic.Read += position.End - position.Start;
@@ -198,19 +200,29 @@ internal sealed partial class ConnectionActivity
 
     private sealed class TopicUse(string name)
     {
+        private long _fetches;
+        private long _lastFetchAt;
+
         public string Name => name;
         public Uuid Id { get; set; }
         public long Written { get; set; }
         public long Read { get; set; }
         public long Writes { get; set; }
-        public long Fetches { get; private set; }
+        public long Fetches => Highest(_fetches, static position => position.Fetches);
         public long LastWriteAt { get; set; }
         public long LastReadAt { get; set; }
-        public long LastFetchAt { get; private set; }
+        public long LastFetchAt => Highest(_lastFetchAt, static position => position.FetchedAt);
         public Dictionary<int, Position>? Positions { get; set; }
 
         // The partitions of one request have the same time.
-        public void CountFetch(long receivedAt) => (Fetches, LastFetchAt) = (Fetches + (receivedAt == LastFetchAt ? 0 : 1), receivedAt);
+        public void CountFetch(long receivedAt)
+        {
+            _fetches += receivedAt == _lastFetchAt ? 0 : 1;
+            _lastFetchAt = receivedAt;
+        }
+
+        // Only the partitions know the fetches that skipped them.
+        private long Highest(long own, Func<Position, long> valueOf) => Positions is { Count: > 0 } ? Math.Max(own, Positions.Values.Max(valueOf)) : own;
     }
 
     /// <summary>The last response for a partition: it began at Start, probably ended at End, and cannot have gone beyond Limit.</summary>
@@ -218,15 +230,33 @@ internal sealed partial class ConnectionActivity
     {
         private long _lastDelivered = -1;
         private long _highestDelivered = -1;
+        private long _fetches;
+        private long _readAt;
+        private SkippedFetches? _skipped;
 
         public long First { get; set; } = -1;
         public long Start { get; set; }
         public long End { get; set; }
         public long Limit { get; set; }
-        public long FetchedAt { get; set; }
+        public long FetchedAt => Math.Max(_readAt, Skipped.LastAt);
+        public long Fetches => _fetches + Skipped.Count;
         public long AdvancedAt { get; private set; }
         public long RepeatedOffset { get; private set; }
         public long Repeats { get; private set; }
+
+        private FetchTimes Skipped => _skipped?.Times ?? default;
+
+        public void CountFetch(long receivedAt, SkippedFetches? skipped)
+        {
+            // A fetch that skipped the partition on arrival and read it after a wait is counted already.
+            _fetches += receivedAt > FetchedAt ? 1 : 0;
+            _readAt = receivedAt;
+            if (skipped != _skipped)
+            {
+                _fetches = Fetches;
+                _skipped = skipped;
+            }
+        }
 
         public void CountDelivery(long offset, long highWatermark, long receivedAt)
         {

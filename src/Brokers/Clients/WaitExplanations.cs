@@ -51,7 +51,7 @@ internal sealed class WaitExplanations(ClientSources sources, RequestContext req
         {
             _ when request.Kind is LateFaultyRequest late => ExplainFault(late.Fault),
             null when request.Kind is FaultyRequest faulty => ExplainFault(faulty.Fault),
-            FetchRequest fetch when request.Work is FetchPlan plan => ExplainFetch(fetch, plan),
+            FetchRequest fetch when request.Work is WaitingFetch waiting => ExplainFetch(fetch, waiting.Describe()),
             ShareFetchRequest fetch => Wait(Reasons.Records, "Waits for records that no other member holds.", "fetch.max.wait.ms", fetch.MaxWaitMs - _waitedMs),
             ProduceRequest produce when request.Work is ProduceAppend append => ExplainProduce(produce, append),
             ProduceRequest { TransactionalId: not null } => Wait(Reasons.Broker, "Waits for the transaction coordinator to confirm the partitions."),

@@ -11,17 +11,19 @@ internal sealed class FetchContext
 
     private readonly FetchSessionCache _cache;
     private readonly FetchSession? _session;
+    private readonly List<FetchTarget> _targets;
     private readonly object? _grant;
     private readonly int _sessionEpoch;
     private readonly bool _wantsSession;
     private readonly bool _usesTopicIds;
 
     private FetchContext(
-        FetchSessionCache cache, IReadOnlyList<FetchTarget> targets, bool usesTopicIds, bool wantsSession, FetchSession? session, ErrorCode error, object? grant = null)
+        FetchSessionCache cache, List<FetchTarget> targets, bool usesTopicIds, bool wantsSession, FetchSession? session, ErrorCode error, object? grant = null)
     {
         _grant = grant;
         _cache = cache;
-        Targets = targets;
+        _targets = targets;
+        HasIdlePartitions = session?.Count > targets.Count;
         _usesTopicIds = usesTopicIds;
         _wantsSession = wantsSession;
         _session = session;
@@ -32,19 +34,24 @@ internal sealed class FetchContext
     /// <summary>The session error that prevents the read, or None.</summary>
     public ErrorCode ErrorCode { get; }
 
-    /// <summary>The partitions to read, in order.</summary>
-    public IReadOnlyList<FetchTarget> Targets { get; }
+    /// <summary>The partitions to read, in order. <see cref="Extend"/> changes the list.</summary>
+    public IReadOnlyList<FetchTarget> Targets => _targets;
+
+    /// <summary>Whether the session had further partitions when the request arrived. They exist and had no news.</summary>
+    public bool HasIdlePartitions { get; }
 
     /// <summary>Finds or prepares the session that a request asks for, and what it reads.</summary>
     /// <param name="cache">The sessions.</param>
     /// <param name="request">The request.</param>
     /// <param name="usesTopicIds">Whether it names topics by their ids.</param>
     /// <param name="grant">The client's authorization. A session continues only with the same grant.</param>
-    public static FetchContext Create(FetchSessionCache cache, FetchRequest request, bool usesTopicIds, object? grant = null)
+    /// <param name="conditions">What else the results depend on.</param>
+    public static FetchContext Create(
+        FetchSessionCache cache, FetchRequest request, bool usesTopicIds, object? grant = null, in FetchConditions conditions = default)
     {
         if (request.SessionEpoch is not (FetchEpoch.Initial or FetchEpoch.Final))
         {
-            return Continue(cache, request, usesTopicIds, grant);
+            return Continue(cache, request, usesTopicIds, grant, conditions);
         }
 
         // A full request closes the session that it names.
@@ -53,15 +60,52 @@ internal sealed class FetchContext
         return new FetchContext(cache, ListTargets(request, usesTopicIds), usesTopicIds, wantsSession, session: null, ErrorCode.None, grant);
     }
 
+    /// <summary>All partitions of the fetch, including the idle ones. Any thread may call it.</summary>
+    public IReadOnlyList<FetchTarget> ListAllTargets()
+    {
+        if (_session is null)
+        {
+            return _targets;
+        }
+
+        lock (_session)
+        {
+            return [.. _session.Targets];
+        }
+    }
+
+    /// <summary>Adds the partitions that are no longer idle to <see cref="Targets"/> and to the request's wait.</summary>
+    public void Extend(IWaitingRead waiting)
+    {
+        if (_session is null)
+        {
+            return;
+        }
+
+        lock (_session)
+        {
+            if (_session.Epoch != _sessionEpoch)
+            {
+                waiting.End();
+            }
+            else if (_session.Active.Extend(waiting))
+            {
+                _session.ListActive(_targets);
+            }
+        }
+    }
+
     /// <summary>
     /// Builds the response from the results, which are in the order of <see cref="Targets"/>. Within a session it contains only changed partitions.
     /// </summary>
-    public FetchResponse Answer(IReadOnlyList<(FetchKey Key, FetchResponse.PartitionData Data)> results)
+    /// <param name="results">The results.</param>
+    /// <param name="source">How they were read. Without it, no partition becomes idle.</param>
+    public FetchResponse Answer(IReadOnlyList<(FetchKey Key, FetchResponse.PartitionData Data)> results, (FetchReader Reader, FetchPlan Plan)? source = null)
     {
         var response = new FetchResponse { SessionId = FetchEpoch.NoSession, ErrorCode = ErrorCode };
         if (_session is not null)
         {
-            AnswerWithinSession(response, _session, results);
+            AnswerWithinSession(response, _session, results, source);
             return response;
         }
 
@@ -79,7 +123,7 @@ internal sealed class FetchContext
         return response;
     }
 
-    private static FetchContext Continue(FetchSessionCache cache, FetchRequest request, bool usesTopicIds, object? grant)
+    private static FetchContext Continue(FetchSessionCache cache, FetchRequest request, bool usesTopicIds, object? grant, in FetchConditions conditions)
     {
         FetchSession? session = cache.Find(request.SessionId);
         if (session is null || !Equals(session.Grant, grant))
@@ -106,8 +150,10 @@ internal sealed class FetchContext
                 return new FetchContext(cache, [], usesTopicIds, wantsSession: false, session: null, ErrorCode.None);
             }
 
-            session.Epoch = FetchEpoch.Next(session.Epoch);
-            return new FetchContext(cache, [.. session.Targets], usesTopicIds, wantsSession: false, session, ErrorCode.None);
+            session.BeginRequest(conditions);
+            List<FetchTarget> targets = [];
+            session.ListActive(targets);
+            return new FetchContext(cache, targets, usesTopicIds, wantsSession: false, session, ErrorCode.None);
         }
     }
 
@@ -120,9 +166,12 @@ internal sealed class FetchContext
 
     private static void Update(FetchSession session, FetchRequest request, bool usesTopicIds)
     {
-        foreach (FetchTarget target in ListTargets(request, usesTopicIds))
+        foreach (FetchRequest.FetchTopic topic in request.Topics)
         {
-            session.Set(target);
+            foreach (FetchRequest.FetchPartition partition in topic.Partitions)
+            {
+                session.Set(TargetOf(topic, partition, usesTopicIds));
+            }
         }
 
         foreach (FetchRequest.ForgottenTopic topic in request.ForgottenTopicsData)
@@ -136,25 +185,41 @@ internal sealed class FetchContext
 
     private static List<FetchTarget> ListTargets(FetchRequest request, bool usesTopicIds)
     {
-        var targets = new List<FetchTarget>();
+        var targets = new List<FetchTarget>(CountPartitions(request));
         foreach (FetchRequest.FetchTopic topic in request.Topics)
         {
             foreach (FetchRequest.FetchPartition partition in topic.Partitions)
             {
-                FetchKey key = KeyOf(topic.Topic, topic.TopicId, partition.Partition, usesTopicIds);
-                targets.Add(new FetchTarget(
-                    key, partition.FetchOffset, partition.PartitionMaxBytes, partition.CurrentLeaderEpoch, partition.LastFetchedEpoch, partition.LogStartOffset));
+                targets.Add(TargetOf(topic, partition, usesTopicIds));
             }
         }
 
         return targets;
     }
 
+    private static int CountPartitions(FetchRequest request)
+    {
+        int count = 0;
+        foreach (FetchRequest.FetchTopic topic in request.Topics)
+        {
+            count += topic.Partitions.Count;
+        }
+
+        return count;
+    }
+
+    private static FetchTarget TargetOf(FetchRequest.FetchTopic topic, FetchRequest.FetchPartition partition, bool usesTopicIds) => new(
+        KeyOf(topic.Topic, topic.TopicId, partition.Partition, usesTopicIds),
+        partition.FetchOffset, partition.PartitionMaxBytes, partition.CurrentLeaderEpoch, partition.LastFetchedEpoch, partition.LogStartOffset);
+
     private static FetchKey KeyOf(string topic, Uuid topicId, int partition, bool usesTopicIds) =>
         usesTopicIds ? new FetchKey("", topicId, partition) : new FetchKey(topic, Uuid.Zero, partition);
 
     private void AnswerWithinSession(
-        FetchResponse response, FetchSession session, IReadOnlyList<(FetchKey Key, FetchResponse.PartitionData Data)> results)
+        FetchResponse response,
+        FetchSession session,
+        IReadOnlyList<(FetchKey Key, FetchResponse.PartitionData Data)> results,
+        (FetchReader Reader, FetchPlan Plan)? source)
     {
         lock (session)
         {
@@ -165,6 +230,7 @@ internal sealed class FetchContext
                 return;
             }
 
+            session.Active.EndRequest();
             response.SessionId = session.Id;
             if (NamesTooManyUnknown(results))
             {
@@ -175,9 +241,25 @@ internal sealed class FetchContext
 
             foreach ((FetchKey key, FetchResponse.PartitionData data) in results)
             {
-                if (session.ShouldInclude(key, data))
+                if (session.Find(key) is not { } partition)
                 {
+                    continue;
+                }
+
+                if (data.Records.Size > 0)
+                {
+                    // The response's size limit must not starve the other partitions.
+                    session.Active.MoveToEnd(partition);
+                }
+
+                if (partition.Remember(data))
+                {
+                    partition.Activate();
                     Add(response, key, data);
+                }
+                else if (source is var (reader, plan))
+                {
+                    partition.OnRead(reader.FindSettled(plan, partition.Target, data));
                 }
             }
         }

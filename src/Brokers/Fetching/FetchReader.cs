@@ -30,8 +30,9 @@ internal sealed class FetchReader(PartitionLookup partitions, PreferredReplicas?
     {
         var read = new FetchRead();
         long left = plan.MaxBytes;
-        foreach (FetchTarget target in plan.Targets)
+        for (int i = 0; i < plan.Targets.Count; i++)
         {
+            FetchTarget target = plan.Targets[i];
             long before = read.Bytes;
             read.Add(target.Key, ReadPartition(plan, target, (int)Math.Max(left, 0), read, isArrival));
             left -= read.Bytes - before;
@@ -61,6 +62,29 @@ internal sealed class FetchReader(PartitionLookup partitions, PreferredReplicas?
             || target.FetchOffset < log.LogStartOffset
             || (partition.IsSuspended && plan.Replica is null)
             || partition.CheckLeaderEpoch(target.CurrentLeaderEpoch) != ErrorCode.None;
+    }
+
+    /// <summary>
+    /// The partition of a result without news, if every further read has the same result and effect until the partition notifies its waiters.
+    /// Null if time, a quota or a size limit can change the result. It takes no lock.
+    /// </summary>
+    public Partition? FindSettled(FetchPlan plan, FetchTarget target, FetchResponse.PartitionData data)
+    {
+        // A delivery delay lowers the reported high watermark while it hides records.
+        if (Find(plan, target, out Partition? partition) != ErrorCode.None || data.HighWatermark != partition!.HighWatermark)
+        {
+            return null;
+        }
+
+        if (plan.Replica is { } replica)
+        {
+            // A follower's fetches also retry joining the ISR and advancing the high watermark.
+            long logEnd = partition.Log.LogEndOffset;
+            return target.FetchOffset == logEnd && data.HighWatermark == logEnd && partition.InSyncReplicas.Contains(replica.BrokerId) ? partition : null;
+        }
+
+        long end = plan.Isolation == FetchIsolation.TransactionCommitted ? data.LastStableOffset : data.HighWatermark;
+        return target.FetchOffset >= end && preferred?.MayRedirect(partition, plan.ClientRack) != true ? partition : null;
     }
 
     private FetchResponse.PartitionData ReadPartition(FetchPlan plan, FetchTarget target, int left, FetchRead read, bool isArrival)
@@ -122,7 +146,8 @@ internal sealed class FetchReader(PartitionLookup partitions, PreferredReplicas?
         if (code == ErrorCode.None && isArrival && plan.Replica is { } replica)
         {
             var fetch = new FollowerFetch(
-                replica.BrokerId, replica.BrokerEpoch, target.FetchOffset, target.LogStartOffset, partition.NowMs, result.Records.Size > 0, replica.ConnectionId);
+                replica.BrokerId, replica.BrokerEpoch, target.FetchOffset, target.LogStartOffset, partition.NowMs, result.Records.Size > 0, replica.ConnectionId,
+                target.Skipped);
             code = partition.OnFollowerFetch(fetch, result.LogEndOffset);
         }
 

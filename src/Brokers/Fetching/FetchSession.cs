@@ -9,11 +9,12 @@ namespace Compat.Brokers.Fetching;
 /// </summary>
 internal sealed class FetchSession
 {
-    private readonly LinkedList<FetchSessionPartition> _order = [];
-    private readonly Dictionary<FetchKey, LinkedListNode<FetchSessionPartition>> _partitions = [];
+    private readonly Dictionary<FetchKey, FetchSessionPartition> _partitions = [];
+    private FetchConditions _conditions;
 
     public FetchSession(int id, bool usesTopicIds, long createdAt, object? grant = null)
     {
+        Active = new ActivePartitions(this);
         Grant = grant;
         Id = id;
         UsesTopicIds = usesTopicIds;
@@ -42,59 +43,87 @@ internal sealed class FetchSession
     /// <summary>How many partitions the session has.</summary>
     public int Count => _partitions.Count;
 
-    /// <summary>
-    /// The partitions in read order. A partition that returned records moves to the end, so that the response's size limit does not starve the others.
-    /// </summary>
-    public IEnumerable<FetchTarget> Targets => _order.Select(partition => partition.Target);
+    /// <summary>The partitions that a fetch has to read.</summary>
+    public ActivePartitions Active { get; }
+
+    /// <summary>All partitions in read order, including the idle ones.</summary>
+    public IEnumerable<FetchTarget> Targets => _partitions.Values.OrderBy(partition => partition.Order).Select(partition => partition.Target);
 
     /// <summary>Adds a partition, or updates the target of an existing one.</summary>
     public FetchSessionPartition Set(FetchTarget target)
     {
-        if (_partitions.TryGetValue(target.Key, out LinkedListNode<FetchSessionPartition>? node))
+        if (_partitions.TryGetValue(target.Key, out FetchSessionPartition? partition))
         {
-            node.Value.Target = target;
-            return node.Value;
+            partition.Target = target;
+            partition.Activate();
+            return partition;
         }
 
-        var partition = new FetchSessionPartition(target);
-        _partitions.Add(target.Key, _order.AddLast(partition));
+        partition = new FetchSessionPartition(Active, target);
+        Active.Add(partition);
+        _partitions.Add(target.Key, partition);
         return partition;
     }
+
+    /// <summary>Finds a partition; null if the session does not have it.</summary>
+    public FetchSessionPartition? Find(FetchKey key) => _partitions.GetValueOrDefault(key);
 
     /// <summary>Removes a partition, if present.</summary>
     public void Forget(FetchKey key)
     {
-        if (_partitions.Remove(key, out LinkedListNode<FetchSessionPartition>? node))
+        if (_partitions.Remove(key, out FetchSessionPartition? partition))
         {
-            _order.Remove(node);
+            partition.Remove();
         }
     }
 
-    /// <summary>Records a partition's result, and returns whether the response must include it. A partition that was removed meanwhile is left out.</summary>
-    public bool ShouldInclude(FetchKey key, FetchResponse.PartitionData data)
+    /// <summary>Starts a request, after its changes were applied.</summary>
+    public void BeginRequest(in FetchConditions conditions)
     {
-        if (!_partitions.TryGetValue(key, out LinkedListNode<FetchSessionPartition>? node))
+        if (_conditions != conditions)
         {
-            return false;
+            foreach (FetchSessionPartition partition in _partitions.Values)
+            {
+                partition.Reset();
+            }
+
+            _conditions = conditions;
         }
 
-        if (data.Records.Size > 0)
-        {
-            _order.Remove(node);
-            _order.AddLast(node);
-        }
+        Epoch = FetchEpoch.Next(Epoch);
+        Active.BeginRequest(LastUsedAt);
+    }
 
-        return node.Value.Remember(data);
+    /// <summary>Replaces a list's content with the active partitions, in read order.</summary>
+    public void ListActive(List<FetchTarget> targets)
+    {
+        List<SessionEntry> active = Active.InOrder();
+        targets.Clear();
+        targets.Capacity = Math.Max(targets.Capacity, active.Count);
+        foreach (SessionEntry entry in active)
+        {
+            targets.Add(((FetchSessionPartition)entry).Target with { Skipped = entry.Skipped });
+        }
+    }
+
+    /// <summary>Ends the subscriptions of the idle partitions. It takes the session's lock.</summary>
+    public void Close()
+    {
+        lock (this)
+        {
+            Active.Close(_partitions.Values);
+        }
     }
 }
 
 /// <summary>One partition of a session.</summary>
-internal sealed class FetchSessionPartition
+internal sealed class FetchSessionPartition : SessionEntry
 {
     private long _highWatermark = -1;
     private long _logStartOffset = -1;
 
-    public FetchSessionPartition(FetchTarget target) => Target = target;
+    public FetchSessionPartition(ActivePartitions active, FetchTarget target)
+        : base(active) => Target = target;
 
     /// <summary>
     /// The position to read from. Setting it puts the partition into the next response, because a follower that changed its

@@ -43,9 +43,11 @@ internal sealed class FetchSessionCache(int slots, TimeProvider time, Random ran
     /// <summary>Creates a session for <paramref name="size"/> partitions; null if the cache is full.</summary>
     public FetchSession? TryCreate(int size, bool usesTopicIds, object? grant = null)
     {
+        FetchSession session;
+        FetchSession? evicted = null;
         lock (_lock)
         {
-            if (size == 0 || (_sessions.Count >= slots && !TryEvict(size)))
+            if (size == 0 || (_sessions.Count >= slots && !TryEvict(size, out evicted)))
             {
                 return null;
             }
@@ -57,10 +59,13 @@ internal sealed class FetchSessionCache(int slots, TimeProvider time, Random ran
             }
             while (_sessions.ContainsKey(id));
 
-            var session = new FetchSession(id, usesTopicIds, time.GetTimestamp(), grant);
+            session = new FetchSession(id, usesTopicIds, time.GetTimestamp(), grant);
             _sessions.Add(id, session);
-            return session;
         }
+
+        // Outside the cache's lock, because a request takes its session's lock first.
+        evicted?.Close();
+        return session;
     }
 
     /// <summary>Finds a session and marks it as used.</summary>
@@ -80,21 +85,25 @@ internal sealed class FetchSessionCache(int slots, TimeProvider time, Random ran
     /// <summary>Ends a session, if it exists.</summary>
     public void Remove(int id)
     {
+        FetchSession? removed;
         lock (_lock)
         {
-            _sessions.Remove(id);
+            _sessions.Remove(id, out removed);
         }
+
+        removed?.Close();
     }
 
-    private bool TryEvict(int newSize)
+    private bool TryEvict(int newSize, out FetchSession? evicted)
     {
+        evicted = null;
         FetchSession? leastRecentlyUsed = _sessions.Values.MinBy(session => session.LastUsedAt);
         if (leastRecentlyUsed is null)
         {
             return false;
         }
 
-        FetchSession? evicted = IsOld(leastRecentlyUsed.LastUsedAt)
+        evicted = IsOld(leastRecentlyUsed.LastUsedAt)
             ? leastRecentlyUsed
             : _sessions.Values.Where(session => IsOld(session.CreatedAt) && session.Count <= newSize).MinBy(session => session.Count);
         if (evicted is null)

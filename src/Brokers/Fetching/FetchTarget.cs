@@ -1,3 +1,4 @@
+using Compat.Replication.Partitions;
 using Compat.Wire;
 
 namespace Compat.Brokers.Fetching;
@@ -16,4 +17,8 @@ internal readonly record struct FetchKey(string Topic, Uuid TopicId, int Partiti
 /// <param name="LastFetchedEpoch">The epoch of the last record the client has, or -1.</param>
 /// <param name="LogStartOffset">A follower's log start offset; -1 from clients.</param>
 internal readonly record struct FetchTarget(
-    FetchKey Key, long FetchOffset, int MaxBytes, int CurrentLeaderEpoch, int LastFetchedEpoch, long LogStartOffset = -1);
+    FetchKey Key, long FetchOffset, int MaxBytes, int CurrentLeaderEpoch, int LastFetchedEpoch, long LogStartOffset = -1)
+{
+    /// <summary>Counts the session's fetches that skip the partition after this read; null if none will.</summary>
+    public SkippedFetches? Skipped { get; init; }
+}

@@ -15,7 +15,7 @@ internal sealed class PreferredReplicas(Func<ClusterImage> cluster)
     /// <param name="rack">The client's rack; empty if it has none.</param>
     public int? Choose(Partition partition, long fetchOffset, string rack)
     {
-        if (rack.Length == 0 || !partition.IsLeader || IsIn(rack, partition.LeaderId))
+        if (!MayRedirect(partition, rack))
         {
             return null;
         }
@@ -23,6 +23,25 @@ internal sealed class PreferredReplicas(Func<ClusterImage> cluster)
         (int BrokerId, long LogEndOffset, long LastCaughtUpMs)[] near =
             [.. partition.ReadableFollowers(fetchOffset).Where(follower => IsIn(rack, follower.BrokerId))];
         return near.Length == 0 ? null : near.MaxBy(follower => (follower.LogEndOffset, follower.LastCaughtUpMs)).BrokerId;
+    }
+
+    /// <summary>Whether an in-sync follower is nearer to the client than this leader. The choice then depends on that follower's progress.</summary>
+    public bool MayRedirect(Partition partition, string rack)
+    {
+        if (rack.Length == 0 || !partition.IsLeader || IsIn(rack, partition.LeaderId))
+        {
+            return false;
+        }
+
+        foreach (int brokerId in partition.InSyncReplicas)
+        {
+            if (IsIn(rack, brokerId))
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 
     private bool IsIn(string rack, int brokerId) =>

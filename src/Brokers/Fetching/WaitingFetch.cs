@@ -6,9 +6,14 @@ using Compat.Wire;
 namespace Compat.Brokers.Fetching;
 
 /// <summary>A Fetch that found too little and waits.</summary>
-internal sealed class WaitingFetch(FetchReader reader, FetchPlan plan, DeadlineQueue deadlines, BurstWork deferredWork)
+internal sealed class WaitingFetch(FetchReader reader, FetchContext session, FetchPlan plan, DeadlineQueue deadlines, BurstWork deferredWork)
     : WaitingRead<FetchRead>(deadlines, deferredWork)
 {
+    /// <summary>The plan with all partitions of the session, for an explanation of the wait.</summary>
+    public FetchPlan Describe() => plan with { Targets = session.ListAllTargets() };
+
+    protected override void WatchActivated() => session.Extend(this);
+
     protected override IEnumerable<Partition> FindPartitions()
     {
         foreach (FetchTarget target in plan.Targets)
@@ -43,8 +48,9 @@ internal sealed class WaitingFetch(FetchReader reader, FetchPlan plan, DeadlineQ
     {
         bool hasNews = false;
         int found = 0;
-        foreach (FetchTarget target in plan.Targets)
+        for (int i = 0; i < plan.Targets.Count; i++)
         {
+            FetchTarget target = plan.Targets[i];
             if (reader.Find(plan, target, out Partition? partition) == ErrorCode.None)
             {
                 found++;

@@ -10,15 +10,15 @@ namespace Compat.Brokers.Fetching;
 /// (<see cref="BurstWork"/>). A producer therefore never waits for its consumers.
 /// </summary>
 /// <typeparam name="TRead">The result of the read.</typeparam>
-internal abstract class WaitingRead<TRead>(DeadlineQueue deadlines, BurstWork deferred) : Deadline, IPartitionWaiter, IThreadPoolWorkItem
+internal abstract class WaitingRead<TRead>(DeadlineQueue deadlines, BurstWork deferred) : Deadline, IWaitingRead, IThreadPoolWorkItem
     where TRead : class
 {
     private readonly TaskCompletionSource<TRead> _completion = new();
     private readonly List<Partition> _partitions = [];
     private CancellationTokenRegistration _closing;
 
-    // 0: idle. 1: a check is running. 2: a check is queued, or due after the running one.
-    private int _checks;
+    // 0: idle. 1: a check is running. 2: a check is queued, or due after the running one. The first is due after the registration.
+    private int _checks = 2;
     private volatile bool _isOver;
 
     // Whether records can become visible without a notification, because their delivery delay ends.
@@ -35,16 +35,14 @@ internal abstract class WaitingRead<TRead>(DeadlineQueue deadlines, BurstWork de
         {
             foreach (Partition partition in FindPartitions())
             {
-                _partitions.Add(partition);
-                _hasDelays |= partition.Log.Config.DeliveryDelayMs >= 0;
-                partition.AddWaiter(this);
+                Watch(partition);
             }
 
             _closing = connectionClosed.UnsafeRegister(static state => ((WaitingRead<TRead>)state!).End(), this);
             deadlines.Schedule(this, maxWait);
 
             // Records that arrived between the first read and the registration notified no waiter.
-            QueueCheck();
+            Enqueue();
             return await _completion.Task;
         }
         finally
@@ -64,7 +62,19 @@ internal abstract class WaitingRead<TRead>(DeadlineQueue deadlines, BurstWork de
     }
 
     /// <inheritdoc/>
-    public void OnChanged(Partition partition) => QueueCheck();
+    public void Watch(Partition partition)
+    {
+        _partitions.Add(partition);
+        partition.AddWaiter(this);
+        NoteDelay(partition);
+    }
+
+    /// <inheritdoc/>
+    public void OnChanged(Partition partition)
+    {
+        NoteDelay(partition);
+        QueueCheck();
+    }
 
     /// <summary>Checks whether the wait is over. Only one check runs at a time.</summary>
     public void Execute()
@@ -82,7 +92,7 @@ internal abstract class WaitingRead<TRead>(DeadlineQueue deadlines, BurstWork de
 
     public override void Pass() => End();
 
-    /// <summary>Ends the wait with the data that is available.</summary>
+    /// <inheritdoc/>
     public void End()
     {
         _isOver = true;
@@ -92,8 +102,19 @@ internal abstract class WaitingRead<TRead>(DeadlineQueue deadlines, BurstWork de
     /// <summary>The partitions to watch.</summary>
     protected abstract IEnumerable<Partition> FindPartitions();
 
+    /// <summary>Adds the session's partitions that were idle and have changed.</summary>
+    protected abstract void WatchActivated();
+
     /// <summary>Reads if there is enough data or the wait is over; null to keep waiting.</summary>
     protected abstract TRead? Read(bool isOver);
+
+    private void NoteDelay(Partition partition)
+    {
+        if (partition.Log.Config.DeliveryDelayMs >= 0)
+        {
+            _hasDelays = true;
+        }
+    }
 
     private void ScheduleDelayedCheck()
     {
@@ -107,11 +128,14 @@ internal abstract class WaitingRead<TRead>(DeadlineQueue deadlines, BurstWork de
 
     private void QueueCheck()
     {
-        if (Interlocked.Exchange(ref _checks, 2) != 0)
+        if (Interlocked.Exchange(ref _checks, 2) == 0)
         {
-            return;
+            Enqueue();
         }
+    }
 
+    private void Enqueue()
+    {
         try
         {
             deferred.Add(this);
@@ -127,17 +151,15 @@ internal abstract class WaitingRead<TRead>(DeadlineQueue deadlines, BurstWork de
     {
         try
         {
-            if (Read(_isOver) is { } read)
-            {
-                return _completion.TrySetResult(read);
-            }
+            WatchActivated();
 
-            if (_hasDelays)
+            // Before the read, because a record that became due between the two would get no alarm.
+            if (_hasDelays && !_isOver)
             {
                 ScheduleDelayedCheck();
             }
 
-            return false;
+            return Read(_isOver) is { } read && _completion.TrySetResult(read);
         }
         catch (Exception e)
         {

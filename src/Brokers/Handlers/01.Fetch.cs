@@ -46,10 +46,12 @@ internal sealed class FetchHandler(
             return new(context.ApiVersion >= FirstWithTopicIds ? refusal : request.AddErrors(refusal, refusal.ErrorCode));
         }
 
-        FetchContext session = FetchContext.Create(sessions, request, context.ApiVersion >= FirstWithTopicIds, context.Grant);
+        var conditions = new FetchConditions(context.Connection.Id, context.ApiVersion, request.IsolationLevel, replica, request.RackId, partitions.Image.Cluster);
+        FetchContext session = FetchContext.Create(sessions, request, context.ApiVersion >= FirstWithTopicIds, context.Grant, conditions);
         FetchPlan plan = Plan(request, session.Targets, replica, context.ApiVersion);
         FetchRead read = _reader.Read(plan, isArrival: true);
-        bool isDue = request.MaxWaitMs <= 0 || read.IsUrgent || !read.HasRead || read.Bytes >= plan.MinBytes;
+        bool hasPartitions = read.HasRead || session.HasIdlePartitions;
+        bool isDue = request.MaxWaitMs <= 0 || read.IsUrgent || !hasPartitions || read.Bytes >= plan.MinBytes;
         if (isDue)
         {
             return ValueTask.FromResult<FetchResponse?>(Answer(session, plan, read, context));
@@ -61,8 +63,8 @@ internal sealed class FetchHandler(
 
     private async ValueTask<FetchResponse?> WaitAsync(FetchContext session, FetchPlan plan, TimeSpan maxWait, RequestContext context)
     {
-        context.Work = plan;
-        var waiting = new WaitingFetch(_reader, plan, deadlines, deferredWork);
+        var waiting = new WaitingFetch(_reader, session, plan, deadlines, deferredWork);
+        context.Work = waiting;
         if (plan.Replica is not null)
         {
             // A follower sends another request only if something has changed, such as a new partition to follow. That request
@@ -98,7 +100,7 @@ internal sealed class FetchHandler(
             ConnectionActivity.Of(context).CountFetched(plan, read, partitions.Image.Topics, context.ReceivedAt);
         }
 
-        FetchResponse response = session.Answer(read.Results);
+        FetchResponse response = session.Answer(read.Results, (_reader, plan));
         foreach (int leader in read.NewLeaders ?? [])
         {
             if (partitions.FindNode(leader, context.Connection) is { } node)

@@ -53,15 +53,15 @@ internal sealed class ShareFetchHandler(
         List<AcknowledgedPartition> acknowledged = [.. Acknowledgements(request)];
         Task acknowledging = support.AcknowledgeAsync(session!, acknowledged, request.IsRenewAck, context.SeesTopic);
         bool isLast = request.ShareSessionEpoch == ShareSessions.FinalEpoch;
-        (List<ShareTarget> targets, List<ShareTarget> added) = isLast ? ([], []) : Update(session!, request);
-        if (targets.Count > ShareSession.MaxPartitions)
+        (int count, List<ShareTarget> added) = isLast ? (0, []) : Update(session!, request);
+        if (count > ShareSession.MaxPartitions)
         {
             // The client's next request gets SHARE_SESSION_NOT_FOUND, and it opens a session with its current partitions.
-            (isLast, targets) = (true, []);
+            isLast = true;
         }
 
-        bool reads = targets.Count > 0 && request.MaxRecords > 0 && request.MaxBytes > 0;
-        ShareRead read = reads ? await ReadAsync(session!, targets, request, context) : new ShareRead();
+        bool reads = !isLast && count > 0 && request.MaxRecords > 0 && request.MaxBytes > 0;
+        ShareRead read = reads ? await ReadAsync(session!, request, context) : new ShareRead();
         context.Resources = read;
         read.CountBytesOut();
         Dictionary<ShareTarget, PartitionData> partitions = read.Results.ToDictionary(result => result.Target, result => result.Data);
@@ -96,20 +96,21 @@ internal sealed class ShareFetchHandler(
             : ErrorCode.None;
     }
 
-    /// <summary>Applies the request's changes to the session; returns all its partitions, and the new ones.</summary>
-    private static (List<ShareTarget> Targets, List<ShareTarget> Added) Update(ShareSession session, ShareFetchRequest request)
+    /// <summary>Applies the request's changes to the session; returns the number of its partitions, and the new ones.</summary>
+    private static (int Count, List<ShareTarget> Added) Update(ShareSession session, ShareFetchRequest request)
     {
         lock (session)
         {
             List<ShareTarget> added = session.Update(
                 request.Topics.SelectMany(topic => topic.Partitions.Select(partition => new ShareTarget(topic.TopicId, partition.PartitionIndex))),
                 request.ForgottenTopicsData.SelectMany(topic => topic.Partitions.Select(partition => new ShareTarget(topic.TopicId, partition))));
-            return (session.Targets(), added);
+            return (session.Count, added);
         }
     }
 
-    private async ValueTask<ShareRead> ReadAsync(ShareSession session, List<ShareTarget> targets, ShareFetchRequest request, RequestContext context)
+    private async ValueTask<ShareRead> ReadAsync(ShareSession session, ShareFetchRequest request, RequestContext context)
     {
+        List<ShareTarget> targets = session.BeginRead(lookup.Image.AccessRules, context.ReceivedAt);
         int maxBytes = Math.Min(request.MaxBytes, fetchMaxBytes);
         var wanted = new Acquisition(session.MemberId, request.MaxRecords, request.BatchSize, request.ShareAcquireMode == RecordLimit);
         var plan = new ShareFetchPlan(session, targets, wanted, support.IsolationOf(session.GroupId), maxBytes)
@@ -120,16 +121,17 @@ internal sealed class ShareFetchHandler(
             ReadsOnePartition = targets.Exists(target => _reader.NeedsLoading(session.GroupId, target)),
         };
         ShareRead read = _reader.Read(plan);
-        if (request.MaxWaitMs <= 0 || read.IsUrgent || read.Records > 0)
+        if (request.MaxWaitMs > 0 && !read.IsUrgent && read.Records == 0)
         {
-            return read;
+            read.Dispose();
+            var waiting = new WaitingShareFetch(_reader, plan, deadlines, deferred);
+            ValueTask<ShareRead> reading = waiting.WaitAsync(TimeSpan.FromMilliseconds(request.MaxWaitMs), context.ConnectionClosed);
+            context.Watch?.OnWaiting(context, waiting.End);
+            read = await reading;
         }
 
-        read.Dispose();
-        var waiting = new WaitingShareFetch(_reader, plan, deadlines, deferred);
-        ValueTask<ShareRead> reading = waiting.WaitAsync(TimeSpan.FromMilliseconds(request.MaxWaitMs), context.ConnectionClosed);
-        context.Watch?.OnWaiting(context, waiting.End);
-        return await reading;
+        session.EndRead(plan, _reader);
+        return read;
     }
 
     private ShareFetchResponse Answer(Dictionary<ShareTarget, PartitionData> partitions, List<AcknowledgedPartition> acknowledged, RequestContext context)

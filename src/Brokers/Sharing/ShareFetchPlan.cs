@@ -5,7 +5,7 @@ namespace Compat.Brokers.Sharing;
 
 /// <summary>The parameters of one ShareFetch.</summary>
 /// <param name="Session">The member's session.</param>
-/// <param name="Targets">The partitions, in order.</param>
+/// <param name="Targets">The active partitions, in order. The session changes the list during a wait.</param>
 /// <param name="Wanted">The limits on the records to acquire.</param>
 /// <param name="Isolation">The isolation level.</param>
 /// <param name="MaxBytes">The maximum response size. The first batch may exceed it.</param>

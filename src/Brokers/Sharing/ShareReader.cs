@@ -53,6 +53,17 @@ internal sealed class ShareReader(ShareSupport support)
     public bool HasNews(ShareFetchPlan plan, Partition partition) =>
         support.Partitions.Get(plan.Session.GroupId, partition).HasNews(partition.Log.EndFor(plan.Isolation));
 
+    /// <summary>The partition of a target if the group has finished all its records, so that locks, delays and limits have no effect; otherwise null.</summary>
+    public Partition? FindSettled(ShareFetchPlan plan, ShareTarget target)
+    {
+        if (Find(plan, target, out Partition? partition) != ErrorCode.None)
+        {
+            return null;
+        }
+
+        return support.Partitions.Find(plan.Session.GroupId, partition!)?.HasFinished(partition!.Log.LogEndOffset) == true ? partition : null;
+    }
+
     /// <summary>The response entry for a partition without records.</summary>
     public static PartitionData WithoutRecords(ShareTarget target, ErrorCode error = ErrorCode.None) =>
         new() { PartitionIndex = target.Partition, ErrorCode = error, ErrorMessage = error == ErrorCode.None ? null : error.Message(), Records = RecordsPayload.Empty };

@@ -9,6 +9,8 @@ namespace Compat.Brokers.Sharing;
 /// <summary>A ShareFetch that found no records and waits for new or released ones.</summary>
 internal sealed class WaitingShareFetch(ShareReader reader, ShareFetchPlan plan, DeadlineQueue deadlines, BurstWork deferred) : WaitingRead<ShareRead>(deadlines, deferred)
 {
+    protected override void WatchActivated() => plan.Session.Extend(plan.Targets, this);
+
     protected override IEnumerable<Partition> FindPartitions()
     {
         foreach (ShareTarget target in plan.Targets)

@@ -4,7 +4,7 @@ namespace Compat.Replication.Partitions;
 public interface IPartitionWaiter
 {
     /// <summary>
-    /// The log end offset, the high watermark or the leadership changed, or the partition was deleted. Called on the thread that
+    /// An offset of the log, its settings, the ISR or the leadership changed, or the partition was deleted. Called on the thread that
     /// made the change, without locks held; it must be fast and must not throw. One more call may follow its removal.
     /// </summary>
     void OnChanged(Partition partition);

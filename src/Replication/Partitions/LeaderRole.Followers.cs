@@ -41,7 +41,7 @@ internal sealed partial class LeaderRole
     /// <param name="partition">The partition, for the proposal.</param>
     /// <param name="fetch">The fetch.</param>
     /// <param name="leaderEndOffset">The end of the log when the fetch was read.</param>
-    /// <param name="hasMoved">Whether the high watermark or the low watermark may have moved.</param>
+    /// <param name="hasMoved">Whether the waiters must be notified, for example because a watermark may have moved.</param>
     /// <param name="proposal">The ISR change to submit after all locks are released; null for none.</param>
     public ErrorCode OnFetch(Partition partition, in FollowerFetch fetch, long leaderEndOffset, out bool hasMoved, out IsrProposal? proposal)
     {
@@ -55,8 +55,11 @@ internal sealed partial class LeaderRole
                 return ErrorCode.NotLeaderOrFollower;
             }
             bool hasDeleted = follower.LogStartOffset != fetch.LogStartOffset;
+
+            // A late fetch from outside the session overwrites the progress. The session must then read the partition again to correct it.
+            bool replacesSession = follower.Skipped is not null && follower.Skipped != fetch.Skipped;
             follower.OnFetch(fetch, leaderEndOffset);
-            hasMoved = AdvanceLocked(partition.Log) | hasDeleted;
+            hasMoved = AdvanceLocked(partition.Log) || hasDeleted || replacesSession;
             bool isInSync = _isr.Committed.Contains(fetch.ReplicaId);
             proposal = isInSync && follower.IsStuck ? FindLaggards(partition)
                 : !isInSync && !_isr.IsPending && MayJoin(follower, partition.Log) ? Propose(partition, _isr.Committed.Add(fetch.ReplicaId))

@@ -215,7 +215,7 @@ internal sealed partial class LeaderRole : PartitionRole
             .. replicas
                 .Where(id => id != _environment.BrokerId)
                 .Select(id => Array.Find(known, follower => follower.BrokerId == id)
-                    ?? new FollowerProgress(id, registration.Isr.Contains(id), now)),
+                    ?? new FollowerProgress(id, registration.Isr.Contains(id), now, _environment)),
         ];
     }
 }

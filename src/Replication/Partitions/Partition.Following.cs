@@ -99,8 +99,9 @@ public sealed partial class Partition
             }
 
             Log.TruncateTo(Math.Min(end, Log.LogEndOffset));
-            return ErrorCode.None;
         }
+        _waiters.Notify(this);
+        return ErrorCode.None;
     }
 
     /// <summary>
@@ -129,8 +130,9 @@ public sealed partial class Partition
             {
                 Log.TruncateFullyAndStartAt(leaderStartOffset, producers: producers);
             }
-            return ErrorCode.None;
         }
+        _waiters.Notify(this);
+        return ErrorCode.None;
     }
 
     private ErrorCode Append(ReadOnlyMemory<byte> batches, int leaderEpoch)

@@ -27,6 +27,7 @@ public sealed partial class Partition
         _environment = environment;
         _role = new FollowerRole(registration);
         log.OnFlushed = AdvanceHighWatermark;
+        log.OnSegmentsDeleted = NotifyWaiters;
     }
 
     /// <summary>Topic and index.</summary>
@@ -201,7 +202,7 @@ public sealed partial class Partition
         ChangeRole(Registration, leads: false);
     }
 
-    /// <summary>Notifies the partition's waiters of a change that is not in its log.</summary>
+    /// <summary>Notifies the partition's waiters of a change that did not go through the partition.</summary>
     public void NotifyWaiters() => _waiters.Notify(this);
 
     /// <summary>The outcome of an append; null while it is not known.</summary>

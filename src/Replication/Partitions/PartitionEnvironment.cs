@@ -29,7 +29,7 @@ internal sealed class PartitionEnvironment(PartitionRegistryOptions options, IIs
     {
         long.MaxValue => long.MaxValue,
         0 => NowMs - SureForMs,
-        long until => Math.Max(NowMs - SureForMs, (long)Time.GetElapsedTime(_start, until).TotalMilliseconds),
+        long until => Math.Max(NowMs - SureForMs, MsOf(until)),
     };
 
     /// <summary>Whether this broker would know by now of an election that happened more than a moment ago.</summary>
@@ -50,6 +50,9 @@ internal sealed class PartitionEnvironment(PartitionRegistryOptions options, IIs
         get => _cluster;
         set => _cluster = value;
     }
+
+    /// <summary>Converts a timestamp to the scale of <see cref="NowMs"/>.</summary>
+    public long MsOf(long timestamp) => (long)Time.GetElapsedTime(_start, timestamp).TotalMilliseconds;
 
     /// <summary>Gives a partition that has no disk space here to its in-sync followers, if it has any.</summary>
     public void HandOver(TopicPartition partition, Uuid topicId, int leaderEpoch, IsrState isr, long logEndOffset)

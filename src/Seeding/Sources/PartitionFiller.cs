@@ -128,6 +128,7 @@ public sealed class PartitionFiller
         {
             replica.Log.AdvanceHighWatermark(Math.Min(end, replica.Log.LogEndOffset));
             replica.Log.DeleteRecordsBefore(_startOffset);
+            replica.NotifyWaiters();
         }
     }
 

@@ -131,6 +131,24 @@ public sealed partial class SharePartition : IDisposable
         }
     }
 
+    /// <summary>Whether all records below an offset are certainly finished. It returns false rather than wait for another member's read.</summary>
+    public bool HasFinished(long end)
+    {
+        if (!_gate.TryEnter())
+        {
+            return false;
+        }
+
+        try
+        {
+            return !IsFenced && !_isInDoubt && _records?.StartOffset >= end;
+        }
+        finally
+        {
+            _gate.Exit();
+        }
+    }
+
     /// <summary>The delivery state of a record; null while the state is not loaded or is stale.</summary>
     public RecordDelivery? Find(long offset)
     {
@@ -291,6 +309,12 @@ public sealed partial class SharePartition : IDisposable
                 _loggedProgress = 0;
                 Wake(NowMs + SkipsLoggedAfterMs, isNeeded: !IsFenced);
             }
+        }
+
+        if (IsFenced)
+        {
+            // The next read loads the new state, which may have records to deliver.
+            _changed();
         }
 
         WriteDeadLetters(change.Batches);
