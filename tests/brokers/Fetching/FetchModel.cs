@@ -225,7 +225,7 @@ internal sealed class FetchModel : IAsyncDisposable
                 Array.ForEach(_clients, client => client.Seek(partition, partition.HighWatermark));
                 break;
             case 0: _fixture.Elect(partition.TopicId, 2); break;
-            case 1: _fixture.Replay(new PartitionChangeRecord { TopicId = partition.TopicId, Isr = [1, _random.Next(2, 4)] }); break;
+            case 1: _fixture.Replay(new PartitionChangeRecord { TopicId = partition.TopicId, PartitionId = 0, Isr = [1, _random.Next(2, 4)] }); break;
             case 2: _fixture.Configure(partition.TopicPartition.Topic, NextConfig()); break;
             case 3: _fixture.Replay(new RegisterBrokerRecord { BrokerId = 3, BrokerEpoch = _nextId++, Rack = OneIn(2) ? "near" : null, Fenced = OneIn(4) }); break;
             case 4:
@@ -246,7 +246,7 @@ internal sealed class FetchModel : IAsyncDisposable
                 continue;
             }
 
-            _fixture.Replay(new PartitionChangeRecord { TopicId = proposal.Partition.TopicId, Isr = [.. proposal.NewIsr.Select(member => member.BrokerId)] });
+            _fixture.Replay(new PartitionChangeRecord { TopicId = proposal.Partition.TopicId, PartitionId = 0, Isr = [.. proposal.NewIsr.Select(member => member.BrokerId)] });
         }
 
         _fixture.IsrChanges.Proposals.Clear();
