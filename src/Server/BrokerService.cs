@@ -103,7 +103,8 @@ internal sealed partial class BrokerService : IHostedService
         // Only now can a topic get a replica on each broker, and scripts create topics as soon as they see the first line.
         foreach (Broker broker in _brokers)
         {
-            LogReady(broker.DescribeStart(HostMachine.ProcessAge));
+            TimeSpan age = HostMachine.ProcessAge;
+            LogReady(IsOnTerminal ? broker.DescribeStartBriefly(age) : broker.DescribeStart(age));
         }
 
         if (_container is not null)
@@ -118,7 +119,7 @@ internal sealed partial class BrokerService : IHostedService
 
         if (IsOnTerminal)
         {
-            _log.WritePlain(StartAddresses.Describe(_brokers));
+            _log.WritePlain(StartScreen.Describe(_brokers));
         }
     }
 

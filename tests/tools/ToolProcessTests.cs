@@ -90,7 +90,7 @@ public sealed class ToolProcessTests(SharedKafka shared) : IDisposable
     }
 
     [Fact]
-    public async Task A_start_on_a_terminal_prints_each_address_on_its_own_line()
+    public async Task A_start_on_a_terminal_prints_the_addresses_the_data_and_a_next_step_that_works()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "it needs script of util-linux");
         Programs.Require("script");
@@ -100,10 +100,15 @@ public sealed class ToolProcessTests(SharedKafka shared) : IDisposable
             start='echo $$ >pid; exec "$COMPAT" --ephemeral --port 0 --override schema.registry.listeners=http://127.0.0.1:0'
             script -qc "$start" /dev/null </dev/null >log &
             trap 'kill "$(cat pid)"; wait' EXIT
-            until grep -qs '^  Schema registry:' log || ((SECONDS > 50)); do sleep 0.1; done
-            tr -d '\r' <log
+            until grep -qs '^  Stop:' log || ((SECONDS > 50)); do sleep 0.1; done
+            tr -d '\r' <log | tee screen
+            sed -n 's/^  *compat /"$COMPAT" /p' screen >steps
+            sh -e steps
             """);
 
+        Assert.Matches(@" is ready on PLAINTEXT://\S+:\d+ after \d+ ms; schema registry on http://\S+; cluster \S+; console http://\S+\n", output);
+        Assert.Matches(@"\n  Data: +/.+\n +deleted at exit\n", output);
+        Assert.Matches(@"(?s)\n  Stop: .*hello", output);
         Assert.Matches(@"\n  Broker: +\S+:\d+\n  Web console: +http://\S+\n  Schema registry: http://\S+", output);
     }
 

@@ -203,7 +203,7 @@ public sealed partial class Broker : IAsyncDisposable
             parts.Views.View,
             MonitoredParts.Sources(parts, Server, _connectionQuotas!, Listeners),
             MonitoredParts.Checks(parts, Listeners),
-            () => DurabilityPromise.Of(parts.Config.Current.Topics.Log));
+            () => DurabilityPromise.Of(parts.Config.Current.Topics.Log, _options.IsEphemeral));
         _discovery?.OnReady();
     }
 
@@ -229,6 +229,15 @@ public sealed partial class Broker : IAsyncDisposable
 
     /// <summary>The ready line for a start that took the given time.</summary>
     public string DescribeStart(TimeSpan age) => StartLine.Describe(this, age);
+
+    /// <summary>The ready line without the data and the advice, which a terminal shows on their own lines.</summary>
+    public string DescribeStartBriefly(TimeSpan age) => StartLine.Describe(this, age, isBrief: true);
+
+    /// <summary>The failures that the data survives, in a few words.</summary>
+    public string DurabilitySummary => DurabilityPromise.Summarize(Parts.Config.Current.Topics.Log, _options.IsEphemeral);
+
+    /// <summary>How to free the registry's default port, which many applications want; null if the user chose the port or the registry is off.</summary>
+    public string? RegistryPortAdvice => RegistryUrls.Count > 0 && Config.Registry.IsOptional ? "--override schema.registry.listeners= frees that port" : null;
 
     /// <summary>The broker's current state in one line.</summary>
     public async ValueTask<string> DescribeAsync() => _isListening && _server is { } server && _parts is { } parts

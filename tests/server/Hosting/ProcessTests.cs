@@ -90,6 +90,8 @@ public sealed partial class ProcessTests : IDisposable
     public async Task An_ephemeral_directory_is_there_while_it_runs_and_gone_at_exit()
     {
         using ServerProcess broker = await ServerProcess.StartReadyAsync([.. AnyPort, "--ephemeral"]);
+        Assert.Contains("; all data is deleted at exit", broker.ReadyLine, StringComparison.Ordinal);
+        Assert.DoesNotContain("outlives", broker.ReadyLine, StringComparison.Ordinal);
         string directory = DataDirectory().Match(broker.ReadyLine).Groups[1].Value;
         Assert.True(Directory.Exists(directory), broker.ReadyLine);
         await broker.SignalAsync("TERM");

@@ -7,16 +7,31 @@ namespace Compat.Brokers.Hosting;
 internal static class DurabilityPromise
 {
     /// <summary>The promise for topics that set neither <c>flush.messages</c> nor <c>flush.ms</c> themselves.</summary>
-    public static string Of(LogConfig topicDefaults)
+    public static string Of(LogConfig topicDefaults, bool isEphemeral)
     {
-        long messages = topicDefaults.FlushMessages;
-        long ms = topicDefaults.FlushMs;
-        string power = messages == 1
-            ? "and a loss of power (log.flush.interval.messages=1)"
-            : messages == long.MaxValue && ms == long.MaxValue
-                ? "but a loss of power only as far as the operating system has written it (--durable flushes it first)"
-                : $"but a loss of power only once flushed ({Settings(messages, ms)})";
+        if (isEphemeral)
+        {
+            return "all data is deleted at exit";
+        }
+
+        string power = (topicDefaults.FlushMessages, topicDefaults.FlushMs) switch
+        {
+            (1, _) => "and a loss of power (log.flush.interval.messages=1)",
+            (long.MaxValue, long.MaxValue) => "but a loss of power only as far as the operating system has written it (--durable flushes it first)",
+            var (messages, ms) => $"but a loss of power only once flushed ({Settings(messages, ms)})",
+        };
         return $"an acknowledged record outlives the process, {power}";
+    }
+
+    /// <summary>The same promise in a few words, for a terminal.</summary>
+    public static string Summarize(LogConfig topicDefaults, bool isEphemeral)
+    {
+        if (isEphemeral)
+        {
+            return "deleted at exit";
+        }
+
+        return topicDefaults.FlushMessages == 1 ? "survives crashes and power failures" : "survives crashes; add --durable to survive power failures";
     }
 
     private static string Settings(long messages, long ms) => string.Join(", ", new[]

@@ -9,29 +9,21 @@ internal static class StartLine
     /// <summary>The version of this build, without the commit hash.</summary>
     public static string Version => BuildVersion.Text;
 
-    /// <summary>Describes a broker that has started.</summary>
-    public static string Describe(Broker broker, TimeSpan age)
+    /// <summary>Describes a broker that has started. Scripts parse both forms, so the brief one omits only the data and the advice.</summary>
+    public static string Describe(Broker broker, TimeSpan age, bool isBrief = false)
     {
         string listeners = string.Join(", ", broker.Listeners.Concat(broker.ControllerListeners));
-        string data = string.Join(", ", broker.Config.Storage.LogDirs);
         string monitoring = broker.MetricsPort is { } port ? string.Create(CultureInfo.InvariantCulture, $"; metrics and health on port {port}") : string.Empty;
-        string registry = RegistryOf(broker);
+        string registry = broker.RegistryUrls.Count > 0 ? $"; schema registry on {string.Join(", ", broker.RegistryUrls)}" : string.Empty;
+        string advice = !isBrief && broker.RegistryPortAdvice is { } text ? $"; {text}" : string.Empty;
+        string data = isBrief ? string.Empty : DataOf(broker);
+        string console = broker.ConsoleUrl is { } url ? $"; console {url}" : string.Empty;
         string startMs = age.TotalMilliseconds.ToString("F0", CultureInfo.InvariantCulture);
-        return $"compat {Version} is ready on {listeners} after {startMs} ms{monitoring}{registry}; cluster {broker.ClusterId}{RolesOf(broker)}, data in {data}; "
-            + DurabilityPromise.Of(broker.Parts.Config.Current.Topics.Log) + (broker.ConsoleUrl is { } url ? $"; console {url}" : string.Empty);
+        return $"compat {Version} is ready on {listeners} after {startMs} ms{monitoring}{registry}{advice}; cluster {broker.ClusterId}{RolesOf(broker)}{data}{console}";
     }
 
-    private static string RegistryOf(Broker broker)
-    {
-        if (broker.RegistryUrls.Count == 0)
-        {
-            return string.Empty;
-        }
-
-        // The user did not ask for the default port, and many applications want it.
-        string remedy = broker.Config.Registry.IsOptional ? "; --override schema.registry.listeners= frees that port" : string.Empty;
-        return $"; schema registry on {string.Join(", ", broker.RegistryUrls)}{remedy}";
-    }
+    private static string DataOf(Broker broker) =>
+        $", data in {string.Join(", ", broker.Config.Storage.LogDirs)}; {DurabilityPromise.Of(broker.Parts.Config.Current.Topics.Log, broker.Options.IsEphemeral)}";
 
     /// <summary>The node's roles and its quorum; empty for a standalone node.</summary>
     private static string RolesOf(Broker broker)
