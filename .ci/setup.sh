@@ -9,7 +9,7 @@ readonly packages=(
     zookeeper krb5-kdc krb5-admin-server libsasl2-modules-gssapi-mit
     valgrind chromium-headless-shell sqlite3
     g++ librdkafka++1 golang-github-xdg-go-scram-dev
-    python3-pip python3-pytest python3-pytest-xdist python3-mypy
+    python3-hatchling python3-pip python3-pytest python3-pytest-xdist python3-mypy
     default-jdk-headless junit5 checkstyle maven libmaven-compiler-plugin-java libmaven-resources-plugin-java libsurefire-java
     libspring-aop-java libspring-context-java libspring-expression-java libspring-test-java
 )

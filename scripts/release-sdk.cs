@@ -3,6 +3,8 @@
 //   VERSION [--common] [--public] PLATFORM...
 //
 // Each platform gets a wheel, an npm package and a jar. --common adds the main npm package, the JUnit extension and the Go module.
+#:package Tomlyn
+#:property PublishAot=false
 using System.Buffers.Text;
 using System.ComponentModel;
 using System.Diagnostics;
@@ -15,6 +17,8 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Xml.Linq;
+using Tomlyn;
+using Tomlyn.Model;
 
 const string Name = "compat-kafka";
 Platform[] platforms =
@@ -78,21 +82,17 @@ void PackWheel(Platform platform, Entry binary)
     // Python's form of 1.0.0-rc.1 is 1.0.0rc1.
     string[] parts = version.Split('-', 2);
     string wheelVersion = parts[0] + string.Concat(parts[1..]).Replace(".", "").Replace("alpha", "a").Replace("beta", "b");
-    string distribution = $"{Name.Replace('-', '_')}-{wheelVersion}";
+    PythonProject project = new(Source("sdk/python"));
+    string distribution = $"{project.Name.Replace('-', '_')}-{wheelVersion}";
     string info = $"{distribution}.dist-info";
     string tag = $"py3-none-{platform.WheelTag}";
-    string metadata = File.ReadAllText(Source("sdk/python/dist-info/METADATA")).Replace("Version: 0.0.0", $"Version: {wheelVersion}");
-    if (isPublic)
-    {
-        metadata = metadata.Replace("Requires-Python:", $"Project-URL: Source, {repository}\nRequires-Python:");
-    }
-
+    string metadata = project.Metadata(wheelVersion, notices, isPublic ? repository : null);
     Entry[] package = [.. Entry.ReadAll(Source("sdk/python/compat_kafka"), "*.py", "py.typed"), binary];
     Entry[] entries =
     [
         .. package.Select(entry => entry.Under("compat_kafka")),
         .. notices.Select(entry => entry.Under($"{info}/licenses")),
-        Entry.Read(Source("sdk/python/dist-info/entry_points.txt")).Under(info),
+        Entry.Text($"{info}/entry_points.txt", project.EntryPoints()),
         Entry.Text($"{info}/METADATA", metadata),
         Entry.Text($"{info}/WHEEL", $"Wheel-Version: 1.0\nGenerator: compat\nRoot-Is-Purelib: false\nTag: {tag}\n"),
     ];
@@ -297,6 +297,44 @@ internal sealed record Platform(string Id, string WheelTag, NodePlatform Node, M
 internal sealed record NodePlatform(string Os, string Cpu, string? Libc = null);
 
 internal sealed record MavenPlatform(string Criterion, string Os, string Arch);
+
+/// <summary>Writes pyproject.toml's metadata in a wheel's formats, so that a release needs no Python. The gate compares the result with hatchling's.</summary>
+internal sealed class PythonProject(string folder)
+{
+    private readonly TomlTable _project = (TomlTable)TomlSerializer.Deserialize<TomlTable>(File.ReadAllText(Path.Combine(folder, "pyproject.toml")))!["project"];
+
+    public string Name => (string)_project["name"];
+
+    public string Metadata(string version, Entry[] licenses, string? repository)
+    {
+        List<string> fields =
+        [
+            "Metadata-Version: 2.4",
+            $"Name: {Name}",
+            $"Version: {version}",
+            $"Summary: {_project["description"]}",
+            $"License-Expression: {_project["license"]}",
+            .. licenses.Select(license => $"License-File: {license.Name}"),
+            $"Requires-Python: {_project["requires-python"]}",
+            .. ((TomlArray)_project["classifiers"]).Select(classifier => $"Classifier: {classifier}"),
+            "Description-Content-Type: text/markdown",
+        ];
+        if (repository is not null)
+        {
+            fields.Add($"Project-URL: Source, {repository}");
+        }
+
+        return string.Join('\n', fields) + "\n\n" + File.ReadAllText(Path.Combine(folder, (string)_project["readme"]));
+    }
+
+    public string EntryPoints()
+    {
+        IEnumerable<string> plugins = ((TomlTable)_project["entry-points"]).Select(group => Section(group.Key, (TomlTable)group.Value));
+        return string.Join('\n', plugins.Prepend(Section("console_scripts", (TomlTable)_project["scripts"])));
+    }
+
+    private static string Section(string name, TomlTable entries) => $"[{name}]\n" + string.Concat(entries.Select(entry => $"{entry.Key} = {entry.Value}\n"));
+}
 
 /// <summary>A file in an archive.</summary>
 internal sealed record Entry(string Name, byte[] Content, bool IsExecutable = false)

@@ -22,7 +22,7 @@ using System.Text.RegularExpressions;
 string root = Path.GetDirectoryName(Path.GetDirectoryName(ThisFile()))!;
 string output = Path.Combine(root, "artifacts", "release");
 string[] archived = ["linux-x64", "linux-arm64", "linux-musl-x64", "osx-x64", "osx-arm64", "win-x64", "win-arm64"];
-string[] packed = Property("ToolPackageRuntimeIdentifiers").Split(';');
+string[] packed = Property("ReleasePlatforms").Split(';');
 string version = Property("Version");
 
 bool isQuick = args.Contains("--quick");
@@ -67,7 +67,7 @@ Release(first);
 PackLanguages([first], "--common");
 
 // The package that is asked for by name; it sends the SDK to the one of its platform.
-Build("Server", ["pack", "--no-build", "--output", output]);
+Build("Server", ["pack", "--no-build", "--property:PackForPlatforms=true", "--output", output]);
 
 // The broker for tests, and for the app hosts of Aspire.
 Build("Testing", ["pack", "--output", output]);

@@ -86,6 +86,9 @@ public class SolutionTests
             .Where(path => path.EndsWith(".csproj", StringComparison.Ordinal) || path.EndsWith(".props", StringComparison.Ordinal) || path.EndsWith(".targets", StringComparison.Ordinal))
             .SelectMany(path => XDocument.Load(Repository.PathOf(path)).Descendants("PackageReference"))
             .Select(reference => (string?)reference.Attribute("Include") ?? "")];
+        used.UnionWith(Repository.FilesUnder("scripts", ".cs").SelectMany(Repository.LinesOf)
+            .Where(line => line.Text.StartsWith("#:package ", StringComparison.Ordinal))
+            .Select(line => line.Text.Split(' ')[1]));
 
         // Versions of packages that only others ask for are pinned in a group whose label says so.
         Rule.Holds(
