@@ -1,6 +1,7 @@
 """The linters and type checkers of the wrappers, their samples and tests, and the workflows."""
 
 import os
+import re
 import subprocess
 import sys
 from pathlib import Path
@@ -46,7 +47,7 @@ def test_typescript() -> None:
 
 
 def test_checkstyle() -> None:
-    run("checkstyle", "-c", "sdk/java/checkstyle.xml", *folders("java"), RELEASED)
+    run("checkstyle", "-c", "sdk/java/checkstyle.xml", *folders("java"), "samples/spring/src", RELEASED)
 
 
 def test_javac(tmp_path: Path) -> None:
@@ -65,3 +66,12 @@ def test_go_vet() -> None:
 
 def test_actionlint() -> None:
     run(conda_tool("actionlint"), *ROOT.glob(".github/workflows/*.y*ml"))
+
+
+def test_actionlint_accepts_the_workflows_of_the_manual(tmp_path: Path) -> None:
+    github, _ = (ROOT / "docs/guides/CI.md").read_text().split("## GitLab CI")
+    workflows = re.findall(r"(?s)```yaml\n(.*?)```", github)
+    assert workflows
+    for number, workflow in enumerate(workflows):
+        (tmp_path / f"{number}.yml").write_text(workflow)
+    run(conda_tool("actionlint"), *tmp_path.iterdir())
