@@ -51,7 +51,8 @@ class VersionHook(MetadataHookInterface):
         metadata["version"] = "-".join(filter(None, parts))
 
 
-class ProgramHook(BuildHookInterface):
+# The type parameters are left out, so that the hook does not depend on one version of hatchling.
+class ProgramHook(BuildHookInterface):  # type: ignore[type-arg]
     def initialize(self, version: str, build_data: dict[str, Any]) -> None:
         repository = find_repository()
         program = build_program(repository)
