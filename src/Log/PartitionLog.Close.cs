@@ -12,6 +12,9 @@ public sealed partial class PartitionLog
     /// <summary>Whether the log was deleted. Work that is still running then misses its files, which is no failure.</summary>
     internal bool IsDeleted => _isDeleted;
 
+    /// <summary>Whether this process has put an offset above 0 of this log into a checkpoint file.</summary>
+    internal bool WasCheckpointed { get; set; }
+
     private bool HasUnflushedChanges => _segments.Active.HasUnwrittenIndexes || RecoveryPoint < LogEndOffset;
 
     /// <summary>

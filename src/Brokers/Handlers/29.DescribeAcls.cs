@@ -25,7 +25,7 @@ internal sealed class DescribeAclsHandler(Func<AccessRulesImage>? rules)
             request.ResourceTypeFilter, request.ResourceNameFilter, request.PatternTypeFilter, request.PrincipalFilter, request.HostFilter, request.Operation, request.PermissionType);
         DescribeAclsResponse response = new() { ErrorMessage = "" };
         foreach (IGrouping<Resource, AccessControlEntryRecord> resource in
-            rules().ById.Values.Where(filter.Matches).GroupBy(rule => new Resource(rule.ResourceType, rule.ResourceName, rule.PatternType)))
+            rules().Matching(filter).GroupBy(rule => new Resource(rule.ResourceType, rule.ResourceName, rule.PatternType)))
         {
             response.Resources.Add(new()
             {

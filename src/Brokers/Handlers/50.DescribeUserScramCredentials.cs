@@ -1,5 +1,6 @@
 using Compat.Brokers.Requests;
 using Compat.Replication.Metadata;
+using Compat.Security.Sasl;
 using Compat.Wire;
 using Compat.Wire.Messages;
 using Result = Compat.Wire.Messages.DescribeUserScramCredentialsResponse.DescribeUserScramCredentialsResult;
@@ -14,11 +15,22 @@ internal sealed class DescribeUserScramCredentialsHandler(Func<MetadataImage> im
 {
     public override ValueTask<DescribeUserScramCredentialsResponse?> HandleAsync(DescribeUserScramCredentialsRequest request, RequestContext context)
     {
-        ILookup<string, UserScramCredentialRecord> stored = image().Retained.Of<UserScramCredentialRecord>().ToLookup(credential => credential.Name);
+        ILookup<string, UserScramCredentialRecord> stored = FindCredentials(request, image().Retained).ToLookup(credential => credential.Name);
         IEnumerable<Result> results = request.Users is { Count: > 0 } users
             ? users.GroupBy(user => user.Name, (name, same) => Describe(name, isNamedTwice: same.Count() > 1, stored))
             : stored.Select(user => Describe(user.Key, isNamedTwice: false, stored));
         return ValueTask.FromResult<DescribeUserScramCredentialsResponse?>(new() { ErrorMessage = "", Results = [.. results] });
+    }
+
+    private static IEnumerable<UserScramCredentialRecord> FindCredentials(DescribeUserScramCredentialsRequest request, RetainedRecordsImage retained)
+    {
+        if (request.Users is not { Count: > 0 } users)
+        {
+            return retained.Of<UserScramCredentialRecord>();
+        }
+
+        ScramHash[] hashes = [ScramHash.Sha256, ScramHash.Sha512];
+        return users.SelectMany(user => hashes.Select(hash => retained.FindCredential(hash.Mechanism, user.Name))).OfType<UserScramCredentialRecord>();
     }
 
     private static Result Describe(string name, bool isNamedTwice, ILookup<string, UserScramCredentialRecord> stored) =>

@@ -50,7 +50,7 @@ internal sealed class QuotaTable(Func<MetadataImage> image)
     {
         Limits limits = _limits;
         RetainedRecordsImage retained = image().Retained;
-        if (!ReferenceEquals(limits.Source, retained))
+        if (!retained.HasSameQuotas(limits.Source))
         {
             _limits = limits = LimitsOf(retained);
         }

@@ -73,7 +73,8 @@ internal sealed class Authorizer(Func<MetadataImage> image, AuthorizerConfig con
         }
 
         // Then try each allowed name, which a deny rule may override. Literal deny rules cannot cover all names under a prefix.
-        return Rules.ById.Values
+        AccessRulesImage rules = Rules;
+        return rules.OfPrincipal(principal.ToString()).Concat(rules.OfPrincipal(AnyUser))
             .Where(rule => rule.ResourceType == (sbyte)type && rule.PermissionType == Allow && Concerns(rule, principal, host, operation))
             .Any(rule => Allows(principal, host, operation, type, rule.PatternType == (sbyte)AclPatternType.Prefixed ? rule.ResourceName + Unnamed : rule.ResourceName));
     }

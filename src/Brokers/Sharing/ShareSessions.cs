@@ -14,6 +14,7 @@ internal sealed class ShareSessions(int maxSessions, SharePartitions partitions)
 
     private readonly Lock _gate = new();
     private readonly Dictionary<(string GroupId, string MemberId), ShareSession> _sessions = [];
+    private readonly Dictionary<string, int> _countByGroup = [];
 
     /// <summary>The number of sessions.</summary>
     public int Count
@@ -43,7 +44,7 @@ internal sealed class ShareSessions(int maxSessions, SharePartitions partitions)
         bool isFirst;
         lock (_gate)
         {
-            isFirst = !_sessions.Keys.Any(key => key.GroupId == groupId);
+            isFirst = !_countByGroup.ContainsKey(groupId);
             if (_sessions.Remove((groupId, memberId), out ShareSession? former))
             {
                 // The member keeps its records and may still acknowledge them. The old session must acquire no more, because they would never reach the member.
@@ -53,6 +54,10 @@ internal sealed class ShareSessions(int maxSessions, SharePartitions partitions)
             else if (_sessions.Count >= maxSessions)
             {
                 return ErrorCode.ShareSessionLimitReached;
+            }
+            else
+            {
+                AddToCount(groupId, 1);
             }
 
             _sessions.Add((groupId, memberId), session);
@@ -112,12 +117,25 @@ internal sealed class ShareSessions(int maxSessions, SharePartitions partitions)
                 return;
             }
 
-            _sessions.Remove((session.GroupId, session.MemberId));
-            isLast = !_sessions.Keys.Any(key => key.GroupId == session.GroupId);
+            if (_sessions.Remove((session.GroupId, session.MemberId)))
+            {
+                AddToCount(session.GroupId, -1);
+            }
+
+            isLast = !_countByGroup.ContainsKey(session.GroupId);
         }
 
         session.Close();
         session.Closing.Unregister();
         _ = partitions.ReleaseAsync(session.GroupId, session.MemberId, isLast);
+    }
+
+    private void AddToCount(string groupId, int change)
+    {
+        _countByGroup.Remove(groupId, out int count);
+        if (count + change > 0)
+        {
+            _countByGroup[groupId] = count + change;
+        }
     }
 }

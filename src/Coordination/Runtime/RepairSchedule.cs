@@ -58,8 +58,19 @@ public sealed partial class RepairSchedule(string topic, Func<Task<bool>> repair
         }
     }
 
-    private static bool HasElection(TopicDelta changed) =>
-        changed.ChangedPartitions.Any(partition => partition.Value.LeaderEpoch > (changed.Before?.Partition(partition.Key)?.LeaderEpoch ?? 0));
+    private bool HasElection(TopicDelta changed) =>
+        changed.ChangedPartitions.Any(partition => IsElection(changed.Name, changed.Before?.Partition(partition.Key), partition.Value));
+
+    private bool IsElection(string name, PartitionRegistration? before, PartitionRegistration after)
+    {
+        if (before is not null)
+        {
+            return after.LeaderEpoch > before.LeaderEpoch;
+        }
+
+        // A recreated topic starts above leader epoch 0 without an election. Only a new internal topic is worth a pass over all state.
+        return after.LeaderEpoch > 0 && (after.PartitionEpoch > 0 || name == topic);
+    }
 
     private void SetTimer()
     {

@@ -128,7 +128,7 @@ internal sealed partial class ShareStateShard
 
     private ShareStateResult Delete(IReadOnlyCollection<Uuid> topicIds, Turn turn)
     {
-        foreach (SharePartitionId id in _states.Keys.Where(id => topicIds.Contains(id.TopicId)).ToArray())
+        foreach (SharePartitionId id in topicIds.SelectMany(_byTopic.Of).ToArray())
         {
             Delete(id, turn);
         }

@@ -9,6 +9,7 @@ namespace Compat.Coordination.Shares;
 internal sealed partial class ShareStateShard(ShareCoordinatorConfig config, MetadataLoader metadata, Action<int, long> prune) : ICoordinatorShard
 {
     private readonly Dictionary<SharePartitionId, ShareState> _states = [];
+    private readonly SetIndex<Uuid, SharePartitionId> _byTopic = new();
 
     /// <inheritdoc/>
     public CoordinatorRecord? Read(ReadOnlyMemory<byte> key, ReadOnlyMemory<byte>? value) => ShareStateRecord.Read(key, value);
@@ -20,14 +21,15 @@ internal sealed partial class ShareStateShard(ShareCoordinatorConfig config, Met
         switch (change.Value)
         {
             case ShareSnapshotValue snapshot:
-                _states.GetOrAdd(change.Id).Apply(snapshot, position.Offset);
+                GetOrAddState(change.Id).Apply(snapshot, position.Offset);
                 break;
             case ShareUpdateValue update:
                 // An update always follows its snapshot, because pruning stops at the oldest current snapshot.
-                _states.GetOrAdd(change.Id).Apply(update);
+                GetOrAddState(change.Id).Apply(update);
                 break;
             default:
                 _states.Remove(change.Id);
+                _byTopic.Remove(change.Id.TopicId, change.Id);
                 break;
         }
     }
@@ -38,9 +40,15 @@ internal sealed partial class ShareStateShard(ShareCoordinatorConfig config, Met
         turn.Repeat(config.PruneIntervalMs, Prune);
         if (_states.Count > 0)
         {
-            Uuid[] topicIds = [.. _states.Keys.Select(id => id.TopicId).Distinct()];
+            Uuid[] topicIds = [.. _byTopic.Keys];
             turn.AfterCommit(new DeletedTopicsCheck(turn.Leadership, metadata, (topics, later) => Delete([.. topicIds.Where(id => !topics.TryGet(id, out _))], later)));
         }
+    }
+
+    private ShareState GetOrAddState(SharePartitionId id)
+    {
+        _byTopic.Add(id.TopicId, id);
+        return _states.GetOrAdd(id);
     }
 
     /// <summary>

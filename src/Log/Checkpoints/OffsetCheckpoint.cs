@@ -43,7 +43,13 @@ internal sealed class OffsetCheckpoint(LogContext context, string path, Func<Par
 
         foreach (PartitionLog log in logs)
         {
-            Add(log.TopicPartition, offsetOf(log));
+            long? current = offsetOf(log);
+            if (current > 0)
+            {
+                log.WasCheckpointed = true;
+            }
+
+            Add(log.TopicPartition, current);
         }
 
         int content = hash.ToHashCode();

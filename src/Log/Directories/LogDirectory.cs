@@ -163,6 +163,21 @@ public sealed partial class LogDirectory : IDisposable
         _forgotten.Add(partition);
     }
 
+    /// <summary>Drops a log that checkpoints no longer visit. If none has stored an offset of it, a successor needs no new checkpoint files.</summary>
+    internal void ForgetDeleted(PartitionLog log)
+    {
+        // A checkpoint that is being written may still include the log.
+        using Lock.Scope checkpoints = _checkpointLock.EnterScope();
+        if (log.WasCheckpointed || MayHaveCheckpointOf(log.TopicPartition))
+        {
+            Forget(log.TopicPartition);
+        }
+        else
+        {
+            _names.TryRemove(log.TopicPartition, out _);
+        }
+    }
+
     /// <summary>Records that the checkpoint files no longer contain removed partitions.</summary>
     internal void OnCheckpointsWritten() => _forgotten.Clear();
 

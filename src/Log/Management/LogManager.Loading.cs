@@ -10,6 +10,9 @@ public sealed partial class LogManager
 {
     private const string ClusterMetadataTopic = "__cluster_metadata";
 
+    // Reading a smaller segment again costs less than rolling and flushing it.
+    private const int MinRecoveredBytesToRoll = 4 << 20;
+
     /// <summary>
     /// Opens all logs that are not open yet. A log that belongs to no topic is moved aside and kept. Deletions from before the
     /// last shutdown are completed.
@@ -73,6 +76,39 @@ public sealed partial class LogManager
         }
 
         _hasLoaded = true;
+        if (found.Count > 0)
+        {
+            RollRecoveredSegments();
+        }
+    }
+
+    // Recovery always reads the whole active segment. A rolled one is flushed in the background, so the next recovery skips it.
+    private void RollRecoveredSegments()
+    {
+        foreach (PartitionLog log in Logs)
+        {
+            if (DirectoryOf(log.TopicPartition) is not { WasCleanlyShutDown: false } directory || log.Segments.Active.Size < MinRecoveredBytesToRoll)
+            {
+                continue;
+            }
+
+            try
+            {
+                log.Roll();
+            }
+            catch (StorageFullException)
+            {
+                // The segment stays active, which only costs time at the next recovery.
+            }
+            catch (ObjectDisposedException) when (!directory.IsOnline)
+            {
+                // The flush of an earlier log has failed meanwhile.
+            }
+            catch (Exception exception) when (IsFailure(exception))
+            {
+                TakeOffline(directory, exception);
+            }
+        }
     }
 
     // A separate method, so that a start without logs does not load the assembly of Parallel.

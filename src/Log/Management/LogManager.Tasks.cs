@@ -46,9 +46,6 @@ public sealed partial class LogManager
     /// <summary>Checkpoints the offset up to which each log is flushed.</summary>
     public void WriteRecoveryPoints() => WriteCheckpoints(directory => directory.RecoveryPoints, _options.FlushOnClose);
 
-    /// <summary>Checkpoints the log start offsets that differ from their first segment's base offset.</summary>
-    public void WriteLogStartOffsets() => WriteCheckpoints(directory => directory.LogStartOffsets, _options.FlushOnClose);
-
     /// <summary>Checkpoints the high watermarks. A stale value is harmless, because it advances again.</summary>
     public void WriteHighWatermarks() => WriteCheckpoints(directory => directory.HighWatermarks, flush: false);
 
@@ -225,7 +222,7 @@ public sealed partial class LogManager
         }
     }
 
-    private void WriteCheckpoints(Func<LogDirectory, OffsetCheckpoint> checkpointOf, bool flush)
+    private void WriteCheckpoints(Func<LogDirectory, OffsetCheckpoint> checkpointOf, bool flush, Func<LogDirectory, IEnumerable<PartitionLog>>? logsIn = null)
     {
         // The metadata log is already running, but the checkpoints must keep the entries of logs that are not open yet.
         if (!_hasLoaded && (_hasStartedLoading || _logs.IsEmpty))
@@ -237,7 +234,7 @@ public sealed partial class LogManager
         {
             try
             {
-                directory.Write(checkpointOf(directory), UnopenedIn(directory), LogsIn(directory), flush);
+                directory.Write(checkpointOf(directory), UnopenedIn(directory), logsIn?.Invoke(directory) ?? LogsIn(directory), flush);
             }
             catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
             {
@@ -247,22 +244,10 @@ public sealed partial class LogManager
         }
     }
 
-    private void StoreStartOffsets(List<PartitionLog> logs)
-    {
-        foreach (LogDirectory? directory in logs.Where(log => !log.IsClosed).Select(log => DirectoryOf(log.TopicPartition)).Distinct())
-        {
-            if (directory is not { IsOnline: true })
-            {
-                throw new IOException("A log was deleted or went offline before its start offset was stored.");
-            }
-
-            directory.Write(directory.LogStartOffsets, UnopenedIn(directory), LogsIn(directory), _options.FlushOnClose);
-        }
-    }
-
     // The order is stable, so that an unchanged checkpoint is recognized.
-    private IEnumerable<PartitionLog> LogsIn(LogDirectory directory) =>
-        _logs.Where(entry => _directoryOf.GetValueOrDefault(entry.Key) == directory || Mover.IsArriving(entry.Key, directory)).Select(entry => entry.Value);
+    private IEnumerable<PartitionLog> LogsIn(LogDirectory directory) => _logs.Where(entry => IsIn(directory, entry.Key)).Select(entry => entry.Value);
+
+    private bool IsIn(LogDirectory directory, TopicPartition partition) => _directoryOf.GetValueOrDefault(partition) == directory || Mover.IsArriving(partition, directory);
 
     // The timer is restarted after each run, so runs never overlap.
     private void AddTask(long intervalMs, Action task)

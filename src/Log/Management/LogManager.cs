@@ -35,7 +35,12 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
         RecoveryThreadsPerDataDir = options.RecoveryThreadsPerDataDir;
 
         // Otherwise the deleted records would reappear if the process is killed before the next periodic checkpoint.
-        context.OnRecordsDeleted = Coalesced(TimeSpan.Zero, WriteLogStartOffsets);
+        Action<PartitionLog> scheduleCheckpoint = Coalesced(TimeSpan.Zero, WriteLogStartOffsets);
+        context.OnRecordsDeleted = log =>
+        {
+            MarkTrimmed(log);
+            scheduleCheckpoint(log);
+        };
         context.StoreStartOffsets = StoreStartOffsets;
         context.OnFailure = OnLogFailure;
         context.OnSegmentFlushed = Coalesced(RecoveryPointDelay, WriteRecoveryPoints);
@@ -192,7 +197,8 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
             }
 
             Mover.Cancel(partition);
-            directory.Forget(partition);
+            _trimmed.TryRemove(partition, out _);
+            directory.ForgetDeleted(log);
             directory.HasUnflushedRemoval = true;
             _deleted[log] = true;
             try
@@ -312,6 +318,11 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
                 IsClean = directory.WasCleanlyShutDown,
                 IsLeftUnflushed = directory.WasLeftUnflushed,
             });
+            if (log.NeedsStartCheckpoint)
+            {
+                MarkTrimmed(log);
+            }
+
             SetDirectory(partition, directory);
             _logs[partition] = log;
             _awaitingSpace.TryRemove(partition, out _);

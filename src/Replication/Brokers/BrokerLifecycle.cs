@@ -146,6 +146,7 @@ public sealed partial class BrokerLifecycle(
     public void OnMetadataUpdate(MetadataDelta delta, MetadataImage image)
     {
         Volatile.Write(ref _image, image);
+        ReportFencing(delta, image);
         if (image.Features.EffectiveMetadataVersion.HasDirectories && SelfIn(image) is { Directories.IsEmpty: true })
         {
             // Register again with the directories. Every image is checked, because an earlier registration may still be in flight when the version changes.
@@ -178,6 +179,23 @@ public sealed partial class BrokerLifecycle(
     /// <summary>The registration of this process, or null.</summary>
     private BrokerRegistration? SelfIn(MetadataImage image) =>
         image.Cluster.TryGetBroker(options.BrokerId, out BrokerRegistration? self) && self.IncarnationId == options.IncarnationId ? self : null;
+
+    private void ReportFencing(MetadataDelta delta, MetadataImage image)
+    {
+        if (!IsAdmitted || _wantsShutdown || _loop.IsStopped)
+        {
+            return;
+        }
+        bool wasFenced = delta.HasFenced(options.BrokerId);
+        if (wasFenced)
+        {
+            LogFenced(options.BrokerId);
+        }
+        if ((wasFenced || SelfIn(delta.Before) is { Fenced: true }) && SelfIn(image) is { Fenced: false })
+        {
+            LogUnfenced(options.BrokerId);
+        }
+    }
 
     private async Task<TimeSpan> RegisterAsync(CancellationToken stopping)
     {
@@ -307,6 +325,12 @@ public sealed partial class BrokerLifecycle(
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Broker {BrokerId} could not {What}: {Reason}")]
     private partial void LogFailed(int brokerId, string what, string reason);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The controller has fenced broker {BrokerId}. It leads no partitions until a heartbeat unfences it")]
+    private partial void LogFenced(int brokerId);
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "Broker {BrokerId} is no longer fenced")]
+    private partial void LogUnfenced(int brokerId);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Broker {BrokerId} is fenced and refuses clients until its metadata log has disk space again")]
     private partial void LogWithdrawn(int brokerId);

@@ -18,12 +18,13 @@ internal static class AlterAcls
     {
         List<MetadataRecord> records = [];
         CreateAclsResponse response = new();
-        HashSet<AclFilter> existing = [.. turn.Image.AccessRules.ById.Values.Select(Identity)];
+        HashSet<AclFilter> requested = [];
         foreach (Creation creation in request.Creations)
         {
             ApiError error = Check(turn, creation);
             AccessControlEntryRecord rule = RuleOf(creation, turn);
-            if (!error.IsError && existing.Add(Identity(rule)))
+            AclFilter identity = Identity(rule);
+            if (!error.IsError && requested.Add(identity) && !turn.Image.AccessRules.Matching(identity).Any())
             {
                 records.Add(new MetadataRecord(rule, 0));
             }
@@ -49,7 +50,7 @@ internal static class AlterAcls
             }
 
             DeleteAclsResponse.DeleteAclsFilterResult result = new() { ErrorMessage = null };
-            foreach (AccessControlEntryRecord rule in turn.Image.AccessRules.ById.Values.Where(filter.Matches))
+            foreach (AccessControlEntryRecord rule in turn.Image.AccessRules.Matching(filter))
             {
                 records[rule.Id] = new MetadataRecord(new RemoveAccessControlEntryRecord { Id = rule.Id }, 0);
                 result.MatchingAcls.Add(new()

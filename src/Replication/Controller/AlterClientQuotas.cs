@@ -25,7 +25,10 @@ internal static class AlterClientQuotas
             ApiError error = Check(entry);
             if (!error.IsError && !request.ValidateOnly)
             {
-                records.AddRange(entry.Ops.Where(change => !change.Remove || IsStored(turn.Image, entry, change.Key)).Select(change => new MetadataRecord(RecordOf(entry, change), 0)));
+                records.AddRange(entry.Ops
+                    .Select(change => RecordOf(entry, change))
+                    .Where(quota => !quota.Remove || turn.Image.Retained.HasQuota(quota))
+                    .Select(quota => new MetadataRecord(quota, 0)));
             }
 
             response.AddError(entry, error.Code, error.Message);
@@ -66,10 +69,6 @@ internal static class AlterClientQuotas
         : change.Key == QuotaNames.Connections && change.Value > int.MaxValue ? new ApiError(ErrorCode.InvalidRequest, $"Proposed value for {change.Key} is too large for an INT.")
         : Whole.Contains(change.Key) && change.Value != Math.Truncate(change.Value) ? new ApiError(ErrorCode.InvalidRequest, $"{change.Key} cannot be a fractional value.")
         : ApiError.None;
-
-    private static bool IsStored(MetadataImage image, Entry entry, string key) => image.Retained.Of<ClientQuotaRecord>().Any(quota =>
-        quota.Key == key && quota.Entity.Count == entry.Entity.Count
-        && quota.Entity.TrueForAll(part => entry.Entity.Exists(asked => asked.EntityType == part.EntityType && asked.EntityName == part.EntityName)));
 
     private static ClientQuotaRecord RecordOf(Entry entry, Change change) => new()
     {

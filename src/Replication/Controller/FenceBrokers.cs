@@ -15,7 +15,7 @@ internal static class FenceBrokers
         foreach ((int id, BrokerSession session) in turn.Sessions.ByBroker.OrderBy(entry => entry.Value.LastContact))
         {
             return turn.Now > session.LastContact + turn.Options.SessionTimeout
-                ? Fence(turn, id, session.BrokerEpoch)
+                ? Expire(turn, id, session.BrokerEpoch)
                 : Decision<bool>.Unchanged(false);
         }
         return Decision<bool>.Unchanged(false);
@@ -39,6 +39,15 @@ internal static class FenceBrokers
         turn.Sessions.Of(brokerId, brokerEpoch) is { IsAssumedAlive: true }
             ? Fence(turn, brokerId, brokerEpoch)
             : Decision<bool>.Unchanged(false);
+
+    private static Decision<bool> Expire(ControllerTurn turn, int brokerId, long brokerEpoch)
+    {
+        Decision<bool> fenced = Fence(turn, brokerId, brokerEpoch);
+        long timeoutMs = (long)turn.Options.SessionTimeout.TotalMilliseconds;
+        return fenced.Records.Count == 0
+            ? fenced
+            : fenced with { Notice = $"Fencing broker {brokerId}, because it sent no heartbeat for {timeoutMs} ms (broker.session.timeout.ms)" };
+    }
 
     private static Decision<bool> Fence(ControllerTurn turn, int brokerId, long brokerEpoch)
     {

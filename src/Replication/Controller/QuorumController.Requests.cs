@@ -8,6 +8,7 @@ namespace Compat.Replication.Controller;
 public sealed partial class QuorumController
 {
     private const int NoTimeout = 0;
+    private const int HeartbeatAttemptsPerSession = 3;
 
     /// <summary>This node's id.</summary>
     public int NodeId => _options.NodeId;
@@ -16,6 +17,10 @@ public sealed partial class QuorumController
     private long WallClockMs => _time.GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <summary>Decides a request, and responds once this node's image has the change. The error is NOT_CONTROLLER if this node is not active.</summary>
+    /// <remarks>
+    /// A broker sends its next heartbeat only after the response. An ordinary heartbeat therefore does not wait for the image, which may take
+    /// longer than a session. The local broker has no network timeout, so its wait for the commit is limited here.
+    /// </remarks>
     /// <param name="request">The request.</param>
     /// <param name="version">Its version; null for the latest.</param>
     /// <param name="caller">Its sender; null for this process.</param>
@@ -26,13 +31,16 @@ public sealed partial class QuorumController
     {
         short used = version ?? TResponse.HighestVersion;
         ControllerCaller sender = caller ?? new();
+        bool isOrdinaryHeartbeat = request is BrokerHeartbeatRequest { WantShutDown: false, WantFence: false };
+        int timeoutMs = isOrdinaryHeartbeat && caller is null ? (int)(SessionTimeout.TotalMilliseconds / HeartbeatAttemptsPerSession) : TimeoutOf(request);
         return (TResponse)await SubmitAsync(
             turn => Decide(sender.Quota is { } quota ? turn with { MayChangePartitions = quota } : turn, request, used, sender),
             error => request is CreateDelegationTokenRequest token
                 ? DelegationTokens.Failure(token, sender.Requester, error.Code)
                 : request.ErrorResponse(used, error.Code, error.Message),
-            TimeoutOf(request),
-            cancellation).ConfigureAwait(false);
+            timeoutMs,
+            cancellation,
+            awaitsImage: !isOrdinaryHeartbeat).ConfigureAwait(false);
     }
 
     /// <summary>Appends the records with which a restore removes the previous state. False if this node is not active or they were not committed.</summary>

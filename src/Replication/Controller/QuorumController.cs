@@ -135,7 +135,8 @@ public sealed partial class QuorumController : IDisposable
         Func<ControllerTurn, Decision<TResponse>> decide,
         Func<ApiError, TResponse> failure,
         int timeoutMs,
-        CancellationToken cancellation)
+        CancellationToken cancellation,
+        bool awaitsImage = true)
     {
         Proposal proposal;
         TResponse response;
@@ -149,7 +150,7 @@ public sealed partial class QuorumController : IDisposable
         }
         return proposal.Status switch
         {
-            ProposalStatus.Appended => CompleteAsync(proposal, response, failure, timeoutMs, cancellation),
+            ProposalStatus.Appended => CompleteAsync(proposal, response, failure, timeoutMs, awaitsImage, cancellation),
             ProposalStatus.TooLarge => new ValueTask<TResponse>(failure(new ApiError(
                 ErrorCode.PolicyViolation, "Unable to perform excessively large batch operation."))),
             ProposalStatus.NoSpace => new ValueTask<TResponse>(failure(new ApiError(
@@ -227,11 +228,12 @@ public sealed partial class QuorumController : IDisposable
         TResponse response,
         Func<ApiError, TResponse> failure,
         int timeoutMs,
+        bool awaitsImage,
         CancellationToken cancellation)
     {
         try
         {
-            Task<ProposalOutcome> wait = WaitUntilAppliedAsync(proposal, cancellation);
+            Task<ProposalOutcome> wait = WaitForOutcomeAsync(proposal, awaitsImage, cancellation);
             ProposalOutcome outcome = await (timeoutMs > 0 ? wait.WaitAsync(TimeSpan.FromMilliseconds(timeoutMs), _time, cancellation) : wait).ConfigureAwait(false);
             return outcome switch
             {
@@ -249,10 +251,10 @@ public sealed partial class QuorumController : IDisposable
     private static ApiError OutcomeUnknown => new(
         ErrorCode.RequestTimedOut, "The controller could not confirm the change in time; it may still happen.");
 
-    private async Task<ProposalOutcome> WaitUntilAppliedAsync(Proposal proposal, CancellationToken cancellation)
+    private async Task<ProposalOutcome> WaitForOutcomeAsync(Proposal proposal, bool awaitsImage, CancellationToken cancellation)
     {
         ProposalOutcome outcome = await _quorum.WaitAsync(proposal, cancellation).ConfigureAwait(false);
-        if (outcome != ProposalOutcome.Committed)
+        if (outcome != ProposalOutcome.Committed || !awaitsImage)
         {
             return outcome;
         }

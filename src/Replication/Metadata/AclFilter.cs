@@ -22,6 +22,9 @@ public readonly record struct AclFilter(
         : Operation is < Any or > LastOperation || PermissionType is < Any or > LastPermission ? "entryFilter"
         : null;
 
+    /// <summary>Whether wildcard and prefixed rules match the resource name that they apply to.</summary>
+    internal bool MatchesPatterns => PatternType == Match;
+
     /// <summary>Whether a rule matches.</summary>
     public bool Matches(AccessControlEntryRecord rule) =>
         (ResourceType == Any || ResourceType == rule.ResourceType)
@@ -32,9 +35,21 @@ public readonly record struct AclFilter(
         && (Operation == Any || Operation == rule.Operation)
         && (PermissionType == Any || PermissionType == rule.PermissionType);
 
+    /// <summary>The resource types that can match.</summary>
+    internal IEnumerable<AclResourceType> ResourceTypes()
+    {
+        for (sbyte type = (sbyte)AclResourceType.Topic; type <= LastResourceType; type++)
+        {
+            if (ResourceType == Any || ResourceType == type)
+            {
+                yield return (AclResourceType)type;
+            }
+        }
+    }
+
     private bool MatchesName(AccessControlEntryRecord rule) =>
         rule.ResourceName == ResourceName
-        || (PatternType == Match && (rule.PatternType == (sbyte)AclPatternType.Prefixed
+        || (MatchesPatterns && (rule.PatternType == (sbyte)AclPatternType.Prefixed
             ? ResourceName!.StartsWith(rule.ResourceName, StringComparison.Ordinal)
             : rule.ResourceName == AccessRulesImage.Everything));
 }

@@ -11,6 +11,7 @@ public sealed class MetadataDelta(MetadataImage before)
 {
     // Everything but topics and configurations, which are collected and applied together.
     private MetadataImage _after = before;
+    private HashSet<int>? _fenced;
 
     /// <summary>The image that the records are applied to.</summary>
     public MetadataImage Before { get; } = before;
@@ -29,6 +30,7 @@ public sealed class MetadataDelta(MetadataImage before)
     public static MetadataDelta Between(MetadataImage before, MetadataImage after)
     {
         var delta = new MetadataDelta(before) { _after = after };
+        delta.NoteFencedSince(before.Cluster);
         delta.TopicsDelta.ReplayDifference(after.Topics);
         delta.ConfigsDelta.ReplayDifference(after.Configs);
         return delta;
@@ -62,7 +64,9 @@ public sealed class MetadataDelta(MetadataImage before)
                 ConfigsDelta.Replay(config);
                 break;
             default:
+                ClusterImage cluster = _after.Cluster;
                 _after = ApplyOther(_after, record);
+                NoteFencedSince(cluster);
                 break;
         }
     }
@@ -71,6 +75,25 @@ public sealed class MetadataDelta(MetadataImage before)
     /// <exception cref="MetadataException">The records are incomplete, e.g. a partition is missing between others.</exception>
     public MetadataImage Apply(MetadataProvenance provenance) =>
         _after with { Provenance = provenance, Topics = Topics?.Apply() ?? Before.Topics, Configs = Configs?.Apply() ?? Before.Configs };
+
+    /// <summary>Whether the records fenced a broker, even if later ones unfenced it again.</summary>
+    internal bool HasFenced(int brokerId) => _fenced?.Contains(brokerId) == true;
+
+    private void NoteFencedSince(ClusterImage earlier)
+    {
+        if (ReferenceEquals(earlier, _after.Cluster))
+        {
+            return;
+        }
+        foreach (BrokerRegistration broker in earlier.Brokers.Values)
+        {
+            if (!broker.Fenced && _after.Cluster.BrokerInEpoch(broker.Id, broker.Epoch) is { Fenced: true })
+            {
+                _fenced ??= [];
+                _fenced.Add(broker.Id);
+            }
+        }
+    }
 
     private static MetadataImage ApplyOther(MetadataImage image, MetadataRecord record) => record.Message switch
     {

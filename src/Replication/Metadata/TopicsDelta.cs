@@ -29,8 +29,13 @@ public sealed class TopicsDelta(TopicsImage before)
 
     internal void ClearEligibleLeaderReplicas(ClearElrRecord record)
     {
+        IEnumerable<Uuid> existing = before.ById.Keys;
+        if (record.TopicName.Length > 0)
+        {
+            existing = before.TryGet(record.TopicName, out TopicImage? named) ? [named.Id] : [];
+        }
         // A topic that a restore has created again is both deleted and changed.
-        foreach (Uuid id in _changed.Keys.Union(before.ById.Keys.Where(id => !_deleted.ContainsKey(id))).ToArray())
+        foreach (Uuid id in _changed.Keys.Union(existing.Where(id => !_deleted.ContainsKey(id))).ToArray())
         {
             string name = _changed.TryGetValue(id, out TopicDelta? changed) ? changed.Name : before.ById.GetValueOrDefault(id)!.Name;
             if (record.TopicName.Length == 0 || record.TopicName == name)

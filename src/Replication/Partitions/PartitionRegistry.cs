@@ -407,7 +407,7 @@ public sealed partial class PartitionRegistry(
             Partition?[] partitions = _partitions;
             if (index >= partitions.Length)
             {
-                Array.Resize(ref partitions, index + 1);
+                Array.Resize(ref partitions, Math.Max(index + 1, partitions.Length * 2));
             }
             Volatile.Write(ref partitions[index], partition);
             _partitions = partitions;

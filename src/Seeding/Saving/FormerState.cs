@@ -74,7 +74,7 @@ internal sealed class FormerState(SavedState next, bool replacesUsers)
         HashSet<string> acls = [.. next.Acls.Select(acl => DeclaredAcl.KeyOf(
             acl.ResourceType, acl.PatternType, acl.Operation, acl.PermissionType, acl.ResourceName, acl.Principal, acl.Host))];
         HashSet<string> users = [.. next.Credentials.Select(user => $"{user.Mechanism} {user.User}")];
-        foreach (MetadataRecord record in image.Retained.ByKey.Values)
+        foreach (MetadataRecord record in image.Retained.All)
         {
             switch (record.Message)
             {

@@ -185,7 +185,7 @@ public sealed class FrozenCluster : IDisposable
 
     private void DescribeAccess(SavedState state, bool withPasswords)
     {
-        foreach (MetadataRecord record in _image.Retained.ByKey.Values)
+        foreach (MetadataRecord record in _image.Retained.All)
         {
             switch (record.Message)
             {

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Compat.Brokers.Handlers;
 using Compat.Brokers.Tests.Coverage;
 using Compat.Brokers.Tests.Transport;
@@ -74,7 +73,7 @@ public sealed class QuotaAndCredentialTests : IAsyncDisposable
 
     private void Store(params IMetadataRecord[] records) => _image = _image with
     {
-        Retained = new RetainedRecordsImage(records.Select((record, index) => KeyValuePair.Create($"{index}", new MetadataRecord(record, 0))).ToImmutableSortedDictionary()),
+        Retained = records.Aggregate(RetainedRecordsImage.Empty, (retained, record) => retained.Apply(new MetadataRecord(record, 0))),
     };
 
     private static ClientQuotaRecord Quota(double value, params (string Type, string? Name)[] entity) => new()

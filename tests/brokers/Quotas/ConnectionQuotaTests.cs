@@ -101,7 +101,7 @@ public class ConnectionQuotaTests
     private void SetQuota(string? address, double rate)
     {
         var record = new ClientQuotaRecord { Entity = [new() { EntityType = "ip", EntityName = address }], Key = QuotaNames.Connections, Value = rate };
-        _image = _image with { Retained = new RetainedRecordsImage(_image.Retained.ByKey.SetItem($"{address}", new MetadataRecord(record, 0))) };
+        _image = _image with { Retained = _image.Retained.Apply(new MetadataRecord(record, 0)) };
     }
 
     private ConnectionServer Start(ConnectionLimits limits, out MemoryChannelListener clients, out MemoryChannelListener brokers)

@@ -4,7 +4,6 @@ using Compat.Replication.Metadata;
 using Compat.Replication.Tests.Metadata;
 using Compat.Wire;
 using Compat.Wire.Messages;
-using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using static Compat.Replication.Tests.Metadata.Records;
 
@@ -15,6 +14,7 @@ public sealed class BrokerLifecycleTests : IAsyncDisposable
     private readonly ScriptedController _controller = new();
     private readonly FakeTimeProvider _time = new();
     private readonly List<Uuid> _offline = [];
+    private readonly ListLogger<BrokerLifecycle> _logger = new();
     private readonly BrokerLifecycle _lifecycle;
     private MetadataImage _image = MetadataImage.Empty.Apply(Feature("metadata.version", 33));
 
@@ -32,7 +32,7 @@ public sealed class BrokerLifecycleTests : IAsyncDisposable
         _controller,
         () => _offline,
         _time,
-        NullLogger<BrokerLifecycle>.Instance);
+        _logger);
 
     public ValueTask DisposeAsync() => _lifecycle.DisposeAsync();
 
@@ -269,6 +269,21 @@ public sealed class BrokerLifecycleTests : IAsyncDisposable
         Publish(Topic("t", Id(1)));
 
         await Eventually.True(() => _controller.Registrations.Length == 2, "the broker registers again");
+    }
+
+    [Fact]
+    public void A_broker_logs_its_fencing_even_if_the_same_image_unfences_it()
+    {
+        Publish(Broker(1, epoch: 7), Broker(2, epoch: 8));
+        Publish(Of(new FenceBrokerRecord { Id = 2, Epoch = 8 }));
+        Assert.Empty(_logger.Lines);
+
+        Publish(Of(new FenceBrokerRecord { Id = 1, Epoch = 7 }), Of(new UnfenceBrokerRecord { Id = 1, Epoch = 7 }));
+
+        Assert.Collection(
+            _logger.Lines,
+            line => Assert.Contains("has fenced broker 1", line, StringComparison.Ordinal),
+            line => Assert.Contains("no longer fenced", line, StringComparison.Ordinal));
     }
 
     private async Task StartAsync()

@@ -104,6 +104,44 @@ public sealed class QuorumControllerTimersTests : IDisposable
         Assert.Equal(2, Leader());
     }
 
+    [Fact]
+    public async Task A_heartbeat_is_answered_while_the_node_is_still_applying_an_image()
+    {
+        await JoinAsync(1);
+        bool isAnswered = false;
+        _loader.AddPublisher(new BusyPublisher(() => isAnswered = _controller.HandleAsync(Heartbeat(1)).AsTask().IsCompletedSuccessfully));
+        _cluster.HoldCommits();
+        Task change = _controller.HandleAsync(Registrations.Request(2), 4).AsTask();
+
+        _cluster.ReleaseCommits();
+
+        await change;
+        Assert.True(isAnswered);
+    }
+
+    [Fact]
+    public async Task The_local_broker_can_renew_its_session_while_a_commit_stalls()
+    {
+        await JoinAsync(1);
+        _cluster.HoldCommits();
+        Task change = _controller.HandleAsync(Registrations.Request(2), 4).AsTask();
+        for (int attempt = 0; attempt < 5; attempt++)
+        {
+            Task<BrokerHeartbeatResponse> heartbeat = _controller.HandleAsync(Heartbeat(1)).AsTask();
+            for (int second = 0; second < 3; second++)
+            {
+                _time.Advance(TimeSpan.FromSeconds(1));
+            }
+            await Eventually.True(() => heartbeat.IsCompleted);
+            Assert.Equal(ErrorCode.RequestTimedOut, (await heartbeat).ErrorCode);
+        }
+
+        _cluster.ReleaseCommits();
+
+        await change;
+        Assert.True(_loader.Image.Cluster.IsActive(1));
+    }
+
     private int Leader() => _loader.Image.Topics.Partition(new TopicPartition("t", 0))!.Leader;
 
     private async Task JoinAsync(int id)
@@ -147,5 +185,10 @@ public sealed class QuorumControllerTimersTests : IDisposable
             ],
         });
         Assert.Equal(ErrorCode.None, response.Topics[0].Partitions[0].ErrorCode);
+    }
+
+    private sealed class BusyPublisher(Action work) : IMetadataPublisher
+    {
+        public void OnMetadataUpdate(MetadataDelta delta, MetadataImage image) => work();
     }
 }

@@ -48,7 +48,7 @@ public class ImageRoundTripTests
     [Fact]
     public void Records_of_areas_not_acted_upon_survive_and_are_removed_by_their_own_records()
     {
-        Assert.Equal(3, Full.Retained.ByKey.Count);
+        Assert.Equal(3, Full.Retained.All.Count());
         MetadataImage image = Full.Apply(
             Of(new RemoveUserScramCredentialRecord { Name = "alice", Mechanism = 1 }),
             Of(new RemoveAccessControlEntryRecord { Id = Id(5) }),
@@ -58,7 +58,7 @@ public class ImageRoundTripTests
                 Key = "producer_byte_rate",
                 Remove = true,
             }));
-        Assert.Empty(image.Retained.ByKey);
+        Assert.Empty(image.Retained.All);
     }
 
     [Fact]

@@ -96,7 +96,7 @@ public sealed class ApplyingTests : IAsyncLifetime
             await undo(Token);
         }
 
-        Assert.Empty(Image.Retained.ByKey);
+        Assert.Empty(Image.Retained.All);
         Assert.Empty(Image.Configs.Of(group));
     }
 

@@ -64,8 +64,8 @@ internal sealed partial class CommittedOffsets
     {
         IEnumerable<OffsetKey> keys =
             from topic in deleted
-            from entry in _offsets.OfTopic(topic.Name).Concat(_transactions.All)
-            where entry.Key.Topic == topic.Name && entry.Offset.TopicId == topic.TopicId
+            from entry in _offsets.OfTopic(topic.Name).Concat(_transactions.OfTopic(topic.Name))
+            where entry.Offset.TopicId == topic.TopicId
             select entry.Key;
         metrics.CountDeletions(Remove(keys, turn));
     }

@@ -10,6 +10,7 @@ internal readonly record struct OffsetKey(string Group, string Topic, int Partit
 internal sealed class OffsetTable
 {
     private readonly Dictionary<string, Dictionary<string, Dictionary<int, CommittedOffset>>> _groups = [];
+    private readonly SetIndex<string, string> _groupsByTopic = new();
 
     /// <summary>The offsets of all groups.</summary>
     public IEnumerable<(OffsetKey Key, CommittedOffset Offset)> All => _groups.Keys.SelectMany(OfGroup);
@@ -19,7 +20,7 @@ internal sealed class OffsetTable
         _groups.GetValueOrDefault(groupId)?.Keys.SelectMany(topic => Of(groupId, topic)) ?? [];
 
     /// <summary>The offsets of all groups for a topic.</summary>
-    public IEnumerable<(OffsetKey Key, CommittedOffset Offset)> OfTopic(string topic) => _groups.Keys.SelectMany(groupId => Of(groupId, topic));
+    public IEnumerable<(OffsetKey Key, CommittedOffset Offset)> OfTopic(string topic) => _groupsByTopic.Of(topic).SelectMany(groupId => Of(groupId, topic));
 
     /// <summary>The offset of a partition, or null.</summary>
     public CommittedOffset? Find(OffsetKey key) => _groups.GetValueOrDefault(key.Group)?.GetValueOrDefault(key.Topic)?.GetValueOrDefault(key.Partition);
@@ -28,6 +29,11 @@ internal sealed class OffsetTable
     public void Set(OffsetKey key, CommittedOffset offset)
     {
         Dictionary<int, CommittedOffset> partitions = _groups.GetOrAdd(key.Group).GetOrAdd(key.Topic);
+        if (partitions.Count == 0)
+        {
+            _groupsByTopic.Add(key.Topic, key.Group);
+        }
+
         ref CommittedOffset? stored = ref CollectionsMarshal.GetValueRefOrAddDefault(partitions, key.Partition, out _);
         if (stored is not null)
         {
@@ -40,7 +46,17 @@ internal sealed class OffsetTable
     /// <summary>Removes the offset of a partition, if there is one.</summary>
     public void Remove(OffsetKey key)
     {
-        if (_groups.TryGetValue(key.Group, out var topics) && topics.RemoveNested(key.Topic, key.Partition) && topics.Count == 0)
+        if (!_groups.TryGetValue(key.Group, out var topics) || !topics.RemoveNested(key.Topic, key.Partition))
+        {
+            return;
+        }
+
+        if (!topics.ContainsKey(key.Topic))
+        {
+            _groupsByTopic.Remove(key.Topic, key.Group);
+        }
+
+        if (topics.Count == 0)
         {
             _groups.Remove(key.Group);
         }

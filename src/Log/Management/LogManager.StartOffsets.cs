@@ -1,0 +1,41 @@
+using System.Collections.Concurrent;
+using Compat.Wire;
+
+namespace Compat.Log;
+
+/// <summary>Checkpoints log start offsets after a deletion of records, without visiting the logs that need no entry.</summary>
+public sealed partial class LogManager
+{
+    // Includes every log whose start offset needs an entry in the checkpoint.
+    private readonly ConcurrentDictionary<TopicPartition, bool> _trimmed = new();
+
+    /// <summary>Checkpoints the log start offsets that differ from their first segment's base offset.</summary>
+    public void WriteLogStartOffsets() => WriteCheckpoints(directory => directory.LogStartOffsets, _options.FlushOnClose, TrimmedLogsIn);
+
+    private void StoreStartOffsets(List<PartitionLog> logs)
+    {
+        logs.ForEach(MarkTrimmed);
+        foreach (LogDirectory? directory in logs.Where(log => !log.IsClosed).Select(log => DirectoryOf(log.TopicPartition)).Distinct())
+        {
+            if (directory is not { IsOnline: true })
+            {
+                throw new IOException("A log was deleted or went offline before its start offset was stored.");
+            }
+
+            directory.Write(directory.LogStartOffsets, UnopenedIn(directory), TrimmedLogsIn(directory), _options.FlushOnClose);
+        }
+    }
+
+    private void MarkTrimmed(PartitionLog log) => _trimmed[log.TopicPartition] = true;
+
+    private IEnumerable<PartitionLog> TrimmedLogsIn(LogDirectory directory)
+    {
+        foreach ((TopicPartition partition, _) in _trimmed)
+        {
+            if (_logs.TryGetValue(partition, out PartitionLog? log) && IsIn(directory, partition))
+            {
+                yield return log;
+            }
+        }
+    }
+}
