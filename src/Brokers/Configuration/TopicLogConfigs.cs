@@ -1,4 +1,3 @@
-using System.Globalization;
 using Compat.Log.Configuration;
 using Compat.Replication.Metadata;
 using Compat.Text.Settings;
@@ -18,23 +17,8 @@ public sealed partial class TopicLogConfigs(DynamicBrokerConfig broker, ILogger<
 
         // A schema id that a power failure has lost would be given to another schema. The internal topics have the offsets and
         // transactions of durable topics, and each of their records may depend on any earlier one.
-        bool isDurable = topic == SchemasTopic.Name || (TopicName.IsInternal(topic) && HasDurableTopic(image.Configs));
+        bool isDurable = topic == SchemasTopic.Name || (TopicName.IsInternal(topic) && image.Configs.HasDurableTopic);
         return isDurable ? config with { FlushMessages = 1 } : config;
-    }
-
-    private static bool HasDurableTopic(ConfigurationsImage configs)
-    {
-        foreach ((ConfigResource resource, IReadOnlyDictionary<string, string> settings) in configs.ByResource)
-        {
-            if (resource.Type == ConfigResourceType.Topic
-                && long.TryParse(settings.GetValueOrDefault("flush.messages"), CultureInfo.InvariantCulture, out long messages)
-                && messages == 1)
-            {
-                return true;
-            }
-        }
-
-        return false;
     }
 
     private LogConfig Configured(MetadataImage image, string topic)

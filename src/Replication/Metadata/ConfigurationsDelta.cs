@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Globalization;
 using Compat.Wire.Messages;
 
 namespace Compat.Replication.Metadata;
@@ -49,8 +50,11 @@ public sealed class ConfigurationsDelta(ConfigurationsImage before)
     internal ConfigurationsImage Apply()
     {
         PersistentMap<ConfigResource, ImmutableSortedDictionary<string, string>>.Builder map = before.ByResource.ToBuilder();
+        int durableTopics = before.DurableTopicCount;
         foreach ((ConfigResource resource, ImmutableSortedDictionary<string, string>.Builder values) in _changed)
         {
+            durableTopics -= IsDurableTopic(resource, before.Of(resource)) ? 1 : 0;
+            durableTopics += IsDurableTopic(resource, values) ? 1 : 0;
             if (values.Count == 0)
             {
                 map.Remove(resource);
@@ -60,8 +64,13 @@ public sealed class ConfigurationsDelta(ConfigurationsImage before)
                 map.Set(resource, values.ToImmutable());
             }
         }
-        return new ConfigurationsImage(map.ToImmutable());
+        return new ConfigurationsImage(map.ToImmutable()) { DurableTopicCount = durableTopics };
     }
+
+    private static bool IsDurableTopic(ConfigResource resource, IReadOnlyDictionary<string, string> values) =>
+        resource.Type == ConfigResourceType.Topic
+        && long.TryParse(values.GetValueOrDefault("flush.messages"), CultureInfo.InvariantCulture, out long messages)
+        && messages == 1;
 
     private ImmutableSortedDictionary<string, string>.Builder Touch(ConfigResource resource)
     {

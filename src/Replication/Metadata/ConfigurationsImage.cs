@@ -15,6 +15,11 @@ public sealed record ConfigurationsImage(
     public static ConfigurationsImage Empty { get; } =
         new(PersistentMap<ConfigResource, ImmutableSortedDictionary<string, string>>.Empty);
 
+    /// <summary>Whether any topic sets flush.messages=1.</summary>
+    public bool HasDurableTopic => DurableTopicCount > 0;
+
+    internal int DurableTopicCount { get; init; }
+
     /// <summary>The values that were set on a resource; empty if none were.</summary>
     public ImmutableSortedDictionary<string, string> Of(ConfigResource resource) =>
         ByResource.TryGetValue(resource, out ImmutableSortedDictionary<string, string>? values) ? values : None;

@@ -98,7 +98,7 @@ public sealed partial class PartitionRegistry(
         {
             ApplyConfig(resource, image);
         }
-        if (delta.Configs is not null)
+        if (delta.Before.Configs.HasDurableTopic != image.Configs.HasDurableTopic)
         {
             // The internal topics are durable while any other topic is, even one without a replica here.
             foreach (string name in TopicName.Internal)

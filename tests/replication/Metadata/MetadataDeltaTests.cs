@@ -8,6 +8,17 @@ namespace Compat.Replication.Tests.Metadata;
 public class MetadataDeltaTests
 {
     [Fact]
+    public void An_image_has_a_durable_topic_until_the_last_one_is_changed_or_deleted()
+    {
+        MetadataImage image = MetadataImage.Empty.Apply(
+            [.. TopicOf("a", Id(1), 1, 1), .. TopicOf("b", Id(2), 1, 1), Config("a", "flush.messages", "1"), Config("b", "flush.messages", "1")]);
+        image = image.Apply(Config("a", "flush.messages", "2"), Config("b", "retention.ms", "5"));
+
+        Assert.True(image.Configs.HasDurableTopic);
+        Assert.False(image.Apply(Remove(Id(2))).Configs.HasDurableTopic);
+    }
+
+    [Fact]
     public void A_new_topic_is_found_by_name_and_by_id_with_its_partitions()
     {
         MetadataImage image = MetadataImage.Empty.Apply(TopicOf("orders", Id(1), 3, 1, 2));
