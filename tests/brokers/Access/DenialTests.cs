@@ -73,6 +73,28 @@ public class DenialTests
     }
 
     [Fact]
+    public async Task Verdicts_on_transactions_need_ClusterAction()
+    {
+        await using MemoryBroker broker = await MemoryBroker.StartAsync(Authorizer);
+        await AllowAsync(broker, AclResourceType.TransactionalId, "*", AclOperation.Write);
+        await AllowAsync(broker, AclResourceType.Cluster, Permission.ClusterName, AclOperation.Describe);
+        using TestClient client = await broker.ConnectAsync();
+        await client.AskAsync<FindCoordinatorRequest, FindCoordinatorResponse>(new() { Key = "t", KeyType = 1 }, 3);
+        var question = new ListTransactionsRequest { OpenTransactions = [new() { Topic = MemoryBroker.Topic, IsProvenLost = true }], Coordinators = [new()] };
+
+        Assert.Equal((ErrorCode.ClusterAuthorizationFailed, 0), await AskAsync(question));
+        Assert.NotEqual(ErrorCode.ClusterAuthorizationFailed, (await AskAsync(new ListTransactionsRequest())).Error);
+        await AllowAsync(broker, AclResourceType.Cluster, Permission.ClusterName, AclOperation.ClusterAction);
+        Assert.Equal((ErrorCode.None, 1), await AskAsync(question));
+
+        async Task<(ErrorCode Error, int Verdicts)> AskAsync(ListTransactionsRequest request)
+        {
+            ListTransactionsResponse response = await client.AskAsync<ListTransactionsRequest, ListTransactionsResponse>(request, 0);
+            return (response.ErrorCode, response.Verdicts.Count);
+        }
+    }
+
+    [Fact]
     public async Task A_Streams_application_waits_for_topics_that_it_may_not_create()
     {
         await using MemoryBroker broker = await MemoryBroker.StartAsync(Authorizer);
