@@ -16,6 +16,9 @@ internal sealed class FalseAlarmRun(int seed, Arguments arguments)
     private const int OutageMs = 6_000;
     private const int Producers = 3;
 
+    // Longer than the passes of the repair that precede its warning.
+    private const int WarningMs = 30_000;
+
     private readonly Dictionary<(string Group, TopicPartition Partition), long> _commits = [];
     private readonly List<TransactionalProducer> _producers = [];
 
@@ -24,6 +27,7 @@ internal sealed class FalseAlarmRun(int seed, Arguments arguments)
         await StartAsync();
         var application = new Application(Context);
         await CompleteAsync(PrepareAsync(application), "the transactions were open");
+        await CheckWarningAsync(application);
         foreach (SimulatedBroker broker in Context.Brokers)
         {
             broker.WriteBack(path => !path.Contains(Application.Replicated, StringComparison.Ordinal));
@@ -44,6 +48,28 @@ internal sealed class FalseAlarmRun(int seed, Arguments arguments)
         await PassAsync(OutageMs);
         await CompleteAsync(FinishAsync(application), "the transactions were committed");
         Require(Story.Repairs == 0, "something was repaired without a loss");
+    }
+
+    // The first producer's transaction starts at offset 0 in every partition.
+    private async Task CheckWarningAsync(Application application)
+    {
+        Task<int?> found = new CoordinatorClient(application.Client, "open-0", type: 1).FindAsync();
+        await CompleteAsync(found, "the coordinator was found");
+        int? coordinator = await found;
+        Context.Brokers.Single(broker => broker.Id == coordinator).Kill();
+        await ExpectWarningsAsync(OutageMs, expected: 0);
+        await ExpectWarningsAsync(WarningMs, expected: 1);
+        await ExpectWarningsAsync(WarningMs, expected: 1);
+        await StartAsync();
+        await UntilAsync(IsInSync, "the coordinator had caught up");
+
+        async Task ExpectWarningsAsync(int afterMs, int expected)
+        {
+            const string Command = $"abort --topic {Application.Replicated} --partition 1 --start-offset 0";
+            await PassAsync(afterMs);
+            int warnings = Story.Lines.Count(line => line.EndsWith(Command, StringComparison.Ordinal));
+            Require(warnings == expected, $"a transaction without a verdict caused {warnings} warnings instead of {expected}");
+        }
     }
 
     private bool IsInSync() => Context.Brokers.SelectMany(broker => broker.Ready!.Parts.Partitions.All)

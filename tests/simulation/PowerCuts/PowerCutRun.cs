@@ -1,4 +1,5 @@
 using Compat.Simulation.Clients;
+using Compat.Simulation.Clients.Transactions;
 using Compat.Simulation.Nodes;
 using Compat.Wire;
 
@@ -14,6 +15,8 @@ internal sealed class PowerCutRun : ScriptedRun
 
     // More than a cut can take, so that a log's end no longer shows the loss.
     private const int ManyRecords = 200;
+
+    private static readonly TopicPartition Copied = new(Application.Replicated, 0);
 
     private readonly Arguments _arguments;
     private readonly Workload _workload;
@@ -58,6 +61,11 @@ internal sealed class PowerCutRun : ScriptedRun
         }
 
         await CheckDeletedIndexesAsync();
+        if (IsDurable(Copied))
+        {
+            await CutBeforeOutputAsync();
+        }
+
         Require(!IsAllDurable || Story.Repairs == 0, "a durable cluster needed a repair");
         Require(!IsAllDurable || _workload.SurvivorError == ErrorCode.None, $"a surviving producer failed with {_workload.SurvivorError}");
     }
@@ -129,6 +137,35 @@ internal sealed class PowerCutRun : ScriptedRun
                 await step(application);
                 await application.PauseAsync();
             }
+        }
+    }
+
+    // No other client runs, because its flushes would also store this transaction's records in the internal topics.
+    private async Task CutBeforeOutputAsync()
+    {
+        const string Copier = "copier";
+        const int TimeoutMs = 60_000;
+        const long CommittedOffset = 1;
+        await RunClientAsync(CopyAsync, "the second transaction had sent its offset");
+        await RestartAsync(broker => broker.LosePower());
+        await RunClientAsync(CheckOffsetAsync, "the copier had read its offset");
+
+        async Task CopyAsync(Application application)
+        {
+            // In the old protocol, both transactions have one epoch, so a repeated marker of the first would commit the second.
+            TransactionalProducer producer = await application.InitAsync(Copier, isNewProtocol: false, TimeoutMs);
+            var group = new GroupClient(application.Client, Copier);
+            Application.Check(await producer.CommitOffsetsAsync(group, Copied.Topic, Copied.Partition, CommittedOffset, "", -1));
+            Application.Check(await producer.WriteAsync(Copied.Topic, Copied.Partition, [PartitionReader.Encode(0)], TimeSpan.FromMinutes(1)));
+            Application.Check((await producer.EndAsync(isCommit: true)).Error);
+            Application.Check(await producer.CommitOffsetsAsync(group, Copied.Topic, Copied.Partition, CommittedOffset + 1, "", -1));
+        }
+
+        async Task CheckOffsetAsync(Application application)
+        {
+            await application.InitAsync(Copier, isNewProtocol: false, TimeoutMs);
+            long offset = await application.FetchOffsetAsync(Copier, Copied);
+            Require(offset == CommittedOffset, $"only part of a transaction is visible: the copier is at {offset}, but its output ends at {CommittedOffset}");
         }
     }
 
