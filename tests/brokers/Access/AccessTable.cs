@@ -51,6 +51,10 @@ internal static class AccessTable
 
         switch (name)
         {
+            case "list transactions":
+                // Only our brokers send this tagged field. DenialTests covers its permission.
+                (Get(request, "OpenTransactions") as IList)!.Clear();
+                break;
             case "create delegation token for another":
                 Set("OwnerPrincipalType", "User");
                 Set("OwnerPrincipalName", "another");
