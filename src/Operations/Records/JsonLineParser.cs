@@ -1,3 +1,4 @@
+using System.Collections.Frozen;
 using System.Text;
 using System.Text.Json;
 using System.Text.Unicode;
@@ -14,14 +15,14 @@ internal ref struct JsonLineParser(RecordLineReader source, ReadOnlySpan<byte> t
     private const string HeaderForms =
         """The headers must be a list of pairs such as [["trace","1"]], or an object such as {"trace":"1"}.""";
 
-    private static readonly HashSet<string> Members = new(StringComparer.OrdinalIgnoreCase)
+    private static readonly FrozenSet<string> Members = new[]
     {
         "topic", "partition", "offset", "broker", "timestamp", "ts", "time", "tstype", "state", "headers", "payload",
         "key", "key_base64", "keyBase64", "keySubject", "keySchemaId", "key_schema_id", "keyMessage", "keyFormat",
         "keySuffix", "keyStored", "keyDecoded", "keyLogical", "keyWindow",
         "value", "value_base64", "valueBase64", "valueSubject", "valueSchemaId", "value_schema_id", "valueMessage", "valueFormat",
         "valueSuffix", "valueStored", "valueDecoded", "valueLogical",
-    };
+    }.ToFrozenSet(StringComparer.OrdinalIgnoreCase);
 
     private readonly ReadOnlySpan<byte> _text = text;
     private Utf8JsonReader _json = new(text, Options);
