@@ -141,7 +141,7 @@ def test_each_spring_context_has_its_own_cluster(java: Suites, order: str, junit
 
 
 def test_attributes_and_broker_interface(java: Suites) -> None:
-    expect_passed(java.launch("-p", "embedded"), 23)
+    expect_passed(java.launch("-p", "embedded"), 25)
 
 
 def test_ports_attribute_works_and_an_old_broker_class_is_named(java: Suites) -> None:

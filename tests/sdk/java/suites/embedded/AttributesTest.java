@@ -18,6 +18,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -34,6 +35,7 @@ import org.springframework.kafka.config.KafkaStreamsConfiguration;
 import org.springframework.kafka.core.DefaultKafkaProducerFactory;
 import org.springframework.kafka.core.KafkaAdmin;
 import org.springframework.kafka.core.KafkaTemplate;
+import org.springframework.kafka.test.EmbeddedKafkaBroker;
 import org.springframework.kafka.test.EmbeddedKafkaKraftBroker;
 import org.springframework.test.context.ContextConfiguration;
 import org.springframework.test.context.ContextHierarchy;
@@ -92,7 +94,8 @@ class AttributesTest {
         }
 
         static void addTo(ConfigurableEnvironment environment) {
-            Map<String, Object> values = Map.of(REGISTRY, "http://stub.invalid", "spring.kafka.bootstrap-servers", "broker.invalid:1");
+            Map<String, Object> values = Map.of(REGISTRY, "http://stub.invalid", "spring.kafka.bootstrap-servers", "broker.invalid:1",
+                    "own.topic", "refunds");
             environment.getPropertySources().addFirst(new MapPropertySource("Dynamic Test Properties", values));
         }
     }
@@ -107,6 +110,13 @@ class AttributesTest {
         @Bean
         String address(@Value("${spring.kafka.bootstrap-servers}") String brokers) {
             return brokers;
+        }
+    }
+
+    static class TopicBeans {
+        @Bean
+        Set<String> topicsAtStart(EmbeddedKafkaBroker broker) {
+            return broker.getTopics();
         }
     }
 
@@ -384,6 +394,40 @@ class AttributesTest {
         assertEquals(List.of(), integers.kafka.warnings());
         assertEquals("00000000000004d2", load(new Delegated()).sentKey(paid));
         assertEquals("31323334", load(new Strings()).sentKey(paid));
+    }
+
+    @Test
+    void numberKeysFollowEachSpellingOfTheDelegate() throws Exception {
+        final String delegate = "spring.deserializer.key.delegate.class";
+        @EmbeddedKafka
+        @TestPropertySource(properties = "spring.kafka.properties." + delegate + "=" + SERIALIZATION + "IntegerDeserializer")
+        class Unused extends Loaded {
+        }
+        @TestPropertySource(properties =
+                "spring.kafka.consumer.key-deserializer=org.springframework.kafka.support.serializer.ErrorHandlingDeserializer")
+        class Common extends Unused {
+        }
+        @TestPropertySource(properties = "spring.kafka.consumer.properties[" + delegate + "]=" + SERIALIZATION + "ShortDeserializer")
+        class OfConsumer extends Common {
+        }
+        Message paid = Message.of("paid").key(1234);
+        assertEquals("31323334", load(new Unused()).sentKey(paid));
+        assertEquals("000004d2", load(new Common()).sentKey(paid));
+        assertEquals("04d2", load(new OfConsumer()).sentKey(paid));
+    }
+
+    @Test
+    void dynamicTopicExistsBeforeTheBeans() throws Exception {
+        @EmbeddedKafka(topics = {"orders", "${own.topic}"}, partitions = 3, brokerProperties = "auto.create.topics.enable=false")
+        class Unresolved extends Loaded {
+        }
+        @ContextConfiguration(classes = {RegistrarBeans.class, TopicBeans.class})
+        class Dynamic extends Unresolved {
+        }
+        Loaded test = load(new Dynamic());
+        assertEquals(Set.of("orders", "refunds"), test.context.getBean("topicsAtStart"));
+        contains("with 3 partitions", test.metadata("refunds"));
+        isRefused("${own.topic} of @EmbeddedKafka is unresolved", new Unresolved());
     }
 
     @Test

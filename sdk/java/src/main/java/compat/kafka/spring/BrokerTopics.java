@@ -41,6 +41,17 @@ final class BrokerTopics {
         return topics;
     }
 
+    /** Adds a topic of the annotation, which allows duplicates. */
+    synchronized void addListed(String name) {
+        if (names.contains(name)) {
+            return;
+        }
+        Exception failure = addWithResults(new String[] {name}).get(name);
+        if (!names.contains(name)) {
+            throw new IllegalArgumentException("@EmbeddedKafka cannot create the topic " + name + ".", failure);
+        }
+    }
+
     void add(Object[] requests) {
         for (Exception failure : addWithResults(requests).values()) {
             if (failure != null) {

@@ -21,6 +21,7 @@ final class ClassCluster implements ExtensionContext.Store.CloseableResource, Au
                 .orElseGet(ThreadLocal::new);
         enclosingBroker = currentBroker.get();
         cluster = EmbeddedCluster.start(annotation, UnaryOperator.identity());
+        cluster.createRemainingTopics(UnaryOperator.identity());
         currentBroker.set(cluster.broker().orElse(null));
     }
 

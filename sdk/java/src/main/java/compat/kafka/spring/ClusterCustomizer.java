@@ -29,7 +29,10 @@ record ClusterCustomizer(EmbeddedKafka annotation) implements ContextCustomizer 
 
         // Later customizers, initializers and @PropertySource add more properties before the first bean exists.
         context.addBeanFactoryPostProcessor(beans -> overrides.apply());
-        AfterRegistrars.run(context, overrides::apply);
+        AfterRegistrars.run(context, () -> {
+            overrides.apply();
+            cluster.createRemainingTopics(context.getEnvironment()::resolvePlaceholders);
+        });
         context.getBeanFactory().addBeanPostProcessor(new OtherBrokerWarnings(cluster));
     }
 

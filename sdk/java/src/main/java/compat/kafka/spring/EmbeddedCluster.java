@@ -23,10 +23,14 @@ final class EmbeddedCluster {
     private final EmbeddedKafka annotation;
     private final TestKafka owned;
     private final TestKafka kafka;
+    private final BrokerTopics brokerTopics;
+    private final List<String> unresolvedTopics;
     private final Optional<Object> broker;
 
-    private EmbeddedCluster(EmbeddedKafka annotation, BrokerSettings settings, List<String> topics, Optional<String> keyFormat) {
+    private EmbeddedCluster(EmbeddedKafka annotation, BrokerSettings settings, List<String> listed, Optional<String> keyFormat) {
         this.annotation = annotation;
+        unresolvedTopics = listed.stream().filter(EmbeddedCluster::hasPlaceholder).toList();
+        List<String> topics = listed.stream().filter(topic -> !hasPlaceholder(topic)).toList();
         KafkaOptions options = withPort(KafkaOptions.defaults().brokers(settings.count()), settings);
         options = keyFormat.map(options::numberKeyFormat).orElse(options);
         for (String topic : topics) {
@@ -34,7 +38,8 @@ final class EmbeddedCluster {
         }
         owned = create(options, settings.values());
         kafka = owned.borrow();
-        broker = BrokerProxy.create(this, new BrokerTopics(kafka, settings, annotation.partitions(), topics));
+        brokerTopics = new BrokerTopics(kafka, settings, annotation.partitions(), topics);
+        broker = BrokerProxy.create(this, brokerTopics);
     }
 
     static EmbeddedCluster start(EmbeddedKafka annotation, UnaryOperator<String> placeholders) {
@@ -45,6 +50,23 @@ final class EmbeddedCluster {
             RUNNING.add(cluster);
             cluster.setSystemProperties();
             return cluster;
+        }
+    }
+
+    /** Creates the topics whose names needed a property that was added after the start. A failure closes the cluster. */
+    void createRemainingTopics(UnaryOperator<String> placeholders) {
+        try {
+            for (String topic : unresolvedTopics) {
+                String name = placeholders.apply(topic);
+                if (hasPlaceholder(name)) {
+                    throw new IllegalArgumentException(
+                            "The topic " + name + " of @EmbeddedKafka is unresolved. Set that property in the test's Spring context.");
+                }
+                brokerTopics.addListed(name);
+            }
+        } catch (IllegalArgumentException error) {
+            close();
+            throw error;
         }
     }
 
@@ -81,6 +103,10 @@ final class EmbeddedCluster {
             RUNNING.remove(this);
             owned.close();
         }
+    }
+
+    private static boolean hasPlaceholder(String topic) {
+        return topic.contains("${");
     }
 
     private static KafkaOptions withPort(KafkaOptions options, BrokerSettings settings) {
