@@ -137,6 +137,7 @@ public sealed partial class TestKafka : IAsyncDisposable
         try
         {
             await kafka.StartFirstAsync(cancellationToken);
+            FixedPort.WarnIfUnused(kafka, options.Port);
 
             // The test's client needs some time to load and connect, and leaves a core idle meanwhile.
             kafka.Brokers[0].Broker.PrepareHandlers();

@@ -61,6 +61,7 @@ internal static class ClusterConfigs
             Paths = HostMachine.Paths,
             Overrides = [.. settings.Select(setting => new ConfigAssignment(setting.Key, setting.Value, nameof(TestKafka))), .. given],
         };
+        inputs = FixedPort.ApplyTo(inputs, options.Port);
         if (inputs.Find("authorizer.class.name") is null)
         {
             return inputs;

@@ -24,6 +24,37 @@ public class RunTests
         Assert.Empty(run.Output);
     }
 
+    [Theory]
+    [InlineData("")]
+    [InlineData("--override listeners=PLAINTEXT://localhost:0 --override advertised.listeners=PLAINTEXT://localhost:0")]
+    public async Task The_broker_and_the_registry_take_fixed_ports(string settings)
+    {
+        using var ports = new HeldPorts(2);
+        string registry = $"http://localhost:{ports[1]}";
+        const string Script = """ "$@" send t hello >&2 && echo $KAFKA_BROKERS $SCHEMA_REGISTRY_URL && read line""";
+        using var http = new HttpClient();
+
+        using var run = ServerProcess.StartInShell(
+            $"""exec "$@" run --port {ports[0]} --override schema.registry.listeners={registry} {settings} -- sh -c '{Script}' sh "$@" """);
+        await run.UntilAsync(() => run.Output.Count > 0, "the addresses");
+
+        Assert.Equal($"localhost:{ports[0]} {registry}", run.Output[0]);
+        Assert.Equal("[]", await http.GetStringAsync($"{registry}/subjects", TestContext.Current.CancellationToken));
+        run.Type("\n");
+        Assert.Equal(0, await run.ExitAsync());
+    }
+
+    [Fact]
+    public async Task A_port_that_the_listeners_contradict_gets_a_warning()
+    {
+        using var ports = new HeldPorts(2);
+
+        using var run = ServerProcess.Start(["run", "--port", $"{ports[0]}", "--override", $"listeners=PLAINTEXT://localhost:{ports[1]}", "--", "true"]);
+
+        Assert.Equal(0, await run.ExitAsync());
+        Assert.Contains($"Port {ports[0]} is not used", string.Join('\n', run.Errors));
+    }
+
     [Fact]
     public async Task More_omissions_than_the_kept_warnings_are_each_printed_once()
     {
