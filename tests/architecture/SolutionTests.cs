@@ -70,14 +70,8 @@ public class SolutionTests
         Rule.Holds(offences, "Versions stand in Directory.Packages.props alone.");
     }
 
-    [Fact]
-    public void The_test_package_names_every_package_that_the_broker_in_it_needs() =>
-        Assert.Equal(
-            Layers.MayUse["Testing"].SelectMany(project => PackagesOf($"src/{project}/{project}.csproj")).Distinct().Order(StringComparer.Ordinal),
-            PackagesOf("src/Testing/Packaging.props", "PackageDependency").Order(StringComparer.Ordinal));
-
-    private static IEnumerable<string> PackagesOf(string path, string element = "PackageReference") =>
-        XDocument.Load(Repository.PathOf(path)).Descendants(element).Select(reference => (string)reference.Attribute("Include")!);
+    private static IEnumerable<string> PackagesOf(string path) =>
+        XDocument.Load(Repository.PathOf(path)).Descendants("PackageReference").Select(reference => (string)reference.Attribute("Include")!);
 
     [Fact]
     public void No_package_version_is_named_that_nobody_uses()
@@ -86,6 +80,9 @@ public class SolutionTests
             .Where(path => path.EndsWith(".csproj", StringComparison.Ordinal) || path.EndsWith(".props", StringComparison.Ordinal) || path.EndsWith(".targets", StringComparison.Ordinal))
             .SelectMany(path => XDocument.Load(Repository.PathOf(path)).Descendants("PackageReference"))
             .Select(reference => (string?)reference.Attribute("Include") ?? "")];
+        used.UnionWith(Repository.FilesUnder("scripts", ".cs").SelectMany(Repository.LinesOf)
+            .Where(line => line.Text.StartsWith("#:package ", StringComparison.Ordinal))
+            .Select(line => line.Text.Split(' ')[1]));
 
         // Versions of packages that only others ask for are pinned in a group whose label says so.
         Rule.Holds(

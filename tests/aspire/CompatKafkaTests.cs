@@ -36,6 +36,24 @@ public class CompatKafkaTests
     }
 
     [Fact]
+    [Trait("Needs", "Time")]
+    public async Task A_healthy_broker_has_the_seed_data_of_the_app_host()
+    {
+        CancellationToken cancellation = TestContext.Current.CancellationToken;
+        var options = new DistributedApplicationOptions { DisableDashboard = true, ProjectDirectory = Path.Combine(Paths.Repository, "tests/sdk/dotnet") };
+        IDistributedApplicationBuilder builder = DistributedApplication.CreateBuilder(options);
+        CompatKafkaResource kafka = builder.AddCompatKafka(command: Broker).WithArgs("--from", "seed").Resource;
+        await using DistributedApplication app = builder.Build();
+        await app.StartAsync(cancellation);
+
+        await app.ResourceNotifications.WaitForResourceHealthyAsync("kafka", cancellation).WaitAsync(Eventually.Patience, cancellation);
+
+        var config = new ConsumerConfig { BootstrapServers = await kafka.ConnectionStringExpression.GetValueAsync(cancellation), GroupId = "app" };
+        using IConsumer<string, string> consumer = new ConsumerBuilder<string, string>(config).Build();
+        Assert.Equal(2, Enumerable.Range(0, 3).Sum(partition => consumer.QueryWatermarkOffsets(new("prices", partition), Eventually.Patience).High.Value));
+    }
+
+    [Fact]
     public async Task Data_outlives_a_broker_with_a_directory_for_it()
     {
         IDistributedApplicationBuilder builder = DistributedApplication.CreateBuilder(new DistributedApplicationOptions { DisableDashboard = true });

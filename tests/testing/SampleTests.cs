@@ -83,7 +83,7 @@ public class SampleTests
     private static string WriteTwin(string project, SampleTwin twin)
     {
         IEnumerable<FileInfo> sources = new DirectoryInfo(Orders).GetDirectories().SelectMany(folder => folder.GetFiles("*.cs"));
-        foreach (FileInfo file in sources.Where(file => file.Name != "Program.cs"))
+        foreach (FileInfo file in sources.Where(file => file.Name is not ("Program.cs" or "SharedAppTests.cs")))
         {
             string text = File.ReadAllText(file.FullName).Replace("namespace Orders", $"namespace {twin.Test}", StringComparison.Ordinal);
             File.WriteAllText(Path.Combine(project, $"{twin.Test}.{file.Name}"), file.Name == twin.File ? twin.ApplyTo(text) : text);

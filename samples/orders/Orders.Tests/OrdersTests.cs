@@ -29,7 +29,7 @@ public sealed class OrdersTests : IAsyncLifetime
     [Fact]
     public async Task An_order_is_announced_once_although_an_answer_is_lost()
     {
-        KafkaFault fault = _kafka.Faults.On(Api.Produce, topic: "orders").Once().LoseAnswer();
+        KafkaFault fault = _kafka.Faults.OnProduce(topic: "orders").Once().LoseAnswer();
         await using RunningApp app = await StartAsync();
 
         await app.OrderAsync("tea");
@@ -56,7 +56,7 @@ public sealed class OrdersTests : IAsyncLifetime
     public async Task A_new_process_announces_what_the_one_before_could_not()
     {
         string id;
-        KafkaFault refusal = _kafka.Faults.On(Api.Produce).Answer(ErrorCode.NotEnoughReplicas);
+        KafkaFault refusal = _kafka.Faults.OnProduce().Answer(ErrorCode.NotEnoughReplicas);
         await using (RunningApp app = await StartAsync())
         {
             id = await app.OrderAsync("tea");
@@ -74,7 +74,7 @@ public sealed class OrdersTests : IAsyncLifetime
     {
         await using RunningApp app = await StartAsync();
         string id = await app.OrderAsync("tea");
-        _kafka.Faults.On(Api.OffsetCommit).Once().Answer(ErrorCode.IllegalGeneration);
+        _kafka.Faults.OnOffsetCommit().Once().Answer(ErrorCode.IllegalGeneration);
 
         await _kafka.Topic("payments").ProduceAsync(id, "first");
         await _kafka.Topic("payments").ProduceAsync(id, "again");

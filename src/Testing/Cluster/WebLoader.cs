@@ -45,11 +45,15 @@ internal sealed class WebLoader(string framework) : AssemblyLoadContext(Web)
     [UnconditionalSuppressMessage("SingleFile", "IL3000", Justification = NotInProgram)]
     protected override Assembly? Load(AssemblyName assemblyName)
     {
-        string path = assemblyName.Name == Web ? Default.LoadFromAssemblyName(assemblyName).Location : Path.Combine(framework, assemblyName.Name + ".dll");
-
         // The broker passes types of these assemblies to the server, so both must use the same copy.
-        bool isShared = assemblyName.Name is "Microsoft.Extensions.Logging.Abstractions" or "Microsoft.Extensions.DependencyInjection.Abstractions" or "System.IO.Pipelines";
-        return !isShared && Path.Exists(path) ? LoadFromAssemblyPath(path) : null;
+        if (assemblyName.Name is "Microsoft.Extensions.Logging.Abstractions" or "Microsoft.Extensions.DependencyInjection.Abstractions" or "System.IO.Pipelines")
+        {
+            // The name has no version, because the project's copy may be older than Kestrel's.
+            return Default.LoadFromAssemblyName(new AssemblyName(assemblyName.Name));
+        }
+
+        string path = assemblyName.Name == Web ? Default.LoadFromAssemblyName(assemblyName).Location : Path.Combine(framework, assemblyName.Name + ".dll");
+        return Path.Exists(path) ? LoadFromAssemblyPath(path) : null;
     }
 
     [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = NotInProgram)]

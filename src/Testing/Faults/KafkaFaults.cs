@@ -38,6 +38,18 @@ public sealed class KafkaFaults
     /// <param name="client">The sender's <c>client.id</c>; null for any client.</param>
     public KafkaFaultTarget On(Api? api = null, string? topic = null, string? client = null) => new(List, Unfinished, new((ApiKey?)(short?)api, topic, client, _broker));
 
+    /// <summary>Selects the requests that send records, like <see cref="On"/> with <see cref="Api.Produce"/>.</summary>
+    public KafkaFaultTarget OnProduce(string? topic = null, string? client = null) => On(Api.Produce, topic, client);
+
+    /// <summary>Selects the requests that read records, like <see cref="On"/> with <see cref="Api.Fetch"/>.</summary>
+    public KafkaFaultTarget OnFetch(string? topic = null, string? client = null) => On(Api.Fetch, topic, client);
+
+    /// <summary>Selects the requests that commit offsets, like <see cref="On"/> with <see cref="Api.OffsetCommit"/>.</summary>
+    public KafkaFaultTarget OnOffsetCommit(string? topic = null, string? client = null) => On(Api.OffsetCommit, topic, client);
+
+    /// <summary>Selects the heartbeats of classic groups, like <see cref="On"/> with <see cref="Api.Heartbeat"/>.</summary>
+    public KafkaFaultTarget OnHeartbeat(string? client = null) => On(Api.Heartbeat, client: client);
+
     /// <summary>
     /// Chooses requests to the schema registry, which <see cref="On"/> does not choose. An action follows in the same way:
     /// <c>kafka.Faults.OnSchemaRegistry().Times(2).Answer(HttpStatusCode.ServiceUnavailable)</c>.

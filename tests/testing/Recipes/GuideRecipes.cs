@@ -75,7 +75,7 @@ internal static class GuideRecipes
     private static async Task ResponseIsLostAsync(TestKafka kafka, Shop shop)
     {
         // recipe
-        kafka.Faults.On(Api.Produce, topic: "orders").Once().LoseAnswer();
+        kafka.Faults.OnProduce(topic: "orders").Once().LoseAnswer();
 
         shop.Place("42");
 
@@ -86,7 +86,7 @@ internal static class GuideRecipes
     private static async Task WriteIsRefusedAsync(TestKafka kafka, Shop shop)
     {
         // recipe
-        kafka.Faults.On(Api.Produce).Times(2).Answer(ErrorCode.NotEnoughReplicas);
+        kafka.Faults.OnProduce().Times(2).Answer(ErrorCode.NotEnoughReplicas);
 
         shop.Place("42");
 
@@ -98,7 +98,7 @@ internal static class GuideRecipes
     {
         // recipe
         await kafka.Group("billing").ShouldBeBalancedAsync(members: 1);
-        KafkaFault held = kafka.Faults.On(Api.Produce, topic: "invoices").Hold();
+        KafkaFault held = kafka.Faults.OnProduce(topic: "invoices").Hold();
 
         await kafka.Topic("payments").ProduceAsync("42", "paid");
         await held.HitAsync();
@@ -136,7 +136,7 @@ internal static class GuideRecipes
         // recipe
         KafkaGroup billing = kafka.Group("billing");
         await billing.ShouldBeBalancedAsync(members: 1);
-        KafkaFault silence = kafka.Faults.On(Api.Heartbeat).Hold();
+        KafkaFault silence = kafka.Faults.OnHeartbeat().Hold();
         await silence.HitAsync();
 
         kafka.Clock.Advance(TimeSpan.FromMinutes(1)); // session.timeout.ms is 45 seconds

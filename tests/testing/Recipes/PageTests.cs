@@ -11,10 +11,11 @@ public class PageTests
     {
         string[] tests = [.. Blocks(File.ReadAllLines(Path.Combine(Paths.SourceFolder(), "GuideRecipes.cs")), Begin, End)];
         string[] page = CodeOf("docs/guides/TESTING.md");
+        string sharedApp = string.Join('\n', File.ReadLines(Path.Combine(Paths.Repository, "samples/orders/Orders.Tests/SharedAppTests.cs")));
 
-        // The first block is the README's test, which SampleTests runs. The second is the set-up of the recipes.
+        // SampleTests runs the first block and the last. The second is the set-up of the recipes.
         Assert.Equal(GuideRecipes.All.Count + 1, tests.Length);
-        Assert.Equal([CodeOf("src/Testing/README.md")[0], .. tests], page);
+        Assert.Equal([CodeOf("src/Testing/README.md")[0], .. tests, sharedApp], page);
     }
 
     internal static string[] CodeOf(string page) => [.. Blocks(File.ReadAllLines(Path.Combine(Paths.Repository, page)), "```csharp", "```")];

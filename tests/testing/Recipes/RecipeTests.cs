@@ -56,7 +56,7 @@ public class RecipeTests
     {
         await using TestKafka kafka = await TestKafka.StartAsync();
         using IProducer<string, string> producer = kafka.CreateProducer(config => config.EnableIdempotence = true);
-        kafka.Faults.On(Api.Produce, topic: "orders").Once().LoseAnswer();
+        kafka.Faults.OnProduce(topic: "orders").Once().LoseAnswer();
 
         await producer.ProduceAsync("orders", Order);
 
@@ -69,7 +69,7 @@ public class RecipeTests
     {
         await using TestKafka kafka = await TestKafka.StartAsync();
         using IProducer<string, string> producer = kafka.CreateProducer();
-        KafkaFault fault = kafka.Faults.On(Api.Produce).Times(2).Answer(ErrorCode.NotLeaderForPartition);
+        KafkaFault fault = kafka.Faults.OnProduce().Times(2).Answer(ErrorCode.NotLeaderForPartition);
 
         await producer.ProduceAsync("orders", Order);
 
@@ -81,7 +81,7 @@ public class RecipeTests
     {
         await using TestKafka kafka = await TestKafka.StartAsync();
         using IProducer<string, string> producer = kafka.CreateProducer();
-        kafka.Faults.On(Api.Produce).Answer(ErrorCode.TopicAuthorizationFailed);
+        kafka.Faults.OnProduce().Answer(ErrorCode.TopicAuthorizationFailed);
 
         await Assert.ThrowsAsync<ProduceException<string, string>>(() => producer.ProduceAsync("orders", Order));
     }
@@ -124,7 +124,7 @@ public class RecipeTests
     {
         await using TestKafka kafka = await TestKafka.StartAsync();
         using IProducer<string, string> producer = kafka.CreateProducer(config => config.MessageTimeoutMs = 1000);
-        kafka.Faults.On(Api.Produce).Delay(TimeSpan.FromMinutes(1));
+        kafka.Faults.OnProduce().Delay(TimeSpan.FromMinutes(1));
 
         ProduceException<string, string> failure = await Assert.ThrowsAsync<ProduceException<string, string>>(() => producer.ProduceAsync("orders", Order));
 
@@ -136,7 +136,7 @@ public class RecipeTests
     {
         await using TestKafka kafka = await TestKafka.StartAsync();
         using IProducer<string, string> producer = kafka.CreateProducer(config => config.ReconnectBackoffMs = 10);
-        kafka.Faults.On(Api.Produce).WithProbability(0.2, seed: 1).Close();
+        kafka.Faults.OnProduce().WithProbability(0.2, seed: 1).Close();
 
         for (int i = 0; i < 20; i++)
         {
@@ -170,7 +170,7 @@ public class RecipeTests
         await kafka.ProduceAsync("orders", "42", "hello");
         using IConsumer<string, string> consumer = kafka.CreateConsumer("app", config => config.EnableAutoCommit = false);
         consumer.Subscribe("orders");
-        kafka.Faults.On(Api.OffsetCommit).Once().Answer(ErrorCode.IllegalGeneration);
+        kafka.Faults.OnOffsetCommit().Once().Answer(ErrorCode.IllegalGeneration);
 
         ConsumeResult<string, string> record = consumer.Take();
         Assert.Throws<KafkaException>(() => consumer.Commit(record));
@@ -186,7 +186,7 @@ public class RecipeTests
         using IConsumer<string, string> consumer = kafka.CreateConsumer("app", config => config.EnableAutoCommit = false);
         consumer.Subscribe("orders");
         ConsumeResult<string, string> record = consumer.Take();
-        KafkaFault held = kafka.Faults.On(Api.OffsetCommit).Hold();
+        KafkaFault held = kafka.Faults.OnOffsetCommit().Hold();
         Task committing = Task.Run(() => consumer.Commit(record));
         await held.HitAsync();
 
@@ -204,7 +204,7 @@ public class RecipeTests
         using IConsumer<string, string> consumer = kafka.CreateConsumer("app", config => config.EnableAutoCommit = false);
         consumer.Subscribe("orders");
         consumer.Take();
-        KafkaFault silence = kafka.Faults.On(Api.Heartbeat).Hold();
+        KafkaFault silence = kafka.Faults.OnHeartbeat().Hold();
         await silence.HitAsync();
 
         kafka.Clock.Advance(TimeSpan.FromMinutes(1));

@@ -1,0 +1,4 @@
+topics:
+  prices: { partitions: 3 }
+files:
+  prices.csv: { keyField: product }
