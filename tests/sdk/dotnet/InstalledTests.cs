@@ -14,10 +14,10 @@ public class InstalledTests
     public async Task Seed_files_load_and_a_saved_state_opens()
     {
         string state = Path.Combine(AppContext.BaseDirectory, $"{Guid.NewGuid()}.tar.zst");
-        await using TestKafka seeded = await TestKafka.StartAsync(new() { From = [Path.Combine(AppContext.BaseDirectory, "seed")] });
+        await using TestKafka seeded = await TestKafka.StartAsync(new TestKafkaOptions { From = [Path.Combine(AppContext.BaseDirectory, "seed")] });
         await seeded.SaveAsync(state);
 
-        await using TestKafka restored = await TestKafka.StartAsync(new() { From = [state] });
+        await using TestKafka restored = await TestKafka.StartAsync(new TestKafkaOptions { From = [state] });
 
         await restored.Topic("prices").ShouldReceiveAsync(key: "tea");
         await restored.Topic("prices").ShouldHaveAsync(records: 2);
@@ -31,7 +31,7 @@ public class InstalledTests
         foreach ((CompressionType sent, CompressionType stored) in codecs.Zip(Enumerable.Reverse(codecs)))
         {
             var settings = new Dictionary<string, string> { ["compression.type"] = stored.ToString().ToLowerInvariant() };
-            await using TestKafka kafka = await TestKafka.StartAsync(new() { Settings = settings });
+            await using TestKafka kafka = await TestKafka.StartAsync(new TestKafkaOptions { Settings = settings });
             var config = new ProducerConfig { BootstrapServers = kafka.BootstrapServers, CompressionType = sent, MessageTimeoutMs = 60_000 };
             using var producer = new ProducerBuilder<string, string>(config).Build();
 
@@ -58,7 +58,7 @@ public class InstalledTests
             ["ssl.truststore.password"] = "secret",
             ["ssl.client.auth"] = "requested",
         };
-        await using TestKafka kafka = await TestKafka.StartAsync(new() { Settings = settings });
+        await using TestKafka kafka = await TestKafka.StartAsync(new TestKafkaOptions { Settings = settings });
 
         using var client = new TcpClient("localhost", int.Parse(kafka.Listener("SSL").BootstrapServers.Split(':')[1]));
         using var tls = new SslStream(client.GetStream(), false, (_, presented, _, _) => certificate.Equals(presented));
@@ -70,7 +70,7 @@ public class InstalledTests
     [Fact]
     public async Task The_registry_and_the_console_respond()
     {
-        await using TestKafka kafka = await TestKafka.StartAsync(new() { Log = _ => { } });
+        await using TestKafka kafka = await TestKafka.StartAsync(new TestKafkaOptions { Log = _ => { } });
         using var http = new HttpClient();
 
         await http.GetStringAsync($"{kafka.SchemaRegistryUrl}/subjects");

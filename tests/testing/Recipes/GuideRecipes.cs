@@ -26,7 +26,7 @@ internal static class GuideRecipes
     {
         Shop.Twin.Value = defect;
         // recipe
-        await using TestKafka kafka = await TestKafka.StartAsync(new() { Brokers = brokers, Strict = true });
+        await using TestKafka kafka = await TestKafka.StartAsync(new TestKafkaOptions { Brokers = brokers, Strict = true });
         await kafka.CreateTopicAsync("orders");
         await kafka.CreateTopicAsync("payments");
         await kafka.CreateTopicAsync("invoices");
