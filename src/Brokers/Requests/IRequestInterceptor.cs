@@ -7,6 +7,9 @@ internal interface IRequestInterceptor
 {
     /// <summary>The replacement for the handler; null to handle the request normally.</summary>
     InterceptedRequest? Intercept(ArrivingRequest arrival);
+
+    /// <summary>The observer of an ApiVersions request that is too new, and that no interceptor may take over; null for none.</summary>
+    IRequestObserver? ObserveUnknownVersion(ArrivingRequest arrival) => null;
 }
 
 /// <summary>Stands between a request and its connection, so that it can act on the request after its handler has started.</summary>

@@ -37,6 +37,7 @@ internal sealed class RequestDispatcher(
     public void Dispatch(Connection connection, Frame frame)
     {
         bool isAdmitted = false;
+        ArrivingRequest? arrival = null;
         try
         {
             if (IsWithdrawn?.Invoke() == true)
@@ -59,7 +60,7 @@ internal sealed class RequestDispatcher(
             {
                 ReadOnlyMemory<byte> body = reader.PeekRemaining();
                 IRequestWatch? watch = Watch?.Invoke(connection, header.Key);
-                ArrivingRequest? arrival = interceptor is null ? null : new(connection, header, handler, body);
+                arrival = interceptor is null ? null : new ArrivingRequest(connection, header, handler, body);
                 InterceptedRequest? intercepted = interceptor?.Intercept(arrival!);
                 RequestContext context = Admit(
                     connection, frame, header, intercepted ?? (RequestKind)handler, intercepted?.Version ?? header.Version, watch, arrival?.Observer);
@@ -79,7 +80,10 @@ internal sealed class RequestDispatcher(
             }
             else if (handler?.AnswerUnknownVersion() is { } answer)
             {
-                RequestContext context = Admit(connection, frame, header, handler, version: 0);
+                // The body of an unknown version cannot be read, so the request counts as one of version 0, which has no fields.
+                IRequestObserver? ownObserver = interceptor?.ObserveUnknownVersion(
+                    new ArrivingRequest(connection, header with { Version = 0 }, handler, ReadOnlyMemory<byte>.Empty));
+                RequestContext context = Admit(connection, frame, header, handler, version: 0, ownObserver: ownObserver);
                 isAdmitted = true;
                 context.Complete(answer);
             }
@@ -90,7 +94,8 @@ internal sealed class RequestDispatcher(
         }
         catch (WireFormatException e)
         {
-            connection.Close($"its request cannot be read: {e.Message}");
+            string request = arrival is null ? "request" : $"{arrival.Header.Key} v{arrival.Header.Version} request";
+            connection.Close($"its {request} cannot be read: {e.Message}");
         }
         finally
         {

@@ -102,8 +102,16 @@ internal sealed class ClassicMember(KafkaClient client, ConsumerOptions options,
     private static T Decode<T>(ReadOnlyMemory<byte> bytes)
         where T : class, IWireMessage<T>, new()
     {
-        T? message = bytes.IsEmpty ? new T() : ConsumerProtocolBytes.Read<T>(bytes, out _);
-        return message ?? throw new KafkaException(ErrorCode.InconsistentGroupProtocol, "another member of the group sent malformed data");
+        try
+        {
+            // Later versions only append fields.
+            var reader = new WireReader(bytes);
+            return bytes.IsEmpty ? new T() : T.Read(ref reader, Math.Min(reader.ReadInt16(), T.HighestVersion));
+        }
+        catch (WireFormatException e)
+        {
+            throw new KafkaException(ErrorCode.InconsistentGroupProtocol, $"another member of the group sent malformed data: {e.Message}");
+        }
     }
 
     /// <summary>False if the member has to join again.</summary>

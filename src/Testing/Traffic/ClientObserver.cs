@@ -45,6 +45,9 @@ internal sealed class ClientObserver(TestKafka kafka, KafkaBroker broker, TopicN
         return taken;
     }
 
+    public IRequestObserver? ObserveUnknownVersion(ArrivingRequest arrival) =>
+        arrival.IsFromClient ? new ObservedRequest(this, arrival, ConnectionOf(arrival)) : null;
+
     public void OnAnswered(ObservedRequest request, RequestContext context)
     {
         var response = context.Response as IResponse;
@@ -103,7 +106,7 @@ internal sealed class ClientObserver(TestKafka kafka, KafkaBroker broker, TopicN
 
     private void OnClosed(ConnectionInfo info, ClientConnection connection)
     {
-        bool isByClient = broker is { IsRunning: true, IsIsolated: false } && !info.IsClosedByRequest;
+        bool isByClient = broker is { IsRunning: true, IsIsolated: false } && info is { IsClosedByRequest: false, CloseReason: null };
         kafka.Consumers.Apply(connection, [new Closed(isByClient)]);
     }
 }
