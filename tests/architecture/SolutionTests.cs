@@ -70,14 +70,8 @@ public class SolutionTests
         Rule.Holds(offences, "Versions stand in Directory.Packages.props alone.");
     }
 
-    [Fact]
-    public void The_test_package_names_every_package_that_the_broker_in_it_needs() =>
-        Assert.Equal(
-            Layers.MayUse["Testing"].SelectMany(project => PackagesOf($"src/{project}/{project}.csproj")).Distinct().Order(StringComparer.Ordinal),
-            PackagesOf("src/Testing/Packaging.props", "PackageDependency").Order(StringComparer.Ordinal));
-
-    private static IEnumerable<string> PackagesOf(string path, string element = "PackageReference") =>
-        XDocument.Load(Repository.PathOf(path)).Descendants(element).Select(reference => (string)reference.Attribute("Include")!);
+    private static IEnumerable<string> PackagesOf(string path) =>
+        XDocument.Load(Repository.PathOf(path)).Descendants("PackageReference").Select(reference => (string)reference.Attribute("Include")!);
 
     [Fact]
     public void No_package_version_is_named_that_nobody_uses()

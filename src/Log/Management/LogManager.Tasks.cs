@@ -13,6 +13,7 @@ public sealed partial class LogManager
     private const int WatchIntervalMs = 1_000;
 
     private readonly List<ITimer> _timers = [];
+    private long _retentionDueAt = long.MaxValue;
     private int _isClosed;
     private volatile bool _hasStartedLoading;
     private volatile bool _hasLoaded;
@@ -21,13 +22,23 @@ public sealed partial class LogManager
     public void Start()
     {
         AddTask(WatchIntervalMs, WatchDirectories);
-        AddTask(_options.RetentionCheckIntervalMs, () => DeleteOldSegments());
+        _retentionDueAt = TimestampAfter(Math.Min(_options.InitialTaskDelayMs, _options.RetentionCheckIntervalMs));
+        AddTask(_options.RetentionCheckIntervalMs, CheckRetention);
         AddTask(_options.FlushOffsetCheckpointIntervalMs, () => WriteRecoveryPoints());
         AddTask(_options.FlushStartOffsetCheckpointIntervalMs, () => WriteLogStartOffsets());
         AddTask(_options.HighWatermarkCheckpointIntervalMs, () => WriteHighWatermarks());
         AddTask(_options.ProducerIdExpirationCheckIntervalMs, RemoveExpiredProducers);
         Cleaner.Start();
         Mover.Start();
+    }
+
+    /// <summary>Applies retention on this thread if its periodic check is due or still running, as after a jump of the clock.</summary>
+    public void ApplyDueRetention()
+    {
+        if (_context.Time.GetTimestamp() >= Volatile.Read(ref _retentionDueAt))
+        {
+            CheckRetention();
+        }
     }
 
     /// <summary>Applies retention to all logs.</summary>
@@ -45,9 +56,6 @@ public sealed partial class LogManager
 
     /// <summary>Checkpoints the offset up to which each log is flushed.</summary>
     public void WriteRecoveryPoints() => WriteCheckpoints(directory => directory.RecoveryPoints, _options.FlushOnClose);
-
-    /// <summary>Checkpoints the log start offsets that differ from their first segment's base offset.</summary>
-    public void WriteLogStartOffsets() => WriteCheckpoints(directory => directory.LogStartOffsets, _options.FlushOnClose);
 
     /// <summary>Checkpoints the high watermarks. A stale value is harmless, because it advances again.</summary>
     public void WriteHighWatermarks() => WriteCheckpoints(directory => directory.HighWatermarks, flush: false);
@@ -217,6 +225,16 @@ public sealed partial class LogManager
         };
     }
 
+    private void CheckRetention()
+    {
+        long next = TimestampAfter(_options.RetentionCheckIntervalMs);
+        DeleteOldSegments();
+        Volatile.Write(ref _retentionDueAt, next);
+    }
+
+    private long TimestampAfter(long delayMs) =>
+        _context.Time.GetTimestamp() + (Math.Clamp(delayMs, 0, int.MaxValue) * _context.Time.TimestampFrequency / 1000);
+
     private void RemoveExpiredProducers()
     {
         foreach (PartitionLog log in Logs)
@@ -225,7 +243,7 @@ public sealed partial class LogManager
         }
     }
 
-    private void WriteCheckpoints(Func<LogDirectory, OffsetCheckpoint> checkpointOf, bool flush)
+    private void WriteCheckpoints(Func<LogDirectory, OffsetCheckpoint> checkpointOf, bool flush, Func<LogDirectory, IEnumerable<PartitionLog>>? logsIn = null)
     {
         // The metadata log is already running, but the checkpoints must keep the entries of logs that are not open yet.
         if (!_hasLoaded && (_hasStartedLoading || _logs.IsEmpty))
@@ -237,7 +255,7 @@ public sealed partial class LogManager
         {
             try
             {
-                directory.Write(checkpointOf(directory), UnopenedIn(directory), LogsIn(directory), flush);
+                directory.Write(checkpointOf(directory), UnopenedIn(directory), logsIn?.Invoke(directory) ?? LogsIn(directory), flush);
             }
             catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
             {
@@ -247,22 +265,10 @@ public sealed partial class LogManager
         }
     }
 
-    private void StoreStartOffsets(List<PartitionLog> logs)
-    {
-        foreach (LogDirectory? directory in logs.Where(log => !log.IsClosed).Select(log => DirectoryOf(log.TopicPartition)).Distinct())
-        {
-            if (directory is not { IsOnline: true })
-            {
-                throw new IOException("A log was deleted or went offline before its start offset was stored.");
-            }
-
-            directory.Write(directory.LogStartOffsets, UnopenedIn(directory), LogsIn(directory), _options.FlushOnClose);
-        }
-    }
-
     // The order is stable, so that an unchanged checkpoint is recognized.
-    private IEnumerable<PartitionLog> LogsIn(LogDirectory directory) =>
-        _logs.Where(entry => _directoryOf.GetValueOrDefault(entry.Key) == directory || Mover.IsArriving(entry.Key, directory)).Select(entry => entry.Value);
+    private IEnumerable<PartitionLog> LogsIn(LogDirectory directory) => _logs.Where(entry => IsIn(directory, entry.Key)).Select(entry => entry.Value);
+
+    private bool IsIn(LogDirectory directory, TopicPartition partition) => _directoryOf.GetValueOrDefault(partition) == directory || Mover.IsArriving(partition, directory);
 
     // The timer is restarted after each run, so runs never overlap.
     private void AddTask(long intervalMs, Action task)
