@@ -182,6 +182,15 @@ internal sealed class GroupDiagnosis(GroupEntry entry, GroupFindings findings, T
             return findings.Create("growing-lag", $"{Growing}, and it has no members.", Remedy);
         }
 
+        // The rates cover all topics, so they are only for callers who may see them all.
+        if (entry.Trend is { IsFallingBehind: true } trend && Group.IncludesAllTopics)
+        {
+            return findings.Create(
+                "growing-lag",
+                $"{Growing}. It commits {trend.CommitRate:0.#} of the {trend.ArrivalRate:0.#} records that arrive each second.",
+                "Make its consumers faster, or add consumers, up to one for each partition.");
+        }
+
         return findings.Create("growing-lag", $"{Growing}.", "Check that its consumers commit. Add consumers, or make them faster.");
     }
 }

@@ -1,3 +1,4 @@
+using Compat.Web.Console.Clients;
 using static Compat.Wire.Messages.ReportGroupsResponse;
 
 namespace Compat.Web.Console.Groups;
@@ -35,6 +36,7 @@ internal sealed class GroupEntry
     private readonly long _markMs;
     private readonly long _markLag;
     private readonly long _markProgress;
+    private readonly bool _isFarBehind;
 
     public GroupEntry(GroupReport report, GroupBacklogs backlogs, GroupEntry? before, long nowMs)
     {
@@ -62,8 +64,11 @@ internal sealed class GroupEntry
         // A group falls behind if its lag has risen, and it has not even read what was waiting at the last mark.
         long trendMs = Stall.PatienceMs(report.Offsets.MaxBy(offset => offset.MovedMs), report.Members.Count > 0 ? MemberTrendMs : TrendMs);
         bool isMarkDue = before is null || nowMs - before._markMs >= trendMs;
-        IsGrowing = before is not null && (isMarkDue ? Lag > before._markLag && progress - before._markProgress < before._markLag : before.IsGrowing && Lag >= before._markLag);
+        _isFarBehind = before is not null && (isMarkDue ? Lag > before._markLag && progress - before._markProgress < before._markLag : before._isFarBehind && Lag >= before._markLag);
         (_markMs, _markLag, _markProgress) = isMarkDue ? (nowMs, Lag ?? 0, progress) : (before!._markMs, before._markLag, before._markProgress);
+
+        LagReading reading = ReadLag(nowMs);
+        Trend = before?.Trend.After(reading) ?? new LagTrend(reading);
     }
 
     public GroupReport Report { get; }
@@ -73,7 +78,9 @@ internal sealed class GroupEntry
 
     public long? Lag { get; }
 
-    public bool IsGrowing { get; }
+    public LagTrend Trend { get; }
+
+    public bool IsGrowing => _isFarBehind || Trend.IsFallingBehind;
 
     /// <summary>Its last commit, or the last reading at which its state or lag had changed; 0 if neither is known.</summary>
     public long ChangedMs { get; }
@@ -87,4 +94,17 @@ internal sealed class GroupEntry
 
     /// <summary>Adds lags, of which each may be unknown.</summary>
     public static long? Sum(long? left, long? right) => left is null ? right : left + (right ?? 0);
+
+    /// <summary>Leaves out retry topics, whose records wait on purpose.</summary>
+    private LagReading ReadLag(long nowMs)
+    {
+        List<TopicReader> readers = Topics.FindAll(reader => !Frameworks.IsRetryTopic(reader.Topic));
+        List<OffsetReport> offsets = [.. readers.SelectMany(reader => reader.Offsets)];
+        List<int> intervals = [.. offsets.Select(offset => offset.IntervalMs).Where(intervalMs => intervalMs > 0).Order()];
+        int medianMs = intervals.ElementAtOrDefault(intervals.Count / 2);
+
+        // A client may commit any number, and Sum would throw on an overflow.
+        long committed = offsets.Aggregate(0L, (sum, offset) => unchecked(sum + offset.Offset));
+        return new LagReading(nowMs, offsets.Count, committed, readers.Sum(reader => reader.Lag ?? 0), medianMs);
+    }
 }
