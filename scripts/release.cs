@@ -1,5 +1,5 @@
-// Makes what a release publishes, in artifacts/release: an archive for each platform, the packages of the SDK's tool `compat`, the packages Compat.Testing
-// and Compat.Aspire, the packages for Python, Node, Java and Go (release-sdk.cs), and SHA256SUMS.
+// Makes what a release publishes, in artifacts/release: an archive for each platform, the packages of the SDK's tool `compat`, the packages Compat.Testing,
+// Compat.Aspire and Compat.LoadTesting, the packages for Python, Node, Java and Go (release-sdk.cs), and SHA256SUMS.
 //
 //   dotnet run scripts/release.cs                      everything
 //   dotnet run scripts/release.cs -- win-x64 any       the archives and packages of these platforms
@@ -69,9 +69,10 @@ PackLanguages([first], "--common");
 // The package that is asked for by name; it sends the SDK to the one of its platform.
 Build("Server", ["pack", "--no-build", "--output", output]);
 
-// The broker for tests, and for the app hosts of Aspire.
+// The broker for tests and for the app hosts of Aspire, and the step for load tests.
 Build("Testing", ["pack", "--output", output]);
 Build("Aspire", ["pack", "--output", output]);
+Build("LoadTesting", ["pack", "--output", output]);
 Console.WriteLine("finished the packages");
 
 foreach (string platform in platforms.Except([first]))

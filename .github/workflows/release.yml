@@ -94,7 +94,7 @@ jobs:
         run: PATH="$PWD/../../artifacts/publish/$COMPAT_PLATFORM:$PATH" go test -mod=mod
       - name: Keep only one job's copy of the common .NET packages
         if: matrix.platform != 'linux-x64'
-        run: rm artifacts/release/{compat.[0-9],Compat.Testing.,Compat.Aspire.}*nupkg
+        run: rm artifacts/release/{compat.[0-9],Compat.Testing.,Compat.Aspire.,Compat.LoadTesting.}*nupkg
       - uses: actions/upload-artifact@v7
         with:
           name: ${{ matrix.platform }}

@@ -120,7 +120,7 @@ public partial class LayerTests
         return [.. metadata.AssemblyReferences.Select(handle => metadata.GetString(metadata.GetAssemblyReference(handle).Name))];
     }
 
-    [GeneratedRegex(@"\bCompat\.((?:Wire\.Generator|Wire|Text|Operations|Checking|Platform|Security|Client|Schemas|Tools|Log|Replication|Coordination|Brokers|Images|Seeding|Web|Server|Testing|Aspire)\b[\w.]*)")]
+    [GeneratedRegex(@"\bCompat\.((?:Wire\.Generator|Wire|Text|Operations|Checking|Platform|Security|Client|Schemas|Tools|Log|Replication|Coordination|Brokers|Images|Seeding|Web|Server|Testing|Aspire|LoadTesting)\b[\w.]*)")]
     private static partial Regex NamespaceUse();
 
     [GeneratedRegex(@"^\s*namespace\s+([\w.]+)")]

@@ -28,6 +28,8 @@ internal static class Layers
         ["Checking"] = ["Wire", "Text", "Platform", "Client", "Schemas", "Operations", "Log", "Replication", "Brokers", "Testing"],
         // It starts the program and knows nothing of what is in it.
         ["Aspire"] = [],
+        // It is a client of any Kafka, and its package needs only Confluent.Kafka.
+        ["LoadTesting"] = [],
         ["Testing"] = ["Wire", "Text", "Platform", "Security", "Client", "Schemas", "Operations", "Log", "Replication", "Coordination", "Brokers", "Seeding", "Web"],
     };
 

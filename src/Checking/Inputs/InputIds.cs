@@ -1,26 +1,8 @@
 using System.Collections.Concurrent;
 using System.Text.RegularExpressions;
+using Compat.Operations.Repeating;
 
 namespace Compat.Checking.Inputs;
-
-/// <summary>The values of one input's placeholders. They are random, so that rows of earlier runs in a database match no input.</summary>
-internal sealed record Placeholders(string Id, string Uuid, string Number)
-{
-    // Ten digits that fit a 32-bit integer and are no current time in seconds.
-    private const int FirstNumber = 1_000_000_000;
-    private const int LastNumber = 1_500_000_000;
-
-    public static Placeholders Create(Random random)
-    {
-        return new($"chk{Hex(12)}", $"{Hex(8)}-{Hex(4)}-4{Hex(3)}-a{Hex(3)}-{Hex(12)}", $"{random.Next(FirstNumber, LastNumber)}");
-
-        string Hex(int digits) => random.GetHexString(digits, lowercase: true);
-    }
-
-    public string Fill(string text) => text.Replace("{id}", Id, StringComparison.Ordinal)
-        .Replace("{uuid}", Uuid, StringComparison.Ordinal)
-        .Replace("{number}", Number, StringComparison.Ordinal);
-}
 
 /// <summary>Finds the inputs whose ids a text contains, in one pass for each kind of id. Any thread may search.</summary>
 internal sealed partial class InputIds(Random random)
@@ -67,12 +49,12 @@ internal sealed partial class InputIds(Random random)
 
     private string NameOf(Match id) => _inputs.TryGetValue(id.Value, out int input) ? $"<input {input + 1}>" : id.Value;
 
-    [GeneratedRegex("chk[0-9a-f]{12}", RegexOptions.IgnoreCase)]
+    [GeneratedRegex(Placeholders.IdPattern, RegexOptions.IgnoreCase)]
     private static partial Regex Id();
 
-    [GeneratedRegex("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|[0-9a-f]{32}", RegexOptions.IgnoreCase)]
+    [GeneratedRegex(Placeholders.UuidPattern, RegexOptions.IgnoreCase)]
     private static partial Regex Uuid();
 
-    [GeneratedRegex("(?<![0-9])[0-9]{10}(?![0-9])")]
+    [GeneratedRegex(Placeholders.NumberPattern)]
     private static partial Regex Number();
 }

@@ -1,6 +1,7 @@
 using System.Text;
 using Compat.Checking.Setup;
 using Compat.Operations.Records;
+using Compat.Operations.Repeating;
 using Compat.Operations.Sending;
 using Compat.Operations.Values;
 using Compat.Platform.Processes;

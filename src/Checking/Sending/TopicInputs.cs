@@ -4,6 +4,7 @@ using Compat.Checking.Traffic;
 using Compat.Client.Cluster;
 using Compat.Client.Producing;
 using Compat.Operations.Records;
+using Compat.Operations.Repeating;
 using Compat.Platform.Processes;
 using Compat.Testing;
 using Compat.Wire;

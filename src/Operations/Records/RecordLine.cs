@@ -22,10 +22,10 @@ public sealed class RecordLine
     public long? Timestamp { get; set; }
 
     /// <summary>The key.</summary>
-    public LinePart Key { get; } = new();
+    public LinePart Key { get; private set; } = new();
 
     /// <summary>The value.</summary>
-    public LinePart Value { get; } = new();
+    public LinePart Value { get; private set; } = new();
 
     /// <summary>The headers; null if it does not mention any.</summary>
     public RecordHeader[]? Headers { get; set; }
@@ -65,6 +65,16 @@ public sealed class RecordLine
 
         static long Field(int? length) => length is { } bytes ? Varint(bytes) + bytes : 1;
         static int Varint(long value) => (int)(long.Log2((2 * value) | 1) / 7) + 1;
+    }
+
+    /// <summary>A copy that can be encoded without changing this record.</summary>
+    internal RecordLine Copy()
+    {
+        var copy = (RecordLine)MemberwiseClone();
+        copy.Key = Key.Copy();
+        copy.Value = Value.Copy();
+        copy.Headers = Headers?.ToArray();
+        return copy;
     }
 
     /// <summary>Takes the state of an exported record.</summary>
@@ -135,6 +145,8 @@ public sealed class LinePart
     internal bool IsPrinted { get; set; }
 
     internal bool IsNull => Row is null && _bytes is null;
+
+    internal LinePart Copy() => (LinePart)MemberwiseClone();
 }
 
 /// <summary>A record in the input is malformed. The message names its line.</summary>

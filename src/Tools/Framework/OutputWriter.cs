@@ -65,6 +65,17 @@ public sealed class OutputWriter(Stream stream, bool isTerminal) : IBufferWriter
         }
     }
 
+    /// <summary>Writes a line of progress, and returns the cursor to its start.</summary>
+    public void Overwrite(string text)
+    {
+        lock (_gate)
+        {
+            Write(text);
+            WriteRaw("\r"u8);
+            Flush();
+        }
+    }
+
     /// <summary>Buffers text.</summary>
     public void Write(string text)
     {

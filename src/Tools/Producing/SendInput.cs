@@ -1,6 +1,7 @@
 using System.Text;
 using Compat.Client.Producing;
 using Compat.Operations.Records;
+using Compat.Operations.Repeating;
 using Compat.Operations.Sending;
 using Compat.Schemas.Remote;
 using Compat.Schemas.Serdes;
@@ -25,6 +26,7 @@ internal sealed class SendInput
     private readonly string? _path;
     private readonly bool _isTombstone;
     private bool _canReadAgain;
+    private SampleCycle? _samples;
 
     /// <summary>The template has what the options give to every record.</summary>
     public SendInput(ToolRun run, RecordSender sender, ProducerRecord template, WriteOptions options, SendTarget target)
@@ -51,6 +53,9 @@ internal sealed class SendInput
 
     public WritePlan Plan { get; }
 
+    /// <summary>Null unless the command paces, repeats or watches a group.</summary>
+    public LoadRun? Load { get; init; }
+
     public List<string> Warnings { get; } = [];
 
     public bool IsDryRun { get; }
@@ -59,6 +64,8 @@ internal sealed class SendInput
 
     /// <summary>Whether each line of standard input is a value, which <see cref="SendLine"/> takes.</summary>
     public bool IsLines => !IsFile && _run.Arguments.Words.Count == 1 && !(_isTombstone && _template.Key is not null);
+
+    public bool Repeats => Load is { Plan.Repeats: true };
 
     private string? Name => _path == SendOptions.StandardInput ? "standard input" : _path;
 
@@ -89,7 +96,14 @@ internal sealed class SendInput
             bool isPipe = _path == SendOptions.StandardInput || file is { CanSeek: false };
             _canReadAgain = !isPipe;
             _target.IsStreamed = isPipe && !IsDryRun;
-            foreach (RecordLine record in Read(file, _warnings, cancellation).Where(Plan.Add))
+            if (Repeats)
+            {
+                UsageException.ThrowIf(isPipe || IsLines, "--count and --duration cannot repeat a pipe. Give a VALUE or --file FILE.");
+                _samples = ReadSamples(file, Load!.Plan.Keys, cancellation);
+            }
+
+            IEnumerable<RecordLine> firstPass = _samples is null ? Read(file, _warnings, cancellation) : CopyEach(_samples);
+            foreach (RecordLine record in firstPass.Where(Plan.Add))
             {
                 Take(record, _target.IsStreamed ? send : null);
             }
@@ -100,7 +114,8 @@ internal sealed class SendInput
                 return;
             }
 
-            foreach (RecordLine record in Read(Open(), _warnings, cancellation).Where(Plan.Prepare))
+            IEnumerable<RecordLine> secondPass = _samples is null ? Read(Open(), _warnings, cancellation) : Repeat(_samples);
+            foreach (RecordLine record in secondPass.Where(Plan.Prepare))
             {
                 send(_tombstones.Place(record));
             }
@@ -180,7 +195,50 @@ internal sealed class SendInput
         _ => _run.Files.OpenRead(_path),
     };
 
-    private IEnumerable<RecordLine> ReadAgain() => _canReadAgain ? Read(Open(), WriteWarnings.Silent(), _run.Interrupted) : [];
+    private IEnumerable<RecordLine> ReadAgain()
+    {
+        if (_samples is not null)
+        {
+            return CopyEach(_samples);
+        }
+
+        return _canReadAgain ? Read(Open(), WriteWarnings.Silent(), _run.Interrupted) : [];
+    }
+
+    private SampleCycle ReadSamples(Stream? file, int? keys, CancellationToken cancellation)
+    {
+        var samples = new SampleCycle(_run.Context.CreateRandom(), keys ?? SampleCycle.DefaultKeys);
+        Stream? marked = file is null ? null : samples.Mark(file, _options.File.Format);
+        foreach (RecordLine record in Read(marked, _warnings, cancellation))
+        {
+            if (record.IsVoid)
+            {
+                _warnings.Add(record.Line, WritePlan.SkippedWarning);
+                continue;
+            }
+
+            samples.Add(record);
+        }
+
+        if (samples.Count == 0)
+        {
+            throw new ToolException($$$"""{{{Name}}} has no records to repeat. Write one on each line: {"value": {"id": "{id}"}}""");
+        }
+
+        UsageException.ThrowIf(keys is not null && !samples.HasKeyPlaceholder, "--keys needs {key} in a sample, or --key '{key}'.");
+        return samples;
+    }
+
+    private static IEnumerable<RecordLine> CopyEach(SampleCycle samples) =>
+        Enumerable.Range(0, samples.Count).Select(number => samples.Copy(number));
+
+    private IEnumerable<RecordLine> Repeat(SampleCycle samples)
+    {
+        for (long number = 0; Load!.WantsMore; number++)
+        {
+            yield return samples.Copy(number);
+        }
+    }
 
     private IEnumerable<RecordLine> Read(Stream? file, WriteWarnings warnings, CancellationToken cancellation)
     {

@@ -13,7 +13,7 @@ namespace Compat.Tools.Producing;
 /// <summary>compat send: sends values, and stops with exit code 1 at the first record that fails.</summary>
 internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord template, SendInput input, CancellationTokenSource stop)
 {
-    private readonly bool _reports = (run.Out.IsTerminal && !input.IsFile) || run.IsJson;
+    private readonly bool _reports = input.Load is null && ((run.Out.IsTerminal && !input.IsFile) || run.IsJson);
     private readonly DeliveryTally _tally = new();
     private Action<Delivery>? _onDelivered;
     private long _lineNumber;
@@ -45,6 +45,7 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
             Option.Value("key-schema", "FILE", "the same for keys"),
             Option.Value("schema-type", "TYPE", "avro, json or protobuf; by default the file's ending .avsc, .json or .proto decides").Suggests("avro", "json", "protobuf"),
             .. SendOptions.DeclareForFormats(),
+            .. LoadPlan.Declare(),
             Option.Flag("dry-run", "print what would be encoded, dropped, expired or refused, and change nothing"),
             .. Connection.OwnCommandOptions(),
             Option.Output(),
@@ -59,15 +60,20 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
         ParsedArguments arguments = run.Arguments;
         ProducerRecord template = TemplateOf(arguments);
         WriteOptions options = SendOptions.Read(arguments);
+        LoadPlan? plan = LoadPlan.Read(arguments);
 
         // A person waits for this command, so it gives up sooner than Kafka's tools.
         Dictionary<string, string> properties = run.OwnCommandProperties();
         properties.TryAdd("client.id", "compat-send");
         properties.TryAdd("max.block.ms", "10000");
         properties.TryAdd("delivery.timeout.ms", "30000");
+        UsageException.ThrowIf(
+            plan?.Group is not null && new ProducerSettings(properties).Options.Acks == 0,
+            "--wait-for-group needs the offsets of the records, and acks=0 returns none. Use acks=1 or acks=all.");
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(run.Interrupted);
         RecordSender sender = await RecordSender.CreateAsync(run, properties, template.Topic);
-        var input = new SendInput(run, sender, template, options, new SendTarget(run, properties, options, sender));
+        await using LoadRun? load = plan is null ? null : new LoadRun(run, plan, sender, stop);
+        var input = new SendInput(run, sender, template, options, new SendTarget(run, properties, options, sender)) { Load = load };
         return await new SendTool(run, sender, template, input, stop).SendAllAsync();
     }
 
@@ -102,7 +108,7 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
         try
         {
             await sender.Client.ConnectAsync(run.Interrupted);
-            await (input.IsLines ? SendLinesAsync() : SendRecordsAsync());
+            await (input.IsLines && !input.Repeats ? SendLinesAsync() : SendRecordsAsync());
         }
         catch (OperationCanceledException)
         {
@@ -126,6 +132,10 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
             {
                 PrintPlan();
             }
+            else if (input.Load is not null)
+            {
+                return await input.Load.FinishAsync(sendFailure: null);
+            }
             else if (input.IsFile && run.Out.IsTerminal && !run.IsJson)
             {
                 run.Out.WriteLine($"Sent {_read} record(s) to {template.Topic}");
@@ -138,6 +148,11 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
         if (_tally.InDoubt > 0)
         {
             count += $" Another {_tally.InDoubt} got no confirmation and may be stored too.";
+        }
+
+        if (input.Load is not null)
+        {
+            return await input.Load.FinishAsync($"{_failure?.Message.TrimEnd('.') ?? "interrupted"}. {count}");
         }
 
         if (run.Interrupted.IsCancellationRequested)
@@ -153,7 +168,7 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
         var sending = new Lock();
 
         // After a failure, the remaining arguments are still counted.
-        CancellationToken stopped = input.IsFile ? stop.Token : run.Interrupted;
+        CancellationToken stopped = input.IsFile || input.Load is not null ? stop.Token : run.Interrupted;
         try
         {
             // A read from a pipe blocks and cannot be cancelled, so it gets a thread that may be left behind.
@@ -210,11 +225,14 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
     private void PrintPlan()
     {
         WritePlan plan = input.Plan;
-        string[] sentences = [$"Send {WritePlan.Counted(plan.Count, "record")} to {template.Topic}.", .. plan.Describe()];
+        long? count = input.Repeats ? input.Load!.Plan.PlannedRecords : plan.Count;
+        string amount = count is { } known ? WritePlan.Counted(known, "record") : $"records for {input.Load!.Plan.Duration} s";
+        string source = input.Repeats ? $", as copies of {WritePlan.Counted(plan.Count, "sample")}" : "";
+        string[] sentences = [$"Send {amount} to {template.Topic}{source}.", .. plan.Describe()];
         run.Print($"{string.Join('\n', sentences)}\nThis is a dry run. Nothing was sent.", new()
         {
             ["topic"] = template.Topic,
-            ["count"] = plan.Count,
+            ["count"] = count,
             ["skipped"] = plan.Skipped,
             ["plan"] = string.Join(' ', sentences),
             ["warnings"] = input.Warnings,
@@ -223,6 +241,7 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
 
     private Task SendAsync(in ProducerRecord record)
     {
+        input.Load?.WaitForTurnAsync().GetAwaiter().GetResult();
         _read++;
         return _failure is null ? sender.SendAsync(record, _onDelivered!) : Task.CompletedTask;
     }
@@ -246,6 +265,7 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
             return;
         }
 
+        input.Load?.Acknowledge(delivery);
         if (_reports)
         {
             (string topic, int partition) = (delivery.Partition.Topic, delivery.Partition.Partition);

@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using Compat.Checking.Inputs;
 using Compat.Checking.Setup;
+using Compat.Operations.Repeating;
 
 namespace Compat.Checking.Tests.Inputs;
 

@@ -14,11 +14,13 @@ public sealed record LoadOptions
     private static readonly string[] ReservedSettings = ["bootstrap.servers", "metadata.broker.list", "group.id", "transactional.id"];
 
     public static string Help { get; } = $"""
-        Load tests of a Kafka broker with NBomber.
+        Load tests of a Kafka broker or application with NBomber.
 
-          --scenario NAME[,NAME]     scenarios to run, one after the other (default: all)
+          --scenario NAME[,NAME]     scenarios to run, one after the other (default: all but application)
           --bootstrap-server LIST    HOST:PORT of the brokers (default: brokers in this process)
           --setting NAME=VALUE       a librdkafka setting for all clients; repeatable
+          --input FILE               application: sample records with an id; the file's name is the topic
+          --output TOPIC             application: the topic in which the ids appear
           --rate N                   records a second (default: 200)
           --duration SECONDS         length of each scenario (default: 10)
           --size BYTES               size of a record (default: 256)
@@ -30,7 +32,7 @@ public sealed record LoadOptions
           --report-folder FOLDER     each run adds a subfolder (default: artifacts/nbomber)
 
         Scenarios:
-        {string.Join('\n', LoadScenario.All.Select(scenario => $"  {scenario.Name,-16} {scenario.Description} (p99 up to {scenario.MaxP99Ms} ms)"))}
+        {string.Join('\n', LoadScenario.Selectable.Select(scenario => $"  {scenario.Name,-16} {scenario.Description} (p99 up to {scenario.MaxP99Ms} ms)"))}
 
         Exit codes: 0 passed, 1 threshold missed or check failed, 2 bad options, 3 brokers unavailable.
         """;
@@ -42,6 +44,10 @@ public sealed record LoadOptions
     public string? BootstrapServers { get; init; }
 
     public IReadOnlyList<KeyValuePair<string, string>> ClientSettings { get; init; } = [];
+
+    public ApplicationSamples? Samples { get; init; }
+
+    public string? OutputTopic { get; init; }
 
     /// <summary>Records a second.</summary>
     public int Rate { get; init; } = 200;
@@ -80,6 +86,8 @@ public sealed record LoadOptions
                 "--scenario" => options with { Scenarios = [.. options.Scenarios.Union(Text().Split(',').Select(FindScenario))] },
                 "--bootstrap-server" => options with { BootstrapServers = Text() },
                 "--setting" => options with { ClientSettings = [.. options.ClientSettings, ParseSetting(Text())] },
+                "--input" => options with { Samples = new ApplicationSamples(Text()) },
+                "--output" => options with { OutputTopic = Text() },
                 "--rate" => options with { Rate = Integer(1, 100_000) },
 
                 // A ramp sends nothing in its first second.
@@ -118,6 +126,17 @@ public sealed record LoadOptions
             throw Invalid($"{scenario.Name} needs the in-process cluster, because it controls the brokers. Run it without --bootstrap-server.");
         }
 
+        bool loadsApplication = Scenarios.Contains(LoadScenario.Application);
+        if (loadsApplication && (BootstrapServers is null || Samples is null || OutputTopic is null))
+        {
+            throw Invalid("application needs --bootstrap-server, --input and --output, and your application must be running.");
+        }
+
+        if (!loadsApplication && (Samples is not null || OutputTopic is not null))
+        {
+            throw Invalid("--input and --output need --scenario application.");
+        }
+
         if (PlannedRecords > MaxRecords)
         {
             throw Invalid($"A scenario can send {MaxRecords} records, not {PlannedRecords}. Lower --rate or --duration.");
@@ -130,8 +149,8 @@ public sealed record LoadOptions
     }
 
     private static LoadScenario FindScenario(string name) =>
-        LoadScenario.All.FirstOrDefault(scenario => scenario.Name == name)
-        ?? throw Invalid($"Unknown scenario '{name}'. The scenarios are {string.Join(", ", LoadScenario.All.Select(scenario => scenario.Name))}.");
+        LoadScenario.Selectable.FirstOrDefault(scenario => scenario.Name == name)
+        ?? throw Invalid($"Unknown scenario '{name}'. The scenarios are {string.Join(", ", LoadScenario.Selectable.Select(scenario => scenario.Name))}.");
 
     private static KeyValuePair<string, string> ParseSetting(string text) => text.Split('=', 2) switch
     {

@@ -3,6 +3,7 @@ namespace Compat.Load.Workloads;
 /// <summary>A workload, the shape of its load and its default threshold.</summary>
 public sealed record LoadScenario(string Name, string Description, Func<LoadTarget, LoadOptions, Workload> Create)
 {
+    /// <summary>The scenarios that measure the brokers. They run by default.</summary>
     public static IReadOnlyList<LoadScenario> All { get; } =
     [
         new("produce-fixed", "produce at a fixed rate", (target, options) => new ProduceWorkload(target, options)),
@@ -21,6 +22,12 @@ public sealed record LoadScenario(string Name, string Description, Func<LoadTarg
             MaxP99Ms = 15_000,
         },
     ];
+
+    /// <summary>It uses the user's topics, and runs only when it is named.</summary>
+    public static LoadScenario Application { get; } =
+        new("application", "time from an input of your application to its output", (target, options) => new ApplicationWorkload(target, options));
+
+    public static IReadOnlyList<LoadScenario> Selectable { get; } = [.. All, Application];
 
     /// <summary>Whether the rate rises from 0 to its value during the run.</summary>
     public bool Ramps { get; init; }

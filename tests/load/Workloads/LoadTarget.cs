@@ -41,7 +41,12 @@ public sealed class LoadTarget : IAsyncDisposable
         var target = new LoadTarget(scenario, options, kafka);
         try
         {
-            await target.CreateTopicAsync();
+            int brokers = target.Connect();
+            if (scenario != LoadScenario.Application)
+            {
+                await target.CreateTopicAsync(brokers);
+            }
+
             return target;
         }
         catch
@@ -100,10 +105,16 @@ public sealed class LoadTarget : IAsyncDisposable
         }
     }
 
-    private async Task CreateTopicAsync()
+    /// <summary>Returns the number of brokers.</summary>
+    private int Connect()
     {
         _admin = Build(new AdminClientBuilder(Configure(new AdminClientConfig())).SetLogHandler(IgnoreLog).SetErrorHandler(KeepError).Build);
-        int replicas = Math.Min(3, CountBrokers(_admin));
+        return CountBrokers(_admin);
+    }
+
+    private async Task CreateTopicAsync(int brokers)
+    {
+        int replicas = Math.Min(3, brokers);
         var topic = new TopicSpecification
         {
             Name = Topic,
@@ -111,7 +122,7 @@ public sealed class LoadTarget : IAsyncDisposable
             ReplicationFactor = (short)replicas,
             Configs = new() { ["min.insync.replicas"] = replicas == 3 ? "2" : "1" },
         };
-        await _admin.CreateTopicsAsync([topic], new CreateTopicsOptions { RequestTimeout = _options.Timeout });
+        await _admin!.CreateTopicsAsync([topic], new CreateTopicsOptions { RequestTimeout = _options.Timeout });
         _hasTopic = true;
     }
 
@@ -130,7 +141,7 @@ public sealed class LoadTarget : IAsyncDisposable
         }
     }
 
-    private T Configure<T>(T config)
+    internal T Configure<T>(T config)
         where T : ClientConfig
     {
         config.BootstrapServers = BootstrapServers;
@@ -155,7 +166,7 @@ public sealed class LoadTarget : IAsyncDisposable
     }
 
     /// <summary>librdkafka would write into NBomber's live table, and each kind of client warns about the settings of the other kinds.</summary>
-    private static void IgnoreLog(IClient client, LogMessage message)
+    internal static void IgnoreLog(IClient client, LogMessage message)
     {
     }
 

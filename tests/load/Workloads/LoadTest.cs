@@ -61,7 +61,7 @@ public static class LoadTest
 
             results.WriteLine(
                 $"{(violations.Length == 0 ? "PASSED" : "FAILED")} {scenario.Name}: ok {summary.Ok}, failed {summary.Failed}, RPS {summary.Rps}, p50 {summary.P50Ms} ms, p99 {summary.P99Ms} ms");
-            foreach (string line in violations.DefaultIfEmpty($"{workload.Ledger.Acknowledged} acknowledged records, warm-up included, arrived exactly once"))
+            foreach (string line in violations.Append(workload.Describe(hasPassed: violations.Length == 0)).OfType<string>())
             {
                 results.WriteLine($"  {line}");
             }

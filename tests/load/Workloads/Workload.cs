@@ -6,7 +6,7 @@ namespace Compat.Load.Workloads;
 
 /// <summary>
 /// The Kafka side of a scenario: its clients, the step that NBomber repeats, and the checks after the run. Each record begins with its id in the
-/// <see cref="Ledger"/>, so every workload ends with the exactly-once check.
+/// <see cref="Ledger"/>, so every workload with a topic of its own ends with the exactly-once check.
 /// </summary>
 public abstract class Workload(LoadTarget target, LoadOptions options) : IAsyncDisposable
 {
@@ -22,11 +22,13 @@ public abstract class Workload(LoadTarget target, LoadOptions options) : IAsyncD
 
     protected LoadOptions Options { get; } = options;
 
-    /// <summary>Creates the clients and runs a step for each partition, so that the measurement includes no connection setup.</summary>
+    protected virtual int WarmUpSteps => LoadTarget.Partitions;
+
+    /// <summary>Creates the clients and runs a few steps, so that the measurement includes no connection setup.</summary>
     public async Task StartAsync()
     {
         await ConnectAsync();
-        await Task.WhenAll(Enumerable.Range(0, LoadTarget.Partitions).Select(_ => ExecuteAsync()));
+        await Task.WhenAll(Enumerable.Range(0, WarmUpSteps).Select(_ => ExecuteAsync()));
     }
 
     /// <summary>Runs one step. Steps run concurrently.</summary>
@@ -59,8 +61,7 @@ public abstract class Workload(LoadTarget target, LoadOptions options) : IAsyncD
         try
         {
             violations.AddRange(await CheckScenarioAsync());
-            await WriteEndMarkersAsync();
-            violations.AddRange(Ledger.Check(ReadIds()));
+            violations.AddRange(await CheckRecordsAsync());
         }
         catch (Exception exception) when (exception is KafkaException or TimeoutException)
         {
@@ -69,6 +70,10 @@ public abstract class Workload(LoadTarget target, LoadOptions options) : IAsyncD
 
         return violations;
     }
+
+    /// <summary>What became of the records, after the checks; null if the violations say it all.</summary>
+    public virtual string? Describe(bool hasPassed) =>
+        hasPassed ? $"{Ledger.Acknowledged} acknowledged records, warm-up included, arrived exactly once" : null;
 
     public async ValueTask DisposeAsync()
     {
@@ -91,6 +96,13 @@ public abstract class Workload(LoadTarget target, LoadOptions options) : IAsyncD
 
     /// <summary>The violations of the checks that this workload has in addition to the exactly-once check.</summary>
     protected virtual Task<IReadOnlyList<string>> CheckScenarioAsync() => Task.FromResult<IReadOnlyList<string>>([]);
+
+    /// <summary>The exactly-once check. It writes end markers, so a workload on the user's topics replaces it.</summary>
+    protected virtual async Task<IReadOnlyList<string>> CheckRecordsAsync()
+    {
+        await WriteEndMarkersAsync();
+        return [.. Ledger.Check(ReadIds())];
+    }
 
     /// <summary>Disposes of a client together with the workload.</summary>
     protected T Own<T>(T client)

@@ -1,0 +1,122 @@
+using System.Text;
+using Compat.Operations.Records;
+using Compat.Operations.States;
+using Compat.Wire.Records;
+
+namespace Compat.Operations.Repeating;
+
+/// <summary>
+/// Makes any number of copies of sample records, with new values for their placeholders. The file is parsed once, with a random marker in
+/// place of each placeholder, so <c>{number}</c> needs no quotes in JSON. After the last <see cref="Add"/>, any thread may use it.
+/// </summary>
+public sealed class SampleCycle
+{
+    /// <summary>The number of values of <c>{key}</c>, unless the user chooses it.</summary>
+    public const int DefaultKeys = 100;
+
+    private const int MaxFileMiB = 1;
+
+    private readonly Random _random;
+    private readonly IdSequence _ids;
+    private readonly List<Sample> _samples = [];
+    private readonly HashSet<Placeholder> _used = [];
+    private Placeholders _markers;
+
+    /// <summary>Starts without samples. <c>{key}</c> counts from 1 to <paramref name="keys"/>.</summary>
+    public SampleCycle(Random random, int keys)
+    {
+        _random = random;
+        _ids = new IdSequence(Placeholders.Create(random), keys);
+        _markers = Placeholders.Create(random);
+    }
+
+    /// <summary>The number of samples.</summary>
+    public int Count => _samples.Count;
+
+    /// <summary>Whether a sample has <c>{key}</c>.</summary>
+    public bool HasKeyPlaceholder => _used.Contains(Placeholder.Key);
+
+    /// <summary>The line of the first sample whose copies have no id; null if all have one.</summary>
+    public long? LineWithoutId => _samples.Find(sample => sample.Slots.All(slot => slot == Placeholder.Key))?.Record.Line;
+
+    private string KeyMarker => $"20{_markers.Number[2..]}";
+
+    private string[] Markers => [_markers.Id, _markers.Uuid, _markers.Number, KeyMarker];
+
+    /// <summary>Reads and closes a sample file. Parse the result, and pass its records to <see cref="Add"/>.</summary>
+    /// <exception cref="IOException">The file is unreadable or too large.</exception>
+    public Stream Mark(Stream file, RecordFormat format)
+    {
+        string text = ReadAll(file, format);
+        while (Array.Exists(Markers, text.Contains))
+        {
+            _markers = Placeholders.Create(_random);
+        }
+
+        return new MemoryStream(Encoding.Latin1.GetBytes(Mark(text)));
+    }
+
+    /// <summary>Adds a sample.</summary>
+    /// <exception cref="LineException">Its partition is a placeholder.</exception>
+    public void Add(RecordLine record)
+    {
+        if (Markers.Contains($"{record.Partition}"))
+        {
+            throw new LineException(record.Line, "The partition cannot be a placeholder. Leave it out, and put {key} into the key.");
+        }
+
+        SampleText?[] headers = Array.ConvertAll(record.Headers ?? [], header => Split(header.Value));
+        var sample = new Sample(record, Split(record.Key.Bytes), Split(record.Value.Bytes), headers);
+        _samples.Add(sample);
+        _used.UnionWith(sample.Slots);
+    }
+
+    /// <summary>The copy with a number, from 0. Copies use the samples in turn, and have no timestamp.</summary>
+    public RecordLine Copy(long number)
+    {
+        Sample sample = _samples[(int)(number % Count)];
+        RecordLine copy = sample.Record.Copy();
+        copy.Timestamp = null;
+        copy.Key.Bytes = sample.Key?.Fill(_ids, number);
+        copy.Value.Bytes = sample.Value?.Fill(_ids, number);
+        for (int i = 0; i < sample.Headers.Length; i++)
+        {
+            copy.Headers![i] = new RecordHeader(copy.Headers[i].Key, sample.Headers[i]?.Fill(_ids, number));
+        }
+
+        return copy;
+    }
+
+    /// <summary>The numbers of the copies whose ids a text contains. The caller must ignore numbers that it has not sent.</summary>
+    public IEnumerable<long> FindIn(string text) => _used.SelectMany(placeholder => _ids.FindIn(text, placeholder));
+
+    private static string ReadAll(Stream file, RecordFormat format)
+    {
+        bool isBinary = format == RecordFormat.Whole;
+        using Stream unpacked = isBinary ? file : Unpacked.Open(file);
+        using Stream content = isBinary ? unpacked : new MarkedTextStream(unpacked, InputKind.Text);
+        byte[] bytes = new byte[(MaxFileMiB << 20) + 1];
+        try
+        {
+            int length = content.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false);
+            return length < bytes.Length
+                ? Encoding.Latin1.GetString(bytes, 0, length)
+                : throw new IOException($"A file to repeat may have at most {MaxFileMiB} MiB. Use fewer samples.");
+        }
+        catch (InvalidDataException e)
+        {
+            throw new IOException(e.Message, e);
+        }
+    }
+
+    private string Mark(string text) => _markers.Fill(text).Replace("{key}", KeyMarker, StringComparison.Ordinal);
+
+    // Values from the command line are not marked yet.
+    private SampleText? Split(ReadOnlyMemory<byte>? bytes) =>
+        bytes is { } given ? new SampleText(Mark(Encoding.Latin1.GetString(given.Span)), Markers) : null;
+
+    private sealed record Sample(RecordLine Record, SampleText? Key, SampleText? Value, SampleText?[] Headers)
+    {
+        public IEnumerable<Placeholder> Slots => Headers.Append(Key).Append(Value).SelectMany(text => text?.Slots ?? []);
+    }
+}

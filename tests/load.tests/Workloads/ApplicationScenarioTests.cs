@@ -1,0 +1,68 @@
+using System.Text;
+using Compat.Load.Workloads;
+using Compat.Testing;
+using Confluent.Kafka;
+
+namespace Compat.Load.Tests.Workloads;
+
+public class ApplicationScenarioTests : LoadTestFixture
+{
+    private const string Samples = """
+        {"value": {"id": "{id}"}}
+        {"value": {"id": "{uuid}"}}
+        {"value": {"id": {number}, "again": "{id}"}}
+        """;
+
+    [Theory]
+    [InlineData(true, "21 received, 0 missing, 0 late, 0 repeated")]
+    [InlineData(false, "0 received, 21 missing")]
+    public async Task Outputs_decide_and_the_topics_gain_only_samples(bool answers, string counts)
+    {
+        await using TestKafka kafka = await TestKafka.StartAsync();
+        await kafka.CreateTopicAsync("orders");
+        await kafka.CreateTopicAsync("invoices");
+        int outputs = answers ? Steps + 1 : 0;
+        Task application = Task.Factory.StartNew(
+            () => Answer(kafka.BootstrapServers, outputs), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+
+        string options = $"--bootstrap-server {kafka.BootstrapServers} --output invoices --timeout {(answers ? 60 : 3)}";
+        await RunAsync(answers ? ExitCode.Passed : ExitCode.Failed, Samples, options);
+
+        await application;
+        Assert.Contains(counts, Output);
+        Assert.Equal((Steps + 1, outputs), (kafka.EndOf("orders"), kafka.EndOf("invoices")));
+    }
+
+    [Theory]
+    [InlineData("", "The file has no records")]
+    [InlineData("{\"value\": \"{id}\"}\n{\"value\": \"{key}\"}", "Line 2: The record has no id")]
+    [InlineData(Samples, "application needs --bootstrap-server, --input and --output")]
+    public async Task Unusable_input_is_refused_before_any_connection(string samples, string message)
+    {
+        await RunAsync(ExitCode.BadOptions, samples, "--output invoices");
+
+        Assert.Contains(message, Error);
+    }
+
+    private static void Answer(string servers, int count)
+    {
+        using var consumer = new ConsumerBuilder<Ignore, string>(new ConsumerConfig { BootstrapServers = servers, GroupId = "app" }).Build();
+        using var producer = new ProducerBuilder<Null, Null>(new ProducerConfig { BootstrapServers = servers }).Build();
+        consumer.Assign(new TopicPartitionOffset("orders", 0, Offset.Beginning));
+        for (int i = 0; i < count; i++)
+        {
+            string order = consumer.Consume(TimeSpan.FromMinutes(2)).Message.Value.ToUpperInvariant();
+            producer.Produce("invoices", new() { Headers = [new Header("order", Encoding.UTF8.GetBytes(order))] });
+        }
+
+        producer.Flush(Eventually.Patience);
+    }
+
+    private async Task RunAsync(ExitCode expected, string samples, string options)
+    {
+        using var directory = new TemporaryDirectory();
+        string path = Path.Combine(directory.Path, "orders.jsonl");
+        File.WriteAllText(path, samples);
+        await AssertRunAsync(expected, $"--scenario application --input {path} {options}", StepAsync);
+    }
+}

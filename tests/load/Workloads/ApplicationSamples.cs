@@ -1,0 +1,81 @@
+using System.Text;
+using Compat.Operations.Records;
+using Compat.Operations.Repeating;
+using Compat.Schemas.Serdes;
+using Compat.Text.Times;
+using Confluent.Kafka;
+
+namespace Compat.Load.Workloads;
+
+/// <summary>The sample file of <c>--input</c>, as numbered records for Confluent.Kafka.</summary>
+public sealed class ApplicationSamples
+{
+    private readonly SampleCycle _cycle = new(Random.Shared, SampleCycle.DefaultKeys);
+    private readonly List<Partition> _partitions = [];
+
+    /// <exception cref="LoadException">The file is not usable.</exception>
+    public ApplicationSamples(string path)
+    {
+        try
+        {
+            var options = new RecordFileOptions(RecordFiles.FormatOfFile(path)) { Spell = (_, _) => """lines like {"key": ..., "value": ...}""" };
+            var times = new TimeText(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+            using Stream text = _cycle.Mark(File.OpenRead(path), options.Format);
+            List<RecordLine> records = [.. RecordFiles.Read(text, options, times).Where(record => !record.IsVoid)];
+            if (records.Count == 0)
+            {
+                throw new IOException("""The file has no records. Write one on each line: {"value": {"id": "{id}"}}""");
+            }
+
+            Topic = records[0].Topic ?? Path.GetFileNameWithoutExtension(RecordFiles.WithoutCompression(path));
+            records.ForEach(Add);
+            if (_cycle.LineWithoutId is { } line)
+            {
+                throw new LineException(line, "The record has no id, so its output cannot be recognized. "
+                    + "Put {id}, {uuid} or {number} into a field that the application copies to its output.");
+            }
+        }
+        catch (Exception exception) when (exception is LineException or IOException or UnauthorizedAccessException)
+        {
+            throw new LoadException(ExitCode.BadOptions, $"--input {path}: {exception.Message}");
+        }
+    }
+
+    /// <summary>The topic that the samples name, or else the file's name.</summary>
+    public string Topic { get; }
+
+    public Partition PartitionOf(long number) => _partitions[(int)(number % _partitions.Count)];
+
+    public Message<byte[]?, byte[]?> Create(long number)
+    {
+        RecordLine copy = _cycle.Copy(number);
+        var headers = new Headers();
+        Array.ForEach(copy.Headers ?? [], header => headers.Add(header.Key, header.Value?.ToArray()));
+        return new() { Key = copy.Key.Bytes?.ToArray(), Value = copy.Value.Bytes?.ToArray(), Headers = headers };
+    }
+
+    /// <summary>The numbers of the inputs whose ids are in the key, the value or a header of an output.</summary>
+    public IEnumerable<long> FindIn(Message<byte[]?, byte[]?> output)
+    {
+        byte[]?[] parts = [output.Key, output.Value, .. (output.Headers ?? []).Select(header => header.GetValueBytes())];
+        return parts.OfType<byte[]>().SelectMany(part => _cycle.FindIn(Encoding.Latin1.GetString(part)));
+    }
+
+    private static bool IsText(LinePart part) => part is { Subject: null, SchemaId: null, Format: PayloadFormat.Auto or PayloadFormat.Text };
+
+    private void Add(RecordLine record)
+    {
+        if ((record.Topic ?? Topic) != Topic)
+        {
+            throw new LineException(record.Line, $"The samples are for both {Topic} and {record.Topic}. Keep those of one topic.");
+        }
+
+        if (!IsText(record.Key) || !IsText(record.Value))
+        {
+            throw new LineException(record.Line, "The scenario sends only JSON and text. Use Compat.LoadTesting with your serializers.");
+        }
+
+        _cycle.Add(record);
+        _partitions.Add(record.Partition ?? Partition.Any);
+    }
+}
