@@ -40,7 +40,7 @@ public sealed class LoadVerdictTests
 
         Assert.EndsWith("A lag of 3000 remains in partition 1.", report.Failures().First().Message);
         Assert.Equal(1, report.ToJson()["slowestPartition"]);
-        Assert.Equal(true, report.ToJson()["lagGrew"]);
+        Assert.True((bool?)report.ToJson()["lagGrew"]);
     }
 
     [Fact]

@@ -25,7 +25,7 @@ public class ApplicationScenarioTests : LoadTestFixture
         Task application = Task.Factory.StartNew(
             () => Answer(kafka.BootstrapServers, outputs), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
-        string options = $"--bootstrap-server {kafka.BootstrapServers} --output invoices --timeout {(answers ? 60 : 3)}";
+        string options = $"--bootstrap-server {kafka.BootstrapServers} --output invoices --timeout {(answers ? 60 : 10)}";
         await RunAsync(answers ? ExitCode.Passed : ExitCode.Failed, Samples, options);
 
         await application;
