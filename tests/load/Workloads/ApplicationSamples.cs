@@ -1,6 +1,7 @@
 using System.Text;
 using Compat.Operations.Records;
 using Compat.Operations.Repeating;
+using Compat.Platform.Processes;
 using Compat.Schemas.Serdes;
 using Compat.Text.Times;
 using Confluent.Kafka;
@@ -10,7 +11,8 @@ namespace Compat.Load.Workloads;
 /// <summary>The sample file of <c>--input</c>, as numbered records for Confluent.Kafka.</summary>
 public sealed class ApplicationSamples
 {
-    private readonly SampleCycle _cycle = new(Random.Shared, SampleCycle.DefaultKeys);
+    // Ids must differ between runs, or outputs of an earlier run would match.
+    private readonly SampleCycle _cycle = new(HostMachine.CreateRandom(), SampleCycle.DefaultKeys);
     private readonly List<Partition> _partitions = [];
 
     /// <exception cref="LoadException">The file is not usable.</exception>
