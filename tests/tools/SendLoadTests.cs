@@ -78,7 +78,7 @@ public sealed class SendLoadTests(SharedKafka shared)
         call.Interrupt();
 
         ToolResult result = await sending;
-        Assert.NotEqual(0, result.ExitCode);
+        Assert.Equal(130, result.ExitCode);
         Assert.StartsWith("Sent 1 record to", result.Out);
     }
 

@@ -8,6 +8,7 @@ public class PublicApiTests
     [Theory]
     [InlineData("Testing")]
     [InlineData("Aspire")]
+    [InlineData("LoadTesting")]
     public void No_shipped_member_is_marked_as_removed(string project) =>
         Assert.DoesNotContain("*REMOVED*", File.ReadAllText(Path.Combine(Paths.Repository, "src", project, "PublicAPI.Unshipped.txt")));
 
