@@ -93,7 +93,8 @@ public partial class LayerTests
         foreach (string path in Repository.Files.Where(path => path.EndsWith(".cs", StringComparison.Ordinal)
             || path.EndsWith(".csproj", StringComparison.Ordinal) || path.EndsWith(".props", StringComparison.Ordinal)))
         {
-            if (path.StartsWith("tests/architecture/", StringComparison.Ordinal))
+            // The script opens only the private copies of third-party libraries.
+            if (path.StartsWith("tests/architecture/", StringComparison.Ordinal) || path == "scripts/isolate.cs")
             {
                 continue;
             }
@@ -120,7 +121,7 @@ public partial class LayerTests
         return [.. metadata.AssemblyReferences.Select(handle => metadata.GetString(metadata.GetAssemblyReference(handle).Name))];
     }
 
-    [GeneratedRegex(@"\bCompat\.((?:Wire\.Generator|Wire|Text|Operations|Checking|Platform|Security|Client|Schemas|Tools|Log|Replication|Coordination|Brokers|Images|Seeding|Web|Server|Testing|Aspire)\b[\w.]*)")]
+    [GeneratedRegex(@"\bCompat\.((?:Wire\.Generator|Wire|Text|Operations|Checking|Platform|Security|Client|Schemas|Tools|Log|Replication|Coordination|Brokers|Images|Seeding|Web|Server|Testing|Aspire|LoadTesting)\b[\w.]*)")]
     private static partial Regex NamespaceUse();
 
     [GeneratedRegex(@"^\s*namespace\s+([\w.]+)")]
