@@ -3,6 +3,7 @@ using Compat.Checking.Reports;
 using Compat.Checking.Running;
 using Compat.Checking.Scenarios;
 using Compat.Checking.Setup;
+using Compat.Operations.Repeating;
 using Compat.Platform.Processes;
 
 namespace Compat.Checking;

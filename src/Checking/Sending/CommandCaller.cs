@@ -1,6 +1,6 @@
 using Compat.Checking.Applications;
-using Compat.Checking.Inputs;
 using Compat.Operations.Records;
+using Compat.Operations.Repeating;
 using Compat.Platform.Files;
 using Compat.Platform.Processes;
 

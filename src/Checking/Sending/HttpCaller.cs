@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using Compat.Checking.Inputs;
 using Compat.Checking.Setup;
 using Compat.Operations.Records;
+using Compat.Operations.Repeating;
 using Compat.Wire.Records;
 
 namespace Compat.Checking.Sending;

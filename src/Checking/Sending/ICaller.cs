@@ -1,5 +1,5 @@
-using Compat.Checking.Inputs;
 using Compat.Operations.Records;
+using Compat.Operations.Repeating;
 
 namespace Compat.Checking.Sending;
 

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Compat.Checking.Inputs;
 using Compat.Operations.Records;
+using Compat.Operations.Repeating;
 using Compat.Wire.Records;
 
 namespace Compat.Checking.Sending;

@@ -3,6 +3,7 @@ using Compat.Checking.Histories;
 using Compat.Checking.Inputs;
 using Compat.Checking.Setup;
 using Compat.Operations.Records;
+using Compat.Operations.Repeating;
 using Compat.Platform.Processes;
 
 namespace Compat.Checking.Sending;
