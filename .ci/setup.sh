@@ -2,7 +2,7 @@
 # shellcheck shell=bash
 
 readonly packages=(
-    kcat python3-confluent-kafka python3-kafka python3-crc32c python3-lz4 python3-snappy python3-zstandard
+    kcat python3-confluent-kafka python3-kafka python3-crc32c python3-lz4 python3-snappy python3-zstandard python3-botocore
     golang-go golang-github-shopify-sarama-dev gcc libc6-dev libzstd-dev clang
     gcc-aarch64-linux-gnu libc6-dev-arm64-cross qemu-user wine
     buildah debootstrap dnsmasq-base iproute2 iptables shellcheck

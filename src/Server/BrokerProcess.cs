@@ -175,7 +175,9 @@ internal static class BrokerProcess
     }
 
     private static SecureStart? SecureOf(CommandLine line) =>
-        SecureUsers.Read(line, HostMachine.ReadEnvironment()) is { Count: > 0 } users ? new SecureStart(users, new SettingFiles(), HostMachine.Time) : null;
+        SecureUsers.Read(line, HostMachine.ReadEnvironment()) is { Count: > 0 } users
+            ? new SecureStart(users, new SettingFiles(), HostMachine.Time) { HasAwsIam = line.HasAwsIam }
+            : null;
 
     private static IReadOnlyList<Broker> CreateBrokers(
         IReadOnlyList<BrokerConfig> configs, ImageSettings image, ContainerStart? container, StartGate? gate, bool isEphemeral,

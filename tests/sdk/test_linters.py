@@ -8,6 +8,7 @@ from pathlib import Path
 from workspace import HERE, JUNIT, NODE_MODULES, QUICK_JVM, ROOT, SPRING, conda_tool
 
 PYTHON = ["sdk/python", "samples/python", *HERE.glob("*.py"), "tests/sdk/python", *ROOT.glob("scripts/*.py")]
+PYTHON += ROOT.glob("tests/security/Iam/*.py")
 RELEASED = HERE / "released"
 
 

@@ -86,6 +86,9 @@ public sealed record BrokerOptions
     /// <summary>The clock of the group coordinator, whose timers a test may delay; null for <see cref="Time"/>.</summary>
     internal TimeProvider? GroupTime { get; init; }
 
+    /// <summary>The clock that clients sign their logins with, which a test does not advance; null for <see cref="Time"/>.</summary>
+    internal TimeProvider? ClientTime { get; init; }
+
     /// <summary>Creates an additional observer of client requests; null for none.</summary>
     internal Func<BrokerParts, IRequestObserver>? ObserveRequests { get; init; }
 

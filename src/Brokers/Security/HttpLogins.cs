@@ -35,8 +35,8 @@ public sealed class HttpLogins
     /// <summary>Whether some user can log in with Basic credentials.</summary>
     public bool TakesPasswords => _sasl().Find("PLAIN") is not null || (TakesScram && _sasl().ScramUsers.Count > 0);
 
-    /// <summary>Whether the listener has OAUTHBEARER.</summary>
-    public bool TakesTokens => _sasl().Find(OAuthConfig.Mechanism) is not null;
+    /// <summary>Whether the listener has OAUTHBEARER. IAM tokens do not count, because they are signed only for Kafka connections.</summary>
+    public bool TakesTokens => _sasl().Find(OAuthConfig.Mechanism) is OAuthMechanism;
 
     /// <summary>Whether the listener has only GSSAPI, so that no user can log in over HTTP.</summary>
     public bool HasOnlyKerberos => _sasl().Names is [KerberosIdentity.Mechanism];
@@ -60,7 +60,7 @@ public sealed class HttpLogins
         // The delay includes the check, so that its length does not show whether the user exists.
         Task delay = server.DelayRejectionAsync();
         SaslReply reply = default;
-        if (ValueOf(authorization, "Bearer ") is { } token)
+        if (TakesTokens && ValueOf(authorization, "Bearer ") is { } token)
         {
             reply = await AskAsync(server, OAuthConfig.Mechanism, $"n,,\u0001auth=Bearer {token}\u0001\u0001");
         }

@@ -86,5 +86,5 @@ internal sealed class SaslConversation(SaslServer server, Principal? former)
             };
     }
 
-    private static CloseReason Failure(CloseKind kind, string cause) => new(kind, $"its login failed: {cause}");
+    private static CloseReason Failure(CloseKind kind, string cause) => new(kind, SaslReply.FailurePrefix + cause);
 }

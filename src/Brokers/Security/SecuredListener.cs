@@ -2,6 +2,7 @@ using Compat.Brokers.Configuration;
 using Compat.Platform.Network;
 using Compat.Security;
 using Compat.Security.Configuration;
+using Compat.Security.Iam;
 using Compat.Security.Jaas;
 using Compat.Security.Kerberos;
 using Compat.Security.OAuth;
@@ -15,6 +16,7 @@ internal sealed class SecuredListener
 {
     private readonly CredentialStore _credentials;
     private readonly TimeProvider _time;
+    private readonly TimeProvider _clientTime;
     private volatile State? _state;
 
     /// <param name="config">Its settings.</param>
@@ -23,13 +25,16 @@ internal sealed class SecuredListener
     /// <param name="credentials">The users in the cluster metadata.</param>
     /// <param name="oauth">Creates the OAUTHBEARER validators and tokens.</param>
     /// <param name="time">The clock.</param>
+    /// <param name="clientTime">The clock that clients sign with; null for <paramref name="time"/>.</param>
     /// <exception cref="FormatException">The login modules cannot be read, or one is missing.</exception>
     /// <exception cref="IOException">A file that they name cannot be read.</exception>
-    public SecuredListener(ListenerSecurityConfig config, TlsSettings? tls, JaasFile? file, CredentialStore credentials, OAuthParts oauth, TimeProvider time)
+    public SecuredListener(
+        ListenerSecurityConfig config, TlsSettings? tls, JaasFile? file, CredentialStore credentials, OAuthParts oauth, TimeProvider time, TimeProvider? clientTime = null)
     {
         OAuth = oauth;
         _credentials = credentials;
         _time = time;
+        _clientTime = clientTime ?? time;
         Tls = tls;
         ApplySasl(config, file);
     }
@@ -58,8 +63,13 @@ internal sealed class SecuredListener
         var modules = new LoginModules(config.ListenerName, sasl, file);
         (OwnLogin? own, string? problem) = FindOwnLogin(config, sasl, modules);
         List<ScramUsers> scram = [];
-        var server = new SaslServer(
-            sasl, [.. SaslConfig.Mechanisms.Where(sasl.Enabled.Contains).Select(name => MechanismOf(name, sasl, modules, own, scram))], own?.User, _credentials.HasToken, _time)
+        List<ISaslMechanism> mechanisms = [.. SaslConfig.Mechanisms.Where(sasl.Enabled.Contains).Select(name => MechanismOf(name, sasl, modules, own, scram))];
+        if (sasl.HasIam && modules.Find("PLAIN") is { } plain)
+        {
+            mechanisms.AddRange(IamMechanismsOf(plain, own));
+        }
+
+        var server = new SaslServer(sasl, mechanisms, own?.User, _credentials.HasToken, sasl.HasIam ? _clientTime : _time)
         {
             ScramUsers = scram,
         };
@@ -113,6 +123,12 @@ internal sealed class SecuredListener
         mechanism == OAuthConfig.Mechanism ? new OwnLogin(OAuth.TokensOf(sasl.OAuth!, module))
         : module?.Own is var (user, password) ? new OwnLogin(mechanism, user, password)
         : throw new FormatException($"{mechanism} is the mechanism between nodes, so its login module needs a username and a password");
+
+    private ISaslMechanism[] IamMechanismsOf(JaasEntry plain, OwnLogin? own)
+    {
+        var secrets = plain.Users.Where(user => user.Key != own?.User && user.Key != plain.Options.GetValueOrDefault("username")).ToDictionary();
+        return [new IamMechanism(OAuthConfig.Mechanism, secrets, _clientTime), new IamMechanism(IamMechanism.MskName, secrets, _clientTime)];
+    }
 
     private ISaslMechanism MechanismOf(string name, SaslConfig sasl, LoginModules modules, OwnLogin? own, List<ScramUsers> scram)
     {

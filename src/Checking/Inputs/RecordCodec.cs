@@ -25,10 +25,8 @@ internal sealed class RecordCodec : IDisposable
     // The limit for the application's topics bounds it.
     private readonly Dictionary<string, PayloadDecoder[]> _decoders = [];
 
-    public RecordCodec(string registryUrl, Samples samples, PayloadFormat valueFormat, Action<string> warn, CancellationToken cancellation)
+    public RecordCodec(RegistrySettings settings, Samples samples, PayloadFormat valueFormat, Action<string> warn, CancellationToken cancellation)
     {
-        var settings =
-            new RegistrySettings(new Dictionary<string, string> { [RegistrySettings.UrlSetting] = registryUrl }, HostMachine.Time);
         _inputTopic = samples.Topic;
         _registry = new RegistryClient(settings, HostMachine.Time, cancellation);
         _valueFormat = valueFormat;
@@ -42,6 +40,13 @@ internal sealed class RecordCodec : IDisposable
     }
 
     public InputIds Ids { get; } = new(HostMachine.CreateRandom());
+
+    public static RegistrySettings RegistryAt(string url, IReadOnlyDictionary<string, string>? login = null)
+    {
+        Dictionary<string, string> values = login?.ToDictionary() ?? [];
+        values[RegistrySettings.UrlSetting] = url;
+        return new RegistrySettings(values, HostMachine.Time);
+    }
 
     public RecordLine Encode(RecordLine record)
     {

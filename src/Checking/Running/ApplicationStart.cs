@@ -97,8 +97,9 @@ internal sealed partial class ApplicationStart(Stage stage, Baseline? baseline, 
 
         if (!IsConnected)
         {
-            return $"The application did not connect within {waited}. The broker's address is in KAFKA_BOOTSTRAP_SERVERS, and it needs "
-                + "neither TLS nor SASL. For another variable, use --env \"NAME={bootstrap}\". For a fixed address, use --port. "
+            return $"The application did not connect within {waited}. The broker's address is in KAFKA_BOOTSTRAP_SERVERS, and clients need "
+                + $"{stage.Options.ClientRequirements}. "
+                + "For another variable, use --env \"NAME={bootstrap}\". For a fixed address, use --port. "
                 + RequestAdvice;
         }
 

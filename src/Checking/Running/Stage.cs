@@ -38,7 +38,8 @@ internal sealed class Stage : IAsyncDisposable
         string applicationFolder = Path.Combine(_folder, "dir");
         var placeholders = new Dictionary<string, string> { ["dir"] = applicationFolder, ["http"] = HttpUrl };
         IReadOnlyDictionary<string, string> variables = options.Variables(kafka, placeholders);
-        _codec = new RecordCodec(kafka.SchemaRegistryUrl, samples, options.ValueFormat, text => Hint?.Invoke(text), cancellation);
+        var registry = RecordCodec.RegistryAt(kafka.SchemaRegistryUrl, options.RegistryLogin);
+        _codec = new RecordCodec(registry, samples, options.ValueFormat, text => Hint?.Invoke(text), cancellation);
         Traffic = new ClientTraffic(Topic, new TopicNames(kafka), _codec, Timeline);
         Commands = new ShellCommands(variables, cancellation);
         var command = new ChildCommand([.. options.Command.Select(FillAddresses)]) { Variables = variables };

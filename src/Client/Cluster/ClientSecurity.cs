@@ -3,6 +3,7 @@ using Compat.Platform.Files;
 using Compat.Platform.Network;
 using Compat.Security;
 using Compat.Security.Configuration;
+using Compat.Security.Iam;
 using Compat.Security.Jaas;
 using Compat.Security.OAuth;
 using Compat.Security.Sasl;
@@ -42,8 +43,14 @@ internal sealed record ClientSecurity(IChannelDialer Plain, TlsSettings? Tls, Ow
         OwnLogin ReadLogin()
         {
             // Java's default is GSSAPI, which is not supported.
-            string mechanism = OwnLogin.Mechanisms[settings.Choice("sasl.mechanism", [.. OwnLogin.Mechanisms]) ?? 0];
+            string[] mechanisms = [.. OwnLogin.Mechanisms, IamMechanism.MskName];
+            string mechanism = mechanisms[settings.Choice("sasl.mechanism", mechanisms) ?? 0];
             JaasEntry? module = ModuleOf(settings, files);
+            if (IamSettings.AreIn(settings))
+            {
+                return new OwnLogin(mechanism, new IamSigner(module, settings.Variable, time));
+            }
+
             if (mechanism == OAuthConfig.Mechanism)
             {
                 return new OwnLogin(new OAuthParts(Name, files, time, NullLogger.Instance).TokensOf(OAuthConfig.From(values, isServed: false), module));

@@ -8,6 +8,9 @@ public sealed class ClientSettings(IReadOnlyDictionary<string, string> values)
     /// <summary>All settings.</summary>
     public IReadOnlyDictionary<string, string> Values => values;
 
+    /// <summary>Reads an environment variable, for a login that takes its credentials from there. By default, none is set.</summary>
+    public Func<string, string?> Variable { get; init; } = static _ => null;
+
     /// <summary>The trimmed value; null if it is not set.</summary>
     public string? Text(string name) => values.GetValueOrDefault(name)?.Trim();
 

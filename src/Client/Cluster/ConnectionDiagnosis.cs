@@ -21,7 +21,8 @@ internal sealed class ConnectionDiagnosis(ClientSecurity security, string client
     {
         if (kind == CloseKind.WrongCredentials)
         {
-            return new KafkaException(ErrorCode.SaslAuthenticationFailed, security.Login!.Tokens is null ? $"wrong user name or password ({reason})" : reason) { Cause = kind };
+            bool hasPassword = security.Login is { Tokens: null, Iam: null };
+            return new KafkaException(ErrorCode.SaslAuthenticationFailed, hasPassword ? $"wrong user name or password ({reason})" : reason) { Cause = kind };
         }
 
         using var timeout = new CancellationTokenSource(Limit, time);

@@ -51,6 +51,11 @@ public static class IgnoredSecuritySettings
             return true;
         }
 
+        if (HasPrefix(name, "sasl.") && IamSettings.AreIn(settings))
+        {
+            return IamSettings.IsKnownHandler(settings, name);
+        }
+
         List<ConfigDefinition> declared = SettingReader.Collect(read => _ = new TlsConfig(read));
         if (OAuthConfig.Mechanism.Equals(settings.Text("sasl.mechanism"), StringComparison.OrdinalIgnoreCase))
         {

@@ -221,7 +221,7 @@ internal static class Redpanda
         }
 
         // Redpanda passes unknown flags on to its runtime. An option of this program among them would be lost.
-        if (options.Flags.Keys.FirstOrDefault(flag => flag is "--port" or "--override" or "--brokers" or "--ephemeral" or "--durable" or "--secure" or "--user" or "--users-file" or "--health") is { } own)
+        if (options.Flags.Keys.FirstOrDefault(flag => flag is "--port" or "--override" or "--brokers" or "--ephemeral" or "--durable" or "--secure" or "--user" or "--users-file" or "--aws-iam" or "--health") is { } own)
         {
             throw new ConfigException($"{own} is not a flag of redpanda start; write it before the command");
         }

@@ -2,6 +2,7 @@ using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Text;
 using Compat.Platform.Network;
+using Compat.Security.Iam;
 using Compat.Security.Kerberos;
 using Compat.Security.OAuth;
 using Compat.Wire;
@@ -30,6 +31,7 @@ internal sealed class ClientConversation(OwnLogin login, string host, short auth
         {
             await (login switch
             {
+                { Iam: { } iam } => LogInWithIamAsync(iam),
                 { Tokens: { } tokens } => LogInWithTokenAsync(tokens, cancellation),
                 { Kerberos: { } kerberos } => LogInWithKerberosAsync(kerberos, cancellation),
                 { Mechanism: "PLAIN" } => LogInWithPlainAsync(),
@@ -66,6 +68,18 @@ internal sealed class ClientConversation(OwnLogin login, string host, short auth
         }
 
         await ChooseMechanismAsync();
+        await SendTokenAsync(message);
+    }
+
+    private async Task LogInWithIamAsync(IamSigner iam)
+    {
+        await ChooseMechanismAsync();
+        byte[] message = iam.CreateMessage(login.Mechanism, host);
+        await (login.Mechanism == IamMechanism.MskName ? SendAsync(message) : SendTokenAsync(message));
+    }
+
+    private async Task SendTokenAsync(byte[] message)
+    {
         ReadOnlyMemory<byte> error = await SendAsync(message);
         if (!error.IsEmpty)
         {
@@ -155,7 +169,12 @@ internal sealed class ClientConversation(OwnLogin login, string host, short auth
 
     private InvalidCredentialException Refusal(string? reason)
     {
-        string subject = login.Tokens is null ? $"the login of {login.Kerberos?.Principal ?? login.User}" : "this node's token";
+        string subject = login switch
+        {
+            { Iam: not null } => "the IAM login with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY",
+            { Tokens: not null } => "this node's token",
+            _ => $"the login of {login.Kerberos?.Principal ?? login.User}",
+        };
         return new InvalidCredentialException($"it refused {subject}: {reason}");
     }
 }

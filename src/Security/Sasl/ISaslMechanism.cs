@@ -27,6 +27,9 @@ public interface ISaslExchange
 public readonly record struct SaslReply(
     ReadOnlyMemory<byte> Message, string? User = null, string? Refusal = null, DateTimeOffset? Until = null, string? TokenId = null, string? Doubt = null)
 {
+    /// <summary>The text before the cause of a rejection in the log.</summary>
+    public const string FailurePrefix = "its login failed: ";
+
     /// <summary>Refuses the client.</summary>
     public static SaslReply Refuse(string reason) => new(default, Refusal: reason);
 }

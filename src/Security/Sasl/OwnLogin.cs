@@ -1,4 +1,5 @@
 using Compat.Security.Configuration;
+using Compat.Security.Iam;
 using Compat.Security.Kerberos;
 using Compat.Security.OAuth;
 
@@ -15,6 +16,9 @@ public sealed class OwnLogin
 
     /// <summary>A login by Kerberos tickets, which the other nodes map to <paramref name="user"/>.</summary>
     public OwnLogin(KerberosIdentity kerberos, string? user) => (Mechanism, Kerberos, User) = (KerberosIdentity.Mechanism, kerberos, user);
+
+    /// <summary>A client's IAM login, with AWS_MSK_IAM or OAUTHBEARER.</summary>
+    public OwnLogin(string mechanism, IamSigner iam) => (Mechanism, Iam) = (mechanism, iam);
 
     /// <summary>The mechanisms of clients and nodes, in the order in which Kafka names them.</summary>
     public static IReadOnlyList<string> Mechanisms { get; } = ["PLAIN", "SCRAM-SHA-512", "SCRAM-SHA-256", OAuthConfig.Mechanism];
@@ -33,6 +37,9 @@ public sealed class OwnLogin
 
     /// <summary>The tokens; null with a password.</summary>
     public TokenSource? Tokens { get; }
+
+    /// <summary>Signs each login; null without IAM.</summary>
+    public IamSigner? Iam { get; }
 
     /// <summary>The principal and keytab; null without Kerberos.</summary>
     public KerberosIdentity? Kerberos { get; }

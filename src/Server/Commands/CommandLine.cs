@@ -30,6 +30,8 @@ internal sealed record CommandLine
 
     public bool IsSecure { get; private init; }
 
+    public bool HasAwsIam { get; private init; }
+
     public IReadOnlyList<string> UserFiles { get; private init; } = [];
 
     public IReadOnlyList<(string Name, string Password)> Users { get; private init; } = [];
@@ -53,6 +55,7 @@ internal sealed record CommandLine
         IsEphemeral = cluster.IsEphemeral,
         IsDurable = cluster.IsDurable,
         IsSecure = cluster.IsSecure,
+        HasAwsIam = cluster.HasAwsIam,
         UserFiles = cluster.UserFiles,
         Users = [.. cluster.Users.Select(user => SecureUsers.Parse(user, "--user"))],
     };

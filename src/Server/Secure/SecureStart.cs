@@ -5,6 +5,7 @@ using Compat.Brokers.Configuration.Sources;
 using Compat.Platform.Files;
 using Compat.Platform.Processes;
 using Compat.Platform.Shells;
+using Compat.Security.Iam;
 using Compat.Security.Tls;
 using Compat.Text.Settings;
 
@@ -27,6 +28,7 @@ internal sealed class SecureStart
     private readonly IReadOnlyList<(string Name, string Password)> _users;
     private readonly SettingFiles _files;
     private readonly TimeProvider _time;
+    private readonly string _nodePassword = Convert.ToHexString(RandomNumberGenerator.GetBytes(32));
     private OwnAuthority? _authority;
 
     public SecureStart(IReadOnlyList<(string Name, string Password)> users, SettingFiles files, TimeProvider time)
@@ -35,6 +37,12 @@ internal sealed class SecureStart
         _files = files;
         _time = time;
     }
+
+    /// <summary>Whether the users are also access keys for IAM logins.</summary>
+    public bool HasAwsIam { get; init; }
+
+    /// <summary>NAME:PASSWORD for this process's own HTTP requests, which are exempt from ACLs.</summary>
+    public string NodeLogin => $"{NodeUser}:{_nodePassword}";
 
     /// <summary>Names the listeners of the file or the environment that were replaced; null if there are none.</summary>
     public string? Warning { get; private set; }
@@ -46,9 +54,8 @@ internal sealed class SecureStart
     public ConfigInputs Protect(ConfigInputs inputs)
     {
         _authority = new OwnAuthority(_files, DirectoryOf(inputs), _time);
-        string nodePassword = Convert.ToHexString(RandomNumberGenerator.GetBytes(32));
-        string users = string.Concat(_users.Append((Name: NodeUser, Password: nodePassword)).Select(user => $" \"user_{Escape(user.Name)}\"=\"{Escape(user.Password)}\""));
-        string own = $"username=\"{NodeUser}\" password=\"{nodePassword}\"";
+        string users = string.Concat(_users.Append((Name: NodeUser, Password: _nodePassword)).Select(user => $" \"user_{Escape(user.Name)}\"=\"{Escape(user.Password)}\""));
+        string own = $"username=\"{NodeUser}\" password=\"{_nodePassword}\"";
         (string Name, string Value)[] settings =
         [
             ("listeners", inputs.Host.IsContainer ? $"{Listener}://:9092" : $"{Listener}://localhost:9092"),
@@ -65,6 +72,7 @@ internal sealed class SecureStart
             ("ssl.truststore.location", _authority.AuthorityFile),
         ];
 
+        ConfigAssignment[] iam = HasAwsIam ? [new(IamMechanism.Setting, "true", "--aws-iam")] : [];
         bool keepsListeners = CheckListeners(inputs);
         string superUsers = inputs.Find("super.users") is { Value.Length: > 0 } given ? $"{given.Value};" : "";
         return inputs with
@@ -72,6 +80,7 @@ internal sealed class SecureStart
             Overrides =
             [
                 .. settings.Where(setting => !keepsListeners || setting.Name != "listeners").Select(setting => new ConfigAssignment(setting.Name, setting.Value, Origin)),
+                .. iam,
                 .. inputs.Overrides,
 
                 // The brokers' own user is exempt from ACLs.

@@ -31,6 +31,11 @@ internal sealed class CheckCommand(ToolRun run)
     public async Task<int> RunAsync()
     {
         CheckOptions options = ParseOptions();
+        if (Arguments.Has("secure"))
+        {
+            options = await new SecureCluster(new ClusterArguments(Arguments)).ProtectCheckAsync(options);
+        }
+
         List<string> wanted = [.. _formats.Keys.Where(Arguments.Has)];
         List<string> files = [.. wanted.Append("input").Select(option => run.Files.FullPath(Arguments.Text(option)!))];
         UsageException.ThrowIf(files.Distinct().Count() < files.Count, "--input, --json, --junit and --html must name different files");
@@ -145,7 +150,9 @@ internal sealed class CheckCommand(ToolRun run)
         List<string> words = ["compat", "check", "--scenario", scenario];
         foreach (string option in Arguments.Sequence.Except([.. _formats.Keys, "scenario", "artifacts"]))
         {
-            words.AddRange(Arguments.All(option).SelectMany(value => (string[])[$"--{option}", value]).DefaultIfEmpty($"--{option}"));
+            // Reports are shared, so they omit passwords.
+            IEnumerable<string> values = Arguments.All(option).Select(value => option == "user" ? $"{value.Split(':')[0]}:PASSWORD" : value);
+            words.AddRange(values.SelectMany(value => (string[])[$"--{option}", value]).DefaultIfEmpty($"--{option}"));
         }
 
         return string.Join(' ', words.Append("--").Concat(Arguments.Words).Select(HostShell.Quote));

@@ -22,7 +22,8 @@ internal static class RunCommand
             var server = new ControlServer(clusters, ProgramCluster.Options);
             SecureCluster? secure = arguments.Cluster.IsSecure ? new SecureCluster(arguments.Cluster) : null;
             TestKafkaOptions options = OptionsOf(arguments);
-            HostedCluster cluster = await clusters.CreateAsync(secure is null ? options : await secure.ProtectAsync(options));
+            Action<string>? showRefusal = secure is null ? null : secure.ShowRefusal;
+            HostedCluster cluster = await clusters.CreateAsync(secure is null ? options : await secure.ProtectAsync(options), showRefusal);
             Dictionary<string, string> placeholders = secure is null ? [] : new() { ["ca"] = secure.AuthorityFile };
             Dictionary<string, string> variables = templates.For(cluster.Kafka, placeholders);
             variables[AttachedKafka.UrlVariable] = server.Url;
@@ -30,7 +31,7 @@ internal static class RunCommand
             variables[AttachedKafka.ClusterVariable] = cluster.Id;
             if (secure is not null)
             {
-                Notices.Write($"clients need SASL_SSL with PLAIN or SCRAM, and must trust {secure.AuthorityFile} ({{ca}} in --env)");
+                Notices.Write($"clients need {secure.Requirements}");
             }
 
             Announce(cluster);

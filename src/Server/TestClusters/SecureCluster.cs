@@ -1,23 +1,70 @@
 using Compat.Brokers.Configuration.Sources;
+using Compat.Checking.Setup;
 using Compat.Platform.Files;
 using Compat.Platform.Network;
 using Compat.Platform.Processes;
+using Compat.Security.Sasl;
 using Compat.Server.Commands;
 using Compat.Server.Secure;
 using Compat.Testing;
 using Compat.Testing.Cluster;
+using Compat.Testing.Traffic;
 using Compat.Tools.Framework;
+using Microsoft.Extensions.Logging;
 
 namespace Compat.Server.TestClusters;
 
 /// <summary><c>--secure</c> for a cluster in memory. It has the same certificates as this user's other brokers.</summary>
 internal sealed class SecureCluster(ClusterArguments arguments)
 {
+    private const int MaxShownRefusals = 10;
+
+    private readonly HashSet<string> _shownRefusals = [];
+
     private readonly SecureStart _secure =
-        new(SecureUsers.Read(CommandLine.Of(arguments), HostMachine.ReadEnvironment()), new SettingFiles(), HostMachine.Time);
+        new(SecureUsers.Read(CommandLine.Of(arguments), HostMachine.ReadEnvironment()), new SettingFiles(), HostMachine.Time) { HasAwsIam = arguments.HasAwsIam };
 
     /// <summary>The certificate that clients must trust, after <see cref="ProtectAsync"/>.</summary>
     public string AuthorityFile => _secure.Authority.AuthorityFile;
+
+    /// <summary>What a command's clients need in order to connect.</summary>
+    public string Requirements =>
+        $"SASL_SSL with {(arguments.HasAwsIam ? "IAM, " : "")}PLAIN or SCRAM, and must trust {AuthorityFile} ({{ca}} in --env)";
+
+    /// <summary>Shows the cause of a refused login once, and ignores other log lines. The client itself is not told the cause.</summary>
+    public void ShowRefusal(string logLine)
+    {
+        if (logLine.Split(SaslReply.FailurePrefix, 2) is not [_, var cause])
+        {
+            return;
+        }
+
+        lock (_shownRefusals)
+        {
+            if (_shownRefusals.Count < MaxShownRefusals && _shownRefusals.Add(cause))
+            {
+                Notices.Write($"a client's login failed: {cause}");
+            }
+        }
+    }
+
+    /// <summary>Protects the clusters of a check, and gives its commands <c>{ca}</c>.</summary>
+    public async Task<CheckOptions> ProtectCheckAsync(CheckOptions options)
+    {
+        TestKafkaOptions cluster = await ProtectAsync(options.Cluster);
+        return options with
+        {
+            Cluster = cluster with { Loggers = new LineLoggers(ShowRefusal, HostMachine.Time, LogLevel.Warning) },
+            Variables = (kafka, placeholders) => options.Variables(kafka, new Dictionary<string, string>(placeholders) { ["ca"] = AuthorityFile }),
+            ClientRequirements = Requirements,
+            RegistryLogin = new Dictionary<string, string>
+            {
+                ["basic.auth.user.info"] = _secure.NodeLogin,
+                ["ssl.truststore.type"] = "PEM",
+                ["ssl.truststore.location"] = AuthorityFile,
+            },
+        };
+    }
 
     /// <summary>Adds the settings, and creates missing certificates.</summary>
     public async Task<TestKafkaOptions> ProtectAsync(TestKafkaOptions options)

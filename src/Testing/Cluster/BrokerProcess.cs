@@ -36,6 +36,7 @@ internal sealed class BrokerProcess
             Storage = _disk,
             Time = time,
             GroupTime = new ProcessClock(kafka.Clock, _gate, members.IsAnyBehind),
+            ClientTime = options.Time ?? HostMachine.Time,
             CreateRandom = HostMachine.CreateRandom,
             Loggers = _loggers,
             Gate = kafka.SeedGate,

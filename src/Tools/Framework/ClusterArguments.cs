@@ -15,6 +15,7 @@ public sealed class ClusterArguments
         IsEphemeral = Has("ephemeral");
         IsDurable = Has("durable");
         IsSecure = Has("secure");
+        HasAwsIam = Has("aws-iam");
         Users = All("user");
         UserFiles = All("users-file");
         Validate();
@@ -48,6 +49,9 @@ public sealed class ClusterArguments
     /// <summary>Whether clients need TLS and a login.</summary>
     public bool IsSecure { get; }
 
+    /// <summary>Whether the users may also log in with IAM.</summary>
+    public bool HasAwsIam { get; }
+
     /// <summary>The values of <c>--user</c>, which contain passwords.</summary>
     public IReadOnlyList<string> Users { get; }
 
@@ -62,6 +66,7 @@ public sealed class ClusterArguments
         UsageException.ThrowIf(UserFiles.Contains(""), "--users-file needs a value");
         UsageException.ThrowIf(!IsSecure && Users.Count > 0, "--user needs --secure");
         UsageException.ThrowIf(!IsSecure && UserFiles.Count > 0, "--users-file needs --secure");
+        UsageException.ThrowIf(!IsSecure && HasAwsIam, "--aws-iam needs --secure and --user KEYID:SECRET");
         UsageException.ThrowIf(IsDurable && IsEphemeral, "--durable keeps the data and --ephemeral deletes it; use only one of them");
         if (Overrides.FirstOrDefault(text => text.IndexOf('=', StringComparison.Ordinal) <= 0) is { } malformed)
         {

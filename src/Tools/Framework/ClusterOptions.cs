@@ -34,6 +34,7 @@ public static class ClusterOptions
         Option.Flag("secure", "TLS with generated certificates, and a login for only the given users"),
         Option.Value("user", "NAME:PASSWORD", "a user for --secure; may show in the process list").Repeated(),
         Option.Value("users-file", "FILE", "one NAME:PASSWORD on each line; - is standard input, and COMPAT_USERS takes the same text").Repeated(),
+        Option.Flag("aws-iam", "--secure also accepts Amazon MSK's IAM logins; a user is KEYID:SECRET"),
     ];
 
     /// <summary>The options that decide where a broker of this machine listens and keeps its data.</summary>

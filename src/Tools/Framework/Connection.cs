@@ -106,7 +106,7 @@ public static class Connection
         bool isController = properties.Remove(Controllers, out string? controllers);
         string key = isController ? Controllers : Servers;
         properties[Servers] = controllers ?? properties.GetValueOrDefault(Servers, "");
-        var settings = new ClientSettings(properties);
+        var settings = new ClientSettings(properties) { Variable = run.Context.Variable };
         if (settings.Text("security.protocol") is { } protocol && protocol.ToUpperInvariant() is not ("PLAINTEXT" or "SSL" or "SASL_PLAINTEXT" or "SASL_SSL"))
         {
             throw new FormatException($"Invalid value {protocol} for configuration security.protocol: String must be one of (case insensitive): PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL");

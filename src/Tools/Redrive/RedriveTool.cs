@@ -142,7 +142,7 @@ internal static class RedriveTool
             }
         }
 
-        return new ClientSettings(ClientEnvironment.Apply(properties, run.Files, run.Context.Variable));
+        return new ClientSettings(ClientEnvironment.Apply(properties, run.Files, run.Context.Variable)) { Variable = run.Context.Variable };
     }
 
     private static (string Host, int Port) ParseServer(string text)

@@ -42,6 +42,7 @@ internal static class CheckTool
             ClusterOptions.Port("a free one"),
             ClusterOptions.Override(),
             ClusterOptions.From(),
+            .. ClusterOptions.Security(),
             Option.Value("settle", "TIME", "how late an output may come; default: 30s, or more for a slow application"),
             Option.Value("start-timeout", "TIME", "how long the application may take until it reads; default: 1m"),
             Option.Value("scenario", "NAME", "run only this scenario, and explain its notes too").Repeated(),

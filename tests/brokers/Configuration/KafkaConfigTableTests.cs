@@ -41,7 +41,7 @@ public class KafkaConfigTableTests
         "zookeeper.connect", "zookeeper.session.timeout.ms", "zookeeper.connection.timeout.ms", "zookeeper.controller.address",
         "schema.registry.validate.new.schemas",
         "schema.registry.listeners", "schema.registry.security.listener", "schema.registry.compatibility.level", "console.access", "console.hosts",
-        "create.topics", "init.from", "init.partitioner", "group.disconnected.member.timeout.ms", "sasl.oauthbearer.expected.token.type",
+        "create.topics", "init.from", "init.partitioner", "group.disconnected.member.timeout.ms", "sasl.oauthbearer.expected.token.type", "sasl.aws.iam.enable",
     ];
 
     private static readonly Dictionary<string, string> None = [];

@@ -16,7 +16,7 @@ public sealed class RecordCodecTests
         await using TestKafka kafka = await TestKafka.StartAsync(new() { From = [schema] }, cancellation);
         var samples = new Samples("orders.jsonl", """{"n":7,"coupon":"{id}"}""");
         List<string> warnings = [];
-        using var codec = new RecordCodec(kafka.SchemaRegistryUrl, samples, PayloadFormat.Auto, warnings.Add, cancellation);
+        using var codec = new RecordCodec(RecordCodec.RegistryAt(kafka.SchemaRegistryUrl), samples, PayloadFormat.Auto, warnings.Add, cancellation);
 
         codec.Encode(samples.Copy(0, codec.Ids.Add(0)));
         ReadOnlyMemory<byte>? value = codec.Encode(samples.Copy(0, codec.Ids.Add(1))).Value.Bytes;

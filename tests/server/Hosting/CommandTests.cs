@@ -49,6 +49,7 @@ public sealed class CommandTests : IDisposable
     [InlineData("--brokers=none", "--brokers must be a number from 1 to 32; got \"none\"")]
     [InlineData("--brokers=33", "--brokers must be a number from 1 to 32; got \"33\"")]
     [InlineData("--port=65536", "--port must be a number from 0 to 65535; got \"65536\"")]
+    [InlineData("--aws-iam", "--aws-iam needs --secure and --user KEYID:SECRET")]
     [InlineData("--users-file=users", "--users-file needs --secure")]
     [InlineData("--config=", "--config needs a value")]
     [InlineData("--config=/no/such.properties", "--config /no/such.properties: there is no such file")]

@@ -1,4 +1,5 @@
 using Compat.Security.Configuration;
+using Compat.Security.Iam;
 using Compat.Security.Kerberos;
 using Compat.Security.Sasl;
 using Compat.Text.Settings;
@@ -20,6 +21,9 @@ internal sealed class SaslConfig(SettingReader read, SettingReader broker)
     /// <summary>Empty for a listener that only other nodes have.</summary>
     public IReadOnlyList<string> Enabled { get; private set; } = read.PerBroker.List(MechanismsSetting, "GSSAPI", ListOf(true, false),
         "Enabled SASL mechanisms.");
+
+    public bool HasIam { get; } = read.Bool(IamMechanism.Setting, false,
+        "Whether a SASL listener also accepts Amazon MSK's IAM logins, with AWS_MSK_IAM and OAUTHBEARER. Its PLAIN users are the access keys.");
 
     private readonly string? _sharedJaas = read.PerBroker.Password(Jaas,
         "Login module and its options, in JAAS format.");
@@ -75,9 +79,21 @@ internal sealed class SaslConfig(SettingReader read, SettingReader broker)
         if (isServed && (!isSet || enabled.Count == 0 || enabled.Except(Mechanisms).Any()))
         {
             string offered = $"listener {listener} uses SASL, and the supported mechanisms are {string.Join(", ", Mechanisms)}";
+            if (enabled.Contains(IamMechanism.MskName))
+            {
+                offered += $"; for {IamMechanism.MskName}, enable PLAIN and set {IamMechanism.Setting}=true";
+            }
+
             throw isSet
                 ? new ConfigException(MechanismsSetting, string.Join(',', enabled), offered)
                 : new ConfigException($"{MechanismsSetting} has to be set: {offered}") { Name = MechanismsSetting };
+        }
+
+        if (isServed && config.HasIam && (!enabled.Contains("PLAIN") || enabled.Contains(OAuthConfig.Mechanism)))
+        {
+            throw new ConfigException(MechanismsSetting, string.Join(',', enabled),
+                $"with {IamMechanism.Setting}, listener {listener} needs PLAIN, whose users are the access keys, and must not list OAUTHBEARER, "
+                + $"which is another token check; change the list, or set {ConfigValues.NameForListener(listener, IamMechanism.Setting)}=false");
         }
 
         foreach (string mechanism in Mechanisms)

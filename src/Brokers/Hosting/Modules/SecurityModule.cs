@@ -39,7 +39,7 @@ internal sealed partial class SecurityModule
                 TlsSettings? tls = listener.Tls is null ? null
                     : new TlsSettings(name, listener.Tls, served.Contains(name), options.Files, options.Time, _logger, rules => PrincipalRules.Parse(rules).Apply);
                 var oauth = new OAuthParts(name, options.Files, options.Time, _logger);
-                _listeners[name] = new SecuredListener(listener, tls, JaasFile.Read(config, options.Files), _credentials, oauth, options.Time);
+                _listeners[name] = new SecuredListener(listener, tls, JaasFile.Read(config, options.Files), _credentials, oauth, options.Time, options.ClientTime);
                 if (served.Contains(name) && listener.Sasl is { OAuth.Keys: null } sasl && sasl.Enabled.Contains(OAuthConfig.Mechanism))
                 {
                     LogUnsecuredTokens(name);

@@ -24,7 +24,7 @@ internal sealed class ClusterTable(int limit)
     /// <summary>The bytes of all clusters' files.</summary>
     public long StoredBytes => _clusters.Values.Sum(cluster => cluster.Kafka.StoredBytes);
 
-    public async Task<HostedCluster> CreateAsync(TestKafkaOptions options)
+    public async Task<HostedCluster> CreateAsync(TestKafkaOptions options, Action<string>? onLogWarning = null)
     {
         if (!await _places.WaitAsync(TimeSpan.Zero))
         {
@@ -36,7 +36,7 @@ internal sealed class ClusterTable(int limit)
         try
         {
             var warnings = new RecentWarnings();
-            var loggers = new LineLoggers(warnings.Add, HostMachine.Time, LogLevel.Warning);
+            var loggers = new LineLoggers(warnings.Add + onLogWarning, HostMachine.Time, LogLevel.Warning);
             TestKafka kafka = await TestKafka.StartAsync(options with { Loggers = loggers });
             var cluster = new HostedCluster(Interlocked.Increment(ref _lastId).ToString(CultureInfo.InvariantCulture), kafka, warnings);
             _clusters[cluster.Id] = cluster;
