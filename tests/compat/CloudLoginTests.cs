@@ -150,7 +150,7 @@ public sealed class CloudLoginTests
         Assert.All(Reauthentications(), request => Assert.Empty(request.Errors));
 
         // The traffic omits a connection's first login.
-        IEnumerable<KafkaRequest> Reauthentications() => kafka.Traffic.Where(request => request.Api == Api.SaslAuthenticate);
+        IEnumerable<KafkaRequest> Reauthentications() => kafka.Traffic.Where(request => request.Api == (Api)Wire.ApiKey.SaslAuthenticate);
 
         int Count(string client) => Reauthentications().Count(request => request.Client == client);
     }

@@ -71,6 +71,8 @@ public class IamListenerTests
         Assert.Equal(ErrorCode.None, (await LogInAsync(idle, mechanism, login)).ErrorCode);
         Assert.Equal(ErrorCode.None, (await LogInAsync(renewing, mechanism, login)).ErrorCode);
 
+        // The broker starts a session after it has sent the login's response.
+        await idle.AskAsync<MetadataRequest, MetadataResponse>(new(), 12);
         _clock.Advance(TimeSpan.FromSeconds(600));
         Assert.InRange((await LogInAsync(renewing, mechanism, login)).SessionLifetimeMs, 1, 300_000);
         Assert.Single((await idle.AskAsync<MetadataRequest, MetadataResponse>(new(), 12)).Brokers);
