@@ -2,9 +2,11 @@ using Compat.Brokers.Configuration;
 using Compat.Brokers.Faults;
 using Compat.Brokers.Transport;
 using Compat.Client.Admin;
+using Compat.Platform.Processes;
 using Compat.Replication.Metadata;
 using Compat.Testing.Cluster;
 using Compat.Testing.Records;
+using Compat.Testing.Traffic;
 using Compat.Wire;
 
 namespace Compat.Testing;
@@ -15,16 +17,16 @@ public sealed partial class TestKafka
     private bool _hadTrafficBeforeReset;
     private (TopicImage[] Topics, IReadOnlyDictionary<TopicPartition, long> Starts)? _lastReset;
 
-    /// <summary>The consumers that a reset or a restore waits for.</summary>
-    internal RunningConsumers Consumers { get; } = new();
+    /// <summary>The consumers that assertions, resets and the clock wait for.</summary>
+    internal ConsumerModel Consumers { get; } = new(HostMachine.Time);
 
     /// <summary>Whether any client has used the brokers or the schema registry.</summary>
     internal bool HasHadClients => _hadTrafficBeforeReset || Traffic.Count > 0 || _registry.IsUsed;
 
     /// <summary>
     /// Prepares the cluster for the next test while the application keeps running. It removes all faults, repairs and starts all
-    /// brokers, sets the clock back, empties the topics, deletes groups without members, clears <see cref="Traffic"/> and reports the
-    /// <see cref="Warnings"/>. Topics, schemas and group members stay, and offsets do not start again at 0.
+    /// brokers, sets the clock back, empties the topics, removes dead group members, deletes groups without members, clears
+    /// <see cref="Traffic"/> and reports the <see cref="Warnings"/>. Topics, schemas and live members stay, and offsets do not start again at 0.
     /// </summary>
     /// <param name="keep">The topics that keep their records.</param>
     /// <exception cref="ArgumentException">One of these topics does not exist.</exception>
@@ -87,6 +89,7 @@ public sealed partial class TestKafka
         _lastReset = (emptied, emptier.Ends);
         EndFaults(_ => true);
         await emptier.WaitForConsumersAsync(await RunningGroups.FindAssignedAsync(this));
+        await RunningGroups.RemoveDeadMembersAsync(this);
         await RunningGroups.DeleteEmptyAsync(this, keep);
         RunningGroups groups = await RunningGroups.FindAsync(this, onlyRebalancing: true);
         await groups.WaitUntilReadingAsync();

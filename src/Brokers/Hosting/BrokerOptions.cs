@@ -89,9 +89,6 @@ public sealed record BrokerOptions
     /// <summary>The clock that clients sign their logins with, which a test does not advance; null for <see cref="Time"/>.</summary>
     internal TimeProvider? ClientTime { get; init; }
 
-    /// <summary>Creates an additional observer of client requests; null for none.</summary>
-    internal Func<BrokerParts, IRequestObserver>? ObserveRequests { get; init; }
-
     /// <summary>Finds the machine's host name; null if it has no usable one.</summary>
     internal Func<string?> FindMachineName { get; init; } = HostMachine.FindName;
 

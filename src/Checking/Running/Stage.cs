@@ -40,7 +40,7 @@ internal sealed class Stage : IAsyncDisposable
         IReadOnlyDictionary<string, string> variables = options.Variables(kafka, placeholders);
         var registry = RecordCodec.RegistryAt(kafka.SchemaRegistryUrl, options.RegistryLogin);
         _codec = new RecordCodec(registry, samples, options.ValueFormat, text => Hint?.Invoke(text), cancellation);
-        Traffic = new ClientTraffic(Topic, new TopicNames(kafka), _codec, Timeline);
+        Traffic = new ClientTraffic(Topic, _codec, Timeline);
         Commands = new ShellCommands(variables, cancellation);
         var command = new ChildCommand([.. options.Command.Select(FillAddresses)]) { Variables = variables };
         Application = new Application(command, Timeline, cancellation);
