@@ -2,7 +2,6 @@ using Compat.Brokers.Configuration;
 using Compat.Platform.Network;
 using Compat.Security;
 using Compat.Security.Configuration;
-using Compat.Security.Iam;
 using Compat.Security.Jaas;
 using Compat.Security.Kerberos;
 using Compat.Security.OAuth;

@@ -1,5 +1,5 @@
 using Compat.Security.Configuration;
-using Compat.Security.Iam;
+using Compat.Security.Sasl;
 
 namespace Compat.Client.Cluster;
 

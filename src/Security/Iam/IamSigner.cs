@@ -1,4 +1,5 @@
 using System.Security.Authentication;
+using Compat.Security.Configuration;
 using Compat.Security.Jaas;
 using Compat.Security.OAuth;
 
@@ -43,7 +44,7 @@ public sealed class IamSigner
     {
         string region = RegionIn(host) ?? _defaultRegion
             ?? throw new InvalidCredentialException($"the IAM login needs a region, and the name {host} has none; set AWS_REGION");
-        if (mechanism == IamMechanism.MskName)
+        if (mechanism != OAuthConfig.Mechanism)
         {
             return IamPayload.Write(IamRequest.Sign(host, region, _credentials, _time.GetUtcNow()), UserAgent);
         }

@@ -5,7 +5,7 @@ using Compat.Brokers.Configuration.Sources;
 using Compat.Platform.Files;
 using Compat.Platform.Processes;
 using Compat.Platform.Shells;
-using Compat.Security.Iam;
+using Compat.Security.Sasl;
 using Compat.Security.Tls;
 using Compat.Text.Settings;
 

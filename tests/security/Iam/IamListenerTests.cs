@@ -6,6 +6,7 @@ using Compat.Brokers.Tests.Transport;
 using Compat.Platform.Files;
 using Compat.Replication.Metadata;
 using Compat.Security.Iam;
+using Compat.Security.Sasl;
 using Compat.Testing;
 using Compat.Text.Settings;
 using Compat.Wire;

@@ -1,5 +1,4 @@
 using Compat.Security.Configuration;
-using Compat.Security.Iam;
 using Compat.Security.Kerberos;
 using Compat.Security.Sasl;
 using Compat.Text.Settings;

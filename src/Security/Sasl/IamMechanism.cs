@@ -1,8 +1,8 @@
 using System.Security.Cryptography;
+using Compat.Security.Iam;
 using Compat.Security.OAuth;
-using Compat.Security.Sasl;
 
-namespace Compat.Security.Iam;
+namespace Compat.Security.Sasl;
 
 /// <summary>
 /// Verifies the IAM logins of Amazon MSK's clients. It refuses in one step even with OAUTHBEARER, because KafkaJS takes that mechanism's
