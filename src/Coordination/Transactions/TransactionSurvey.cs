@@ -1,6 +1,5 @@
 using Compat.Coordination.Logs;
 using Compat.Replication.Metadata;
-using Compat.Wire;
 using Compat.Wire.Messages;
 using Question = Compat.Wire.Messages.ListTransactionsRequest.OpenTransaction;
 using Shard = Compat.Wire.Messages.ListTransactionsRequest.CoordinatorPartition;

@@ -1,4 +1,3 @@
-using Compat.Brokers.Hosting;
 using Compat.Operations.Values;
 using Compat.Schemas.Formats;
 using Compat.Schemas.Remote;
