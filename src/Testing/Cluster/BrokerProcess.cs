@@ -32,6 +32,7 @@ internal sealed class BrokerProcess
             Config = config,
             Storage = _disk,
             Time = time,
+            ClientTime = options.Time ?? HostMachine.Time,
             GroupTime = new ProcessClock(kafka.Clock, _gate, () => kafka.Consumers.AwaitsHeartbeat(owner.Id, kafka.Clock.LastJump)),
             CreateRandom = HostMachine.CreateRandom,
             Loggers = _loggers,
