@@ -80,7 +80,13 @@ internal sealed class Calibration(CheckOptions given, Samples samples, LiveRepor
 
         await using Stage stage = await Stage.StartAsync(Options, samples, brokers: 1, cancellation);
         History history = await RecordAsync(stage, $"{Report.BaselineName}, with fewer inputs", OmittedInputs);
-        if (history.Problem is not null || !new Comparison(history, baseline).HasSameState)
+        if (history.Problem is { } problem)
+        {
+            live.Observe($"It is unknown whether --state can show a loss, because a run with fewer inputs failed. {problem}");
+            return null;
+        }
+
+        if (!new Comparison(history, baseline).HasSameState)
         {
             return null;
         }

@@ -47,7 +47,9 @@ public static class StubSite
             string content = await body.ReadToEndAsync();
             string target = Uri.UnescapeDataString($"{request.Path}{request.QueryString}");
             string text = request.HasFormContentType ? Uri.UnescapeDataString(content) : content;
-            return $"{target}\n{string.Join('\n', request.Headers.Values)}\n\n{text}";
+
+            // The headers share one line, because an empty one would look like the start of the body.
+            return $"{target}\n{string.Join(' ', request.Headers.Values)}\n\n{text}";
         }
     }
 }
