@@ -28,6 +28,7 @@ internal sealed class BaselineRun(Stage stage, Action<string> status)
                 + "Select only the rows that the application has updated, for example with: where status = 'paid'");
         }
 
+        int preparedOutputs = stage.Observe().Sightings.Count;
         var obstacles = new ObstacleWatch(stage);
         await stage.Inputs.SendAsync(InputPlan.WarmUp);
         await RequireAcceptanceAsync();
@@ -47,6 +48,11 @@ internal sealed class BaselineRun(Stage stage, Action<string> status)
             "outputs and commits",
             Durations.Longest(OutputLimit, stage.Options.Settle ?? default),
             obstacles.Guard(history => (!commits || IsCommitted(history)) && IsAtRest(history)));
+        if (preparedOutputs > 0 && stage.Observe().Sightings.Count == preparedOutputs && stage.Options.State is null)
+        {
+            throw new CheckException("All outputs came from --prepare, before their inputs were sent, so they cannot show a loss. "
+                + "Add --results with a query for the rows that the application has updated.");
+        }
     });
 
     // An application that commits one too low never commits a partition's last record.

@@ -19,6 +19,16 @@ public sealed class ExistingRowTests
     }
 
     [Fact]
+    public async Task Records_that_only_the_preparation_writes_give_no_pass()
+    {
+        Programs.Require("kcat");
+        using var check = new CheckCall();
+        string[] options = ["--env", "TABLE={dir}/rows", "--prepare", """kcat -P -b "$KAFKA_BOOTSTRAP_SERVERS" -t created"""];
+        await check.RunAsync(2, [.. Only("no-faults"), .. options, .. Worker()]);
+        Assert.Contains("All outputs came from --prepare", check.Output);
+    }
+
+    [Fact]
     public async Task State_that_another_copy_repairs_gives_no_strict_pass()
     {
         using var check = new CheckCall { Samples = """{"value": {"order": 1}}""" };
