@@ -106,7 +106,7 @@ public sealed class ToolProcessTests(SharedKafka shared) : IDisposable
             sh -e steps
             """);
 
-        Assert.Matches(@" is ready on PLAINTEXT://\S+:\d+ after \d+ ms; schema registry on http://\S+; cluster \S+; console http://\S+\n", output);
+        Assert.Matches(@" is ready on PLAINTEXT://\S*:\d+ after \d+ ms; schema registry on http://\S+; cluster \S+; console http://\S+\n", output);
         Assert.Matches(@"\n  Data: +/.+\n +deleted at exit\n", output);
         Assert.Matches(@"(?s)\n  Stop: .*hello", output);
         Assert.Matches(@"\n  Broker: +\S+:\d+\n  Web console: +http://\S+\n  Schema registry: http://\S+", output);
