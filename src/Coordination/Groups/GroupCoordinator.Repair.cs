@@ -49,7 +49,7 @@ public sealed partial class GroupCoordinator
     {
         string groupId = call.Request.GroupId;
         int partition = PartitionFor(groupId);
-        GroupShard.ReachedOffsets reached = await Runtime.RunIfSureAsync(partition, GroupShard.Repair.FindDecision, call.Request).ConfigureAwait(false);
+        GroupShard.ReachedOffsets reached = await Runtime.RunIfSureAsync(partition, GroupShard.Repair.FindForFetchDecision, (call, Logs)).ConfigureAwait(false);
         if (reached.Error != ErrorCode.None)
         {
             return GroupShard.FetchDecision.Fail(call, reached.Error);

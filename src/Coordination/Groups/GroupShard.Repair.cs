@@ -12,6 +12,16 @@ internal sealed partial class GroupShard
     /// <summary>A separate class, so that the decisions are created at their first use.</summary>
     internal static class Repair
     {
+        // Nobody changes the dictionary.
+        private static readonly ReachedOffsets NothingToCheck = new(ErrorCode.None, []);
+
+        public static readonly Query<GroupShard, (OffsetFetchCall Call, ClusterLogs? Logs), ReachedOffsets> FindForFetchDecision = new(
+            "find-offsets-to-check",
+            static (shard, query, _) => query.Logs is null || shard._offsets.AreCurrent(query.Call.Request, query.Logs)
+                ? NothingToCheck
+                : new ReachedOffsets(ErrorCode.None, shard._offsets.FindReached(query.Call.Request)),
+            static (_, error) => new ReachedOffsets(error, []));
+
         public static readonly Query<GroupShard, OffsetFetchRequest.OffsetFetchRequestGroup?, ReachedOffsets> FindDecision = new(
             "find-reached-offsets",
             static (shard, request, _) => new ReachedOffsets(ErrorCode.None, shard._offsets.FindReached(request)),

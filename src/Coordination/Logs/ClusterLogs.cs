@@ -34,6 +34,10 @@ public sealed class ClusterLogs(int nodeId, PartitionRegistry replicas, Metadata
 
     internal TopicsImage Topics => metadata.Image.Topics;
 
+    /// <summary>Whether this broker still leads a partition in an epoch, so that no record of that epoch is lost.</summary>
+    internal bool LeadsIn(Uuid topicId, int partition, int epoch) =>
+        replicas.TryGet(topicId, partition, out Partition? local) && local.HighWatermarkIn(epoch) >= 0;
+
     /// <summary>The committed ends of partitions that other brokers lead.</summary>
     internal async Task<Dictionary<TopicPartition, LogPosition>> FindRemoteEndsAsync(IEnumerable<TopicPartition> partitions)
     {

@@ -12,6 +12,30 @@ namespace Compat.Coordination.Groups.Offsets;
 /// </summary>
 internal sealed partial class CommittedOffsets
 {
+    /// <summary>Whether a request asks only for offsets that need no comparison with a log.</summary>
+    public bool AreCurrent(OffsetFetchRequest.OffsetFetchRequestGroup request, ClusterLogs logs)
+    {
+        if (request.Topics is null)
+        {
+            return false;
+        }
+
+        foreach (OffsetFetchRequest.OffsetFetchRequestTopics topic in request.Topics)
+        {
+            foreach (int partition in topic.PartitionIndexes)
+            {
+                var key = new OffsetKey(request.GroupId, topic.Name, partition);
+                bool isInDoubt = _offsets.Find(key) is { Reached: { } reached } offset && !logs.LeadsIn(offset.TopicId, partition, reached.Epoch);
+                if (isInDoubt || _transactions.Contains(key))
+                {
+                    return false;
+                }
+            }
+        }
+
+        return true;
+    }
+
     /// <summary>The highest offset that depends on each leader epoch, including open transactions.</summary>
     /// <param name="request">The partitions to consider; null for those of all groups.</param>
     public Dictionary<PartitionEpoch, long> FindReached(OffsetFetchRequest.OffsetFetchRequestGroup? request)
