@@ -78,8 +78,9 @@ internal sealed partial class CellDoubts(WriteWarnings warnings)
         {
             CheckPrecision(cell, kind);
         }
-        else
+        else if (kind != NumberKind.Decimal || cell.Bytes.Length <= ExactDoubleDigits)
         {
+            // In a field with fractions, a longer number is a double with all its digits.
             CheckExponent(cell);
         }
     }
