@@ -2,7 +2,6 @@ using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Sources;
 using Compat.Brokers.Hosting;
 using Compat.Log;
-using Compat.Platform.Files;
 using Compat.Platform.Network;
 using Compat.Platform.Processes;
 using Compat.Replication.Metadata;
@@ -13,7 +12,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Compat.Benchmarks.Tests;
 
-/// <summary>A whole broker with its files in memory and no sockets, that leads a topic of one partition and all groups.</summary>
+/// <summary>A whole broker without sockets, that leads a topic of one partition and all groups.</summary>
+/// <remarks>It has real files, because files in memory would add the stored bytes to the allocations of each operation.</remarks>
 internal sealed class EmbeddedBroker : IAsyncDisposable
 {
     public const string Topic = "orders";
@@ -22,11 +22,13 @@ internal sealed class EmbeddedBroker : IAsyncDisposable
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     private readonly SocketChannelDialer _dialer;
+    private readonly TemporaryDirectory _directory;
 
-    private EmbeddedBroker(BrokerParts parts, SocketChannelDialer dialer)
+    private EmbeddedBroker(BrokerParts parts, SocketChannelDialer dialer, TemporaryDirectory directory)
     {
         Parts = parts;
         _dialer = dialer;
+        _directory = directory;
     }
 
     public BrokerParts Parts { get; }
@@ -39,20 +41,21 @@ internal sealed class EmbeddedBroker : IAsyncDisposable
 
     public static async Task<EmbeddedBroker> StartAsync()
     {
+        var directory = new TemporaryDirectory();
         var options = new BrokerOptions
         {
             Config = BrokerConfig.Load(new ConfigInputs
             {
-                Host = new HostProfile(IsContainer: false, "/data"),
-                Overrides = OverrideSource.Parse(["log.dirs=/data", "offsets.topic.replication.factor=1", "offsets.topic.num.partitions=1"]),
+                Host = new HostProfile(IsContainer: false, directory.Path),
+                Overrides = OverrideSource.Parse([$"log.dirs={directory.Path}", "offsets.topic.replication.factor=1", "offsets.topic.num.partitions=1"]),
             }),
-            Storage = new MemoryStorage(TimeProvider.System),
+            Storage = HostMachine.CreateStorage(),
             Time = TimeProvider.System,
             CreateRandom = () => new Random(1),
             Loggers = NullLoggerFactory.Instance,
         };
         var dialer = new SocketChannelDialer(new SocketOptions(-1, -1, 50));
-        var broker = new EmbeddedBroker(new BrokerParts(options, dialer, [], []), dialer);
+        var broker = new EmbeddedBroker(new BrokerParts(options, dialer, [], []), dialer, directory);
         await broker.Parts.StartAsync(CancellationToken.None);
         await broker.CreateTopicAsync(Topic);
         await broker.CreateTopicAsync("__consumer_offsets");
@@ -79,6 +82,7 @@ internal sealed class EmbeddedBroker : IAsyncDisposable
         Parts.Coordinators.Dispose();
         await Parts.DisposeAsync();
         _dialer.Dispose();
+        _directory.Dispose();
     }
 
     private async Task CreateTopicAsync(string name)

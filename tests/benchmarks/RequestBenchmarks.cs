@@ -58,7 +58,7 @@ public class RequestBenchmarks
 
     private long Carry(byte[] frame)
     {
-        // The file keeps its memory, so that it does not grow for ever and not anew.
+        // Without this, a long run would fill the disk.
         if (_log.Size > BytesUntilCut)
         {
             _log.TruncateTo(0);
