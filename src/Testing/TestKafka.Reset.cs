@@ -1,6 +1,4 @@
 using Compat.Brokers.Configuration;
-using Compat.Brokers.Faults;
-using Compat.Brokers.Transport;
 using Compat.Client.Admin;
 using Compat.Platform.Processes;
 using Compat.Replication.Metadata;
@@ -71,23 +69,19 @@ public sealed partial class TestKafka
         CollectWarnings();
 
         // Faults of fetches end later, so that the application never gets the records that they have kept from it.
-        void EndOtherFaults() => EndFaults(fault => fault.Api is not (ApiKey.Fetch or ApiKey.ShareFetch));
-        EndOtherFaults();
+        Faults.List.Abort(forFetches: false);
         await RepairBrokersAsync();
         TopicImage[] kept = [.. keep.Select(FindUserTopic)];
         TopicImage[] emptied = [.. Client.Image.Topics.ById.Values.Where(IsOfUser).ExceptBy(kept.Select(topic => topic.Id), topic => topic.Id)];
-
-        // A request that was hit a moment ago may not have been at the head of its connection's queue yet.
         await Patience.RetryAsync(() =>
         {
-            EndOtherFaults();
             bool isHeld = emptied.Any(topic => TrafficLog.Writes.Of(topic.Name).Held.Length > 0);
             return Task.FromResult(isHeld ? "A Produce request that a fault has hit does not end" : null);
         });
         var emptier = new TopicEmptier(this, emptied);
         await emptier.EmptyAsync();
         _lastReset = (emptied, emptier.Ends);
-        EndFaults(_ => true);
+        Faults.List.Abort(forFetches: true);
         await emptier.WaitForConsumersAsync(await RunningGroups.FindAssignedAsync(this));
         await RunningGroups.RemoveDeadMembersAsync(this);
         await RunningGroups.DeleteEmptyAsync(this, keep);
@@ -125,21 +119,6 @@ public sealed partial class TestKafka
         }
 
         return IsOfUser(topic) ? topic : throw new ArgumentException($"{name} is an internal topic.", nameof(name));
-    }
-
-    private void EndFaults(Func<Fault, bool> which)
-    {
-        Faults.List.All.Where(which).ToList().ForEach(Faults.List.Remove);
-
-        // A delayed or dropped request outlasts its fault, and would block its client during the next test.
-        foreach (Connection connection in Brokers.SelectMany(broker => broker.Process?.Broker.Server.Connections.Connections ?? []))
-        {
-            if (connection.FindOldest(out _)?.Kind is FaultyRequest { Effect: FaultEffect.Delay or FaultEffect.Drop } hit && which(hit.Fault))
-            {
-                connection.Info.IsClosedByRequest = true;
-                connection.Abort();
-            }
-        }
     }
 
     private async Task RepairBrokersAsync()

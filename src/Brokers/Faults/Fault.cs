@@ -97,6 +97,12 @@ public sealed class Fault
     /// <summary>Completes when the fault is released, so that held and later requests proceed.</summary>
     public Task Released => _released.Task;
 
+    /// <summary>Whether it hits only requests that read records.</summary>
+    internal bool IsForFetches => Api is ApiKey.Fetch or ApiKey.ShareFetch;
+
+    /// <summary>Cancelled when the requests that it has delayed or dropped must end. They outlast its removal.</summary>
+    internal CancellationToken Aborted { get; set; }
+
     /// <summary>Hits only a fraction of the requests. The same seed and requests give the same hits.</summary>
     public void HitByChance(double probability, int seed)
     {

@@ -70,8 +70,12 @@ internal sealed class FaultInterceptor(
     private bool Selects(Fault fault, ApiKey api, string? client) =>
         !fault.IsForRegistry && (fault.Api ?? api) == api && (fault.Broker ?? broker) == broker && (fault.ClientId ?? client) == client;
 
-    private FaultyRequest? HitWhole(Fault fault, ArrivingRequest arrival) =>
-        fault.TryHit() ? new FaultyRequest(fault, arrival.Handler, arrival.Body, time) : null;
+    private FaultyRequest? HitWhole(Fault fault, ArrivingRequest arrival)
+    {
+        // A delay counts from the creation, which must therefore precede the hit that a test waits for.
+        var faulty = new FaultyRequest(fault, arrival.Source, arrival.Handler, arrival.Body, time);
+        return fault.TryHit() ? faulty : null;
+    }
 
     /// <summary>Fails some partitions of a request. Returns null if the request names none of them, or the fault does not hit.</summary>
     private FaultyRequest? HitPartitions(Fault fault, ArrivingRequest arrival)
@@ -82,7 +86,8 @@ internal sealed class FaultInterceptor(
         if (arrival.Body is FetchRequest { SessionEpoch: > 0 } within)
         {
             // An incremental fetch does not name all its partitions. Ending the session makes the client send a full fetch, which is then hit.
-            return (isNamed || sessionOf(within).Any(IsMeant)) && !fault.IsOver ? new FaultyRequest(_newSession, handler, new FetchRequest(), time) : null;
+            bool isRead = isNamed || sessionOf(within).Any(IsMeant);
+            return isRead && !fault.IsOver ? new FaultyRequest(_newSession, arrival.Source, handler, new FetchRequest(), time) : null;
         }
 
         if (!isNamed || !fault.TryHit())
@@ -93,7 +98,7 @@ internal sealed class FaultInterceptor(
         IRequest request = arrival.Copy();
         if (!PartitionErrors.Keep(request, topicOf, partition => !IsMeant(partition)))
         {
-            return new FaultyRequest(fault, handler, failed, time);
+            return new FaultyRequest(fault, arrival.Source, handler, failed, time);
         }
 
         if (request is FetchRequest fetch)
@@ -102,7 +107,7 @@ internal sealed class FaultInterceptor(
             (fetch.MaxWaitMs, fetch.SessionEpoch) = (0, FinalFetchEpoch);
         }
 
-        return new PartlyFaultyRequest(fault, handler, failed, request, time);
+        return new PartlyFaultyRequest(fault, arrival.Source, handler, failed, request, time);
 
         bool IsMeant(TopicPartition partition) => (fault.Topic ?? partition.Topic) == partition.Topic && fault.Partitions!.Contains(partition.Partition);
     }

@@ -8,6 +8,8 @@ public sealed class FaultList
 
     private readonly Lock _lock = new();
     private volatile Fault[] _all = [];
+    private CancellationTokenSource? _fetchesAborted;
+    private CancellationTokenSource? _othersAborted;
     private int _lastId;
 
     /// <summary>Raised when a fault has become active, before <see cref="Add"/> returns.</summary>
@@ -52,6 +54,7 @@ public sealed class FaultList
         {
             Fault[] kept = _all.Length < Limit ? _all : [.. _all.Where(other => !other.IsOver)];
             fault.Id = _lastId = Math.Max(_lastId + 1, leastId);
+            fault.Aborted = (AbortSource(fault.IsForFetches) ??= new CancellationTokenSource()).Token;
             _all = kept.Length < Limit ? [.. kept, fault] : throw new InvalidOperationException($"there are {Limit} faults already");
         }
 
@@ -77,4 +80,25 @@ public sealed class FaultList
             Remove(fault);
         }
     }
+
+    /// <summary>
+    /// Removes either the faults for fetches or all others. It also closes the connections of the requests that such faults have delayed
+    /// or dropped, including faults that were removed earlier.
+    /// </summary>
+    internal void Abort(bool forFetches)
+    {
+        Fault[] aborted;
+        CancellationTokenSource? source;
+        lock (_lock)
+        {
+            aborted = Array.FindAll(_all, fault => fault.IsForFetches == forFetches);
+            source = AbortSource(forFetches);
+            AbortSource(forFetches) = null;
+        }
+
+        Array.ForEach(aborted, Remove);
+        source?.Cancel();
+    }
+
+    private ref CancellationTokenSource? AbortSource(bool forFetches) => ref forFetches ? ref _fetchesAborted : ref _othersAborted;
 }

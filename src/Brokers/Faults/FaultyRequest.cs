@@ -6,8 +6,10 @@ using Compat.Brokers.Transport;
 namespace Compat.Brokers.Faults;
 
 /// <summary>A request that a fault has hit. Later requests on its connection wait for it, as with a slow broker.</summary>
-internal class FaultyRequest(Fault fault, ApiHandler handler, object request, TimeProvider time) : InterceptedRequest
+internal class FaultyRequest(Fault fault, Connection connection, ApiHandler handler, object request, TimeProvider time) : InterceptedRequest
 {
+    private readonly long _createdAt = time.GetTimestamp();
+
     /// <inheritdoc/>
     public override ApiHandler Handler => handler;
 
@@ -43,10 +45,10 @@ internal class FaultyRequest(Fault fault, ApiHandler handler, object request, Ti
                 context.Complete(null);
                 break;
             case FaultEffect.Drop:
-                context.ConnectionClosed.Register(() => context.Complete(null));
+                Drop(context);
                 break;
             case FaultEffect.Delay:
-                _ = ProcessAfterAsync(Task.Delay(fault.Delay, time, context.ConnectionClosed), context, carryOut);
+                _ = ProcessAfterAsync(DelayAsync(context), context, carryOut);
                 break;
             case FaultEffect.Hold:
                 _ = ProcessAfterAsync(fault.Released.WaitAsync(context.ConnectionClosed), context, carryOut);
@@ -74,6 +76,42 @@ internal class FaultyRequest(Fault fault, ApiHandler handler, object request, Ti
             WritePrefix(context, output);
         }
     }
+
+    private void Drop(RequestContext context)
+    {
+        CancellationTokenRegistration closing = CloseOnAbort();
+        context.ConnectionClosed.Register(() =>
+        {
+            closing.Unregister();
+            context.Complete(null);
+        });
+    }
+
+    private async Task DelayAsync(RequestContext context)
+    {
+        using CancellationTokenRegistration closing = CloseOnAbort();
+        Task timer = Task.Delay(RemainingDelay(), time, context.ConnectionClosed);
+
+        // A test can see the hit and advance the clock at any moment before the timer exists.
+        if (RemainingDelay() > TimeSpan.Zero)
+        {
+            await timer;
+        }
+    }
+
+    // Timers truncate to whole milliseconds.
+    private TimeSpan RemainingDelay()
+    {
+        TimeSpan remaining = fault.Delay - time.GetElapsedTime(_createdAt);
+        return TimeSpan.FromMilliseconds(Math.Ceiling(Math.Max(0, remaining.TotalMilliseconds)));
+    }
+
+    // A test can see the hit and abort the fault before this request starts. The registration then closes the connection at once.
+    private CancellationTokenRegistration CloseOnAbort() => fault.Aborted.Register(() =>
+    {
+        connection.Info.IsClosedByRequest = true;
+        connection.Abort();
+    });
 
     private void WritePrefix(RequestContext context, ResponseWriter output)
     {

@@ -5,12 +5,13 @@ namespace Compat.Brokers.Faults;
 
 /// <summary>A request in which some partitions fail and the others are processed.</summary>
 /// <param name="fault">The fault.</param>
+/// <param name="connection">The request's connection.</param>
 /// <param name="handler">Processes the other partitions.</param>
 /// <param name="failed">The request with only the failing partitions.</param>
 /// <param name="rest">The request with the other partitions.</param>
 /// <param name="time">For delays.</param>
-internal sealed class PartlyFaultyRequest(Fault fault, ApiHandler handler, object failed, object rest, TimeProvider time)
-    : FaultyRequest(fault, handler, rest, time)
+internal sealed class PartlyFaultyRequest(Fault fault, Connection connection, ApiHandler handler, object failed, object rest, TimeProvider time)
+    : FaultyRequest(fault, connection, handler, rest, time)
 {
     /// <inheritdoc/>
     public override void Start(RequestContext context, Action carryOut) => Handler.StartDecoded(Request, context);

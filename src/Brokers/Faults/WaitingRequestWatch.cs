@@ -94,20 +94,25 @@ internal sealed class WaitingRequestWatch(Connection connection, FaultList fault
         connection.Complete(context);
     }
 
-    private void HitResponse(RequestContext context, Fault[] added)
+    private LateFaultyRequest? TryHit(RequestContext context, ApiHandler handler, Fault[] added)
     {
         // An injected error promises that no record was stored or acquired.
         bool mayFail = context.ApiKey is ApiKey.JoinGroup or ApiKey.SyncGroup;
-        if (context.Kind is not ApiHandler handler
-            || Array.Find(added, each => (mayFail || each.Effect != FaultEffect.Answer) && each.TryHit()) is not { } fault)
+        return added.Where(fault => mayFail || fault.Effect != FaultEffect.Answer)
+            .Select(fault => new LateFaultyRequest(fault, connection, handler, context.Request!, time))
+            .FirstOrDefault(faulty => faulty.Fault.TryHit());
+    }
+
+    private void HitResponse(RequestContext context, Fault[] added)
+    {
+        if (context.Kind is not ApiHandler handler || TryHit(context, handler, added) is not { } faulty)
         {
             connection.Complete(context);
             return;
         }
 
-        var faulty = new LateFaultyRequest(fault, handler, context.Request!, time);
         context.Kind = faulty;
-        if (context.ApiKey == ApiKey.Produce && (faulty.TakesAnswer || fault.Effect == FaultEffect.Close))
+        if (context.ApiKey == ApiKey.Produce && (faulty.TakesAnswer || faulty.Effect == FaultEffect.Close))
         {
             // Later produce requests may be in flight, and their responses must not take the place of this one.
             connection.Abort();

@@ -12,6 +12,9 @@ internal sealed class ArrivingRequest(Connection connection, RequestHeader heade
 
     public ConnectionInfo Connection => connection.Info;
 
+    /// <summary>The connection itself, for an interceptor that may abort it.</summary>
+    public Connection Source => connection;
+
     public CancellationToken ConnectionClosed => connection.Closed;
 
     public RequestHeader Header => header;
