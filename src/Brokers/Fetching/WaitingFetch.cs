@@ -9,6 +9,9 @@ namespace Compat.Brokers.Fetching;
 internal sealed class WaitingFetch(FetchReader reader, FetchContext session, FetchPlan plan, DeadlineQueue deadlines, BurstWork deferredWork)
     : WaitingRead<FetchRead>(deadlines, deferredWork)
 {
+    // Without a minimum, the first record ends the wait. A follower's throttle changes without a notification.
+    private readonly AvailableBytes? _available = plan is { MinBytes: > 1, Replica: null } ? new AvailableBytes(reader, plan) : null;
+
     /// <summary>The plan with all partitions of the session, for an explanation of the wait.</summary>
     public FetchPlan Describe() => plan with { Targets = session.ListAllTargets() };
 
@@ -25,8 +28,19 @@ internal sealed class WaitingFetch(FetchReader reader, FetchContext session, Fet
         }
     }
 
+    protected override void Note(Partition partition)
+    {
+        base.Note(partition);
+        _available?.Invalidate(partition);
+    }
+
     protected override FetchRead? Read(bool isOver)
     {
+        if (!isOver && !HasDelays && _available?.MayEndWait() == false)
+        {
+            return null;
+        }
+
         (bool hasNews, bool isGone) = InspectPartitions();
         if (!isOver && !isGone && !hasNews)
         {

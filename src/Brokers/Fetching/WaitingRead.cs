@@ -20,13 +20,14 @@ internal abstract class WaitingRead<TRead>(DeadlineQueue deadlines, BurstWork de
     // 0: idle. 1: a check is running. 2: a check is queued, or due after the running one. The first is due after the registration.
     private int _checks = 2;
     private volatile bool _isOver;
-
-    // Whether records can become visible without a notification, because their delivery delay ends.
     private volatile bool _hasDelays;
     private Alarm? _alarm;
 
     /// <summary>How many partitions are waited for.</summary>
     protected int PartitionCount => _partitions.Count;
+
+    /// <summary>Whether records can become visible without a notification, because their delivery delay ends.</summary>
+    protected bool HasDelays => _hasDelays;
 
     /// <summary>Waits for at most <paramref name="maxWait"/> and reads.</summary>
     public async ValueTask<TRead> WaitAsync(TimeSpan maxWait, CancellationToken connectionClosed)
@@ -66,13 +67,13 @@ internal abstract class WaitingRead<TRead>(DeadlineQueue deadlines, BurstWork de
     {
         _partitions.Add(partition);
         partition.AddWaiter(this);
-        NoteDelay(partition);
+        Note(partition);
     }
 
     /// <inheritdoc/>
     public void OnChanged(Partition partition)
     {
-        NoteDelay(partition);
+        Note(partition);
         QueueCheck();
     }
 
@@ -108,7 +109,8 @@ internal abstract class WaitingRead<TRead>(DeadlineQueue deadlines, BurstWork de
     /// <summary>Reads if there is enough data or the wait is over; null to keep waiting.</summary>
     protected abstract TRead? Read(bool isOver);
 
-    private void NoteDelay(Partition partition)
+    /// <summary>Notes a partition that has changed or is new to the wait, before the next check. Any thread may call it.</summary>
+    protected virtual void Note(Partition partition)
     {
         if (partition.Log.Config.DeliveryDelayMs >= 0)
         {
