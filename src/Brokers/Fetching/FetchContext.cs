@@ -114,7 +114,8 @@ internal sealed class FetchContext
             Add(response, key, data);
         }
 
-        if (_wantsSession && !NamesTooManyUnknown(results) && _cache.TryCreate(results.Count, _usesTopicIds, _grant) is FetchSession created)
+        bool isOfFollower = source?.Plan.Replica is not null;
+        if (_wantsSession && !NamesTooManyUnknown(results) && _cache.TryCreate(results.Count, _usesTopicIds, _grant, isOfFollower) is FetchSession created)
         {
             Remember(created, results);
             response.SessionId = created.Id;
@@ -126,13 +127,24 @@ internal sealed class FetchContext
     private static FetchContext Continue(FetchSessionCache cache, FetchRequest request, bool usesTopicIds, object? grant, in FetchConditions conditions)
     {
         FetchSession? session = cache.Find(request.SessionId);
-        if (session is null || !Equals(session.Grant, grant))
+        if (session is null)
         {
             return Refuse(cache, ErrorCode.FetchSessionIdNotFound);
         }
 
         lock (session)
         {
+            if (!Equals(session.Grant, grant))
+            {
+                // After a change of the ACLs, the owner starts a new session without closing this one.
+                if (session.ConnectionId == conditions.ConnectionId)
+                {
+                    cache.Remove(session.Id);
+                }
+
+                return Refuse(cache, ErrorCode.FetchSessionIdNotFound);
+            }
+
             if (session.Epoch != request.SessionEpoch)
             {
                 return Refuse(cache, ErrorCode.InvalidFetchSessionEpoch);

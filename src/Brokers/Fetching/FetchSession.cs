@@ -31,6 +31,12 @@ internal sealed class FetchSession
     /// <summary>The authorization with which the client created the session.</summary>
     public object? Grant { get; }
 
+    /// <summary>Whether a follower created the session.</summary>
+    public bool IsOfFollower { get; init; }
+
+    /// <summary>The connection of the latest incremental request; 0 before the first.</summary>
+    public long ConnectionId => _conditions.ConnectionId;
+
     /// <summary>The epoch that the next request must have.</summary>
     public int Epoch { get; set; }
 

@@ -3,7 +3,8 @@ namespace Compat.Brokers.Fetching;
 /// <summary>
 /// A broker's fetch sessions, at most max.incremental.fetch.session.cache.slots (KIP-227). In a full cache, a new session evicts
 /// the least recently used one if that has been idle for <see cref="EvictAfter"/>. Otherwise it evicts the smallest session of
-/// that age that is not larger than the new one. If there is none, the client continues without a session.
+/// that age that is not larger than the new one. If there is none, the client continues without a session. Followers take precedence over
+/// consumers, because every replicated write waits for their fetches.
 /// </summary>
 internal sealed class FetchSessionCache(int slots, TimeProvider time, Random random)
 {
@@ -41,13 +42,13 @@ internal sealed class FetchSessionCache(int slots, TimeProvider time, Random ran
     public long EvictionCount { get; private set; }
 
     /// <summary>Creates a session for <paramref name="size"/> partitions; null if the cache is full.</summary>
-    public FetchSession? TryCreate(int size, bool usesTopicIds, object? grant = null)
+    public FetchSession? TryCreate(int size, bool usesTopicIds, object? grant = null, bool isOfFollower = false)
     {
         FetchSession session;
         FetchSession? evicted = null;
         lock (_lock)
         {
-            if (size == 0 || (_sessions.Count >= slots && !TryEvict(size, out evicted)))
+            if (size == 0 || (_sessions.Count >= slots && !TryEvict(size, isOfFollower, out evicted)))
             {
                 return null;
             }
@@ -59,7 +60,7 @@ internal sealed class FetchSessionCache(int slots, TimeProvider time, Random ran
             }
             while (_sessions.ContainsKey(id));
 
-            session = new FetchSession(id, usesTopicIds, time.GetTimestamp(), grant);
+            session = new FetchSession(id, usesTopicIds, time.GetTimestamp(), grant) { IsOfFollower = isOfFollower };
             _sessions.Add(id, session);
         }
 
@@ -94,7 +95,7 @@ internal sealed class FetchSessionCache(int slots, TimeProvider time, Random ran
         removed?.Close();
     }
 
-    private bool TryEvict(int newSize, out FetchSession? evicted)
+    private bool TryEvict(int newSize, bool isOfFollower, out FetchSession? evicted)
     {
         evicted = null;
         FetchSession? leastRecentlyUsed = _sessions.Values.MinBy(session => session.LastUsedAt);
@@ -105,7 +106,7 @@ internal sealed class FetchSessionCache(int slots, TimeProvider time, Random ran
 
         evicted = IsOld(leastRecentlyUsed.LastUsedAt)
             ? leastRecentlyUsed
-            : _sessions.Values.Where(session => IsOld(session.CreatedAt) && session.Count <= newSize).MinBy(session => session.Count);
+            : _sessions.Values.Where(MayEvict).MinBy(session => (session.IsOfFollower, session.Count));
         if (evicted is null)
         {
             return false;
@@ -113,6 +114,9 @@ internal sealed class FetchSessionCache(int slots, TimeProvider time, Random ran
 
         EvictionCount++;
         return _sessions.Remove(evicted.Id);
+
+        bool MayEvict(FetchSession session) =>
+            session.IsOfFollower == isOfFollower ? session.Count <= newSize && IsOld(session.CreatedAt) : isOfFollower;
     }
 
     private bool IsOld(long timestamp) => time.GetElapsedTime(timestamp) > EvictAfter;

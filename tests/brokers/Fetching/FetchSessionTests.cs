@@ -199,9 +199,41 @@ public class FetchSessionTests
         Assert.Null(cache.Find(old));
     }
 
-    private static FetchSession? Create(FetchSessionCache cache, int size)
+    [Fact]
+    public void A_follower_takes_the_slot_of_a_consumer_and_keeps_it_while_it_fetches()
     {
-        FetchSession? session = cache.TryCreate(size, usesTopicIds: true);
+        FetchSessionCache cache = NewCache(slots: 1);
+        int consumer = Create(cache, 5)!.Id;
+
+        int follower = Create(cache, 1, isOfFollower: true)!.Id;
+
+        Assert.Null(cache.Find(consumer));
+        _time.Advance(2 * FetchSessionCache.EvictAfter);
+        Assert.NotNull(cache.Find(follower));
+        Assert.Null(Create(cache, 100));
+        _time.Advance(2 * FetchSessionCache.EvictAfter);
+        Assert.NotNull(Create(cache, 1));
+    }
+
+    [Fact]
+    public void A_changed_grant_frees_the_slot_only_on_the_connection_of_the_session()
+    {
+        int id = Fetch(Request(0, 0, (0, 1)), Data(0)).SessionId;
+        Assert.Equal(ErrorCode.None, Continue(epoch: 1, grant: null, connection: 7));
+
+        Assert.Equal(ErrorCode.FetchSessionIdNotFound, Continue(epoch: 2, "another user", connection: 8));
+        Assert.Equal(1, _cache.Count);
+
+        Assert.Equal(ErrorCode.FetchSessionIdNotFound, Continue(epoch: 2, "new rules", connection: 7));
+        Assert.Equal(0, _cache.Count);
+
+        ErrorCode Continue(int epoch, object? grant, long connection) =>
+            FetchContext.Create(_cache, Request(id, epoch), usesTopicIds: true, grant, new FetchConditions { ConnectionId = connection }).ErrorCode;
+    }
+
+    private static FetchSession? Create(FetchSessionCache cache, int size, bool isOfFollower = false)
+    {
+        FetchSession? session = cache.TryCreate(size, usesTopicIds: true, grant: null, isOfFollower);
         for (int i = 0; session is not null && i < size; i++)
         {
             session.Set(new FetchTarget(Key(i), 0, 1, -1, -1));
