@@ -3,7 +3,7 @@ using Compat.Platform.Files;
 namespace Compat.Log.Cleaning;
 
 /// <summary>
-/// Compacts logs. Each thread selects the log with the highest dirty ratio and cleans it. Reading does not block appends, and a log is
+/// Compacts logs. The threads clean the due logs in the order of their dirty ratios. Reading does not block appends, and a log is
 /// locked only while the cleaned segments are swapped in.
 /// </summary>
 /// <param name="context">The services that all logs share.</param>
@@ -19,6 +19,8 @@ public sealed class LogCleaner(
     private readonly HashSet<PartitionLog> _inProgress = [];
     private readonly HashSet<PartitionLog> _uncleanable = [];
     private readonly HashSet<PartitionLog> _postponed = [];
+    private Queue<PartitionLog> _due = [];
+    private long _scannedAt;
     private volatile LogCleanerOptions _options = options;
     private volatile CleanerThread[] _threads = [];
     private long _lastRunTimestamp = context.Time.GetTimestamp();
@@ -192,24 +194,47 @@ public sealed class LogCleaner(
         lock (_lock)
         {
             Volatile.Write(ref _lastRunTimestamp, context.Time.GetTimestamp());
-            _uncleanable.RemoveWhere(log => log.IsClosed);
-            List<LogToClean> dirty = [.. logs().Where(IsCandidate).Select(TryInspect).OfType<LogToClean>()];
-            MaxDirtyPercent = dirty.Count == 0 ? 0 : (int)(100 * dirty.Max(each => each.DirtyRatio));
-            MaxCompactionDelaySeconds = dirty.Count == 0 ? 0 : (int)(dirty.Max(each => each.MaxDelayMs) / 1000);
-            LogToClean? dirtiest = dirty.Where(each => each.IsDue && !_postponed.Contains(each.Log)).MaxBy(each => each.DirtyRatio);
-            if (dirtiest is null && _postponed.Count > 0)
+
+            // One scan serves many logs. It expires, so that a log that has become dirtier does not wait for all of them.
+            bool isScanCurrent = context.Time.GetElapsedTime(_scannedAt).TotalMilliseconds < _options.BackoffMs;
+            if (isScanCurrent && TakeDue() is { } queued)
             {
-                _postponed.Clear();
-                dirtiest = dirty.Where(each => each.IsDue).MaxBy(each => each.DirtyRatio);
+                return queued;
             }
 
-            if (dirtiest is not null)
-            {
-                _inProgress.Add(dirtiest.Log);
-            }
-
-            return dirtiest;
+            Scan();
+            return TakeDue();
         }
+    }
+
+    private void Scan()
+    {
+        _scannedAt = context.Time.GetTimestamp();
+        _uncleanable.RemoveWhere(log => log.IsClosed);
+        List<LogToClean> dirty = [.. logs().Where(IsCandidate).Select(TryInspect).OfType<LogToClean>()];
+        MaxDirtyPercent = dirty.Count == 0 ? 0 : (int)(100 * dirty.Max(each => each.DirtyRatio));
+        MaxCompactionDelaySeconds = dirty.Count == 0 ? 0 : (int)(dirty.Max(each => each.MaxDelayMs) / 1000);
+        List<PartitionLog> due = [.. dirty.Where(each => each.IsDue).OrderByDescending(each => each.DirtyRatio).Select(each => each.Log)];
+        if (due.TrueForAll(_postponed.Contains))
+        {
+            _postponed.Clear();
+        }
+
+        _due = new Queue<PartitionLog>(due.Except(_postponed));
+    }
+
+    private LogToClean? TakeDue()
+    {
+        while (_due.TryDequeue(out PartitionLog? log))
+        {
+            if (!log.IsClosed && IsCandidate(log) && TryInspect(log) is { IsDue: true } dirty)
+            {
+                _inProgress.Add(log);
+                return dirty;
+            }
+        }
+
+        return null;
     }
 
     private bool IsCandidate(PartitionLog log) => log.Config.CleanupCompact && !log.IsFailed && !_inProgress.Contains(log) && !_uncleanable.Contains(log);

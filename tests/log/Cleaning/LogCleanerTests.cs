@@ -123,6 +123,31 @@ public sealed class LogCleanerTests : IDisposable
     }
 
     [Fact]
+    public void One_scan_serves_all_due_logs_and_skips_those_that_were_deleted_since()
+    {
+        PartitionLog[] logs = [.. Enumerable.Range(0, 20).Select(partition => Dirty(new TopicPartition("t", partition)))];
+        var context = new LogContext(_storage, _time, new Random(3), NullLogger.Instance);
+        var options = new LogCleanerOptions();
+        int scans = 0;
+        List<PartitionLog> cleaned = [];
+        using var selector = new LogCleaner(context, ListLogs, cleaned.Add, options);
+        var cleaner = new Cleaner(context, options.LimitsOfThread, new CleanerPace(_time) { MaxBytesPerSecond = double.MaxValue }, CancellationToken.None);
+        Assert.True(selector.CleanNext(cleaner));
+
+        _manager.Delete(logs[1].TopicPartition);
+
+        Assert.All(logs[2..], _ => Assert.True(selector.CleanNext(cleaner)));
+        Assert.Equal([logs[0], .. logs[2..]], cleaned);
+        Assert.Equal(1, scans);
+
+        PartitionLog[] ListLogs()
+        {
+            scans++;
+            return logs;
+        }
+    }
+
+    [Fact]
     public void A_log_that_cannot_be_read_is_left_alone_and_the_others_are_cleaned()
     {
         PartitionLog damaged = Dirty(First);
