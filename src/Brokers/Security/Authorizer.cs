@@ -88,11 +88,10 @@ internal sealed class Authorizer(Func<MetadataImage> image, AuthorizerConfig con
             return true;
         }
 
-        bool hasRule = false;
+        string[] principals = [question.Principal.ToString(), AnyUser];
         bool isAllowed = false;
-        foreach (AccessControlEntryRecord rule in rules.For(question.Type, question.Name))
+        foreach (AccessControlEntryRecord rule in principals.SelectMany(principal => rules.For(question.Type, question.Name, principal)))
         {
-            hasRule = true;
             if (Concerns(rule, question.Principal, question.Host, question.Operation))
             {
                 if (rule.PermissionType != Allow)
@@ -104,7 +103,7 @@ internal sealed class Authorizer(Func<MetadataImage> image, AuthorizerConfig con
             }
         }
 
-        return isAllowed || (!hasRule && config.AllowsWithoutAcl);
+        return isAllowed || (config.AllowsWithoutAcl && !rules.For(question.Type, question.Name).Any());
     }
 
     private static bool Concerns(AccessControlEntryRecord rule, Principal principal, IPAddress host, AclOperation operation)

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Compat.Wire;
 using Compat.Wire.Messages;
+using RulesByPrincipal = System.Collections.Immutable.ImmutableSortedDictionary<string, Compat.Wire.Messages.AccessControlEntryRecord[]>;
 
 namespace Compat.Replication.Metadata;
 
@@ -10,7 +11,7 @@ public sealed class AccessRulesImage
     /// <summary>The name of a rule for all resources of its type.</summary>
     public const string Everything = "*";
 
-    private readonly PersistentMap<Place, AccessControlEntryRecord[]> _byPlace;
+    private readonly PersistentMap<Place, RulesByPrincipal> _byPlace;
     private readonly PersistentMap<string, ImmutableSortedDictionary<string, AccessControlEntryRecord>> _byPrincipal;
 
     // The longest prefix of any rule. It bounds the lookups, because group and transactional ids may have any length.
@@ -18,7 +19,7 @@ public sealed class AccessRulesImage
 
     private AccessRulesImage(
         PersistentMap<Uuid, AccessControlEntryRecord> byId,
-        PersistentMap<Place, AccessControlEntryRecord[]> byPlace,
+        PersistentMap<Place, RulesByPrincipal> byPlace,
         PersistentMap<string, ImmutableSortedDictionary<string, AccessControlEntryRecord>> byPrincipal,
         int longestPrefix)
     {
@@ -31,32 +32,16 @@ public sealed class AccessRulesImage
     /// <summary>No rules.</summary>
     public static AccessRulesImage Empty { get; } = new(
         PersistentMap<Uuid, AccessControlEntryRecord>.Empty,
-        PersistentMap<Place, AccessControlEntryRecord[]>.Empty,
+        PersistentMap<Place, RulesByPrincipal>.Empty,
         PersistentMap<string, ImmutableSortedDictionary<string, AccessControlEntryRecord>>.Empty,
         longestPrefix: 0);
 
     /// <summary>All rules by their ids.</summary>
     public PersistentMap<Uuid, AccessControlEntryRecord> ById { get; }
 
-    /// <summary>The rules that apply to a resource.</summary>
-    public IEnumerable<AccessControlEntryRecord> For(AclResourceType type, string name)
-    {
-        IEnumerable<AccessControlEntryRecord> found = At(type, AclPatternType.Literal, name);
-        if (name != Everything)
-        {
-            found = found.Concat(At(type, AclPatternType.Literal, Everything));
-        }
-
-        for (int length = 1; length <= Math.Min(name.Length, _longestPrefix); length++)
-        {
-            if (At(type, AclPatternType.Prefixed, name[..length]) is { Length: > 0 } prefixed)
-            {
-                found = found.Concat(prefixed);
-            }
-        }
-
-        return found;
-    }
+    /// <summary>The rules that apply to a resource. With a principal, only those that name exactly it.</summary>
+    public IEnumerable<AccessControlEntryRecord> For(AclResourceType type, string name, string? principal = null) =>
+        PlacesOf(type, name).SelectMany(place => At(place, principal));
 
     /// <summary>The rules that name exactly this principal.</summary>
     public IEnumerable<AccessControlEntryRecord> OfPrincipal(string principal) => RulesOf(principal).Values;
@@ -74,8 +59,36 @@ public sealed class AccessRulesImage
 
     private static Place PlaceOf(AccessControlEntryRecord rule) => new((AclResourceType)rule.ResourceType, (AclPatternType)rule.PatternType, rule.ResourceName);
 
-    private AccessControlEntryRecord[] At(AclResourceType type, AclPatternType pattern, string name) =>
-        _byPlace.GetValueOrDefault(new Place(type, pattern, name)) ?? [];
+    private IEnumerable<Place> PlacesOf(AclResourceType type, string name)
+    {
+        yield return new Place(type, AclPatternType.Literal, name);
+        if (name != Everything)
+        {
+            yield return new Place(type, AclPatternType.Literal, Everything);
+        }
+
+        for (int length = 1; length <= Math.Min(name.Length, _longestPrefix); length++)
+        {
+            yield return new Place(type, AclPatternType.Prefixed, name[..length]);
+        }
+    }
+
+    private IEnumerable<AccessControlEntryRecord> At(Place place, string? principal)
+    {
+        if (!_byPlace.TryGetValue(place, out RulesByPrincipal? rules))
+        {
+            return [];
+        }
+
+        return principal is null ? rules.Values.SelectMany(ofPrincipal => ofPrincipal) : rules.GetValueOrDefault(principal, []);
+    }
+
+    private PersistentMap<Place, RulesByPrincipal> Replace(Place place, string principal, AccessControlEntryRecord[] rules)
+    {
+        RulesByPrincipal before = _byPlace.GetValueOrDefault(place) ?? RulesByPrincipal.Empty.WithComparers(StringComparer.Ordinal);
+        RulesByPrincipal after = rules.Length == 0 ? before.Remove(principal) : before.SetItem(principal, rules);
+        return after.IsEmpty ? _byPlace.Without(place) : _byPlace.With(place, after);
+    }
 
     private ImmutableSortedDictionary<string, AccessControlEntryRecord> RulesOf(string principal) =>
         _byPrincipal.GetValueOrDefault(principal) ?? ImmutableSortedDictionary.Create<string, AccessControlEntryRecord>(StringComparer.Ordinal);
@@ -87,9 +100,10 @@ public sealed class AccessRulesImage
             return filter.Principal is { } principal ? OfPrincipal(principal) : ById.Values;
         }
 
-        return filter.ResourceTypes().SelectMany(type => filter.MatchesPatterns
-            ? For(type, name)
-            : At(type, AclPatternType.Literal, name).Concat(At(type, AclPatternType.Prefixed, name)));
+        IEnumerable<Place> places = filter.ResourceTypes().SelectMany(type => filter.MatchesPatterns
+            ? PlacesOf(type, name)
+            : [new Place(type, AclPatternType.Literal, name), new Place(type, AclPatternType.Prefixed, name)]);
+        return places.SelectMany(place => At(place, filter.Principal));
     }
 
     private AccessRulesImage With(AccessControlEntryRecord rule)
@@ -98,7 +112,7 @@ public sealed class AccessRulesImage
         int longestPrefix = place.Pattern == AclPatternType.Prefixed ? Math.Max(_longestPrefix, place.Name.Length) : _longestPrefix;
         return new(
             ById.With(rule.Id, rule),
-            _byPlace.With(place, [.. At(place.Type, place.Pattern, place.Name), rule]),
+            Replace(place, rule.Principal, [.. At(place, rule.Principal), rule]),
             _byPrincipal.With(rule.Principal, RulesOf(rule.Principal).SetItem(rule.Id.ToString(), rule)),
             longestPrefix);
     }
@@ -111,11 +125,11 @@ public sealed class AccessRulesImage
         }
 
         Place place = PlaceOf(rule);
-        AccessControlEntryRecord[] left = [.. At(place.Type, place.Pattern, place.Name).Where(other => other.Id != id)];
+        AccessControlEntryRecord[] left = [.. At(place, rule.Principal).Where(other => other.Id != id)];
         ImmutableSortedDictionary<string, AccessControlEntryRecord> ofPrincipal = RulesOf(rule.Principal).Remove(id.ToString());
         return new(
             ById.Without(id),
-            left.Length == 0 ? _byPlace.Without(place) : _byPlace.With(place, left),
+            Replace(place, rule.Principal, left),
             ofPrincipal.IsEmpty ? _byPrincipal.Without(rule.Principal) : _byPrincipal.With(rule.Principal, ofPrincipal),
             _longestPrefix);
     }

@@ -88,7 +88,8 @@ internal sealed class AccessApplier(DeclarationSet set, SeedTarget target, Exist
             batch => new CreateAclsRequest { Creations = [.. batch.Select(acl => acl.Rule)] },
             (batch, response) => response.Results.FindIndex(result => result.ErrorCode != ErrorCode.None) is >= 0 and var i
                 && Batches.MustRepeat(response.Results[i].ErrorCode, response.Results[i].ErrorMessage, batch[i].Origin),
-            (image, acl) => image.AccessRules.For((AclResourceType)acl.Rule.ResourceType, acl.Rule.ResourceName).Any(rule => DeclaredAcl.KeyOf(rule) == acl.Key),
+            (image, acl) => image.AccessRules.For((AclResourceType)acl.Rule.ResourceType, acl.Rule.ResourceName, acl.Rule.Principal)
+                .Any(rule => DeclaredAcl.KeyOf(rule) == acl.Key),
             cancellation);
 
         static int Weigh(DeclaredAcl acl) => 1 + (acl.Key.Length / 1024);

@@ -36,6 +36,26 @@ public sealed class AccessRulesImageTests
     }
 
     [Fact]
+    public void A_new_rule_does_not_copy_the_rules_of_other_users_on_its_resource()
+    {
+        const int Users = 20_000;
+        AccessRulesImage rules = Enumerable.Range(0, Users).Select(OfUser).Aggregate(AccessRulesImage.Empty, (image, rule) => image.Apply(rule));
+
+        long before = GC.GetAllocatedBytesForCurrentThread();
+        rules = rules.Apply(OfUser(Users));
+
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, Users * IntPtr.Size / 2);
+        Assert.Single(rules.For(Wire.AclResourceType.Topic, "shared", $"User:{Users}"));
+
+        static AccessControlEntryRecord OfUser(int number)
+        {
+            AccessControlEntryRecord rule = Rule(number, "shared");
+            rule.Principal = $"User:{number}";
+            return rule;
+        }
+    }
+
+    [Fact]
     public void Only_a_change_of_a_quota_invalidates_the_quotas()
     {
         RetainedRecordsImage empty = RetainedRecordsImage.Empty;
