@@ -33,10 +33,11 @@ internal sealed class DescribeLogDirsHandler(LogManager logs)
             return logs.Logs;
         }
 
-        var wanted = request.Topics
+        return request.Topics
             .SelectMany(topic => topic.Partitions.Select(partition => new TopicPartition(topic.Topic, partition)))
-            .ToHashSet();
-        return logs.Logs.Where(log => wanted.Contains(log.TopicPartition));
+            .Distinct()
+            .Select(partition => logs.TryGet(partition, out PartitionLog? log) ? log : null)
+            .OfType<PartitionLog>();
     }
 
     // A moving replica is also listed in its target directory.

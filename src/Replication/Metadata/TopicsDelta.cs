@@ -8,6 +8,7 @@ public sealed class TopicsDelta(TopicsImage before)
 {
     private readonly Dictionary<Uuid, TopicDelta> _changed = [];
     private readonly Dictionary<Uuid, TopicImage> _deleted = [];
+    private readonly Dictionary<string, Uuid> _createdByName = [];
 
     /// <summary>Topics that are new or changed, in the order of their first record.</summary>
     public IReadOnlyCollection<TopicDelta> Changed => _changed.Values;
@@ -15,8 +16,11 @@ public sealed class TopicsDelta(TopicsImage before)
     /// <summary>The deleted topics, in their previous state. A topic created and deleted within the delta is in neither list.</summary>
     public IReadOnlyCollection<TopicImage> Deleted => _deleted.Values;
 
-    internal void Replay(TopicRecord record) =>
+    internal void Replay(TopicRecord record)
+    {
         _changed[record.TopicId] = new TopicDelta(record.Name, record.TopicId, null);
+        _createdByName[record.Name] = record.TopicId;
+    }
 
     internal void Remove(TopicDelta removed)
     {
@@ -29,25 +33,29 @@ public sealed class TopicsDelta(TopicsImage before)
 
     internal void ClearEligibleLeaderReplicas(ClearElrRecord record)
     {
-        IEnumerable<Uuid> existing = before.ById.Keys;
-        if (record.TopicName.Length > 0)
+        Uuid[] candidates = record.TopicName.Length == 0 ? [.. _changed.Keys.Union(before.ById.Keys)] : LatestIdsOf(record.TopicName);
+        foreach (Uuid id in candidates.Where(Exists))
         {
-            existing = before.TryGet(record.TopicName, out TopicImage? named) ? [named.Id] : [];
-        }
-        // A topic that a restore has created again is both deleted and changed.
-        foreach (Uuid id in _changed.Keys.Union(existing.Where(id => !_deleted.ContainsKey(id))).ToArray())
-        {
-            string name = _changed.TryGetValue(id, out TopicDelta? changed) ? changed.Name : before.ById.GetValueOrDefault(id)!.Name;
-            if (record.TopicName.Length == 0 || record.TopicName == name)
-            {
-                ClearEligibleLeaderReplicas(Touch(id));
-            }
+            ClearEligibleLeaderReplicas(Touch(id));
         }
     }
 
+    private Uuid[] LatestIdsOf(string name)
+    {
+        if (_createdByName.TryGetValue(name, out Uuid created))
+        {
+            return [created];
+        }
+        return before.TryGet(name, out TopicImage? topic) ? [topic.Id] : [];
+    }
+
+    // A topic that a restore has created again is both deleted and changed.
+    private bool Exists(Uuid id) => _changed.ContainsKey(id) || (before.ById.ContainsKey(id) && !_deleted.ContainsKey(id));
+
     private static void ClearEligibleLeaderReplicas(TopicDelta topic)
     {
-        for (int i = 0; i < topic.PartitionCount; i++)
+        int partitionCount = topic.PartitionCount;
+        for (int i = 0; i < partitionCount; i++)
         {
             if (topic.Partition(i) is { EligibleLeaderReplicas.IsEmpty: false } or { LastKnownElr.IsEmpty: false })
             {
@@ -83,6 +91,10 @@ public sealed class TopicsDelta(TopicsImage before)
                 }
             }
             _changed[topic.Id] = delta;
+            if (delta.Before is null)
+            {
+                _createdByName[topic.Name] = topic.Id;
+            }
         }
     }
 

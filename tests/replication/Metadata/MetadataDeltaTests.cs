@@ -34,6 +34,32 @@ public class MetadataDeltaTests
         Assert.Equal(1, image.Topics.Partition(new TopicPartition("orders", 0))!.Leader);
     }
 
+    [Theory]
+    [InlineData("")]
+    [InlineData("old")]
+    [InlineData("new")]
+    [InlineData("recreated")]
+    [InlineData("restored")]
+    [InlineData("deleted")]
+    [InlineData("unknown")]
+    public void Eligible_leader_replicas_are_cleared_in_the_named_topic_or_in_all(string name)
+    {
+        MetadataImage before = MetadataImage.Empty.Apply([.. Eligible("old", 1), .. Eligible("recreated", 2), .. Eligible("restored", 3), .. Eligible("deleted", 4)]);
+
+        MetadataImage after = before.Apply(
+        [
+            Remove(Id(2)), Remove(Id(3)), Remove(Id(4)),
+            .. Eligible("recreated", 5), .. Eligible("restored", 3), .. Eligible("new", 6),
+            Of(new ClearElrRecord { TopicName = name }),
+        ]);
+
+        Assert.Equal(4, after.Topics.ById.Count);
+        Assert.All(after.Topics.ById.Values, topic => Assert.Equal(name.Length == 0 || name == topic.Name, topic.Partitions[0].EligibleLeaderReplicas.IsEmpty));
+
+        static MetadataRecord[] Eligible(string topic, int id) =>
+            [.. TopicOf(topic, Id(id), 1, 1, 2), Of(new PartitionChangeRecord { TopicId = Id(id), PartitionId = 0, Isr = [1], EligibleLeaderReplicas = [2] }, 2)];
+    }
+
     [Fact]
     public void An_image_never_changes()
     {
