@@ -235,9 +235,16 @@ internal sealed class Supervisor(Stage stage, Baseline? baseline, Action<string>
     private async Task ReadAllOutputsAsync()
     {
         TimeSpan deadline = stage.Timeline.Now + ReadLimit;
-        while (await stage.Outputs.ReadAllAsync() is { } problem)
+        while (true)
         {
-            if (stage.Timeline.Now > deadline)
+            // The last attempt starts after the deadline, so that one slow failure does not end the check.
+            bool isLast = stage.Timeline.Now > deadline;
+            if (await stage.Outputs.ReadAllAsync() is not { } problem)
+            {
+                return;
+            }
+
+            if (isLast)
             {
                 throw new CheckException(problem);
             }
