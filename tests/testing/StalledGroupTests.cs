@@ -42,6 +42,8 @@ public class StalledGroupTests
         ConsumeResult<string, string> first = live.Take();
         await ConsumeWithoutCloseAsync(kafka, protocol, instance);
 
+        // The broker notices a closed socket asynchronously. The coordinator still has the member afterwards.
+        await Eventually.True(() => !kafka.Consumers.HasMemberOf("billing"));
         await kafka.ResetAsync();
 
         Assert.StartsWith("There is no group billing", await kafka.Group("billing").DescribeAsync());

@@ -205,9 +205,18 @@ public sealed partial class ProcessTests : IDisposable
 
         using ServerProcess broker = ServerProcess.Start([], environment);
         await broker.UntilAsync(() => broker.Output.Any(line => line.Contains($"metrics and health on port {metricsPort}", StringComparison.Ordinal)), "a start-up line");
-        using ServerProcess check = ServerProcess.Start(["--health"], environment);
-        Assert.Equal(0, await check.ExitAsync());
-        Assert.Equal(["ready"], check.Output);
+
+        // On a busy machine, the first check can time out while its code is compiled.
+        (int ExitCode, string Output) result = (-1, "");
+        await Wait.UntilAsync(IsAnsweredAsync, () => Task.FromResult(result.Output));
+        Assert.Equal((0, "ready"), result);
+
+        async Task<bool> IsAnsweredAsync()
+        {
+            using ServerProcess check = ServerProcess.Start(["--health"], environment);
+            result = (await check.ExitAsync(), string.Join('\n', check.Output));
+            return !result.Output.Contains("no answer within", StringComparison.Ordinal);
+        }
     }
 
     [Fact]

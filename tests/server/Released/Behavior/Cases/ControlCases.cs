@@ -110,9 +110,13 @@ internal static class ControlCases
         ObservedCluster cluster = await program.CreateClusterAsync("""{"topics":[{"topic":"orders"}]}""");
         await cluster.RequireAsync("add-fault", """{"api":"Produce","answer":"NOT_ENOUGH_REPLICAS","times":1}""");
 
+        // An expected retry must follow the absence. An unexpected one must arrive within the 10 s that the cluster waits for it.
+        int backoffMs = expectsRetry ? 7000 : 2000;
+
         // The application is always the current build, whose clock stops while the machine stalls.
         Task<ToolResult> application = ToolCall.RunAsync(
-            "send", "orders", "lamp", "-b", cluster.Address, "--command-property", "retry.backoff.ms=7000", "--command-property", "retry.backoff.max.ms=7000");
+            "send", "orders", "lamp", "-b", cluster.Address,
+            "--command-property", $"retry.backoff.ms={backoffMs}", "--command-property", $"retry.backoff.max.ms={backoffMs}");
         await cluster.RequireAsync("expect-hits", """{"fault":1}""");
         (int absence, JsonNode response) = await cluster.CallAsync("expect-no-record", """{"topic":"orders","withinMs":50}""");
         Assert.Equal(0, (await application).ExitCode);
