@@ -42,4 +42,15 @@ public class OptionsTests
 
         Assert.Contains("--size", exception.Message, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public void Concurrent_readers_mark_all_their_options_as_known()
+    {
+        string[] names = [.. Enumerable.Range(0, 100_000).Select(number => $"option{number}")];
+        var options = Options.Parse([.. names.Select(name => $"--{name}")]);
+
+        Parallel.ForEach(names, name => options.Flag(name));
+
+        Assert.Empty(options.Unknown);
+    }
 }

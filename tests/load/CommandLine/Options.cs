@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 
 namespace Compat.Load.CommandLine;
@@ -6,7 +7,9 @@ namespace Compat.Load.CommandLine;
 internal sealed class Options
 {
     private readonly Dictionary<string, string> _values = new(StringComparer.Ordinal);
-    private readonly HashSet<string> _asked = new(StringComparer.Ordinal);
+
+    // The copies of a scenario read options concurrently.
+    private readonly ConcurrentDictionary<string, bool> _asked = new(StringComparer.Ordinal);
 
     /// <summary>Client settings to add or replace, in librdkafka's names.</summary>
     public List<KeyValuePair<string, string>> ClientSettings { get; } = [];
@@ -48,7 +51,7 @@ internal sealed class Options
     /// <summary>The same options with another value of one.</summary>
     public Options With(string name, string value)
     {
-        _asked.Add(name);
+        _asked.TryAdd(name, true);
         var options = new Options();
         options.ClientSettings.AddRange(ClientSettings);
         options.TopicSettings.AddRange(TopicSettings);
@@ -64,7 +67,7 @@ internal sealed class Options
 
     public string Text(string name, string fallback)
     {
-        _asked.Add(name);
+        _asked.TryAdd(name, true);
         return _values.GetValueOrDefault(name, fallback);
     }
 
@@ -83,7 +86,7 @@ internal sealed class Options
     public TimeSpan Seconds(string name, double fallback) => TimeSpan.FromSeconds(Decimal(name, fallback));
 
     /// <summary>Options nobody asked for: a misspelt one must not pass in silence.</summary>
-    public IEnumerable<string> Unknown => _values.Keys.Where(name => !_asked.Contains(name));
+    public IEnumerable<string> Unknown => _values.Keys.Where(name => !_asked.ContainsKey(name));
 
     private void Set(string name, string value)
     {
