@@ -8,6 +8,8 @@ namespace Compat.Brokers.Faults;
 /// <summary>A request that a fault has hit. Later requests on its connection wait for it, as with a slow broker.</summary>
 internal class FaultyRequest(Fault fault, Connection connection, ApiHandler handler, object request, TimeProvider time) : InterceptedRequest
 {
+    private const double MaxTimerMs = uint.MaxValue - 1;
+
     private readonly long _createdAt = time.GetTimestamp();
 
     /// <inheritdoc/>
@@ -103,7 +105,7 @@ internal class FaultyRequest(Fault fault, Connection connection, ApiHandler hand
     private TimeSpan RemainingDelay()
     {
         TimeSpan remaining = fault.Delay - time.GetElapsedTime(_createdAt);
-        return TimeSpan.FromMilliseconds(Math.Ceiling(Math.Max(0, remaining.TotalMilliseconds)));
+        return TimeSpan.FromMilliseconds(Math.Ceiling(Math.Clamp(remaining.TotalMilliseconds, 0, MaxTimerMs)));
     }
 
     // A test can see the hit and abort the fault before this request starts. The registration then closes the connection at once.

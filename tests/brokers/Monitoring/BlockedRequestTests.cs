@@ -41,7 +41,7 @@ public sealed class BlockedRequestTests
     {
         await using ConnectionServer server = Start();
         using var client = new TestClient(await _listener.ConnectAsync());
-        var fault = new Fault { Effect = effect, Delay = TimeSpan.FromMinutes(1) };
+        var fault = new Fault { Effect = effect, Delay = TimeSpan.MaxValue };
         _faults.Add(fault);
         await client.SendAsync(new ApiVersionsRequest(), Version);
         await fault.WaitForHitsAsync(1, TestContext.Current.CancellationToken);
