@@ -16,6 +16,8 @@ public class TimeTextTests
     [InlineData("2h", 2_800_000)]
     [InlineData("-2h", 2_800_000)]
     [InlineData("+2h", 17_200_000)]
+    [InlineData("1.5m", 9_910_000)]
+    [InlineData("+1001ms", 10_001_001)]
     [InlineData("-2147483648d", 0)]
     [InlineData("1969-12-31T23:59:59.999Z", 0)]
     public void An_unambiguous_time_is_parsed(string text, long expected) => Assert.Equal(expected, Times.ParseStrictBound(text));
@@ -29,6 +31,9 @@ public class TimeTextTests
     [InlineData("-1")]
     [InlineData("+2147483647d")]
     [InlineData("2026-01-01T00:00 02:00")]
+    [InlineData("1767225600000ms")]
+    [InlineData(" 2h")]
+    [InlineData("-+2h")]
     [InlineData("")]
     public void Another_unit_or_an_ambiguous_date_is_refused(string text) => Assert.Null(Times.ParseStrictBound(text));
 }

@@ -19,6 +19,7 @@ public sealed class PullToolTests(SharedKafka shared)
     [InlineData("--offsets 2-6 --last 2", "5 6")]
     [InlineData("--offsets 50", "")]
     [InlineData("--since 3000 --before 6000", "3 4 5 8")]
+    [InlineData("--since 3000 --until 6000", "3 4 5 8")]
     [InlineData("--since 1h", "")]
     [InlineData("--key k1", "1 4 7")]
     [InlineData("--key k1 --key k2 --last 3", "5 7 8")]

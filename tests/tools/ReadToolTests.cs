@@ -14,6 +14,8 @@ public sealed class ReadToolTests(SharedKafka shared)
     [InlineData("--offset 99", "")]
     [InlineData("--since 2000 --until 1970-01-01T00:00:04", "bc")]
     [InlineData("--until 4000 --last 1", "c")]
+    [InlineData("--since 2000 --before 4000", "bc")]
+    [InlineData("--before 1.5h", "abcde")]
     [InlineData("--since 1h", "")]
     public async Task Records_are_selected_and_merged_by_time(string arguments, string expected)
     {

@@ -14,6 +14,7 @@ public class RedriveToolTests(SharedKafka shared)
     [InlineData("--offsets must be FIRST-LAST; got \"9-3\"", "a", "--offsets=9-3")]
     [InlineData("--before must be a time such as 2026-05-01T12:00Z; got \"01/05/2026\"", "a", "--before=01/05/2026")]
     [InlineData("--since must be a time such as 2026-05-01T12:00Z; got \"soon\"", "a", "--since=soon")]
+    [InlineData("--until must be a time such as 2026-05-01T12:00Z; got \"soon\"", "a", "--until=soon")]
     [InlineData("--bootstrap-server must be HOST:PORT; got \"here\"", "a", "--bootstrap-server=here")]
     [InlineData("--reason needs a value", "a", "--reason", "--dry-run")]
     [InlineData("unknown option --dryrun; did you mean --dry-run?", "a", "--dryrun")]

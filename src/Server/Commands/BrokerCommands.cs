@@ -22,7 +22,7 @@ internal static class BrokerCommands
         Options =
         [
             Option.Value(Servers, "HOST:PORT", "brokers without TLS or SASL, separated by commas; a port is enough").Short('b'),
-            .. ClusterOptions.Location(),
+            .. ClusterOptions.Selection(),
             .. ClusterOptions.Security(),
             .. OtherOptions().Select(option => option.Unlisted()),
         ],

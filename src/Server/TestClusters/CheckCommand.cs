@@ -4,7 +4,6 @@ using Compat.Checking.Setup;
 using Compat.Platform.Processes;
 using Compat.Platform.Shells;
 using Compat.Schemas.Serdes;
-using Compat.Text.Times;
 using Compat.Tools.Framework;
 using Compat.Web;
 
@@ -173,18 +172,8 @@ internal sealed class CheckCommand(ToolRun run)
         return new HttpStub(decide => SitePort.OpenOnLoopback(() => StubSite.Create(decide), MaxStubConnections, HostMachine.Time));
     }
 
-    private TimeSpan? ParseTime(string option)
-    {
-        if (Arguments.Text(option) is not { } text)
-        {
-            return null;
-        }
-
-        string withUnit = char.IsAsciiDigit(text[^1]) ? $"{text}s" : text;
-        long ms = new TimeText(nowMs: 0).Parse($"+{withUnit}") ?? 0;
-        bool isValid = ms is > 0 and <= TimeSpan.MillisecondsPerDay;
-        return isValid ? TimeSpan.FromMilliseconds(ms) : throw UsageException.BadValue(option, "a time from 1s to 24h, such as 45s", text);
-    }
+    private TimeSpan? ParseTime(string option) =>
+        TimeOptions.SecondsOf(Arguments, option, longest: TimeSpan.FromDays(1)) is { } seconds ? TimeSpan.FromSeconds(seconds) : null;
 
     private string RepeatCommand(string scenario)
     {

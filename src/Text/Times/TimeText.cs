@@ -121,20 +121,16 @@ public sealed partial class TimeText(long nowMs, TimeZoneInfo? zone = null)
 
     private long? ParseRelative(string text)
     {
-        long unitMs = text switch
-        {
-            [.., 's'] => 1_000,
-            [.., 'm'] => 60_000,
-            [.., 'h'] => 3_600_000,
-            [.., 'd'] => 86_400_000,
-            _ => 0,
-        };
-        if (unitMs == 0 || !int.TryParse(text.AsSpan(..^1), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out int count))
+        string age = text is ['+' or '-', .. var unsigned] ? unsigned : text;
+
+        // An age needs its unit. A leading space may be the plus sign of a URL, so it must not mean the past.
+        bool isAge = age is [(>= '0' and <= '9') or '.', .., >= 'a' and <= 'z'];
+        if (!isAge || DurationText.ParseSeconds(age) is not { } seconds)
         {
             return null;
         }
 
-        long distanceMs = Math.Abs(count * unitMs);
+        long distanceMs = (long)Math.Round(seconds * 1000);
         return text[0] == '+' ? nowMs + distanceMs : nowMs - distanceMs;
     }
 

@@ -19,8 +19,11 @@ public static class ClusterOptions
     public static Option Override() => Option.Value("override", "NAME=VALUE", "a broker setting, which wins over other sources").Repeated();
 
     /// <summary><c>--from</c>.</summary>
-    public static Option From() =>
-        Option.Value("from", "PATH", "start with the topics and users (.yaml), records (.jsonl) or saved state (.tar.zst) of a file or folder").Repeated();
+    public static Option From() => Option.Value(
+        "from",
+        "PATH",
+        "start with a file or folder of topics and users (.yaml), records (.jsonl, .json, .csv), schemas (.avsc, .proto, .schema.json) "
+            + "or saved state (.tar.zst)").Repeated();
 
     /// <summary><c>--ephemeral</c>.</summary>
     public static Option Ephemeral() => Option.Flag("ephemeral", "the data is in a temporary directory, which the broker removes at exit");
@@ -38,5 +41,10 @@ public static class ClusterOptions
     ];
 
     /// <summary>The options that decide where a broker of this machine listens and keeps its data.</summary>
-    public static Option[] Location() => [Port("9092"), Brokers(), Config(), Override(), Ephemeral()];
+    public static Option[] Location() => LocationWith(Ephemeral());
+
+    /// <summary>The options of <see cref="Location"/>, for a command that finds the broker which was started with them.</summary>
+    public static Option[] Selection() => LocationWith(Option.Flag("ephemeral", "select a broker that runs with --ephemeral"));
+
+    private static Option[] LocationWith(Option ephemeral) => [Port("9092"), Brokers(), Config(), Override(), ephemeral];
 }

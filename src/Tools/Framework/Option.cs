@@ -114,7 +114,8 @@ public sealed class Option
     /// <summary><c>--output json</c>, which <see cref="ToolRun.Print(Table)"/> follows.</summary>
     public static Option Output() => new("output", Arity.One, "FORMAT", "text (default), or json for an array of objects") { IsAddition = true, SuggestedValues = ["text", "json"] };
 
-    internal static Option Strict() => new("strict", Arity.None, "", "exit with 1 after errors for which Kafka's tool exits with 0; also set by COMPAT_STRICT=1") { IsAddition = true };
+    internal static Option Strict(string effect = "exit with 1 after errors for which Kafka's tool exits with 0") =>
+        new("strict", Arity.None, "", $"{effect}; also set by COMPAT_STRICT=1") { IsAddition = true };
 
     /// <summary>Adds a name of one letter. <paramref name="isAddition"/> says that Kafka's tool lacks it.</summary>
     public Option Short(char letter, bool isAddition = false)

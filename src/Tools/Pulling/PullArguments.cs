@@ -50,10 +50,11 @@ internal static class PullArguments
     {
         ParsedArguments arguments = run.Arguments;
         long? since = ReadTool.TimeOf(run, "since");
-        long? before = ReadTool.TimeOf(run, "before");
-        UsageException.ThrowIf(since >= before, "--since needs an earlier time than --before");
+        string end = TimeOptions.EndOption(arguments);
+        long? before = ReadTool.TimeOf(run, end);
+        UsageException.ThrowIf(since >= before, $"--since needs an earlier time than --{end}");
 
-        bool hasSelector = arguments.Count("since", "before", "offsets", "key", "header", "where") > 0;
+        bool hasSelector = arguments.Count("since", end, "offsets", "key", "header", "where") > 0;
         (long firstOffset, long lastOffset) = OffsetsOf(arguments.Text("offsets") ?? "0-");
         return new Selection
         {

@@ -24,8 +24,7 @@ internal static class PullTool
         [
             Option.Value("to", "FILE", $"the file to write, ending with {StateWriter.Endings}"),
             Option.Value("last", "N", "of the selected records, only the last N of each partition").Short('n'),
-            Option.Value("since", "TIME", "records from this time on: an age such as 15m, 2h or 7d, 2026-01-31T12:00 (UTC unless it has an offset), or milliseconds since 1970"),
-            Option.Value("before", "TIME", "records before this time"),
+            .. TimeOptions.Range("records"),
             Option.Value("partition", "N", "only this partition").Short('p').Repeated(),
             Option.Value("offsets", "FIRST-LAST", "only these offsets; LAST may be left out"),
             Option.Value("key", "TEXT", "only records with this key, or with one of these").Repeated(),
@@ -38,6 +37,7 @@ internal static class PullTool
             Option.Value("max-bytes", "SIZE", "the most to read and to write").Default("1GB"),
             Option.Value("rate", "SIZE", "the most to read in a second").Default("20MB"),
             Option.Flag("without-settings", "leave out the topics' settings, which need the right DescribeConfigs"),
+            Option.Strict("fail if the mask may be incomplete, or if something is left out"),
             Option.Flag("allow-partial", "with --strict, only warn of what is left out, such as records behind an open transaction"),
             Option.Flag("dry-run", "print topics, offsets and requests, and read no record"),
             .. Connection.OwnCommandOptions(),

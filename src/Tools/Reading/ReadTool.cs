@@ -31,8 +31,7 @@ internal static class ReadTool
         [
             Option.Value("last", "N", "only the newest N records").Short('n'),
             Option.Flag("follow", "wait for new records at the end").Short('f'),
-            Option.Value("since", "TIME", "start at a time: an age such as 90s, 15m, 2h or 7d, 2026-01-31T12:00 (UTC unless it has an offset), or milliseconds since 1970"),
-            Option.Value("until", "TIME", "end before a time").Excludes("follow"),
+            .. TimeOptions.Range("records"),
             Option.Value("partition", "N", "only this partition").Short('p'),
             Option.Value("offset", "N", "start at this offset").Short('o').Excludes("since"),
             Option.Value("max-messages", "N", "exit after this many records"),
@@ -44,6 +43,7 @@ internal static class ReadTool
             RegistrySetup.RegistryOption("print keys and values that have a schema as JSON"),
             .. FormatOptions.Declare(),
             Option.Value("isolation-level", "LEVEL", "read_committed hides open and aborted transactions; default: read_uncommitted").Suggests("read_committed", "read_uncommitted"),
+            Option.Strict("exit with 1 if a record cannot be decoded, or lacks the schema id that others have"),
             .. Connection.OwnCommandOptions(),
         ],
     };
@@ -51,6 +51,8 @@ internal static class ReadTool
     private static async Task<int> RunAsync(ToolRun run)
     {
         ParsedArguments arguments = run.Arguments;
+        string end = TimeOptions.EndOption(arguments);
+        arguments.Exclude(end, "follow");
         string name = arguments.Words is [var word] ? word : throw new UsageException("Name exactly one topic, as in: compat read orders");
         Dictionary<string, string> properties = PropertiesOf(run);
         UncommittedRecords? uncommitted = properties.ContainsKey(IsolationLevel) ? null : new(text => run.Error.WriteLine($"compat read: {text}"));
@@ -59,7 +61,7 @@ internal static class ReadTool
         RemoteSchemas? schemas = arguments.Has("registry") || formats.NeedsSchema ? run.RegistryOfCommand(properties) : null;
         var decoder = new LenientDecoder(schemas, name, formats, run.Error);
         var printer = new ReadPrinter(run.Out, FormatterOf(run, decoder), CountOf(arguments, "max-messages") ?? long.MaxValue);
-        (long? since, long? until) = (TimeOf(run, "since"), TimeOf(run, "until"));
+        (long? since, long? until) = (TimeOf(run, "since"), TimeOf(run, end));
         (long? last, long? offset, int? partition) = (CountOf(arguments, "last"), CountOf(arguments, "offset"), arguments.Int("partition"));
 
         var options = new ConsumerOptions(new ClientSettings(properties), run.Warn);

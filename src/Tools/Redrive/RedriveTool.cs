@@ -28,8 +28,7 @@ internal static class RedriveTool
             Option.Value("offsets", "FIRST-LAST", "only records that had these offsets there"),
             Option.Value("group", "GROUP", "only dead letters of this share group"),
             Option.Value("reason", "TEXT", "only dead letters whose reason contains TEXT, such as \"rejected\""),
-            Option.Value("since", "TIME", "only dead letters from this time on, such as 2026-05-01T12:00Z or the age 2h"),
-            Option.Value("before", "TIME", "only dead letters with an earlier timestamp"),
+            .. TimeOptions.Range("dead letters"),
             Option.Value("limit", "N", "at most N"),
         ],
     };
@@ -100,7 +99,7 @@ internal static class RedriveTool
             Group = arguments.Text("group"),
             Reason = arguments.Text("reason"),
             SinceMs = TimeOf(run, "since") ?? long.MinValue,
-            BeforeMs = TimeOf(run, "before") ?? long.MaxValue,
+            BeforeMs = TimeOf(run, TimeOptions.EndOption(arguments)) ?? long.MaxValue,
             Limit = arguments.Text("limit") is { } count ? ParseNumber("limit", count) : long.MaxValue,
         };
     }

@@ -43,7 +43,7 @@ internal static class StateTools
         [
             Option.Value("bootstrap-server", "HOST:PORT", "a running broker on this machine; a port is enough").Short('b'),
             .. options,
-            .. ClusterOptions.Location(),
+            .. ClusterOptions.Selection(),
         ],
     };
 

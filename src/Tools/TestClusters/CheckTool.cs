@@ -9,6 +9,14 @@ internal static class CheckTool
     // 1 means that the application has failed the check.
     private const int NotJudgedExitCode = 2;
 
+    // The tools cannot reference Checking, which has the scenarios. A test compares the two lists.
+    private static readonly string[] Scenarios =
+    [
+        "restart", "kill-before-output", "kill-after-output", "kill-after-input", "kill-after-commit", "kill-before-commit", "new-group",
+        "response-lost", "output-retried", "output-refused", "output-down", "rebalance", "evicted", "poison", "outage", "kill-in-outage",
+        "leader-failover", "aborted-input",
+    ];
+
     public static Command Declare() => new(
         Dialect.Own,
         "Tests whether an application loses or duplicates records in crashes, rebalances and other faults.\n"
@@ -50,9 +58,13 @@ internal static class CheckTool
             ClusterOptions.Override(),
             ClusterOptions.From(),
             .. ClusterOptions.Security(),
-            Option.Value("settle", "TIME", "how late an output may come; default: 30s, or more for a slow application"),
+            Option.Value(
+                "settle",
+                "TIME",
+                "how late an output may come; default: 30s, but 150s for the first loss, 75s for the first stall, and more for a slow application"),
             Option.Value("start-timeout", "TIME", "how long the application may take until it reads; default: 1m"),
-            Option.Value("scenario", "NAME", "run only this scenario, and explain its notes too").Repeated(),
+            Option.Value("scenario", "NAME", $"run only this scenario, and explain its notes too: {string.Join(", ", Scenarios)}")
+                .Suggests(Scenarios).Repeated(),
             Option.Value("json", "FILE", "write the report as JSON"),
             Option.Value("junit", "FILE", "write the report as JUnit XML"),
             Option.Value("html", "FILE", "write the report as one HTML page"),

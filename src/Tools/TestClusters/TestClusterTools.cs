@@ -24,7 +24,11 @@ internal static class TestClusterTools
             ClusterOptions.Override(),
             ClusterOptions.From(),
             .. ClusterOptions.Security(),
-            Option.Value("env", "NAME=VALUE", "a variable; {bootstrap}, {host}, {port}, {registry} and {console} are replaced").Repeated(),
+            Option.Value(
+                "env",
+                "NAME=VALUE",
+                "a variable; {bootstrap}, {bootstrap:LISTENER}, {host}, {port}, {registry} and {console} are replaced, "
+                    + "and with --secure {ca}, the certificate to trust").Repeated(),
         ],
     };
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Compat.Text.Times;
 
 namespace Compat.Load.Workloads;
 
@@ -22,13 +23,13 @@ public sealed record LoadOptions
           --input FILE               application: sample records with an id; the file's name is the topic
           --output TOPIC             application: the topic in which the ids appear
           --rate N                   records a second (default: 200)
-          --duration SECONDS         length of each scenario (default: 10)
+          --duration TIME            length of each scenario (default: 10s)
           --size BYTES               size of a record (default: 256)
-          --timeout SECONDS          limit for each send, commit and wait (default: 30)
+          --timeout TIME             limit for each send, commit and wait (default: 30s)
           --max-p99 MS               threshold: 99th percentile of the latency (default: see below)
           --max-failed PERCENT       threshold: failed steps (default: 0)
           --max-lag RECORDS          threshold: lag of consumer-group (default: 3 times the rate)
-          --max-catch-up SECONDS     threshold: time for consumer-group to commit the rest after the run (default: 30)
+          --max-catch-up TIME        threshold: time for consumer-group to commit the rest after the run (default: 30s)
           --report-folder FOLDER     each run adds a subfolder (default: artifacts/nbomber)
 
         Scenarios:
@@ -91,15 +92,15 @@ public sealed record LoadOptions
                 "--rate" => options with { Rate = Integer(1, 100_000) },
 
                 // A ramp sends nothing in its first second.
-                "--duration" => options with { Duration = TimeSpan.FromSeconds(Integer(2, 86_400)) },
+                "--duration" => options with { Duration = Seconds(2, 86_400) },
                 "--size" => options with { RecordSize = Integer(sizeof(int), 900_000) },
 
                 // NBomber waits 60 seconds for the steps that are running at the end of a scenario.
-                "--timeout" => options with { Timeout = TimeSpan.FromSeconds(Integer(1, 60)) },
+                "--timeout" => options with { Timeout = Seconds(1, 60) },
                 "--max-p99" => options with { MaxP99Ms = Number(0, 600_000) },
                 "--max-failed" => options with { MaxFailedPercent = Number(0, 100) },
                 "--max-lag" => options with { MaxLag = Integer(0, MaxRecords) },
-                "--max-catch-up" => options with { MaxCatchUp = TimeSpan.FromSeconds(Integer(0, 3_600)) },
+                "--max-catch-up" => options with { MaxCatchUp = Seconds(0, 3_600) },
                 "--report-folder" => options with { ReportFolder = Text() },
                 _ => throw Invalid($"Unknown option '{name}'. --help lists the options."),
             };
@@ -109,6 +110,10 @@ public sealed record LoadOptions
             int Integer(int min, int max) => int.TryParse(Text(), CultureInfo.InvariantCulture, out int value) && value >= min && value <= max
                 ? value
                 : throw Invalid($"{name} needs an integer from {min} to {max}, but got '{next}'.");
+
+            TimeSpan Seconds(int min, int max) => DurationText.ParseSeconds(Text()) is { } value && value >= min && value <= max
+                ? TimeSpan.FromMilliseconds(Math.Round(value * 1000))
+                : throw Invalid($"{name} needs a time from {min}s to {max}s, such as 30s or 1m, but got '{next}'.");
 
             double Number(int min, int max) => double.TryParse(Text(), NumberStyles.Float, CultureInfo.InvariantCulture, out double value) && value >= min && value <= max
                 ? value
@@ -135,6 +140,11 @@ public sealed record LoadOptions
         if (!loadsApplication && (Samples is not null || OutputTopic is not null))
         {
             throw Invalid("--input and --output need --scenario application.");
+        }
+
+        if (Duration.Ticks % TimeSpan.TicksPerSecond != 0)
+        {
+            throw Invalid("--duration needs whole seconds, because the load is planned for each second.");
         }
 
         if (PlannedRecords > MaxRecords)

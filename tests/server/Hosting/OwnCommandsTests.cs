@@ -70,6 +70,37 @@ public sealed class OwnCommandsTests
         Assert.Equal(result, await RunAsync($"{command} -h"));
     }
 
+    [Theory]
+    [InlineData("compat read")]
+    [InlineData("compat pull")]
+    [InlineData("compat redrive")]
+    public Task A_time_range_has_only_one_end(string command) =>
+        AssertRefusedAsync(command, "t --until 1h --before 2h", "--before cannot be used with --until");
+
+    [Theory]
+    [InlineData("--until")]
+    [InlineData("--before")]
+    public Task A_read_with_an_end_cannot_follow(string end) =>
+        AssertRefusedAsync("compat read", $"t {end} 1h --follow", $"{end} cannot be used with --follow");
+
+    [Theory]
+    [InlineData("500ms")]
+    [InlineData("45")]
+    [InlineData("1.5m")]
+    [InlineData("1d")]
+    public async Task Send_and_check_accept_the_same_durations(string duration)
+    {
+        // Each command reads its second duration after the first, and that error ends it before any work.
+        await AssertRefusedAsync(
+            "compat send",
+            $"t v --duration {duration} --max-catch-up 31d",
+            "--max-catch-up must be a time from 1ms to 720h, such as 30s or 5m; got \"31d\"");
+        await AssertRefusedAsync(
+            "compat check",
+            $"--input a.jsonl --settle {duration} --start-timeout 2d -- true",
+            "--start-timeout must be a time from 1ms to 24h, such as 30s or 5m; got \"2d\"");
+    }
+
     [Fact]
     public void The_option_allows_as_many_brokers_as_a_process_can_run() => Assert.Equal(LocalCluster.MaxBrokers, ClusterOptions.MaxBrokers);
 

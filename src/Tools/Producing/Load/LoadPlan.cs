@@ -8,9 +8,10 @@ namespace Compat.Tools.Producing;
 internal sealed record LoadPlan
 {
     private const double DefaultCatchUp = 30;
-    private const double MaxSeconds = 30 * 24 * 3600;
     private const double MinRate = 0.001;
     private const double MaxRate = 1e9;
+
+    private static readonly TimeSpan LongestTime = TimeSpan.FromDays(30);
 
     public double? Rate { get; init; }
 
@@ -51,10 +52,10 @@ internal sealed record LoadPlan
         {
             Rate = ReadRate(arguments),
             Count = arguments.Long("count"),
-            Duration = ReadTime(arguments, "duration"),
+            Duration = TimeOptions.SecondsOf(arguments, "duration", LongestTime),
             Keys = arguments.Int("keys", 1, int.MaxValue),
             Group = arguments.Text("wait-for-group"),
-            MaxCatchUp = ReadTime(arguments, "max-catch-up"),
+            MaxCatchUp = TimeOptions.SecondsOf(arguments, "max-catch-up", LongestTime),
         };
         if (plan.Count < 1)
         {
@@ -77,26 +78,6 @@ internal sealed record LoadPlan
         return ParseNumber(text) is >= MinRate and <= MaxRate and var rate
             ? rate
             : throw UsageException.BadValue("rate", $"from {MinRate} to {MaxRate} records a second", text);
-    }
-
-    private static double? ReadTime(ParsedArguments arguments, string option)
-    {
-        if (arguments.Text(option) is not { } text)
-        {
-            return null;
-        }
-
-        double? seconds = text switch
-        {
-            [.. var number, 'm', 's'] => ParseNumber(number) / 1000,
-            [.. var number, 's'] => ParseNumber(number),
-            [.. var number, 'm'] => ParseNumber(number) * 60,
-            [.. var number, 'h'] => ParseNumber(number) * 3600,
-            _ => ParseNumber(text),
-        };
-        return seconds is >= 0.001 and <= MaxSeconds
-            ? seconds
-            : throw UsageException.BadValue(option, $"a time from 1ms to {MaxSeconds / 3600}h, such as 30s or 5m", text);
     }
 
     private static double? ParseNumber(string text) =>
