@@ -1,13 +1,11 @@
-# Runs one stage of .ci/run for another workflow. Without a caller, it runs the tests with new seeds.
+# Runs one stage of .ci/run for another workflow.
 name: gate
 
 on:
-  schedule:
-    - cron: "23 3 * * 1"
-  workflow_dispatch:
   workflow_call:
     inputs:
       stage: { type: string, required: true }
+      seeds: { type: string, default: all }
 
 permissions:
   contents: read
@@ -31,14 +29,12 @@ jobs:
       - name: Check the prerequisites, without which the gate would skip tests
         run: micromamba --version && unshare --net --mount --pid --fork true
       - run: .ci/run "$GATE_STAGE"
-        if: inputs.stage
         env:
           GATE_STAGE: ${{ inputs.stage }}
-      - run: COMPAT_SEEDS=new .ci/run tests
-        if: ${{ !inputs.stage }}
+          COMPAT_SEEDS: ${{ inputs.seeds }}
       - uses: actions/upload-artifact@v7
         if: failure()
         with:
-          name: logs-${{ inputs.stage || 'tests' }}
+          name: logs-${{ inputs.stage }}
           path: artifacts/ci
           overwrite: true

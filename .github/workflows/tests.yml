@@ -34,7 +34,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [lint, build]
+        stage: [lint, build, tests]
     uses: ./.github/workflows/gate.yml
     with:
       stage: ${{ matrix.stage }}

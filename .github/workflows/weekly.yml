@@ -1,0 +1,46 @@
+# These checks can fail without a change to the code, so they do not block a merge.
+name: weekly
+
+on:
+  schedule:
+    - cron: "23 3 * * 1"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  tests:
+    uses: ./.github/workflows/gate.yml
+    with: { stage: tests, seeds: new }
+
+  simulation:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-dotnet@v5
+        with: { global-json-file: global.json }
+      # Each run has its own range of seeds, and a repeated job has the same one.
+      - name: Simulate new seeds for an hour
+        run: dotnet run -c Release --project tests/simulation -- --seed "$((GITHUB_RUN_NUMBER * 100000))" --seconds 3600 --until-failure
+
+  audit:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-dotnet@v5
+        with: { global-json-file: global.json }
+      # Warnings are errors, so an advisory fails the restore.
+      - name: Audit the NuGet packages
+        run: dotnet restore Compat.sln -p:NuGetAudit=true -p:NuGetAuditMode=all
+      - name: Audit the packages of the .NET 8 build
+        if: ${{ !cancelled() }}
+        run: dotnet restore src/Testing -p:ForNet8=true -p:NuGetAudit=true -p:NuGetAuditMode=all
+      - name: Audit the console's packages, of which the binary includes Preact and htm
+        if: ${{ !cancelled() }}
+        working-directory: tests/console
+        run: |
+          npm install --package-lock-only --no-audit
+          npm audit
