@@ -74,6 +74,16 @@ public partial class PageTests
         Rule.Holds(Repository.FilesUnder("docs", ".md").Except(listed), $"Add the page to {IndexPath}.");
     }
 
+    /// <summary>The tests of the package compile and run the guide's first example.</summary>
+    [Fact]
+    public void The_only_program_in_the_readme_is_the_first_test_of_the_guide()
+    {
+        Assert.Equal(ProgramsOf("docs/guides/TESTING.md").Take(1), ProgramsOf("README.md"));
+
+        static IEnumerable<string> ProgramsOf(string page) =>
+            ProgramBlock().Matches(File.ReadAllText(Repository.PathOf(page))).Select(block => block.Value);
+    }
+
     private static bool IsThere(string path, string heading) =>
         Paths.Contains(path) && (heading.Length == 0 || (Pages.TryGetValue(path, out Page? page) && page.Anchors.Contains(heading)));
 
@@ -84,6 +94,9 @@ public partial class PageTests
             yield return path[..end];
         }
     }
+
+    [GeneratedRegex(@"```(?!text|console)\w+.*?```", RegexOptions.Singleline)]
+    private static partial Regex ProgramBlock();
 
     /// <summary>A hexadecimal word with both a letter and a digit.</summary>
     [GeneratedRegex(@"(?<![\w#-])(?!ed25519\b)(?=[0-9]*[a-f])(?=[a-f]*[0-9])[0-9a-f]{7,40}(?![\w-])")]

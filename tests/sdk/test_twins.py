@@ -203,9 +203,3 @@ def test_each_assertion_of_the_wrapper_and_the_guide_has_a_twin(language: str, a
     examples = re.findall(r"`(kafka\.[^`]*[eE]xpect[^`]*)`", GUIDES[language].read_text())
     assert methods and examples
     assert [code for code in methods + examples if code not in file.read_text()] == []
-
-
-def test_readme_shows_only_the_python_test_of_the_guide() -> None:
-    block = re.compile("(?s)```python\n.*?```")
-    first_test = block.findall(GUIDES["python"].read_text())[0]
-    assert block.findall((ROOT / "README.md").read_text()) == [first_test]

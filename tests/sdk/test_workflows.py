@@ -280,8 +280,9 @@ def test_round_trip_refuses_a_port_in_use(registry: Registry) -> None:
 
 
 def test_workflow_runs_the_commands_of_the_readme() -> None:
-    commands = (ROOT / "README.md").read_text().split("```")[1].strip().splitlines()
-    workflow = (ROOT / ".github/workflows/tests.yml").read_text()
-    assert len(commands) == 2
+    lines = (ROOT / "README.md").read_text().splitlines()
+    commands = [line for line in lines if line.startswith(("dotnet run ", "dotnet test "))]
+    workflow = (ROOT / ".github/workflows/tests.yml").read_text().replace(" --no-build\n", "\n")
+    assert len(commands) == 3
     for command in commands:
         assert f" {command}\n" in workflow
