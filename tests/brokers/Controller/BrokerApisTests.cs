@@ -58,7 +58,7 @@ public class BrokerApisTests
 
         BrokerHeartbeatResponse response = await AskAsync(fixture.Controller, request, version);
         Assert.Equal((ErrorCode.None, true, false, false), (response.ErrorCode, response.IsCaughtUp, response.IsFenced, response.ShouldShutDown));
-        Assert.True(fixture.Image.Cluster.IsActive(2));
+        await fixture.UntilActiveAsync(2);
         Assert.Equal(version < 2, fixture.Image.Cluster.Brokers[2].TakesReplicas);
         request.BrokerEpoch--;
         Assert.Equal(ErrorCode.StaleBrokerEpoch, (await AskAsync(fixture.Controller, request, version)).ErrorCode);

@@ -51,8 +51,12 @@ internal sealed class ControllerFixture : IAsyncDisposable
         Assert.Equal(ErrorCode.None, registered.ErrorCode);
         BrokerHeartbeatResponse heard = await client.AskAsync<BrokerHeartbeatRequest, BrokerHeartbeatResponse>(Heartbeat(id, registered.BrokerEpoch), 2);
         Assert.Equal((ErrorCode.None, false), (heard.ErrorCode, heard.IsFenced));
+        await UntilActiveAsync(id);
         return registered.BrokerEpoch;
     }
+
+    /// <summary>The response to an ordinary heartbeat does not wait for the image, unlike the controller's other responses.</summary>
+    public Task UntilActiveAsync(int id) => Eventually.True(() => Image.Cluster.IsActive(id));
 
     public BrokerRegistrationRequest Registration(int id) => new()
     {
