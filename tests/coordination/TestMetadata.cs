@@ -44,7 +44,7 @@ internal sealed class TestMetadata
         Loader.OnFatal(new IOException("The log cannot be read."));
     }
 
-    private void Commit(IMetadataRecord[] records)
+    public void Commit(IMetadataRecord[] records)
     {
         MetadataRecord[] logged = [.. records.Select(record => new MetadataRecord(record, record is PartitionRecord ? PartitionVersion : (short)0))];
         Loader.OnCommitted([new CommittedBatch(_end, _end + logged.Length - 1, 1, 0, 100, logged)]);

@@ -4,6 +4,7 @@ using Compat.Coordination.Groups.Common;
 using Compat.Coordination.Runtime;
 using Compat.Coordination.Tests.Runtime;
 using Compat.Coordination.Tests.Shares;
+using Compat.Log.Configuration;
 using Compat.Replication.Metadata;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -21,11 +22,15 @@ internal sealed class CoordinatorFixture : IDisposable
 
     public static readonly Uuid TopicId = new(1, 1);
 
-    public CoordinatorFixture(GroupCoordinatorConfig? config = null)
+    public CoordinatorFixture(GroupCoordinatorConfig? config = null, LogConfig? replicaConfig = null)
     {
+        Replicas = replicaConfig is null ? null : new TestReplicas(Metadata, Time, replicaConfig);
         Metadata.Set(TopicName.ConsumerOffsets, OffsetsId, Partitions);
         Metadata.Set("t", TopicId, 2);
-        Coordinator = new GroupCoordinator(Scenario.AssigningAtOnce(config ?? Scenario.NoDelay), Metadata.Loader, ShareStates, Time, new Random(1), Logger);
+        Coordinator = new GroupCoordinator(Scenario.AssigningAtOnce(config ?? Scenario.NoDelay), Metadata.Loader, ShareStates, Time, new Random(1), Logger)
+        {
+            Logs = Replicas?.Cluster,
+        };
         Logs = [.. Enumerable.Range(0, Partitions).Select(partition => new MemoryLog { Leadership = new Leadership(OffsetsId, partition, 0) })];
         for (int partition = 0; partition < Partitions; partition++)
         {
@@ -38,6 +43,9 @@ internal sealed class CoordinatorFixture : IDisposable
     public FakeTimeProvider Time { get; } = new(new DateTimeOffset(2026, 8, 22, 0, 0, 0, TimeSpan.Zero));
 
     public ListLogger Logger { get; } = new(LogLevel.Trace);
+
+    /// <summary>The local partitions; null unless the constructor got their settings.</summary>
+    public TestReplicas? Replicas { get; }
 
     public TestMetadata Metadata { get; } = new();
 
@@ -129,5 +137,9 @@ internal sealed class CoordinatorFixture : IDisposable
             },
             requireStable: true)).Topics[0].Partitions[0].CommittedOffset;
 
-    public void Dispose() => Coordinator.Dispose();
+    public void Dispose()
+    {
+        Coordinator.Dispose();
+        Replicas?.Dispose();
+    }
 }

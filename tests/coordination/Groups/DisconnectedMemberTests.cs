@@ -74,6 +74,19 @@ public sealed class DisconnectedMemberTests : IDisposable
         Assert.Equal([0, 1], Assert.Single(next.Assignment!.TopicPartitions).Partitions);
     }
 
+    [Fact]
+    public async Task Heartbeats_are_frequent_only_while_a_join_is_recent()
+    {
+        using CoordinatorFixture fixture = Start(TimeoutMs);
+        int epoch = (await fixture.Coordinator.ConsumerHeartbeatAsync(Heartbeat("a", epoch: 0), Open)).MemberEpoch;
+
+        await CountMembersAfterAsync(fixture, MemberConnections.WatchMs - TimeoutMs);
+        Assert.InRange((await fixture.Coordinator.ConsumerHeartbeatAsync(Heartbeat("a", epoch), Open)).HeartbeatIntervalMs, 1, TimeoutMs);
+
+        await CountMembersAfterAsync(fixture, 5 * TimeoutMs);
+        Assert.True((await fixture.Coordinator.ConsumerHeartbeatAsync(Heartbeat("a", epoch), Open)).HeartbeatIntervalMs > TimeoutMs);
+    }
+
     public void Dispose() => _firstConnection.Dispose();
 
     private static CoordinatorFixture Start(int timeoutMs) => new(Scenario.NoDelay with { DisconnectedMemberTimeoutMs = timeoutMs });

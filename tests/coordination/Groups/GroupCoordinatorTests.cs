@@ -267,6 +267,44 @@ public class GroupCoordinatorTests
         Assert.True(bytes < 100, $"{bytes} bytes a heartbeat");
     }
 
+    [Fact]
+    public async Task A_rebalance_waits_one_session_for_a_member_of_version_0()
+    {
+        using var fixture = new CoordinatorFixture();
+        JoinGroupResponse first = await fixture.Join(0);
+        Task<JoinGroupResponse> second = fixture.Join(0).AsTask();
+        fixture.Time.Advance(TimeSpan.FromSeconds(9));
+        Assert.Equal(first.MemberId, (await fixture.Coordinator.DescribeRebalanceAsync("g")).MemberId);
+
+        Assert.Equal(2, (await fixture.Join(0, first.MemberId)).Members.Count);
+        Assert.Equal(ErrorCode.None, (await second).ErrorCode);
+    }
+
+    [Fact]
+    public async Task An_offset_fetch_waits_for_the_topic_that_another_broker_has_just_created()
+    {
+        using var fixture = new CoordinatorFixture();
+        fixture.Metadata.Commit([new RegisterBrokerRecord { BrokerId = 1 }, new RegisterBrokerRecord { BrokerId = 2 }]);
+        fixture.Metadata.Delete(CoordinatorFixture.OffsetsId);
+        Task<long> fetch = fixture.Fetch("g", 0);
+        Assert.False(fetch.IsCompleted);
+
+        fixture.Metadata.Set("__consumer_offsets", CoordinatorFixture.OffsetsId, CoordinatorFixture.Partitions);
+
+        Assert.Equal(-1, await fetch);
+    }
+
+    [Fact]
+    public async Task The_first_response_has_the_topics_of_a_pattern()
+    {
+        using var fixture = new CoordinatorFixture();
+        var join = new ConsumerGroupHeartbeatRequest { GroupId = "g", MemberId = "a", RebalanceTimeoutMs = 1_000, SubscribedTopicRegex = "t.*", TopicPartitions = [] };
+
+        ConsumerGroupHeartbeatResponse response = await fixture.Coordinator.ConsumerHeartbeatAsync(join, CoordinatorFixture.Context(1));
+
+        Assert.Equal(CoordinatorFixture.TopicId, Assert.Single(response.Assignment!.TopicPartitions).TopicId);
+    }
+
     private static async Task<ErrorCode> CommitAs(CoordinatorFixture fixture, JoinGroupResponse joined)
     {
         var request = new OffsetCommitRequest

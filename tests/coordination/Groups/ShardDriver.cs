@@ -21,7 +21,7 @@ internal sealed class ShardDriver
     {
         Config = config ?? new GroupCoordinatorConfig();
         _seed = seed;
-        Shard = new GroupShard(Scenario.AssigningAtOnce(Config), new GroupEnvironment(Metrics, Metadata.Loader, new TestShareStates(), Logger));
+        Shard = new GroupShard(Scenario.AssigningAtOnce(Config), new GroupEnvironment(Metrics, Metadata.Loader, ShareStates, Logger));
         Turn = new Turn(Shard, new Random(seed), default);
         Run(turn => Shard.ResumeAfterLoad(turn));
     }
@@ -31,6 +31,8 @@ internal sealed class ShardDriver
     public GroupCoordinatorMetrics Metrics { get; } = new();
 
     public ListLogger Logger { get; } = new(LogLevel.Trace);
+
+    public TestShareStates ShareStates { get; } = new();
 
     public TestMetadata Metadata { get; } = new();
 
@@ -105,7 +107,7 @@ internal sealed class ShardDriver
     /// <summary>A shard that knows what the log says, and nothing else.</summary>
     public GroupShard Reload()
     {
-        var environment = new GroupEnvironment(Metrics, Metadata.Loader, new TestShareStates(), Logger);
+        var environment = new GroupEnvironment(Metrics, Metadata.Loader, ShareStates, Logger);
         var shard = new GroupShard(Scenario.AssigningAtOnce(Config), Patterns is null ? environment : environment with { Patterns = Patterns });
         for (int offset = 0; offset < Log.Count; offset++)
         {

@@ -219,6 +219,16 @@ public class StaticMemberTests
         Assert.Equal(ErrorCode.GroupMaxSizeReached, Static(shard, "c").AskToJoin().Response!.ErrorCode);
     }
 
+    [Fact]
+    public void A_return_that_cannot_be_logged_is_refused_and_starts_a_rebalance()
+    {
+        ShardDriver shard = StableStatic(out Member[] members);
+        shard.MaxRecordBytes = 100;
+
+        Assert.Equal(ErrorCode.UnknownServerError, Static(shard, "b").AskToJoin().Response!.ErrorCode);
+        Assert.Equal(ErrorCode.RebalanceInProgress, members[0].Heartbeat());
+    }
+
     private static ShardDriver StableStatic(out Member[] members) =>
         Scenario.Stable(null, out members, s => Static(s, "a"), s => Static(s, "b"));
 }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Compat.Coordination.Runtime;
 using Compat.Replication.Partitions;
 using Compat.Wire;
@@ -42,7 +43,14 @@ internal sealed class MemoryLog : ICoordinatorLog
         }
     }
 
-    public bool IsSure { get; set; } = true;
+    public bool IsSure
+    {
+        get => NextIsSure.TryDequeue(out bool next) ? next : field;
+        set;
+    } = true;
+
+    /// <summary>Values that <see cref="IsSure"/> returns once each, before its own.</summary>
+    public ConcurrentQueue<bool> NextIsSure { get; } = new();
 
     public bool HasEnoughInSync => Refusal != ErrorCode.NotEnoughReplicas;
 

@@ -522,6 +522,24 @@ public sealed class TransactionCoordinatorTests : IDisposable
         Assert.Empty((await _fixture.Coordinator.ListAsync(new() { ProducerIdFilters = [5] })).TransactionStates);
     }
 
+    [Fact]
+    public async Task A_request_that_has_waited_is_decided_only_once()
+    {
+        InitProducerIdResponse producer = await _fixture.Init();
+        await _fixture.Add(producer, 0);
+        var reached = new TaskCompletionSource();
+        _fixture.Markers.Reached = reached.Task;
+        await _fixture.End(producer, true, OldProtocol);
+        Task<AddPartitionsResult> waiting = _fixture.Add(producer, 1);
+        reached.SetResult();
+        await waiting;
+        await _fixture.End(producer, true, OldProtocol);
+
+        await _fixture.Add(producer, 2);
+
+        Assert.Equal([2], Assert.Single((await _fixture.Describe()).Topics).Partitions);
+    }
+
     private static (ErrorCode Error, int Epoch) Of(EndTxnResponse response) => (response.ErrorCode, response.ProducerEpoch);
 
     private static (long Id, int Epoch) Ids(EndTxnResponse response) => (response.ProducerId, response.ProducerEpoch);

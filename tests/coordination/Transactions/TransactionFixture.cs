@@ -1,6 +1,8 @@
+using Compat.Coordination.Logs;
 using Compat.Coordination.Runtime;
 using Compat.Coordination.Tests.Runtime;
 using Compat.Coordination.Transactions;
+using Compat.Log.Configuration;
 using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
 using Compat.Replication.Partitions;
@@ -19,8 +21,9 @@ internal sealed class TransactionFixture : IDisposable
 
     private static readonly Uuid TopicId = new(9, 9);
 
-    public TransactionFixture()
+    public TransactionFixture(LogConfig? replicaConfig = null)
     {
+        Replicas = replicaConfig is null ? null : new TestReplicas(Metadata, Time, replicaConfig);
         Metadata.Set(TopicName.TransactionState, TopicId, 1);
         Metadata.Set("orders", new Uuid(1, 1), 3);
         Log = new MemoryLog { Leadership = new Leadership(TopicId, 0, 0) };
@@ -29,6 +32,9 @@ internal sealed class TransactionFixture : IDisposable
     }
 
     public FakeTimeProvider Time { get; } = new(new DateTimeOffset(2026, 8, 22, 0, 0, 0, TimeSpan.Zero));
+
+    /// <summary>The local partitions; null unless the constructor got their settings.</summary>
+    public TestReplicas? Replicas { get; }
 
     public TestMetadata Metadata { get; } = new();
 
@@ -85,6 +91,13 @@ internal sealed class TransactionFixture : IDisposable
     public Task<EndTxnResponse> End(long producerId, short epoch, bool commits, short version) => Coordinator.EndAsync(
         new EndTxnRequest { TransactionalId = Id, ProducerId = producerId, ProducerEpoch = epoch, Committed = commits }, version);
 
+    /// <summary>Ends a transaction in the first partition, without the coordinator.</summary>
+    public void WriteMarker(InitProducerIdResponse producer, bool commits)
+    {
+        var end = new TransactionEnd(producer.ProducerId, producer.ProducerEpoch, CoordinatorEpoch: 0, commits, TransactionVersion: 0);
+        Assert.Equal(ErrorCode.None, Replicas!.Find(new("orders", 0))!.EndTransaction(end).ErrorCode);
+    }
+
     public async Task<DescribeTransactionsResponse.TransactionStateData> Describe() =>
         (await Coordinator.DescribeAsync(new DescribeTransactionsRequest { TransactionalIds = [Id] })).TransactionStates[0];
 
@@ -108,7 +121,11 @@ internal sealed class TransactionFixture : IDisposable
         }
     }
 
-    public void Dispose() => Coordinator.Dispose();
+    public void Dispose()
+    {
+        Coordinator.Dispose();
+        Replicas?.Dispose();
+    }
 
     private static PartitionsInTransaction Orders(InitProducerIdResponse producer, int[] partitions) =>
         new(Id, producer.ProducerId, producer.ProducerEpoch, [.. partitions.Select(partition => new TopicPartition("orders", partition))]);
@@ -120,7 +137,11 @@ internal sealed class TransactionFixture : IDisposable
         Metadata.Loader,
         Time,
         new Random(1),
-        Logger);
+        Logger)
+    {
+        OnePhase = Replicas is null ? null : new OnePhaseCommits(Replicas.Find),
+        Search = Replicas is null ? null : new ProducerSearch(Replicas.Cluster),
+    };
 }
 
 /// <summary>Partitions that hear at once how a transaction ended, or when they are told to.</summary>

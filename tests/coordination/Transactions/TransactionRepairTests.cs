@@ -102,6 +102,19 @@ public sealed class TransactionRepairTests : IDisposable
         Assert.Equal(ErrorCode.ProducerFenced, (await _fixture.Init(replaced.ProducerId, replaced.ProducerEpoch)).ErrorCode);
     }
 
+    [Fact]
+    public async Task Records_that_a_leader_has_added_need_no_verification()
+    {
+        InitProducerIdResponse producer = await _fixture.Init();
+        await _fixture.Add(producer, 0);
+        await _fixture.Verify(producer, 0);
+        await _fixture.End(producer, true, OldProtocol);
+        await _fixture.Coordinator.AddPartitionsAsync(
+            new(TransactionFixture.Id, producer.ProducerId, producer.ProducerEpoch, [new("orders", 0)], TransactionState.EpochBumpVersion));
+
+        Assert.Equal(TransactionVerdict.Alive, await JudgeAsync(Open(producer, 0)));
+    }
+
     private static Question Open(InitProducerIdResponse producer, int partition, bool isProven = false) =>
         new() { ProducerId = producer.ProducerId, ProducerEpoch = producer.ProducerEpoch, Topic = "orders", Partition = partition, IsProvenLost = isProven };
 

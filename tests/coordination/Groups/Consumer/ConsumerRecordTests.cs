@@ -88,4 +88,17 @@ public class ConsumerRecordTests
         Assert.Empty(shard.Records);
         Assert.Equal((ErrorCode.None, ErrorCode.StaleMemberEpoch), (member.Commit(3, 0), member.Commit(3, 1)));
     }
+
+    [Fact]
+    public void A_deleted_group_leaves_no_topic_metadata_of_an_older_Kafka()
+    {
+        ShardDriver shard = ConsumerScenario.Shard();
+        new ConsumerClient(shard, "a").Join().Leave();
+        shard.Write(new GroupRecord(GroupRecordKind.ConsumerGroupPartitionMetadata, "g", null, new ConsumerGroupPartitionMetadataValue()));
+        shard.Restart();
+
+        shard.Delete("g");
+
+        Assert.Contains(shard.Records, record => record is GroupRecord { Kind: GroupRecordKind.ConsumerGroupPartitionMetadata, IsTombstone: true });
+    }
 }

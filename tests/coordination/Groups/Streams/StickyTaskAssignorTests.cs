@@ -110,6 +110,20 @@ public sealed class StickyTaskAssignorTests
         }
     }
 
+    [Fact]
+    public void A_task_moves_to_the_member_that_has_its_standby()
+    {
+        ConfiguredSubtopology[] parts = [new("0", 3, true, ["t"], new Dictionary<string, int>())];
+        TaskMember[] members = [Holder("a", TaskRole.Active, 0, 1, 2), Holder("b", TaskRole.Standby, 2), Holder("c", TaskRole.Standby, 1)];
+
+        IReadOnlyDictionary<string, PartitionSet<TaskKey>> assigned = StickyTaskAssignor.Assign(members, parts, new TaskAssignmentConfig(0, 0, 0, []));
+
+        Assert.Equal([0, 2, 1], members.Select(member => assigned[member.MemberId][new TaskKey(TaskRole.Active, "0")].Single()));
+
+        static TaskMember Holder(string id, TaskRole role, params int[] tasks) =>
+            new(id, id, new Dictionary<string, string>(), PartitionSet<TaskKey>.From(tasks.Select(task => (new TaskKey(role, "0"), task))), (_, _) => 0);
+    }
+
     /// <summary>The most tasks that any balanced assignment leaves with their members, by exhaustive search.</summary>
     private static int MostKept(PartitionSet<TaskKey>[] had, IReadOnlyList<ConfiguredSubtopology> parts)
     {

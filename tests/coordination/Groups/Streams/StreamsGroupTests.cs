@@ -257,6 +257,80 @@ public sealed class StreamsGroupTests
         Assert.Equal(6, a.Tasks.Length + b.Tasks.Length);
     }
 
+    [Fact]
+    public void A_wrong_epoch_task_or_member_is_refused()
+    {
+        ShardDriver shard = Shard();
+        StreamsClient a = new StreamsClient(shard, "a").Join();
+        var unknownTask = new StreamsGroupHeartbeatRequest
+        {
+            MemberEpoch = a.Epoch,
+            ActiveTasks = [new() { SubtopologyId = "0", Partitions = [2] }],
+            StandbyTasks = [],
+            WarmupTasks = [],
+        };
+
+        Assert.Equal(ErrorCode.InvalidRequest, a.Ask(unknownTask).Response.ErrorCode);
+        Assert.Equal(ErrorCode.FencedMemberEpoch, a.Ask(new() { MemberEpoch = a.Epoch + 1 }).Response.ErrorCode);
+        Assert.Equal(ErrorCode.UnknownMemberId, new StreamsClient(shard, "b").Leave());
+    }
+
+    [Fact]
+    public void A_consumer_cannot_replace_a_running_application()
+    {
+        ShardDriver shard = Shard();
+        StreamsClient a = new StreamsClient(shard, "a").Join();
+
+        new ConsumerClient(shard, "consumer").Join().Expect(ErrorCode.GroupIdNotFound);
+
+        Assert.Equal(4, a.Beat().Tasks.Length);
+    }
+
+    [Fact]
+    public void A_task_does_not_return_to_a_member_that_is_still_revoking_it()
+    {
+        ShardDriver shard = Shard(Config with { StandbyReplicas = 1 });
+        StreamsClient a = new StreamsClient(shard, "a").Join().Confirm();
+        StreamsClient b = new StreamsClient(shard, "b").Join();
+        string[] reduced = a.Beat().Tasks;
+        b.Leave();
+
+        Assert.Equal(reduced, a.Beat().Tasks);
+        Assert.Equal(["active 0_0", "active 0_1", "active 1_0", "active 1_1"], a.Confirm().Tasks);
+    }
+
+    [Fact]
+    public void Members_learn_the_endpoint_of_a_new_member()
+    {
+        ShardDriver shard = Shard();
+        StreamsClient a = new StreamsClient(shard, "a").Join();
+        new StreamsClient(shard, "b") { Endpoint = new() { Host = "there", Port = 80 } }.Join();
+
+        Assert.Equal("there", Assert.Single(a.Beat().Last.Response.PartitionsByUserEndpoint!).UserEndpoint.Host);
+    }
+
+    [Fact]
+    public void A_member_is_told_that_its_topology_is_stale()
+    {
+        ShardDriver shard = Shard();
+        new StreamsClient(shard, "a") { Topology = TopologyBuilder.Counting(epoch: 1) }.Join();
+
+        Assert.Equal($"{(int)StreamsStatus.StaleTopology}", new StreamsClient(shard, "b").Join().Statuses);
+    }
+
+    [Fact]
+    public void New_rack_tags_cause_an_assignment_and_are_requested_from_members()
+    {
+        ShardDriver shard = Shard();
+        StreamsClient a = new StreamsClient(shard, "a").Join().Confirm();
+        int epoch = a.Epoch;
+
+        shard.Restart(shard.Config with { Streams = Config with { RackAwareTags = ["zone"] } });
+
+        Assert.Equal($"{(int)StreamsStatus.MissingClientTags}", a.Confirm().Statuses);
+        Assert.Equal(epoch + 1, a.Epoch);
+    }
+
     internal static ShardDriver Shard(StreamsGroupConfig? config = null, bool withInternalTopics = true)
     {
         var shard = new ShardDriver(new GroupCoordinatorConfig { Streams = config ?? Config });

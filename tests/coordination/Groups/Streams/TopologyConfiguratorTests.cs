@@ -82,6 +82,14 @@ public sealed class TopologyConfiguratorTests
         Assert.Equal([2, 2], topology.MissingTopics.Select(topic => topic.NumPartitions));
     }
 
+    [Fact]
+    public void A_loop_without_a_source_is_named_as_the_cause()
+    {
+        InvalidTopologyException refusal = Assert.Throws<InvalidTopologyException>(
+            () => Configure(_metadata, Part("0", repartition: [InternalTopic("r")], sinks: ["r"])));
+        Assert.Contains("loops", refusal.Message, StringComparison.Ordinal);
+    }
+
     private static (StreamsStatus, string) Said(ConfiguredTopology topology) => (topology.Problem!.Status, topology.Problem.Detail);
 
     private void Create(string name, int partitions) => _metadata.Set(name, ConsumerScenario.IdOf(name), partitions);
