@@ -133,6 +133,51 @@ public class AccessTableTests
         }
     }
 
+    [Theory]
+    [InlineData(ApiKey.Produce, 9, "", new[] { AclResourceType.Topic, AclResourceType.TransactionalId })]
+    [InlineData(ApiKey.OffsetCommit, 9, "", new[] { AclResourceType.Group, AclResourceType.Topic })]
+    [InlineData(ApiKey.OffsetCommit, 10, "", new[] { AclResourceType.Group, AclResourceType.Topic })]
+    [InlineData(ApiKey.OffsetFetch, 7, "", new[] { AclResourceType.Group, AclResourceType.Topic })]
+    [InlineData(ApiKey.OffsetFetch, 10, "", new[] { AclResourceType.Group, AclResourceType.Topic })]
+    [InlineData(ApiKey.OffsetDelete, 0, "", new[] { AclResourceType.Group, AclResourceType.Topic })]
+    [InlineData(ApiKey.InitProducerId, 4, "", new[] { AclResourceType.TransactionalId })]
+    [InlineData(ApiKey.AddPartitionsToTxn, 3, "", new[] { AclResourceType.TransactionalId, AclResourceType.Topic })]
+    [InlineData(ApiKey.AddPartitionsToTxn, 4, "", new[] { AclResourceType.Cluster })]
+    [InlineData(ApiKey.AddOffsetsToTxn, 3, "", new[] { AclResourceType.TransactionalId, AclResourceType.Group })]
+    [InlineData(ApiKey.TxnOffsetCommit, 3, "", new[] { AclResourceType.TransactionalId, AclResourceType.Group, AclResourceType.Topic })]
+    [InlineData(ApiKey.ConsumerGroupHeartbeat, 1, "", new[] { AclResourceType.Group, AclResourceType.Topic })]
+    [InlineData(ApiKey.ShareGroupHeartbeat, 1, "", new[] { AclResourceType.Group, AclResourceType.Topic })]
+    [InlineData(ApiKey.StreamsGroupHeartbeat, 0, "", new[] { AclResourceType.Group, AclResourceType.Topic })]
+    [InlineData(ApiKey.ShareGroupDescribe, 1, "", new[] { AclResourceType.Group, AclResourceType.Topic })]
+    [InlineData(ApiKey.StreamsGroupDescribe, 0, "", new[] { AclResourceType.Group, AclResourceType.Topic })]
+    [InlineData(ApiKey.DescribeShareGroupOffsets, 0, "", new[] { AclResourceType.Group, AclResourceType.Topic })]
+    [InlineData(ApiKey.AlterShareGroupOffsets, 0, "", new[] { AclResourceType.Group, AclResourceType.Topic })]
+    [InlineData(ApiKey.DeleteShareGroupOffsets, 0, "", new[] { AclResourceType.Group, AclResourceType.Topic })]
+    [InlineData(ApiKey.ElectLeaders, 2, "", new[] { AclResourceType.Cluster })]
+    [InlineData(ApiKey.FindCoordinator, 3, "find coordinator, transaction", new[] { AclResourceType.TransactionalId })]
+    [InlineData(ApiKey.FindCoordinator, 6, "find coordinator, share", new[] { AclResourceType.Cluster })]
+    [InlineData(ApiKey.DescribeConfigs, 4, "configs, group", new[] { AclResourceType.Group })]
+    [InlineData(ApiKey.IncrementalAlterConfigs, 1, "configs, broker", new[] { AclResourceType.Cluster })]
+    [InlineData(ApiKey.CreateDelegationToken, 3, "create delegation token for another", new[] { AclResourceType.User })]
+    [InlineData(ApiKey.DeleteTopics, 6, "delete topic by id", new[] { AclResourceType.Topic })]
+    [InlineData(ApiKey.InitProducerId, 4, "init producer id, idempotent", new[] { AclResourceType.Topic })]
+    [InlineData(ApiKey.InitProducerId, 4, "init producer id, idempotent", new[] { AclResourceType.Cluster })]
+    public async Task A_request_needs_permission_on_each_of_its_resources(ApiKey key, short version, string variant, AclResourceType[] needed)
+    {
+        const AclOperation All = (AclOperation)2;
+        await using EchoBroker broker = await EchoBroker.StartAsync();
+        foreach (AclResourceType denied in needed)
+        {
+            await broker.SetRulesAsync([.. needed.Select(type => (type, All, type != denied))]);
+            Assert.True(HasAuthorizationError(await AskAsync(broker, key, version, variant)), $"served without permission on the {denied}");
+        }
+
+        await broker.SetRulesAsync([.. needed.Select(type => (type, All, true))]);
+        object response = await AskAsync(broker, key, version, variant);
+        Assert.IsNotType<string>(response);
+        Assert.False(HasAuthorizationError(response));
+    }
+
     private static bool HasAuthorizationError(object? value) => value switch
     {
         ErrorCode code => code.ToString().EndsWith("AuthorizationFailed", StringComparison.Ordinal),

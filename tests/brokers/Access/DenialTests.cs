@@ -154,7 +154,58 @@ public class DenialTests
         Assert.Equal((true, null), (answer.Results[0].Configs[0].IsSensitive, answer.Results[0].Configs[0].Value));
     }
 
-    private static async Task AllowAsync(MemoryBroker broker, AclResourceType type, string name, AclOperation operation)
+    [Fact]
+    public async Task A_denied_fetch_does_not_wait_for_records_of_allowed_topics()
+    {
+        await using MemoryBroker broker = await MemoryBroker.StartAsync(Authorizer);
+        await AllowAsync(broker, AclResourceType.Topic, MemoryBroker.Topic, AclOperation.Read);
+        using TestClient client = await broker.ConnectAsync();
+        var request = new FetchRequest
+        {
+            MaxWaitMs = 60_000,
+            MinBytes = 1,
+            Topics = [new() { Topic = MemoryBroker.Topic, Partitions = [new()] }, new() { Topic = "denied", Partitions = [new()] }],
+        };
+
+        FetchResponse response = await client.AskAsync<FetchRequest, FetchResponse>(request, 12);
+
+        Assert.Equal([ErrorCode.None, ErrorCode.TopicAuthorizationFailed], response.Responses.Select(topic => topic.Partitions[0].ErrorCode));
+    }
+
+    [Fact]
+    public async Task Offsets_that_are_listed_by_topic_id_omit_hidden_topics()
+    {
+        await using MemoryBroker broker = await MemoryBroker.StartAsync(Authorizer);
+        await broker.CreateTopicAsync("hidden", 1);
+        await AllowAsync(broker, AclResourceType.Group, "g", AclOperation.Describe);
+        await AllowAsync(broker, AclResourceType.Topic, MemoryBroker.Topic, AclOperation.Describe);
+        ILogger<AccessControl> logger = broker.Loggers.CreateLogger<AccessControl>();
+        var control = new AccessControl(broker.Parts.Authorizer!, () => broker.Parts.Image, createsTopics: false, broker.Clock, logger);
+        var all = new OffsetFetchResponse { Groups = [new() { GroupId = "g", Topics = [new() { TopicId = broker.IdOf("hidden") }, new() { TopicId = broker.TopicId }] }] };
+        ApiHandler handler = OffsetFetchRequest.UpToV10.Serve((_, _) => new(all));
+        await using var server = new TestServer(broker.Clock, null, [new AccessChecks(control, isController: false).Guard(handler)]);
+        using TestClient client = await server.ConnectAsync();
+
+        OffsetFetchResponse response = await client.AskAsync<OffsetFetchRequest, OffsetFetchResponse>(new() { Groups = [new() { GroupId = "g", Topics = null }] }, 10);
+
+        Assert.Equal(broker.TopicId, Assert.Single(response.Groups[0].Topics).TopicId);
+    }
+
+    [Fact]
+    public async Task Each_key_of_FindCoordinator_is_checked_and_a_long_one_is_shortened_in_the_log()
+    {
+        await using MemoryBroker broker = await MemoryBroker.StartAsync(Authorizer);
+        await AllowAsync(broker, AclResourceType.Group, "g", AclOperation.Describe);
+        using TestClient client = await broker.ConnectAsync();
+        string denied = new('x', 10_000);
+
+        FindCoordinatorResponse response = await client.AskAsync<FindCoordinatorRequest, FindCoordinatorResponse>(new() { CoordinatorKeys = ["g", denied] }, 4);
+
+        Assert.Equal(denied, Assert.Single(response.Coordinators, found => found.ErrorCode == ErrorCode.GroupAuthorizationFailed).Key);
+        Assert.Contains(broker.Loggers.Lines, line => line.Text.Contains("x..., which FindCoordinator needs", StringComparison.Ordinal));
+    }
+
+    internal static async Task AllowAsync(MemoryBroker broker, AclResourceType type, string name, AclOperation operation)
     {
         CreateAclsRequest.AclCreation rule = new()
         {

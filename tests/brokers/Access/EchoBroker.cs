@@ -44,6 +44,8 @@ internal sealed class EchoBroker : IAsyncDisposable
 
     public SampleMessages Samples { get; }
 
+    public Uuid TopicId => _broker.TopicId;
+
     /// <summary>The last lines of its log.</summary>
     public string Log => string.Join('\n', _broker.Loggers.Lines.TakeLast(3).Select(line => line.Text));
 
@@ -80,6 +82,9 @@ internal sealed class EchoBroker : IAsyncDisposable
         });
         Assert.All(response.Results, result => Assert.Equal(ErrorCode.None, result.ErrorCode));
     }
+
+    /// <summary>Adds a rule for one topic.</summary>
+    public Task AllowTopicAsync(string name, AclOperation operation) => DenialTests.AllowAsync(_broker, AclResourceType.Topic, name, operation);
 
     public async ValueTask DisposeAsync()
     {

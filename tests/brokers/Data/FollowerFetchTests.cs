@@ -4,8 +4,10 @@ using Compat.Log;
 using Compat.Log.Configuration;
 using Compat.Platform.Network;
 using Compat.Replication.Partitions;
+using Compat.Replication.Quorum;
 using Compat.Wire;
 using Compat.Wire.Messages;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Compat.Brokers.Tests.Data;
 
@@ -223,6 +225,37 @@ public sealed class FollowerFetchTests
         Assert.True(stays.PreferredReadReplica == -1 && stays.Records.Size > 0);
         Assert.True(served.ErrorCode == ErrorCode.None && served.Records.Size > 0);
         Assert.Equal(ErrorCode.NotLeaderOrFollower, older.ErrorCode);
+    }
+
+    [Fact]
+    public async Task A_client_in_the_rack_of_the_leader_is_not_sent_to_a_follower_in_that_rack()
+    {
+        await using var fixture = new DataFixture();
+        using TestClient client = await fixture.ConnectAsync();
+        Uuid incarnation = fixture.Lookup.Image.Cluster.Brokers[1].IncarnationId;
+        fixture.Replay(new RegisterBrokerRecord { BrokerId = 1, BrokerEpoch = 1, IncarnationId = incarnation, Rack = "near", Fenced = false });
+        Replicated(fixture).AppendAsLeader(fixture.Batch("a"), 1, AppendOrigin.Client);
+        await FetchAsync(client, offset: 1);
+
+        FetchResponse.PartitionData served = await FetchAsync(client, offset: 0, replicaId: -1, rack: "near");
+
+        Assert.Equal(-1, served.PreferredReadReplica);
+        Assert.True(served.Records.Size > 0);
+    }
+
+    [Fact]
+    public async Task A_suspended_leader_refuses_consumers_and_serves_followers()
+    {
+        await using var fixture = new DataFixture();
+        Partition partition = Replicated(fixture);
+        var silence = new QuorumContact(Confirmations: 0, IsOnlyVoter: false, CanBeOutvoted: true, IsSuspended: false);
+        using var monitor = new IsolationMonitor(() => silence, fixture.Registry, TimeSpan.FromSeconds(3), fixture.Time, NullLogger<IsolationMonitor>.Instance);
+        monitor.Start();
+        await Eventually.True(() => partition.IsSuspended, fixture.Time, TimeSpan.FromSeconds(1));
+        using TestClient client = await fixture.ConnectAsync();
+
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, (await FetchAsync(client, offset: 0, replicaId: -1)).ErrorCode);
+        Assert.Equal(ErrorCode.None, (await FetchAsync(client, offset: 0)).ErrorCode);
     }
 
     private static Partition Replicated(DataFixture fixture, int[]? isr = null)

@@ -1,4 +1,5 @@
 using Compat.Brokers.Fetching;
+using Compat.Replication.Partitions;
 using Compat.Wire;
 using Compat.Wire.Messages;
 using Microsoft.Extensions.Time.Testing;
@@ -231,6 +232,28 @@ public class FetchSessionTests
             FetchContext.Create(_cache, Request(id, epoch), usesTopicIds: true, grant, new FetchConditions { ConnectionId = connection }).ErrorCode;
     }
 
+    [Fact]
+    public void An_overtaken_fetch_stops_waiting_and_leaves_the_changes_to_its_successor()
+    {
+        int id = Fetch(Request(0, 0, (0, 1)), Data(0)).SessionId;
+        FetchContext overtaken = FetchContext.Create(_cache, Request(id, 1), usesTopicIds: true);
+        FetchContext successor = FetchContext.Create(_cache, Request(id, 2), usesTopicIds: true);
+        var wait = new RecordedWait();
+
+        overtaken.Extend(wait);
+
+        Assert.True(wait.HasEnded);
+        Assert.Equal(ErrorCode.InvalidFetchSessionEpoch, overtaken.Answer([(Key(0), Data(0, highWatermark: 101))]).ErrorCode);
+        Assert.Equal([0], Partitions(successor.Answer([(Key(0), Data(0, highWatermark: 101))])));
+    }
+
+    [Fact]
+    public void A_cache_without_slots_creates_no_session() => Assert.Null(Create(NewCache(slots: 0), 1));
+
+    [Fact]
+    public void A_fetch_without_a_session_can_list_its_partitions() =>
+        Assert.Equal(Key(3), Assert.Single(FetchContext.Create(_cache, Request(0, -1, (3, 1)), usesTopicIds: true).ListAllTargets()).Key);
+
     private static FetchSession? Create(FetchSessionCache cache, int size, bool isOfFollower = false)
     {
         FetchSession? session = cache.TryCreate(size, usesTopicIds: true, grant: null, isOfFollower);
@@ -277,4 +300,15 @@ public class FetchSessionTests
 
     private static IEnumerable<int> Partitions(FetchResponse response) =>
         response.Responses.SelectMany(topic => topic.Partitions).Select(partition => partition.PartitionIndex);
+
+    private sealed class RecordedWait : IWaitingRead
+    {
+        public bool HasEnded { get; private set; }
+
+        public void End() => HasEnded = true;
+
+        public void Watch(Partition partition) => Assert.Fail("The session has no replicas.");
+
+        public void OnChanged(Partition partition) => Assert.Fail("The session has no replicas.");
+    }
 }
