@@ -145,6 +145,7 @@ public class AccessTableTests
     [InlineData(ApiKey.AddPartitionsToTxn, 4, "", new[] { AclResourceType.Cluster })]
     [InlineData(ApiKey.AddOffsetsToTxn, 3, "", new[] { AclResourceType.TransactionalId, AclResourceType.Group })]
     [InlineData(ApiKey.TxnOffsetCommit, 3, "", new[] { AclResourceType.TransactionalId, AclResourceType.Group, AclResourceType.Topic })]
+    [InlineData(ApiKey.TxnOffsetCommit, 6, "", new[] { AclResourceType.TransactionalId, AclResourceType.Group, AclResourceType.Topic })]
     [InlineData(ApiKey.ConsumerGroupHeartbeat, 1, "", new[] { AclResourceType.Group, AclResourceType.Topic })]
     [InlineData(ApiKey.ShareGroupHeartbeat, 1, "", new[] { AclResourceType.Group, AclResourceType.Topic })]
     [InlineData(ApiKey.StreamsGroupHeartbeat, 0, "", new[] { AclResourceType.Group, AclResourceType.Topic })]

@@ -141,6 +141,36 @@ public sealed class PartialPermissionTests
             .ResultsByTopicV3AndBelow.Select(topic => topic.ResultsByPartition[0].PartitionErrorCode);
     }
 
+    [Fact]
+    public async Task A_denied_topic_does_not_fail_the_other_writes_of_a_request()
+    {
+        await using EchoBroker broker = await EchoBroker.StartAsync();
+        await broker.AllowTopicAsync(Topic, AclOperation.Write);
+        var request = new ProduceRequest { Acks = 1, TopicData = [new() { Name = Topic, PartitionData = [new()] }, new() { Name = "denied", PartitionData = [new()] }] };
+        ProduceResponse response = await AskAsync<ProduceRequest, ProduceResponse>(broker, request, 9);
+        Assert.Equal([ErrorCode.None, ErrorCode.TopicAuthorizationFailed], response.Responses.Select(topic => topic.PartitionResponses[0].ErrorCode));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Descriptions_include_only_visible_topics(bool isVisible)
+    {
+        await using EchoBroker broker = await EchoBroker.StartAsync();
+        await broker.SetRulesAsync(
+            (AclResourceType.Group, AclOperation.Describe, true),
+            (AclResourceType.TransactionalId, AclOperation.Describe, true),
+            (AclResourceType.Topic, AclOperation.Describe, isVisible));
+        int expected = isVisible ? 1 : 0;
+
+        Assert.Equal(expected, (await AskAsync<MetadataRequest, MetadataResponse>(broker, new() { Topics = null }, 12)).Topics.Count);
+        Assert.Equal(expected, (await AskAsync<DescribeTopicPartitionsRequest, DescribeTopicPartitionsResponse>(broker, new(), 0)).Topics.Count);
+        var transactions = await AskAsync<DescribeTransactionsRequest, DescribeTransactionsResponse>(broker, new() { TransactionalIds = ["t"] }, 0);
+        Assert.Equal(expected, transactions.TransactionStates[0].Topics.Count);
+        var shares = await AskAsync<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse>(broker, new() { Groups = [new() { GroupId = "g", Topics = null }] }, 0);
+        Assert.Equal(expected, shares.Groups[0].Topics.Count);
+    }
+
     private static async Task<TResponse> AskAsync<TRequest, TResponse>(EchoBroker broker, TRequest request, short version)
         where TRequest : class, IWireMessage<TRequest>, IRequest
         where TResponse : class, IWireMessage<TResponse>, IResponse

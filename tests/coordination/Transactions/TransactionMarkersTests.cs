@@ -63,6 +63,36 @@ public class TransactionMarkersTests
         }
     }
 
+    [Theory]
+    [InlineData(ErrorCode.None)]
+    [InlineData(ErrorCode.InvalidProducerEpoch)]
+    public async Task A_marker_is_repeated_until_the_leader_confirms_the_end(ErrorCode confirmation)
+    {
+        var metadata = new TestMetadata();
+        metadata.Set("orders", new Uuid(1, 1), 1);
+        var confirmed = new WriteTxnMarkersResponse
+        {
+            Markers = [new() { ProducerId = 7, Topics = [new() { Name = "orders", Partitions = [new() { ErrorCode = confirmation }] }] }],
+        };
+        var responses = new Queue<WriteTxnMarkersResponse?>([null, new WriteTxnMarkersResponse(), confirmed]);
+        await using var leader = new ScriptedBroker();
+        leader.OnRequest = () =>
+        {
+            leader.Response = responses.Dequeue();
+            return Task.CompletedTask;
+        };
+        await using BrokerChannels brokers = leader.OpenChannels();
+        var time = new FakeTimeProvider();
+        var markers = new TransactionMarkers(
+            2, metadata.Loader, (_, _, _) => throw new InvalidOperationException("broker 1 leads"), brokers, Eventually.Patience, time, NullLogger.Instance);
+
+        Task written = markers.WriteAsync(new TransactionEnd(7, 0, 3, IsCommitted: true, TransactionVersion: 0), [new("orders", 0)], _ => { }, CancellationToken.None);
+        await Eventually.True(() => written.IsCompleted, time, TimeSpan.FromSeconds(1));
+        await written;
+
+        Assert.Empty(responses);
+    }
+
     private sealed class Leader : IPeers, IPeerConnection
     {
         public BrokerEndpoint Endpoint { get; } = new("PLAINTEXT", "one", 9092, 0);

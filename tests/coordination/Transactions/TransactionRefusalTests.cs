@@ -82,16 +82,8 @@ public sealed class TransactionRefusalTests : IDisposable
     [Theory]
     [InlineData(true, ErrorCode.UnknownServerError)]
     [InlineData(false, ErrorCode.NetworkException)]
-    public async Task A_partition_is_not_verified_without_a_result_from_its_coordinator(bool isReachable, ErrorCode expected)
-    {
-        _fixture.Metadata.Set(TopicName.TransactionState, _fixture.Log.Leadership.TopicId, 1, leader: 2);
-        _fixture.Metadata.Commit([new RegisterBrokerRecord { BrokerId = 2, Fenced = false }]);
-        await using var other = new ScriptedBroker { Response = isReachable ? new AddPartitionsToTxnResponse() : null };
-        await using BrokerChannels channels = other.OpenChannels();
-        var participation = new TransactionParticipation(1, _fixture.Coordinator, channels, Eventually.Patience);
-
-        Assert.Equal(expected, (await participation.VerifyAsync(new(TransactionFixture.Id, 7, 0, [new("orders", 0)]))).Error);
-    }
+    public async Task A_partition_is_not_verified_without_a_result_from_its_coordinator(bool isReachable, ErrorCode expected) =>
+        Assert.Equal(expected, await VerifyRemotelyAsync(isReachable ? new() : null));
 
     [Theory]
     [InlineData(0)]
@@ -126,6 +118,63 @@ public sealed class TransactionRefusalTests : IDisposable
     {
         Assert.Equal("t", TransactionRecord.Read(new byte[] { 0, 0, 0, 1, (byte)'t' }, null)?.TransactionalId);
         Assert.Null(TransactionRecord.Read(new byte[] { 0, 9, 0, 1, (byte)'t' }, null));
+    }
+
+    [Fact]
+    public async Task A_replaced_producer_cannot_end_anything_for_its_successor()
+    {
+        InitProducerIdResponse replaced = await _fixture.Init();
+        InitProducerIdResponse successor = await _fixture.Init();
+        Assert.Equal(ErrorCode.ProducerFenced, (await _fixture.End(replaced, commits: false, NewProtocol)).ErrorCode);
+
+        await _fixture.Add(successor, 0);
+        Assert.Equal(ErrorCode.ProducerFenced, (await _fixture.End(replaced, commits: true, NewProtocol)).ErrorCode);
+        Assert.Equal("Ongoing", (await _fixture.Describe()).TransactionState);
+    }
+
+    [Fact]
+    public async Task A_transaction_that_is_being_aborted_cannot_commit_or_be_restored()
+    {
+        InitProducerIdResponse producer = await _fixture.Init();
+        await _fixture.Add(producer, 0);
+        _fixture.Markers.Reached = new TaskCompletionSource().Task;
+        await _fixture.End(producer, commits: false, NewProtocol);
+
+        Assert.Equal(ErrorCode.InvalidTxnState, (await _fixture.End(producer, commits: true, NewProtocol).WaitAsync(Eventually.Patience)).ErrorCode);
+        Assert.False(await _fixture.Coordinator.ForbidCommitsAsync(0));
+        Assert.False(await _fixture.Coordinator.ResumeProducerAsync(TransactionFixture.Id, new()));
+    }
+
+    [Fact]
+    public async Task A_transaction_whose_records_a_restore_has_removed_cannot_commit()
+    {
+        InitProducerIdResponse producer = await _fixture.Init();
+        await _fixture.Add(producer, 0);
+
+        Assert.True(await _fixture.Coordinator.ForbidCommitsAsync(0));
+
+        Assert.Equal(ErrorCode.TransactionAbortable, (await _fixture.End(producer, commits: true, NewProtocol)).ErrorCode);
+    }
+
+    [Theory]
+    [InlineData(ErrorCode.None)]
+    [InlineData(ErrorCode.TransactionAbortable)]
+    [InlineData(ErrorCode.ProducerFenced)]
+    public async Task The_result_of_a_remote_coordinator_reaches_the_partition(ErrorCode result)
+    {
+        var topic = new AddPartitionsToTxnResponse.AddPartitionsToTxnTopicResult { Name = "orders", ResultsByPartition = [new() { PartitionErrorCode = result }] };
+        Assert.Equal(result, await VerifyRemotelyAsync(new() { ResultsByTransaction = [new() { TransactionalId = TransactionFixture.Id, TopicResults = [topic] }] }));
+    }
+
+    private async Task<ErrorCode> VerifyRemotelyAsync(AddPartitionsToTxnResponse? response)
+    {
+        _fixture.Metadata.Set(TopicName.TransactionState, _fixture.Log.Leadership.TopicId, 1, leader: 2);
+        _fixture.Metadata.Commit([new RegisterBrokerRecord { BrokerId = 2, Fenced = false }]);
+        await using var other = new ScriptedBroker { Response = response };
+        await using BrokerChannels channels = other.OpenChannels();
+        var participation = new TransactionParticipation(1, _fixture.Coordinator, channels, Eventually.Patience);
+        var partition = new TopicPartition("orders", 0);
+        return (await participation.VerifyAsync(new(TransactionFixture.Id, 7, 0, [partition]))).Of(partition);
     }
 
     private async Task<InitProducerIdResponse> ResumeAsync(TransactionStatus status, short epoch = 0)

@@ -109,4 +109,14 @@ public sealed class ConsumerLimitTests
 
         Assert.Contains(_shard.Logger.Lines, line => line.Contains("100 topics that match", StringComparison.Ordinal));
     }
+
+    [Fact]
+    public void A_commit_or_member_that_does_not_fit_into_a_record_is_not_acknowledged()
+    {
+        _shard.MaxRecordBytes = MaxRecordBytes;
+        string large = new('x', MaxRecordBytes);
+
+        Assert.Equal(ErrorCode.UnknownServerError, _shard.CommitAlone("g", "t", 0, 5, metadata: large));
+        new ConsumerClient(_shard, "a") { RackId = large }.Join().Expect(ErrorCode.InvalidRequest);
+    }
 }

@@ -66,5 +66,24 @@ public class MixedGroupTests
         Assert.Equal((ErrorCode.InconsistentGroupProtocol, ""), (classic.Error, classic.AnsweredMemberId));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Only_a_transaction_commits_to_an_active_group_without_naming_a_member(bool isMixed)
+    {
+        ShardDriver shard = ConsumerScenario.Shard();
+        ClassicConsumer classic = new ClassicConsumer(shard, "classic").Join();
+        classic.SyncAlone();
+        if (isMixed)
+        {
+            new ConsumerClient(shard, "a").Join();
+        }
+
+        Assert.Equal(ErrorCode.None, new ConsumerClient(shard, "").CommitInTransaction(3, epoch: -1, 0));
+        Assert.Equal(ErrorCode.UnknownMemberId, new ConsumerClient(shard, "").Commit(epoch: -1, 0));
+        Assert.Equal(ErrorCode.UnknownMemberId, new ConsumerClient(shard, "stranger").CommitInTransaction(3, epoch: -1, 0));
+        Assert.Equal(ErrorCode.IllegalGeneration, new ConsumerClient(shard, classic.MemberId).Commit(classic.Generation + 1, 0));
+    }
+
     private static ConsumerGroupMemberMetadataValue[] Logged(ShardDriver shard) => [.. ((ConsumerGroup)shard.Reload().Groups["g"]).Members.Select(member => member.Metadata)];
 }
