@@ -23,8 +23,10 @@ public sealed partial class PartitionLog
     /// <param name="leaderEpoch">The epoch in which this broker leads.</param>
     /// <param name="origin">Where the batch comes from.</param>
     /// <param name="transactionVersion">The version of the transaction protocol, for markers; from 2 on they need a new epoch (KIP-890).</param>
+    /// <param name="mayStartAt">Can refuse a client's batch with NOT_LEADER_OR_FOLLOWER. Without it, an unknown producer may start at any sequence.</param>
     public AppendResult AppendAsLeader(
-        Memory<byte> batches, int leaderEpoch, AppendOrigin origin = AppendOrigin.Client, short transactionVersion = 0)
+        Memory<byte> batches, int leaderEpoch, AppendOrigin origin = AppendOrigin.Client, short transactionVersion = 0,
+        SequenceStartCheck? mayStartAt = null)
     {
         LogConfig config = Config;
         AppendValidator validator = new(config, _context.NowMs, origin, leaderEpoch);
@@ -36,7 +38,7 @@ public sealed partial class PartitionLog
         AppendResult result;
         lock (_lock)
         {
-            result = AppendLocked(validator.Batches, leaderEpoch, origin, transactionVersion, config, validator.LogAppendTimeMs);
+            result = AppendLocked(validator.Batches, leaderEpoch, origin, transactionVersion, config, validator.LogAppendTimeMs, mayStartAt);
         }
 
         if (result.ErrorCode == ErrorCode.None && result.LastOffset >= AcknowledgeableOffset)
@@ -77,7 +79,8 @@ public sealed partial class PartitionLog
     }
 
     private AppendResult AppendLocked(
-        Memory<byte> batches, int leaderEpoch, AppendOrigin origin, short transactionVersion, LogConfig config, long appendTimeMs)
+        Memory<byte> batches, int leaderEpoch, AppendOrigin origin, short transactionVersion, LogConfig config, long appendTimeMs,
+        SequenceStartCheck? mayStartAt)
     {
         if (RefusedForState() is { } refused)
         {
@@ -103,7 +106,7 @@ public sealed partial class PartitionLog
                 ErrorCode.RecordListTooLarge, $"{batches.Length} bytes exceed the {config.SegmentBytes} of segment.bytes.", _logStartOffset);
         }
 
-        return CheckProducers(batches, origin, transactionVersion, out ProducerBatch duplicate) switch
+        return CheckProducers(batches, origin, transactionVersion, mayStartAt, out ProducerBatch duplicate) switch
         {
             ErrorCode.None => Write(batches, firstOffset, appendTimeMs, config),
             ErrorCode.DuplicateSequenceNumber when duplicate.IsExact => Duplicate(duplicate),
@@ -150,13 +153,13 @@ public sealed partial class PartitionLog
     }
 
     private ErrorCode CheckProducers(
-        ReadOnlyMemory<byte> batches, AppendOrigin origin, short transactionVersion, out ProducerBatch duplicate)
+        ReadOnlyMemory<byte> batches, AppendOrigin origin, short transactionVersion, SequenceStartCheck? mayStartAt, out ProducerBatch duplicate)
     {
         foreach (RecordBatch batch in new RecordBatches(batches))
         {
             if (batch.HasProducerId)
             {
-                ErrorCode code = _producers.Check(batch, origin, transactionVersion, out duplicate);
+                ErrorCode code = _producers.Check(batch, origin, transactionVersion, out duplicate, out bool mayOvertake);
                 if (code == ErrorCode.UnknownProducerId && ReplacesEndedBatch(batch))
                 {
                     code = ErrorCode.None;
@@ -173,6 +176,11 @@ public sealed partial class PartitionLog
                 if (code != ErrorCode.None)
                 {
                     return code;
+                }
+
+                if (mayOvertake && mayStartAt?.Invoke(TopicPartition, batch.Header) == false)
+                {
+                    return ErrorCode.NotLeaderOrFollower;
                 }
             }
         }

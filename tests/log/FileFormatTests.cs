@@ -114,6 +114,21 @@ public class FileFormatTests
         Assert.Equal("0001" + $"{crc:X8}" + entries, Convert.ToHexString(bytes));
     }
 
+    [Theory]
+    [InlineData(-1)]
+    [InlineData(0)]
+    [InlineData(2)]
+    public void A_producer_snapshot_with_a_valid_checksum_and_a_wrong_count_is_not_read(int count)
+    {
+        const int CrcPosition = 2;
+        const int CountPosition = 6;
+        byte[] bytes = ProducerSnapshot.Write([new ProducerState(1)]);
+        BinaryPrimitives.WriteInt32BigEndian(bytes.AsSpan(CountPosition), count);
+        BinaryPrimitives.WriteUInt32BigEndian(bytes.AsSpan(CrcPosition), Crc32C.Compute(bytes.AsSpan(CountPosition)));
+
+        Assert.Null(ProducerSnapshot.Read(bytes));
+    }
+
     [Fact]
     public void A_producer_snapshot_reads_back_and_a_changed_one_does_not()
     {

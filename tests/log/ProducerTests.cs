@@ -431,6 +431,19 @@ public class ProducerTests
     }
 
     [Fact]
+    public void A_held_producer_cannot_add_records_to_the_transaction_that_is_being_aborted()
+    {
+        Assert.Equal(ErrorCode.None, Write(0));
+        Assert.True(_fixture.Log.TryHoldProducer(Assert.Single(_fixture.Log.ActiveProducers())));
+
+        Assert.Equal(ErrorCode.NotEnoughReplicas, Write(1));
+        _fixture.Log.ReleaseProducer(Producer);
+        Assert.Equal(ErrorCode.None, Write(1));
+
+        ErrorCode Write(int sequence) => _fixture.Append(Batches.FromProducer(Producer, 0, sequence, transactional: true)).ErrorCode;
+    }
+
+    [Fact]
     public void Five_batches_are_remembered_in_the_order_they_came()
     {
         ProducerState state = new(1);

@@ -38,6 +38,14 @@ internal sealed partial class AccessChecks
 
         async ValueTask<ProduceResponse?> RefuseAsync()
         {
+            refused.ForEach((entry, denial) =>
+            {
+                // A client without the permission must not affect the topic's producers.
+                if (denial == ErrorCode.UnknownTopicId)
+                {
+                    handler.OnRefused(new ProduceRequest { TopicData = [entry] }, denial);
+                }
+            });
             ProduceResponse? response = request.TopicData.Count == 0 ? new() : await handler.HandleAsync(request, rights.Context);
             if (request.Acks == 0)
             {

@@ -80,6 +80,19 @@ internal sealed class PartitionLookup(PartitionRegistry partitions, Func<Metadat
             ? (address.Host, address.Port, broker.Rack)
             : null;
 
+    /// <summary>Records that a client's batch was refused before it reached its partition.</summary>
+    public void NoteRefused(string topic, Uuid topicId, int index, ReadOnlySpan<byte> batch, ErrorCode reason)
+    {
+        if (topicId != Uuid.Zero)
+        {
+            partitions.NoteRefused(Image.Topics.TryGet(topicId, out TopicImage? known) ? known.Name : null, index, batch, reason);
+        }
+        else if (topic.Length <= TopicName.MaxLength)
+        {
+            partitions.NoteRefused(topic, index, batch, reason);
+        }
+    }
+
     private Partition? Replica(string topic, Uuid topicId, int index) =>
         (topicId == Uuid.Zero ? partitions.TryGet(topic, index, out Partition? found) : partitions.TryGet(topicId, index, out found)) ? found : null;
 

@@ -39,6 +39,7 @@ internal class FaultyRequest(Fault fault, Connection connection, ApiHandler hand
         switch (fault.Effect)
         {
             case FaultEffect.Answer when FaultResponses.To(request, context.ApiVersion, fault.Error) is { } answer:
+                handler.OnRefused(request, fault.Error);
                 context.Complete(answer);
                 break;
             case FaultEffect.Answer or FaultEffect.Close:

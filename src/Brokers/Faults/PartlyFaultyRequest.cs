@@ -14,7 +14,11 @@ internal sealed class PartlyFaultyRequest(Fault fault, Connection connection, Ap
     : FaultyRequest(fault, connection, handler, rest, time)
 {
     /// <inheritdoc/>
-    public override void Start(RequestContext context, Action carryOut) => Handler.StartDecoded(Request, context);
+    public override void Start(RequestContext context, Action carryOut)
+    {
+        Handler.OnRefused(failed, Fault.Error);
+        Handler.StartDecoded(Request, context);
+    }
 
     /// <inheritdoc/>
     internal override void Encode(PendingRequest request, ResponseWriter output)

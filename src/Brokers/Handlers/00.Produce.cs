@@ -41,6 +41,17 @@ internal sealed class ProduceHandler(PartitionLookup partitions, TransactionGate
         return request.TransactionalId is null && before.IsCompleted ? Append(request, context, null) : EnterAsync(request, context, before);
     }
 
+    internal override void OnRefused(object request, ErrorCode error)
+    {
+        foreach (ProduceRequest.TopicProduceData topic in ((ProduceRequest)request).TopicData)
+        {
+            foreach (ProduceRequest.PartitionProduceData data in topic.PartitionData)
+            {
+                partitions.NoteRefused(topic.Name, topic.TopicId, data.Index, data.Records.Memory.Span, error);
+            }
+        }
+    }
+
     /// <summary>Appends after the connection's earlier requests have appended and the transaction coordinator has confirmed the partitions.</summary>
     private async ValueTask<ProduceResponse?> EnterAsync(ProduceRequest request, RequestContext context, Task before)
     {
@@ -62,7 +73,7 @@ internal sealed class ProduceHandler(PartitionLookup partitions, TransactionGate
     }
 
     private ValueTask<ProduceResponse?> Append(
-        ProduceRequest request, RequestContext context, IReadOnlyDictionary<TopicPartition, ErrorCode>? refused)
+        ProduceRequest request, RequestContext context, Dictionary<Partition, ErrorCode>? entered)
     {
         var append = new ProduceAppend(request.Acks, partitions, context);
         foreach (ProduceRequest.TopicProduceData topic in request.TopicData)
@@ -76,7 +87,7 @@ internal sealed class ProduceHandler(PartitionLookup partitions, TransactionGate
             append.Response.Responses.Add(results);
             foreach (ProduceRequest.PartitionProduceData data in topic.PartitionData)
             {
-                results.PartitionResponses.Add(Append(request, topic, data, context, append, refused));
+                results.PartitionResponses.Add(Append(request, topic, data, context, append, entered));
             }
         }
 
@@ -99,40 +110,45 @@ internal sealed class ProduceHandler(PartitionLookup partitions, TransactionGate
         ProduceRequest.PartitionProduceData data,
         RequestContext context,
         ProduceAppend append,
-        IReadOnlyDictionary<TopicPartition, ErrorCode>? refused)
+        Dictionary<Partition, ErrorCode>? entered)
     {
         ErrorCode found = context.ApiVersion >= FirstWithTopicIds
             ? partitions.Find(topic.TopicId, data.Index, out Partition? partition)
             : partitions.Find(topic.Name, data.Index, out partition);
         if (found is not (ErrorCode.None or ErrorCode.NotLeaderOrFollower))
         {
-            return Failed(data.Index, found, null);
+            return Refuse(found);
         }
 
         ErrorCode code = ProduceChecks.Check(data.Records.Memory, context.ApiVersion, request.TransactionalId, out ReadOnlyMemory<byte> batch, out string? message);
         if (code != ErrorCode.None)
         {
-            return Failed(data.Index, code, message);
+            return Refuse(code, message);
         }
 
         if (request.Acks is not (0 or 1 or -1))
         {
-            return Failed(data.Index, ErrorCode.InvalidRequiredAcks, null);
+            return Refuse(ErrorCode.InvalidRequiredAcks);
         }
 
         if (partition is null)
         {
-            return append.NotLeader(topic.Name, topic.TopicId, data.Index);
+            return Refuse(ErrorCode.NotLeaderOrFollower);
         }
 
         if (TopicName.IsInternal(partition.TopicPartition.Topic) && context.ClientId != AdminClientId)
         {
-            return Failed(data.Index, ErrorCode.InvalidTopicException, $"{partition.TopicPartition.Topic} is an internal topic");
+            return Refuse(ErrorCode.InvalidTopicException, $"{partition.TopicPartition.Topic} is an internal topic");
         }
 
-        if (refused is { Count: > 0 } && refused.TryGetValue(partition.TopicPartition, out ErrorCode refusal))
+        if (entered is not null && RecordBatchHeader.Read(batch.Span).IsTransactional)
         {
-            return Failed(data.Index, refusal, null);
+            // The coordinator was not asked about a partition that this broker began to lead during the request.
+            ErrorCode refusal = entered.GetValueOrDefault(partition, ErrorCode.NotLeaderOrFollower);
+            if (refusal != ErrorCode.None)
+            {
+                return Refuse(refusal);
+            }
         }
 
         // The request owns its frame, so offsets and epoch are written into it in place.
@@ -159,6 +175,12 @@ internal sealed class ProduceHandler(PartitionLookup partitions, TransactionGate
         }
 
         return response;
+
+        ProduceResponse.PartitionProduceResponse Refuse(ErrorCode error, string? reason = null)
+        {
+            partitions.NoteRefused(topic.Name, topic.TopicId, data.Index, data.Records.Memory.Span, error);
+            return error == ErrorCode.NotLeaderOrFollower ? append.NotLeader(topic.Name, topic.TopicId, data.Index) : Failed(data.Index, error, reason);
+        }
     }
 
     private ValueTask<ProduceResponse?> CompleteWithoutResponse(ProduceResponse response, RequestContext context)

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Compat.Brokers.Cluster;
 using Compat.Replication.Partitions;
 using Compat.Wire;
@@ -14,30 +13,37 @@ internal sealed class TransactionalProduce(PartitionLookup partitions, Transacti
     private const short AddingVersion = 12;
     private const short AbortableVersion = 11;
 
-    private static readonly ImmutableDictionary<TopicPartition, ErrorCode> NoErrors = ImmutableDictionary<TopicPartition, ErrorCode>.Empty;
-
     /// <summary>Opens the partitions that a request writes to.</summary>
-    /// <returns>The errors of those that cannot be written to.</returns>
-    public async ValueTask<IReadOnlyDictionary<TopicPartition, ErrorCode>> EnterAsync(ProduceRequest request, short version)
+    /// <returns>The result for each partition that this broker led when the request began.</returns>
+    public async ValueTask<Dictionary<Partition, ErrorCode>> EnterAsync(ProduceRequest request, short version)
     {
         List<(Partition Partition, ReadOnlyMemory<byte> Batch)> writes = Transactional(request, version);
         if (writes.Count == 0)
         {
-            return NoErrors;
+            return [];
         }
 
         RecordBatchHeader first = RecordBatchHeader.Read(writes[0].Batch.Span);
         if (writes.Exists(write => RecordBatchHeader.Read(write.Batch.Span) is var other && (other.ProducerId, other.ProducerEpoch) != (first.ProducerId, first.ProducerEpoch)))
         {
-            return writes.ToDictionary(write => write.Partition.TopicPartition, _ => ErrorCode.InvalidProducerIdMapping);
+            return ResultsOf(writes, ErrorCode.InvalidProducerIdMapping);
         }
 
+        Dictionary<Partition, ErrorCode> results = ResultsOf(writes, ErrorCode.None);
         TransactionClient client = version >= AddingVersion ? TransactionClient.AddsByWriting
             : version >= AbortableVersion ? TransactionClient.KnowsAbortable
             : TransactionClient.Old;
         IReadOnlyDictionary<TopicPartition, ErrorCode> errors = await gate.EnterAsync(
-            request.TransactionalId!, first.ProducerId, first.ProducerEpoch, [.. writes.Select(write => write.Partition)], client);
-        return errors.Count == 0 ? errors : Refuse(writes, errors, client);
+            request.TransactionalId!, first.ProducerId, first.ProducerEpoch, results.Keys, client);
+        foreach ((Partition partition, _) in writes)
+        {
+            if (errors.TryGetValue(partition.TopicPartition, out ErrorCode error))
+            {
+                results[partition] = ToProducer(error, client);
+            }
+        }
+
+        return results;
     }
 
     /// <summary>The transactional batches for partitions that this broker leads.</summary>
@@ -62,21 +68,15 @@ internal sealed class TransactionalProduce(PartitionLookup partitions, Transacti
         return writes;
     }
 
-    private static Dictionary<TopicPartition, ErrorCode> Refuse(
-        List<(Partition Partition, ReadOnlyMemory<byte> Batch)> writes, IReadOnlyDictionary<TopicPartition, ErrorCode> errors, TransactionClient client)
+    private static Dictionary<Partition, ErrorCode> ResultsOf(List<(Partition Partition, ReadOnlyMemory<byte> Batch)> writes, ErrorCode result)
     {
-        var refused = new Dictionary<TopicPartition, ErrorCode>();
-        foreach ((Partition partition, ReadOnlyMemory<byte> batch) in writes)
+        var results = new Dictionary<Partition, ErrorCode>(writes.Count);
+        foreach ((Partition partition, _) in writes)
         {
-            if (errors.TryGetValue(partition.TopicPartition, out ErrorCode error))
-            {
-                ErrorCode answered = ToProducer(error, client);
-                partition.NoteRefused(batch.Span, answered);
-                refused[partition.TopicPartition] = answered;
-            }
+            results[partition] = result;
         }
 
-        return refused;
+        return results;
     }
 
     /// <summary>Maps transient errors to one that makes every client resend the batch to the same leader.</summary>

@@ -36,6 +36,11 @@ public abstract class ApiHandler : RequestKind
     /// <summary>The version 0 response to an unsupported version; null if such a request closes its connection.</summary>
     internal virtual object? AnswerUnknownVersion() => null;
 
+    /// <summary>Tells the handler of a request, or a part of one, that got an error without reaching it.</summary>
+    internal virtual void OnRefused(object request, ErrorCode error)
+    {
+    }
+
     /// <summary>A handler for the same API that forwards requests to the active controller.</summary>
     internal abstract ApiHandler ForwardedBy(Forwarder forwarder);
 

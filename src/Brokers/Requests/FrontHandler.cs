@@ -26,5 +26,7 @@ internal abstract class FrontHandler<TRequest, TResponse>(ApiHandler<TRequest, T
 
     internal override object? AnswerUnknownVersion() => inner.AnswerUnknownVersion();
 
+    internal override void OnRefused(object request, ErrorCode error) => inner.OnRefused(request, error);
+
     internal override bool MayRunConcurrentlyWith(RequestKind earlier) => inner.MayRunConcurrentlyWith((earlier as IFrontHandler)?.Inner ?? earlier);
 }

@@ -56,6 +56,13 @@ public sealed class HookedRequest
         Response = inner.Response as IResponse;
     }
 
+    /// <summary>Refuses a part of the request in place of the handler, and returns that part's response without sending it.</summary>
+    public IResponse Refuse(IRequest part, ErrorCode error)
+    {
+        Arrival.Handler.OnRefused(part, error);
+        return part.ErrorResponse(Context.ApiVersion, error);
+    }
+
     /// <summary>Ends the request with a response, or without one. It does nothing if the request has ended.</summary>
     public void Respond(IResponse? response)
     {

@@ -79,7 +79,7 @@ internal sealed class ClientRequest(HookedRequest hooked, ObservedRequest observ
             return;
         }
 
-        var response = (ProduceResponse)((IRequest)refused).ErrorResponse(hooked.Context.ApiVersion, error);
+        var response = (ProduceResponse)hooked.Refuse(refused, error);
         response.Responses.AddRange((Response as ProduceResponse)?.Responses ?? []);
         hooked.Respond(response);
     }

@@ -61,10 +61,13 @@ internal static class ProducerCheck
         return state.CoordinatorEpoch > coordinatorEpoch ? ErrorCode.TransactionCoordinatorFenced : ErrorCode.None;
     }
 
+    /// <summary>Whether the log cannot tell which sequence number a producer must send next.</summary>
+    public static bool IsSequenceUnknown(ProducerState? state) => state is null || state.Epoch == RecordBatch.NoProducerEpoch || state.MayHaveMissed;
+
     // An unknown producer may start at any sequence, because its records may have been deleted (KIP-360). Duplicates were detected earlier.
     private static bool IsInSequence(ProducerState state, in RecordBatchHeader header)
     {
-        if (state.Epoch == RecordBatch.NoProducerEpoch || state.MayHaveMissed)
+        if (IsSequenceUnknown(state))
         {
             return true;
         }

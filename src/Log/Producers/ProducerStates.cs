@@ -47,10 +47,12 @@ internal sealed class ProducerStates
     /// <param name="origin">Its origin.</param>
     /// <param name="transactionVersion">The transaction protocol's version, for markers.</param>
     /// <param name="duplicate">The original batch, if the result is <see cref="ErrorCode.DuplicateSequenceNumber"/>.</param>
-    public ErrorCode Check(in RecordBatch batch, AppendOrigin origin, short transactionVersion, out ProducerBatch duplicate)
+    /// <param name="mayOvertake">Whether it is a client's batch whose predecessor is unknown.</param>
+    public ErrorCode Check(in RecordBatch batch, AppendOrigin origin, short transactionVersion, out ProducerBatch duplicate, out bool mayOvertake)
     {
         duplicate = default;
         ProducerState? state = Find(batch.ProducerId);
+        mayOvertake = origin == AppendOrigin.Client && batch.BaseSequence != 0 && ProducerCheck.IsSequenceUnknown(state);
         if (batch.IsControl)
         {
             return TransactionMarker.TryRead(batch, out TransactionMarker marker)

@@ -17,7 +17,7 @@ internal sealed partial class LeaderRole : PartitionRole
     private readonly Lock _lock = new();
     private readonly PartitionEnvironment _environment;
     private readonly SequenceDoubts _doubts = new();
-    private readonly RefusedBatches _refused = new();
+    private readonly SequenceStartCheck _mayStartAt;
     private volatile FollowerProgress[] _followers;
     private volatile IsrState _isr;
     private bool _mayGrowIsr = true;
@@ -26,6 +26,7 @@ internal sealed partial class LeaderRole : PartitionRole
         : base(registration)
     {
         _environment = environment;
+        _mayStartAt = environment.Refused.MayStartAt;
         StartOffset = startOffset;
         _isr = new IsrState(registration.Isr, registration.PartitionEpoch);
         _followers = FollowersOf(registration, []);
@@ -43,24 +44,19 @@ internal sealed partial class LeaderRole : PartitionRole
         {
             return NotLeading(log);
         }
-        if (origin != AppendOrigin.Client)
+        AppendResult result = AppendIfEnoughInSync(log, batches, requiredAcks, origin, transactionVersion);
+        if (result.ErrorCode is not (ErrorCode.OutOfOrderSequenceNumber or ErrorCode.NotLeaderOrFollower))
         {
-            return AppendIfEnoughInSync(log, batches, requiredAcks, origin, transactionVersion);
+            return result;
         }
-        if (!_refused.IsEmpty && _refused.ReasonToWait(batches.Span, _environment.NowMs) is not ErrorCode.None and var reason)
+        RecordBatchHeader batch = RecordBatchHeader.Read(batches.Span);
+        ErrorCode reason = _environment.Refused.ReasonToWait(log.TopicPartition, batch);
+        if (reason != ErrorCode.None)
         {
             return Failed(log, reason, "An earlier batch of this producer was rejected and must be retried first.");
         }
-        AppendResult result = AppendIfEnoughInSync(log, batches, requiredAcks, origin, transactionVersion);
-        if (result.ErrorCode != ErrorCode.None || !_refused.IsEmpty)
-        {
-            _refused.Note(batches.Span, result.ErrorCode, _environment.NowMs);
-        }
-        return result;
+        return result.ErrorCode == ErrorCode.OutOfOrderSequenceNumber && IsCertain(batch) ? result : NotLeading(log);
     }
-
-    /// <summary>Records that a client's batch was rejected before the append.</summary>
-    public void NoteRefused(ReadOnlySpan<byte> batch, ErrorCode reason) => _refused.Note(batch, reason, _environment.NowMs);
 
     /// <summary>Whether as many replicas are in sync as acks=all needs.</summary>
     public bool HasEnoughInSync(PartitionLog log) => _isr.MinimalCount >= MinIsr(log);
@@ -76,12 +72,12 @@ internal sealed partial class LeaderRole : PartitionRole
                     + $"{MinIsr(log)} for partition {log.TopicPartition}");
         }
         int leaderEpoch = Registration.LeaderEpoch;
-        AppendResult result = log.AppendAsLeader(batches, leaderEpoch, origin, transactionVersion) with { LeaderEpoch = leaderEpoch };
+        AppendResult result = log.AppendAsLeader(batches, leaderEpoch, origin, transactionVersion, _mayStartAt) with { LeaderEpoch = leaderEpoch };
         if ((result.ErrorCode == ErrorCode.KafkaStorageError || log.IsFlushRefused) && !log.IsFailed && !log.IsClosed)
         {
             _environment.HandOver(log.TopicPartition, log.TopicId, leaderEpoch, _isr, log.LogEndOffset);
         }
-        return result.ErrorCode == ErrorCode.OutOfOrderSequenceNumber && !IsCertain(RecordBatchHeader.Read(batches.Span)) ? NotLeading(log) : result;
+        return result;
     }
 
     /// <summary>

@@ -129,6 +129,10 @@ public sealed partial class Partition
             result = leaderEpoch == NoLeaderEpoch || leaderEpoch == role.Registration.LeaderEpoch
                 ? role.Append(Log, batches, requiredAcks, origin, transactionVersion)
                 : PartitionRole.NotLeading(Log);
+            if (origin == AppendOrigin.Client)
+            {
+                _environment.Refused.Note(TopicPartition, batches.Span, result.ErrorCode);
+            }
             if (result.ErrorCode != ErrorCode.None)
             {
                 Counters.CountFailedAppend();
@@ -140,11 +144,6 @@ public sealed partial class Partition
         _waiters.Notify(this);
         return result;
     }
-
-    /// <summary>
-    /// Records that a client's batch was rejected with a transient error before the append, so that its producer's later batches are not appended first.
-    /// </summary>
-    public void NoteRefused(ReadOnlySpan<byte> batch, ErrorCode reason) => (_role as LeaderRole)?.NoteRefused(batch, reason);
 
     /// <summary>Reads batches from an offset. Dispose the result if its records are not encoded.</summary>
     /// <param name="offset">The first offset wanted.</param>

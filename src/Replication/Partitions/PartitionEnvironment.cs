@@ -8,6 +8,7 @@ internal sealed class PartitionEnvironment(PartitionRegistryOptions options, IIs
 {
     private readonly long _start = time.GetTimestamp();
     private volatile ClusterImage _cluster = ClusterImage.Empty;
+    private RefusedBatches? _refused;
 
     /// <summary>node.id of this broker.</summary>
     public int BrokerId => options.BrokerId;
@@ -37,6 +38,9 @@ internal sealed class PartitionEnvironment(PartitionRegistryOptions options, IIs
 
     /// <summary>Sends ISR changes to the controller.</summary>
     public IIsrChanges IsrChanges => isrChanges;
+
+    /// <summary>The batches whose retries this broker expects.</summary>
+    public RefusedBatches Refused => _refused ?? LazyInitializer.EnsureInitialized(ref _refused, () => new RefusedBatches(this));
 
     /// <summary>The clock of waits.</summary>
     public TimeProvider Time { get; } = time;

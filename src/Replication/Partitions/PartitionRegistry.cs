@@ -72,6 +72,13 @@ public sealed partial class PartitionRegistry(
         return found is not null;
     }
 
+    /// <summary>
+    /// Records that a client's batch was refused before it reached a partition, so that its producer's later batches do not overtake its
+    /// retry. The topic is null if its id is unknown.
+    /// </summary>
+    public void NoteRefused(string? topic, int partition, ReadOnlySpan<byte> batch, ErrorCode reason) =>
+        _environment.Refused.Note(new TopicPartition(topic ?? RefusedBatches.UnknownTopic, partition), batch, reason);
+
     /// <inheritdoc/>
     public void OnMetadataUpdate(MetadataDelta delta, MetadataImage image)
     {

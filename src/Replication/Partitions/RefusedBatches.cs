@@ -4,74 +4,155 @@ using Compat.Wire.Records;
 namespace Compat.Replication.Partitions;
 
 /// <summary>
-/// Batches of idempotent producers that a leader rejected with a transient error, such as a full disk. A producer retries such a batch, but
-/// has already sent later ones. Those get the same error until the retry arrives. After an out-of-order error, librdkafka would start a new
-/// epoch and resend all unacknowledged batches of all partitions, and no broker could detect the duplicates.
+/// Batches of idempotent producers that this broker refused with a retriable error. A producer retries such a batch, but has already sent
+/// later ones. Those get a retriable error too. A log that does not know the producer would store them first, and any other would find them
+/// out of order. librdkafka would then resend all unacknowledged batches in a new epoch, and no broker could detect the duplicates.
 /// </summary>
-internal sealed class RefusedBatches
+/// <remarks>The table belongs to the broker, because a refusal can precede the leadership or the partition itself. It is thread-safe.</remarks>
+internal sealed class RefusedBatches(PartitionEnvironment environment)
 {
     /// <summary>How long a retry is expected. Clients wait at most a second between attempts.</summary>
     public const long ExpectedForMs = 10_000;
 
-    // At this size the table is cleared.
-    private const int MaxProducers = 1_000;
+    /// <summary>The limit on pairs of producer and partition. Beyond it, further refusals hold nothing back.</summary>
+    public const int MaxEntries = 20_000;
+
+    /// <summary>Stands for every topic whose id was unknown.</summary>
+    public const string UnknownTopic = "";
+
+    private const long SweepIntervalMs = 1_000;
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<long, (short Epoch, int Sequence, ErrorCode Reason, long SinceMs)> _refused = [];
-    private long _lastMs;
-    private volatile bool _isEmpty = true;
+    private readonly Dictionary<Key, Refusal> _refusals = [];
+    private long _lastRefusalMs;
+    private long _nextSweepMs;
+    private volatile bool _expectsRetries;
 
-    /// <summary>Whether there is no rejected batch, which is the usual case.</summary>
-    public bool IsEmpty => _isEmpty;
-
-    /// <summary>The error for a batch that follows a rejected one; None for any other batch.</summary>
-    public ErrorCode ReasonToWait(ReadOnlySpan<byte> bytes, long nowMs)
+    /// <summary>Whether a log may append a batch although it does not know the producer's preceding one.</summary>
+    public bool MayStartAt(TopicPartition partition, RecordBatchHeader batch)
     {
-        if (bytes.Length < RecordBatch.HeaderSize)
-        {
-            return ErrorCode.None;
-        }
-        RecordBatchHeader batch = RecordBatchHeader.Read(bytes);
         lock (_lock)
         {
-            if (nowMs - _lastMs >= ExpectedForMs)
+            // The entry may have expired: a slow producer must not be refused at every attempt.
+            if (_refusals.TryGetValue(Key.Of(partition, batch), out Refusal? refusal) && !IsAfter(refusal.First, batch.BaseSequence))
             {
-                // All entries have expired.
-                _refused.Clear();
-                _isEmpty = true;
+                return refusal.First == batch.BaseSequence;
             }
-            return _refused.TryGetValue(batch.ProducerId, out (short Epoch, int Sequence, ErrorCode Reason, long SinceMs) first)
-                && first.Epoch == batch.ProducerEpoch
-                && nowMs - first.SinceMs < ExpectedForMs
-                && RecordBatch.DecrementSequence(batch.BaseSequence, first.Sequence) is > 0 and < int.MaxValue / 2
-                ? first.Reason : ErrorCode.None;
+
+            // The preceding batch may have gone to another broker, or to a former id of the topic. Producers retry their oldest batch
+            // first, so one refusal reveals it.
+            bool mayOvertake = environment.Cluster.Brokers.Count > 1 || FindEarlier(partition with { Topic = UnknownTopic }, batch) is not null;
+            return !mayOvertake || !TryMakeRoom();
         }
     }
 
-    /// <summary>Records the result of a batch that does not follow a rejected one.</summary>
-    public void Note(ReadOnlySpan<byte> bytes, ErrorCode result, long nowMs)
+    /// <summary>The error for a batch that follows a recently refused one; None for any other batch.</summary>
+    public ErrorCode ReasonToWait(TopicPartition partition, in RecordBatchHeader batch)
     {
+        lock (_lock)
+        {
+            if (FindEarlier(partition, batch) is not { } earlier || IsExpired(earlier.AtMs))
+            {
+                return ErrorCode.None;
+            }
+
+            // Other errors would be untrue of this batch, or are final for some clients.
+            return earlier.Reason is ErrorCode.NotEnoughReplicas or ErrorCode.KafkaStorageError or ErrorCode.ConcurrentTransactions
+                ? earlier.Reason
+                : ErrorCode.NotLeaderOrFollower;
+        }
+    }
+
+    /// <summary>Records the result of a client's batch.</summary>
+    public void Note(TopicPartition partition, ReadOnlySpan<byte> bytes, ErrorCode result)
+    {
+        if (result == ErrorCode.None && !_expectsRetries)
+        {
+            return;
+        }
+
         // It may have been refused before it was validated.
         if (bytes.Length < RecordBatch.HeaderSize || RecordBatchHeader.Read(bytes) is not { HasProducerId: true } batch)
         {
             return;
         }
+
         lock (_lock)
         {
-            if (result is ErrorCode.NotEnoughReplicas or ErrorCode.KafkaStorageError or ErrorCode.ConcurrentTransactions)
+            if (result.IsRetriable())
             {
-                if (_refused.Count >= MaxProducers)
-                {
-                    _refused.Clear();
-                }
-                _refused[batch.ProducerId] = (batch.ProducerEpoch, batch.BaseSequence, result, nowMs);
-                _lastMs = nowMs;
+                Add(Key.Of(partition, batch), batch.BaseSequence, result);
             }
             else
             {
-                _refused.Remove(batch.ProducerId);
+                Resolve(Key.Of(partition, batch), batch, isStored: result == ErrorCode.None);
             }
-            _isEmpty = _refused.Count == 0;
+
+            _expectsRetries = _refusals.Count > 0 && !IsExpired(_lastRefusalMs);
         }
     }
+
+    private static bool IsAfter(int sequence, int other) => RecordBatch.DecrementSequence(sequence, other) is > 0 and < int.MaxValue / 2;
+
+    private bool IsExpired(long atMs) => environment.NowMs - atMs >= ExpectedForMs;
+
+    private Refusal? FindEarlier(TopicPartition partition, in RecordBatchHeader batch) =>
+        _refusals.TryGetValue(Key.Of(partition, batch), out Refusal? refusal) && IsAfter(batch.BaseSequence, refusal.First) ? refusal : null;
+
+    private void Add(Key key, int sequence, ErrorCode reason)
+    {
+        _lastRefusalMs = environment.NowMs;
+        var refusal = new Refusal(sequence, sequence, reason, _lastRefusalMs);
+        if (_refusals.TryGetValue(key, out Refusal? known))
+        {
+            Refusal first = IsAfter(sequence, known.First) && !IsExpired(known.AtMs) ? known : refusal;
+            _refusals[key] = first with { Last = IsAfter(sequence, known.Last) ? sequence : known.Last };
+        }
+        else if (TryMakeRoom())
+        {
+            _refusals[key] = refusal;
+        }
+    }
+
+    private void Resolve(Key key, in RecordBatchHeader batch, bool isStored)
+    {
+        if (!_refusals.TryGetValue(key, out Refusal? refusal) || IsAfter(refusal.First, batch.BaseSequence))
+        {
+            return;
+        }
+
+        if (isStored && IsAfter(refusal.Last, batch.LastSequence))
+        {
+            _refusals[key] = refusal with { First = RecordBatch.IncrementSequence(batch.LastSequence, 1) };
+        }
+        else if (isStored || refusal.First == batch.BaseSequence)
+        {
+            _refusals.Remove(key);
+        }
+    }
+
+    private bool TryMakeRoom()
+    {
+        if (_refusals.Count >= MaxEntries && environment.NowMs >= _nextSweepMs)
+        {
+            _nextSweepMs = environment.NowMs + SweepIntervalMs;
+            foreach ((Key key, Refusal refusal) in _refusals)
+            {
+                if (IsExpired(refusal.AtMs))
+                {
+                    _refusals.Remove(key);
+                }
+            }
+        }
+
+        return _refusals.Count < MaxEntries;
+    }
+
+    private readonly record struct Key(TopicPartition Partition, long ProducerId, short Epoch)
+    {
+        public static Key Of(TopicPartition partition, in RecordBatchHeader batch) => new(partition, batch.ProducerId, batch.ProducerEpoch);
+    }
+
+    /// <summary>The base sequences of the first and the last batch that await a retry, and why and when the first was refused.</summary>
+    private sealed record Refusal(int First, int Last, ErrorCode Reason, long AtMs);
 }

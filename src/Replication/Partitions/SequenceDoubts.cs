@@ -5,12 +5,13 @@ namespace Compat.Replication.Partitions;
 /// <summary>
 /// Batches that this leader finds out of order. An unknown successor may have acknowledged the missing batches, and an
 /// out-of-order error is fatal for a producer. So the producer first gets NOT_LEADER_OR_FOLLOWER. It gets the real error when it
-/// retries the same batch after all in-sync replicas have fetched. Guarded by the leader's lock.
+/// retries the same batch after all in-sync replicas have fetched. <see cref="RefusedBatches"/> holds its later batches back meanwhile.
+/// Guarded by the leader's lock.
 /// </summary>
 internal sealed class SequenceDoubts
 {
-    // At this size the table is cleared, which costs some producers one more retry.
-    private const int MaxProducers = 1_000;
+    /// <summary>At this size the table is cleared, which costs some producers one more retry.</summary>
+    public const int MaxProducers = 1_000;
 
     private readonly Dictionary<long, (short Epoch, int Sequence, long SinceMs)> _doubts = [];
 
@@ -20,18 +21,10 @@ internal sealed class SequenceDoubts
     /// <param name="followedUntilMs">Until when all replicas in sync certainly followed this leader.</param>
     public bool ConfirmOutOfOrder(in RecordBatchHeader batch, long nowMs, long followedUntilMs)
     {
-        if (_doubts.TryGetValue(batch.ProducerId, out (short Epoch, int Sequence, long SinceMs) doubt) && doubt.Epoch == batch.ProducerEpoch)
+        if (_doubts.TryGetValue(batch.ProducerId, out (short Epoch, int Sequence, long SinceMs) doubt)
+            && (doubt.Epoch, doubt.Sequence) == (batch.ProducerEpoch, batch.BaseSequence))
         {
-            if (doubt.Sequence == batch.BaseSequence)
-            {
-                return doubt.SinceMs < followedUntilMs && _doubts.Remove(batch.ProducerId);
-            }
-            if (RecordBatch.DecrementSequence(batch.BaseSequence, doubt.Sequence) is > 0 and < int.MaxValue / 2
-                && nowMs - doubt.SinceMs < RefusedBatches.ExpectedForMs)
-            {
-                // It was in flight together with the recorded batch, and will be retried with it.
-                return false;
-            }
+            return doubt.SinceMs < followedUntilMs && _doubts.Remove(batch.ProducerId);
         }
         if (_doubts.Count >= MaxProducers)
         {

@@ -559,6 +559,89 @@ public sealed class LeadingTests : IDisposable
         Assert.Equal(ErrorCode.OutOfOrderSequenceNumber, AppendOf(partition, sequence: 2));
     }
 
+    [Fact]
+    public void A_new_batch_waits_for_the_retries_of_all_refused_ones()
+    {
+        Partition partition = Lead([1, 2], [1], minIsr: 2);
+        Assert.Equal(ErrorCode.NotEnoughReplicas, AppendOf(partition, sequence: 0, All));
+        Assert.Equal(ErrorCode.NotEnoughReplicas, AppendOf(partition, sequence: 1));
+        Assert.Equal(ErrorCode.None, AppendOf(partition, sequence: 0));
+
+        // A duplicate resolves nothing.
+        Assert.Equal(ErrorCode.None, AppendOf(partition, sequence: 0));
+        Assert.Equal(ErrorCode.NotEnoughReplicas, AppendOf(partition, sequence: 2));
+        Assert.Equal(ErrorCode.None, AppendOf(partition, sequence: 1));
+        Assert.Equal(ErrorCode.None, AppendOf(partition, sequence: 2));
+        Assert.Equal(ErrorCode.OutOfOrderSequenceNumber, AppendOf(partition, sequence: 4));
+    }
+
+    [Fact]
+    public void A_refused_batch_holds_back_only_its_own_producer_epoch()
+    {
+        Partition partition = Lead([1, 2], [1], minIsr: 2);
+        Assert.Equal(ErrorCode.None, AppendOf(partition, sequence: 0));
+        Assert.Equal(ErrorCode.NotEnoughReplicas, AppendOf(partition, sequence: 1, All));
+
+        Assert.Equal(ErrorCode.OutOfOrderSequenceNumber, AppendOf(partition, sequence: 2, epoch: 1));
+    }
+
+    [Fact]
+    public void In_a_cluster_an_unknown_producer_continues_with_its_retry_however_late()
+    {
+        Partition partition = Lead([1], [1]);
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, AppendOf(partition, sequence: 40));
+
+        Elapse(10 * (int)RefusedBatches.ExpectedForMs);
+
+        Assert.Equal(ErrorCode.None, AppendOf(partition, sequence: 40));
+    }
+
+    [Fact]
+    public void A_full_table_of_refusals_blocks_no_producer_and_drops_only_expired_entries()
+    {
+        const long Other = RefusedBatches.MaxEntries;
+        Partition partition = Lead([1], [1]);
+        for (int producer = 0; producer < RefusedBatches.MaxEntries; producer++)
+        {
+            Assert.Equal(ErrorCode.NotLeaderOrFollower, AppendOf(partition, sequence: 40, producer: producer));
+        }
+
+        Assert.Equal(ErrorCode.None, AppendOf(partition, sequence: 40, producer: Other));
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, AppendOf(partition, sequence: 41, producer: 0));
+        Elapse((int)RefusedBatches.ExpectedForMs);
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, AppendOf(partition, sequence: 40, producer: Other + 1));
+    }
+
+    [Fact]
+    public void A_full_table_of_doubts_costs_a_producer_one_more_retry()
+    {
+        Partition partition = Lead([1, 2], [1, 2]);
+        Fetch(partition, 2, 0);
+        for (int producer = 0; producer <= SequenceDoubts.MaxProducers; producer++)
+        {
+            Assert.Equal(ErrorCode.None, AppendOf(partition, sequence: 0, producer: producer));
+            Assert.Equal(ErrorCode.NotLeaderOrFollower, AppendOf(partition, sequence: 5, producer: producer));
+        }
+
+        FetchTwice(partition, 2);
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, AppendOf(partition, sequence: 5, producer: 0));
+        FetchTwice(partition, 2);
+        Assert.Equal(ErrorCode.OutOfOrderSequenceNumber, AppendOf(partition, sequence: 5, producer: 0));
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(RecordBatch.HeaderSize)]
+    public void Seed_data_that_ends_in_an_incomplete_batch_is_refused_whole(int bytesOfLast)
+    {
+        Partition partition = Lead([1], [1]);
+        byte[] batch = PartitionFixture.Batch("value");
+        byte[] batches = [.. batch, .. batch[..bytesOfLast]];
+
+        Assert.Equal(ErrorCode.CorruptMessage, partition.AppendLoaded(batches).ErrorCode);
+        Assert.Equal(0, partition.Log.LogEndOffset);
+    }
+
     public static TheoryData<short> VersionsOfAlterPartition
     {
         get
@@ -634,9 +717,9 @@ public sealed class LeadingTests : IDisposable
         ErrorCode.None,
         partition.AppendAsLeader(PartitionFixture.Batch([.. Enumerable.Range(0, records).Select(i => $"{i}")]), 1, AppendOrigin.Client).ErrorCode);
 
-    private static ErrorCode AppendOf(Partition partition, int sequence, short acks = 1)
+    private static ErrorCode AppendOf(Partition partition, int sequence, short acks = 1, long producer = 7, short epoch = 0)
     {
-        using var builder = new RecordBatchBuilder { ProducerId = 7, ProducerEpoch = 0, BaseSequence = sequence };
+        using var builder = new RecordBatchBuilder { ProducerId = producer, ProducerEpoch = epoch, BaseSequence = sequence };
         builder.Append(1, null, [1]);
         return partition.AppendAsLeader(builder.Build(), acks, AppendOrigin.Client).ErrorCode;
     }
