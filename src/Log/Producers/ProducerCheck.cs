@@ -31,7 +31,7 @@ internal static class ProducerCheck
             return ErrorCode.NotEnoughReplicas;
         }
 
-        if (origin == AppendOrigin.Client && !IsInSequence(state, header))
+        if (origin == AppendOrigin.Client && !IsSequenceUnknown(state) && !IsInSequence(state, header))
         {
             return ErrorCode.OutOfOrderSequenceNumber;
         }
@@ -61,17 +61,16 @@ internal static class ProducerCheck
         return state.CoordinatorEpoch > coordinatorEpoch ? ErrorCode.TransactionCoordinatorFenced : ErrorCode.None;
     }
 
-    /// <summary>Whether the log cannot tell which sequence number a producer must send next.</summary>
-    public static bool IsSequenceUnknown(ProducerState? state) => state is null || state.Epoch == RecordBatch.NoProducerEpoch || state.MayHaveMissed;
+    /// <summary>Whether a batch passes the sequence check only because the log may lack the producer's preceding batches.</summary>
+    public static bool MayOvertake(ProducerState? state, in RecordBatchHeader header) =>
+        state is null ? header.BaseSequence != 0 : IsSequenceUnknown(state) && !IsInSequence(state, header);
 
-    // An unknown producer may start at any sequence, because its records may have been deleted (KIP-360). Duplicates were detected earlier.
+    // An unknown producer may start at any sequence, because its records may have been deleted (KIP-360).
+    private static bool IsSequenceUnknown(ProducerState state) => state.Epoch == RecordBatch.NoProducerEpoch || state.MayHaveMissed;
+
+    // Duplicates were detected earlier.
     private static bool IsInSequence(ProducerState state, in RecordBatchHeader header)
     {
-        if (IsSequenceUnknown(state))
-        {
-            return true;
-        }
-
         if (header.ProducerEpoch != state.Epoch)
         {
             return header.BaseSequence == 0;

@@ -52,7 +52,7 @@ internal sealed class ProducerStates
     {
         duplicate = default;
         ProducerState? state = Find(batch.ProducerId);
-        mayOvertake = origin == AppendOrigin.Client && batch.BaseSequence != 0 && ProducerCheck.IsSequenceUnknown(state);
+        mayOvertake = origin == AppendOrigin.Client && ProducerCheck.MayOvertake(state, batch.Header);
         if (batch.IsControl)
         {
             return TransactionMarker.TryRead(batch, out TransactionMarker marker)

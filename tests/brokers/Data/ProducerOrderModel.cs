@@ -20,7 +20,7 @@ internal sealed class ProducerOrderModel : IAsyncDisposable
     private const string Topic = "model";
     private const int Steps = 200;
     private const int MaxInFlight = 5;
-    private const int MaxFinalRounds = 3 * MaxInFlight;
+    private const int MaxSecondsToFinish = 40;
     private const short FirstWithTopicIds = 13;
 
     private readonly Random _random;
@@ -37,6 +37,7 @@ internal sealed class ProducerOrderModel : IAsyncDisposable
     private Partition? _partition;
     private Action? _endFault;
     private ulong _topicGeneration = 1;
+    private int _batchCount;
     private int _nextToSend;
     private int _nextToStore;
 
@@ -63,7 +64,7 @@ internal sealed class ProducerOrderModel : IAsyncDisposable
             switch (_random.Next(20))
             {
                 case < 6: Send(toFormerLeader: _isCluster && _random.Next(6) == 0); break;
-                case < 11: await HandleRequestAsync(); break;
+                case < 11: await HandleRequestAsync(isResponseLost: _random.Next(10) == 0); break;
                 case < 15: Receive(_responses); break;
                 case < 16: Receive(_responsesOfFormerLeader); break;
                 case < 18: EndFault(); break;
@@ -72,11 +73,12 @@ internal sealed class ProducerOrderModel : IAsyncDisposable
         }
 
         EndFault();
-        for (int round = 0; _unacknowledged.Count > 0; round++)
+        for (int second = 0; _unacknowledged.Count > 0; second++)
         {
-            Check(round < MaxFinalRounds, "The producer makes no progress.");
+            Check(second < MaxSecondsToFinish, "The producer makes no progress.");
+            _broker.Time.Advance(TimeSpan.FromSeconds(1));
             Retry(toFormerLeader: false);
-            await HandleRequestAsync();
+            await HandleRequestAsync(isResponseLost: false);
             Receive(_responses);
             Receive(_responsesOfFormerLeader);
         }
@@ -90,13 +92,15 @@ internal sealed class ProducerOrderModel : IAsyncDisposable
 
     private void Send(bool toFormerLeader)
     {
-        if (_unacknowledged.Count == MaxInFlight || _unacknowledged.Exists(each => !each.IsInFlight))
+        bool isWindowFull = _unacknowledged.Exists(each => _batchCount - each.Number >= MaxInFlight);
+        if (isWindowFull || _unacknowledged.Exists(each => !each.IsInFlight))
         {
             Retry(toFormerLeader);
             return;
         }
 
-        var batch = new Batch(_nextToSend, _random.Next(1, 4));
+        var batch = new Batch(_batchCount, _nextToSend, _random.Next(1, 4));
+        _batchCount++;
         _nextToSend += batch.Count;
         _unacknowledged.Add(batch);
         Transmit(batch, toFormerLeader);
@@ -137,7 +141,7 @@ internal sealed class ProducerOrderModel : IAsyncDisposable
         }
     }
 
-    private async Task HandleRequestAsync()
+    private async Task HandleRequestAsync(bool isResponseLost)
     {
         if (!_requests.TryDequeue(out (Batch Batch, Uuid TopicId) request))
         {
@@ -160,7 +164,6 @@ internal sealed class ProducerOrderModel : IAsyncDisposable
         bool isAfterGap = error == ErrorCode.OutOfOrderSequenceNumber && batch.Sequence > _nextToStore;
         bool isStored = error == ErrorCode.None && batch.Sequence < _nextToStore;
         Check(isStored || isAfterGap || error.IsRetriable(), $"Batch {batch.Sequence} got {error}.");
-        bool isResponseLost = _random.Next(10) == 0;
         _responses.Enqueue((batch, isResponseLost ? ErrorCode.RequestTimedOut : error));
     }
 
@@ -247,8 +250,10 @@ internal sealed class ProducerOrderModel : IAsyncDisposable
         }
     }
 
-    private sealed class Batch(int sequence, int count)
+    private sealed class Batch(int number, int sequence, int count)
     {
+        public int Number => number;
+
         public int Sequence => sequence;
 
         public int Count => count;

@@ -19,6 +19,8 @@ public sealed class ProducerOrderTests
 
     private static readonly Uuid OtherTopicId = new(5, 5);
 
+    private readonly MemoryChannelListener _listener = new(new IPEndPoint(IPAddress.Loopback, 9092));
+
     [Fact]
     public Task A_retried_batch_is_stored_once_and_in_order() => TestSeeds.RunAsync(quick: 60, all: 600, async seed =>
     {
@@ -41,16 +43,40 @@ public sealed class ProducerOrderTests
             Partitions = isForOnePartition ? [0] : null,
             Times = 1,
         });
-        var interceptor = new FaultInterceptor(faults, broker: 1, _ => MemoryBroker.Topic, _ => [], broker.Time);
-        var dispatcher = new RequestDispatcher(broker.Handlers, broker.Time, broker.Parts.DeferredWork, interceptor: interceptor);
-        var listener = new MemoryChannelListener(new IPEndPoint(IPAddress.Loopback, 9092));
-        await using var server = new ConnectionServer(new ConnectionLimits(), dispatcher, broker.Time, NullLogger.Instance);
-        server.Start("PLAINTEXT", listener);
-        using var client = new TestClient(await listener.ConnectAsync(null));
+        await using ConnectionServer server = Serve(broker, new FaultInterceptor(faults, broker: 1, _ => MemoryBroker.Topic, _ => [], broker.Time));
+        using var client = new TestClient(await _listener.ConnectAsync(null));
 
         Assert.Contains(ErrorCode.RequestTimedOut, await ProduceAsync(client, Write(broker.TopicId, 0), Write(broker.TopicId, 0, partition: 1)));
 
         await AssertSecondWaitsAsync(client, broker.TopicId);
+    }
+
+    [Fact]
+    public async Task A_first_batch_that_a_hook_refuses_is_not_overtaken()
+    {
+        await using MemoryBroker broker = await MemoryBroker.StartAsync();
+        var hook = new HookInterceptor(request => request.Respond(request.Refuse(request.Body, ErrorCode.RequestTimedOut)), broker: 1);
+        await using ConnectionServer server = Serve(broker, hook);
+        using var hooked = new TestClient(await _listener.ConnectAsync(null));
+        using TestClient client = await broker.ConnectAsync();
+
+        Assert.Equal([ErrorCode.RequestTimedOut], await ProduceAsync(hooked, Write(broker.TopicId, 0)));
+
+        await AssertSecondWaitsAsync(client, broker.TopicId);
+    }
+
+    [Fact]
+    public async Task A_running_producer_continues_at_once_in_a_recreated_topic_of_a_single_broker()
+    {
+        await using var fixture = new DataFixture();
+        using TestClient client = await fixture.ConnectAsync();
+        fixture.RemoveTopic(DataFixture.TopicId);
+        Assert.Equal([ErrorCode.UnknownTopicId], await ProduceAsync(client, Write(DataFixture.TopicId, 40)));
+
+        fixture.AddTopic(DataFixture.Topic, OtherTopicId);
+
+        Assert.Equal([ErrorCode.None], await ProduceAsync(client, Write(OtherTopicId, 40)));
+        Assert.Equal([ErrorCode.None], await ProduceAsync(client, Write(OtherTopicId, 41)));
     }
 
     [Fact]
@@ -93,6 +119,14 @@ public sealed class ProducerOrderTests
 
         Assert.Equal([ErrorCode.InvalidProducerIdMapping, ErrorCode.InvalidProducerIdMapping], errors);
         Assert.Equal(0, fixture.Partition(0).Log.LogEndOffset);
+    }
+
+    private ConnectionServer Serve(MemoryBroker broker, IRequestInterceptor interceptor)
+    {
+        var dispatcher = new RequestDispatcher(broker.Handlers, broker.Time, broker.Parts.DeferredWork, interceptor: interceptor);
+        var server = new ConnectionServer(new ConnectionLimits(), dispatcher, broker.Time, NullLogger.Instance);
+        server.Start("PLAINTEXT", _listener);
+        return server;
     }
 
     private static async Task AssertSecondWaitsAsync(TestClient client, Uuid topicId)
