@@ -444,6 +444,31 @@ public class ProducerTests
     }
 
     [Fact]
+    public void A_producer_is_held_only_once_and_only_in_the_expected_transaction()
+    {
+        _fixture.Append(Batches.FromProducer(Producer, 0, 0, transactional: true));
+        ProducerDescription ended = Assert.Single(_fixture.Log.ActiveProducers());
+        _fixture.Append(Batches.Marker(commit: true, Producer, 0), origin: AppendOrigin.Coordinator);
+        _fixture.Append(Batches.FromProducer(Producer, 0, 1, transactional: true));
+        ProducerDescription open = Assert.Single(_fixture.Log.ActiveProducers());
+
+        Assert.False(_fixture.Log.TryHoldProducer(ended));
+        Assert.True(_fixture.Log.TryHoldProducer(open));
+        Assert.False(_fixture.Log.TryHoldProducer(open));
+    }
+
+    [Fact]
+    public void Removing_idle_producers_keeps_those_with_an_open_transaction()
+    {
+        Send(0);
+        _fixture.Append(Batches.FromProducer(Producer + 1, 0, 0, transactional: true));
+
+        _fixture.Log.RemoveIdleProducers();
+
+        Assert.Equal(Producer + 1, Assert.Single(_fixture.Log.ActiveProducers()).ProducerId);
+    }
+
+    [Fact]
     public void Five_batches_are_remembered_in_the_order_they_came()
     {
         ProducerState state = new(1);

@@ -12,10 +12,10 @@ internal static class ProducerCheck
     /// <summary>Checks a batch of records.</summary>
     /// <param name="state">The producer's state, or null.</param>
     /// <param name="header">The batch.</param>
-    /// <param name="origin">Its origin. Followers trust their leader, and coordinators have no sequence numbers.</param>
+    /// <param name="origin">Its origin. Coordinators have no sequence numbers.</param>
     public static ErrorCode CheckData(ProducerState? state, in RecordBatchHeader header, AppendOrigin origin)
     {
-        if (origin == AppendOrigin.Replication || state is null)
+        if (state is null)
         {
             return ErrorCode.None;
         }
@@ -43,12 +43,11 @@ internal static class ProducerCheck
     /// <param name="state">The producer's state, or null.</param>
     /// <param name="header">The batch of the marker.</param>
     /// <param name="coordinatorEpoch">The epoch of the coordinator that wrote it.</param>
-    /// <param name="origin">Its origin.</param>
     /// <param name="transactionVersion">The version of the transaction protocol. From version 2, the marker must bump the epoch.</param>
     public static ErrorCode CheckMarker(
-        ProducerState? state, in RecordBatchHeader header, int coordinatorEpoch, AppendOrigin origin, short transactionVersion)
+        ProducerState? state, in RecordBatchHeader header, int coordinatorEpoch, short transactionVersion)
     {
-        if (origin == AppendOrigin.Replication || state is null)
+        if (state is null)
         {
             return ErrorCode.None;
         }

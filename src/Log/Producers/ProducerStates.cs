@@ -56,7 +56,7 @@ internal sealed class ProducerStates
         if (batch.IsControl)
         {
             return TransactionMarker.TryRead(batch, out TransactionMarker marker)
-                ? ProducerCheck.CheckMarker(state, batch.Header, marker.CoordinatorEpoch, origin, transactionVersion)
+                ? ProducerCheck.CheckMarker(state, batch.Header, marker.CoordinatorEpoch, transactionVersion)
                 : ErrorCode.None;
         }
 

@@ -642,6 +642,41 @@ public sealed class LeadingTests : IDisposable
         Assert.Equal(0, partition.Log.LogEndOffset);
     }
 
+    [Fact]
+    public void A_former_leader_neither_loads_nor_deletes_records()
+    {
+        Partition partition = Lead([1, 2], [1, 2]);
+        _fixture.Apply(Of(new PartitionChangeRecord { TopicId = Id(1), PartitionId = 0, Leader = 2 }, 2));
+
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, partition.AppendLoaded(PartitionFixture.Batch("value")).ErrorCode);
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, partition.DeleteRecordsBefore(-1).ErrorCode);
+    }
+
+    [Fact]
+    public void A_committed_batch_is_not_acknowledged_after_the_ISR_has_become_too_small()
+    {
+        Partition partition = Lead([1, 2], [1, 2], minIsr: 2);
+        Append(partition, 1);
+        Fetch(partition, 2, 1);
+
+        ChangeIsr(1);
+
+        Assert.Equal(ErrorCode.NotEnoughReplicasAfterAppend, partition.FindOutcome(offset: 1, leaderEpoch: 0));
+    }
+
+    [Fact]
+    public void An_image_older_than_the_controllers_response_does_not_remove_a_follower()
+    {
+        Partition partition = Lead([1, 2], [1]);
+        Fetch(partition, 2, 0);
+        partition.OnIsrChangeResult(Assert.Single(IsrChanges.Proposals), new IsrChangeResult(ErrorCode.None, 0, [1, 2], PartitionEpoch: 3));
+
+        _fixture.Apply(Of(new PartitionChangeRecord { TopicId = Id(1), PartitionId = 0, Replicas = [1] }, 2));
+        Append(partition, 1);
+
+        Assert.Equal(0, partition.HighWatermark);
+    }
+
     public static TheoryData<short> VersionsOfAlterPartition
     {
         get
