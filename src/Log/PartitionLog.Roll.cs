@@ -35,7 +35,14 @@ public sealed partial class PartitionLog
             return RollLocked(lastOffset - _end.Offset > int.MaxValue ? firstOffset : _end.Offset, createFile: false);
         }
 
-        // The empty segment's base offset does not fit. It is too low if a follower of a compacted log starts at a high offset. It is too
+        if (!beginsAbove && _segments.Count == 1)
+        {
+            // The first segment stays although it is empty, because its file name records the log start offset.
+            active.Records.Create(config);
+            return RollLocked(firstOffset, createFile: false);
+        }
+
+        // The empty segment's base offset does not fit. It is too low if a follower of a compacted log skips to a high offset. It is too
         // high if the segment was created for a failed write and the current leader's batch has a lower offset.
         ReplaceEmptySegment(active, firstOffset);
         return _segments.Active;
@@ -62,10 +69,12 @@ public sealed partial class PartitionLog
 
     private void ReplaceEmptySegment(Segment empty, long baseOffset)
     {
+        // An empty first segment may already have this base offset.
+        Segment[] removed = _segments.First.BaseOffset == baseOffset ? [_segments.First, empty] : [empty];
         Segment next = NewSegment(baseOffset);
-        Volatile.Write(ref _segments, _segments.Add(next).Without([empty]));
+        Volatile.Write(ref _segments, _segments.Add(next).Without(removed));
         MoveEndTo(next);
-        empty.DeleteFiles();
+        DeleteFromTheEnd(removed);
 
         // The old segment's snapshot would miss the records that are now written below its offset.
         _snapshots.DeleteWhere(offset => offset > baseOffset);

@@ -74,11 +74,20 @@ internal sealed class LogRetention(LogContext context, LogFolder folder)
     private int ExtendByAge(SegmentList segments, int count, int limit, LogConfig config)
     {
         RetentionTime now = context.RetentionClock.Read();
-
-        // A segment that compaction has emptied has no timestamp and nothing to retain. The limit excludes an empty active segment.
-        while (count < limit && (segments[count].Size == 0 || HasExpired(segments[count], config, now)))
+        for (int index = count; index < limit; index++)
         {
-            count++;
+            // A segment that compaction has emptied goes only with a later one. A consumer whose offset lies in it would otherwise be reset.
+            if (segments[index].Size == 0)
+            {
+                continue;
+            }
+
+            if (!HasExpired(segments[index], config, now))
+            {
+                break;
+            }
+
+            count = index + 1;
         }
 
         return count;

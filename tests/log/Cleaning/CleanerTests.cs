@@ -345,7 +345,7 @@ public class CleanerTests
     }
 
     [Fact]
-    public void Retention_passes_segments_that_compaction_has_emptied()
+    public void A_segment_that_compaction_has_emptied_stays_until_a_later_one_expires()
     {
         CleaningFixture fixture = new(Compacted with { CleanupDelete = true, RetentionMs = 10_000, SegmentBytes = 1 << 20 });
         fixture.Append(("a", "1"));
@@ -357,13 +357,57 @@ public class CleanerTests
         fixture.Clean();
         fixture.Log.Config = config;
         fixture.Append(("b", "1"));
-        Assert.Equal(1, fixture.Log.DeleteOldSegments());
-        Assert.Equal(1, fixture.Log.LogStartOffset);
+        Assert.Equal(0, fixture.Log.Segments.First.Size);
+        Assert.Equal(0, fixture.Log.DeleteOldSegments());
+        Assert.Equal(0, fixture.Log.LogStartOffset);
 
         fixture.Advance(10_001);
 
-        Assert.Equal(2, fixture.Log.DeleteOldSegments());
+        Assert.Equal(3, fixture.Log.DeleteOldSegments());
         Assert.Equal((3, 3), (fixture.Log.LogStartOffset, fixture.Log.LogEndOffset));
+    }
+
+    [Fact]
+    public void A_segment_that_compaction_has_emptied_does_not_expire_with_an_earlier_one()
+    {
+        CleaningFixture fixture = new(Compacted with { CleanupDelete = true, RetentionMs = 10_000, SegmentBytes = 100 });
+        fixture.Append(("old", "1"));
+        fixture.Advance(10_001);
+        fixture.Append(("a", "1"));
+        fixture.Append(("a", "2"));
+        fixture.RollAndClean();
+        Assert.Equal(0, fixture.Log.Segments[1].Size);
+
+        fixture.Log.DeleteOldSegments();
+
+        Assert.Equal(1, fixture.Log.LogStartOffset);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_new_replica_keeps_its_start_offset_if_compaction_has_removed_billions_of_records(bool crashes)
+    {
+        const long FirstLive = 3_000_000_000;
+        LogFixture follower = new(config: Compacted with { CleanupDelete = true });
+        byte[] batch = Keyed.Batch(follower.NowMs, ("a", "1"));
+        RecordBatchPatch.SetBaseOffset(batch, FirstLive);
+        follower.Log.AppendAsFollower(batch);
+
+        if (crashes)
+        {
+            follower.Crash();
+        }
+        else
+        {
+            follower.Restart();
+        }
+
+        follower.Log.AdvanceHighWatermark(FirstLive + 1);
+        follower.Log.DeleteOldSegments();
+
+        using LogReadResult read = follower.Log.Read(FirstLive - 1, 1000, FetchIsolation.HighWatermark, minOneBatch: true);
+        Assert.Equal([(FirstLive, "1")], Batches.Values(read.Records));
     }
 
     [Fact]

@@ -174,6 +174,26 @@ public class FaultTests
         Assert.Equal([(0, "before"), (1, "after")], killed.ReadAll());
     }
 
+    [Theory]
+    [InlineData(0, 1)]
+    [InlineData(5, 2)]
+    [InlineData(14_000_000_000, 2)]
+    public void A_new_replica_keeps_its_start_after_a_failed_write_at_a_high_offset(long offset, int segments)
+    {
+        LogFixture fixture = new(_storage, LogConfig.Default with { CleanupCompact = true, Preallocate = true, SegmentBytes = 1000 });
+        _storage.Fault = (operation, path) => operation == StorageOperation.Write && path.EndsWith("7000000000.log", StringComparison.Ordinal) ? new StorageFullException("full") : null;
+        Assert.Equal(ErrorCode.KafkaStorageError, fixture.Log.AppendAsFollower(At(7_000_000_000, "not written")).ErrorCode);
+        _storage.Heal();
+
+        Assert.Equal(ErrorCode.None, fixture.Log.AppendAsFollower(At(offset, "after")).ErrorCode);
+        fixture.Flushes.RunAll();
+
+        Assert.Equal(segments, fixture.Log.SegmentCount);
+        LogFixture killed = new(_memory.Copy(), fixture.Config, isClean: false);
+        Assert.Equal(0, killed.Log.LogStartOffset);
+        Assert.Equal([(offset, "after")], killed.ReadAll());
+    }
+
     private static byte[] At(long offset, string value)
     {
         byte[] batch = Batches.Of(1, value);
