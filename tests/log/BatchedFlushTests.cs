@@ -1,4 +1,5 @@
 using Compat.Log.Configuration;
+using Compat.Log.Flushing;
 using Compat.Log.Saving;
 using Compat.Log.Tests.Faults;
 using Compat.Platform.Files;
@@ -47,6 +48,52 @@ public sealed class BatchedFlushTests
                 AssertRecords(found, partitions: 200, records: epoch + 1);
             });
         }
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_stop_overlaps_the_flushes_of_its_logs_without_the_thread_pool(bool isAfterRenames)
+    {
+        const int Partitions = FlushThreads.ThreadsPerDirectory;
+        using (LogManager first = Open(_storage))
+        {
+            Append(first, Partitions, epoch: 0);
+        }
+
+        using LogManager manager = Open(_storage);
+        Append(manager, Partitions, epoch: 1);
+        using ManualResetEventSlim released = new();
+        CancellationToken cancellation = TestContext.Current.CancellationToken;
+        bool isHolding = !isAfterRenames;
+        int held = 0;
+        _storage.Before = (operation, path) =>
+        {
+            if (operation == StorageOperation.Rename && path.Contains("leader-epoch", StringComparison.Ordinal))
+            {
+                Volatile.Write(ref isHolding, true);
+            }
+
+            // The pool would also overlap blocked flushes in the end, because it slowly adds threads.
+            if (operation is StorageOperation.Flush or StorageOperation.FlushDirectory && Volatile.Read(ref isHolding) && !Thread.CurrentThread.IsThreadPoolThread)
+            {
+                Interlocked.Increment(ref held);
+                released.Wait(cancellation);
+            }
+        };
+
+        Task closing = Task.Factory.StartNew(manager.Dispose, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        try
+        {
+            await Eventually.True(() => Volatile.Read(ref held) == Partitions);
+        }
+        finally
+        {
+            released.Set();
+            await closing;
+        }
+
+        AfterPowerLoss(_disk, found => AssertRecords(found, Partitions, records: 2));
     }
 
     [Theory]

@@ -79,7 +79,6 @@ public sealed partial class LogManager
         _timers.ForEach(timer => timer.Dispose());
         Cleaner.Dispose();
         _context.Later.Dispose();
-        _context.Flushes.Dispose();
         foreach (PartitionLog deleted in _deleted.Keys)
         {
             // The next start deletes what is left of them.
@@ -96,6 +95,7 @@ public sealed partial class LogManager
             directory.Dispose();
         }
 
+        _context.Flushes.Dispose();
         MetadataDirectory.Dispose();
     }
 
@@ -115,8 +115,8 @@ public sealed partial class LogManager
         FlushBatch? batch = _options.FlushOnClose ? new FlushBatch(_context.Storage, directory.Path) : null;
         bool leavesUnflushed = batch is not null && _expectsRestart;
         bool isAllWritten = batch is null
-            ? TryAll(logs, log => log.Close(flush: false))
-            : TryAll(logs, log => log.Close(batch, flushRecords: !leavesUnflushed));
+            ? TryAll(directory, logs, log => log.Close(flush: false))
+            : TryAll(directory, logs, log => log.Close(batch, flushRecords: !leavesUnflushed));
         try
         {
             batch?.Complete();
@@ -134,7 +134,7 @@ public sealed partial class LogManager
         bool TryPutAllInPlace()
         {
             bool hasRenamed = false;
-            bool isAllInPlace = TryAll(logs, log =>
+            bool isAllInPlace = TryAll(directory, logs, log =>
             {
                 if (log.PutInPlace())
                 {
@@ -166,16 +166,17 @@ public sealed partial class LogManager
         directory.WriteCleanShutdown(brokerEpoch, _options.FlushOnClose);
     }
 
-    private bool TryAll(List<PartitionLog> logs, Action<PartitionLog> action)
+    // The actions wait for the device, so they run on the flush threads. The thread pool would overlap only one per core.
+    private bool TryAll(LogDirectory directory, List<PartitionLog> logs, Action<PartitionLog> action)
     {
         int failed = 0;
-        Parallel.ForEach(logs, log =>
+        _context.Flushes.RunTogether(directory.Path, logs.ConvertAll<Action>(log => () =>
         {
             if (!_context.Try(log, () => action(log)))
             {
                 Interlocked.Increment(ref failed);
             }
-        });
+        }));
         return failed == 0;
     }
 
