@@ -5,9 +5,10 @@
 #
 # It needs jq and strace. COMPAT_LOAD names a built compat-load; without it, the script builds one.
 set -euo pipefail
+# shellcheck source=tests/load/slow-disk.sh
+source "$(dirname "$0")/slow-disk.sh"
 
 : "${1:?usage: flushes.sh PROGRAM [BASELINE]}"
-readonly calls=fsync,fdatasync,syncfs,msync
 load=${COMPAT_LOAD:-$(dirname "$0")/bin/Release/net10.0/compat-load}
 [ -n "${COMPAT_LOAD:-}" ] || dotnet build -c Release "$(dirname "$0")/Load.csproj" >&2
 
@@ -20,7 +21,7 @@ start() {
     local command=("$1" --override listeners=PLAINTEXT://127.0.0.1:0 --override "log.dirs=$work/data" --override schema.registry.listeners=)
     # Older versions lack --durable.
     [ "$2" = default ] || command+=(--override log.flush.interval.messages=1)
-    [ "$2" != slow ] || command=(strace -D -f --seccomp-bpf -o /dev/null -e "trace=$calls" -e "inject=$calls:delay_exit=5000" "${command[@]}")
+    [ "$2" != slow ] || command=("${slow_disk[@]}" "${command[@]}")
     rm -rf "$work/data"
     exec {log}< <(exec "${command[@]}")
     broker=$!

@@ -7,10 +7,12 @@
 # backwards in every other round. A figure is the median of all rounds. A ratio is the median of the rounds' ratios, PROGRAM divided by the
 # other, followed by the 95 % confidence interval of that median.
 # --rounds runs one pass with that number of rounds. --quick only shows that the scenarios work.
-# It needs jq and openssl. COMPAT_LOAD names a built compat-load; without it, the script builds one.
+# It needs jq and openssl, and strace for stop-slow-disk. COMPAT_LOAD names a built compat-load; without it, the script builds one.
 set -euo pipefail
+# shellcheck source=tests/load/slow-disk.sh
+source "$(dirname "$0")/slow-disk.sh"
 
-readonly all=(produce small frames consume roundtrip endtoend transactions commit share groups topics tls replicated replicated-roundtrip start restart failover)
+readonly all=(produce small frames consume roundtrip endtoend transactions commit share groups topics tls replicated replicated-roundtrip start restart stop stop-slow-disk failover)
 
 fail() {
     echo "measure.sh: $1" >&2
@@ -18,7 +20,7 @@ fail() {
 }
 
 declare -A programs addresses pids
-quick='' given_rounds=''
+quick='' given_rounds='' wrapper=''
 while [[ ${1:-} == --* ]]; do
     case $1 in
         --baseline) programs[baseline]=${2:?--baseline needs a program} && shift ;;
@@ -36,6 +38,7 @@ shift
 labels=(program ${programs[baseline]:+baseline})
 for label in "${labels[@]}"; do [ -x "${programs[$label]}" ] || fail "${programs[$label]} is not a program"; done
 for name; do [[ " ${all[*]} " == *" $name "* ]] || fail "unknown scenario $name; the scenarios are ${all[*]}"; done
+[[ " $* " != *" stop-slow-disk "* ]] || command -v strace >/dev/null || fail "stop-slow-disk needs strace; install it, or name other scenarios"
 
 load=${COMPAT_LOAD:-$(dirname "$0")/bin/Release/net10.0/compat-load}
 [ -n "${COMPAT_LOAD:-}" ] || dotnet build -c Release "$(dirname "$0")/Load.csproj" >&2
@@ -134,14 +137,14 @@ alternate() {
 # Rounds with few operations are longer, because one garbage collection would decide their p99.
 timed() { alternate "$1" "${@:3}" --warmup "$(either 0.2 0.1)" --seconds "$(either "$2" 0.2)"; }
 
-# alternate_starts ROUNDS ARGUMENT... runs a scenario that starts its own broker, with each program in turn.
+# alternate_starts ROUNDS ARGUMENT... runs a scenario that starts its own broker, with each program in turn. $wrapper precedes the program.
 alternate_starts() {
     local label client
     for _ in $(seq "$(rounds "$1")"); do
         for label in "${labels[@]}"; do
             next_port && client=$port && next_port
             node_settings "$label" 1 "$client" "$port" "1@127.0.0.1:$port"
-            run "${@:2}" --json --command "${programs[$label]} ${node[*]}" --target "$label=127.0.0.1:$client" >>"$work/run/results"
+            run "${@:2}" --json --command "$wrapper ${programs[$label]} ${node[*]}" --target "$label=127.0.0.1:$client" >>"$work/run/results"
         done
         next_round
     done
@@ -173,6 +176,11 @@ latency() {
 }
 
 peak_memory() { row 'peak memory, MB' '.brokerPeakBytes / 1048576'; }
+
+measure_stop() {
+    alternate_starts 2 restart --topics "$(either 300 20)" --partitions 10 --per-request 100
+    row 'from SIGTERM to the exit, s' '.figures["seconds to end"]'
+}
 
 measure() {
     case $1 in
@@ -266,6 +274,12 @@ measure() {
             alternate_starts 2 restart --topics "$(either 1000 20)" --partitions 10 --per-request 100
             row 'until all have leaders, s' '.figures["seconds until ready"]'
             row 'memory, MB' '.figures["MB after"]'
+            ;;
+        stop)
+            measure_stop
+            ;;
+        stop-slow-disk)
+            wrapper=${slow_disk[*]} measure_stop
             ;;
         failover)
             for label in "${labels[@]}"; do

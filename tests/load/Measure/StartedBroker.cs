@@ -23,6 +23,8 @@ internal sealed class StartedBroker : IAsyncDisposable
     /// <summary>When the process was started.</summary>
     public long StartedTimestamp { get; } = Stopwatch.GetTimestamp();
 
+    public int ExitCode => _process.ExitCode;
+
     public ProcessUsage Usage => ProcessUsage.Of(_process.Id) ?? default;
 
     /// <exception cref="ArgumentException">No command was given.</exception>

@@ -10,6 +10,8 @@ namespace Compat.Load.Scenarios;
 /// <summary>Fills a broker with topics, ends it, and takes the time from its next start until every partition is led again.</summary>
 internal sealed class RestartScenario : Scenario
 {
+    private const int JavaExitCodeAfterTerm = 143;
+
     private readonly Step _created;
     private readonly Step _written;
     private readonly Step _ready;
@@ -36,7 +38,14 @@ internal sealed class RestartScenario : Scenario
         {
             await broker.UntilAsync(connection => FillAsync(connection, context, topics, partitions));
             Figures["MB before"] = broker.Usage.ResidentBytes / 1048576.0;
-            Figures["seconds to end"] = await broker.EndAsync(context.Options.Flag("kill") ? "-KILL" : "-TERM");
+            var kills = context.Options.Flag("kill");
+            var seconds = await broker.EndAsync(kills ? "-KILL" : "-TERM");
+            if (!kills && broker.ExitCode is not (0 or JavaExitCodeAfterTerm))
+            {
+                throw new InvalidOperationException($"the broker's shutdown failed with exit code {broker.ExitCode}");
+            }
+
+            Figures["seconds to end"] = seconds;
         }
 
         await using var again = StartedBroker.Start(context);
