@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Compat.Log.Configuration;
 using Compat.Log.Flushing;
 using Compat.Log.Saving;
@@ -130,6 +131,23 @@ public sealed class BatchedFlushTests
                 AssertRecords(found, partitions: 1, (int)end);
             });
         }
+    }
+
+    [Fact]
+    public void A_stop_closes_one_log_at_a_time_if_few_files_may_be_open()
+    {
+        using LogManager manager = LogManager.Open(
+            new LogContext(_storage, _time, new Random(3), NullLogger.Instance) { MaxOpenSegments = 8 },
+            new LogManagerOptions { LogDirs = [Root], ClusterId = "cluster", NodeId = 1 });
+        manager.LoadLogs(_ => LogConfig.Default);
+        Append(manager, partitions: 200, epoch: 0);
+        ConcurrentBag<int> threads = [];
+        _storage.Before = (_, _) => threads.Add(Environment.CurrentManagedThreadId);
+
+        manager.Close();
+
+        Assert.Single(threads.Distinct());
+        AfterPowerLoss(_disk, found => AssertRecords(found, partitions: 200, records: 1));
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Compat.Log.Checkpoints;
 using Compat.Platform.Files;
 using Compat.Wire;
@@ -11,6 +12,9 @@ public sealed partial class LogManager
     private static readonly TimeSpan RecoveryPointDelay = TimeSpan.FromSeconds(1);
 
     private const int WatchIntervalMs = 1_000;
+
+    // Closing a log opens further files, so a low limit on open files allows fewer logs at once.
+    private const int OpenSegmentsPerClosingLog = 12;
 
     private readonly List<ITimer> _timers = [];
     private long _retentionDueAt = long.MaxValue;
@@ -170,14 +174,21 @@ public sealed partial class LogManager
     private bool TryAll(LogDirectory directory, List<PartitionLog> logs, Action<PartitionLog> action)
     {
         int failed = 0;
-        _context.Flushes.RunTogether(directory.Path, logs.ConvertAll<Action>(log => () =>
-        {
-            if (!_context.Try(log, () => action(log)))
-            {
-                Interlocked.Increment(ref failed);
-            }
-        }));
+        ConcurrentQueue<PartitionLog> waiting = new(logs);
+        int maxWorkers = Math.Max(1, _context.MaxOpenSegments / OpenSegmentsPerClosingLog);
+        _context.Flushes.RunTogether(directory.Path, [.. Enumerable.Repeat<Action>(Work, Math.Min(logs.Count, maxWorkers))]);
         return failed == 0;
+
+        void Work()
+        {
+            while (waiting.TryDequeue(out PartitionLog? log))
+            {
+                if (!_context.Try(log, () => action(log)))
+                {
+                    Interlocked.Increment(ref failed);
+                }
+            }
+        }
     }
 
     private void WriteAllCheckpoints(LogDirectory directory)
