@@ -46,6 +46,20 @@ internal sealed partial class Segment
         return position;
     }
 
+    // A search may have started within the damage, without seeing the batch before it. Only a scan from the segment's start is exact.
+    private (int Position, long NextOffset) EndOfReadableBefore(IStorageFile file, int position)
+    {
+        Span<byte> buffer = stackalloc byte[BatchHeaderScanner.BufferSize];
+        BatchHeaderScanner scanner = new(file, 0, Size, buffer);
+        (int Position, long NextOffset) end = (0, BaseOffset);
+        while ((scanner.MoveNext() || TryPassDamage(file, Size, buffer, ref scanner)) && scanner.Position < position)
+        {
+            end = (scanner.NextPosition, scanner.Current.NextOffset);
+        }
+
+        return end;
+    }
+
     private DamagedRange MeasureDamage(IStorageFile file, int position, long fromOffset, int end)
     {
         int next = BatchFinder.Find(file, position + 1, end, fromOffset, BaseOffset + int.MaxValue);

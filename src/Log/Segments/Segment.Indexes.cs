@@ -136,7 +136,7 @@ internal sealed partial class Segment
 
         if (size == 0)
         {
-            return (position, DamageAt(file.File, position, BaseOffset, Size)?.FromOffset ?? offset);
+            return EndOfReadableBefore(file.File, position);
         }
 
         return (position, ReadHeader(file.File, position).BaseOffset);

@@ -58,6 +58,9 @@ internal sealed class FaultyStorage(IStorage inner) : IStorage
     /// <summary>How many bytes of a failing write reach the file nevertheless.</summary>
     public int TornBytes { get; set; }
 
+    /// <summary>The length to report for every file, for sizes that a test cannot write.</summary>
+    public long? ReportedLength { get; set; }
+
     /// <summary>How many changes of files and names there were.</summary>
     public long Changes => Interlocked.Read(ref _changes);
 
@@ -132,7 +135,7 @@ internal sealed class FaultyStorage(IStorage inner) : IStorage
         return inner.List(directory);
     }
 
-    public long CurrentLength(string path, long listedLength) => inner.CurrentLength(path, listedLength);
+    public long CurrentLength(string path, long listedLength) => ReportedLength ?? inner.CurrentLength(path, listedLength);
 
     public void Rename(string from, string to)
     {
