@@ -52,7 +52,7 @@ public sealed partial class PartitionLog
         long next = fromOffset;
         while (NextToWalk(next, end) is { } walked)
         {
-            long read = next;
+            long read = walked.Segment.BaseOffset;
             DamagedRange? damage = null;
             using (walked.Reader)
             {
@@ -72,7 +72,8 @@ public sealed partial class PartitionLog
             }
 
             // The next search starts after the corrupt range, so the loop always makes progress.
-            next = Math.Min(damage?.ToOffset ?? walked.NextOffset, walked.NextOffset);
+            long resumeAt = Math.Max(next, damage?.ToOffset ?? walked.NextOffset);
+            next = Math.Min(resumeAt, walked.NextOffset);
         }
     }
 

@@ -416,6 +416,36 @@ public class RecoveryTests
         Assert.Equal(ends[2], torn.Log.Size);
     }
 
+    [Fact]
+    public void A_cleanly_closed_log_that_ends_below_its_start_keeps_its_producers()
+    {
+        LogFixture fixture = new();
+        fixture.Append(Batches.FromProducer(9, 0, 0));
+
+        fixture.Restart(logStartOffset: 5);
+
+        Assert.True(fixture.Append(Batches.FromProducer(9, 0, 0)).IsDuplicate);
+        Assert.Equal(5, fixture.Log.LogEndOffset);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void A_walk_from_beyond_unknown_damage_starts_at_its_batch_and_hides_no_other(int damaged)
+    {
+        LogFixture fixture = new();
+        for (int batch = 0; batch < 5; batch++)
+        {
+            fixture.AppendValues("a", "b");
+        }
+
+        fixture.Log.Roll();
+        Flip((MemoryStorage)fixture.Storage, FirstLog, (damaged * fixture.Log.Size / 5) + 8);
+
+        Assert.Equal([6, 8], fixture.Log.ReadBatches(7).Select(batch => batch.BaseOffset));
+        Assert.Equal([4, 6, 8], fixture.Log.ReadBatches(4).Select(batch => batch.BaseOffset));
+    }
+
     private static LogFixture ThreeSegmentsOfTwo()
     {
         LogFixture fixture = new();
