@@ -479,6 +479,54 @@ public class CleanerTests
     }
 
     [Fact]
+    public void A_marker_does_not_supersede_a_record_with_the_same_key_bytes()
+    {
+        const string CommitMarkerKey = "\0\0\0\u0001";
+        CleaningFixture fixture = new();
+        fixture.Append(Keyed.FromProducer(9, 0, fixture.NowMs, transactional: true, (CommitMarkerKey, "live")));
+        fixture.Marker(commit: true, 9);
+
+        Assert.True(fixture.RollAndClean());
+
+        Assert.Equal([(0, CommitMarkerKey, "live")], fixture.Records());
+    }
+
+    [Fact]
+    public void A_batch_with_more_keys_than_fit_the_memory_is_cleaned_in_several_passes()
+    {
+        CleaningFixture fixture = new();
+        CleanerLimits oneKey = fixture.Limits with { DedupeBufferBytes = 2 * OffsetMap.BytesPerEntry };
+        fixture.Cleaner = new Cleaner(fixture.Fixture.Context, oneKey, new CleanerPace(fixture.Fixture.Time), CancellationToken.None);
+        fixture.Append(("a", "1"), ("b", "2"), ("a", "3"));
+        fixture.Roll();
+
+        for (int pass = 0; pass < 3; pass++)
+        {
+            Assert.True(fixture.Clean());
+        }
+
+        Assert.Equal([(1, "b", "2"), (2, "a", "3")], fixture.Records());
+    }
+
+    [Fact]
+    public void A_damaged_key_does_not_supersede_the_record_of_another_key()
+    {
+        CleaningFixture fixture = new();
+        fixture.Append(("a", "live"));
+        fixture.Append(("b", "2"));
+        string path = Path.Combine(fixture.Fixture.Directory, "00000000000000000000.log");
+        int key = Array.LastIndexOf(fixture.Storage.ReadAllBytes(path)!, (byte)'b');
+        using (IStorageFile file = fixture.Storage.Open(path, StorageOpenMode.Existing))
+        {
+            file.Write("a"u8, key);
+        }
+
+        Assert.Throws<LogCleaningException>(() => fixture.RollAndClean());
+
+        Assert.Equal((0, "a", "live"), fixture.Records()[0]);
+    }
+
+    [Fact]
     public void Damaged_records_are_never_cleaned_away()
     {
         CleaningFixture fixture = new();

@@ -321,6 +321,87 @@ public sealed class LogCleanerTests : IDisposable
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => waiting);
     }
 
+    [Fact]
+    public void Disposal_waits_until_the_cleaner_has_left_its_log()
+    {
+        Dirty(First);
+        using ManualResetEventSlim isReading = new();
+        using ManualResetEventSlim mayContinue = new();
+        _storage.Before = (_, _) =>
+        {
+            isReading.Set();
+            mayContinue.Wait(Eventually.Patience);
+        };
+        _manager.Cleaner.Start();
+        Assert.True(isReading.Wait(Eventually.Patience));
+        _storage.Before = (_, _) => { };
+        bool hasWaited = false;
+        var disposing = new Thread(() =>
+        {
+            _manager.Cleaner.Dispose();
+            hasWaited = mayContinue.IsSet;
+        });
+
+        disposing.Start();
+        Eventually.Holds(() => !disposing.IsAlive || disposing.ThreadState.HasFlag(ThreadState.WaitSleepJoin));
+        mayContinue.Set();
+
+        Assert.True(disposing.Join(Eventually.Patience));
+        Assert.True(hasWaited);
+    }
+
+    [Fact]
+    public void A_run_that_a_truncation_overtakes_reports_no_success_and_leaves_no_files()
+    {
+        PartitionLog log = Dirty(First);
+        log.AppendAsLeader(Keyed.Batch(1, ("b", "1")), 0);
+        _storage.Before = (_, path) =>
+        {
+            if (path.EndsWith(".log.cleaned", StringComparison.Ordinal))
+            {
+                log.TruncateTo(2);
+            }
+        };
+
+        Assert.False(_manager.Cleaner.Clean(log));
+
+        Assert.Null(log.CleanedOffset);
+        Assert.DoesNotContain(_storage.List("/data/t-0"), file => file.Name.EndsWith(".cleaned", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Records_without_keys_are_removed_with_a_warning()
+    {
+        LogFixture fixture = new();
+        fixture.AppendValues("written before the topic was compacted");
+        fixture.Log.AdvanceHighWatermark(1);
+        fixture.Log.Roll();
+        fixture.Log.Config = Compacted;
+        using var cleaner = new LogCleaner(fixture.Context, () => [], _ => { }, new LogCleanerOptions());
+
+        Assert.True(cleaner.Clean(fixture.Log));
+
+        Assert.Empty(fixture.ReadAll());
+        Assert.Contains("key", Assert.Single(fixture.Logger.Lines), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Retained_records_that_overflow_an_index_continue_in_another_segment()
+    {
+        Reopen(new LogCleanerOptions { IoBufferBytes = 0 });
+        PartitionLog log = _manager.GetOrCreate(First, new Uuid(3, 4), Compacted);
+        string[] keys = [.. Enumerable.Range(0, 12).Select(key => $"{key}")];
+        Array.ForEach(keys, key => log.AppendAsLeader(Keyed.Batch(1, (key, "value")), 0));
+        log.AdvanceHighWatermark(log.LogEndOffset);
+        log.Roll();
+        log.Config = Compacted with { IndexIntervalBytes = 1, SegmentIndexBytes = 40 };
+
+        Assert.True(_manager.Cleaner.Clean(log));
+
+        Assert.Equal([0, 6, 12], log.Segments.AsSpan().ToArray().Select(segment => segment.BaseOffset));
+        Assert.Equal(keys, Keyed.Records(log.ReadBatches(0)).Select(record => record.Key));
+    }
+
     // Two records of one key in a closed segment.
     private PartitionLog Dirty(TopicPartition partition, LogConfig? config = null)
     {
