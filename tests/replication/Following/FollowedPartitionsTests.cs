@@ -1,7 +1,9 @@
 using System.Buffers.Binary;
+using Compat.Log.Configuration;
 using Compat.Replication.Following;
 using Compat.Replication.Partitions;
 using Compat.Replication.Tests.Partitions;
+using Compat.Replication.Throttling;
 using Compat.Wire.Messages;
 using Microsoft.Extensions.Logging.Abstractions;
 using static Compat.Replication.Tests.Metadata.Records;
@@ -73,10 +75,28 @@ public sealed class FollowedPartitionsTests : IDisposable
         Assert.Equal(_fixture["t", 0], Assert.Single(third.Misplaced).Partition);
     }
 
-    private FollowedPartitions Follow(FollowerPace pace)
+    [Theory]
+    [InlineData(1)]
+    [InlineData(long.MaxValue)]
+    public void A_throttled_partition_is_not_fetched_until_its_quota_allows_it(long flushMessages)
+    {
+        var quota = new ReplicationQuota(_fixture.Time, samples: 1, TimeSpan.FromSeconds(1)) { BytesPerSecond = 1 };
+        FollowedPartitions followed = Follow(FollowerPace.InStep, new ReplicationThrottle(1, quota, quota));
+        _fixture.Flushes.Intercept = flush => flush();
+        _fixture["t", 0].Log.Config = LogConfig.Default with { FollowerThrottledReplicas = ThrottledReplicas.From(["*"]), FlushMessages = flushMessages };
+
+        Answer(followed, leaderHighWatermark: 1_000);
+
+        Assert.Null(followed.NextRequest(nowMs: 0));
+        Assert.Null(followed.NextRequest(nowMs: 500));
+        _fixture.Time.Advance(TimeSpan.FromSeconds(1));
+        Assert.NotNull(followed.NextRequest(nowMs: 1_000));
+    }
+
+    private FollowedPartitions Follow(FollowerPace pace, ReplicationThrottle? throttle = null)
     {
         _fixture.Apply([Broker(1), Broker(2), .. TopicOf("t", Id(1), 1, 2, 1)]);
-        var followed = new FollowedPartitions(new ReplicaFetchOptions { BrokerId = 1 }, pace, NullLogger.Instance);
+        var followed = new FollowedPartitions(new ReplicaFetchOptions { BrokerId = 1, Throttle = throttle }, pace, NullLogger.Instance);
         followed.Set(_fixture["t", 0], leaderEpoch: 0);
         return followed;
     }

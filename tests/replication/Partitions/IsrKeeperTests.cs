@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Compat.Client.Peers;
 using Compat.Replication.Controller;
@@ -52,6 +53,21 @@ public sealed class IsrKeeperTests : IDisposable
             "the controller is asked again");
     }
 
+    [Fact]
+    public async Task A_pending_proposal_is_repeated_with_pauses_while_there_is_no_active_controller()
+    {
+        _fixture.Apply([Records.Broker(1), Records.Broker(2), .. Records.TopicOf("t", Records.Id(1), 1, 1, 2)]);
+        _fixture.Time.Advance(TimeSpan.FromSeconds(31));
+        _fixture["t", 0].RemoveLaggards();
+        var controller = new InactiveController(_fixture.Time);
+        await using var keeper = new IsrKeeper(1, () => 7, () => controller, _fixture.Time, NullLogger<IsrKeeper>.Instance);
+
+        keeper.Submit(Assert.Single(_fixture.IsrChanges.Proposals));
+
+        await Eventually.True(() => controller.Arrivals.Count >= 5, _fixture.Time, TimeSpan.FromMilliseconds(100));
+        Assert.Distinct(controller.Arrivals.Take(5));
+    }
+
     public void Dispose() => _fixture.Dispose();
 
     private static AlterPartitionRequest OverTheWire(AlterPartitionRequest request, short version)
@@ -62,6 +78,20 @@ public sealed class IsrKeeperTests : IDisposable
         writer.Flush();
         var reader = new WireReader(output.WrittenMemory);
         return AlterPartitionRequest.Read(ref reader, version);
+    }
+
+    private sealed class InactiveController(TimeProvider time) : IControllerChannel
+    {
+        public ConcurrentQueue<DateTimeOffset> Arrivals { get; } = new();
+
+        public ValueTask<PeerResult<TResponse>> SendAsync<TResponse>(PeerRequest<TResponse> request, CancellationToken cancellation)
+            where TResponse : class, IWireMessage<TResponse>
+        {
+            cancellation.ThrowIfCancellationRequested();
+            Arrivals.Enqueue(time.GetUtcNow());
+            object response = new AlterPartitionResponse { ErrorCode = ErrorCode.NotController };
+            return new(PeerResult<TResponse>.Of((TResponse)response, request.MaxVersion));
+        }
     }
 
     private sealed class FailsOnce(Exception exception) : IControllerChannel

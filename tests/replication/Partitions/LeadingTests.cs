@@ -295,6 +295,96 @@ public sealed class LeadingTests : IDisposable
     }
 
     [Fact]
+    public void A_fetch_that_commits_records_wakes_their_producers()
+    {
+        Partition partition = Lead([1, 2], [1, 2]);
+        Append(partition, 1);
+        var waiter = new CountingWaiter();
+        partition.AddWaiter(waiter);
+
+        Fetch(partition, 2, 1);
+
+        Assert.Equal(1, waiter.Calls);
+    }
+
+    [Fact]
+    public void A_late_refusal_of_an_earlier_proposal_does_not_withdraw_the_pending_one()
+    {
+        Partition partition = Lead([1, 2, 3], [1]);
+        Fetch(partition, 2, 0);
+        ChangeIsr(1, 2);
+        Fetch(partition, 3, 0);
+
+        partition.OnIsrChangeResult(IsrChanges.Proposals[0], IsrChangeResult.Refused(ErrorCode.IneligibleReplica));
+
+        AssertWaitsForSilentJoiner(partition);
+    }
+
+    [Fact]
+    public void A_lagging_follower_does_not_replace_the_pending_proposal()
+    {
+        Partition partition = Lead([1, 2, 3], [1, 2]);
+        Fetch(partition, 3, 0);
+        Elapse(30_001);
+
+        partition.RemoveLaggards();
+
+        AssertWaitsForSilentJoiner(partition);
+    }
+
+    [Fact]
+    public void A_response_of_an_earlier_leader_epoch_changes_no_isr()
+    {
+        Partition partition = Lead([1, 2], [1]);
+        Fetch(partition, 2, 0);
+        _fixture.Apply(Of(new PartitionChangeRecord { TopicId = Id(1), PartitionId = 0, Leader = 1 }, 2));
+
+        Assert.False(partition.OnIsrChangeResult(IsrChanges.Proposals[0], new IsrChangeResult(ErrorCode.None, 0, [1, 2], 1)));
+
+        Assert.Equal([1], partition.InSyncReplicas);
+    }
+
+    [Theory]
+    [InlineData(2, 9)]
+    [InlineData(3, 10)]
+    public void A_fetch_of_an_earlier_process_or_of_no_replica_commits_nothing(int replica, long brokerEpoch)
+    {
+        Partition partition = Lead([1, 2], [1, 2]);
+        Append(partition, 1);
+
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, partition.OnFollowerFetch(new FollowerFetch(replica, brokerEpoch, 1, 0, partition.NowMs), 1));
+
+        Assert.Equal(0, partition.HighWatermark);
+        Assert.Equal([2], partition.FindFollowersBelow(1));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_follower_of_an_idle_partition_has_time_to_fetch_a_new_record(bool isSkippedBySession)
+    {
+        Partition partition = Lead([1, 2], [1, 2]);
+        var session = new SessionFetches();
+        var skipped = new SkippedFetches(session);
+        partition.OnFollowerFetch(new FollowerFetch(2, 10, 0, 0, partition.NowMs, Skipped: skipped), 0);
+        skipped.Start();
+        Elapse(30_001);
+        if (isSkippedBySession)
+        {
+            session.Add(_fixture.Time.GetTimestamp());
+        }
+        else
+        {
+            Fetch(partition, 2, 0);
+        }
+
+        Append(partition, 1);
+        partition.RemoveLaggards();
+
+        Assert.Empty(IsrChanges.Proposals);
+    }
+
+    [Fact]
     public void A_new_leader_says_no_end_before_it_knows_what_was_committed()
     {
         Partition partition = Lead([1, 2], [1, 2]);
@@ -764,6 +854,15 @@ public sealed class LeadingTests : IDisposable
         Assert.Equal(ErrorCode.None, partition.CheckFollower(replica, leaderEpoch));
         var fetch = new FollowerFetch(replica, brokerEpoch, offset, logStart, partition.NowMs, HasRecords: offset < partition.Log.LogEndOffset, connection);
         Assert.Equal(ErrorCode.None, partition.OnFollowerFetch(fetch, partition.Log.LogEndOffset));
+    }
+
+    // The controller may have added broker 3 to the ISR, and could then elect it.
+    private void AssertWaitsForSilentJoiner(Partition partition)
+    {
+        Elapse(30_001);
+        Append(partition, 1);
+        Fetch(partition, 2, 1);
+        Assert.Equal(0, partition.HighWatermark);
     }
 
     private void FetchTwice(Partition partition, int replica)

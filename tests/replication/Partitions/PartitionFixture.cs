@@ -1,6 +1,7 @@
 using System.Text;
 using Compat.Log;
 using Compat.Log.Configuration;
+using Compat.Log.Tests.Faults;
 using Compat.Platform.Files;
 using Compat.Replication.Metadata;
 using Compat.Replication.Partitions;
@@ -17,7 +18,8 @@ internal sealed class PartitionFixture : IDisposable
     public PartitionFixture(MemoryStorage? storage = null, int fetchWaitMaxMs = 500, params string[] directories)
     {
         Storage = storage ?? new MemoryStorage(Time);
-        var context = new LogContext(Storage, Time, new Random(5), NullLogger.Instance) { Flushes = Flushes };
+        Disk = new FaultyStorage(Storage);
+        var context = new LogContext(Disk, Time, new Random(5), NullLogger.Instance) { Flushes = Flushes };
         Logs = LogManager.Open(context, new LogManagerOptions
         {
             LogDirs = directories.Length == 0 ? ["/data"] : directories,
@@ -29,6 +31,7 @@ internal sealed class PartitionFixture : IDisposable
             {
                 MetadataStaleUntil = () => MetadataStaleUntil,
                 IsMetadataCurrent = () => IsMetadataCurrent,
+                HandOver = Handovers.Add,
             },
             Logs,
             ConfigOf,
@@ -46,6 +49,11 @@ internal sealed class PartitionFixture : IDisposable
     public bool IsMetadataCurrent { get; set; }
 
     public MemoryStorage Storage { get; }
+
+    /// <summary>Injects faults into the logs' access to <see cref="Storage"/>.</summary>
+    public FaultyStorage Disk { get; }
+
+    public List<Handover> Handovers { get; } = [];
 
     public InterceptedFlushes Flushes { get; } = new();
 
@@ -71,6 +79,16 @@ internal sealed class PartitionFixture : IDisposable
         }
         Image = delta.Apply(new MetadataProvenance(Image.Provenance.LastContainedOffset + 1, 1, 0, true));
         Registry.OnMetadataUpdate(delta, Image);
+    }
+
+    public void FillDisk() => Disk.Fault = (operation, _) => operation == StorageOperation.Write ? new StorageFullException("full") : null;
+
+    public static byte[] BatchAt(long offset, int leaderEpoch = 0)
+    {
+        byte[] batch = Batch("value");
+        RecordBatchPatch.SetBaseOffset(batch, offset);
+        RecordBatchPatch.SetPartitionLeaderEpoch(batch, leaderEpoch);
+        return batch;
     }
 
     public static byte[] Batch(params string[] values)

@@ -192,4 +192,22 @@ public class PartitionRegistryTests
         Assert.Equal(0, GC.GetAllocatedBytesForCurrentThread() - before);
         Assert.True(found);
     }
+
+    [Fact]
+    public void The_only_log_of_a_partition_is_kept_if_the_metadata_names_another_directory()
+    {
+        MemoryStorage storage = new(TimeProvider.System);
+        Uuid other;
+        using (PartitionFixture before = new(storage, directories: ["/a", "/b"]))
+        {
+            before.Apply([Broker(1), .. TopicOf("t", Id(1), 1, 1)]);
+            before["t", 0].AppendAsLeader(PartitionFixture.Batch("a"), 1, AppendOrigin.Client);
+            other = before.Logs.Directories.Single(directory => directory != before.Logs.DirectoryOf(new TopicPartition("t", 0))).DirectoryId;
+        }
+
+        using PartitionFixture after = new(storage, directories: ["/a", "/b"]);
+        after.Apply([Broker(1), .. TopicOf("t", Id(1), 1, 1), Of(new PartitionChangeRecord { TopicId = Id(1), PartitionId = 0, Directories = [other] }, 2)]);
+
+        Assert.Equal(1, after["t", 0].Log.LogEndOffset);
+    }
 }

@@ -238,6 +238,36 @@ public sealed class QuorumStatesTests
         Assert.Equal(2, node.Core.Leader.LeaderId);
     }
 
+    [Fact]
+    public void A_restarted_candidate_resumes_its_election()
+    {
+        var node = new CoreScript(Rules, remembered: new QuorumState(-1, 5, 1, Key(1).DirectoryId));
+
+        Assert.True(node.LastTo<VoteRequest>(2) is { Epoch: 5, IsPreVote: false });
+    }
+
+    [Fact]
+    public void A_voter_flushes_the_records_that_it_fetched()
+    {
+        var node = new CoreScript(Rules);
+        node.Begin(leader: 2, epoch: 5);
+
+        node.Answer(2, node.Fetched(leader: 2, highWatermark: 0, Batch(0, 5)));
+
+        Assert.Contains(new FlushLog(), node.Effects.SkipWhile(effect => effect is not AppendToLog));
+    }
+
+    [Fact]
+    public void A_follower_that_needs_deleted_records_is_sent_to_the_snapshot()
+    {
+        CoreScript leader = new CoreScript(Rules, log: LogOf(1, 1, 1, 1)).Elect();
+        var snapshot = new OffsetAndEpoch(3, 1);
+        leader.Do(core => core.SnapshotCreated(snapshot, snapshot, logStartOffset: 3));
+
+        Assert.Equal(snapshot, Assert.IsType<FetchLogReply>(leader.Ask(leader.FetchBy(2, offset: 2, lastEpoch: 1))).SnapshotId);
+        Assert.Equal(3, Assert.IsType<FetchLogReply>(leader.Ask(leader.FetchBy(2, offset: 3, lastEpoch: 1))).ReadFrom);
+    }
+
     private static FetchSnapshotReply Piece(OffsetAndEpoch id, long position, string text) => new(
         ErrorCode.None, new LeaderAndEpoch(2, 5), null, id, Size: 5, Position: position, Bytes: System.Text.Encoding.ASCII.GetBytes(text));
 }

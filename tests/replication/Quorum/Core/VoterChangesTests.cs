@@ -283,6 +283,69 @@ public sealed class VoterChangesTests
         Assert.Equal(new ReplicaKey(3, Id(777)), node.LastAsideTo<AddVoterRequest>(2).Voter);
     }
 
+    [Fact]
+    public void A_removal_without_a_directory_id_is_invalid()
+    {
+        CoreScript leader = LeaderOf(new QuorumRules(), voters: 3);
+
+        AssertRefused(leader, BeginToRemove(leader, new ReplicaKey(3, Uuid.Zero)), ErrorCode.InvalidRequest, "didn't include a valid voter");
+    }
+
+    [Theory]
+    [InlineData(0, "Can't downgrade the version of this feature.")]
+    [InlineData(1, null)]
+    public void A_kraft_version_that_is_not_higher_leaves_the_voters_unchanged(short level, string? problem)
+    {
+        CoreScript leader = LeaderOf(new QuorumRules(), voters: 3);
+        BeginToRemove(leader, 3);
+
+        Assert.Equal(problem, leader.Core.UpgradeKRaftVersion(leader.Core.Epoch, level, validateOnly: false, leader.Now));
+
+        Assert.Equal(1, leader.Core.Voters.KRaftVersion);
+        Assert.Equal([1, 2], VotersOf(leader));
+    }
+
+    [Fact]
+    public void An_unreachable_node_does_not_block_other_changes()
+    {
+        CoreScript leader = LeaderOf(new QuorumRules(), voters: 3);
+        BeginToAdd(leader, 4);
+        leader.Fail(4, RequestFailure.Broken);
+
+        AssertRefused(leader, BeginToAdd(leader, 4), ErrorCode.RequestTimedOut, "not ready to receive requests");
+
+        Add(leader, 5);
+        Assert.Equal([1, 2, 3, 5], VotersOf(leader));
+    }
+
+    [Fact]
+    public void An_observer_that_is_one_fetch_behind_joins_without_waiting_for_the_commit()
+    {
+        CoreScript leader = LeaderOf(new QuorumRules(), voters: 3);
+        long end = leader.Core.Log.EndOffset;
+        leader.Ask(leader.FetchBy(4, 0, 0));
+        leader.Propose();
+        leader.Ask(leader.FetchBy(4, end, leader.Core.Epoch));
+
+        long token = Ask(leader, new AddVoterRequest(Key(4), [Endpoint(4)], AnswersWhenCommitted: false));
+        leader.Answer(4, new ProbeVoterReply(ErrorCode.None, Levels));
+
+        Assert.Equal(new ChangeVotersReply(ErrorCode.None), leader.AnswerTo(token));
+    }
+
+    [Fact]
+    public void A_voter_stops_introducing_itself_to_a_leader_that_lacks_the_request()
+    {
+        var node = new CoreScript(new QuorumRules());
+        Follow(node, leader: 2, epoch: 5);
+        SendRequest update = node.Effects.OfType<SendRequest>().Single(send => send.Request is UpdateVoterRequest);
+
+        node.Do(core => core.Fail(2, update.CorrelationId, RequestFailure.Unsupported, node.Now));
+        Keep(node, leader: 2, ms: 20_000);
+
+        Assert.Equal(1, node.CountAsideTo(2));
+    }
+
     private static CoreScript LeaderOf(QuorumRules rules, int voters)
     {
         var leader = new CoreScript(rules, voters: voters, kraftVersion: 1);
