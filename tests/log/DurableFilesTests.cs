@@ -84,6 +84,21 @@ public sealed class DurableFilesTests
         AssertDurable("7.log");
     }
 
+    [Fact]
+    public void A_flush_that_succeeds_after_a_failed_one_proves_nothing()
+    {
+        FaultyStorage storage = new(new MemoryStorage(TimeProvider.System));
+        LogFixture fixture = new(storage);
+        fixture.AppendValues("a");
+        storage.Fault = (operation, _) => operation == StorageOperation.Flush ? new IOException("EIO") : null;
+        fixture.Log.TryFlush();
+        storage.Heal();
+
+        fixture.Log.TryFlush();
+
+        Assert.Equal(0, fixture.Log.RecoveryPoint);
+    }
+
     private string PathOf(string ending) =>
         Path.Combine(_fixture.Directory, Assert.Single(_fixture.FileNames(), name => name.EndsWith(ending, StringComparison.Ordinal)));
 

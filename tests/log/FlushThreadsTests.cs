@@ -38,6 +38,27 @@ public class FlushThreadsTests
     }
 
     [Fact]
+    public async Task A_backlog_starts_no_more_threads_than_the_limit()
+    {
+        using FlushThreads threads = new();
+        using ManualResetEventSlim release = new();
+        TaskCompletionSource<Thread>[] flushes = [.. Enumerable.Range(0, 32).Select(_ => new TaskCompletionSource<Thread>(TaskCreationOptions.RunContinuationsAsynchronously))];
+        foreach (TaskCompletionSource<Thread> flush in flushes)
+        {
+            threads.ScheduleInBackground("/a", () =>
+            {
+                release.Wait();
+                flush.SetResult(Thread.CurrentThread);
+            });
+        }
+
+        release.Set();
+
+        Thread[] used = await Task.WhenAll(flushes.Select(flush => flush.Task)).WaitAsync(Patience);
+        Assert.InRange(used.Distinct().Count(), 1, FlushThreads.BackgroundThreadsPerDirectory);
+    }
+
+    [Fact]
     public void Everything_scheduled_is_carried_out_once()
     {
         using FlushThreads threads = new();

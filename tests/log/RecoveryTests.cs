@@ -446,6 +446,20 @@ public class RecoveryTests
         Assert.Equal([4, 6, 8], fixture.Log.ReadBatches(4).Select(batch => batch.BaseOffset));
     }
 
+    [Fact]
+    public void Producers_of_a_recovered_segment_survive_its_deletion_and_another_crash()
+    {
+        LogFixture fixture = new();
+        fixture.Append(Batches.FromProducer(9, 0, 0));
+        fixture.Log.Roll();
+        fixture.AppendValues("a");
+        fixture.Crash();
+
+        fixture.Crash(logStartOffset: 1, damage: storage => storage.DeleteFile(FirstLog));
+
+        Assert.True(fixture.Append(Batches.FromProducer(9, 0, 0)).IsDuplicate);
+    }
+
     private static LogFixture ThreeSegmentsOfTwo()
     {
         LogFixture fixture = new();
