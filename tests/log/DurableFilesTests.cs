@@ -85,18 +85,27 @@ public sealed class DurableFilesTests
     }
 
     [Fact]
-    public void A_flush_that_succeeds_after_a_failed_one_proves_nothing()
+    public void A_flush_that_waited_behind_a_failed_one_acknowledges_nothing()
     {
         FaultyStorage storage = new(new MemoryStorage(TimeProvider.System));
-        LogFixture fixture = new(storage);
+        LogFixture fixture = new(storage, LogConfig.Default with { FlushMessages = 1 });
         fixture.AppendValues("a");
-        storage.Fault = (operation, _) => operation == StorageOperation.Flush ? new IOException("EIO") : null;
-        fixture.Log.TryFlush();
-        storage.Heal();
+        var waiting = new Thread(fixture.Log.TryFlush);
+        storage.Fault = (_, _) =>
+        {
+            storage.Heal();
+            waiting.Start();
+            Eventually.Holds(() => waiting.ThreadState.HasFlag(ThreadState.WaitSleepJoin));
+            return new IOException("EIO");
+        };
 
-        fixture.Log.TryFlush();
+        Assert.Throws<IOException>(fixture.Log.Flush);
 
-        Assert.Equal(0, fixture.Log.RecoveryPoint);
+        Assert.True(waiting.Join(Eventually.Patience));
+        Assert.Equal(0, fixture.Log.AcknowledgeableOffset);
+        int errors = fixture.Logger.Lines.Count;
+        fixture.Log.TryFlush();
+        Assert.Equal(errors, fixture.Logger.Lines.Count);
     }
 
     private string PathOf(string ending) =>

@@ -80,6 +80,12 @@ internal sealed class LogFlusher(
                 return;
             }
 
+            if (log.IsFailed)
+            {
+                // Linux reports a failed writeback only once, so another flush would succeed without the records.
+                throw new IOException($"{log.TopicPartition} cannot be flushed, because its device has failed.");
+            }
+
             try
             {
                 // The segment list is published before the end offset, so it covers everything below the offset.
