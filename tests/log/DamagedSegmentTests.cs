@@ -143,6 +143,29 @@ public sealed class DamagedSegmentTests
         Assert.Contains("more than a segment can have", refusal.Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_torn_end_is_removed_even_after_a_clean_shutdown()
+    {
+        Log.Close();
+        Overwrite(LogFileNames.LogSuffix, Count * _batchBytes, [1, 2, 3]);
+        _fixture.Restart();
+        _fixture.AppendValues("next");
+
+        _fixture.Crash();
+
+        Assert.Equal([(Count, "next")], _fixture.ReadAll(Count));
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(5)]
+    public void A_search_by_time_continues_after_damage(int damaged)
+    {
+        Overwrite(LogFileNames.LogSuffix, damaged * _batchBytes, new byte[_batchBytes]);
+
+        Assert.Equal(damaged + 1, Log.OffsetForTimestamp(TimestampOf(damaged + 1))?.Offset);
+    }
+
     private long TimestampOf(int offset) => _fixture.NowMs + offset;
 
     private IStorageFile Open(string suffix) => _fixture.Storage.Open(Path.Combine(_fixture.Directory, LogFileNames.Name(0, suffix)), StorageOpenMode.Existing);

@@ -479,6 +479,19 @@ public class CleanerTests
     }
 
     [Fact]
+    public void The_largest_delete_retention_ms_keeps_tombstones()
+    {
+        CleaningFixture fixture = new(CleaningFixture.Compacted with { DeleteRetentionMs = long.MaxValue });
+        fixture.Append(("a", null));
+        Assert.True(fixture.RollAndClean());
+        fixture.Append(("b", "1"));
+
+        Assert.True(fixture.RollAndClean());
+
+        Assert.Equal([(0, "a", null), (1, "b", "1")], fixture.Records());
+    }
+
+    [Fact]
     public void A_marker_does_not_supersede_a_record_with_the_same_key_bytes()
     {
         const string CommitMarkerKey = "\0\0\0\u0001";

@@ -325,15 +325,18 @@ public sealed class LogCleanerTests : IDisposable
     public void Disposal_waits_until_the_cleaner_has_left_its_log()
     {
         Dirty(First);
-        using ManualResetEventSlim isReading = new();
+        using ManualResetEventSlim isCleaning = new();
         using ManualResetEventSlim mayContinue = new();
-        _storage.Before = (_, _) =>
+        _storage.Before = (_, path) =>
         {
-            isReading.Set();
-            mayContinue.Wait(Eventually.Patience);
+            if (path.EndsWith(".cleaned", StringComparison.Ordinal))
+            {
+                isCleaning.Set();
+                mayContinue.Wait(Eventually.Patience);
+            }
         };
         _manager.Cleaner.Start();
-        Assert.True(isReading.Wait(Eventually.Patience));
+        Assert.True(isCleaning.Wait(Eventually.Patience));
         _storage.Before = (_, _) => { };
         bool hasWaited = false;
         var disposing = new Thread(() =>

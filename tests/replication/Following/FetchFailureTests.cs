@@ -113,6 +113,17 @@ public sealed class FetchFailureTests : IDisposable
         Assert.Empty(NextRequest().Topics);
     }
 
+    [Fact]
+    public void An_offset_lookup_that_changes_nothing_is_followed_by_a_backoff()
+    {
+        Fetch(new() { ErrorCode = ErrorCode.OffsetOutOfRange });
+
+        _followed.OnOffsets(Assert.Single(_followed.OutOfRange), ErrorCode.None, startOffset: 0, endOffset: 1, _nowMs);
+
+        Assert.Null(_followed.NextRequest(_nowMs));
+        Assert.Equal(1, PositionIn(NextRequest()).FetchOffset);
+    }
+
     private static FetchRequest.FetchPartition PositionIn(FetchRequest request) => Assert.Single(Assert.Single(request.Topics).Partitions);
 
     /// <summary>The request after all backoffs have ended.</summary>

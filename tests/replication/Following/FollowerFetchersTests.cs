@@ -49,6 +49,27 @@ public sealed class FollowerFetchersTests : IAsyncDisposable
         await FollowsAsync((1, 1));
     }
 
+    [Fact]
+    public async Task A_partition_that_changes_fetchers_to_catch_up_gets_each_record_once()
+    {
+        const int LeaderEndOffset = 15;
+        _fixture.Apply([Broker(1), Broker(2), .. TopicOf("t", Id(1), 1, 2, 1)]);
+        List<int> limits = [];
+
+        for (int offset = 0; offset <= LeaderEndOffset; offset++)
+        {
+            FetchRequest request = await _asked.Reader.ReadAsync().AsTask().WaitAsync(Eventually.Patience);
+            Assert.Equal(offset, request.Topics[0].Partitions[0].FetchOffset);
+            limits.Add(request.MaxBytes);
+            FetchResponse.PartitionData data = new() { Records = PartitionFixture.BatchAt(offset), HighWatermark = LeaderEndOffset };
+            await _answers.Writer.WriteAsync(new FetchResponse { Responses = [new() { TopicId = Id(1), Partitions = [data] }] });
+        }
+
+        // The fetcher for lagging partitions requests less.
+        Assert.True(limits[^2] < limits[0]);
+        Assert.Equal(limits[0], limits[^1]);
+    }
+
     public async ValueTask DisposeAsync()
     {
         await _fetchers.DisposeAsync();

@@ -308,6 +308,43 @@ public sealed class LeadingTests : IDisposable
     }
 
     [Fact]
+    public void A_write_is_not_acknowledged_once_the_isr_is_below_the_minimum()
+    {
+        Partition partition = Lead([1, 2], [1, 2], minIsr: 2);
+        Append(partition, 1);
+        Fetch(partition, 2, 1);
+
+        ChangeIsr(1);
+
+        Assert.Equal(ErrorCode.NotEnoughReplicasAfterAppend, partition.FindOutcome(1, leaderEpoch: 0));
+    }
+
+    [Fact]
+    public void A_reelected_leader_neither_appends_nor_acknowledges_for_its_earlier_epoch()
+    {
+        Partition partition = Lead([1], [1]);
+        _fixture.Apply(Of(new PartitionChangeRecord { TopicId = Id(1), PartitionId = 0, Leader = 1 }, 2));
+        Append(partition, 1);
+
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, partition.AppendAsLeader(PartitionFixture.Batch("a"), All, AppendOrigin.Coordinator, leaderEpoch: 0).ErrorCode);
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, partition.FindOutcome(1, leaderEpoch: 0));
+        Assert.Equal((-1, 1), (partition.HighWatermarkIn(0), partition.HighWatermarkIn(1)));
+    }
+
+    [Fact]
+    public async Task A_deposed_leader_confirms_no_deletion_that_its_followers_lack()
+    {
+        Partition partition = Lead([1, 2], [1]);
+        Append(partition, 1);
+        partition.DeleteRecordsBefore(1);
+        Task<ErrorCode> deleted = partition.WaitUntilDeletedAsync(1, TimeSpan.FromSeconds(1)).AsTask();
+
+        _fixture.Apply(Of(new PartitionChangeRecord { TopicId = Id(1), PartitionId = 0, Isr = [2], Leader = 2 }, 2));
+
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, await deleted.WaitAsync(Eventually.Patience));
+    }
+
+    [Fact]
     public void A_late_refusal_of_an_earlier_proposal_does_not_withdraw_the_pending_one()
     {
         Partition partition = Lead([1, 2, 3], [1]);

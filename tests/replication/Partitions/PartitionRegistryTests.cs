@@ -210,4 +210,21 @@ public class PartitionRegistryTests
 
         Assert.Equal(1, after["t", 0].Log.LogEndOffset);
     }
+
+    [Fact]
+    public void A_replica_that_was_reassigned_during_a_stop_is_moved_aside()
+    {
+        MemoryStorage storage = new(TimeProvider.System);
+        using (PartitionFixture before = new(storage))
+        {
+            before.Apply([Broker(1), .. TopicOf("t", Id(1), 1, 1)]);
+        }
+
+        storage.CreateDirectory("/data/__cluster_metadata-0");
+        using PartitionFixture after = new(storage);
+        after.Apply([Broker(1), Broker(2), .. TopicOf("t", Id(1), 1, 2)]);
+
+        Assert.Equal(0, after.Logs.Count);
+        Assert.Contains(storage.List("/data"), entry => entry.Name.EndsWith("-stray", StringComparison.Ordinal));
+    }
 }

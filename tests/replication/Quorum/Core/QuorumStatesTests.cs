@@ -268,6 +268,20 @@ public sealed class QuorumStatesTests
         Assert.Equal(3, Assert.IsType<FetchLogReply>(leader.Ask(leader.FetchBy(2, offset: 3, lastEpoch: 1))).ReadFrom);
     }
 
+    [Fact]
+    public void A_corrupt_snapshot_commits_nothing_and_the_follower_fetches_again()
+    {
+        var node = new CoreScript(Rules);
+        node.Begin(leader: 2, epoch: 5);
+        var id = new OffsetAndEpoch(100, 4);
+        node.Answer(2, node.Fetched(leader: 2, highWatermark: 100) with { SnapshotId = id });
+        node.Answer(2, Piece(id, position: 0, "abcde"));
+
+        node.Do(core => core.SnapshotRejected(node.Now));
+
+        Assert.Equal((0, 0), (node.Core.HighWatermark, node.LastTo<FetchLogRequest>(2).Offset));
+    }
+
     private static FetchSnapshotReply Piece(OffsetAndEpoch id, long position, string text) => new(
         ErrorCode.None, new LeaderAndEpoch(2, 5), null, id, Size: 5, Position: position, Bytes: System.Text.Encoding.ASCII.GetBytes(text));
 }

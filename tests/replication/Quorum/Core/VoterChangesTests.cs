@@ -346,6 +346,20 @@ public sealed class VoterChangesTests
         Assert.Equal(1, node.CountAsideTo(2));
     }
 
+    [Theory]
+    [InlineData(ErrorCode.BrokerNotAvailable, ErrorCode.RequestTimedOut)]
+    [InlineData(ErrorCode.None, ErrorCode.InvalidRequest)]
+    public void A_voter_keeps_its_address_if_the_probe_does_not_confirm_the_new_one(ErrorCode probeError, ErrorCode expected)
+    {
+        CoreScript leader = LeaderOf(new QuorumRules(), voters: 3);
+        long token = Ask(leader, new UpdateVoterRequest(leader.Core.Epoch, Key(2), [Endpoint(9)], Levels));
+
+        leader.Answer(2, new ProbeVoterReply(probeError, new VersionRange(0, 0)));
+
+        Assert.Equal(expected, leader.AnswerTo(token)?.Error);
+        Assert.Equal("node2", leader.Core.Voters.Find(2)!.Endpoints[0].Host);
+    }
+
     private static CoreScript LeaderOf(QuorumRules rules, int voters)
     {
         var leader = new CoreScript(rules, voters: voters, kraftVersion: 1);
