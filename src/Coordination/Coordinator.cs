@@ -17,6 +17,7 @@ public abstract class Coordinator : IDisposable
         Type = type;
         StateTopic = topic;
         Logger = logger;
+        Time = time;
         Runtime = new CoordinatorRuntime(new ShardHostEnvironment(options, NewShard, time, random, logger));
     }
 
@@ -35,6 +36,8 @@ public abstract class Coordinator : IDisposable
     internal CoordinatorTopic StateTopic { get; }
 
     internal CoordinatorRuntime Runtime { get; }
+
+    internal TimeProvider Time { get; }
 
     private protected MetadataLoader Metadata => StateTopic.Metadata;
 

@@ -1,4 +1,5 @@
 using Compat.Coordination.Runtime;
+using Compat.Platform.Background;
 using Compat.Replication.Metadata;
 using Compat.Replication.Partitions;
 
@@ -49,7 +50,7 @@ public sealed class CoordinatorList(params IReadOnlyList<Coordinator> coordinato
             foreach (Coordinator coordinator in coordinators)
             {
                 coordinator.StateTopic.OnTopicsDeleted(topics.Deleted);
-                _ = coordinator.RemoveTopicsAsync(topics.Deleted);
+                coordinator.Time.StartWork("removal of deleted topics", OnFailure.Continue, () => coordinator.RemoveTopicsAsync(topics.Deleted));
             }
         }
     }

@@ -36,7 +36,7 @@ public sealed class LogContext(IStorage storage, TimeProvider time, Random rando
     public DelayedActions Later { get; } = new(time, logger);
 
     /// <summary>Runs flushes in the background.</summary>
-    public IFlushScheduler Flushes { get; init; } = new FlushThreads();
+    public IFlushScheduler Flushes { get; init; } = new FlushThreads { Time = time };
 
     /// <summary>
     /// How long a producer without an open transaction is remembered after its last append, ms: <c>producer.id.expiration.ms</c>.

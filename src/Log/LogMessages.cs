@@ -66,9 +66,6 @@ internal static partial class LogMessages
     [LoggerMessage(Level = LogLevel.Error, Message = "{Partition} cannot be compacted until the broker restarts")]
     public static partial void Uncleanable(ILogger logger, TopicPartition partition, Exception exception);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "A log cleaner thread failed and has stopped")]
-    public static partial void CleanerThreadDied(ILogger logger, Exception exception);
-
     [LoggerMessage(Level = LogLevel.Error, Message = "Log directory {Directory} is offline until the broker restarts: {Reason}")]
     public static partial void DirectoryOffline(ILogger logger, string directory, string reason, Exception exception);
 

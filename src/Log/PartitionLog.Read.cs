@@ -31,7 +31,9 @@ public sealed partial class PartitionLog
         }
         catch (Exception exception) when (exception is IOException or ObjectDisposedException or UnauthorizedAccessException)
         {
-            if (!IsDeleted)
+            // Reads can still arrive after a directory failure or a shutdown has closed the log.
+            bool isExpected = IsDeleted || (IsClosed && exception is ObjectDisposedException);
+            if (!isExpected)
             {
                 LogMessages.ReadFailed(_context.Logger, TopicPartition, _folder.Path, exception);
             }

@@ -4,6 +4,7 @@ using Compat.Images;
 using Compat.Images.Containers;
 using Compat.Images.Dialects;
 using Compat.Platform;
+using Compat.Platform.Background;
 using Compat.Platform.Processes;
 using Compat.Seeding.Saving;
 using Compat.Server.Logging;
@@ -23,6 +24,9 @@ internal sealed partial class BrokerService : IHostedService
     /// <summary>A lower limit on open files gets a warning, because a few hundred partitions and clients need this many.</summary>
     private const int FewOpenFiles = 4096;
 
+    /// <summary>The time limit of a shutdown after a fatal error.</summary>
+    private const int FatalStopSeconds = 60;
+
     private readonly IHostApplicationLifetime _lifetime;
     private readonly ILogger<BrokerService> _logger;
     private readonly LineLoggerProvider _log;
@@ -32,6 +36,7 @@ internal sealed partial class BrokerService : IHostedService
     private readonly List<IAsyncDisposable> _clusterIdPorts = [];
     private IReadOnlyList<Broker> _brokers;
     private ControlSocket? _control;
+    private volatile bool _isStopped;
 
     public BrokerService(
         IReadOnlyList<Broker> brokers,
@@ -50,7 +55,7 @@ internal sealed partial class BrokerService : IHostedService
         _brokers = brokers;
         _lifetime = lifetime;
         _logger = logger;
-        signals.Asked += () => _ = DescribeAsync();
+        signals.Asked += () => _brokers[0].Options.Time.StartWork("state description", OnFailure.Continue, DescribeAsync);
     }
 
     /// <summary>The seed data to load before the listeners open; null for none.</summary>
@@ -73,6 +78,7 @@ internal sealed partial class BrokerService : IHostedService
 
     public async Task StartAsync(CancellationToken cancellationToken)
     {
+        TaskScheduler.UnobservedTaskException += OnUnobserved;
         _image.Prepare(_logger);
         Seed?.Check(_log, cancellationToken);
         if (LayoutWarning is not null)
@@ -133,6 +139,8 @@ internal sealed partial class BrokerService : IHostedService
 
         await Turn.WaitAsync(CancellationToken.None);
         await EndAsync();
+        TaskScheduler.UnobservedTaskException -= OnUnobserved;
+        _isStopped = true;
         LogStopped();
     }
 
@@ -216,7 +224,7 @@ internal sealed partial class BrokerService : IHostedService
     private async Task StartAsync(Broker broker, CancellationToken cancellationToken)
     {
         await broker.StartAsync(cancellationToken);
-        _ = WatchAsync(broker.Fatal);
+        broker.Options.Time.StartWork("fatal error watch", OnFailure.Continue, () => WatchAsync(broker.Fatal), CancellationToken.None);
     }
 
     private async Task DescribeAsync()
@@ -228,7 +236,28 @@ internal sealed partial class BrokerService : IHostedService
     }
 
     // A fatal error, such as metadata that cannot be applied, stops the process.
-    private async Task WatchAsync(Task<Exception> fatal) => Fail(await fatal);
+    private async Task WatchAsync(Task<Exception> fatal)
+    {
+        Fail(await fatal);
+
+        // The shutdown may wait for the work that has failed.
+        await Task.Delay(TimeSpan.FromSeconds(FatalStopSeconds), HostMachine.Time);
+        if (!_isStopped)
+        {
+            Environment.Exit(1);
+        }
+    }
+
+    private void OnUnobserved(object? sender, UnobservedTaskExceptionEventArgs unobserved)
+    {
+        if (InternalErrors.Includes(unobserved.Exception))
+        {
+            LogUnobserved(unobserved.Exception);
+        }
+    }
+
+    [LoggerMessage(8, LogLevel.Error, "A task failed, and nothing awaited it")]
+    private partial void LogUnobserved(Exception exception);
 
     [LoggerMessage(1, LogLevel.Information, "{Line}")]
     private partial void LogReady(string line);

@@ -1,6 +1,7 @@
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Listeners;
 using Compat.Brokers.Hosting;
+using Compat.Platform.Background;
 using Compat.Platform.Files;
 using Compat.Platform.Network;
 using Compat.Testing.Cluster;
@@ -89,7 +90,8 @@ public sealed class KafkaBroker
 
     /// <summary>Whether its process has stopped using a disk that failed.</summary>
     internal bool HasOfflineDisk =>
-        _process?.Broker is { } broker && (broker.Fatal.IsCompleted || broker.Parts.Logs.Directories.Any(directory => !directory.IsOnline));
+        _process?.Broker is { } broker
+        && ((broker.Fatal.IsCompleted && !InternalErrors.Includes(broker.Fatal.Result)) || broker.Parts.Logs.Directories.Any(directory => !directory.IsOnline));
 
     /// <summary>The machine that it runs on.</summary>
     internal Machine Machine => _machine;

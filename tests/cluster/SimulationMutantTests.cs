@@ -24,4 +24,16 @@ public class SimulationMutantTests
 
         Assert.True(exitCode == 1, text);
     }
+
+    [Theory]
+    [InlineData("throwing-heartbeat", "BrokerHeartbeat")]
+    [InlineData("throwing-produce", "Produce")]
+    [InlineData("throwing-offset-commit", "OffsetCommit")]
+    public async Task One_unexpected_exception_fails_a_seed(string mutant, string api)
+    {
+        (int exitCode, string text) = await SimulationTests.RunAsync(["--mutant", mutant]);
+
+        Assert.True(exitCode == 1, text);
+        Assert.Matches($"FAILED seed 1: unexpected exception: .*Planted in {api}", text);
+    }
 }

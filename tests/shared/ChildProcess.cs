@@ -184,6 +184,10 @@ internal sealed class ChildProcess : IDisposable
     {
         Process process = Process.Start(start) ?? throw new InvalidOperationException($"{start.FileName} did not start");
         ChildProcess child = new(process);
+        InternalErrorLines output = new();
+        InternalErrorLines errors = new();
+        process.OutputDataReceived += (_, line) => output.Read(line.Data);
+        process.ErrorDataReceived += (_, line) => errors.Read(line.Data);
         process.OutputDataReceived += (_, line) =>
         {
             if (line.Data is { } text)

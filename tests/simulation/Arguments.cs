@@ -67,6 +67,15 @@ internal enum Mutant
 
     /// <summary>Log start offsets are not flushed.</summary>
     UnflushedDeletions,
+
+    /// <summary>One heartbeat of each broker throws.</summary>
+    ThrowingHeartbeat,
+
+    /// <summary>One Produce request to each broker throws.</summary>
+    ThrowingProduce,
+
+    /// <summary>One OffsetCommit request to each broker throws.</summary>
+    ThrowingOffsetCommit,
 }
 
 /// <summary>What happens to the cluster.</summary>
@@ -104,6 +113,9 @@ internal static class Mutants
         ["unflushed-transactions"] = Mutant.UnflushedTransactions,
         ["unflushed-schemas"] = Mutant.UnflushedSchemas,
         ["unflushed-deletions"] = Mutant.UnflushedDeletions,
+        ["throwing-heartbeat"] = Mutant.ThrowingHeartbeat,
+        ["throwing-produce"] = Mutant.ThrowingProduce,
+        ["throwing-offset-commit"] = Mutant.ThrowingOffsetCommit,
     };
 
     /// <summary>All names.</summary>

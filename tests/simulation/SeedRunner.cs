@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Compat.Platform.Background;
 using Compat.Simulation.PowerCuts;
 using Compat.Simulation.Repairing;
 
@@ -18,7 +19,7 @@ internal static class SeedRunner
         for (int seed = arguments.Seed; IsWanted(seed); seed++, seeds++)
         {
             ISeedRun run = NewRun(seed);
-            string? failure = await run.RunAsync();
+            string? failure = await RunSeedAsync(run);
             if (failure is null && arguments.IsTwice)
             {
                 ISeedRun again = NewRun(seed);
@@ -63,5 +64,26 @@ internal static class SeedRunner
             + (arguments.IsTopicFlushed ? " --flush-topic" : "")
             + (arguments.AreAllTopicsFlushed ? " --flush-all-topics" : "")
             + (arguments.Mutant == Mutant.None ? "" : $" --mutant {Mutants.NameOf(arguments.Mutant)}");
+    }
+
+    /// <summary>Returns the run's failure or its first unexpected exception; null if it has neither.</summary>
+    private static async Task<string?> RunSeedAsync(ISeedRun run)
+    {
+        TaskScheduler.UnobservedTaskException += OnUnobserved;
+        string? failure = await run.RunAsync();
+
+        // The runtime reports an unobserved exception only when it finalizes the task.
+        GC.Collect();
+        GC.WaitForPendingFinalizers();
+        TaskScheduler.UnobservedTaskException -= OnUnobserved;
+        return failure ?? run.Story.UnexpectedException;
+
+        void OnUnobserved(object? sender, UnobservedTaskExceptionEventArgs unobserved)
+        {
+            if (InternalErrors.Includes(unobserved.Exception))
+            {
+                run.Story.TellUnexpected("a task", "nothing awaited it", unobserved.Exception);
+            }
+        }
     }
 }

@@ -76,6 +76,7 @@ internal sealed class SimulationRun : ISeedRun
                     {
                         // A repair would hide the damage that a mutant does.
                         Repairs = arguments.Mutant == Mutant.None ? Repairs.All : Repairs.None,
+                        Planted = PlantedException.Of(arguments.Mutant),
                     }),
             ],
         };
@@ -272,6 +273,11 @@ internal sealed class SimulationRun : ISeedRun
             if (_timeline.Now - _checkedAt >= BetweenChecks.Ticks)
             {
                 _checkedAt = _timeline.Now;
+                if (Story.UnexpectedException is { } unexpected)
+                {
+                    throw new SimulationException(unexpected);
+                }
+
                 Invariant.CheckAll(_invariants, _context.Brokers);
                 if (_context.Mutant == Mutant.None)
                 {

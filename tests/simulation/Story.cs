@@ -19,6 +19,11 @@ internal sealed class Story(Timeline timeline, TextWriter? live)
     /// <summary>The log line of the first repair of any kind; null if there was none.</summary>
     public string? FirstRepair { get; private set; }
 
+    /// <summary>The first exception that no injected fault explains; null if there was none.</summary>
+    public string? UnexpectedException { get; private set; }
+
+    public void TellUnexpected(string who, string what, Exception exception) => UnexpectedException ??= $"unexpected exception: {who}: {what}: {exception}";
+
     public void Tell(string who, string what)
     {
         Repairs += what.Contains("Coordinator: Repaired ", StringComparison.Ordinal) ? 1 : 0;
@@ -34,9 +39,9 @@ internal sealed class Story(Timeline timeline, TextWriter? live)
 }
 
 /// <summary>What a broker logs becomes part of the story.</summary>
-internal sealed class StoryLoggers(Story story, string node) : ILoggerFactory
+internal sealed class StoryLoggers(Story story, string node, Func<Exception, bool> isExplained) : ILoggerFactory
 {
-    public ILogger CreateLogger(string categoryName) => new StoryLogger(story, node, categoryName[(categoryName.LastIndexOf('.') + 1)..]);
+    public ILogger CreateLogger(string categoryName) => new StoryLogger(story, node, categoryName[(categoryName.LastIndexOf('.') + 1)..], isExplained);
 
     public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException();
 
@@ -44,7 +49,7 @@ internal sealed class StoryLoggers(Story story, string node) : ILoggerFactory
     {
     }
 
-    private sealed class StoryLogger(Story story, string node, string category) : ILogger
+    private sealed class StoryLogger(Story story, string node, string category, Func<Exception, bool> isExplained) : ILogger
     {
         public IDisposable? BeginScope<TState>(TState state)
             where TState : notnull => null;
@@ -53,6 +58,11 @@ internal sealed class StoryLoggers(Story story, string node) : ILoggerFactory
 
         public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
         {
+            if (exception is not null && !isExplained(exception))
+            {
+                story.TellUnexpected(node, formatter(state, exception), exception);
+            }
+
             if (IsEnabled(logLevel))
             {
                 story.Tell(node, $"{category}: {formatter(state, exception)}{(exception is null ? "" : $" {exception}")}");

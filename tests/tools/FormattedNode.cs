@@ -3,7 +3,6 @@ using Compat.Brokers.Configuration.Sources;
 using Compat.Brokers.Hosting;
 using Compat.Platform.Processes;
 using Compat.Server.Settings;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Compat.Tools.Tests;
 
@@ -63,7 +62,7 @@ internal sealed class FormattedNode : IDisposable
             Storage = HostMachine.CreateStorage(),
             Time = SteadyClock.Shared,
             CreateRandom = HostMachine.CreateRandom,
-            Loggers = NullLoggerFactory.Instance,
+            Loggers = new ListLogger(),
         });
         await broker.StartAsync().WaitAsync(Eventually.Patience);
         return broker;

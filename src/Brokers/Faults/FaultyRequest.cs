@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Buffers.Binary;
 using Compat.Brokers.Requests;
 using Compat.Brokers.Transport;
+using Compat.Platform.Background;
 
 namespace Compat.Brokers.Faults;
 
@@ -50,10 +51,10 @@ internal class FaultyRequest(Fault fault, Connection connection, ApiHandler hand
                 Drop(context);
                 break;
             case FaultEffect.Delay:
-                _ = ProcessAfterAsync(DelayAsync(context), context, carryOut);
+                time.StartWork("delayed request", OnFailure.Continue, () => ProcessAfterAsync(DelayAsync(context), context, carryOut));
                 break;
             case FaultEffect.Hold:
-                _ = ProcessAfterAsync(fault.Released.WaitAsync(context.ConnectionClosed), context, carryOut);
+                time.StartWork("held request", OnFailure.Continue, () => ProcessAfterAsync(fault.Released.WaitAsync(context.ConnectionClosed), context, carryOut));
                 break;
             default:
                 carryOut();

@@ -1,5 +1,6 @@
 using Compat.Brokers.Requests;
 using Compat.Brokers.Transport;
+using Compat.Platform.Background;
 using Compat.Platform.Processes;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -51,7 +52,7 @@ internal sealed class WaitingRequestWatch(Connection connection, FaultList fault
         }
         else if (TryEmpty(context.Response))
         {
-            _ = CompleteLaterAsync(context);
+            time.StartWork("delayed response", OnFailure.Continue, () => CompleteLaterAsync(context));
         }
         else
         {

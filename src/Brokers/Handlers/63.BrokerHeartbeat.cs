@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Compat.Brokers.Requests;
 using Compat.Brokers.Transport;
+using Compat.Platform.Background;
 using Compat.Replication.Controller;
 using Compat.Wire.Messages;
 
@@ -11,7 +12,7 @@ namespace Compat.Brokers.Handlers;
 /// directories (KIP-858), and v2 cordoned ones (KIP-1066). If the connection breaks, the controller assumes that the broker's
 /// process has ended.
 /// </summary>
-internal sealed class BrokerHeartbeatHandler(QuorumController controller)
+internal sealed class BrokerHeartbeatHandler(QuorumController controller, TimeProvider time)
     : ApiHandler<BrokerHeartbeatRequest, BrokerHeartbeatResponse>(BrokerHeartbeatRequest.UpToV2)
 {
     private readonly ConcurrentDictionary<long, LastHeartbeat> _brokers = new();
@@ -41,7 +42,7 @@ internal sealed class BrokerHeartbeatHandler(QuorumController controller)
         // decides. A stopping node closes its connections while its controller is still active, although the brokers are healthy.
         if (_brokers.TryRemove(connection.Id, out LastHeartbeat? broker) && broker.IsAnswered && !connection.IsStopped)
         {
-            _ = controller.ConnectionLostAsync(broker.BrokerId, broker.BrokerEpoch, connection.Id).AsTask();
+            time.StartWork("early fencing", OnFailure.Continue, () => controller.ConnectionLostAsync(broker.BrokerId, broker.BrokerEpoch, connection.Id).AsTask());
         }
     }
 

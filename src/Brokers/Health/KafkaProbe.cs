@@ -12,6 +12,8 @@ namespace Compat.Brokers.Health;
 internal static class KafkaProbe
 {
     private const sbyte Controllers = 2;
+    private const sbyte BrokerResource = 4;
+    private const short FirstWithFencedBrokers = 2;
 
     /// <summary>
     /// Returns null if a listener works, and otherwise the problem in one line. Without credentials, a SASL listener gets only
@@ -55,7 +57,32 @@ internal static class KafkaProbe
                 connection,
                 new ListGroupsRequest { StatesFilter = ["Dead"] },
                 groups => groups.ErrorCode == ErrorCode.None ? null : $"cannot serve groups: {groups.ErrorCode}",
-                cancellation);
+                cancellation)
+            ?? await FindFencingAsync(connection, cancellation);
+
+    // No response names the broker that sends it, but a broker describes only its own settings. A refused request proves nothing.
+    private static async Task<string?> FindFencingAsync(IPeerConnection connection, CancellationToken cancellation)
+    {
+        PeerRequest<DescribeClusterResponse> request = PeerRequest.From(
+            ApiKey.DescribeCluster, FirstWithFencedBrokers, Timeout.InfiniteTimeSpan, _ => new DescribeClusterRequest { IncludeFencedBrokers = true });
+        using PeerResult<DescribeClusterResponse> cluster = await connection.SendAsync(request, cancellation);
+        var settings = new DescribeConfigsRequest();
+        foreach (var broker in cluster.IsAnswered ? cluster.Response.Brokers.FindAll(broker => broker.IsFenced) : [])
+        {
+            settings.Resources.Add(new() { ResourceType = BrokerResource, ResourceName = $"{broker.BrokerId}", ConfigurationKeys = ["node.id"] });
+        }
+
+        if (settings.Resources.Count == 0)
+        {
+            return null;
+        }
+
+        return await AskAsync(
+            connection,
+            settings,
+            described => described.Results.Exists(result => result.ErrorCode == ErrorCode.None) ? "belongs to a fenced broker" : null,
+            cancellation);
+    }
 
     private static Task<string?> TryControllerAsync(IPeerConnection connection, CancellationToken cancellation) => AskAsync(
         connection,

@@ -158,7 +158,7 @@ internal static class ApiHandlerList
             new DescribeQuorumHandler(parts.Quorum),
             new EnvelopeHandler(parts.Controller, handlers),
             new DescribeProducersHandler(parts.Lookup),
-            new BrokerHeartbeatHandler(parts.Controller),
+            new BrokerHeartbeatHandler(parts.Controller, parts.Options.Time),
             new ConsumerGroupHeartbeatHandler(parts.Groups, consumerProtocol, parts.Unsupported),
             new GetTelemetrySubscriptionsHandler(parts.Telemetry),
             new PushTelemetryHandler(parts.Telemetry),

@@ -10,6 +10,7 @@ using Compat.Brokers.Requests;
 using Compat.Brokers.Transport;
 using Compat.Client.Peers;
 using Compat.Log;
+using Compat.Platform.Background;
 using Compat.Platform.Network;
 using Compat.Replication.Brokers;
 using Compat.Replication.Metadata;
@@ -45,6 +46,7 @@ public sealed partial class Broker : IAsyncDisposable
     /// <summary>Creates a broker. It does nothing until it is started.</summary>
     public Broker(BrokerOptions options)
     {
+        options = NodeSupervisor.AddTo(options);
         _options = options is { Faults: null, Config.Metrics.AllowsFaults: true } ? options with { Faults = new FaultList() } : options;
         _logger = options.Loggers.CreateLogger<Broker>();
     }
@@ -142,7 +144,7 @@ public sealed partial class Broker : IAsyncDisposable
             _parts = new BrokerParts(_options, _options.Gate?.Wrap(dialer) ?? dialer, _listeners, _controllerListeners);
             _progress = new StartProgress(_parts, dialer, _options.Loggers.CreateLogger<StartProgress>());
             _starting = new CancellationTokenSource();
-            _ = _progress.ReportAsync(_starting.Token);
+            _options.Time.StartWork("start progress", OnFailure.Continue, () => _progress.ReportAsync(_starting.Token), _starting.Token);
             // The controller listeners open first, because no node becomes ready without a working quorum.
             if (_controllerListeners.Count > 0)
             {
@@ -208,7 +210,7 @@ public sealed partial class Broker : IAsyncDisposable
     }
 
     /// <summary>Creates the request handlers in the background. The first request does that otherwise.</summary>
-    internal void PrepareHandlers() => _ = Task.Run(() => _handlers?.All);
+    internal void PrepareHandlers() => _options.Time.StartWork("handler preparation", OnFailure.Continue, () => Task.Run(() => _handlers?.All));
 
     /// <summary>Logs the unknown settings and open ports. If several brokers share their settings, call it on only one.</summary>
     public void WarnOfUnknownSettings()
@@ -254,6 +256,7 @@ public sealed partial class Broker : IAsyncDisposable
     /// <param name="isWholeCluster">Whether all other brokers stop too, so that none can take over.</param>
     public async ValueTask EndAsync(bool isWholeCluster)
     {
+        _options.Supervisor!.OnStopping();
         _starting?.Cancel();
         if (Interlocked.Exchange(ref _discovery, null) is IClusterDiscovery discovery)
         {

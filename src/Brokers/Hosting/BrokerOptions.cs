@@ -101,5 +101,8 @@ public sealed record BrokerOptions
     };
 
     /// <summary>Starts the scheduler of background flushes.</summary>
-    internal Func<IFlushScheduler> StartFlushes { get; init; } = static () => new FlushThreads();
+    internal Func<TimeProvider, IFlushScheduler> StartFlushes { get; init; } = static time => new FlushThreads { Time = time };
+
+    /// <summary>Receives the failures of background work; null until a node uses these options.</summary>
+    internal NodeSupervisor? Supervisor { get; init; }
 }

@@ -33,6 +33,8 @@ internal sealed class BrokerParts : IAsyncDisposable
     public BrokerParts(
         BrokerOptions options, IChannelDialer dialer, IReadOnlyList<BoundListener> listeners, IReadOnlyList<BoundListener> controllerListeners)
     {
+        options = options.Supervisor is null ? NodeSupervisor.AddTo(options) : options;
+
         // This comes first, because it fails if the machine has no name, and nothing needs to be released yet.
         _node = new NodeContext(options, dialer, listeners, controllerListeners);
         Storage = new StorageModule(_node);
@@ -146,6 +148,7 @@ internal sealed class BrokerParts : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        _node.Supervisor.OnStopping();
         try
         {
             // This comes first, because a resumed leadership would load a coordinator that has stopped.

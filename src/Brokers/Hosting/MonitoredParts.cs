@@ -54,6 +54,11 @@ internal static class MonitoredParts
 
     private static string? FindMetadataProblem(BrokerParts parts, bool isBroker)
     {
+        if (parts.Fatal.IsCompleted)
+        {
+            return "the node has had a fatal error; see its log";
+        }
+
         if (isBroker && !parts.Image.Cluster.IsActive(parts.NodeId))
         {
             return "the broker is not registered, or fenced";

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Compat.Brokers.Transport;
+using Compat.Platform.Background;
 using Compat.Platform.Network;
 using Microsoft.Extensions.Logging;
 
@@ -61,7 +62,7 @@ internal sealed partial class HttpPort(Func<IHttpServer?> createServer, TimeProv
     public void Listen()
     {
         _sockets.ForEach(socket => socket.Listen());
-        _accepting = Task.WhenAll(_sockets.ConvertAll(socket => Task.Run(() => AcceptAsync(socket))));
+        _accepting = Task.WhenAll(_sockets.ConvertAll(socket => Task.Run(() => time.RunWorkAsync("HTTP listener", OnFailure.Retry, () => AcceptAsync(socket)))));
     }
 
     /// <summary>Stops listening and aborts all connections.</summary>
@@ -90,7 +91,7 @@ internal sealed partial class HttpPort(Func<IHttpServer?> createServer, TimeProv
             }
             else
             {
-                _ = RunAsync(accepted.Channel);
+                time.StartWork("HTTP connection", OnFailure.Continue, () => RunAsync(accepted.Channel));
             }
         }
     }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Compat.Platform.Background;
 
 namespace Compat.Brokers.Logging;
 
@@ -34,6 +35,11 @@ public static class LogText
     public static string Format(string message, Exception? exception)
     {
         var text = new StringBuilder(Escape(message));
+        if (InternalErrors.Includes(exception))
+        {
+            text.Append(InternalErrors.Marker);
+        }
+
         AppendException(text, exception, prefix: "");
         return text.ToString();
     }

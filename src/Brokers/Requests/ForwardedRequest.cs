@@ -21,5 +21,5 @@ internal sealed class ForwardedRequest(CancellationToken closed) : IRequestOwner
         // The connection belongs to another broker and also carries other clients' requests.
     }
 
-    public void Close(string reason) => _completed.TrySetException(new InvalidOperationException(reason));
+    public void Close(string reason) => _completed.TrySetException(new InvalidDataException(reason));
 }

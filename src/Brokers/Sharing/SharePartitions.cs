@@ -1,5 +1,6 @@
 using Compat.Coordination.Shares;
 using Compat.Coordination.Shares.Delivery;
+using Compat.Platform.Background;
 using Compat.Replication.Partitions;
 
 namespace Compat.Brokers.Sharing;
@@ -10,6 +11,8 @@ namespace Compat.Brokers.Sharing;
 internal sealed class SharePartitions(SharePartitionEnvironment environment, Func<string, Partition, long> findStart) : IPartitionListener, IDisposable
 {
     private readonly SharePartitionTable _partitions = new();
+
+    public TimeProvider Time => environment.Time;
 
     /// <summary>All share partitions in memory.</summary>
     public IReadOnlyList<SharePartition> All => _partitions.All();
@@ -42,7 +45,7 @@ internal sealed class SharePartitions(SharePartitionEnvironment environment, Fun
             };
             if (_partitions.TryAdd(made))
             {
-                _ = made.LoadAsync();
+                Time.StartWork("share partition load", OnFailure.Continue, made.LoadAsync);
                 return made;
             }
 
@@ -64,7 +67,7 @@ internal sealed class SharePartitions(SharePartitionEnvironment environment, Fun
     {
         foreach (SharePartition partition in _partitions.OfGroup(groupId))
         {
-            _ = partition.ConfirmAsync();
+            Time.StartWork("share state confirmation", OnFailure.Continue, partition.ConfirmAsync);
         }
     }
 

@@ -1,6 +1,7 @@
 using Compat.Coordination.Shares;
 using Compat.Coordination.Shares.Delivery;
 using Compat.Log;
+using Compat.Platform.Background;
 using Compat.Replication.Partitions;
 using Compat.Wire;
 using PartitionData = Compat.Wire.Messages.ShareFetchResponse.PartitionData;
@@ -106,7 +107,7 @@ internal sealed class ShareReader(ShareSupport support)
         {
             // The session has closed meanwhile. Only these records are released, because the member may hold others through a new session.
             result.Dispose();
-            _ = share.ReleaseAsync(plan.Session.MemberId, acquired);
+            support.Partitions.Time.StartWork("share record release", OnFailure.Continue, () => share.ReleaseAsync(plan.Session.MemberId, acquired));
             return;
         }
 

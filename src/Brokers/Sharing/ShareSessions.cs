@@ -1,4 +1,5 @@
 using Compat.Brokers.Requests;
+using Compat.Platform.Background;
 using Compat.Wire;
 
 namespace Compat.Brokers.Sharing;
@@ -127,7 +128,7 @@ internal sealed class ShareSessions(int maxSessions, SharePartitions partitions)
 
         session.Close();
         session.Closing.Unregister();
-        _ = partitions.ReleaseAsync(session.GroupId, session.MemberId, isLast);
+        partitions.Time.StartWork("share session release", OnFailure.Continue, () => partitions.ReleaseAsync(session.GroupId, session.MemberId, isLast));
     }
 
     private void AddToCount(string groupId, int change)

@@ -1,3 +1,4 @@
+using Compat.Platform.Background;
 using Compat.Platform.Network;
 
 namespace Compat.Brokers.Transport;
@@ -122,7 +123,7 @@ internal sealed partial class Connection
             _mutes++;
         }
 
-        _ = UnmuteAsync(duration);
+        _time.StartWork("end of throttling", OnFailure.Continue, () => UnmuteAsync(duration));
     }
 
     /// <inheritdoc/>

@@ -1,3 +1,4 @@
+using Compat.Platform.Background;
 using Compat.Platform.Network;
 
 namespace Compat.Brokers.Transport;
@@ -62,7 +63,7 @@ internal sealed partial class ConnectionServer
         }
 
         var info = new ConnectionInfo(Connections.NextId(), listener.Name, channel.LocalEndPoint, channel.RemoteEndPoint) { Protocol = listener.Protocol, Principal = channel.Principal! };
-        _ = ServeHttp!(channel.Inner, info, firstBytes);
+        _time.StartWork("HTTP connection", OnFailure.Continue, () => ServeHttp!(channel.Inner, info, firstBytes));
         return true;
     }
 }

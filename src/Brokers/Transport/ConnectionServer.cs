@@ -1,4 +1,5 @@
 using System.Net;
+using Compat.Platform.Background;
 using Compat.Platform.Network;
 using Microsoft.Extensions.Logging;
 
@@ -71,7 +72,8 @@ internal sealed partial class ConnectionServer : IAsyncDisposable
         string listenerName, IChannelListener socket, SecurityProtocol protocol = SecurityProtocol.Plaintext, IListenerSecurity? security = null)
     {
         PendingLogins? logins = security is null ? null : _logins ??= new PendingLogins(_time);
-        _listeners.Add((socket, Task.Run(() => AcceptAsync(new Listener(listenerName, protocol, security, logins), socket))));
+        var listener = new Listener(listenerName, protocol, security, logins);
+        _listeners.Add((socket, Task.Run(() => _time.RunWorkAsync("listener", OnFailure.Retry, () => AcceptAsync(listener, socket), _stopping.Token))));
     }
 
     /// <summary>
@@ -132,7 +134,7 @@ internal sealed partial class ConnectionServer : IAsyncDisposable
             hasFailed = false;
             if (MayHoldAside(channel) && Connections.IsFull(listener.Name))
             {
-                _ = WaitAsideAsync(listener, channel);
+                _time.StartWork("connection", OnFailure.Continue, () => WaitAsideAsync(listener, channel));
                 continue;
             }
 
@@ -143,7 +145,7 @@ internal sealed partial class ConnectionServer : IAsyncDisposable
             }
 
             ThreadPool.UnsafeQueueUserWorkItem(
-                static accepted => _ = accepted.Server.ServeAsync(accepted.Listener, accepted.Channel),
+                static accepted => accepted.Server.Serve(accepted.Listener, accepted.Channel),
                 (Server: this, Listener: listener, Channel: channel),
                 preferLocal: false);
         }
@@ -190,6 +192,8 @@ internal sealed partial class ConnectionServer : IAsyncDisposable
             TransportLog.ConnectionsFull(_logger, listenerName, limit, setting);
         }
     }
+
+    private void Serve(Listener listener, IByteChannel channel) => _time.StartWork("connection", OnFailure.Continue, () => ServeAsync(listener, channel));
 
     private async Task ServeAsync(Listener listener, IByteChannel channel)
     {

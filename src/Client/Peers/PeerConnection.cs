@@ -1,3 +1,4 @@
+using Compat.Platform.Background;
 using Compat.Platform.Network;
 using Compat.Wire;
 
@@ -202,7 +203,7 @@ internal sealed class PeerConnection(BrokerEndpoint endpoint, IChannelDialer dia
             return new Attempt(null, null, failure, WithAddress(endpoint, reason!), cause);
         }
 
-        _ = ObserveAsync(link);
+        time.StartWork("peer observer", OnFailure.Continue, () => ObserveAsync(link));
         return new Attempt(link, versions, PeerFailure.None, null);
     }
 
@@ -272,7 +273,7 @@ internal sealed class PeerConnection(BrokerEndpoint endpoint, IChannelDialer dia
             OnThrottled = options.OnThrottled is { } report ? pause => report(endpoint, pause) : null,
         };
         using CancellationTokenRegistration tooLate = cancellation.Register(() => link.Break("no answer to ApiVersions in time"));
-        _ = link.RunAsync();
+        time.StartWork("peer connection", OnFailure.Continue, link.RunAsync, CancellationToken.None);
         (PeerVersions? versions, PeerFailure failure, string? reason) = await PeerVersions.AskAsync(link, options);
         if (versions is null)
         {
@@ -284,7 +285,7 @@ internal sealed class PeerConnection(BrokerEndpoint endpoint, IChannelDialer dia
 
         if (dialled.Login is { } login)
         {
-            _ = new PeerLogin(link, login, time).KeepAsync();
+            time.StartWork("peer login", OnFailure.Continue, new PeerLogin(link, login, time).KeepAsync, CancellationToken.None);
         }
 
         return new(link, versions, PeerFailure.None, null);

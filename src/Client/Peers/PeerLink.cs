@@ -1,3 +1,4 @@
+using Compat.Platform.Background;
 using Compat.Platform.Network;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -230,12 +231,11 @@ internal sealed class PeerLink(IByteChannel channel, string clientId, TimeProvid
 
     private void Throttle(int milliseconds)
     {
-        if (milliseconds <= 0 || OnThrottled is null)
+        if (milliseconds > 0 && OnThrottled is not null)
         {
-            return;
+            TimeSpan pause = TimeSpan.FromMilliseconds(Math.Min(milliseconds, MaxThrottleMs));
+            time.StartWork("peer throttling", OnFailure.Continue, () => HoldAsync(pause));
         }
-
-        _ = HoldAsync(TimeSpan.FromMilliseconds(Math.Min(milliseconds, MaxThrottleMs)));
     }
 
     private async Task HoldAsync(TimeSpan pause)

@@ -1,3 +1,5 @@
+using Compat.Platform.Background;
+
 namespace Compat.Coordination.Runtime;
 
 /// <summary>
@@ -55,7 +57,7 @@ internal sealed class PostCommitQueue(Action<PostCommitWork> finish, Action<Post
         _stopping.Cancel();
     }
 
-    private void Start(PostCommitWork work) => _ = Task.Run(() => RunAsync(work, _stopping.Token));
+    private void Start(PostCommitWork work) => time.StartWork("post-commit work", OnFailure.StopNode, () => Task.Run(() => RunAsync(work, _stopping.Token)));
 
     private async Task RunAsync(PostCommitWork work, CancellationToken stopped)
     {

@@ -1,4 +1,5 @@
 using Compat.Platform;
+using Compat.Platform.Background;
 using Compat.Replication.Metadata;
 using Microsoft.Extensions.Logging;
 
@@ -75,8 +76,10 @@ public sealed partial class RepairSchedule(string topic, Func<Task<bool>> repair
     private void SetTimer()
     {
         _timer?.Dispose();
-        _timer = _isDisposed ? null : time.CreateTimer(_ => Task.Run(RunAsync), null, Delays.After(_passes), Timeout.InfiniteTimeSpan);
+        _timer = _isDisposed ? null : time.CreateTimer(_ => StartPass(), null, Delays.After(_passes), Timeout.InfiniteTimeSpan);
     }
+
+    private void StartPass() => time.StartWork("repair", OnFailure.StopNode, () => Task.Run(RunAsync));
 
     private async Task RunAsync()
     {

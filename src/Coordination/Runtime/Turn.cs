@@ -91,7 +91,7 @@ internal sealed class Turn(ICoordinatorShard shard, Random random, Leadership le
     {
         if (!TryAppend(record))
         {
-            throw new InvalidOperationException($"A {record.GetType().Name} is larger than the log's {MaxRecordBytes} bytes.");
+            throw new InvalidDataException($"A {record.GetType().Name} is larger than the log's {MaxRecordBytes} bytes.");
         }
     }
 

@@ -2,6 +2,7 @@ using Compat.Brokers.Configuration;
 using Compat.Brokers.Hosting;
 using Compat.Images.ZooKeeper.Protocol;
 using Compat.Log;
+using Compat.Platform.Background;
 using Compat.Platform.Network;
 using Compat.Replication.Metadata;
 using Compat.Wire;
@@ -62,7 +63,7 @@ public sealed partial class ZooKeeperDiscovery : IClusterDiscovery
     public void OnOpened(string clusterId, Func<MetadataImage> image)
     {
         _state = _state with { ClusterId = clusterId };
-        _announcing = Task.Run(() => AnnounceAsync(image));
+        _announcing = _options.Time.RunWorkAsync("ZooKeeper announcement", OnFailure.Retry, () => Task.Run(() => AnnounceAsync(image)), _stopping.Token);
     }
 
     /// <summary>Only controllers have routes, and records do not come from them.</summary>

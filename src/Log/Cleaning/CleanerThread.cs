@@ -1,3 +1,5 @@
+using Compat.Platform.Background;
+
 namespace Compat.Log.Cleaning;
 
 /// <summary>A thread that cleans one log after another, and backs off when none needs cleaning.</summary>
@@ -22,7 +24,7 @@ internal sealed class CleanerThread : IDisposable
     /// <summary>The statistics of its last run.</summary>
     public CleanerStats Stats => _cleaner.Stats;
 
-    /// <summary>Whether an exception ended the thread.</summary>
+    /// <summary>Whether its last attempt ended with an unexpected exception.</summary>
     public bool IsDead { get; private set; }
 
     public void Start() => _thread.Start();
@@ -43,11 +45,19 @@ internal sealed class CleanerThread : IDisposable
     {
         try
         {
-            return _cleanNext(_cleaner);
+            bool hasCleaned = _cleanNext(_cleaner);
+            IsDead = false;
+            return hasCleaned;
         }
         catch (OutOfMemoryException)
         {
             // Even selecting a log or logging needs memory. The thread tries again after its backoff.
+            return false;
+        }
+        catch (Exception exception) when (exception is not OperationCanceledException)
+        {
+            IsDead = true;
+            _context.Time.ReportFailure("log cleaner", OnFailure.Retry, exception);
             return false;
         }
     }
@@ -67,11 +77,6 @@ internal sealed class CleanerThread : IDisposable
         catch (OperationCanceledException)
         {
             // Cancellation ends a backoff or a run. A cancelled run has deleted its temporary files.
-        }
-        catch (Exception exception)
-        {
-            IsDead = true;
-            LogMessages.CleanerThreadDied(_context.Logger, exception);
         }
     }
 }

@@ -1,3 +1,6 @@
+using Compat.Platform.Background;
+using Compat.Platform.Processes;
+
 namespace Compat.Log.Flushing;
 
 /// <summary>
@@ -20,6 +23,9 @@ public sealed class FlushThreads : IFlushScheduler
     private readonly Dictionary<string, DirectoryQueue> _queues = new(StringComparer.Ordinal);
     private readonly Dictionary<string, DirectoryQueue> _backgroundQueues = new(StringComparer.Ordinal);
     private bool _isDisposed;
+
+    /// <summary>The clock of the node that stops if a flush throws.</summary>
+    public TimeProvider Time { get; init; } = HostMachine.Time;
 
     /// <summary>The time without work after which a thread ends.</summary>
     internal TimeSpan IdleTime { get; init; } = TimeSpan.FromSeconds(30);
@@ -66,7 +72,7 @@ public sealed class FlushThreads : IFlushScheduler
 
             if (!queues.TryGetValue(directory, out DirectoryQueue? queue))
             {
-                queue = new DirectoryQueue(directory, maxThreads, IdleTime);
+                queue = new DirectoryQueue(directory, maxThreads, IdleTime, Time);
                 queues[directory] = queue;
             }
 
@@ -74,7 +80,7 @@ public sealed class FlushThreads : IFlushScheduler
         }
     }
 
-    private sealed class DirectoryQueue(string directory, int maxThreads, TimeSpan idleTime)
+    private sealed class DirectoryQueue(string directory, int maxThreads, TimeSpan idleTime, TimeProvider time)
     {
         private readonly object _monitor = new();
         private readonly Queue<Action> _waiting = new();
@@ -133,7 +139,7 @@ public sealed class FlushThreads : IFlushScheduler
         {
             while (Take() is { } flush)
             {
-                flush();
+                time.RunOrStopNode("flush", flush);
             }
         }
 

@@ -55,7 +55,7 @@ public sealed partial class BrokerLifecycle(
     public event Action? Withdrawn;
 
     /// <summary>The ids of the log directories that take no new replicas (KIP-1066).</summary>
-    public Func<IEnumerable<Uuid>> CordonedDirectories { get; init; } = () => [];
+    public Func<IEnumerable<Uuid>> CordonedDirectories { get; set; } = () => [];
 
     /// <summary>Whether this node cannot follow the metadata because its disk is full. The broker then asks to be fenced.</summary>
     public Func<bool> IsSuspended { get; init; } = () => false;
@@ -92,7 +92,7 @@ public sealed partial class BrokerLifecycle(
     /// <exception cref="BrokerRegistrationException">The controller rejected this broker permanently, or did not unfence it in time.</exception>
     public async Task StartAsync(Func<bool>? isBusy = null, CancellationToken cancellation = default)
     {
-        _loop.Start(stopping => _isRegistered ? HeartbeatAsync(stopping) : RegisterAsync(stopping));
+        _loop.Start("broker heartbeat", stopping => _isRegistered ? HeartbeatAsync(stopping) : RegisterAsync(stopping));
         while (true)
         {
             bool hadImage = HasImage;

@@ -37,7 +37,7 @@ public sealed partial class ControllerRegistrar(
     private bool _mustPause;
 
     /// <summary>Starts the registration loop.</summary>
-    public void Start() => _loop.Start(StepAsync);
+    public void Start() => _loop.Start("controller registration", StepAsync);
 
     /// <inheritdoc/>
     public void OnMetadataUpdate(MetadataDelta delta, MetadataImage image)

@@ -1,21 +1,30 @@
+using Compat.Platform.Background;
+
 namespace Compat.Replication.Brokers;
 
 /// <summary>Sends one request at a time, with a pause after each that can be ended early.</summary>
 internal sealed class RequestLoop : IAsyncDisposable
 {
     private readonly Lock _gate = new();
+    private readonly TimeProvider _time;
     private readonly ITimer _timer;
     private readonly CancellationTokenSource _stopping = new();
     private TaskCompletionSource _signal = NewSignal();
     private Task _running = Task.CompletedTask;
     private bool _isDisposed;
 
-    public RequestLoop(TimeProvider time) => _timer = time.CreateTimer(_ => Wake(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+    public RequestLoop(TimeProvider time)
+    {
+        _time = time;
+        _timer = time.CreateTimer(_ => Wake(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+    }
 
     public bool IsStopped => _stopping.IsCancellationRequested;
 
+    /// <param name="name">Names the loop in the log.</param>
     /// <param name="send">Sends a request and returns the pause before the next one.</param>
-    public void Start(Func<CancellationToken, Task<TimeSpan>> send) => _running = RunAsync(send);
+    public void Start(string name, Func<CancellationToken, Task<TimeSpan>> send) =>
+        _running = _time.RunWorkAsync(name, OnFailure.Retry, () => RunAsync(send), _stopping.Token);
 
     /// <summary>Ends the current pause, or the next one if there is none.</summary>
     public void Wake()
@@ -46,20 +55,13 @@ internal sealed class RequestLoop : IAsyncDisposable
 
     private async Task RunAsync(Func<CancellationToken, Task<TimeSpan>> send)
     {
-        try
+        while (!IsStopped)
         {
-            while (!IsStopped)
+            TimeSpan pause = await send(_stopping.Token).ConfigureAwait(false);
+            if (pause > TimeSpan.Zero || pause == Timeout.InfiniteTimeSpan)
             {
-                TimeSpan pause = await send(_stopping.Token).ConfigureAwait(false);
-                if (pause > TimeSpan.Zero || pause == Timeout.InfiniteTimeSpan)
-                {
-                    await PauseAsync(pause).ConfigureAwait(false);
-                }
+                await PauseAsync(pause).ConfigureAwait(false);
             }
-        }
-        catch (OperationCanceledException)
-        {
-            // The loop was stopped during a request.
         }
     }
 

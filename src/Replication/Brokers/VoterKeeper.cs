@@ -29,7 +29,7 @@ public sealed partial class VoterKeeper(KRaftQuorum quorum, MetadataLoader loade
     private static TimeSpan MaxWait => TimeSpan.FromSeconds(10);
 
     /// <summary>Starts the loop that adjusts the voters.</summary>
-    public void Start() => _loop.Start(async stopping => loader.Image.Cluster.Controllers.Count < Voters ? Timeout.InfiniteTimeSpan
+    public void Start() => _loop.Start("voter selection", async stopping => loader.Image.Cluster.Controllers.Count < Voters ? Timeout.InfiniteTimeSpan
         : await TryChangeAsync().WaitAsync(stopping).ConfigureAwait(false) ? ShortPause
         : LongPause);
 

@@ -1,6 +1,7 @@
 using Compat.Client.Admin;
 using Compat.Client.Peers;
 using Compat.Platform;
+using Compat.Platform.Background;
 using Compat.Wire;
 using Compat.Wire.Messages;
 using Microsoft.Extensions.Logging;
@@ -63,7 +64,7 @@ internal sealed partial class LeaderFetcher : IPeerObserver, IAsyncDisposable
         _silence = new SilenceLimit(environment.Options);
         Partitions = new FollowedPartitions(environment.Options, pace, environment.Logger) { OnDiskWorkDone = WakeUp };
         _leader = new PeerChannel(environment.Peers, () => environment.EndpointOf(leaderId), "its address is not known", this);
-        _running = Task.Run(RunAsync);
+        _running = Task.Run(() => environment.Time.RunWorkAsync("replica fetcher", OnFailure.Retry, RunAsync, _stopping.Token));
     }
 
     /// <summary>The kind of partitions that it fetches.</summary>
@@ -93,7 +94,7 @@ internal sealed partial class LeaderFetcher : IPeerObserver, IAsyncDisposable
         }
         if (Interlocked.Exchange(ref _asked, null) is { } asked)
         {
-            _ = InterruptHeldFetchAsync(asked);
+            InterruptHeldFetch(asked);
         }
     }
 
@@ -119,30 +120,14 @@ internal sealed partial class LeaderFetcher : IPeerObserver, IAsyncDisposable
         {
             while (true)
             {
-                await TryFetchOnceAsync(_stopping.Token).ConfigureAwait(false);
+                await FetchOnceAsync(_stopping.Token).ConfigureAwait(false);
             }
         }
-        catch (OperationCanceledException)
+        catch (Exception) when (!_stopping.IsCancellationRequested)
         {
-            // Stopped.
-        }
-    }
-
-    private async Task TryFetchOnceAsync(CancellationToken cancellation)
-    {
-        try
-        {
-            await FetchOnceAsync(cancellation).ConfigureAwait(false);
-        }
-        catch (Exception e) when (e is not OperationCanceledException)
-        {
-            // Without this loop no partition of the leader is replicated, so it continues after any exception.
-            if (_failure.ShouldLog(e.Message))
-            {
-                LogFailed(_leaderId, e);
-            }
+            // The retry needs a new fetch session, because a response may be partly applied.
             Partitions.OnFailure();
-            await PauseAsync(cancellation, Options.PauseMs(_failures++)).ConfigureAwait(false);
+            throw;
         }
     }
 
@@ -209,7 +194,7 @@ internal sealed partial class LeaderFetcher : IPeerObserver, IAsyncDisposable
         Interlocked.Exchange(ref _asked, asked);
         if (_wakeUp.CurrentCount > 0 && asked is not null)
         {
-            _ = InterruptHeldFetchAsync(asked);
+            InterruptHeldFetch(asked);
         }
         try
         {
@@ -225,12 +210,12 @@ internal sealed partial class LeaderFetcher : IPeerObserver, IAsyncDisposable
     /// Makes the leader respond to the fetch that it holds. A Compat leader does so when the follower sends another request.
     /// Other leaders wait for the fetch's timeout, and the request has no further effect.
     /// </summary>
-    private async Task InterruptHeldFetchAsync(IPeerConnection connection)
+    private void InterruptHeldFetch(IPeerConnection connection) => _environment.Time.StartWork("fetch interruption", OnFailure.Continue, async () =>
     {
         using PeerResult<ApiVersionsResponse> answer = await connection.SendAsync(PeerRequest.Of(
             new ApiVersionsRequest { ClientSoftwareName = "compat", ClientSoftwareVersion = "1" },
             SocketTimeout)).ConfigureAwait(false);
-    }
+    });
 
     private PeerRequest<FetchResponse> Describe(FetchRequest request)
     {
@@ -348,7 +333,4 @@ internal sealed partial class LeaderFetcher : IPeerObserver, IAsyncDisposable
 
     [LoggerMessage(Level = LogLevel.Information, Message = "Fetching from broker {Leader} works again")]
     private partial void LogReachable(int leader);
-
-    [LoggerMessage(Level = LogLevel.Error, Message = "Fetching from broker {Leader} failed; retrying")]
-    private partial void LogFailed(int leader, Exception exception);
 }

@@ -1,6 +1,7 @@
 using Compat.Client.Peers;
 using Compat.Log;
 using Compat.Platform;
+using Compat.Platform.Background;
 using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
 using Compat.Wire;
@@ -153,7 +154,7 @@ public sealed class DirectoryAssignments(
             _isReporting = true;
             stopping = _stopping.Token;
         }
-        _ = ReportAsync(stopping);
+        time.StartWork("directory assignment", OnFailure.Retry, () => ReportAsync(stopping), stopping);
     }
 
     private async Task ReportAsync(CancellationToken cancellation)
@@ -181,7 +182,7 @@ public sealed class DirectoryAssignments(
                 await Task.Delay(pause, time, cancellation).ConfigureAwait(false);
             }
         }
-        catch (OperationCanceledException)
+        catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
         {
             // The broker is stopping. The next start compares all replicas again.
         }

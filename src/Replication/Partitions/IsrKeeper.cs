@@ -1,5 +1,6 @@
 using Compat.Client.Peers;
 using Compat.Platform;
+using Compat.Platform.Background;
 using Compat.Replication.Controller;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -29,7 +30,6 @@ public sealed partial class IsrKeeper(
     private readonly Lock _lock = new();
     private readonly Dictionary<Partition, IsrProposal> _waiting = [];
     private readonly CancellationTokenSource _stopping = new();
-    private readonly RepeatedFailure _exceptions = new(time);
     private readonly RepeatedFailure _refusals = new(time);
     private ITimer? _timer;
     private Task _sending = Task.CompletedTask;
@@ -50,7 +50,7 @@ public sealed partial class IsrKeeper(
             _waiting[proposal.Partition] = proposal;
             if (_sending.IsCompleted && !_stopping.IsCancellationRequested)
             {
-                _sending = Task.Run(SendAllAsync);
+                _sending = Task.Run(() => time.RunWorkAsync("ISR changes", OnFailure.Retry, SendAllAsync, _stopping.Token));
             }
         }
     }
@@ -109,19 +109,12 @@ public sealed partial class IsrKeeper(
 
     private async Task SendAllAsync()
     {
-        try
+        while (Take() is { Length: > 0 } proposals)
         {
-            while (Take() is { Length: > 0 } proposals)
+            if (await TrySendAsync(proposals).ConfigureAwait(false))
             {
-                if (await TrySendAsync(proposals).ConfigureAwait(false))
-                {
-                    await Task.Delay(RetryPause, time, _stopping.Token).ConfigureAwait(false);
-                }
+                await Task.Delay(RetryPause, time, _stopping.Token).ConfigureAwait(false);
             }
-        }
-        catch (OperationCanceledException) when (_stopping.IsCancellationRequested)
-        {
-            // The broker is stopping, so the remaining proposals are dropped.
         }
     }
 
@@ -135,15 +128,11 @@ public sealed partial class IsrKeeper(
             using PeerResult<AlterPartitionResponse> answer = await controller().SendAsync(request, _stopping.Token).ConfigureAwait(false);
             return Conclude(proposals, answer.IsAnswered ? answer.Response : null);
         }
-        catch (Exception e) when (e is not OperationCanceledException || !_stopping.IsCancellationRequested)
+        catch
         {
             // A leader makes no further proposal until this one is answered, so it must be retried after any exception.
-            if (_exceptions.ShouldLog(e.Message))
-            {
-                LogFailed(e);
-            }
             Array.ForEach(proposals, SendAgain);
-            return true;
+            throw;
         }
     }
 
@@ -206,9 +195,6 @@ public sealed partial class IsrKeeper(
     }
 
     private static string Format(IsrProposal proposal) => string.Join(',', proposal.NewIsr.Select(member => member.BrokerId));
-
-    [LoggerMessage(Level = LogLevel.Error, Message = "Asking the controller to change in-sync replicas failed; retrying")]
-    private partial void LogFailed(Exception exception);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "In-sync replicas of {Partition} are {Isr} since partition epoch {PartitionEpoch}")]
     private partial void LogChanged(TopicPartition partition, string isr, int partitionEpoch);

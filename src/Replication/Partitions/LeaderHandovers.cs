@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using Compat.Client.Peers;
-using Compat.Platform;
+using Compat.Platform.Background;
 using Compat.Replication.Controller;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -33,7 +33,6 @@ public sealed partial class LeaderHandovers(
     private readonly Dictionary<(Uuid TopicId, int Partition), Handover> _waiting = [];
     private readonly Dictionary<(Uuid TopicId, int Partition), (long LogEndOffset, long Timestamp)> _decided = [];
     private readonly Lock _lock = new();
-    private readonly RepeatedFailure _exceptions = new(time);
     private bool _isSending;
 
     /// <summary>
@@ -59,7 +58,7 @@ public sealed partial class LeaderHandovers(
             if (!_isSending)
             {
                 _isSending = true;
-                _ = Task.Run(SendAllAsync);
+                time.StartWork("leader handover", OnFailure.Retry, () => Task.Run(SendAllAsync));
             }
         }
     }
@@ -78,17 +77,7 @@ public sealed partial class LeaderHandovers(
     {
         while (Take() is { Count: > 0 } handovers)
         {
-            try
-            {
-                await SendAsync(handovers).ConfigureAwait(false);
-            }
-            catch (Exception e)
-            {
-                if (_exceptions.ShouldLog(e.Message))
-                {
-                    LogFailed(logger, e);
-                }
-            }
+            await SendAsync(handovers).ConfigureAwait(false);
             await Task.Delay(RequestInterval, time).ConfigureAwait(false);
         }
     }
@@ -156,7 +145,4 @@ public sealed partial class LeaderHandovers(
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "An in-sync follower now leads {Partition}, because this broker has no disk space for it")]
     private static partial void LogHandedOver(ILogger logger, TopicPartition partition);
-
-    [LoggerMessage(Level = LogLevel.Error, Message = "Asking the controller for new leaders of partitions without disk space failed")]
-    private static partial void LogFailed(ILogger logger, Exception exception);
 }

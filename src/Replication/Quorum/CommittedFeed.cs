@@ -31,7 +31,7 @@ internal sealed class CommittedFeed
     {
         _log = log;
         _time = time;
-        _worker = new SerialWorker(Deliver);
+        _worker = new SerialWorker("metadata delivery", time, Deliver);
     }
 
     /// <summary>Called with an exception that the listener has thrown.</summary>

@@ -56,9 +56,9 @@ public sealed partial class KRaftQuorum : IMetadataQuorum
         _core = new QuorumCore(options, _log.Index(), formatting.Voters(), random);
         _highWatermark = _core.HighWatermark;
         _feed = new CommittedFeed(_log, context.Time) { Failed = Stop };
-        _sender = new QuorumSender(options, peers, OnAnswer, OnFailure, context.Logger);
+        _sender = new QuorumSender(options, peers, OnAnswer, OnFailure, context.Time, context.Logger);
         _wire = new QuorumWire(options.ClusterId);
-        _flusher = new SerialWorker(Flush);
+        _flusher = new SerialWorker("metadata flush", context.Time, Flush);
         _timer = context.Time.CreateTimer(static quorum => ((KRaftQuorum)quorum!).OnTimer(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Compat.Client.Peers;
+using Compat.Platform.Background;
 using Compat.Replication.Quorum.Core;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -12,7 +13,7 @@ namespace Compat.Replication.Quorum;
 /// Sends the core's requests. Each node has two connections, so that long-poll fetches do not delay votes. The probe of a future voter uses a temporary connection.
 /// </summary>
 internal sealed partial class QuorumSender(
-    MetadataQuorumOptions options, IPeers? peers, Action<int, long, QuorumReply> onAnswer, Action<int, long, RequestFailure> onFailure, ILogger logger)
+    MetadataQuorumOptions options, IPeers? peers, Action<int, long, QuorumReply> onAnswer, Action<int, long, RequestFailure> onFailure, TimeProvider time, ILogger logger)
     : IAsyncDisposable
 {
     private readonly Lock _gate = new();
@@ -23,7 +24,7 @@ internal sealed partial class QuorumSender(
 
     /// <summary>Sends a request without waiting. The response is reported on another thread.</summary>
     public void Send(SendRequest send) => ThreadPool.UnsafeQueueUserWorkItem(
-        static work => _ = work.Sender.SendAsync(work.Send), (Sender: this, Send: send), preferLocal: true);
+        static work => work.Sender.Start(work.Send), (Sender: this, Send: send), preferLocal: true);
 
     public async ValueTask DisposeAsync()
     {
@@ -38,6 +39,9 @@ internal sealed partial class QuorumSender(
             await connection.DisposeAsync().ConfigureAwait(false);
         }
     }
+
+    // The core ignores a repeated request's response once it no longer awaits that correlation id.
+    private void Start(SendRequest send) => time.StartWork("quorum request", OnFailure.Retry, () => SendAsync(send), _stopping.Token);
 
     private async Task SendAsync(SendRequest send)
     {

@@ -1,8 +1,12 @@
+using Compat.Platform.Background;
+
 namespace Compat.Replication.Quorum;
 
 /// <summary>Runs one work item on the thread pool, never concurrently, and at least once after each signal. Several signals during a run cause one further run.</summary>
-/// <param name="body">The work. It must not throw.</param>
-internal sealed class SerialWorker(Action body) : IThreadPoolWorkItem
+/// <param name="name">Names the work in the log.</param>
+/// <param name="time">The node's clock.</param>
+/// <param name="body">The work. An exception stops the node.</param>
+internal sealed class SerialWorker(string name, TimeProvider time, Action body) : IThreadPoolWorkItem
 {
     private int _signals;
     private TaskCompletionSource? _idle;
@@ -30,7 +34,7 @@ internal sealed class SerialWorker(Action body) : IThreadPoolWorkItem
         do
         {
             seen = Volatile.Read(ref _signals);
-            body();
+            time.RunOrStopNode(name, body);
         }
         while (Interlocked.Add(ref _signals, -seen) != 0);
         _idle?.TrySetResult();

@@ -31,7 +31,7 @@ public sealed partial class SnapshotGenerator : IMetadataPublisher
         _options = options;
         _time = time;
         _logger = logger;
-        _worker = new SerialWorker(Emit);
+        _worker = new SerialWorker("metadata snapshot", time, Emit);
         _lastSnapshotAt = time.GetTimestamp();
     }
 

@@ -1,3 +1,4 @@
+using Compat.Platform.Background;
 using Compat.Security.Configuration;
 using Microsoft.Extensions.Logging;
 
@@ -35,7 +36,7 @@ internal sealed partial class FetchedKeys(KeysConfig config, ProviderClient http
     {
         if (Interlocked.Exchange(ref _isBegun, 1) == 0)
         {
-            _ = Task.Run(RunAsync);
+            time.StartWork("OAuth key refresh", OnFailure.Retry, () => Task.Run(RunAsync), _stop.Token);
         }
     }
 

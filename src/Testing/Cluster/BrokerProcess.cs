@@ -2,6 +2,7 @@ using Compat.Brokers.Configuration;
 using Compat.Brokers.Hosting;
 using Compat.Brokers.Http;
 using Compat.Brokers.Requests;
+using Compat.Platform.Background;
 using Compat.Platform.Network;
 using Compat.Platform.Processes;
 using Compat.Testing.Traffic;
@@ -24,7 +25,7 @@ internal sealed class BrokerProcess
     {
         _network = new ProcessNetwork(kafka.Network, machine, _gate, new SocketOptions(-1, -1, config.Network.ListenBacklog));
         _disk = new ProcessDisk(machine.Device, machine.Disk);
-        _loggers = new ProcessLoggers(kafka.Loggers);
+        _loggers = new ProcessLoggers(kafka.Loggers, config.Node.NodeId);
         var time = new ProcessClock(kafka.Clock, _gate);
         KafkaBroker owner = kafka.Broker(config.Node.NodeId);
         Broker = new Broker(new BrokerOptions
@@ -85,7 +86,8 @@ internal sealed class BrokerProcess
     }
 
     /// <summary>Gives a client's connection to the schema registry. Like a Kafka connection, it is paused, cut off and ended with the process.</summary>
-    public void ServeRegistry(IByteChannel channel) => _ = Task.Run(() => _registry.Value.RunAsync(_network.Track(channel, peer: null, isOfClient: true)));
+    public void ServeRegistry(IByteChannel channel) => Broker.Options.Time.StartWork(
+        "registry connection", OnFailure.Continue, () => Task.Run(() => _registry.Value.RunAsync(_network.Track(channel, peer: null, isOfClient: true))));
 
     public void Pause() => _gate.Hold();
 

@@ -10,7 +10,6 @@ using Compat.Server.Startup;
 using Compat.Web;
 using Compat.Wire;
 using Compat.Wire.Messages;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Compat.Brokers.Tests.Monitoring;
 
@@ -51,7 +50,7 @@ internal sealed class MonitoredBroker : IAsyncDisposable
             Storage = storage,
             Time = SteadyClock.Shared,
             CreateRandom = () => new Random(1),
-            Loggers = NullLoggerFactory.Instance,
+            Loggers = new ListLogger(),
             CreateRequestMeter = () => new PrometheusMeter(),
             CreateHttpServer = MetricsSite.Create,
         });

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Compat.Cluster.Tests.Brokers;
 using Compat.Cluster.Tests.Chaos.Links;
+using Compat.Platform.Background;
 
 namespace Compat.Cluster.Tests.Chaos;
 
@@ -135,7 +136,11 @@ internal sealed class ChaosCluster : IAsyncDisposable
         return line =>
         {
             shared.WriteLine(line);
-            if (line.Contains(" ERROR ", StringComparison.Ordinal) || line.Contains(" FATAL ", StringComparison.Ordinal))
+            if (line.Contains(InternalErrors.Marker, StringComparison.Ordinal))
+            {
+                findings.Add($"{node} has logged an unexpected exception in {path}: {line}");
+            }
+            else if (line.Contains(" ERROR ", StringComparison.Ordinal) || line.Contains(" FATAL ", StringComparison.Ordinal))
             {
                 findings.Count($"{node}: an error in its log");
             }

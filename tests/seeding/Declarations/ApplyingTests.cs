@@ -6,7 +6,6 @@ using Compat.Security.Sasl;
 using Compat.Seeding.Declarations;
 using Compat.Seeding.Sources;
 using Compat.Wire.Messages;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Compat.Seeding.Tests.Declarations;
 
@@ -18,7 +17,7 @@ public sealed class ApplyingTests : IAsyncLifetime
         Storage = new MemoryStorage(TimeProvider.System),
         Time = TimeProvider.System,
         CreateRandom = HostMachine.CreateRandom,
-        Loggers = NullLoggerFactory.Instance,
+        Loggers = new ListLogger(),
     });
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;

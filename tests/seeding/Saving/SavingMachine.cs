@@ -68,7 +68,7 @@ internal sealed class SavingMachine(string root, int count = 1) : IRunningBroker
             Storage = Disk,
             Time = SteadyClock.Shared,
             CreateRandom = HostMachine.CreateRandom,
-            Loggers = NullLoggerFactory.Instance,
+            Loggers = new ListLogger(),
             Gate = gate,
         }))];
         try

@@ -46,7 +46,7 @@ internal sealed class GatedCluster(Broker[] brokers) : IAsyncDisposable
             Storage = storage,
             Time = SteadyClock.Shared,
             CreateRandom = HostMachine.CreateRandom,
-            Loggers = NullLoggerFactory.Instance,
+            Loggers = new ListLogger(),
             Gate = gate,
             ReservedPorts = reserved,
         }))];

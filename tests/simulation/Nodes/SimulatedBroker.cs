@@ -1,8 +1,10 @@
 using System.Net;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Sources;
+using Compat.Brokers.Faults;
 using Compat.Brokers.Hosting;
 using Compat.Log.Tests.Faults;
+using Compat.Platform.Background;
 using Compat.Platform.Files;
 using Compat.Platform.Processes;
 using Compat.Simulation.Network;
@@ -19,6 +21,8 @@ internal sealed class SimulatedBroker
 {
     /// <summary>The log directory beside the one that has the metadata.</summary>
     public const string SecondDisk = "/more";
+
+    private const string DeviceError = "Input/output error";
 
     private readonly Timeline _timeline;
     private readonly SimulatedNetwork _network;
@@ -77,6 +81,9 @@ internal sealed class SimulatedBroker
 
     public Repairs Repairs { get; init; } = Repairs.All;
 
+    /// <summary>The exception of a mutant; null for none.</summary>
+    public PlantedException? Planted { get; init; }
+
     /// <summary>The settings that a node has in every scenario.</summary>
     public static string[] ClusterSettings(int id, int brokers) =>
     [
@@ -118,10 +125,12 @@ internal sealed class SimulatedBroker
             Repairs = Repairs,
             CreateRegistry = RegistrySite.Create,
             CreateRandom = () => new Random(seed++),
-            Loggers = new StoryLoggers(_story, $"node {Id}"),
+            Loggers = new StoryLoggers(_story, $"node {Id}", exception => clock.IsStopped || IsExplained(exception)),
+            Faults = Planted is null ? null : new FaultList(),
+            Intercept = faults => Planted ?? faults,
             OpenNetwork = _ => network,
             FindMachineName = Address.ToString,
-            StartFlushes = () => new SimulatedFlushes(_timeline, clock, _random, () => Slowness),
+            StartFlushes = _ => new SimulatedFlushes(_timeline, clock, _random, () => Slowness),
         });
         _timeline.After(TimeSpan.Zero, clock, () => _ = StartAsync(broker, clock));
     }
@@ -194,7 +203,7 @@ internal sealed class SimulatedBroker
     {
         HasBrokenDisk = true;
         _storage.TornBytes = _random.Next(100);
-        _storage.Fault = (_, path) => CanRead(path) ? null : new IOException("Input/output error");
+        _storage.Fault = (_, path) => CanRead(path) ? null : new IOException(DeviceError);
     }
 
     /// <summary>Whether the disk of a path works.</summary>
@@ -218,6 +227,11 @@ internal sealed class SimulatedBroker
         }
         catch (Exception e) when (!clock.IsStopped)
         {
+            if (InternalErrors.Includes(e))
+            {
+                _story.TellUnexpected($"node {Id}", "the start failed", e);
+            }
+
             Exit($"could not start: {e.Message}");
             return;
         }
@@ -228,6 +242,7 @@ internal sealed class SimulatedBroker
         }
 
         Ready = broker;
+        Planted?.OnReady(broker);
         _story.Tell($"node {Id}", "is ready");
         Exception fatal = await broker.Fatal;
         if (!clock.IsStopped)
@@ -259,6 +274,14 @@ internal sealed class SimulatedBroker
         Kill();
         OnExit(this, reason);
     }
+
+    /// <summary>Whether a full or broken disk has caused the exception. A broken disk also closes logs that are still in use.</summary>
+    private bool IsExplained(Exception exception) => exception switch
+    {
+        StorageFullException or IOException { Message: DeviceError } => true,
+        IOException or ObjectDisposedException when HasBrokenDisk => true,
+        _ => exception.InnerException is { } cause && IsExplained(cause),
+    };
 
     private FaultyStorage NewStorage() => new(_disk) { LiesAbout = _liesAbout, Distort = _distort };
 

@@ -1,4 +1,5 @@
 using Compat.Log;
+using Compat.Platform.Background;
 using Compat.Replication.Brokers;
 using Compat.Replication.Following;
 
@@ -21,7 +22,7 @@ internal sealed class DirectoryFailures(NodeContext node, LogManager logs, Broke
             lifecycle.SendNow();
             if (lifecycle.IsAdmitted)
             {
-                _ = StopUnlessReportedAsync(failed);
+                node.Time.StartWork("directory failure timeout", OnFailure.StopNode, () => StopUnlessReportedAsync(failed));
             }
         }
         else

@@ -1,4 +1,5 @@
 using System.Runtime.ExceptionServices;
+using Compat.Platform.Background;
 using Compat.Replication.Brokers;
 
 namespace Compat.Brokers.Hosting.Modules;
@@ -100,7 +101,7 @@ internal sealed class MembershipModule
         Lifecycle.SendNow();
         if (_metadata.Controller.IsActive)
         {
-            _ = _probe.RunAsync(_metadata.Image);
+            _node.Time.StartWork("broker probe", OnFailure.Continue, () => _probe.RunAsync(_metadata.Image));
         }
     }
 }

@@ -10,7 +10,6 @@ namespace Compat.Brokers.Hosting.Modules;
 /// <summary>The state that a node's modules share: its identity, its settings and the network to other nodes.</summary>
 internal sealed class NodeContext
 {
-    private readonly TaskCompletionSource<Exception> _fatal = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly IChannelDialer _dialer;
 
     public NodeContext(
@@ -37,6 +36,8 @@ internal sealed class NodeContext
 
     public TimeProvider Time => Options.Time;
 
+    public NodeSupervisor Supervisor => Options.Supervisor!;
+
     public int NodeId => Config.Node.NodeId;
 
     public string ClusterId { get; }
@@ -58,10 +59,10 @@ internal sealed class NodeContext
     public SecurityModule? Security { get; }
 
     /// <summary>Completes with the cause of a fatal error.</summary>
-    public Task<Exception> Fatal => _fatal.Task;
+    public Task<Exception> Fatal => Supervisor.Fatal;
 
     /// <summary>Reports a fatal error.</summary>
-    public void Fail(Exception reason) => _fatal.TrySetResult(reason);
+    public void Fail(Exception reason) => Supervisor.Fail(reason);
 
     /// <summary>The network to other nodes, with its requests counted.</summary>
     public PeerNetwork ConnectPeers(PeerTraffic? traffic) => Connect(_dialer, traffic);

@@ -11,7 +11,7 @@ internal sealed class StorageModule
         BrokerOptions options = node.Options;
         Context = new LogContext(options.Storage, options.Time, options.CreateRandom(), node.Logger<PartitionLog>())
         {
-            Flushes = options.StartFlushes(),
+            Flushes = options.StartFlushes(options.Time),
             // Clients may use half of the file descriptors. The last eighth is for the runtime, other brokers and briefly opened files.
             MaxOpenSegments = options.MaxOpenFiles / 8 * 3,
         };

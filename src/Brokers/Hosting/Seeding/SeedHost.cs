@@ -7,6 +7,7 @@ using Compat.Client.Peers;
 using Compat.Coordination.Transactions;
 using Compat.Log;
 using Compat.Platform;
+using Compat.Platform.Background;
 using Compat.Platform.Files;
 using Compat.Platform.Network;
 using Compat.Platform.Processes;
@@ -82,7 +83,8 @@ public sealed class SeedHost(Broker broker)
             Principal = Options.Gate?.Principal ?? Principal.Anonymous,
             IsFromConsole = true,
         };
-        _ = new Connection(server, info, broker.Config.Connections.MaxRequestBytes, broker.Dispatcher, Options.Time, Options.Loggers.CreateLogger<SeedHost>()).RunAsync();
+        var connection = new Connection(server, info, broker.Config.Connections.MaxRequestBytes, broker.Dispatcher, Options.Time, Options.Loggers.CreateLogger<SeedHost>());
+        Options.Time.StartWork("seed connection", OnFailure.Continue, connection.RunAsync);
         return client;
     }
 

@@ -6,6 +6,7 @@ using Compat.Brokers.Requests;
 using Compat.Brokers.Transport;
 using Compat.Client.Cluster;
 using Compat.Client.Peers;
+using Compat.Platform.Background;
 using Compat.Platform.Network;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -41,7 +42,7 @@ public sealed partial class ConsoleHost
 
             if (session.Clients.Count >= MaxClients && session.Clients.Remove(session.Clients.Keys.First(), out KafkaClient? evicted))
             {
-                _ = evicted.DisposeAsync().AsTask();
+                Time.StartWork("console client eviction", OnFailure.Continue, () => evicted.DisposeAsync().AsTask());
             }
 
             var network = new UserNetwork(this, principal, address, session.Ended.Token);
@@ -98,10 +99,11 @@ public sealed partial class ConsoleHost
         IRequestDispatcher dispatcher = relay is null
             ? _dispatcher!
             : new RequestDispatcher(ApiHandlerList.CreateRelay(_parts, relay), Time, _parts.DeferredWork);
-        _ = RunAsync(new Connection(server, info, Config.Connections.MaxRequestBytes, dispatcher, Time, Options.Loggers.CreateLogger<ConsoleHost>()));
+        var connection = new Connection(server, info, Config.Connections.MaxRequestBytes, dispatcher, Time, Options.Loggers.CreateLogger<ConsoleHost>());
+        Time.StartWork("console connection", OnFailure.Continue, RunAsync);
         return client;
 
-        async Task RunAsync(Connection connection)
+        async Task RunAsync()
         {
             using CancellationTokenRegistration ending = end.Register(connection.Abort);
             await connection.RunAsync();
@@ -192,7 +194,7 @@ public sealed partial class ConsoleHost
             }
 
             (MemoryChannel client, MemoryChannel server) = MemoryChannel.CreatePair(new IPEndPoint(address, 0), new IPEndPoint(IPAddress.Loopback, 0));
-            _ = console.TunnelAsync(server, port, principal, address, end);
+            console.Time.StartWork("console tunnel", OnFailure.Continue, () => console.TunnelAsync(server, port, principal, address, end));
             return new DialResult(client, null);
         }
     }

@@ -5,6 +5,7 @@ using Compat.Brokers.Peers;
 using Compat.Brokers.Security;
 using Compat.Brokers.Transport;
 using Compat.Client.Cluster;
+using Compat.Platform.Background;
 using Compat.Platform.Network;
 using Microsoft.Extensions.Logging;
 
@@ -147,7 +148,7 @@ public sealed partial class ConsoleHost
         {
             if (--_users == 0 && !_isStopped)
             {
-                _idle = Time.CreateTimer(state => _ = ReleaseAsync(), null, TimeSpan.FromSeconds(IdleSeconds), Timeout.InfiniteTimeSpan);
+                _idle = Time.CreateTimer(_ => Time.StartWork("console release", OnFailure.Continue, ReleaseAsync), null, TimeSpan.FromSeconds(IdleSeconds), Timeout.InfiniteTimeSpan);
             }
         }
     }

@@ -1,4 +1,5 @@
 using Compat.Platform;
+using Compat.Platform.Background;
 
 namespace Compat.Coordination.Shares.Delivery;
 
@@ -15,7 +16,7 @@ public sealed partial class SharePartition
         DeliveredBatch[] deadLetters = [.. batches.Where(batch => batch.State == DeliveryState.Archiving)];
         if (deadLetters.Length > 0)
         {
-            _ = WriteDeadLettersAsync(deadLetters, acknowledgements ?? []);
+            _environment.Time.StartWork("dead letters", OnFailure.Continue, () => WriteDeadLettersAsync(deadLetters, acknowledgements ?? []));
         }
     }
 

@@ -1,5 +1,6 @@
 using Compat.Log.Timing;
 using Compat.Platform;
+using Compat.Platform.Background;
 using Compat.Wire;
 using Microsoft.Extensions.Logging;
 
@@ -376,7 +377,7 @@ public sealed partial class SharePartition : IDisposable
             _alarmDueMs = long.MaxValue;
         }
 
-        _ = ReleaseAsync((records, limits) => records.ReleaseExpired(limits, NowMs));
+        _environment.Time.StartWork("share lock expiry", OnFailure.Continue, () => ReleaseAsync((records, limits) => records.ReleaseExpired(limits, NowMs)));
         lock (_gate)
         {
             WakeWhenDue();
