@@ -14,7 +14,7 @@ internal sealed class UnexpectedExceptions : IDisposable
 {
     private const int MaxKept = 100;
 
-    private static readonly Lock Gate = new();
+    private static readonly object Gate = new();
     private static readonly List<(ITest? Owner, Func<string> Describe)> Errors = [];
     private static readonly HashSet<string> RunningTests = [];
 

@@ -7,7 +7,9 @@ using Compat.Brokers.Requests;
 using Compat.Brokers.Tests.Monitoring;
 using Compat.Brokers.Tests.Quorum;
 using Compat.Brokers.Tests.Transport;
+using Compat.Log;
 using Compat.Platform.Files;
+using Compat.Wire;
 using Compat.Wire.Messages;
 
 namespace Compat.Brokers.Tests.Hosting;
@@ -65,6 +67,17 @@ public sealed class InternalErrorTests
         broker.Time.Advance(delay);
 
         Assert.False(broker.Parts.Fatal.IsCompleted);
+    }
+
+    [Fact]
+    public async Task A_read_of_a_closed_log_fails_without_a_logged_exception()
+    {
+        MemoryBroker broker = await MemoryBroker.StartAsync();
+        PartitionLog log = broker.Parts.Partitions.All.First().Log;
+        await broker.DisposeAsync();
+
+        Assert.Equal(ErrorCode.KafkaStorageError, log.Read(0, 100, FetchIsolation.LogEnd, minOneBatch: true).ErrorCode);
+        Assert.DoesNotContain(broker.Loggers.Lines, line => line.Text.Contains(nameof(ObjectDisposedException), StringComparison.Ordinal));
     }
 
     [Fact]
