@@ -56,10 +56,16 @@ internal sealed class ActivePartitions(object sessionLock)
     /// <summary>Starts a request, after its changes were applied. An earlier request stops waiting, because it gets no more notifications.</summary>
     public void BeginRequest(long timestamp)
     {
-        _waiting?.End();
-        EndRequest();
+        CancelRequest();
         _isInRequest = true;
         Fetches.Add(timestamp);
+    }
+
+    /// <summary>Ends the current request and its wait.</summary>
+    public void CancelRequest()
+    {
+        _waiting?.End();
+        EndRequest();
     }
 
     /// <summary>Ends the current request.</summary>

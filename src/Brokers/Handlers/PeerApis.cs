@@ -26,6 +26,8 @@ internal static class PeerApis
         ReportGroupsRequest.UpToV0.ServeTo(peers, (request, _) => services.ReportGroups(request.Ids)),
         CountBacklogsRequest.UpToV0.ServeTo(peers, async (request, _) =>
             new CountBacklogsResponse { Backlogs = await services.CountBacklogs(request.Positions) }),
+        ConfirmShareStateRequest.UpToV0.ServeTo(
+            peers, async (request, _) => new ConfirmShareStateResponse { ErrorCode = await services.ConfirmShareState(request) }),
     ];
 
     /// <summary>The most recently active connections. Clients choose their ids and software names, so those are cut.</summary>

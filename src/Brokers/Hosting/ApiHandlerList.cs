@@ -90,7 +90,8 @@ internal static class ApiHandlerList
             parts.Console.RunForUserAsync,
             () => PeerApis.DescribeClients(parts.Views.Clients.Connections),
             parts.Groups.ReportAsync,
-            parts.Views.View.CountLocalBacklogsAsync);
+            parts.Views.View.CountLocalBacklogsAsync,
+            parts.Sharing.Leaders.ConfirmLocalAsync);
         var former = new FormerRequests(parts.Peers, services, HasClusterAction);
         return handlers.Select(former.Wrap)
             .Concat(PeerApis.Create(parts.Peers, services))

@@ -46,12 +46,12 @@ internal sealed class BrokerParts : IAsyncDisposable
         Membership = new MembershipModule(_node, Storage, Metadata);
         Replication = new ReplicationModule(_node, Storage, Metadata, Lifecycle);
         Requests = new RequestModule(_node, Metadata, Partitions);
-        Coordination = new CoordinationModule(_node, Storage, Metadata, Lifecycle, Lookup, Partitions);
-        Sharing = new SharingModule(_node, Metadata, Requests, Coordination);
+        Coordination = new CoordinationModule(_node, Storage, Metadata, Lifecycle, Lookup, Partitions, changed => Sharing!.Leaders.NotifyAsync(changed));
         Peers = new PeerDirectory(NodeId, options.Config.Listeners.InterBrokerListenerName, () => Image, _node.Peers, options.Time)
         {
             Version = StartLine.Version,
         };
+        Sharing = new SharingModule(_node, Metadata, Requests, Coordination, Peers);
         Views = new ViewModule(_node, Peers, Metadata, Replication, Requests, Coordination, Sharing);
         Registry = new RegistryHost(_node, this);
         Console = new ConsoleHost(_node, this);

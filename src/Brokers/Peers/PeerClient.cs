@@ -37,6 +37,9 @@ internal sealed class PeerClient(PeerDirectory directory) : IAsyncDisposable
         int brokerId, List<CountBacklogsRequest.BacklogPosition> positions, TimeSpan timeout) =>
         SendAsync(brokerId, new CountBacklogsRequest { Positions = positions }, sendToFormer: null, timeout, CancellationToken.None);
 
+    public Task<PeerResult<ConfirmShareStateResponse>> ConfirmShareStateAsync(int brokerId, ConfirmShareStateRequest request, TimeSpan timeout) =>
+        SendAsync(brokerId, request, sendToFormer: null, timeout, CancellationToken.None);
+
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => Channels.DisposeAsync();
 

@@ -18,7 +18,8 @@ internal sealed record PeerServices(
     Func<ForwardKafkaRequest, RequestContext, Task<ForwardKafkaResponse>> RunKafka,
     Func<DescribeClientsResponse> DescribeClients,
     Func<List<string>, Task<ReportGroupsResponse>> ReportGroups,
-    Func<List<CountBacklogsRequest.BacklogPosition>, Task<List<CountBacklogsResponse.Backlog>>> CountBacklogs)
+    Func<List<CountBacklogsRequest.BacklogPosition>, Task<List<CountBacklogsResponse.Backlog>>> CountBacklogs,
+    Func<ConfirmShareStateRequest, Task<ErrorCode>> ConfirmShareState)
 {
     public async Task<ForwardHttpResponse> RunHttpAsync(ForwardHttpRequest request, RequestContext context)
     {

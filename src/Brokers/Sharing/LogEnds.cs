@@ -28,7 +28,11 @@ internal sealed class LogEnds(PartitionLookup lookup, BrokerChannels brokers, Ti
         {
             if (lookup.Find(topicId, index, out Partition? here) == ErrorCode.None)
             {
-                ends[here!.TopicPartition] = here.Log.EndFor(FetchIsolation.HighWatermark);
+                // As in ListOffsets, a new leader reports no end that may be too low. A reset would be reduced to it.
+                if (!here!.IsHighWatermarkStale)
+                {
+                    ends[here.TopicPartition] = here.Log.EndFor(FetchIsolation.HighWatermark);
+                }
             }
             else if (topics.TryGet(topicId, out TopicImage? topic) && topic.Partition(index) is { Leader: >= 0 } registration)
             {

@@ -68,6 +68,23 @@ internal sealed class SharePartitions(SharePartitionEnvironment environment, Fun
         }
     }
 
+    /// <summary>Unloads a share partition if its stored state was reset or deleted. False if that is still unknown.</summary>
+    public async Task<bool> ConfirmAsync(SharePartitionId id)
+    {
+        if (_partitions.Find(id) is not { } partition)
+        {
+            return true;
+        }
+
+        bool isChecked = await partition.ConfirmAsync().ConfigureAwait(false);
+        if (partition.IsFenced)
+        {
+            Remove(partition);
+        }
+
+        return isChecked;
+    }
+
     /// <summary>Releases a member's records to the other members.</summary>
     /// <param name="groupId">The group.</param>
     /// <param name="memberId">The member.</param>

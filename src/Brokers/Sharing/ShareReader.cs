@@ -23,7 +23,7 @@ internal sealed class ShareReader(ShareSupport support)
         var read = new ShareRead();
         foreach (ShareTarget target in plan.Targets)
         {
-            if (read.Records >= plan.Wanted.MaxRecords || (read.Bytes > 0 && (plan.ReadsOnePartition || read.Bytes >= plan.MaxBytes)) || plan.Session.IsClosed)
+            if (read.Records >= plan.Wanted.MaxRecords || (read.Bytes > 0 && (plan.ReadsOnePartition || read.Bytes >= plan.MaxBytes)) || !plan.Session.MayAcquire(plan))
             {
                 break;
             }
@@ -102,9 +102,9 @@ internal sealed class ShareReader(ShareSupport support)
             return;
         }
 
-        if (plan.Session.IsClosed)
+        if (!plan.Session.MayAcquire(plan))
         {
-            // The session has closed meanwhile. Only these records are released, because the member may hold others through a new session.
+            // The session or the read has ended meanwhile. Only these records are released, because the member may hold others through a new session.
             result.Dispose();
             _ = share.ReleaseAsync(plan.Session.MemberId, acquired);
             return;

@@ -20,6 +20,7 @@ internal sealed class ShareSession(string groupId, string memberId, object? gran
 
     // The targets of the current read. The list also identifies that read.
     private List<ShareTarget>? _reading;
+    private volatile List<ShareTarget>? _cancelled;
     private AccessRulesImage? _rules;
     private volatile bool _isClosed;
 
@@ -31,9 +32,6 @@ internal sealed class ShareSession(string groupId, string memberId, object? gran
 
     /// <summary>The epoch that the next request must have.</summary>
     public int Epoch { get; private set; } = 1;
-
-    /// <summary>Whether the session has ended, so that it acquires no more records.</summary>
-    public bool IsClosed => _isClosed;
 
     /// <summary>The callback that ends the session when its connection closes.</summary>
     public CancellationTokenRegistration Closing { get; set; }
@@ -135,6 +133,20 @@ internal sealed class ShareSession(string groupId, string memberId, object? gran
             _reading = null;
         }
     }
+
+    /// <summary>Ends the current read without further records.</summary>
+    public void CancelRead()
+    {
+        lock (this)
+        {
+            _cancelled = _reading ?? _cancelled;
+            _reading = null;
+            Active.CancelRequest();
+        }
+    }
+
+    /// <summary>Whether a read may acquire records: the session is open, and the read was not cancelled.</summary>
+    public bool MayAcquire(ShareFetchPlan plan) => !_isClosed && !ReferenceEquals(plan.Targets, _cancelled);
 
     /// <summary>Advances the epoch. It wraps around to 1, because 0 opens a session.</summary>
     public void Advance() => Epoch = Epoch == int.MaxValue ? 1 : Epoch + 1;

@@ -65,6 +65,7 @@ internal sealed class ShareSessions(int maxSessions, SharePartitions partitions)
 
         if (isFirst)
         {
+            // A group coordinator of Apache Kafka or an earlier release does not announce a reset.
             partitions.Confirm(groupId);
         }
 
@@ -128,6 +129,18 @@ internal sealed class ShareSessions(int maxSessions, SharePartitions partitions)
         session.Close();
         session.Closing.Unregister();
         _ = partitions.ReleaseAsync(session.GroupId, session.MemberId, isLast);
+    }
+
+    /// <summary>Ends a group's current fetches without further records. The sessions stay open.</summary>
+    public void CancelReads(string groupId)
+    {
+        List<ShareSession> sessions;
+        lock (_gate)
+        {
+            sessions = [.. _sessions.Values.Where(session => session.GroupId == groupId)];
+        }
+
+        sessions.ForEach(static session => session.CancelRead());
     }
 
     private void AddToCount(string groupId, int change)

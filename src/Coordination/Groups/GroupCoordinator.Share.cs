@@ -9,6 +9,13 @@ namespace Compat.Coordination.Groups;
 /// <summary>The offset APIs of share groups (KIP-932).</summary>
 public sealed partial class GroupCoordinator
 {
+    /// <summary>Announces resets and deletions of share state.</summary>
+    public ShareLeaderNotifier NotifyShareLeaders
+    {
+        get => _environment.NotifyShareLeaders;
+        init => _environment = _environment with { NotifyShareLeaders = value };
+    }
+
     /// <summary>The partitions that a share group has read, with their delivery state.</summary>
     /// <param name="groupId">The group. An unknown group has no partitions.</param>
     /// <param name="partitions">The requested partitions; null for all that the group has read.</param>
@@ -41,8 +48,14 @@ public sealed partial class GroupCoordinator
         }
 
         ShareStateStart[] starts = [.. offsets.Select(each => new ShareStateStart(new(groupId, each.TopicId, each.Partition), altered.Epoch, each.StartOffset))];
-        ShareStateResult[] states = await Task.WhenAll(starts.Select(_environment.ShareStates.StartAsync)).ConfigureAwait(false);
-        return (ApiError.None, [.. starts.Select(start => start.Id).Zip(states)]);
+        ShareStateResult[] states = await Task.WhenAll(starts.Select(ResetAsync)).ConfigureAwait(false);
+        SharePartitionId[] ids = [.. starts.Select(start => start.Id)];
+        if (!await NotifyShareLeaders(ids).ConfigureAwait(false))
+        {
+            return (new ApiError(ErrorCode.RequestTimedOut, "A partition's leader has not confirmed the new offsets. Repeat the reset."), []);
+        }
+
+        return (ApiError.None, [.. ids.Zip(states)]);
     }
 
     /// <summary>Deletes an empty share group's delivery state for some topics.</summary>
@@ -53,11 +66,26 @@ public sealed partial class GroupCoordinator
             PartitionFor(groupId), GroupShard.ShareOffsetsDecision, new ShareOffsetsCall(groupId, partitions, IsDeletion: true)).ConfigureAwait(false);
         if (!deleted.Error.IsError)
         {
-            // The shard also schedules this deletion. Repeating it here makes the response wait for it.
-            await Task.WhenAll(IdsOf(groupId, partitions).Select(_environment.ShareStates.DeleteAsync)).ConfigureAwait(false);
+            // The shard also schedules this deletion, and admits no member until it has succeeded. Repeating it here makes the response wait for it.
+            SharePartitionId[] ids = [.. IdsOf(groupId, partitions)];
+            await Task.WhenAll(ids.Select(_environment.ShareStates.DeleteAsync)).ConfigureAwait(false);
+            await NotifyShareLeaders(ids).ConfigureAwait(false);
         }
 
         return deleted.Error;
+    }
+
+    /// <summary>Stores a start offset in a new state epoch, which fences copies of the old state. The group's epoch does not rise between two resets.</summary>
+    private async Task<ShareStateResult> ResetAsync(ShareStateStart start)
+    {
+        ShareStateResult stored = await _environment.ShareStates.SummarizeAsync(start.Id).ConfigureAwait(false);
+        if (stored.ErrorCode != ErrorCode.None)
+        {
+            return stored;
+        }
+
+        int epoch = Math.Max(start.StateEpoch, stored.StateEpoch + 1);
+        return await _environment.ShareStates.StartAsync(start with { StateEpoch = epoch }).ConfigureAwait(false);
     }
 
     private static IEnumerable<SharePartitionId> IdsOf(string groupId, PartitionSet<Uuid> partitions) =>

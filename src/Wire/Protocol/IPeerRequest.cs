@@ -19,3 +19,5 @@ public partial class DescribeClientsRequest : IPeerRequest;
 public partial class ReportGroupsRequest : IPeerRequest;
 
 public partial class CountBacklogsRequest : IPeerRequest;
+
+public partial class ConfirmShareStateRequest : IPeerRequest;

@@ -308,7 +308,7 @@ public class ShareGroupTests
         (await client.AskAsync<ReadShareGroupStateRequest, ReadShareGroupStateResponse>(
             new() { GroupId = "g", Topics = [new() { TopicId = broker.TopicId, Partitions = [new() { Partition = 0 }] }] }, version)).Results[0].Partitions[0];
 
-    private static async Task<List<ErrorCode>> AlterAsync(TestClient client, short version, long offset)
+    internal static async Task<List<ErrorCode>> AlterAsync(TestClient client, short version, long offset)
     {
         await client.FindAsync("g");
         AlterShareGroupOffsetsResponse altered = await client.AskAsync<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse>(

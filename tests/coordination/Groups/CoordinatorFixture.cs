@@ -2,6 +2,7 @@ using System.Text;
 using Compat.Coordination.Groups;
 using Compat.Coordination.Groups.Common;
 using Compat.Coordination.Runtime;
+using Compat.Coordination.Shares;
 using Compat.Coordination.Tests.Runtime;
 using Compat.Coordination.Tests.Shares;
 using Compat.Replication.Metadata;
@@ -25,7 +26,10 @@ internal sealed class CoordinatorFixture : IDisposable
     {
         Metadata.Set(TopicName.ConsumerOffsets, OffsetsId, Partitions);
         Metadata.Set("t", TopicId, 2);
-        Coordinator = new GroupCoordinator(Scenario.AssigningAtOnce(config ?? Scenario.NoDelay), Metadata.Loader, ShareStates, Time, new Random(1), Logger);
+        Coordinator = new GroupCoordinator(Scenario.AssigningAtOnce(config ?? Scenario.NoDelay), Metadata.Loader, ShareStates, Time, new Random(1), Logger)
+        {
+            NotifyShareLeaders = changed => NotifyShareLeaders(changed),
+        };
         Logs = [.. Enumerable.Range(0, Partitions).Select(partition => new MemoryLog { Leadership = new Leadership(OffsetsId, partition, 0) })];
         for (int partition = 0; partition < Partitions; partition++)
         {
@@ -34,6 +38,8 @@ internal sealed class CoordinatorFixture : IDisposable
     }
 
     public TestShareStates ShareStates { get; } = new();
+
+    public ShareLeaderNotifier NotifyShareLeaders { get; set; } = _ => Task.FromResult(true);
 
     public FakeTimeProvider Time { get; } = new(new DateTimeOffset(2026, 8, 22, 0, 0, 0, TimeSpan.Zero));
 

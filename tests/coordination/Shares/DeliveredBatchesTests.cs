@@ -20,6 +20,15 @@ public class DeliveredBatchesTests
         Assert.Equal([new(500, 500, DeliveryState.Available, 2), new(501, 999, DeliveryState.Acknowledged, 1)], batches);
     }
 
+    [Fact]
+    public void A_reversed_range_in_stored_state_changes_no_record()
+    {
+        var batches = new DeliveredBatches();
+        batches.Merge(new(0, 9, DeliveryState.Available, 1));
+        batches.Merge(new(6, 3, DeliveryState.Acknowledged, 1));
+        Assert.Equal([new(0, 9, DeliveryState.Available, 1)], batches);
+    }
+
     [Theory]
     [InlineData(1)]
     [InlineData(2)]

@@ -216,6 +216,105 @@ public sealed class SharePartitionTests : IDisposable
         Assert.Equal([(0L, 9L)], Deliver(await LoadAsync(1)));
     }
 
+    [Fact]
+    public async Task A_failed_check_of_the_state_is_retried_and_members_keep_their_locks()
+    {
+        SharePartition partition = await LoadAsync(1);
+        Deliver(partition);
+        _end = 12;
+        _states.Refusal = ErrorCode.CoordinatorNotAvailable;
+        Task<bool> replaced = partition.ConfirmAsync();
+        Task<bool> last = partition.ConfirmAsync();
+        await TransactionFixture.UntilAsync(() => IsDoneLater(() => replaced.IsCompleted));
+        Assert.False(await replaced);
+        Assert.Empty(Deliver(partition));
+
+        _states.Refusal = ErrorCode.None;
+        await TransactionFixture.UntilAsync(() => IsDoneLater(() => last.IsCompleted));
+        Assert.True(await last);
+        Assert.Equal(ErrorCode.None, await partition.AcknowledgeAsync("m", [new(0, 9, [1])]));
+        Assert.Equal([(10L, 11L)], Deliver(partition));
+    }
+
+    [Fact]
+    public async Task A_check_that_read_the_state_before_a_reset_does_not_resume_delivery()
+    {
+        SharePartition partition = await LoadAsync(1);
+        TaskCompletionSource earlyResponse = DelayReads();
+        Task early = partition.ConfirmAsync();
+        await _states.StartAsync(new ShareStateStart(Id, 1, 7));
+        TaskCompletionSource lateResponse = DelayReads();
+        Task late = partition.ConfirmAsync();
+
+        earlyResponse.SetResult();
+        await early;
+        Assert.Empty(Deliver(partition));
+        lateResponse.SetResult();
+        await late;
+        Assert.True(partition.IsFenced);
+    }
+
+    [Fact]
+    public async Task A_load_that_read_the_state_before_a_reset_delivers_and_stores_nothing()
+    {
+        TaskCompletionSource response = DelayReads();
+        SharePartition partition = New(1, () => 9);
+        Task loading = partition.LoadAsync();
+        await _states.StartAsync(new ShareStateStart(Id, 1, 7));
+        Task confirming = partition.ConfirmAsync();
+
+        response.SetResult();
+        await TransactionFixture.UntilAsync(() => IsDoneLater(() => loading.IsCompleted && confirming.IsCompleted));
+        Assert.Empty(Deliver(partition));
+        Assert.Equal([(7L, 9L)], Deliver(await LoadAsync(1)));
+    }
+
+    [Fact]
+    public async Task A_failed_write_of_the_first_start_offset_is_retried_so_that_the_next_leader_skips_nothing()
+    {
+        TaskCompletionSource response = DelayReads();
+        Task loading = New(1, () => _end).LoadAsync();
+        _states.Refusal = ErrorCode.CoordinatorNotAvailable;
+        response.SetResult();
+        await TransactionFixture.UntilAsync(() => _states.Refused > 0);
+        _states.Refusal = ErrorCode.None;
+        await TransactionFixture.UntilAsync(() => IsDoneLater(() => loading.IsCompleted));
+
+        _end = 12;
+        Assert.Equal([(10L, 11L)], Deliver(await LoadAsync(2, () => _end)));
+    }
+
+    [Fact]
+    public async Task A_rejection_that_no_longer_fits_the_journal_is_not_reported_as_accepted()
+    {
+        _end = DeliveryJournal.MaxRanges + 1;
+        SharePartition partition = await LoadAsync(1);
+        Deliver(partition);
+        for (long offset = 0; offset < _end; offset++)
+        {
+            Assert.Equal(ErrorCode.None, await partition.AcknowledgeAsync("m", [new(offset, offset, [3])]));
+        }
+
+        Assert.Equal(DeliveryOutcome.Finished, partition.Find(0)?.Outcome);
+        Assert.Equal(DeliveryOutcome.Rejected, partition.Find(1)?.Outcome);
+    }
+
+    [Fact]
+    public async Task The_journals_of_former_groups_are_dropped_at_the_limit()
+    {
+        var environment = new SharePartitionEnvironment(_states, _ => _limits, _deadlines, _graves, _time, _logger);
+        SharePartitionId[] ids = [.. Enumerable.Range(0, DeliveryJournals.MaxJournals + 1).Select(group => new SharePartitionId($"g{group}", Id.TopicId, 0))];
+        foreach (SharePartitionId id in ids)
+        {
+            await _states.StartAsync(new ShareStateStart(id, 0, -1));
+            using var partition = new SharePartition(id, 1, () => _end, () => (0, _end), NoteChange, environment);
+            await partition.LoadAsync();
+        }
+
+        Assert.Equal(DeliveryOutcome.Finished, (await RecordDelivery.ReadStoredAsync(environment, ids[0], 1, 0))?.Outcome);
+        Assert.Equal(DeliveryOutcome.Skipped, (await RecordDelivery.ReadStoredAsync(environment, ids[^1], 1, 0))?.Outcome);
+    }
+
     /// <summary>Otherwise a group that has done everything would seem to lag behind.</summary>
     [Fact]
     public async Task What_nobody_gets_is_logged_as_done_although_nobody_says_so()
@@ -379,6 +478,13 @@ public sealed class SharePartitionTests : IDisposable
         Assert.Equal(20_000, seen.Count);
         Assert.All(seen.Values, count => Assert.Equal(1, count));
         Assert.Equal(20_000, _states.StateOf(Id).StartOffset);
+    }
+
+    private TaskCompletionSource DelayReads()
+    {
+        var response = new TaskCompletionSource();
+        _states.ReadResponses = response.Task;
+        return response;
     }
 
     private bool IsDoneLater(Func<bool> isDone)

@@ -15,6 +15,9 @@ internal sealed class TestShareStates : IShareStates
     /// <summary>Delays the responses to initializations, but not their effect.</summary>
     public Task StartResponses { get; set; } = Task.CompletedTask;
 
+    /// <summary>Delays the responses to the reads and summaries that start while it is set.</summary>
+    public Task ReadResponses { get; set; } = Task.CompletedTask;
+
     /// <summary>How many calls were refused.</summary>
     public int Refused { get; private set; }
 
@@ -45,7 +48,7 @@ internal sealed class TestShareStates : IShareStates
         return result;
     }
 
-    public Task<ShareStateResult> ReadAsync(ShareStateRead call) => Answer(() =>
+    public Task<ShareStateResult> ReadAsync(ShareStateRead call) => AnswerReadAsync(() =>
     {
         (ShareStateResult state, DeliveredBatches batches) = _states[call.Id];
         state = state with { LeaderEpoch = Math.Max(state.LeaderEpoch, call.LeaderEpoch) };
@@ -83,7 +86,7 @@ internal sealed class TestShareStates : IShareStates
         return ShareStateResult.Done;
     });
 
-    public Task<ShareStateResult> SummarizeAsync(SharePartitionId id) => Answer(() => _states.TryGetValue(id, out var known) ? known.State : new ShareStateResult());
+    public Task<ShareStateResult> SummarizeAsync(SharePartitionId id) => AnswerReadAsync(() => _states.TryGetValue(id, out var known) ? known.State : new ShareStateResult());
 
     public Task<ShareStateResult> DeleteAsync(SharePartitionId id) => Answer(() =>
     {
@@ -99,6 +102,13 @@ internal sealed class TestShareStates : IShareStates
         }
 
         return ShareStateResult.Done;
+    }
+
+    private async Task<ShareStateResult> AnswerReadAsync(Func<ShareStateResult> answer)
+    {
+        ShareStateResult result = await Answer(answer);
+        await ReadResponses;
+        return result;
     }
 
     private Task<ShareStateResult> Answer(Func<ShareStateResult> answer)

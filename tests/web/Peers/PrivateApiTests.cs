@@ -49,6 +49,7 @@ public sealed class PrivateApiTests
             Assert.Equal(Denied, (await SendAsync(channels, new DescribeClientsRequest { SenderId = id, Token = token })).ErrorCode);
             Assert.Equal(Denied, (await SendAsync(channels, new ReportGroupsRequest { SenderId = id, Token = token })).ErrorCode);
             Assert.Equal(Denied, (await SendAsync(channels, new CountBacklogsRequest { SenderId = id, Token = token })).ErrorCode);
+            Assert.Equal(Denied, (await SendAsync(channels, new ConfirmShareStateRequest { SenderId = id, Token = token })).ErrorCode);
         }
     }
 

@@ -27,7 +27,14 @@ internal sealed class CoordinationModule
     // Offset requests must not queue behind questions about transactions, which can wait for their log.
     private readonly BrokerChannels _offsetLogs;
 
-    public CoordinationModule(NodeContext node, StorageModule storage, MetadataModule metadata, BrokerLifecycle lifecycle, PartitionLookup lookup, PartitionRegistry replicas)
+    public CoordinationModule(
+        NodeContext node,
+        StorageModule storage,
+        MetadataModule metadata,
+        BrokerLifecycle lifecycle,
+        PartitionLookup lookup,
+        PartitionRegistry replicas,
+        ShareLeaderNotifier notifyShareLeaders)
     {
         BrokerOptions options = node.Options;
         BrokerConfig config = node.Config;
@@ -63,6 +70,7 @@ internal sealed class CoordinationModule
             node.Logger<GroupCoordinator>(),
             GroupConfigs.Of)
         {
+            NotifyShareLeaders = notifyShareLeaders,
             Logs = options.Repairs.HasFlag(Repairs.Offsets) ? new ClusterLogs(node.NodeId, replicas, metadata.Loader, _offsetLogs, node.Time) : null,
         };
         RepairSchedules.Add(new RepairSchedule(Groups.Topic, Groups.RepairOffsetsAsync, node.Time, node.Logger<GroupCoordinator>()));

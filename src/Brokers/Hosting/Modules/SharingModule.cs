@@ -1,4 +1,5 @@
 using Compat.Brokers.Configuration;
+using Compat.Brokers.Peers;
 using Compat.Brokers.Sharing;
 using Compat.Client.Peers;
 using Compat.Coordination.Groups.Share;
@@ -16,7 +17,7 @@ internal sealed class SharingModule
 
     private readonly BrokerChannels _brokers;
 
-    public SharingModule(NodeContext node, MetadataModule metadata, RequestModule requests, CoordinationModule coordination)
+    public SharingModule(NodeContext node, MetadataModule metadata, RequestModule requests, CoordinationModule coordination, PeerDirectory peers)
     {
         GroupConfigs configs = coordination.GroupConfigs;
         _brokers = new BrokerChannels(node.Peers, metadata.AddressOfBroker);
@@ -32,11 +33,14 @@ internal sealed class SharingModule
             new ShareSessions(node.Config.Groups.Share.MaxSessions, Partitions),
             groupId => configs.Of(groupId).Share.IsReadCommitted ? FetchIsolation.TransactionCommitted : FetchIsolation.HighWatermark);
         LogEnds = new LogEnds(requests.Lookup, _brokers, timeout);
+        Leaders = new ShareLeaders(node.NodeId, () => metadata.Image, Support, peers, timeout, node.Time);
     }
 
     public SharePartitions Partitions { get; }
 
     public ShareSupport Support { get; }
+
+    public ShareLeaders Leaders { get; }
 
     public LogEnds LogEnds { get; }
 
@@ -45,6 +49,7 @@ internal sealed class SharingModule
     public async Task StopAsync()
     {
         Partitions.Dispose();
+        await Leaders.DisposeAsync();
         await _brokers.DisposeAsync();
     }
 

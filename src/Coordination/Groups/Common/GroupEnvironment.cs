@@ -15,6 +15,9 @@ internal sealed record GroupEnvironment(GroupCoordinatorMetrics Metrics, Metadat
     /// <summary>The topics that patterns match. Unless this is set, searches run on the caller's thread.</summary>
     public TopicPatterns Patterns { get; init; } = new(Logger, static search => search());
 
+    /// <summary>Announces resets and deletions of share state. Unless this is set, there are no leaders to notify.</summary>
+    public ShareLeaderNotifier NotifyShareLeaders { get; init; } = static _ => Task.FromResult(true);
+
     /// <summary>The hashes by which groups detect changes of their topics.</summary>
     public TopicHashes TopicHashes { get; } = new();
 }

@@ -213,17 +213,23 @@ internal sealed partial class ShareProgress(string groupId, GroupEnvironment env
         }
     }
 
-    /// <summary>Deletes the state of partitions at their share coordinators.</summary>
+    /// <summary>Deletes the state of partitions at their share coordinators and leaders.</summary>
     private sealed class DeleteWork(ShareProgress progress, IReadOnlyCollection<Uuid> topicIds, PartitionSet<Uuid> partitions) : PostCommitWork
     {
         public override string Name => "delete share group state";
 
         public override async Task RunAsync(CancellationToken stopped)
         {
-            ShareStateResult[] answers = await Task.WhenAll(progress.IdsOf(partitions).Select(progress.States.DeleteAsync)).WaitAsync(stopped).ConfigureAwait(false);
+            List<SharePartitionId> ids = progress.IdsOf(partitions);
+            ShareStateResult[] answers = await Task.WhenAll(ids.Select(progress.States.DeleteAsync)).WaitAsync(stopped).ConfigureAwait(false);
             if (answers.FirstOrDefault(answer => answer.ErrorCode is not (ErrorCode.None or ErrorCode.UnknownTopicOrPartition)) is { } failed)
             {
                 throw new IOException($"A share coordinator returned {failed.ErrorCode}.");
+            }
+
+            if (!await progress.NotifyLeaders(ids).WaitAsync(stopped).ConfigureAwait(false))
+            {
+                throw new IOException("A partition's leader has not confirmed the deletion.");
             }
         }
 
@@ -232,6 +238,8 @@ internal sealed partial class ShareProgress(string groupId, GroupEnvironment env
     }
 
     private IShareStates States => environment.ShareStates;
+
+    private ShareLeaderNotifier NotifyLeaders => environment.NotifyShareLeaders;
 
     private ILogger Logger => environment.Logger;
 

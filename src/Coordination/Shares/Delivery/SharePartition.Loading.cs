@@ -21,14 +21,24 @@ public sealed partial class SharePartition
     /// <summary>
     /// Checks whether the group was deleted or reset while it had no members and this object stayed in service. No records are delivered until the check completes.
     /// </summary>
-    public Task ConfirmAsync()
+    /// <returns>False if the state could not be read, and a later check has taken over the retries.</returns>
+    public async Task<bool> ConfirmAsync()
     {
+        int check;
         lock (_gate)
         {
-            _isInDoubt = _records is not null && !IsFenced;
+            // A load in progress may have read the old state.
+            IsFenced |= _records is null;
+            check = ++_requestedCheck;
         }
 
-        return _isInDoubt ? RepeatAsync(TryConfirmAsync) : Task.CompletedTask;
+        if (IsFenced)
+        {
+            _changed();
+        }
+
+        await RepeatAsync(async () => await TryConfirmAsync(check).ConfigureAwait(false) || check < Volatile.Read(ref _requestedCheck)).ConfigureAwait(false);
+        return IsFenced || check <= Volatile.Read(ref _completedCheck);
     }
 
     private async Task RepeatAsync(Func<Task<bool>> attempt)
@@ -45,7 +55,7 @@ public sealed partial class SharePartition
         }
     }
 
-    private async Task<bool> TryConfirmAsync()
+    private async Task<bool> TryConfirmAsync(int check)
     {
         ShareStateResult state = await _environment.States.SummarizeAsync(Id).ConfigureAwait(false);
         if (state.ErrorCode != ErrorCode.None)
@@ -57,7 +67,7 @@ public sealed partial class SharePartition
         {
             // A recreated group may have the same epoch, but it has no start offset yet.
             IsFenced |= state.StateEpoch != _stateEpoch || state.StartOffset == ShareState.NoStartOffset;
-            _isInDoubt = false;
+            _completedCheck = Math.Max(_completedCheck, check);
         }
 
         return true;
@@ -82,8 +92,8 @@ public sealed partial class SharePartition
             end = epochEnd;
         }
 
-        // The state may arrive after the leadership has ended. A former leader's log proves nothing.
-        if (!IsLeading())
+        // The state may arrive after a reset, or after the leadership has ended. A former leader's log proves nothing.
+        if (IsFenced || !IsLeading())
         {
             IsFenced = true;
             return null;

@@ -26,8 +26,11 @@ public sealed partial class SharePartition : IDisposable
     private InFlightRecords? _records;
     private DeliveryJournal? _journal;
     private int _stateEpoch;
-    private bool _isInDoubt;
     private long _alarmDueMs = long.MaxValue;
+
+    // The checks of the stored state are numbered. These are the last one requested, and the last one that a read has covered.
+    private int _requestedCheck;
+    private int _completedCheck;
 
     // The number of pending or failed writes. Their changes exist only in memory.
     private int _unlogged;
@@ -82,6 +85,8 @@ public sealed partial class SharePartition : IDisposable
 
     private DeliveryLimits Limits => _environment.LimitsOf(Id.GroupId);
 
+    private bool IsInDoubt => _completedCheck < _requestedCheck;
+
     private long Progress => _records!.StartOffset + _records.FinishedCount;
 
     /// <summary>Acquires the available records for a member.</summary>
@@ -95,7 +100,7 @@ public sealed partial class SharePartition : IDisposable
             // The log is read under the lock. Otherwise two members would read the same batches, and one read would be wasted.
             long before = -1;
             bool hasSkipped = false;
-            while (_records is not null && !IsFenced && !_isInDoubt && _records.FindNext(limits, NowMs) is { } next && next != before)
+            while (_records is not null && !IsFenced && !IsInDoubt && _records.FindNext(limits, NowMs) is { } next && next != before)
             {
                 IReadOnlyList<ReadBatch> batches = read(next, _records.FindLast(request.MaxRecords, NowMs));
                 List<DeliveredBatch> acquired = _records.Acquire(request, next, batches, limits, NowMs);
@@ -127,7 +132,7 @@ public sealed partial class SharePartition : IDisposable
     {
         lock (_gate)
         {
-            return IsFenced || (!_isInDoubt && _records?.FindNext(Limits, NowMs) is { } next && next < end);
+            return IsFenced || (!IsInDoubt && _records?.FindNext(Limits, NowMs) is { } next && next < end);
         }
     }
 
@@ -141,7 +146,7 @@ public sealed partial class SharePartition : IDisposable
 
         try
         {
-            return !IsFenced && !_isInDoubt && _records?.StartOffset >= end;
+            return !IsFenced && !IsInDoubt && _records?.StartOffset >= end;
         }
         finally
         {

@@ -105,6 +105,29 @@ public sealed class ShareGroupTests : IDisposable
         await TransactionFixture.UntilAsync(() => _fixture.ShareStates.Started.Count == 2);
     }
 
+    [Fact]
+    public async Task A_reset_fails_unless_the_leaders_confirm_it()
+    {
+        _fixture.NotifyShareLeaders = _ => Task.FromResult(false);
+        Assert.Equal(ErrorCode.RequestTimedOut, (await _fixture.Coordinator.AlterShareOffsetsAsync("g", [(CoordinatorFixture.TopicId, 0, 5L)])).Error.Code);
+    }
+
+    [Fact]
+    public async Task No_member_joins_a_deleted_group_until_the_leaders_confirm_the_deletion()
+    {
+        await _fixture.Coordinator.AlterShareOffsetsAsync("g", [(CoordinatorFixture.TopicId, 0, 5L)]);
+        int attempts = 0;
+        var retry = new TaskCompletionSource<bool>();
+        _fixture.NotifyShareLeaders = _ => Interlocked.Increment(ref attempts) == 1 ? Task.FromResult(false) : retry.Task;
+
+        Assert.Equal(ErrorCode.None, (await _fixture.Coordinator.DeleteGroupsAsync(["g"]))[0].ErrorCode);
+        await Eventually.True(() => attempts > 1, _fixture.Time, TimeSpan.FromMilliseconds(100));
+        Assert.Equal(ErrorCode.CoordinatorLoadInProgress, (await Heartbeat("a", 0)).ErrorCode);
+
+        retry.SetResult(true);
+        await Eventually.True(async () => (await Heartbeat("a", 0)).ErrorCode == ErrorCode.None);
+    }
+
     /// <summary>A share coordinator may answer later than the group lives.</summary>
     [Fact]
     public async Task Progress_that_was_begun_for_a_deleted_group_is_begun_again_for_the_next()
