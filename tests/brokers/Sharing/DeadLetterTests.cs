@@ -80,6 +80,72 @@ public class DeadLetterTests
         Assert.Equal(written, Find(broker, "dead-orders").Log.LogEndOffset);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_rejected_record_waits_until_its_dead_letter_topic_exists(bool isAutomatic)
+    {
+        await using MemoryBroker broker = await MemoryBroker.StartAsync("log.retention.ms=-1", $"errors.deadletterqueue.auto.create.topics.enable={isAutomatic}");
+        using TestClient client = await broker.ConnectAsync();
+        ShareMember member = await FailDeadLetterAsync(broker, client);
+        if (!isAutomatic)
+        {
+            await member.KeepDeadLettersAsync(Letters);
+        }
+
+        await Eventually.True(() => broker.Parts.Sharing.DeadLetters.Written == 1, broker.Time, TimeSpan.FromMilliseconds(20));
+        Assert.Equal([(0L, "a")], DataFixture.Values(await ReadAsync(client)));
+    }
+
+    [Fact]
+    public async Task A_topic_that_does_not_allow_dead_letters_gets_none_and_disabling_them_finishes_the_record()
+    {
+        await using MemoryBroker broker = await MemoryBroker.StartAsync("log.retention.ms=-1");
+        using TestClient client = await broker.ConnectAsync();
+        await broker.CreateTopicAsync(Letters, 1);
+        ShareMember member = await FailDeadLetterAsync(broker, client);
+
+        await member.ConfigureAsync(("errors.deadletterqueue.topic.name", ""));
+
+        await Eventually.True(() => broker.Parts.Sharing.Partitions.All[0].InFlightCount == 0, broker.Time, TimeSpan.FromMilliseconds(20));
+        Assert.Equal(0, Find(broker, Letters).Log.LogEndOffset);
+    }
+
+    [Fact]
+    public async Task A_rejected_record_is_not_finished_while_its_dead_letter_is_refused()
+    {
+        await using MemoryBroker broker = await MemoryBroker.StartAsync();
+        using TestClient client = await broker.ConnectAsync();
+        var topic = new CreateTopicsRequest.CreatableTopic
+        {
+            Name = Letters,
+            NumPartitions = 1,
+            ReplicationFactor = 1,
+            Configs = [new() { Name = "errors.deadletterqueue.group.enable", Value = "true" }, new() { Name = "max.message.bytes", Value = "100" }],
+        };
+        Assert.Equal(ErrorCode.None, (await client.AskAsync<CreateTopicsRequest, CreateTopicsResponse>(new() { Topics = [topic] }, 7)).Topics[0].ErrorCode);
+
+        ShareMember member = await FailDeadLetterAsync(broker, client);
+
+        Assert.Equal(0, (await member.DescribeOffsetsAsync(1)).Topics[0].Partitions[0].StartOffset);
+    }
+
+    /// <summary>Rejects a record, and expects that the first attempt to write its dead letter fails.</summary>
+    private static async Task<ShareMember> FailDeadLetterAsync(MemoryBroker broker, TestClient client)
+    {
+        var member = new ShareMember(broker, client, "m");
+        await member.ConfigureAsync(
+            ("share.auto.offset.reset", "earliest"), ("errors.deadletterqueue.topic.name", Letters), ("errors.deadletterqueue.keep.record.enable", "true"));
+        await ShareGroupTests.ProduceAsync(client, "a");
+        await member.JoinAsync();
+        await member.ReadSomeAsync();
+        Assert.Equal(ErrorCode.None, await member.AcknowledgeAsync(2, 0, 0, 3));
+        DeadLetterQueue letters = broker.Parts.Sharing.DeadLetters;
+        await Eventually.True(() => letters.Written + letters.Failures > 0);
+        Assert.Equal(0, letters.Written);
+        return member;
+    }
+
     private static Partition Find(MemoryBroker broker, string topic)
     {
         Assert.Equal(ErrorCode.None, broker.Parts.Requests.Lookup.Find(topic, 0, out Partition? partition));

@@ -18,7 +18,7 @@ public class ShareResetTests
     {
         await using var cluster = new QueueCluster();
         await cluster.StartAsync();
-        await TestSeeds.RunAsync(quick: 2, all: 10, async seed =>
+        await TestSeeds.RunAsync(quick: 1, all: 10, async seed =>
         {
             using var model = new QueueModel(cluster, seed);
             await model.RunAsync();
@@ -71,6 +71,24 @@ public class ShareResetTests
         await ResetToStartAsync(client);
 
         Assert.Equal([(0L, "a", 1), (1L, "b", 1)], await former.ReadSomeAsync());
+    }
+
+    [Fact]
+    public async Task A_group_joins_and_continues_although_resets_have_raised_the_state_epoch_above_its_own()
+    {
+        await using MemoryBroker broker = await MemoryBroker.StartAsync();
+        using TestClient client = await broker.ConnectAsync();
+        await ProduceAsync(client, "a");
+        for (int reset = 0; reset < 5; reset++)
+        {
+            await ResetToStartAsync(client);
+        }
+
+        var member = new ShareMember(broker, client, "m");
+        await member.JoinAsync();
+
+        Assert.Equal([(0L, "a", 1)], await member.ReadSomeAsync());
+        Assert.Equal(ErrorCode.None, await member.AcknowledgeAsync(2, 0, 0, Accept));
     }
 
     private static async Task<ShareMember> ReadTwoAndLeaveAsync(MemoryBroker broker, TestClient client)

@@ -219,18 +219,20 @@ public sealed class SharePartitionTests : IDisposable
     [Fact]
     public async Task A_failed_check_of_the_state_is_retried_and_members_keep_their_locks()
     {
+        // The locks must outlast the virtual time that the waits below can pass.
+        _limits = new DeliveryLimits { LockMs = int.MaxValue };
         SharePartition partition = await LoadAsync(1);
         Deliver(partition);
         _end = 12;
         _states.Refusal = ErrorCode.CoordinatorNotAvailable;
         Task<bool> replaced = partition.ConfirmAsync();
         Task<bool> last = partition.ConfirmAsync();
-        await TransactionFixture.UntilAsync(() => IsDoneLater(() => replaced.IsCompleted));
+        await Eventually.True(() => IsDoneLater(() => replaced.IsCompleted));
         Assert.False(await replaced);
         Assert.Empty(Deliver(partition));
 
         _states.Refusal = ErrorCode.None;
-        await TransactionFixture.UntilAsync(() => IsDoneLater(() => last.IsCompleted));
+        await Eventually.True(() => IsDoneLater(() => last.IsCompleted));
         Assert.True(await last);
         Assert.Equal(ErrorCode.None, await partition.AcknowledgeAsync("m", [new(0, 9, [1])]));
         Assert.Equal([(10L, 11L)], Deliver(partition));
@@ -282,6 +284,32 @@ public sealed class SharePartitionTests : IDisposable
 
         _end = 12;
         Assert.Equal([(10L, 11L)], Deliver(await LoadAsync(2, () => _end)));
+    }
+
+    [Fact]
+    public async Task A_failed_removal_of_lost_records_is_retried_so_that_the_next_leader_skips_nothing()
+    {
+        SharePartition first = await LoadAsync(1);
+        Deliver(first);
+        Assert.Equal(ErrorCode.None, await first.AcknowledgeAsync("m", [new(0, 9, [1])]));
+        (_leaderStart, _end) = (6, 6);
+        TaskCompletionSource response = DelayReads();
+        Task loading = New(2, () => 0).LoadAsync();
+        _states.Refusal = ErrorCode.CoordinatorNotAvailable;
+        response.SetResult();
+        await TransactionFixture.UntilAsync(() => _states.Refused > 0);
+        _states.Refusal = ErrorCode.None;
+        await TransactionFixture.UntilAsync(() => IsDoneLater(() => loading.IsCompleted));
+
+        _end = 12;
+        Assert.Equal([(6L, 11L)], Deliver(await LoadAsync(3)));
+    }
+
+    [Fact]
+    public async Task Records_that_are_stored_as_acquired_are_delivered_again()
+    {
+        await _states.WriteAsync(new ShareStateWrite(Id, 0, 0, 0, 0, [new(0, 9, DeliveryState.Acquired, 1)]));
+        Assert.Equal([(0L, 9L)], Deliver(await LoadAsync(1)));
     }
 
     [Fact]
