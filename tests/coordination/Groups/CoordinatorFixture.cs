@@ -2,6 +2,7 @@ using System.Text;
 using Compat.Coordination.Groups;
 using Compat.Coordination.Groups.Common;
 using Compat.Coordination.Runtime;
+using Compat.Coordination.Shares;
 using Compat.Coordination.Tests.Runtime;
 using Compat.Coordination.Tests.Shares;
 using Compat.Log.Configuration;
@@ -30,6 +31,7 @@ internal sealed class CoordinatorFixture : IDisposable
         Coordinator = new GroupCoordinator(Scenario.AssigningAtOnce(config ?? Scenario.NoDelay), Metadata.Loader, ShareStates, Time, new Random(1), Logger)
         {
             Logs = Replicas?.Cluster,
+            NotifyShareLeaders = changed => NotifyShareLeaders(changed),
         };
         Logs = [.. Enumerable.Range(0, Partitions).Select(partition => new MemoryLog { Leadership = new Leadership(OffsetsId, partition, 0) })];
         for (int partition = 0; partition < Partitions; partition++)
@@ -39,6 +41,8 @@ internal sealed class CoordinatorFixture : IDisposable
     }
 
     public TestShareStates ShareStates { get; } = new();
+
+    public ShareLeaderNotifier NotifyShareLeaders { get; set; } = _ => Task.FromResult(true);
 
     public FakeTimeProvider Time { get; } = new(new DateTimeOffset(2026, 8, 22, 0, 0, 0, TimeSpan.Zero));
 
