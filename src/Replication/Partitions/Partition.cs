@@ -145,6 +145,9 @@ public sealed partial class Partition
         return result;
     }
 
+    /// <summary>Records that a client's batch was refused before the append, so that its producer's later batches do not overtake its retry.</summary>
+    public void NoteRefused(ReadOnlySpan<byte> batch, ErrorCode reason) => _environment.Refused.Note(TopicPartition, batch, reason);
+
     /// <summary>Reads batches from an offset. Dispose the result if its records are not encoded.</summary>
     /// <param name="offset">The first offset wanted.</param>
     /// <param name="maxBytes">The size limit.</param>
