@@ -41,8 +41,11 @@ public sealed class AttachedKafka : IAsyncDisposable
     /// <summary>The URL for a client's <c>schema.registry.url</c>.</summary>
     public string SchemaRegistryUrl { get; private set; } = "";
 
+    /// <inheritdoc cref="TestKafkaOptions.WarningsAsErrors"/>
+    public bool WarningsAsErrors { get; set; }
+
     /// <summary>Connects to the cluster.</summary>
-    /// <param name="strict">Whether warnings fail the test.</param>
+    /// <param name="strict">See <see cref="TestKafkaOptions.Strict"/>.</param>
     /// <exception cref="InvalidOperationException">The tests do not run under <c>compat run</c>.</exception>
     public static Task<AttachedKafka> AttachAsync(bool strict = false) => AttachAsync(HostMachine.ReadEnvironment(), strict);
 
@@ -57,7 +60,7 @@ public sealed class AttachedKafka : IAsyncDisposable
         EndTestAsync("reset", new JsonObject { ["keep"] = new JsonArray([.. keep.Select(topic => JsonValue.Create(topic))]) });
 
     /// <summary>Reports the warnings.</summary>
-    /// <exception cref="KafkaAssertionException">There are warnings, and it is strict.</exception>
+    /// <exception cref="KafkaAssertionException">A warning fails the test.</exception>
     public async ValueTask DisposeAsync() => await EndTestAsync("warnings", []);
 
     internal static async Task<AttachedKafka> AttachAsync(IReadOnlyDictionary<string, string> environment, bool isStrict)
@@ -72,6 +75,12 @@ public sealed class AttachedKafka : IAsyncDisposable
     private async Task EndTestAsync(string operation, JsonObject body)
     {
         body["strict"] = _isStrict;
+        if (WarningsAsErrors)
+        {
+            // An older `compat run` refuses this member.
+            body["warningsAsErrors"] = true;
+        }
+
         JsonNode reply = await CallAsync(operation, body);
         foreach (JsonNode? warning in reply["warnings"]!.AsArray())
         {

@@ -15,6 +15,8 @@ public sealed partial class TestKafka
 
     internal OwnRecords OwnRecords { get; } = new();
 
+    internal SeededRecords SeededRecords { get; } = new();
+
     private void NoteRestore()
     {
         StoredKeys.Clear();

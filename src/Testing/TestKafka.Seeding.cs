@@ -110,6 +110,7 @@ public sealed partial class TestKafka
         }
 
         cancellationToken.ThrowIfCancellationRequested();
+        SeededRecords.NoteLoad(this);
         SeedGate = null;
         Hide(false);
 

@@ -6,25 +6,20 @@ namespace Compat.Testing;
 /// <summary>Signs that a test may pass without checking what it means to check.</summary>
 public sealed partial class TestKafka
 {
-    /// <summary>The most warnings that a cluster keeps. One further line says that there were more.</summary>
+    /// <summary>The most warnings of each kind that a cluster keeps. One further line says that there were more.</summary>
     internal const int MaxWarnings = 100;
 
-    private readonly List<string> _warnings = [];
+    private readonly PendingWarnings _warnings = new(MaxWarnings);
     private readonly MissedFaults _missedFaults = new();
 
     /// <summary>
     /// Signs that a test may pass for the wrong reason, such as a fault without a hit. <see cref="ReportWarnings"/> removes them.
     /// </summary>
-    public IReadOnlyList<string> Warnings
-    {
-        get
-        {
-            lock (_warnings)
-            {
-                return [.. _warnings, .. _missedFaults.Describe(this, forgets: false), .. DiskWarnings];
-            }
-        }
-    }
+    public IReadOnlyList<string> Warnings =>
+        [.. _warnings.Texts, .. _missedFaults.Describe(this, forgets: false), .. DiskWarnings, .. LateRecords.DescribeRead(forgets: false)];
+
+    /// <summary>Whether the cluster was created with an option that makes warnings fail.</summary>
+    internal bool IsStrict => _options.Strict || _options.WarningsAsErrors;
 
     /// <summary>Finds the warnings that single requests cause.</summary>
     internal RequestWarnings RequestWarnings { get; }
@@ -34,53 +29,51 @@ public sealed partial class TestKafka
         .Select(broker => $"Broker {broker.Id} does not use its repaired disk. Restart it after the repair.");
 
     /// <summary>
-    /// Passes up to 100 warnings to <see cref="TestKafkaOptions.OnWarning"/>. <see cref="ResetAsync"/> and <see cref="DisposeAsync"/> call it.
+    /// Passes the warnings to <see cref="TestKafkaOptions.OnWarning"/>. <see cref="ResetAsync"/> and <see cref="DisposeAsync"/> call it.
     /// </summary>
     /// <exception cref="KafkaAssertionException">
-    /// There are warnings, and <see cref="TestKafkaOptions.Strict"/> is set; or an unwanted record has arrived late, and was never expected.
+    /// <see cref="TestKafkaOptions.Strict"/> or <see cref="TestKafkaOptions.WarningsAsErrors"/> applies to a warning;
+    /// or an unwanted record has arrived late, and was never expected.
     /// </exception>
     public void ReportWarnings() => TakeWarnings().ForEach(_options.OnWarning ?? TestWarnings.Show);
 
+    internal List<string> TakeWarnings() => TakeWarnings(isStrict: null, areErrors: null).ConvertAll(warning => warning.Text);
+
     /// <summary>Removes the warnings, and returns or throws them.</summary>
     /// <param name="isStrict">Overrides <see cref="TestKafkaOptions.Strict"/>.</param>
-    internal List<string> TakeWarnings(bool? isStrict = null)
+    /// <param name="areErrors">Overrides <see cref="TestKafkaOptions.WarningsAsErrors"/>.</param>
+    internal List<TestWarning> TakeWarnings(bool? isStrict, bool? areErrors)
     {
         CollectWarnings();
         RequestWarnings.Forget();
-        List<string> taken;
-        lock (_warnings)
+        List<TestWarning> taken = _warnings.Take();
+        List<string> failures = LateRecords.TakeFailures();
+        if (failures.Count > 0 || taken.Exists(Fails))
         {
-            taken = [.. _warnings];
-            _warnings.Clear();
+            throw new KafkaAssertionException(string.Join('\n', failures.Concat(taken.Select(warning => warning.Text))));
         }
 
-        if (LateRecords.TakeFailures() is { Count: > 0 } failures)
-        {
-            throw new KafkaAssertionException(string.Join('\n', failures.Concat(taken)));
-        }
+        return taken;
 
-        return taken.Count > 0 && (isStrict ?? _options.Strict) ? throw new KafkaAssertionException(string.Join('\n', taken)) : taken;
+        bool Fails(TestWarning warning) => (areErrors ?? _options.WarningsAsErrors) || (warning.FailsStrict && (isStrict ?? _options.Strict));
     }
 
-    /// <summary>Adds a warning for the author of the test, unless the list already has the same text.</summary>
-    internal void Warn(string message)
-    {
-        lock (_warnings)
-        {
-            if (_warnings.Count > MaxWarnings || _warnings.Contains(message))
-            {
-                return;
-            }
+    /// <summary>Adds an advisory warning, which fails no strict test. Every new warning uses this method.</summary>
+    internal void Warn(string message) => AddWarning(new TestWarning(message, FailsStrict: false));
 
-            _warnings.Add(_warnings.Count < MaxWarnings ? message : $"There are more than {MaxWarnings} warnings. The rest are left out.");
-        }
-    }
+    /// <summary>Adds a warning that fails a strict test. The set of these is fixed, because another one would fail existing tests.</summary>
+    internal void WarnStrictly(string message) => AddWarning(new TestWarning(message, FailsStrict: true));
+
+    internal void AddWarning(TestWarning warning) => _warnings.Add(warning);
 
     private void CollectWarnings()
     {
         foreach (string warning in _missedFaults.Describe(this, forgets: true).Concat(DiskWarnings))
         {
-            Warn(warning);
+            WarnStrictly(warning);
         }
+
+        LateRecords.DescribeRead(forgets: true).ForEach(Warn);
+        _warnings.NoteUnreleasedHolds();
     }
 }

@@ -25,7 +25,7 @@ public sealed partial class TestKafka : IAsyncDisposable
     private TestKafka(TestKafkaOptions options)
     {
         _options = options;
-        TrafficLog = new TrafficLog(Warn);
+        TrafficLog = new TrafficLog(WarnStrictly);
         Web = options.Web ?? WebLoader.Sites;
         Clock = new KafkaClock(options.Time ?? HostMachine.Time);
         IReadOnlyList<BrokerConfig> configs = ClusterConfigs.Create(options);
@@ -175,7 +175,7 @@ public sealed partial class TestKafka : IAsyncDisposable
 
     /// <summary>Stops all brokers. Data in memory is gone. A broker that has not stopped after a minute is left behind with a warning.</summary>
     /// <exception cref="InvalidOperationException">The test called <see cref="KafkaFaults.On"/> without an action, so it ran without that fault.</exception>
-    /// <exception cref="KafkaAssertionException">There are warnings, and <see cref="TestKafkaOptions.Strict"/> is set.</exception>
+    /// <exception cref="KafkaAssertionException">A warning fails the test, as in <see cref="ReportWarnings"/>.</exception>
     public async ValueTask DisposeAsync()
     {
         await LargeCounts.LoadAsync();

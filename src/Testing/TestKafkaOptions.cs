@@ -51,8 +51,13 @@ public sealed record TestKafkaOptions
     /// <summary>The first broker's port, which the others follow; null for free ports.</summary>
     public int? Port { get; init; }
 
-    /// <summary>Whether <see cref="TestKafka.Warnings"/>, such as a fault that never hit, fail the test at its end.</summary>
+    /// <summary>
+    /// Whether a fixed set of <see cref="TestKafka.Warnings"/>, such as a fault that never hit, fails the test at its end. No release adds to that set.
+    /// </summary>
     public bool Strict { get; init; }
+
+    /// <summary>Whether every warning fails the test at its end, including those that later releases add.</summary>
+    public bool WarningsAsErrors { get; init; }
 
     /// <summary>Receives each warning at the end of a test. By default they go to standard error, and to xunit v3 as warnings.</summary>
     public Action<string>? OnWarning { get; init; }

@@ -46,8 +46,8 @@ public sealed class FinalityTests : IAsyncLifetime
         producer.Produce("orders", new() { Value = "unwanted" });
         await fault.HitAsync();
 
-        Task count = Orders.ShouldHaveAsync(0);
         fault.Dispose();
+        Task count = Orders.ShouldHaveAsync(0);
         producer.CommitTransaction(Eventually.Patience);
 
         await FailsByTheEndAsync(count);
@@ -55,11 +55,11 @@ public sealed class FinalityTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("record", true)]
-    [InlineData("count", true)]
-    [InlineData("read", true)]
-    [InlineData("other record", false)]
-    public async Task A_late_record_fails_the_disposal_unless_the_test_expects_it(string expectation, bool passes)
+    [InlineData("record", true, 0)]
+    [InlineData("count", true, 1)]
+    [InlineData("read", true, 1)]
+    [InlineData("other record", false, 0)]
+    public async Task A_late_record_fails_the_disposal_unless_the_test_expects_it(string expectation, bool passes, int warnings)
     {
         await Orders.ProduceAsync("1", "other");
         using IProducer<string, string> open = _kafka.CreateProducer(config => config.TransactionalId = "open");
@@ -80,6 +80,7 @@ public sealed class FinalityTests : IAsyncLifetime
         };
         await expecting;
 
+        Assert.Equal(warnings, _kafka.Warnings.Count(warning => warning.Contains("only read or counted", StringComparison.Ordinal)));
         Exception? failure = await Record.ExceptionAsync(() => _kafka.DisposeAsync().AsTask());
         Assert.Equal(passes ? null : typeof(KafkaAssertionException), failure?.GetType());
     }
@@ -172,6 +173,25 @@ public sealed class FinalityTests : IAsyncLifetime
 
         await FailsByTheEndAsync(Orders.ShouldHaveAsync(0));
         await sending;
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task An_absence_during_a_hold_fails_a_strict_report_unless_the_test_releases_it(bool releases)
+    {
+        using IProducer<string, string> producer = _kafka.CreateProducer();
+        using KafkaFault held = _kafka.Faults.On(Api.Produce).Hold();
+        producer.Produce("orders", new() { Value = "held" });
+        await held.HitAsync();
+
+        await Orders.ShouldNotReceiveAsync(TimeSpan.Zero);
+        if (releases)
+        {
+            held.Release();
+        }
+
+        Assert.Equal(!releases, Assert.Single(_kafka.TakeWarnings(isStrict: false, areErrors: false)).FailsStrict);
     }
 
     [Fact]

@@ -19,6 +19,8 @@ internal enum Verdict
 internal enum Level
 {
     Note,
+
+    /// <summary>It fails --strict, so a new finding that a correct application can cause must be a note.</summary>
     Warning,
     Unknown,
     Failure,

@@ -2,7 +2,7 @@ namespace Compat.Operations.Pulling;
 
 /// <summary>What a pull needs from its caller.</summary>
 /// <param name="Time">The clock.</param>
-/// <param name="Warn">Receives each warning.</param>
+/// <param name="Warn">Receives each warning. A new warning calls it directly, so that it fails no strict pull.</param>
 /// <param name="IsStrict">Whether a doubt about the copy or its masks ends the pull before a file is written.</param>
 /// <param name="Cancellation">Stops the pull.</param>
 public sealed record PullContext(TimeProvider Time, Action<string> Warn, bool IsStrict, CancellationToken Cancellation)

@@ -31,7 +31,7 @@ internal sealed class RecordEncoder
     {
         _target = target;
         _warnings = warnings;
-        _doubts = new AvroDoubts((cause, text) => warnings.Add(_line, cause, text), inputHasDecimalBytes);
+        _doubts = new AvroDoubts((cause, text) => warnings.Add(_line, cause, text, AvroDoubts.FailsStrict(cause)), inputHasDecimalBytes);
         _cells = new CellDoubts(warnings);
     }
 

@@ -15,17 +15,21 @@ public sealed class WriteWarnings(Action<long, string> report, Func<string, stri
     /// <summary>Receives each inference once. An inference is expected behaviour, so it is no warning.</summary>
     public Action<string>? Inform { get; init; }
 
+    /// <summary>If it is set, it receives the warnings that fail a strict test, instead of the usual receiver.</summary>
+    public Action<long, string>? ReportStrict { get; init; }
+
     /// <summary>Discards all warnings.</summary>
     public static WriteWarnings Silent() => new((_, _) => { }, (name, value) => $"{name}={value}");
 
     /// <summary>Adds a warning whose text is its cause.</summary>
     public void Add(long line, string text) => Add(line, text, text);
 
-    internal void Add(long line, string cause, string text)
+    internal void Add(long line, string cause, string text, bool failsStrict = false)
     {
         if (_causes.Count <= MaxCauses && _causes.Add(cause))
         {
-            report(line, _causes.Count > MaxCauses ? $"There are more than {MaxCauses} warnings. The others are not shown." : text);
+            Action<long, string> receiver = failsStrict ? ReportStrict ?? report : report;
+            receiver(line, _causes.Count > MaxCauses ? $"There are more than {MaxCauses} warnings. The others are not shown." : text);
         }
     }
 

@@ -96,7 +96,7 @@ internal sealed class RunningGroups(TestKafka kafka, List<GroupSummary> groups)
         }
         catch (KafkaAssertionException)
         {
-            kafka.Warn($"Group {group.GroupId} was not reading again {RejoinTimeout.TotalSeconds} s after a restore or a reset, "
+            kafka.WarnStrictly($"Group {group.GroupId} was not reading again {RejoinTimeout.TotalSeconds} s after a restore or a reset, "
                 + "so it may miss the next records. Check that its topics exist and its consumers keep polling, or close them first.");
         }
     }));

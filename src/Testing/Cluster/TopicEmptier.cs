@@ -98,7 +98,7 @@ internal sealed class TopicEmptier(TestKafka kafka, IReadOnlyList<TopicImage> to
             foreach (string id in listed.TransactionStates.Where(each => producers.Contains(each.ProducerId)).Select(each => each.TransactionalId))
             {
                 await client.SendAsync(Destination.Transaction(id), new InitProducerIdRequest { TransactionalId = id, TransactionTimeoutMs = 1 });
-                kafka.Warn($"The open transaction of {id} was aborted to empty a topic, so its producer is fenced. End the transaction first.");
+                kafka.WarnStrictly($"The open transaction of {id} was aborted to empty a topic, so its producer is fenced. End the transaction first.");
             }
         }
     }

@@ -1,6 +1,7 @@
 using Compat.Brokers.Faults;
 using Compat.Log;
 using Compat.Platform.Processes;
+using Compat.Testing.Cluster;
 using Compat.Testing.Traffic;
 
 namespace Compat.Testing.Records;
@@ -22,6 +23,7 @@ internal sealed class Finality(TestKafka kafka, TopicRange range, bool isAbsence
     private long _endsTakenAt;
     private string? _pendingWrite;
     private string? _unreadable;
+    private Task? _release;
 
     /// <summary>Whether the wait is over. Read the topic after this call.</summary>
     public bool IsReached() => (_ends is not null || AreWritesDone()) && AreWritesReadable();
@@ -31,18 +33,31 @@ internal sealed class Finality(TestKafka kafka, TopicRange range, bool isAbsence
     {
         (HeldWrite[] held, OwedRetry[] retries) = kafka.TrafficLog.Writes.Of(range.Topic);
         _pendingWrite = Describe(held, retries);
-        bool isExpected = held.Any(IsAwaited) || retries.Any(retry => !retry.IsBlocked && Since(retry.FailedAt) < RetryLimit);
+        Fault[] skipped = [.. held.Select(write => write.Fault).Where(IsSkippedHold)];
+        _release = skipped.Length == held.Length ? skipped.FirstOrDefault()?.Released : null;
+        bool isExpected = held.Any(write => !skipped.Contains(write.Fault) && IsAwaited(write))
+            || retries.Any(retry => !retry.IsBlocked && !skipped.Any(fault => fault == retry.Fault) && Since(retry.FailedAt) < RetryLimit);
         return !isExpected || Since(_start) >= RetryLimit;
     }
 
     /// <summary>Warns of each cause that has outlasted its wait.</summary>
     public void WarnOfDoubts(string assertion)
     {
-        foreach (string cause in new[] { _pendingWrite, _unreadable }.OfType<string>())
+        string doubt = $"{assertion} has passed, but may not be final";
+        if (_pendingWrite is not null)
         {
-            kafka.Warn($"{assertion} has passed, but may not be final: {cause}.");
+            kafka.AddWarning(new TestWarning($"{doubt}: {_pendingWrite}.", FailsStrict: _release is null) { Release = _release });
+        }
+
+        if (_unreadable is not null)
+        {
+            kafka.WarnStrictly($"{doubt}: {_unreadable}.");
         }
     }
+
+    // Only the test can release the request, and the application may give up meanwhile.
+    // A strict cluster still waits, because its test passes only if another thread releases the request.
+    private bool IsSkippedHold(Fault fault) => isAbsence && !kafka.IsStrict && fault is { Effect: FaultEffect.Hold, Released.IsCompleted: false };
 
     private bool IsAwaited(HeldWrite write) => write.Fault.Effect switch
     {

@@ -36,7 +36,7 @@ public sealed class KafkaGroup
         long? offset = (await ReadAsync(name)).Committed(name, partition);
         if (offset is null && _kafka.Client.LatestImage?.Topics is { } topics && topics.Partition(new TopicPartition(name, partition)) is null)
         {
-            _kafka.Warn($"The missing commit of group {Name} may prove nothing. {Report.NoPartition(topics, name, partition)}");
+            _kafka.WarnStrictly($"The missing commit of group {Name} may prove nothing. {Report.NoPartition(topics, name, partition)}");
         }
 
         return offset;
@@ -51,7 +51,7 @@ public sealed class KafkaGroup
         await WaitAsync(state => state.Members == members, () => $"Group {Name} should have {Report.Count(members, "member")}", within);
         if (members == 0 && await TryReadAsync() is { Exists: false } && !_kafka.Traffic.Any(request => request.Group == Name))
         {
-            _kafka.Warn($"The check that group {Name} has no members may prove nothing, because there is no such group.");
+            _kafka.WarnStrictly($"The check that group {Name} has no members may prove nothing, because there is no such group.");
         }
     }
 
@@ -71,13 +71,13 @@ public sealed class KafkaGroup
         // These are no failures: a test may poll its consumer only later, and an application may never need one of its topics.
         if (balance.Unread.Count > 0)
         {
-            _kafka.Warn($"Group {Name} is balanced, but has no position in {string.Join(", ", balance.Unread)}, so it may miss the next record. "
+            _kafka.WarnStrictly($"Group {Name} is balanced, but has no position in {string.Join(", ", balance.Unread)}, so it may miss the next record. "
                 + "Keep its consumers polling during this wait.");
         }
 
         if (balance.MissingTopic is { } missing)
         {
-            _kafka.Warn($"Group {Name} is balanced without one of its topics. {missing}");
+            _kafka.WarnStrictly($"Group {Name} is balanced without one of its topics. {missing}");
         }
 
         async Task<bool> IsReadyAsync(State state)

@@ -3,6 +3,7 @@ namespace Compat.Testing.Records;
 /// <summary>
 /// Unwanted records that were still in flight when the time of an absence ended. The absence may mean "never" or "not yet", and only the
 /// rest of the test tells which. So such a record fails the test at its end, unless the test expects it first.
+/// A test that only reads the record may or may not have looked at it, and gets a warning.
 /// </summary>
 internal sealed class LateRecords
 {
@@ -10,6 +11,7 @@ internal sealed class LateRecords
 
     private readonly Lock _lock = new();
     private readonly List<Entry> _entries = [];
+    private readonly List<Entry> _read = [];
 
     /// <exception cref="KafkaAssertionException">The list is full, so the record fails the test now.</exception>
     public void Add(TopicRange range, WantedRecord unwanted, KafkaRecord record)
@@ -34,21 +36,27 @@ internal sealed class LateRecords
         }
     }
 
-    /// <summary>Notes that the test has expected a record.</summary>
-    public void Accept(KafkaRecord record)
-    {
-        lock (_lock)
-        {
-            _entries.RemoveAll(entry => entry.IsAbout(record));
-        }
-    }
+    /// <summary>A wait for any record does not accept one that the test has forbidden by its content.</summary>
+    public void NoteExpected(KafkaRecord record, WantedRecord wanted) =>
+        Settle(entry => entry.IsAbout(record), entry => entry.Unwanted.MatchesAll || !wanted.MatchesAll);
 
-    /// <summary>Notes that the test has counted or read these records.</summary>
-    public void Accept(TopicRange range)
+    /// <summary>A count does not accept a record that the test has forbidden by its content.</summary>
+    public void NoteCounted(TopicRange range) => Settle(entry => range.Includes(entry.First), entry => entry.Unwanted.MatchesAll);
+
+    public void NoteRead(TopicRange range) => Settle(entry => range.Includes(entry.First), _ => false);
+
+    /// <summary>Returns a warning for each record that the test has read without expecting it.</summary>
+    public List<string> DescribeRead(bool forgets)
     {
         lock (_lock)
         {
-            _entries.RemoveAll(entry => range.Includes(entry.First));
+            List<string> warnings = _read.ConvertAll(entry => $"{entry.Failure} The test has only read or counted it.");
+            if (forgets)
+            {
+                _read.Clear();
+            }
+
+            return warnings;
         }
     }
 
@@ -60,6 +68,16 @@ internal sealed class LateRecords
             List<string> failures = _entries.ConvertAll(entry => entry.Failure);
             _entries.Clear();
             return failures;
+        }
+    }
+
+    private void Settle(Predicate<Entry> isReturned, Predicate<Entry> isAccepted)
+    {
+        lock (_lock)
+        {
+            _read.AddRange(_entries.FindAll(isReturned).Take(Limit - _read.Count));
+            _entries.RemoveAll(isReturned);
+            _read.RemoveAll(entry => isReturned(entry) && isAccepted(entry));
         }
     }
 

@@ -44,6 +44,9 @@ internal sealed class PayloadPattern(byte[] bytes, PatternKind kind, PayloadForm
     /// <summary>Why the comparisons so far may have missed a record. A topic may have several types, so one fitting schema is enough.</summary>
     public string? Doubt => _undecoded ?? (_hasFitted ? null : _misfit);
 
+    /// <summary>Names a record that the text would match as JSON. A test may compare the text on purpose.</summary>
+    public string? JsonDoubt { get; private set; }
+
     private ValuePattern Value => _value ??= new(bytes, kind == PatternKind.Json ? ValueSyntax.Json : ValueSyntax.JsonOrString, format.Form())
     {
         ComparesInstants = ComparesInstants,
@@ -91,9 +94,9 @@ internal sealed class PayloadPattern(byte[] bytes, PatternKind kind, PayloadForm
             return true;
         }
 
-        if (kind == PatternKind.Text && _undecoded is null && _text.AsSpan().TrimStart() is ['{' or '[', ..] && Value.MatchesJson(actual))
+        if (kind == PatternKind.Text && JsonDoubt is null && _text.AsSpan().TrimStart() is ['{' or '[', ..] && Value.MatchesJson(actual))
         {
-            _undecoded = $"The pattern {this} was compared as text, but as JSON it matches {KafkaRecord.Show(actual.ToArray())}. "
+            JsonDoubt = $"The pattern {this} was compared as text, but as JSON it matches {KafkaRecord.Show(actual.ToArray())}. "
                 + "Use a predicate in where. Outside .NET, you can also pass an object instead of a string.";
         }
 

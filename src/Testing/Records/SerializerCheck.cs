@@ -65,9 +65,10 @@ internal sealed class SerializerCheck(TestKafka kafka, TopicRange range, WantedR
     private string? FindRefusal(RecordRun run, PayloadDecoder decoder, SchemaType type)
     {
         var partition = new TopicPartition(range.Topic, run.Partition);
+        long seedEnd = kafka.SeededRecords.EndOf(kafka, partition);
         foreach (Record record in run.Batch.Records())
         {
-            if (!run.Covers(record.Offset) || (decoder.IsKey ? record.IsKeyNull : record.IsValueNull))
+            if (record.Offset < seedEnd || !run.Covers(record.Offset) || (decoder.IsKey ? record.IsKeyNull : record.IsValueNull))
             {
                 continue;
             }

@@ -32,8 +32,7 @@ internal sealed class TopicAssertions(TestKafka kafka, TopicRange range, bool de
         await records.AddAllAsync();
         if (maxKeptBytes > 0 && records.Count > 0)
         {
-            // The test gets the records, and judges them itself.
-            kafka.LateRecords.Accept(records.Reader.Covered);
+            kafka.LateRecords.NoteRead(records.Reader.Covered);
         }
 
         return records;
@@ -62,12 +61,12 @@ internal sealed class TopicAssertions(TestKafka kafka, TopicRange range, bool de
         if (await patience.UntilAsync(() => search.FindAsync(reader.ReadAsync())))
         {
             KafkaRecord found = search.Found!;
-            kafka.LateRecords.Accept(found);
+            kafka.LateRecords.NoteExpected(found, wanted);
             await new SerializerCheck(kafka, TopicRange.Of(found.Topic, found.Partition, found.Offset, found.Offset + 1), wanted).RunAsync();
             return found;
         }
 
-        string doubt = wanted.Doubt is null ? "" : $"\n{wanted.Doubt}";
+        string doubt = (wanted.JsonDoubt ?? wanted.Doubt) is { } cause ? $"\n{cause}" : "";
         throw Failure($"No record{wanted} has come to {range} {patience}.{doubt}", reader, search.Nearest, search.Count);
     }
 
@@ -91,7 +90,12 @@ internal sealed class TopicAssertions(TestKafka kafka, TopicRange range, bool de
         await FinishAbsenceAsync(reader, unwanted, assertion);
         if (unwanted.Doubt is { } doubt)
         {
-            kafka.Warn($"{assertion} may prove nothing. {doubt}");
+            kafka.WarnStrictly($"{assertion} may prove nothing. {doubt}");
+        }
+
+        if (unwanted.JsonDoubt is { } jsonDoubt)
+        {
+            kafka.Warn($"{assertion} may prove nothing. {jsonDoubt}");
         }
 
         async Task CheckAsync()
@@ -125,7 +129,7 @@ internal sealed class TopicAssertions(TestKafka kafka, TopicRange range, bool de
         }
 
         WarnOfDoubts(finality!, assertion);
-        kafka.LateRecords.Accept(reader.Covered);
+        kafka.LateRecords.NoteCounted(reader.Covered);
         await new SerializerCheck(kafka, reader.Covered, wanted: null).RunAsync();
         return records;
 
@@ -213,7 +217,7 @@ internal sealed class TopicAssertions(TestKafka kafka, TopicRange range, bool de
         // This is no failure, because a correct application may never create its dead-letter topic.
         if (kafka.Client.LatestImage?.Topics is { } topics && !topics.TryGet(range.Topic, out TopicImage? _))
         {
-            kafka.Warn($"{assertion} may prove nothing. {Report.NoPartition(topics, range.Topic, 0)} If the name is right, create the topic first.");
+            kafka.WarnStrictly($"{assertion} may prove nothing. {Report.NoPartition(topics, range.Topic, 0)} If the name is right, create the topic first.");
         }
     }
 

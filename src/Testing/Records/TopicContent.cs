@@ -62,11 +62,11 @@ internal sealed class TopicContent(TestKafka kafka, string topic)
         _finality.WarnOfDoubts(assertion);
         if (!isKnown)
         {
-            kafka.Warn($"{assertion} proves nothing, because there is no such group and no record to read.");
+            kafka.WarnStrictly($"{assertion} proves nothing, because there is no such group and no record to read.");
         }
         else if (_wasEmpty)
         {
-            kafka.Warn($"{assertion} proves nothing, because the topic is empty. Wait for the record first.");
+            kafka.WarnStrictly($"{assertion} proves nothing, because the topic is empty. Wait for the record first.");
         }
     }
 

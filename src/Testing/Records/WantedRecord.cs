@@ -30,6 +30,11 @@ internal sealed record WantedRecord
     /// <summary>Why the comparisons so far may have missed a record.</summary>
     public string? Doubt => Key?.Doubt ?? Value?.Doubt;
 
+    /// <inheritdoc cref="PayloadPattern.JsonDoubt"/>
+    public string? JsonDoubt => Key?.JsonDoubt ?? Value?.JsonDoubt;
+
+    public bool MatchesAll => this is { Key: null, Value: null, LacksKey: null, IsTombstone: null, Headers.Count: 0, Condition: null };
+
     public static WantedRecord OfText(string? key, string? value, Func<KafkaRecord, bool>? where, IEnumerable<KeyValuePair<string, string?>>? headers) => new()
     {
         Key = PayloadPattern.OfText(key),

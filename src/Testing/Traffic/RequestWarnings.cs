@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Compat.Brokers.Clients;
 using Compat.Brokers.Faults;
 using Compat.Replication.Partitions;
+using Compat.Testing.Cluster;
 using Compat.Wire;
 using Compat.Wire.Messages;
 
@@ -23,8 +24,11 @@ internal sealed class RequestWarnings(TestKafka kafka)
     {
         if (hit is { TakesAnswer: true, Fault.IsOptional: false } && request.Body is ProduceRequest { Acks: 0 })
         {
-            kafka.Warn($"The fault that {FaultText.Describe(hit.Fault)} could not affect the request that it hit. "
-                + "The producer has acks=0, so it gets no response and never retries. Set acks=all.");
+            string text = $"The fault that {FaultText.Describe(hit.Fault)} could not affect the request that it hit. "
+                + "The producer has acks=0, so it gets no response and never retries. Set acks=all.";
+
+            // A fault with further hits may still affect another producer, so its test may be correct.
+            kafka.AddWarning(new TestWarning(text, FailsStrict: hit.Fault.Times == 1));
         }
     }
 

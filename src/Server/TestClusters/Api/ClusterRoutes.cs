@@ -13,7 +13,7 @@ internal sealed class ClusterRoutes(ClusterTable clusters, TestKafkaOptions defa
         routes.Add("POST", "clusters", call => CreateAsync(RequestValues.Read<ClusterRequest>(call.Body)));
         routes.Add("GET", ControlRoutes.ClusterPath, call => Task.FromResult<Reply>(Describe(clusters.Find(ControlRoutes.IdOf(call)))));
         routes.Add("DELETE", ControlRoutes.ClusterPath, DeleteAsync);
-        routes.Query<WarningsRequest>("warnings", (cluster, request) => new WarningsReply(cluster.Kafka.TakeWarnings(request.Strict)));
+        routes.Query<WarningsRequest>("warnings", (cluster, request) => WarningsReply.Take(cluster.Kafka, request.Strict, request.WarningsAsErrors));
     }
 
     private async Task<Reply> CreateAsync(ClusterRequest request)
@@ -31,6 +31,7 @@ internal sealed class ClusterRoutes(ClusterTable clusters, TestKafkaOptions defa
             Release = request.Release is { } release ? ParseRelease(release) : null,
             Port = request.Port,
             Strict = request.Strict ?? false,
+            WarningsAsErrors = request.WarningsAsErrors ?? false,
 
             // A topic with only a name takes the form that the seed data gives it.
             SeedTopics = [.. topics.Where(topic => topic is not { Partitions: null, Replicas: null, Settings: null }).Select(Declare)],
@@ -56,7 +57,7 @@ internal sealed class ClusterRoutes(ClusterTable clusters, TestKafkaOptions defa
     {
         HostedCluster cluster = clusters.Find(ControlRoutes.IdOf(call));
         await clusters.DeleteAsync(cluster.Id);
-        return new WarningsReply(cluster.Kafka.TakeWarnings());
+        return WarningsReply.Take(cluster.Kafka);
     }
 
     private static DeclaredTopic Declare(NewTopicRequest topic)

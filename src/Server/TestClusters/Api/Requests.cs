@@ -12,11 +12,12 @@ internal sealed record ClusterRequest(
     IReadOnlyList<string>? From,
     string? Release,
     int? Port,
-    bool? Strict);
+    bool? Strict,
+    bool? WarningsAsErrors);
 
-internal sealed record WarningsRequest(bool? Strict);
+internal sealed record WarningsRequest(bool? Strict, bool? WarningsAsErrors);
 
-internal sealed record ResetRequest(IReadOnlyList<string>? Keep, bool? Strict);
+internal sealed record ResetRequest(IReadOnlyList<string>? Keep, bool? Strict, bool? WarningsAsErrors);
 
 internal sealed record BrokerRequest(int Broker);
 

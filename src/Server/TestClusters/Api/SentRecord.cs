@@ -33,7 +33,10 @@ internal sealed class SentRecord(TestKafka kafka, SendRequest request)
         line.Key.Subject = OwnSubjectOf(key);
         line.Value.Subject = OwnSubjectOf(value);
         var options = new WriteOptions(new RecordFileOptions(RecordFormat.Json)) { Key = key, Value = value };
-        var warnings = new WriteWarnings((_, text) => kafka.Warn($"A record for {Topic}: {text}"), Spell);
+        var warnings = new WriteWarnings((_, text) => kafka.Warn($"A record for {Topic}: {text}"), Spell)
+        {
+            ReportStrict = (_, text) => kafka.WarnStrictly($"A record for {Topic}: {text}"),
+        };
         var plan = new WritePlan(this, options, warnings, nowMs: 0);
         if (key.Format.NeedsSchema() || value.Format.NeedsSchema())
         {
@@ -71,7 +74,7 @@ internal sealed class SentRecord(TestKafka kafka, SendRequest request)
         {
             if (TopicFormat.Decide(Registry, request.Topic, isKey: false) is { Schema: not null } format)
             {
-                kafka.Warn($"The test has sent plain JSON to {request.Topic}, whose values are {format.Description}. "
+                kafka.WarnStrictly($"The test has sent plain JSON to {request.Topic}, whose values are {format.Description}. "
                     + "Name the value's subject, or send a string if that is intended.");
             }
         }

@@ -23,7 +23,7 @@ internal static class StateRoutes
     private static async Task<Reply> ResetAsync(HostedCluster cluster, ResetRequest request)
     {
         await cluster.Kafka.CleanUpAsync(RequestValues.Texts("keep", request.Keep));
-        return new WarningsReply(cluster.Kafka.TakeWarnings(request.Strict));
+        return WarningsReply.Take(cluster.Kafka, request.Strict, request.WarningsAsErrors);
     }
 
     private static ClockReply Advance(KafkaClock clock, long ms)
