@@ -29,6 +29,7 @@ type Kafka struct {
 	from       []int64
 	partition  *int
 	isStrict   bool
+	failsOnAny bool
 	isAttached bool
 	isClosed   *atomic.Bool
 }
@@ -149,7 +150,7 @@ func (k *Kafka) ExpectRecord(topic string, match Match) Record {
 	if isTypedNil(match.Value) && record.ValueBytes != nil {
 		warnings = append(warnings, fmt.Sprintf("the nil Value matched %.100q; omit it, or use Tombstone", record.Value))
 	}
-	k.check(k.warn(warnings))
+	k.check(k.warnStrictly(warnings))
 	return record
 }
 

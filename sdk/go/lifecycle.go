@@ -71,6 +71,7 @@ func Open(options Options) (*Kafka, error) {
 		path:              "/clusters/" + cluster.ID,
 		within:            30 * time.Second,
 		isStrict:          options.Strict,
+		failsOnAny:        options.WarningsAsErrors,
 		isAttached:        options.Attach,
 		isClosed:          new(atomic.Bool),
 	}, nil
@@ -94,8 +95,8 @@ func create(options Options, cluster *clusterInfo) (*server, error) {
 }
 
 func attach(options Options, cluster *clusterInfo) (*server, error) {
-	if !reflect.DeepEqual(options, Options{Attach: true, Strict: options.Strict}) {
-		return nil, errors.New("an attached cluster takes only the option Strict; give the others to compat run")
+	if !reflect.DeepEqual(options, Options{Attach: true, Strict: options.Strict, WarningsAsErrors: options.WarningsAsErrors}) {
+		return nil, errors.New("an attached cluster takes only the option Strict or WarningsAsErrors; give the others to compat run")
 	}
 	url, token, id := os.Getenv("COMPAT_CONTROL_URL"), os.Getenv("COMPAT_CONTROL_TOKEN"), os.Getenv("COMPAT_CLUSTER")
 	if url == "" || token == "" || id == "" {
@@ -135,7 +136,7 @@ func (k *Kafka) Reset(keep ...string) {
 	k.check(k.reset(keep))
 }
 
-// CheckWarnings logs the new warnings now, such as a fault that has not hit. With Options.Strict, they fail the test.
+// CheckWarnings logs the new warnings now, such as a fault that has not hit. The Options decide which fail the test.
 func (k *Kafka) CheckWarnings() {
 	k.t.Helper()
 	k.check(k.collectWarnings(http.MethodPost, "/warnings", object{"strict": k.isStrict}))
@@ -168,9 +169,18 @@ func (k *Kafka) collectWarnings(method, operation string, body any) error {
 	return k.warn(result.Warnings)
 }
 
-func (k *Kafka) warn(warnings []string) error {
+// warnStrictly is for the fixed set of warnings that fail a strict test. A new warning uses warn.
+func (k *Kafka) warnStrictly(warnings []string) error {
 	k.t.Helper()
 	if k.isStrict && len(warnings) > 0 {
+		return errors.New(strings.Join(warnings, "\n"))
+	}
+	return k.warn(warnings)
+}
+
+func (k *Kafka) warn(warnings []string) error {
+	k.t.Helper()
+	if k.failsOnAny && len(warnings) > 0 {
 		return errors.New(strings.Join(warnings, "\n"))
 	}
 	for _, warning := range warnings {

@@ -18,10 +18,12 @@ type Options struct {
 	Release string `json:"release,omitempty"`
 	// Port is the first broker's port.
 	Port int `json:"port,omitempty"`
-	// Strict turns warnings, such as a fault that never hit, into failures.
+	// Strict turns a fixed set of warnings, such as a fault that never hit, into failures.
 	Strict bool `json:"strict,omitempty"`
-	// Attach uses the cluster of `compat run` instead of a new one. Only Strict can accompany it.
+	// Attach uses the cluster of `compat run` instead of a new one. Only Strict and WarningsAsErrors can accompany it.
 	Attach bool `json:"-"`
+	// WarningsAsErrors turns all warnings into failures, including those of later releases.
+	WarningsAsErrors bool `json:"warningsAsErrors,omitempty"`
 }
 
 // Topic has one partition and up to three replicas by default.

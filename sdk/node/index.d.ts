@@ -27,9 +27,11 @@ export interface KafkaOptions {
     release?: string;
     /** The first broker's port. By default, the brokers use free ports. */
     port?: number;
-    /** Turns warnings, such as a fault that never hit, into failures. */
+    /** Turns a fixed set of warnings, such as a fault that never hit, into failures. */
     strict?: boolean;
-    /** Uses the cluster of `compat run` instead of a new one. Only `strict` can accompany it. */
+    /** Turns all warnings into failures, including those of later releases. */
+    warningsAsErrors?: boolean;
+    /** Uses the cluster of `compat run` instead of a new one. Only `strict` and `warningsAsErrors` can accompany it. */
     attach?: boolean;
 }
 
@@ -46,7 +48,7 @@ export interface TestKafka extends AsyncDisposable {
     close(): Promise<void>;
     /** Prints the warnings, ends all faults and empties all topics except `keep`. The application keeps running. */
     reset(options?: { keep?: string[] }): Promise<void>;
-    /** Prints the new warnings now. With `strict`, it rejects instead. */
+    /** Prints the new warnings now. It rejects if one fails the test. */
     checkWarnings(): Promise<void>;
 
     createTopic(topic: string, options?: { partitions?: number; replicas?: number; settings?: Settings }): Promise<void>;

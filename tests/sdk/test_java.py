@@ -183,7 +183,7 @@ def test_compat_kafka_warns_where_it_misleads_under_spring(java: Suites) -> None
 
 
 def test_values_and_operations_work_without_spring(java: Suites) -> None:
-    expect_passed(java.launch("-p", "plain", first="."), 17)
+    expect_passed(java.launch("-p", "plain", first="."), 18)
 
 
 def test_classes_compiled_against_0_4_0_pass(java: Suites) -> None:
@@ -198,8 +198,9 @@ def test_unused_fault_is_a_report_entry(java: Suites) -> None:
     assert len(re.findall(r"WARNING: .*ordres", results.output)) == 3
 
 
-def test_unused_fault_fails_a_strict_run(java: Suites) -> None:
-    results = java.launch("-p", "warned", "--config=compat.strict=true")
+@pytest.mark.parametrize("option", ["strict", "warningsAsErrors"])
+def test_unused_fault_fails_a_strict_run(java: Suites, option: str) -> None:
+    results = java.launch("-p", "warned", f"--config=compat.{option}=true")
     assert ["ordres" in message for message in results.failed.values()] == [True] * 3
 
 

@@ -95,7 +95,7 @@ def test_node_sample_passes_with_kafkajs(node: Node) -> None:
 
 
 def test_node_features_pass(node: Node) -> None:
-    assert "pass 12" in node.run("node", "features.mjs")
+    assert "pass 13" in node.run("node", "features.mjs")
 
 
 @pytest.mark.parametrize("library", ["msw", "nock"])

@@ -15,9 +15,9 @@ async function startKafka({ attach, ...options } = {}) {
 }
 
 /** @param {Api.KafkaOptions} options */
-async function attachCluster({ strict, ...others }) {
+async function attachCluster({ strict, warningsAsErrors, ...others }) {
     if (Object.values(others).some((option) => option !== undefined)) {
-        throw new TypeError('An attached cluster takes only the option strict. Give the others to compat run.');
+        throw new TypeError('An attached cluster takes only the option strict or warningsAsErrors. Give the others to compat run.');
     }
 
     const { COMPAT_CONTROL_URL: url, COMPAT_CONTROL_TOKEN: token, COMPAT_CLUSTER: id } = process.env;
@@ -28,7 +28,7 @@ async function attachCluster({ strict, ...others }) {
     const client = new Client(url, token);
     const end = () => client.request('POST', `/clusters/${id}/warnings`, { strict }).finally(() => client.close());
     try {
-        return connect(client, await client.request('GET', `/clusters/${id}`), end, strict);
+        return connect(client, await client.request('GET', `/clusters/${id}`), end, { strict, warningsAsErrors });
     } catch (error) {
         client.close();
         throw error;
@@ -51,7 +51,7 @@ async function createCluster({ topics = {}, seed = [], ...options }) {
         const client = await server.client;
         const cluster = await client.request('POST', '/clusters', body);
         const end = () => client.request('DELETE', `/clusters/${cluster.id}`).finally(() => server.release());
-        return connect(client, cluster, end, options.strict);
+        return connect(client, cluster, end, options);
     } catch (error) {
         server.release();
         throw error;
@@ -82,10 +82,10 @@ async function withKafka(...parameters) {
  * @param {InstanceType<typeof Client>} client
  * @param {any} cluster
  * @param {() => Promise<{ warnings?: string[] }>} end
- * @param {boolean} [strict]
+ * @param {Api.KafkaOptions} options
  * @returns {Api.TestKafka}
  */
-function connect(client, cluster, end, strict) {
+function connect(client, cluster, end, { strict, warningsAsErrors }) {
     const path = `/clusters/${cluster.id}`;
     /** @type {(operation: string, body?: object) => Promise<any>} */
     const call = (operation, body = {}) => client.request('POST', `${path}/${operation}`, body);
@@ -93,9 +93,12 @@ function connect(client, cluster, end, strict) {
     const run = async (operation, body) => {
         await call(operation, body);
     };
-    /** @param {{ warnings?: string[] }} reply */
-    const warn = ({ warnings = [] }) => {
-        if (strict && warnings.length > 0) {
+    /**
+     * The server applies `strict` to its own warnings. A new warning must not set `failsStrict`.
+     * @param {{ warnings?: string[], failsStrict?: boolean }} reply
+     */
+    const warn = ({ warnings = [], failsStrict = false }) => {
+        if (warnings.length > 0 && (warningsAsErrors || (failsStrict && strict))) {
             throw new AssertionError({ message: warnings.join('\n'), operator: 'fail' });
         }
 
@@ -157,13 +160,13 @@ function connect(client, cluster, end, strict) {
             const record = decodeRecord(await search('expect-record', pattern, match).catch((error) => {
                 throw pattern.explain(error);
             }));
-            warn({ warnings: pattern.describeWildcards(record) });
+            warn({ warnings: pattern.describeWildcards(record), failsStrict: true });
             return record;
         },
         async expectNoRecord(topic, match) {
             const pattern = new Pattern(topic, match, { isWanted: false });
             await search('expect-no-record', pattern, match);
-            warn({ warnings: pattern.describeDoubtsOfAbsence() });
+            warn({ warnings: pattern.describeDoubtsOfAbsence(), failsStrict: true });
         },
         async expectCount(topic, count, options) {
             const { records, until, bytes = 0 } = await call('expect-count', { topic, count, lazy: true, ...options });

@@ -54,11 +54,13 @@ class TestKafka:
         release: str | None = None,
         port: int | None = None,
         strict: bool = False,
+        warnings_as_errors: bool = False,
         attach: bool = False,
     ) -> None:
         """Starts the cluster. `topics` maps names to partition counts. `seed` names files or folders to load.
 
-        `strict` turns warnings into failures. `attach` uses the cluster of `compat run` instead of a new one.
+        `strict` turns a fixed set of warnings into failures, and `warnings_as_errors` all, including future ones.
+        `attach` uses the cluster of `compat run` instead of a new one.
         """
         if topics is not None and not isinstance(topics, Mapping):
             raise TypeError('topics must map names to partition counts, such as {"orders": 3}')
@@ -73,14 +75,17 @@ class TestKafka:
             "port": port,
         }
         if attach and any((brokers != 1, topics, settings, paths, racks, release, port)):
-            raise TypeError("An attached cluster takes only the option strict. Give the others to compat run.")
+            raise TypeError(
+                "An attached cluster takes only the option strict or warnings_as_errors. Give the others to compat run."
+            )
+        self._strict = strict or warnings_as_errors
+        self._warnings_as_errors = warnings_as_errors
         if attach:
             self._server, cluster_id = find_attached()
             cluster = self._server.request("GET", f"/clusters/{cluster_id}")
         else:
             self._server = shared_server()
-            cluster = self._server.request("POST", "/clusters", {**options, "strict": strict or None})
-        self._strict = strict
+            cluster = self._server.request("POST", "/clusters", {**options, "strict": self._strict or None})
         self._attached = attach
         self._path = f"/clusters/{cluster['id']}"
         self._closed = False
@@ -125,11 +130,12 @@ class TestKafka:
         self._warn(self._call("reset", keep=keep, strict=self._strict)["warnings"])
 
     def check_warnings(self) -> None:
-        """Issues each new warning as a CompatWarning now. With `strict`, it raises AssertionError instead."""
+        """Issues each new warning as a CompatWarning now. One that fails the test raises AssertionError."""
         self._warn(self._call("warnings", strict=self._strict)["warnings"])
 
-    def _warn(self, texts: list[str]) -> None:
-        if self._strict and texts:
+    def _warn(self, texts: list[str], *, fails_strict: bool = False) -> None:
+        """The server applies `strict` to its own warnings. A new warning must not set `fails_strict`."""
+        if texts and (self._warnings_as_errors or (fails_strict and self._strict)):
             raise AssertionError("\n".join(texts))
         for text in texts:
             warn(text)
@@ -271,9 +277,10 @@ class TestKafka:
                 error.args = (f"{str(error).rstrip()}\n{hint}",)
             raise
         if key is None and record.key is not None:
-            self._warn([f"key=None matched the key {record.key!r}. Omit it, or use no_key=True."])
+            self._warn([f"key=None matched the key {record.key!r}. Omit it, or use no_key=True."], fails_strict=True)
         if value is None and tombstone is None and record.value is not None:
-            self._warn([f"value=None matched the value {record.value[:100]!r}. Omit it, or use tombstone=True."])
+            text = f"value=None matched the value {record.value[:100]!r}. Omit it, or use tombstone=True."
+            self._warn([text], fails_strict=True)
         return record
 
     def expect_no_record(
@@ -298,7 +305,7 @@ class TestKafka:
         body.update(tombstone=tombstone, noKey=no_key, keyFormat=key_format, valueFormat=value_format)
         body.update({"partition": partition, "from": since})
         self._search("no-record", within, conditions, body)
-        self._warn(describe_missing_returns(key, value, where))
+        self._warn(describe_missing_returns(key, value, where), fails_strict=True)
 
     def expect_count(
         self,

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from base64 import b64decode, b64encode
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Mapping, MutableSequence, Sequence
 from dataclasses import dataclass
 from datetime import timedelta
 from functools import cached_property
@@ -72,8 +72,11 @@ class Request:
     timestamp: int
 
 
-class LazyRecords(Sequence[Record]):
-    """Stands in for the list of a large count, and reads the records at first use."""
+class LazyRecords(MutableSequence[Record]):
+    """Stands in for the list of a large count, and reads the records at first use.
+
+    It is no subclass of list, because built-in functions would read that list's storage before it is filled.
+    """
 
     def __init__(self, length: int, read: Callable[[], list[Record]]) -> None:
         self._length = length
@@ -87,7 +90,7 @@ class LazyRecords(Sequence[Record]):
         return self._records
 
     def __len__(self) -> int:
-        return self._length
+        return len(self._records) if "_records" in vars(self) else self._length
 
     def __getitem__(self, index: Any) -> Any:
         return self._records[index]
@@ -97,6 +100,37 @@ class LazyRecords(Sequence[Record]):
 
     def __add__(self, other: Sequence[Record]) -> list[Record]:
         return [*self, *other]
+
+    def __radd__(self, other: Sequence[Record]) -> list[Record]:
+        return [*other, *self]
+
+    def __mul__(self, times: int) -> list[Record]:
+        return self._records * times
+
+    __rmul__ = __mul__
+
+    def __setitem__(self, index: Any, value: Any) -> None:
+        self._records[index] = value
+
+    def __delitem__(self, index: Any) -> None:
+        del self._records[index]
+
+    def __repr__(self) -> str:
+        return repr(self._records)
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return list, (self._records,)
+
+    @property  # type: ignore[misc]
+    def __class__(self) -> Any:
+        """Makes `isinstance(records, list)` true."""
+        return list
+
+    def insert(self, index: int, value: Record) -> None:
+        self._records.insert(index, value)
+
+    def copy(self) -> list[Record]:
+        return self._records.copy()
 
     def sort(self, **options: Any) -> None:
         self._records.sort(**options)

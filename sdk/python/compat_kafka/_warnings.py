@@ -8,7 +8,7 @@ class CompatWarning(UserWarning):
 
 
 def warn(text: str) -> None:
-    """A general filter such as `-W error` must not act like the option `strict`. One that names the class does."""
+    """A general filter such as `-W error` must not act like `warnings_as_errors`. One that names the class does."""
     try:
         warnings.warn(text, CompatWarning, stacklevel=4)
     except CompatWarning as warning:

@@ -153,6 +153,17 @@ func TestFeatureStrict(t *testing.T) {
 	equal(t, strings.Contains(fmt.Sprint(kafka.Close()), "never hit"), true)
 }
 
+func TestFeatureWarningsAsErrors(t *testing.T) {
+	compareText := func(options Options) error {
+		kafka := StartWith(t, options)
+		kafka.Send("orders", Message{Value: `{"id":1}`})
+		kafka.ExpectNoRecord("orders", Match{Value: "{}"}, 0)
+		return kafka.Close()
+	}
+	equal(t, compareText(Options{Strict: true}) == nil, true)
+	equal(t, strings.Contains(fmt.Sprint(compareText(Options{WarningsAsErrors: true})), "compared as text"), true)
+}
+
 // This ends the shared server, so test_packages.py runs it alone.
 func TestServerStartsAgain(t *testing.T) {
 	if os.Getenv("KILL_SERVER") == "" {

@@ -134,6 +134,18 @@ test('a missed fault warns, or fails a strict test', async (t) => {
     await withKafka({ strict: true }, (kafka) => kafka.addFault({ ...missed, optional: true }));
 });
 
+test('an advisory warning fails only with warningsAsErrors', async (t) => {
+    const warn = t.mock.method(console, 'warn', () => {});
+    /** @param {import('compat-kafka').TestKafka} kafka */
+    const compareText = async (kafka) => {
+        await kafka.send('orders', { value: { id: 1 } });
+        await kafka.expectNoRecord('orders', { value: '{}', withinMs: 0 });
+    };
+    await withKafka({ strict: true }, compareText);
+    assert.match(warn.mock.calls[0].arguments[0], /compared as text/);
+    await assert.rejects(withKafka({ warningsAsErrors: true }, compareText), /compared as text/);
+});
+
 test('reset empties topics and warns', () => withKafka({ strict: true }, async (kafka) => {
     await kafka.send('orders', { value: 'old' });
     await kafka.send('countries', { value: 'NL' });

@@ -1,5 +1,6 @@
 """Patterns, warnings, shared clusters and large counts."""
 
+import copy
 import re
 from datetime import datetime
 from types import MappingProxyType
@@ -97,6 +98,18 @@ def test_strict_fails_but_keeps_the_first_failure() -> None:
         kafka.add_fault("Produce", drop=True, optional=True)
 
 
+def test_advisory_warning_fails_only_with_warnings_as_errors() -> None:
+    def compare_text(**options: Any) -> None:
+        with TestKafka(**options) as kafka:
+            kafka.send("orders", {"id": 1})
+            kafka.expect_no_record("orders", "{}", within=0)
+
+    with pytest.warns(CompatWarning, match="compared as text"):
+        compare_text(strict=True)
+    with pytest.raises(AssertionError, match="compared as text"):
+        compare_text(warnings_as_errors=True)
+
+
 def test_reset_empties_topics_and_warns(kafka: TestKafka) -> None:
     kafka.send("orders", "old")
     kafka.send("countries", "NL")
@@ -133,6 +146,13 @@ def test_large_count_outlives_its_cluster() -> None:
             kafka.send("large", "x" * 1_000_000)
         records = kafka.expect_count("large", 35)
     assert records[-1].offset == 34
+    assert isinstance(records, list)
+    original = copy.copy(records)
+    records.reverse()
+    assert records.pop().offset == 0
+    del records[2:]
+    assert [record.offset for record in original[:1] + records + 2 * records] == [0, 34, 33, 34, 33, 34, 33]
+    assert (len(records), len(original)) == (2, 35)
 
 
 @pytest.mark.kafka(

@@ -89,6 +89,16 @@ class OperationsTest {
     }
 
     @Test
+    void advisoryWarningFailsOnlyWithWarningsAsErrors(TestKafka strict) {
+        TestKafka failing = TestKafka.create(KafkaOptions.defaults().warningsAsErrors());
+        for (TestKafka kafka : List.of(strict, failing)) {
+            kafka.send("orders", Message.of("{\"id\":1}"));
+            kafka.expectNoRecord("orders", Message.of("{}"), Duration.ZERO);
+        }
+        assertTrue(assertThrows(AssertionError.class, failing::close).getMessage().contains("compared as text"));
+    }
+
+    @Test
     void optionalFaultGivesNoWarning(TestKafka kafka) {
         kafka.addFault(FaultRule.drop().api("Produce").optional());
         assertEquals(List.of(), kafka.warnings());

@@ -1,8 +1,8 @@
 package compat.kafka;
 
+import compat.kafka.internal.WarningList;
 import compat.kafka.internal.Warnings;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Set;
 
 /** A cluster on a server. All views of one {@link TestKafka} share it. */
@@ -16,6 +16,7 @@ final class Cluster {
     private final Json options;
     private final Set<String> pending = new LinkedHashSet<>();
     private final LargeCounts largeCounts = new LargeCounts();
+    private boolean failsStrict;
     private boolean closed;
 
     private Cluster(Server server, Json description, boolean attached, Json options) {
@@ -25,10 +26,11 @@ final class Cluster {
         this.options = options;
     }
 
-    /** The server does not know Java's values and their warnings, so this package applies strict and numberKeyFormat. */
+    /** The server does not know Java's values and their warnings, so this package applies the options for them. */
     static Cluster create(Json options) {
         Server server = Server.shared();
-        Json description = server.request("POST", "/clusters", options.without("strict").without("numberKeyFormat"));
+        Json body = options.without("strict").without("warningsAsErrors").without("numberKeyFormat");
+        Json description = server.request("POST", "/clusters", body);
         return new Cluster(server, description, false, options);
     }
 
@@ -56,8 +58,14 @@ final class Cluster {
 
     Json call(String operation, Json body, long waitMs) {
         Json result = server.request("POST", path() + "/" + operation, body, waitMs);
-        result.texts("warnings").forEach(this::warn);
+        collectWarnings(result);
         return result;
+    }
+
+    /** Adds one of the fixed set of warnings that fail a strict test. A new warning uses {@link #warn}. */
+    synchronized void warnStrictly(String warning) {
+        failsStrict = true;
+        warn(warning);
     }
 
     synchronized void warn(String warning) {
@@ -68,11 +76,12 @@ final class Cluster {
         }
     }
 
-    synchronized List<String> takeWarnings() {
+    synchronized WarningList takeWarnings() {
         if (!closed) {
             call("warnings", Json.of("strict", false), 0);
         }
-        List<String> warnings = List.copyOf(pending);
+        WarningList warnings = new WarningList(pending, failsStrict);
+        failsStrict = false;
         pending.clear();
         return warnings;
     }
@@ -86,12 +95,22 @@ final class Cluster {
         if (attached) {
             call("warnings", Json.EMPTY, 0);
         } else {
-            server.request("DELETE", path(), Json.EMPTY).texts("warnings").forEach(this::warn);
+            collectWarnings(server.request("DELETE", path(), Json.EMPTY));
         }
-        if (options.flag("strict") && !pending.isEmpty()) {
+        if (new WarningList(pending, failsStrict).fails(options.flag("strict"), options.flag("warningsAsErrors"))) {
             throw new AssertionError(String.join("\n", pending));
         }
         pending.forEach(Warnings::print);
+    }
+
+    private void collectWarnings(Json response) {
+        for (String warning : response.texts("warnings")) {
+            if (response.list("advisory").contains(warning)) {
+                warn(warning);
+            } else {
+                warnStrictly(warning);
+            }
+        }
     }
 
     private String path() {

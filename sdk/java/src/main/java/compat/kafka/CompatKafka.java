@@ -41,9 +41,12 @@ public @interface CompatKafka {
      */
     boolean shared() default false;
 
-    /** Fails a test that has warnings, such as a fault that never hit. The JUnit parameter "compat.strict" does so for all tests. */
+    /** Fails a test for a fixed set of warnings, such as a missed fault. The JUnit parameter "compat.strict" does so for all tests. */
     boolean strict() default false;
 
-    /** Uses the cluster of the {@code compat run} that started the tests. Only {@link #strict} can be combined with it. */
+    /** Fails a test for all warnings, including future ones. The JUnit parameter "compat.warningsAsErrors" does so for all tests. */
+    boolean warningsAsErrors() default false;
+
+    /** Uses the cluster of the {@code compat run} that started the tests. Only the options for warnings can accompany it. */
     boolean attach() default false;
 }

@@ -47,9 +47,14 @@ public final class KafkaOptions {
         return new KafkaOptions(json.with("port", port));
     }
 
-    /** Makes {@link TestKafka#close} fail if there are warnings, such as a fault that never hit. */
+    /** Makes {@link TestKafka#close} fail for a fixed set of warnings, such as a fault that never hit. */
     public KafkaOptions strict() {
         return new KafkaOptions(json.with("strict", true));
+    }
+
+    /** Makes {@link TestKafka#close} fail for all warnings, including those of later releases. */
+    public KafkaOptions warningsAsErrors() {
+        return new KafkaOptions(json.with("warningsAsErrors", true));
     }
 
     /** Sets the {@link Message#keyFormat} of sent number keys that have neither a format nor a subject. */

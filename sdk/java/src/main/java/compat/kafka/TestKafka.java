@@ -124,7 +124,7 @@ public final class TestKafka implements AutoCloseable {
 
     /** Writes a record, and creates a missing topic. */
     public Position send(String topic, Message message) {
-        Json position = call("send", message.asData(cluster.numberKeyFormat(), cluster::warn).with("topic", topic));
+        Json position = call("send", message.asData(cluster.numberKeyFormat(), cluster::warnStrictly).with("topic", topic));
         return new Position(position.integer("partition"), position.number("offset"));
     }
 
@@ -340,7 +340,7 @@ public final class TestKafka implements AutoCloseable {
 
     /** The server offers candidates for a predicate until it has a result. */
     private Json expectMatch(String subject, String topic, Message match) {
-        Json reply = expect(subject, visible(topic, match.asPattern(cluster::warn)));
+        Json reply = expect(subject, visible(topic, match.asPattern(cluster::warnStrictly)));
         while (reply.has("scan")) {
             List<Json> candidates = reply.objects("candidates");
             Integer first = IntStream.range(0, candidates.size())

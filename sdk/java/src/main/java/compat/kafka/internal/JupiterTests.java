@@ -11,6 +11,7 @@ import org.junit.platform.commons.support.AnnotationSupport;
 /** What both JUnit extensions do for a test. This class is not part of the API. */
 public final class JupiterTests {
     private static final String STRICT = "compat.strict";
+    private static final String WARNINGS_AS_ERRORS = "compat.warningsAsErrors";
 
     private JupiterTests() {
     }
@@ -23,7 +24,7 @@ public final class JupiterTests {
 
     /** Reports the test's warnings, and what the brokers saw if it failed. */
     public static void finish(ExtensionContext context, TestKafka kafka) {
-        List<String> warnings = warnings(kafka);
+        WarningList warnings = warnings(kafka);
         for (String warning : warnings) {
             context.publishReportEntry("compat.warning", warning);
             // Maven does not show report entries.
@@ -31,24 +32,31 @@ public final class JupiterTests {
         }
         if (context.getExecutionException().isPresent()) {
             System.err.println(kafka.report());
-        } else if (isStrict(context) && !warnings.isEmpty()) {
+        } else if (fails(context, warnings)) {
             throw new AssertionError(String.join("\n", warnings));
         }
     }
 
-    private static List<String> warnings(TestKafka kafka) {
+    private static WarningList warnings(TestKafka kafka) {
         try {
-            return kafka.warnings();
+            return (WarningList) kafka.warnings();
         } catch (CompatException error) {
-            return List.of("The cluster's warnings cannot be read. " + error.getMessage());
+            return new WarningList(List.of("The cluster's warnings cannot be read. " + error.getMessage()), true);
         }
     }
 
-    private static boolean isStrict(ExtensionContext context) {
-        String value = context.getConfigurationParameter(STRICT).orElse("false").strip();
+    private static boolean fails(ExtensionContext context, WarningList warnings) {
+        Optional<CompatKafka> annotation = compatKafka(context);
+        return warnings.fails(
+                isSet(context, STRICT) || annotation.filter(CompatKafka::strict).isPresent(),
+                isSet(context, WARNINGS_AS_ERRORS) || annotation.filter(CompatKafka::warningsAsErrors).isPresent());
+    }
+
+    private static boolean isSet(ExtensionContext context, String parameter) {
+        String value = context.getConfigurationParameter(parameter).orElse("false").strip();
         if (!value.matches("(?i)true|false")) {
-            throw new IllegalArgumentException(STRICT + " must be true or false, and not " + value + ".");
+            throw new IllegalArgumentException(parameter + " must be true or false, and not " + value + ".");
         }
-        return Boolean.parseBoolean(value) || compatKafka(context).filter(CompatKafka::strict).isPresent();
+        return Boolean.parseBoolean(value);
     }
 }
