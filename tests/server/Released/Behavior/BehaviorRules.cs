@@ -10,10 +10,10 @@ internal sealed record BehaviorRules(
     /// <summary>The only release that a conflict can overrule. Releases after 0.5.0 must pass this comparison, so they add no conflict.</summary>
     public static readonly Version Overruled = new(0, 4, 0);
 
-    public IEnumerable<string> FindBreaks(string name, Observation actual)
+    public IEnumerable<string> FindBreaks(string name, Observation actual, Version? since = null)
     {
         Correction? correction = Corrections.Where(each => each.Case == name).MaxBy(each => each.Since);
-        if (correction is not null && correction.Result != actual.Result)
+        if (correction is not null && !actual.Keeps(correction.Result))
         {
             yield return $"Corrections.tsv has: {correction.Result}";
         }
@@ -23,7 +23,7 @@ internal sealed record BehaviorRules(
             yield return $"Conflicts.tsv requires a message with: {message}";
         }
 
-        foreach ((Version release, Dictionary<string, Observation> recording) in Releases.OrderBy(each => each.Key))
+        foreach ((Version release, Dictionary<string, Observation> recording) in Releases.OrderBy(each => each.Key).Where(each => each.Key >= since))
         {
             bool isReplaced = release < correction?.Since || (release == Overruled && message is not null);
             if (!isReplaced && Compare(recording.GetValueOrDefault(name), actual) is { } difference)
@@ -46,7 +46,7 @@ internal sealed record BehaviorRules(
             return null;
         }
 
-        if (recorded.Result != actual.Result)
+        if (!actual.Keeps(recorded.Result))
         {
             return $"had: {recorded.Result}";
         }

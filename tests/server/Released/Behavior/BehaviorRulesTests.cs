@@ -13,6 +13,9 @@ public class BehaviorRulesTests
     [InlineData("refused: exit 1", "", "exit 0 a", "", true)]
     [InlineData("exit 0 a", "", "exit 0 b", "", false)]
     [InlineData("exit 0 a", "", "refused: exit 1", "", false)]
+    [InlineData("passes", "", "passes with a warning", "", true)]
+    [InlineData("passes with a warning", "", "passes", "", false)]
+    [InlineData("passes with a warning", "", "fails", "", false)]
     [InlineData("status 422", "", "status 200", "", false)]
     [InlineData("exit 0", ".id:Number", "exit 0", ".id:String", false)]
     public void Only_refusals_may_change_and_members_may_be_added(string before, string membersBefore, string now, string membersNow, bool isKept) =>
@@ -32,12 +35,12 @@ public class BehaviorRulesTests
     }
 
     [Fact]
-    public void Every_recording_has_exactly_the_existing_cases()
+    public void Every_recording_has_exactly_the_existing_cases() => Assert.All(_rules.Releases, release =>
     {
-        string[] names = [.. ReleasedBehaviorTests.AllCases.Select(each => each.Name).Order(StringComparer.Ordinal)];
+        IEnumerable<string> names = ReleasedBehaviorTests.AllCases.Where(each => each.AppliesTo(release.Key)).Select(each => each.Name);
 
-        Assert.All(_rules.Releases.Values, recording => Assert.Equal(names, recording.Keys.Order(StringComparer.Ordinal)));
-    }
+        Assert.Equal(names.Order(StringComparer.Ordinal), release.Value.Keys.Order(StringComparer.Ordinal));
+    });
 
     [Fact]
     public void Every_earlier_minor_release_is_recorded()
@@ -57,6 +60,7 @@ public class BehaviorRulesTests
     public void A_correction_changes_a_result_and_is_justified() => Assert.All(_rules.Corrections, correction =>
     {
         Assert.Null(Justification.FindProblem(correction.Mark, correction.Test));
-        Assert.Contains(_rules.Releases, release => release.Key < correction.Since && release.Value[correction.Case].Result != correction.Result);
+        Assert.Contains(_rules.Releases, release =>
+            release.Key < correction.Since && release.Value.GetValueOrDefault(correction.Case) is { } former && former.Result != correction.Result);
     });
 }

@@ -9,6 +9,9 @@ namespace Compat.Server.Tests.Released.Behavior;
 /// <param name="Messages">Standard error. It is not recorded, because wording may change.</param>
 internal sealed record Observation(string Result, string Members = "", string Messages = "")
 {
+    /// <summary>Ends the result of a case that warns. A later release may add it, but may not remove it.</summary>
+    public const string WithWarning = " with a warning";
+
     private const string Refused = "refused: ";
 
     /// <summary>Whether the input was rejected without any effect. A failed check or expectation is a result, not a refusal.</summary>
@@ -21,6 +24,8 @@ internal sealed record Observation(string Result, string Members = "", string Me
     /// <summary>Bytes as one line of ASCII, with %XX for the others.</summary>
     public static string Escape(byte[] bytes) =>
         string.Concat(bytes.Select(each => each is > 32 and < 127 and not (byte)'%' ? $"{(char)each}" : $"%{each:X2}"));
+
+    public bool Keeps(string result) => Result == result || Result == result + WithWarning;
 
     public string[] MembersMissingIn(Observation other) =>
         [.. Members.Split(' ', StringSplitOptions.RemoveEmptyEntries).Except(other.Members.Split(' '))];

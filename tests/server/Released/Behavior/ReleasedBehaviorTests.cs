@@ -12,7 +12,7 @@ public class ReleasedBehaviorTests
     internal static IEnumerable<BehaviorCase> AllCases => ToolCases.Concat(CheckCases.All());
 
     private static IEnumerable<BehaviorCase> ToolCases =>
-        [.. ControlCases.All(), .. CommandCases.All(), .. SeedCases.All(), .. ReadCases.All(), .. WriteCases.All()];
+        [.. ControlCases.All(), .. StrictCases.All(), .. CommandCases.All(), .. SeedCases.All(), .. ReadCases.All(), .. WriteCases.All()];
 
     [Fact]
     public Task Commands_and_the_control_API_behave_as_released() => CompareOrRecordAsync(ToolCases);
@@ -30,12 +30,13 @@ public class ReleasedBehaviorTests
     private static async Task CompareAsync(IEnumerable<BehaviorCase> cases)
     {
         BehaviorRules rules = BehaviorFiles.ReadRules();
+        var firstReleases = AllCases.ToDictionary(each => each.Name, each => each.Since);
         using var program = new ObservedProgram(Environment.GetEnvironmentVariable("COMPAT_COMPARE_BINARY"));
         await program.StartAsync();
         (ConcurrentDictionary<string, Observation> observations, List<string> failures) = await RunAsync(program, cases);
         foreach ((string name, Observation actual) in observations.OrderBy(each => each.Key, StringComparer.Ordinal))
         {
-            string[] breaks = [.. rules.FindBreaks(name, actual)];
+            string[] breaks = [.. rules.FindBreaks(name, actual, firstReleases[name])];
             if (breaks.Length > 0)
             {
                 failures.Add(string.Join("\n    ", [name, .. breaks, $"now: {actual.Result}", $"messages: {actual.Messages.ReplaceLineEndings(" ")}"]));
@@ -51,7 +52,8 @@ public class ReleasedBehaviorTests
         using var program = new ObservedProgram(binary);
         var release = Version.Parse(await program.StartAsync());
         Dictionary<string, Observation> recorded = BehaviorFiles.ReadRecording(release);
-        (ConcurrentDictionary<string, Observation> added, List<string> failures) = await RunAsync(program, cases.Where(each => !recorded.ContainsKey(each.Name)));
+        IEnumerable<BehaviorCase> missing = cases.Where(each => each.AppliesTo(release) && !recorded.ContainsKey(each.Name));
+        (ConcurrentDictionary<string, Observation> added, List<string> failures) = await RunAsync(program, missing);
         BehaviorFiles.AddToRecording(release, added);
         Assert.True(failures.Count == 0, $"These cases are not recorded:\n{string.Join('\n', failures)}");
     }

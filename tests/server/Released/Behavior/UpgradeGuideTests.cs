@@ -6,9 +6,10 @@ namespace Compat.Server.Tests.Released.Behavior;
 public class UpgradeGuideTests
 {
     private const string Heading = "\n## Changes that need action\n";
+    private const string NoAction = "A working program needs no action.";
     private const string ExistingTest = $"{nameof(UpgradeGuideTests)}.{nameof(Every_new_row_is_justified)}";
 
-    // The rows that are older than the rule, as VERSION SUBJECT. Nothing is added to this file.
+    // The breaks up to 0.6.0, as VERSION SUBJECT. No later release adds to this file.
     private static readonly string[] EarlierRows = File.ReadAllLines(Path.Combine(Paths.SourceFolder(), "EarlierUpgradeRows.txt"));
 
     [Fact]
@@ -29,6 +30,8 @@ public class UpgradeGuideTests
     [InlineData("0.6.0", "| a | b | c | corrected: `UpgradeGuideTests.Missing` |", 1)]
     [InlineData("0.6.0", "| packages | b | c |", 1)]
     [InlineData("0.6.0", "- A change outside the table.", 1)]
+    [InlineData("0.7.0", "A change in prose.", 1)]
+    [InlineData("0.7.0", NoAction, 0)]
     [InlineData("0.4.0", "| packages | b | c |", 0)]
     [InlineData("0.4.0", "| a new subject | b | c |", 1)]
     public void A_new_row_needs_a_mark_and_an_existing_test(string version, string row, int problems) =>
@@ -46,7 +49,7 @@ public class UpgradeGuideTests
             }
 
             string subject = line.TrimStart('|').Split('|')[0].Trim();
-            bool isChange = line is ['|', ..] or ['-' or '*', ' ', ..] && subject is not ("subject" or "---");
+            bool isChange = version.Length > 0 && line is not ("" or NoAction or ['#', ..]) && subject is not ("subject" or "---");
             if (!isChange || earlier.Remove($"{version} {subject}"))
             {
                 continue;

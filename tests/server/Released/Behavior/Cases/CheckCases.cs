@@ -39,6 +39,7 @@ internal static class CheckCases
     [
         new("check of a correct application", program => CheckAsync(program, warmUpSeconds: 0)),
         new("check of a slow application that looks for a missing topic", program => CheckAsync(program, warmUpSeconds: 12)),
+        new("check --strict of a correct application", program => CheckAsync(program, warmUpSeconds: 0, "--strict")) { Since = StrictCases.Since },
     ];
 
     public static async Task RequireClientAsync()
@@ -50,13 +51,13 @@ internal static class CheckCases
         }
     }
 
-    private static async Task<Observation> CheckAsync(ObservedProgram program, int warmUpSeconds)
+    private static async Task<Observation> CheckAsync(ObservedProgram program, int warmUpSeconds, params string[] options)
     {
         string input = program.NewFile("orders.jsonl", """{"key":"a","value":{"id":"{id}","item":"lamp"}}""");
         string report = program.NewPath("report.json");
-        ToolResult result = await program.RunProcessAsync(
-            "check", "--input", input, "--output", "invoices", "--scenario", "no-faults", "--json", report,
-            "--", Python, program.NewFile("app.py", Application), $"{warmUpSeconds}");
+        ToolResult result = await program.RunProcessAsync([
+            "check", "--input", input, "--output", "invoices", "--scenario", "no-faults", "--json", report, .. options,
+            "--", Python, program.NewFile("app.py", Application), $"{warmUpSeconds}"]);
         if (result.ExitCode == NotJudged)
         {
             return Observation.Refusal($"exit {NotJudged}", result.Out + result.Error);

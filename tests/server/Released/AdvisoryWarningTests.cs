@@ -1,0 +1,38 @@
+using Compat.Server.Tests.Released.Behavior;
+using Compat.Server.Tests.Released.Behavior.Cases;
+
+namespace Compat.Server.Tests.Released;
+
+[Trait("Needs", "Time")]
+public class AdvisoryWarningTests
+{
+    [Fact]
+    public async Task A_warning_that_a_correct_test_causes_fails_only_with_warnings_as_errors()
+    {
+        string[] names =
+        [
+            "timestamp of 30 seconds",
+            "absence of an exact text",
+            "start offsets after a restore",
+            "poison record of a client",
+            "seeded poison record and one of a client",
+        ];
+        using var program = new ObservedProgram(binary: null);
+        await program.StartAsync();
+
+        await Assert.AllAsync(names, async name =>
+        {
+            Assert.Equal("passes with a warning", (await StrictCases.RunAsync(program, name, "strict")).Result);
+            Assert.Equal("fails", (await StrictCases.RunAsync(program, name, "warningsAsErrors")).Result);
+        });
+    }
+
+    [Fact]
+    public async Task A_seeded_record_is_not_blamed_on_the_application()
+    {
+        using var program = new ObservedProgram(binary: null);
+        await program.StartAsync();
+
+        Assert.Equal("passes", (await StrictCases.RunAsync(program, "seeded poison record", "warningsAsErrors")).Result);
+    }
+}
