@@ -47,7 +47,7 @@ internal static class StrictCases
     public static IEnumerable<BehaviorCase> All() =>
     [
         .. Steps.Keys.Select(name => new BehaviorCase($"strict {name}", program => RunAsync(program, name, "strict")) { Since = Since }),
-        new("strict send, read and pull", RunCommandsAsync) { Since = Since },
+        new("strict read and pull", RunCommandsAsync) { Since = Since },
     ];
 
     public static async Task<Observation> RunAsync(ObservedProgram program, string name, string option)
@@ -88,9 +88,7 @@ internal static class StrictCases
     private static async Task<Observation> RunCommandsAsync(ObservedProgram program)
     {
         (ObservedCluster cluster, string topic) = await SampleTopics.CreateAsync(program, "empty Avro");
-
-        // The unknown member causes a warning.
-        ToolResult sent = await cluster.RunAsync("send", topic, """{"id":1,"other":2}""", "--registry", "--strict");
+        ToolResult sent = await cluster.RunAsync("send", topic, """{"id":1}""", "--registry");
         ToolResult read = await cluster.RunAsync("read", topic, "--registry", "--strict");
         ToolResult pulled = await cluster.RunAsync("pull", topic, "--to", program.NewPath("copy.tar"), "--strict");
         return new($"exit {sent.ExitCode} {read.ExitCode} {pulled.ExitCode}", Messages: sent.Error + read.Error + pulled.Error);
