@@ -76,7 +76,11 @@ public sealed partial class SharePartition
     private async Task<bool> TryLoadAsync()
     {
         ShareStateResult state = await _environment.States.ReadAsync(new ShareStateRead(Id, LeaderEpoch)).ConfigureAwait(false);
-        IsFenced |= IsFencing(state.ErrorCode);
+        lock (_gate)
+        {
+            IsFenced |= IsFencing(state.ErrorCode);
+        }
+
         return state.ErrorCode == ErrorCode.None && await DropLostRecordsAsync(state).ConfigureAwait(false) is { } left && await TryBeginAsync(left).ConfigureAwait(false);
     }
 
