@@ -81,6 +81,10 @@ internal sealed class PostCommitQueue(Action<PostCommitWork> finish, Action<Post
                 {
                     fail(work, failure);
                 }
+                else if (!stopped.IsCancellationRequested && InternalErrors.Includes(failure))
+                {
+                    time.ReportFailure("post-commit work", OnFailure.Retry, failure);
+                }
             }
         }
     }
