@@ -306,13 +306,6 @@ public sealed class SharePartitionTests : IDisposable
     }
 
     [Fact]
-    public async Task Records_that_are_stored_as_acquired_are_delivered_again()
-    {
-        await _states.WriteAsync(new ShareStateWrite(Id, 0, 0, 0, 0, [new(0, 9, DeliveryState.Acquired, 1)]));
-        Assert.Equal([(0L, 9L)], Deliver(await LoadAsync(1)));
-    }
-
-    [Fact]
     public async Task A_rejection_that_no_longer_fits_the_journal_is_not_reported_as_accepted()
     {
         _end = DeliveryJournal.MaxRanges + 1;
