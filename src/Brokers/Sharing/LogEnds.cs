@@ -28,11 +28,8 @@ internal sealed class LogEnds(PartitionLookup lookup, BrokerChannels brokers, Ti
         {
             if (lookup.Find(topicId, index, out Partition? here) == ErrorCode.None)
             {
-                // As in ListOffsets, a new leader reports no end that may be too low. A reset would be reduced to it.
-                if (!here!.IsHighWatermarkStale)
-                {
-                    ends[here.TopicPartition] = here.Log.EndFor(FetchIsolation.HighWatermark);
-                }
+                // A new leader's high watermark may be below an end that clients have seen. It will reach the start of the leader's epoch.
+                ends[here!.TopicPartition] = here.IsHighWatermarkStale ? here.LeaderStartOffset : here.Log.EndFor(FetchIsolation.HighWatermark);
             }
             else if (topics.TryGet(topicId, out TopicImage? topic) && topic.Partition(index) is { Leader: >= 0 } registration)
             {
