@@ -34,9 +34,9 @@ internal sealed partial class BrokerService : IHostedService
     private readonly SecureStart? _secure;
     private readonly ContainerStart? _container;
     private readonly List<IAsyncDisposable> _clusterIdPorts = [];
+    private readonly TaskCompletionSource _fatalStopExpired = new();
     private IReadOnlyList<Broker> _brokers;
     private ControlSocket? _control;
-    private volatile bool _isStopped;
 
     public BrokerService(
         IReadOnlyList<Broker> brokers,
@@ -138,9 +138,18 @@ internal sealed partial class BrokerService : IHostedService
         }
 
         await Turn.WaitAsync(CancellationToken.None);
-        await EndAsync();
+
+        // After a fatal error, the shutdown may block its thread.
+        Task ending = Failure is null ? EndAsync() : Task.Run(EndAsync, CancellationToken.None);
+        await Task.WhenAny(ending, _fatalStopExpired.Task);
         TaskScheduler.UnobservedTaskException -= OnUnobserved;
-        _isStopped = true;
+        if (!ending.IsCompleted)
+        {
+            LogWarning($"The shutdown did not finish within {FatalStopSeconds} s of the fatal error. The next start recovers the logs");
+            return;
+        }
+
+        await ending;
         LogStopped();
     }
 
@@ -242,10 +251,7 @@ internal sealed partial class BrokerService : IHostedService
 
         // The shutdown may wait for the work that has failed.
         await Task.Delay(TimeSpan.FromSeconds(FatalStopSeconds), HostMachine.Time);
-        if (!_isStopped)
-        {
-            Environment.Exit(1);
-        }
+        _fatalStopExpired.TrySetResult();
     }
 
     private void OnUnobserved(object? sender, UnobservedTaskExceptionEventArgs unobserved)

@@ -47,11 +47,16 @@ internal sealed partial class NodeSupervisor(TimeProvider time, ILoggerFactory l
             return;
         }
 
-        Log(name, onFailure, exception);
-        if (onFailure == OnFailure.StopNode)
+        if (onFailure != OnFailure.StopNode)
         {
-            _fatal.TrySetResult(exception);
+            Log(name, onFailure, exception);
+            return;
         }
+
+        // Such work must handle disk errors and closed logs itself, so an exception of any type is an internal error.
+        var cause = new InvalidOperationException($"Background work '{name}' did not handle an exception.", exception);
+        Log(name, onFailure, cause);
+        _fatal.TrySetResult(cause);
     }
 
     private static string Describe(OnFailure onFailure) => onFailure switch

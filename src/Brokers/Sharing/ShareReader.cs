@@ -107,7 +107,7 @@ internal sealed class ShareReader(ShareSupport support)
         {
             // The session has closed meanwhile. Only these records are released, because the member may hold others through a new session.
             result.Dispose();
-            support.Partitions.Time.StartWork("share record release", OnFailure.Continue, () => share.ReleaseAsync(plan.Session.MemberId, acquired));
+            Release(share, plan.Session.MemberId, acquired);
             return;
         }
 
@@ -124,4 +124,8 @@ internal sealed class ShareReader(ShareSupport support)
         };
         read.Add(target, data, partition, result);
     }
+
+    // A separate method, because its closure would cost every read an allocation.
+    private void Release(SharePartition share, string memberId, IReadOnlyList<DeliveredBatch> acquired) =>
+        support.Partitions.Time.StartWork("share record release", OnFailure.Continue, () => share.ReleaseAsync(memberId, acquired));
 }

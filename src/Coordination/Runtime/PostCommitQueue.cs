@@ -57,7 +57,8 @@ internal sealed class PostCommitQueue(Action<PostCommitWork> finish, Action<Post
         _stopping.Cancel();
     }
 
-    private void Start(PostCommitWork work) => time.StartWork("post-commit work", OnFailure.StopNode, () => Task.Run(() => RunAsync(work, _stopping.Token)));
+    private void Start(PostCommitWork work) =>
+        time.StartWork("post-commit work", OnFailure.Retry, () => Task.Run(() => RunAsync(work, _stopping.Token)), _stopping.Token);
 
     private async Task RunAsync(PostCommitWork work, CancellationToken stopped)
     {

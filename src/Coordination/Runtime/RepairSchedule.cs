@@ -79,7 +79,7 @@ public sealed partial class RepairSchedule(string topic, Func<Task<bool>> repair
         _timer = _isDisposed ? null : time.CreateTimer(_ => StartPass(), null, Delays.After(_passes), Timeout.InfiniteTimeSpan);
     }
 
-    private void StartPass() => time.StartWork("repair", OnFailure.StopNode, () => Task.Run(RunAsync));
+    private void StartPass() => time.StartWork("repair", OnFailure.Retry, () => Task.Run(RunAsync));
 
     private async Task RunAsync()
     {

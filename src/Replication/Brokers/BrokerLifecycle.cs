@@ -55,7 +55,7 @@ public sealed partial class BrokerLifecycle(
     public event Action? Withdrawn;
 
     /// <summary>The ids of the log directories that take no new replicas (KIP-1066).</summary>
-    public Func<IEnumerable<Uuid>> CordonedDirectories { get; set; } = () => [];
+    public Func<IEnumerable<Uuid>> CordonedDirectories { get; init; } = () => [];
 
     /// <summary>Whether this node cannot follow the metadata because its disk is full. The broker then asks to be fenced.</summary>
     public Func<bool> IsSuspended { get; init; } = () => false;

@@ -9,6 +9,7 @@ using Compat.Brokers.Tests.Quorum;
 using Compat.Brokers.Tests.Transport;
 using Compat.Log;
 using Compat.Platform.Files;
+using Compat.Replication.Brokers;
 using Compat.Wire;
 using Compat.Wire.Messages;
 
@@ -26,11 +27,11 @@ public sealed class InternalErrorTests
         await cluster.StartAllAsync();
         Broker broker = cluster.Running[2];
 
-        broker.Parts.Lifecycle.CordonedDirectories = () => throw new NullReferenceException(Planted);
+        RunInEachHeartbeat(broker, () => throw new NullReferenceException(Planted));
 
         await Eventually.True(async () => (await StatusAsync(broker)).EndsWith("belongs to a fenced broker", StringComparison.Ordinal));
         await Eventually.True(async () => !cluster.Running[1].Parts.Image.Cluster.IsActive(2) && await StatusAsync(cluster.Running[1]) == "ready");
-        broker.Parts.Lifecycle.CordonedDirectories = () => [];
+        RunInEachHeartbeat(broker, () => []);
         await Eventually.True(async () => await StatusAsync(broker) == "ready");
         AssertReported("'broker heartbeat' failed; retrying");
     }
@@ -51,7 +52,7 @@ public sealed class InternalErrorTests
         await using MonitoredBroker broker = await MonitoredBroker.StartAsync();
 
         using ITimer timer = broker.Broker.Parts.Storage.Context.Time.CreateTimer(
-            _ => throw new NullReferenceException(Planted), null, TimeSpan.Zero, Timeout.InfiniteTimeSpan);
+            _ => throw new ObjectDisposedException(Planted), null, TimeSpan.Zero, Timeout.InfiniteTimeSpan);
 
         await AssertFatalAsync(broker, "'timer' failed");
     }
@@ -104,6 +105,9 @@ public sealed class InternalErrorTests
 
         AssertReported("second");
     }
+
+    private static void RunInEachHeartbeat(Broker broker, Func<IEnumerable<Uuid>> cordonedDirectories) =>
+        typeof(BrokerLifecycle).GetProperty(nameof(BrokerLifecycle.CordonedDirectories))!.SetValue(broker.Parts.Lifecycle, cordonedDirectories);
 
     private static async Task<string> StatusAsync(Broker broker)
     {

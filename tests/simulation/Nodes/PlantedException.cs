@@ -1,5 +1,6 @@
 using Compat.Brokers.Hosting;
 using Compat.Brokers.Requests;
+using Compat.Replication.Brokers;
 using Compat.Wire;
 
 namespace Compat.Simulation.Nodes;
@@ -18,11 +19,13 @@ internal sealed class PlantedException(ApiKey api) : IRequestInterceptor
     };
 
     /// <summary>Plants the exception in the heartbeat loop, which reads the cordoned directories for each request.</summary>
-    public void OnReady(Broker broker) => broker.Parts.Lifecycle.CordonedDirectories = () =>
-    {
-        ThrowOnce(ApiKey.BrokerHeartbeat);
-        return [];
-    };
+    public void OnReady(Broker broker) => typeof(BrokerLifecycle).GetProperty(nameof(BrokerLifecycle.CordonedDirectories))!.SetValue(
+        broker.Parts.Lifecycle,
+        IEnumerable<Uuid> () =>
+        {
+            ThrowOnce(ApiKey.BrokerHeartbeat);
+            return [];
+        });
 
     public InterceptedRequest? Intercept(ArrivingRequest arrival)
     {

@@ -16,9 +16,13 @@ public sealed partial class SharePartition
         DeliveredBatch[] deadLetters = [.. batches.Where(batch => batch.State == DeliveryState.Archiving)];
         if (deadLetters.Length > 0)
         {
-            _environment.Time.StartWork("dead letters", OnFailure.Continue, () => WriteDeadLettersAsync(deadLetters, acknowledgements ?? []));
+            StartDeadLetters(deadLetters, acknowledgements ?? []);
         }
     }
+
+    // A separate method, because its closure would cost every acknowledgement an allocation.
+    private void StartDeadLetters(DeliveredBatch[] deadLetters, IReadOnlyList<Acknowledgement> acknowledgements) =>
+        _environment.Time.StartWork("dead letters", OnFailure.Continue, () => WriteDeadLettersAsync(deadLetters, acknowledgements));
 
     private async Task WriteDeadLettersAsync(DeliveredBatch[] deadLetters, IReadOnlyList<Acknowledgement> acknowledgements)
     {
