@@ -5,14 +5,22 @@
 //
 // Each list is a file with one path per line. SHARED_LIST has the package's dependencies in their lowest versions, and references to
 // them are lowered to those. Any other referenced library of LIBRARY_LIST becomes a private copy, with another name and no public type.
+// Compat's own assemblies are excluded from code coverage, and their implementation types from code completion.
 #:package Mono.Cecil
 #:property PublishAot=false
 #:property RunAnalyzers=false
+using System.ComponentModel;
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Mono.Cecil;
+using Mono.Cecil.Cil;
 
 const string PrivatePrefix = "Compat.Private.";
+const string WebFile = "Compat.Web.dll";
+
+// The types outside Compat.Testing that users' tests name.
+string[] supportedTypes = ["Compat.Wire.ErrorCode", "Compat.Server.Hosting.BrokerStartException", "Compat.Text.Settings.ConfigException"];
 
 if (args is not [string build, string output, string sharedList, string libraryList])
 {
@@ -50,15 +58,48 @@ foreach (AssemblyDefinition copy in copies.Values)
     MakePrivate(copy);
 }
 
-assemblies.ForEach(RedirectReferences);
-Directory.CreateDirectory(output);
-foreach (AssemblyDefinition assembly in assemblies)
+foreach (AssemblyDefinition own in assemblies.Except(copies.Values))
 {
-    var options = new WriterParameters { WriteSymbols = assembly.MainModule.HasSymbols, DeterministicMvid = true };
-    assembly.Write(Path.Combine(output, $"{assembly.Name.Name}.dll"), options);
+    own.CustomAttributes.Add(CreateAttribute<ExcludeFromCodeCoverageAttribute>(own.MainModule));
 }
 
+assemblies.ForEach(RedirectReferences);
+Directory.CreateDirectory(output);
+AssemblyDefinition testing = assemblies.Single(assembly => assembly.Name.Name == "Compat.Testing");
+foreach (AssemblyDefinition implementation in assemblies.Except([testing]))
+{
+    HideFromCompletion(implementation.MainModule);
+    Write(implementation);
+}
+
+// WebLoader.cs loads this copy in a single-file program.
+testing.MainModule.Resources.Add(new EmbeddedResource(WebFile, ManifestResourceAttributes.Private, File.ReadAllBytes(Path.Combine(output, WebFile))));
+Write(testing);
 return 0;
+
+void Write(AssemblyDefinition assembly)
+{
+    string path = Path.Combine(output, $"{assembly.Name.Name}.dll");
+    if (!assembly.MainModule.HasSymbols)
+    {
+        assembly.Write(path, new WriterParameters { DeterministicMvid = true });
+        return;
+    }
+
+    // Cecil would record a file's absolute path in the assembly, and coverage tools instrument every assembly whose symbols they find.
+    using var symbols = new MemoryStream();
+    assembly.Write(path, new WriterParameters { DeterministicMvid = true, SymbolStream = symbols, SymbolWriterProvider = new PortablePdbWriterProvider() });
+    File.WriteAllBytes(Path.ChangeExtension(path, "pdb"), symbols.ToArray());
+}
+
+void HideFromCompletion(ModuleDefinition module)
+{
+    var never = new CustomAttributeArgument(ReferenceCoreType<EditorBrowsableState>(module), (int)EditorBrowsableState.Never);
+    foreach (TypeDefinition type in module.Types.Where(type => type.IsPublic && !supportedTypes.Contains(type.FullName)))
+    {
+        type.CustomAttributes.Add(CreateAttribute<EditorBrowsableAttribute>(module, never));
+    }
+}
 
 IEnumerable<string> FindMissingMembers(ModuleDefinition module) =>
     from member in module.GetMemberReferences().Concat(module.GetTypeReferences())
@@ -97,15 +138,24 @@ void RedirectReferences(AssemblyDefinition assembly)
     }
 }
 
-static void AddFriend(ModuleDefinition module, string friend)
+static void AddFriend(ModuleDefinition module, string friend) =>
+    module.Assembly.CustomAttributes.Add(CreateAttribute<InternalsVisibleToAttribute>(module, new CustomAttributeArgument(module.TypeSystem.String, friend)));
+
+static CustomAttribute CreateAttribute<T>(ModuleDefinition module, params CustomAttributeArgument[] arguments)
 {
-    // An import of the type would refer to this script's runtime, which is newer than .NET 8.
-    Type attribute = typeof(InternalsVisibleToAttribute);
-    var type = new TypeReference(attribute.Namespace, attribute.Name, module, module.TypeSystem.CoreLibrary);
-    var constructor = new MethodReference(".ctor", module.TypeSystem.Void, type) { HasThis = true };
-    constructor.Parameters.Add(new ParameterDefinition(module.TypeSystem.String));
-    module.Assembly.CustomAttributes.Add(new CustomAttribute(constructor) { ConstructorArguments = { new(module.TypeSystem.String, friend) } });
+    var attribute = new CustomAttribute(new MethodReference(".ctor", module.TypeSystem.Void, ReferenceCoreType<T>(module)) { HasThis = true });
+    foreach (CustomAttributeArgument argument in arguments)
+    {
+        attribute.Constructor.Parameters.Add(new ParameterDefinition(argument.Type));
+        attribute.ConstructorArguments.Add(argument);
+    }
+
+    return attribute;
 }
+
+// An import of the type would refer to this script's runtime, which is newer than .NET 8.
+static TypeReference ReferenceCoreType<T>(ModuleDefinition module) =>
+    new(typeof(T).Namespace, typeof(T).Name, module, module.TypeSystem.CoreLibrary, typeof(T).IsValueType);
 
 /// <summary>Finds the assemblies that were read, by their current name and in any version, and then those of the installed frameworks.</summary>
 internal sealed class Resolver : DefaultAssemblyResolver

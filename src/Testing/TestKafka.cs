@@ -16,8 +16,6 @@ namespace Compat.Testing;
 /// </summary>
 public sealed partial class TestKafka : IAsyncDisposable
 {
-    private const int MinThreads = 256;
-
     private readonly TestKafkaOptions _options;
     private readonly RegistryEndpoint _registry;
     private readonly IReadOnlyList<BrokerConfig> _configs;
@@ -135,8 +133,8 @@ public sealed partial class TestKafka : IAsyncDisposable
             throw new BrokerStartException($"Port {port} is reserved. Choose one from 1024 on.");
         }
 
-        ProvideThreads();
         var kafka = new TestKafka(options);
+        ThreadReserve.Shared.Acquire(kafka);
         try
         {
             await kafka.StartFirstAsync(cancellationToken);
@@ -187,29 +185,23 @@ public sealed partial class TestKafka : IAsyncDisposable
     /// <summary><see cref="DisposeAsync"/> without the report of mistakes and warnings.</summary>
     internal async Task StopAsync()
     {
-        CollectWarnings();
+        try
+        {
+            CollectWarnings();
 
-        // A stuck broker can block the thread that stops it, so each step runs on another thread.
-        Task client = Task.Run(StopClientAsync);
-        await AwaitStopAsync(client, "The test's client");
-        await Task.WhenAll(Brokers.Select(broker =>
-            AwaitStopAsync(Task.Run(() => broker.EndAsync(discardsData: _options.DataDirectory is null)), $"Broker {broker.Id}")));
+            // A stuck broker can block the thread that stops it, so each step runs on another thread.
+            Task client = Task.Run(StopClientAsync);
+            await AwaitStopAsync(client, "The test's client");
+            await Task.WhenAll(Brokers.Select(broker =>
+                AwaitStopAsync(Task.Run(() => broker.EndAsync(discardsData: _options.DataDirectory is null)), $"Broker {broker.Id}")));
+        }
+        finally
+        {
+            ThreadReserve.Shared.Release(this);
+        }
     }
 
     internal BrokerProcess CreateProcess(BrokerConfig config, Machine machine) => new(config, machine, this, _options);
-
-    /// <summary>
-    /// Raises the thread pool's minimum. A test that blocks in a client's <c>Consume</c> holds a thread, and brokers without one
-    /// would look slow.
-    /// </summary>
-    private static void ProvideThreads()
-    {
-        ThreadPool.GetMinThreads(out int workers, out int completions);
-        if (workers < MinThreads)
-        {
-            ThreadPool.SetMinThreads(MinThreads, completions);
-        }
-    }
 
     private void ApplyDueRetention()
     {

@@ -1,4 +1,4 @@
-"""Installs Compat.Testing beside old and new libraries, with each test framework."""
+"""Installs Compat.Testing beside old and new libraries, with each test framework, and in a single-file program."""
 
 import os
 import re
@@ -32,6 +32,9 @@ NET_8 = """<TargetFramework>net8.0</TargetFramework>
     <UseAppHost>true</UseAppHost>
     <RuntimeIdentifier>$(NETCoreSdkPortableRuntimeIdentifier)</RuntimeIdentifier>
     <DisableTransitiveFrameworkReferenceDownloads>true</DisableTransitiveFrameworkReferenceDownloads>"""
+SINGLE_FILE = """<PublishSingleFile>true</PublishSingleFile>
+    <SelfContained>false</SelfContained>
+    <DisableTransitiveFrameworkReferenceDownloads>true</DisableTransitiveFrameworkReferenceDownloads>"""
 # The package changes and its version does not, so it must not come from NuGet's shared folder.
 PROJECT = """<Project Sdk="Microsoft.NET.Sdk">
   <PropertyGroup>
@@ -47,7 +50,7 @@ PROJECT = """<Project Sdk="Microsoft.NET.Sdk">
   </PropertyGroup>
   <ItemGroup>
     {references}
-    <Using Include="{attribute}" Alias="FactAttribute" />
+    {items}
     <None Update="seed/*" CopyToOutputDirectory="PreserveNewest" />
   </ItemGroup>
 </Project>
@@ -60,13 +63,18 @@ def pinned(*names: str) -> dict[str, str]:
 
 def write_project(folder: Path, framework: str, packages: dict[str, str]) -> None:
     shutil.copytree(HERE / "dotnet", folder, dirs_exist_ok=True)
-    shutil.copy(ROOT / "global.json", folder)
     first_test = re.findall(r"(?s)```csharp\n(.*?)```", (ROOT / "docs/guides/TESTING.md").read_text())[0]
     (folder / "Guide.cs").write_text(first_test.replace("public class", "namespace Orders.Api.Tests;\npublic class"))
-    versions = packages | pinned("Confluent.Kafka") | {"Compat.Testing": VERSION}
-    references = "".join(f'<PackageReference Include="{name}" Version="[{versions[name]}]" />' for name in versions)
     attribute = "NUnit.Framework.TestAttribute" if "NUnit" in packages else "Xunit.FactAttribute"
-    project = PROJECT.format(framework=framework, references=references, attribute=attribute)
+    alias = f'<Using Include="{attribute}" Alias="FactAttribute" />'
+    write_project_file(folder, framework, packages | pinned("Confluent.Kafka"), alias)
+
+
+def write_project_file(folder: Path, framework: str, packages: dict[str, str], items: str = "") -> None:
+    shutil.copy(ROOT / "global.json", folder)
+    versions = packages | {"Compat.Testing": VERSION}
+    references = "".join(f'<PackageReference Include="{name}" Version="[{versions[name]}]" />' for name in versions)
+    project = PROJECT.format(framework=framework, references=references, items=items)
     (folder / "tests.csproj").write_text(project)
 
 
@@ -102,3 +110,13 @@ def test_newest_libraries_with_nunit(tmp_path: Path) -> None:
     output = dotnet(tmp_path, "test", "--logger", "console;verbosity=normal")
     assert re.search(r"Passed: +7", output), output
     assert re.search(WARNING, output), output
+
+
+def test_the_host_process_stays_unchanged_also_as_a_single_file(tmp_path: Path) -> None:
+    shutil.copytree(HERE / "dotnet-host", tmp_path, dirs_exist_ok=True)
+    write_project_file(tmp_path, NET_10 + SINGLE_FILE, pinned("xunit.v3.assert"))
+    dotnet(tmp_path, "publish", "--property:OutDir=bin/files/", "--output", "bin/single")
+    assert not list(tmp_path.glob("bin/single/*.dll"))
+
+    dotnet(tmp_path, "bin/files/tests.dll")
+    subprocess.run([tmp_path / "bin/single/tests"], check=True, timeout=600)

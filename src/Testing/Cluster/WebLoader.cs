@@ -17,6 +17,7 @@ internal sealed class WebLoader(string framework) : AssemblyLoadContext(Web)
 {
     private const string NotInProgram = "The native program passes in its own WebSites.";
     private const string Web = "Compat.Web";
+    private const string WebFile = Web + ".dll";
 
     /// <summary>An assembly that only the shared framework has. The old Kestrel packages on NuGet do not.</summary>
     private const string Marker = "Microsoft.AspNetCore.Server.Kestrel.Transport.Quic.dll";
@@ -42,7 +43,6 @@ internal sealed class WebLoader(string framework) : AssemblyLoadContext(Web)
         + "or add <FrameworkReference Include=\"Microsoft.AspNetCore.App\" /> to a self-contained test project.");
 
     [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = NotInProgram)]
-    [UnconditionalSuppressMessage("SingleFile", "IL3000", Justification = NotInProgram)]
     protected override Assembly? Load(AssemblyName assemblyName)
     {
         // The broker passes types of these assemblies to the server, so both must use the same copy.
@@ -52,8 +52,51 @@ internal sealed class WebLoader(string framework) : AssemblyLoadContext(Web)
             return Default.LoadFromAssemblyName(new AssemblyName(assemblyName.Name));
         }
 
-        string path = assemblyName.Name == Web ? Default.LoadFromAssemblyName(assemblyName).Location : Path.Combine(framework, assemblyName.Name + ".dll");
+        if (assemblyName.Name == Web)
+        {
+            return LoadWeb();
+        }
+
+        string path = Path.Combine(framework, assemblyName.Name + ".dll");
         return Path.Exists(path) ? LoadFromAssemblyPath(path) : null;
+    }
+
+    /// <summary>The default context must not load this assembly. It lacks ASP.NET Core, so an application's scan of all loaded types would throw.</summary>
+    [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = NotInProgram)]
+    private Assembly LoadWeb()
+    {
+        if (FindOwnFolder() is { } folder && Path.Exists(Path.Combine(folder, WebFile)))
+        {
+            return LoadFromAssemblyPath(Path.Combine(folder, WebFile));
+        }
+
+        // Only the default context can load from a single-file bundle, so scripts/isolate.cs embeds a copy.
+        using Stream copy = typeof(WebLoader).Assembly.GetManifestResourceStream(WebFile)
+            ?? throw new BrokerStartException($"{WebFile} is missing. Reference the package Compat.Testing instead of its project.");
+        return LoadFromStream(copy);
+    }
+
+    /// <summary>The folder of this assembly; null in a single-file program.</summary>
+    [UnconditionalSuppressMessage("SingleFile", "IL3000", Justification = "The callers handle an empty location.")]
+    private static string? FindOwnFolder() => Path.GetDirectoryName(typeof(WebLoader).Assembly.Location);
+
+    private static bool HostReferencesAspNetCore()
+    {
+        if (FindOwnFolder() is not null)
+        {
+            return AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES") is string assemblies && assemblies.Contains(Marker, StringComparison.Ordinal);
+        }
+
+        // That list omits the assemblies of a bundle.
+        try
+        {
+            Default.LoadFromAssemblyName(new AssemblyName(Path.GetFileNameWithoutExtension(Marker)));
+            return true;
+        }
+        catch (FileNotFoundException)
+        {
+            return false;
+        }
     }
 
     [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = NotInProgram)]
@@ -63,9 +106,8 @@ internal sealed class WebLoader(string framework) : AssemblyLoadContext(Web)
 
     private static AssemblyLoadContext? FindContext()
     {
-        if (AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES") is string assemblies && assemblies.Contains(Marker, StringComparison.Ordinal))
+        if (HostReferencesAspNetCore())
         {
-            // The test project references ASP.NET Core itself.
             return Default;
         }
 

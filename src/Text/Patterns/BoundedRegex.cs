@@ -17,6 +17,7 @@ internal sealed class BoundedRegex(string pattern, RegexOptions options)
     private const string EngineLimitSetting = "REGEX_NONBACKTRACKING_MAX_AUTOMATA_SIZE";
 
     private static readonly TimeSpan AttemptTimeout = TimeSpan.FromMilliseconds(250);
+    private static readonly Lock EngineLimitLock = new();
 
     private Regex? _regex;
     private long _allocatedBytes;
@@ -52,13 +53,31 @@ internal sealed class BoundedRegex(string pattern, RegexOptions options)
     {
         try
         {
-            return new Regex(pattern, options | RegexOptions.CultureInvariant, AttemptTimeout);
+            return Create();
         }
         catch (NotSupportedException)
         {
-            // The setting is global and the broker may run inside a user's test process, so it changes only when a pattern needs it.
-            AppContext.SetData(EngineLimitSetting, int.MaxValue);
-            return new Regex(pattern, options | RegexOptions.CultureInvariant, AttemptTimeout);
+            return CreateWithoutEngineLimit();
         }
     }
+
+    // The setting is global, and the broker may run inside a user's test process. Only the constructor reads it.
+    private Regex CreateWithoutEngineLimit()
+    {
+        lock (EngineLimitLock)
+        {
+            object? hostLimit = AppContext.GetData(EngineLimitSetting);
+            AppContext.SetData(EngineLimitSetting, int.MaxValue);
+            try
+            {
+                return Create();
+            }
+            finally
+            {
+                AppContext.SetData(EngineLimitSetting, hostLimit);
+            }
+        }
+    }
+
+    private Regex Create() => new(pattern, options | RegexOptions.CultureInvariant, AttemptTimeout);
 }

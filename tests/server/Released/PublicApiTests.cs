@@ -1,4 +1,5 @@
 using Compat.Testing;
+using Compat.Wire;
 
 namespace Compat.Server.Tests.Released;
 
@@ -21,4 +22,27 @@ public class PublicApiTests
     [InlineData(typeof(TestBroker), typeof(IAsyncDisposable))]
     [InlineData(typeof(TestKafka), typeof(IAsyncDisposable))]
     public void Released_types_keep_their_base_types(Type type, Type baseType) => Assert.True(type.IsAssignableTo(baseType));
+
+    [Fact]
+    public void Error_codes_keep_their_names_and_numbers()
+    {
+        string[] released = File.ReadAllLines(Path.Combine(Paths.Repository, "tests/server/Released/ErrorCodes.txt"));
+
+        Assert.Empty(released.Except(Enum.GetValues<ErrorCode>().Select(code => $"{code} = {code:D}")));
+        Assert.Equal(typeof(short), Enum.GetUnderlyingType(typeof(ErrorCode)));
+    }
+
+    // The names are strings, so that a refactoring does not change them too.
+    [Theory]
+    [InlineData("Compat.Wire.ErrorCode, Compat.Wire", typeof(Enum))]
+    [InlineData("Compat.Server.Hosting.BrokerStartException, Compat.Brokers", typeof(Exception), "Void .ctor(System.String, System.Exception)", "Boolean IsOfListener")]
+    [InlineData("Compat.Text.Settings.ConfigException, Compat.Text", typeof(FormatException))]
+    public void Supported_types_of_other_assemblies_stay_public(string name, Type baseType, params string[] members)
+    {
+        Type type = Type.GetType(name, throwOnError: true)!;
+
+        Assert.True(type.IsPublic);
+        Assert.True(type.IsAssignableTo(baseType));
+        Assert.Empty(members.Except(type.GetMembers().Select(member => $"{member}")));
+    }
 }
