@@ -25,11 +25,10 @@ await using (TestKafka kafka = await TestKafka.StartAsync())
 }
 
 MatchLargePattern();
-Assert.Multiple(
-    () => Assert.Empty(ReadProcessSettings().Except(before)),
-    ScanLoadedTypes,
-    CheckExclusionFromCoverage,
-    CheckCompletion);
+Assert.Empty(ReadProcessSettings().Except(before));
+ScanLoadedTypes();
+CheckExclusionFromCoverage();
+CheckCompletion();
 
 await using (await TestKafka.StartAsync())
 {
