@@ -3,7 +3,7 @@ using Compat.Wire.Records;
 
 namespace Compat.Operations.Pulling;
 
-/// <summary>The records that a pull copies. A record must meet all conditions.</summary>
+/// <summary>The records that a command reads, copies or sends back. A record must meet all conditions.</summary>
 public sealed record Selection
 {
     /// <summary>How many matching records of each partition are kept, from the end; null for all.</summary>
@@ -33,10 +33,15 @@ public sealed record Selection
     /// <summary>The filters.</summary>
     public List<RecordFilter> Filters { get; init; } = [];
 
-    internal bool Includes(int partition) =>
+    /// <summary>Whether it has keys, headers or filters.</summary>
+    public bool IsSearch => Keys.Count + Headers.Count + Filters.Count > 0;
+
+    /// <summary>Whether it selects a partition.</summary>
+    public bool Includes(int partition) =>
         (Partitions.Count == 0 || Partitions.Contains(partition)) && Filters.TrueForAll(filter => filter.Matches(partition));
 
-    internal bool Matches(in Record record, RecordText text)
+    /// <summary>Whether a record of an included partition has the time and the content. It resets <paramref name="text"/>.</summary>
+    public bool Matches(in Record record, RecordText text)
     {
         if (record.Timestamp < Since || record.Timestamp >= Before)
         {

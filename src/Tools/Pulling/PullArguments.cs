@@ -1,6 +1,4 @@
 using System.Globalization;
-using System.Text;
-using Compat.Operations.Filtering;
 using Compat.Operations.Pulling;
 using Compat.Operations.States;
 using Compat.Tools.Framework;
@@ -54,9 +52,10 @@ internal static class PullArguments
         long? before = ReadTool.TimeOf(run, end);
         UsageException.ThrowIf(since >= before, $"--since needs an earlier time than --{end}");
 
-        bool hasSelector = arguments.Count("since", end, "offsets", "key", "header", "where") > 0;
+        Selection search = SearchOptions.Of(arguments);
+        bool hasSelector = search.IsSearch || arguments.Count("since", end, "offsets") > 0;
         (long firstOffset, long lastOffset) = OffsetsOf(arguments.Text("offsets") ?? "0-");
-        return new Selection
+        return search with
         {
             Since = since,
             Before = before,
@@ -64,9 +63,6 @@ internal static class PullArguments
             FirstOffset = firstOffset,
             LastOffset = lastOffset,
             Partitions = [.. arguments.All("partition").SelectMany(list => list.Split(',')).Select(PartitionOf)],
-            Keys = [.. arguments.All("key").Select(Encoding.UTF8.GetBytes)],
-            Headers = [.. arguments.All("header").Select(HeaderOf)],
-            Filters = [.. arguments.All("where").Select(FilterOf)],
         };
     }
 
@@ -85,22 +81,6 @@ internal static class PullArguments
 
     private static int PartitionOf(string text) => (int?)JavaText.TryParse(text, 0, int.MaxValue)
         ?? throw UsageException.BadValue("partition", "a whole number from 0 on", text);
-
-    private static (byte[] Name, byte[]? Value) HeaderOf(string text)
-    {
-        string[] parts = text.Split('=', 2);
-        return (Encoding.UTF8.GetBytes(parts[0]), parts is [_, var value] ? Encoding.UTF8.GetBytes(value) : null);
-    }
-
-    /// <summary>
-    /// The shell has removed the quotes of <c>name="Ann Lee"</c>, so words after a single comparison belong to its value.
-    /// </summary>
-    private static RecordFilter FilterOf(string text)
-    {
-        bool lacksQuotes = text.Split('=') is [var name, var value]
-            && !name.Contains(' ') && value.Trim().Contains(' ') && !value.AsSpan().ContainsAny("\"\\<>:");
-        return new RecordFilter(lacksQuotes ? text.Replace("=", "=\"", StringComparison.Ordinal) + '"' : text);
-    }
 
     private static byte[] ReadMask(ToolFiles files, string path)
     {

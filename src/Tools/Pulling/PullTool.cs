@@ -5,6 +5,7 @@ using Compat.Schemas.Formats;
 using Compat.Schemas.Registry;
 using Compat.Schemas.Remote;
 using Compat.Tools.Framework;
+using Compat.Tools.Reading;
 using Compat.Tools.Registry;
 using Compat.Wire;
 
@@ -27,9 +28,7 @@ internal static class PullTool
             .. TimeOptions.Range("records"),
             Option.Value("partition", "N", "only this partition").Short('p').Repeated(),
             Option.Value("offsets", "FIRST-LAST", "only these offsets; LAST may be left out"),
-            Option.Value("key", "TEXT", "only records with this key, or with one of these").Repeated(),
-            Option.Value("header", "NAME=VALUE", "only records with this header").Repeated(),
-            Option.Value("where", "FILTER", "only records that fit a filter, such as customer.id=7").Repeated(),
+            .. SearchOptions.Declare("records"),
             Option.Value("group", "GROUP", "keep the positions of this consumer or share group").Repeated(),
             Option.OptionalValue("schemas", "URL", "add the topic _schemas, or from the registry at URL the schemas that the records name").TakesOnly(RegistrySetup.IsUrl),
             Option.Value("mask", "FILE", "YAML file with rules that remove, replace, mask or hash fields"),

@@ -1,0 +1,40 @@
+using System.Text;
+using Compat.Operations.Filtering;
+using Compat.Operations.Pulling;
+using Compat.Tools.Framework;
+
+namespace Compat.Tools.Reading;
+
+/// <summary><c>--key</c>, <c>--header</c> and <c>--where</c> of the short commands.</summary>
+internal static class SearchOptions
+{
+    public static Option[] Declare(string items) =>
+    [
+        Option.Value("key", "TEXT", $"only {items} with this key, or with one of these").Repeated(),
+        Option.Value("header", "NAME=VALUE", $"only {items} with this header").Repeated(),
+        Option.Value("where", "FILTER", $"only {items} that fit a filter, such as customer.id=7").Repeated(),
+    ];
+
+    public static Selection Of(ParsedArguments arguments) => new()
+    {
+        Keys = [.. arguments.All("key").Select(Encoding.UTF8.GetBytes)],
+        Headers = [.. arguments.All("header").Select(HeaderOf)],
+        Filters = [.. arguments.All("where").Select(FilterOf)],
+    };
+
+    private static (byte[] Name, byte[]? Value) HeaderOf(string text)
+    {
+        string[] parts = text.Split('=', 2);
+        return (Encoding.UTF8.GetBytes(parts[0]), parts is [_, var value] ? Encoding.UTF8.GetBytes(value) : null);
+    }
+
+    /// <summary>
+    /// The shell has removed the quotes of <c>name="Ann Lee"</c>, so words after a single comparison belong to its value.
+    /// </summary>
+    private static RecordFilter FilterOf(string text)
+    {
+        bool lacksQuotes = text.Split('=') is [var name, var value]
+            && !name.Contains(' ') && value.Trim().Contains(' ') && !value.AsSpan().ContainsAny("\"\\<>:");
+        return new RecordFilter(lacksQuotes ? text.Replace("=", "=\"", StringComparison.Ordinal) + '"' : text);
+    }
+}
