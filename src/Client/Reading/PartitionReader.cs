@@ -19,6 +19,9 @@ public sealed class PartitionReader(KafkaClient client, ReaderOptions options) :
     private PeerResult<FetchResponse>? _current;
     private long _responses;
 
+    /// <summary>The partition whose error the last read has thrown.</summary>
+    internal TopicPartition? FailedPartition { get; private set; }
+
     /// <summary>Starts to read a partition, or seeks in it.</summary>
     /// <param name="partition">The partition.</param>
     /// <param name="offset">An offset, <see cref="OffsetRequests.Earliest"/> or <see cref="OffsetRequests.Latest"/>.</param>
@@ -34,12 +37,14 @@ public sealed class PartitionReader(KafkaClient client, ReaderOptions options) :
     /// <exception cref="KafkaException">A partition has a fatal error or has failed until the deadline. It stays assigned.</exception>
     public async ValueTask<FetchedRecords> ReadAsync(CancellationToken cancellation = default)
     {
+        FailedPartition = null;
         while (true)
         {
             while (_ready.TryDequeue(out (FetchPosition Position, FetchedRecords? Records, KafkaException? Error) next))
             {
                 if (IsAssigned(next.Position))
                 {
+                    FailedPartition = next.Error is null ? null : next.Position.Partition;
                     return next.Records ?? throw next.Error!;
                 }
             }

@@ -1,5 +1,4 @@
 using System.IO.Hashing;
-using Compat.Client.Admin;
 using Compat.Client.Cluster;
 using Compat.Client.Producing;
 using Compat.Client.Reading;
@@ -19,7 +18,6 @@ internal sealed class KeyPartitions
 
     private const int MaxSeconds = 5;
     private const long MaxBytes = 256 << 20;
-    private const int FetchWaitMs = 20;
 
     private readonly Dictionary<UInt128, Place> _places = [];
     private byte[]? _firstWanted;
@@ -110,33 +108,22 @@ internal sealed class KeyPartitions
             return;
         }
 
-        var starts = await client.RequireOffsetsAsync(partitions, OffsetRequests.Earliest, cancellation: cancellation);
-        var ends = await client.RequireOffsetsAsync(partitions, OffsetRequests.Latest, cancellation: cancellation);
-        var options = new ReaderOptions { ReadCommitted = true, MaxWaitMs = FetchWaitMs, ResetTo = OffsetRequests.Earliest };
-        await using var reader = new PartitionReader(client, options);
-        partitions.ForEach(partition => reader.Assign(partition, starts[partition]));
+        List<PartitionRange> ranges = await RangeReader.ListAsync(client, partitions, cancellation);
+        await using var reader = new RangeReader(client, new ReaderOptions { ReadCommitted = true }, ranges);
         long bytes = 0;
-        while (ends.Count > 0 && bytes < MaxBytes)
+        while (await reader.ReadAsync(cancellation) is { } records)
         {
-            FetchedRecords records = await reader.ReadAsync(cancellation);
+            if (bytes >= MaxBytes)
+            {
+                _problem = $"it ended after {MaxBytes >> 20} MB";
+                return;
+            }
+
             bytes += Note(records);
-            bool isAtEnd = records.NextOffset >= ends[records.Partition];
-            bool isBlocked = !isAtEnd && records.NextOffset >= records.LastStableOffset;
-            if (isBlocked)
+            if (reader.Outcomes.GetValueOrDefault(records.Partition) == RangeOutcome.Blocked)
             {
                 _problem = $"partition {records.Partition.Partition} has records that cannot be read yet";
             }
-
-            if (isAtEnd || isBlocked)
-            {
-                ends.Remove(records.Partition);
-                reader.Unassign(records.Partition);
-            }
-        }
-
-        if (ends.Count > 0)
-        {
-            _problem = $"it ended after {MaxBytes >> 20} MB";
         }
     }
 

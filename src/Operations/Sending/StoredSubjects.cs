@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Compat.Client.Admin;
 using Compat.Client.Cluster;
 using Compat.Client.Reading;
 using Compat.Operations.Pulling;
@@ -13,7 +12,6 @@ namespace Compat.Operations.Sending;
 public static class StoredSubjects
 {
     private const int MaxSeconds = 5;
-    private const int FetchWaitMs = 20;
 
     /// <summary>Whether a schema was registered for the subject. False if the topic is missing or cannot be read in time.</summary>
     public static async Task<bool> ContainsAsync(KafkaClient client, string subject, CancellationToken cancellation)
@@ -35,14 +33,10 @@ public static class StoredSubjects
     private static async Task<bool> ScanAsync(KafkaClient client, string subject, CancellationToken cancellation)
     {
         var partition = new TopicPartition(PulledSchemas.Topic, 0);
-        var starts = await client.RequireOffsetsAsync([partition], OffsetRequests.Earliest, cancellation: cancellation);
-        var ends = await client.RequireOffsetsAsync([partition], OffsetRequests.Latest, cancellation: cancellation);
-        long offset = starts[partition];
-        await using var reader = new PartitionReader(client, new ReaderOptions { MaxWaitMs = FetchWaitMs });
-        reader.Assign(partition, offset);
-        while (offset < ends[partition])
+        List<PartitionRange> ranges = await RangeReader.ListAsync(client, [partition], cancellation);
+        await using var reader = new RangeReader(client, new ReaderOptions(), ranges);
+        while (await reader.ReadAsync(cancellation) is { } records)
         {
-            FetchedRecords records = await reader.ReadAsync(cancellation);
             foreach (Record record in records)
             {
                 if (SubjectOf(record.Key) == subject)
@@ -50,8 +44,6 @@ public static class StoredSubjects
                     return true;
                 }
             }
-
-            offset = records.NextOffset;
         }
 
         return false;

@@ -1,5 +1,4 @@
 using System.Text;
-using Compat.Client.Admin;
 using Compat.Client.Cluster;
 using Compat.Client.Reading;
 using Compat.Wire;
@@ -26,7 +25,6 @@ public sealed class StoredSample
     private const int MaxRecords = MaxPartitions * RecordsPerPartition;
     private const int MaxRecordBytes = 1 << 20;
     private const int MaxSeconds = 2;
-    private const int FetchWaitMs = 20;
 
     private readonly Queue<(long Timestamp, byte[] Batch)> _records = new();
 
@@ -96,28 +94,16 @@ public sealed class StoredSample
 
     private async Task ReadEndsAsync(KafkaClient client, List<TopicPartition> partitions, CancellationToken cancellation)
     {
-        var starts = await client.RequireOffsetsAsync(partitions, OffsetRequests.Earliest, cancellation: cancellation);
-        var ends = await client.RequireOffsetsAsync(partitions, OffsetRequests.Latest, cancellation: cancellation);
-        HashSet<TopicPartition> unread = [.. partitions.Where(partition => ends[partition] > starts[partition]).Take(MaxPartitions)];
-        var options = new ReaderOptions { MaxWaitMs = FetchWaitMs, ResetTo = OffsetRequests.Earliest };
-        await using var reader = new PartitionReader(client, options);
-        foreach (TopicPartition partition in unread)
+        IEnumerable<PartitionRange> tails = (await RangeReader.ListAsync(client, partitions, cancellation))
+            .Where(range => range.Size > 0)
+            .Take(MaxPartitions)
+            .Select(range => range with { Start = Math.Max(range.Start, range.End - RecordsPerPartition) });
+        await using var reader = new RangeReader(client, new ReaderOptions(), tails);
+        while (await reader.ReadAsync(cancellation) is { } records)
         {
-            reader.Assign(partition, Math.Max(starts[partition], ends[partition] - RecordsPerPartition));
-        }
-
-        while (unread.Count > 0)
-        {
-            FetchedRecords records = await reader.ReadAsync(cancellation);
             foreach (Record record in records)
             {
                 Add(record);
-            }
-
-            if (records.NextOffset >= ends[records.Partition])
-            {
-                unread.Remove(records.Partition);
-                reader.Unassign(records.Partition);
             }
         }
     }
