@@ -5,6 +5,7 @@ using Compat.Brokers.Hosting;
 using Compat.Images.LegacyTools;
 using Compat.Platform.Network;
 using Compat.Platform.Processes;
+using Compat.Server.Commands;
 using Compat.Server.Settings;
 using Compat.Server.States;
 using Compat.Server.TestClusters;
@@ -94,6 +95,7 @@ internal static class ToolProcess
             StartBroker = StartBroker,
             HostTestClusters = HostTestClusters,
             SaveOrRestore = StateCommand.Run,
+            DeclareOtherCommands = () => new() { ["start"] = BrokerCommands.DeclareBroker(), [BrokerCommands.Status] = BrokerCommands.DeclareStatus() },
             Interrupted = interruption.Token,
         });
         if (exitCode == 0 && serve is not null)

@@ -53,6 +53,7 @@ public static class ToolList
         // Topics
         new("topics", TopicsTool.Declare),
         new("get-offsets", GetOffsetsTool.Declare),
+        new("empty", EmptyTool.Declare, IsKafkaTool: false),
 
         // Brokers, scripts and shells
         new("broker-api-versions", BrokerApiVersionsTool.Declare),

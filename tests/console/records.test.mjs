@@ -81,7 +81,7 @@ test('both of the repeated hours can be chosen, and table, address and export ag
         await page.getByLabel('Format').selectOption('csv');
         const lines = String(await download(page, page.getByRole('link', { name: 'Download' }))).trim().split('\n');
         assert.equal(lines.length, 1 + count);
-        assert.ok(lines[1].includes(`2025-10-26T02:30:00.000${offset}`), lines[1]);
+        assert.ok(lines[count].includes(`2025-10-26T02:30:00.000${offset}`), lines[count]);
         await page.keyboard.press('Escape');
     }
 

@@ -42,6 +42,26 @@ public class RecordFilterTests
     public void Times_in_plain_JSON_compare_as_times(string time, string terms) =>
         Assert.All(terms.Split(' '), term => Assert.True(Matches(term, $$"""{"at":"{{time}}"}""")));
 
+    [Theory]
+    [InlineData("\"country\":\"DE\"", true)]
+    [InlineData("\"country\": \"DE\" key:42", true)]
+    [InlineData("\"country\": \"DE\" key:43", false)]
+    [InlineData("\"country\": \"Ann\"", false)]
+    [InlineData("-\"country\":\"DE\"", false)]
+    [InlineData("-\"country\":\"FR\"", true)]
+    [InlineData("country\":\"D", true)]
+    [InlineData("\"id\":-7,\"name\":\"Ann Lee\"", true)]
+    [InlineData("\"customer\": {\n  \"id\": -7,\n  \"name\": \"Ann L", true)]
+    [InlineData("\"offset\":\"+02\"", true)]
+    [InlineData("\"name\":\"AnnLee\"", false)]
+    public void A_piece_of_JSON_is_found_whatever_its_spacing(string filter, bool isFound)
+    {
+        const string Compact = """{"id":1,"customer":{"id":-7,"name":"Ann Lee","country":"DE"},"offset":"+02"}""";
+
+        Assert.Equal(isFound, Matches(filter, Compact));
+        Assert.Equal(isFound, Matches(filter, Compact.Replace(":", ": ").Replace(",", ", ")));
+    }
+
     [Fact]
     public void A_term_without_its_field_is_text_and_a_word_is_found_anywhere_in_a_large_value()
     {

@@ -11,6 +11,10 @@ public sealed class ReadToolTests(SharedKafka shared)
     [InlineData("--last 99 --max-messages 2", "ab")]
     [InlineData("-p 0 -n 2", "de")]
     [InlineData("--partition 0 --offset 1", "de")]
+    [InlineData("--offset 1@1", "c")]
+    [InlineData("--where value<d --last 2", "bc")]
+    [InlineData("--where value>a --max-messages 2", "bc")]
+    [InlineData("--where partition:1", "bc")]
     [InlineData("--offset 99", "")]
     [InlineData("--since 2000 --until 1970-01-01T00:00:04", "bc")]
     [InlineData("--until 4000 --last 1", "c")]
@@ -51,6 +55,36 @@ public sealed class ReadToolTests(SharedKafka shared)
     }
 
     [Fact]
+    public async Task A_time_range_finds_old_records_after_a_new_one()
+    {
+        string topic = await CreateTopicAsync(partitions: 1);
+        foreach (int second in new[] { 9, 3, 1, 4 })
+        {
+            await shared.Kafka.Topic(topic).ProduceAsync(null, $"{second}", headers: null, DateTimeOffset.FromUnixTimeSeconds(second));
+        }
+
+        Assert.Equal("34", (await shared.RunAsync("read", topic, "--since", "2000", "--until", "5000", "--format", "%s")).Succeeded());
+    }
+
+    [Fact]
+    public async Task Several_topics_are_searched_merged_and_followed_with_a_topic_column()
+    {
+        string orders = await CreateTopicAsync(partitions: 1);
+        string payments = await CreateTopicAsync(partitions: 1);
+        await shared.Kafka.Topic(orders).ProduceAsync("7", "b", headers: null, DateTimeOffset.FromUnixTimeSeconds(2));
+        await shared.Kafka.Topic(payments).ProduceAsync("7", "a", headers: null, DateTimeOffset.FromUnixTimeSeconds(1));
+        using var call = new ToolCall();
+        Task<ToolResult> running = call.StartAsync("read", orders, payments, "-b", shared.Address, "--key", "7", "--follow", "--max-messages", "3");
+        await Eventually.True(() => call.Out.Count('\n') == 2);
+
+        await shared.Kafka.Topic(payments).ProduceAsync("8", "other");
+        await shared.Kafka.Topic(payments).ProduceAsync("7", "c");
+
+        IEnumerable<string> lines = (await running).Succeeded().TrimEnd().Split('\n').Select(line => line.Split('\t', 2)[1]);
+        Assert.Equal([$"{payments}\t0@0\t7\ta", $"{orders}\t0@0\t7\tb", $"{payments}\t0@2\t7\tc"], lines);
+    }
+
+    [Fact]
     public async Task Last_counts_records_and_not_offsets()
     {
         string topic = Names.Unique("topic");
@@ -83,9 +117,11 @@ public sealed class ReadToolTests(SharedKafka shared)
     }
 
     [Theory]
-    [InlineData("--follow", "compat read: Name exactly one topic, as in: compat read orders")]
+    [InlineData("--follow", "compat read: Name at least one topic, as in: compat read orders")]
     [InlineData("never-created", "compat read: topic never-created does not exist")]
     [InlineData("TOPIC -p 1", "compat read: topic TOPIC has no partition 1; its last one is 0")]
+    [InlineData("TOPIC -p 0 -o 1@5", "compat read: --offset 1@5 and --partition 0 name different partitions")]
+    [InlineData("TOPIC never-created", "compat read: topic never-created does not exist")]
     [InlineData("TOPIC --last -1", "compat read: --last must be a whole number from 0 on; got \"-1\"")]
     [InlineData("TOPIC --since noon", "compat read: --since must be an age such as 15m")]
     [InlineData("TOPIC --format %x", "compat read: The format has the unknown sequence %x.")]

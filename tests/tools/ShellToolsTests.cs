@@ -8,6 +8,7 @@ public sealed class ShellToolsTests(SharedKafka shared)
 {
     [Theory]
     [InlineData("compat get-o", "get-offsets")]
+    [InlineData("compat help get-o", "get-offsets")]
     [InlineData("compat topics --if", "--if-exists --if-not-exists")]
     [InlineData("/opt/bin/kafka-topics.sh --list --output ", "json text")]
     [InlineData("kafka-get-offsets --time=earliest-", "--time=earliest-local --time=earliest-pending-upload")]
@@ -26,6 +27,8 @@ public sealed class ShellToolsTests(SharedKafka shared)
         using var call = new ToolCall { Time = new FakeTimeProvider() };
 
         Assert.Equal("completed-topic\n", (await call.StartAsync("completion", "--line", $"kafka-topics --bootstrap-server {shared.Address} --topic completed")).Succeeded());
+        using var look = new ToolCall { Time = new FakeTimeProvider() };
+        Assert.Equal("completed-topic\n", (await look.StartAsync("completion", "--line", $"compat look -b {shared.Address} completed")).Succeeded());
     }
 
     [Fact]

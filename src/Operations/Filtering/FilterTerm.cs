@@ -8,12 +8,13 @@ using Compat.Wire.Records;
 namespace Compat.Operations.Filtering;
 
 /// <summary>One condition of a <see cref="RecordFilter"/>.</summary>
-internal sealed class FilterTerm : IFieldVisitor
+internal sealed class FilterTerm : IFieldVisitor, ICondition
 {
     private const int LastYear = 9999;
     private const long LeastStoredTime = 1_000_000_000;
 
     private readonly FieldPath? _path;
+    private readonly string? _name;
     private readonly string _sign;
     private readonly byte[] _operand;
     private readonly TextSearch _search;
@@ -23,6 +24,7 @@ internal sealed class FilterTerm : IFieldVisitor
     private readonly bool _isOffset;
     private readonly long? _integer;
     private readonly TimeOperand? _time;
+    private FieldPresence _presence;
     private bool _hasField;
     private bool _meansStoredForm;
 
@@ -32,6 +34,7 @@ internal sealed class FilterTerm : IFieldVisitor
     /// <param name="isQuoted">Whether the operand had quotes, so that <c>*</c> and <c>null</c> are only text.</param>
     public FilterTerm(string? name, string sign, string operand, bool isQuoted)
     {
+        _name = name;
         IsPartition = name == "partition";
         _isOffset = name == "offset";
         _sign = sign == ":" && (IsPartition || _isOffset) ? "=" : sign;
@@ -49,6 +52,8 @@ internal sealed class FilterTerm : IFieldVisitor
             throw new FormatException($"The {name} must be a number, as in {name}{sign}0. A field of that name is value.{name}.");
         }
     }
+
+    public required string Typed { get; init; }
 
     public bool IsNegated { get; init; }
 
@@ -83,7 +88,30 @@ internal sealed class FilterTerm : IFieldVisitor
         };
     }
 
-    private static bool IsAnywhere(TextSearch word, in Record record, RecordText text)
+    public TermFacts Explain()
+    {
+        if (_name is null)
+        {
+            return new TermFacts(Typed, $"is a word that the key, the value or a header must {(IsNegated ? "not " : "")}contain.");
+        }
+
+        string operand = Encoding.UTF8.GetString(_operand);
+        string test = _sign switch
+        {
+            ":" when IsKeyword("*"u8) => "exists",
+            ":" => $"contains \"{operand}\"",
+            "=" => $"equals \"{operand}\"",
+            "!=" => $"differs from \"{operand}\"",
+            "<" => $"is less than {operand}",
+            "<=" => $"is at most {operand}",
+            ">" => $"is greater than {operand}",
+            _ => $"is at least {operand}",
+        };
+        string subject = _path!.IsField && !IsPartition && !_isOffset ? $"field {_name}" : _name;
+        return new TermFacts(Typed, $"{(IsNegated ? "excludes" : "selects")} records whose {subject} {test}.", _name, _presence);
+    }
+
+    public static bool IsAnywhere(TextSearch word, in Record record, RecordText text)
     {
         if (word.IsIn(text.Value.Of(record)) || word.IsIn(text.Key.Of(record)))
         {
@@ -176,6 +204,11 @@ internal sealed class FilterTerm : IFieldVisitor
         if ((_meansStoredForm || !_hasField) && _path.HasLogicalValues(text))
         {
             holds = _path.Visit(record, text, this, ValueForm.Underlying);
+        }
+
+        if (_presence != FieldPresence.Present)
+        {
+            _presence = _hasField ? FieldPresence.Present : FieldPresence.Absent;
         }
 
         if (holds)

@@ -27,15 +27,15 @@ public sealed class PayloadText : ISchemaLookup
     private const int BytesPerEscape = 6;
 
     private readonly Dictionary<SchemaId, Lookup> _lookups = [];
-    private readonly ISchemaLookup _schemas;
+    private readonly ISchemaLookup? _schemas;
     private int _unknownIds;
     private bool _isCurrent;
 
-    /// <summary>Reads the keys or the values of a topic.</summary>
-    public PayloadText(ISchemaLookup schemas, string topic, bool isKey, PayloadFormat format = PayloadFormat.Auto)
+    /// <summary>Reads the keys or the values of a topic. Without schemas, the registry's formats stay undecoded.</summary>
+    public PayloadText(ISchemaLookup? schemas, string topic, bool isKey, PayloadFormat format = PayloadFormat.Auto)
     {
         _schemas = schemas;
-        Decoder = new PayloadDecoder(this, topic, isKey, format) { MaxBytes = MaxDecodedBytes };
+        Decoder = new PayloadDecoder(schemas is null ? null : this, topic, isKey, format) { MaxBytes = MaxDecodedBytes };
     }
 
     /// <summary>It has the details of the last text.</summary>
@@ -46,6 +46,9 @@ public sealed class PayloadText : ISchemaLookup
 
     /// <summary>Why the last record could not be decoded.</summary>
     public string? Problem => Decoder.Problem;
+
+    /// <summary>Whether the text was read since the last <see cref="Reset"/>.</summary>
+    public bool WasRead => _isCurrent;
 
     /// <summary>Discards the decoded text. Call it before each record.</summary>
     public void Reset() => _isCurrent = false;
@@ -97,13 +100,13 @@ public sealed class PayloadText : ISchemaLookup
     }
 
     /// <inheritdoc/>
-    IReadOnlyList<string> ISchemaLookup.SubjectsOf(SchemaId id, string subject) => _schemas.SubjectsOf(id, subject);
+    IReadOnlyList<string> ISchemaLookup.SubjectsOf(SchemaId id, string subject) => _schemas!.SubjectsOf(id, subject);
 
     /// <inheritdoc/>
-    ParsedSchema? ISchemaLookup.TryFindLatest(string subject, out string? problem) => _schemas.TryFindLatest(subject, out problem);
+    ParsedSchema? ISchemaLookup.TryFindLatest(string subject, out string? problem) => _schemas!.TryFindLatest(subject, out problem);
 
     /// <inheritdoc/>
-    IReadOnlyList<ParsedSchema> ISchemaLookup.FindEarlier(string subject) => _schemas.FindEarlier(subject);
+    IReadOnlyList<ParsedSchema> ISchemaLookup.FindEarlier(string subject) => _schemas!.FindEarlier(subject);
 
     private Lookup Find(SchemaId id, string subject)
     {
@@ -119,7 +122,7 @@ public sealed class PayloadText : ISchemaLookup
 
         try
         {
-            found = new Lookup(_schemas.Find(id, subject), null);
+            found = new Lookup(_schemas!.Find(id, subject), null);
         }
         catch (SchemaException e)
         {
@@ -141,7 +144,7 @@ public sealed class PayloadText : ISchemaLookup
 
 /// <summary>The <see cref="PayloadText"/> of a record's key and value.</summary>
 public sealed class RecordText(
-    ISchemaLookup schemas, string topic, PayloadFormat keyFormat = PayloadFormat.Auto, PayloadFormat valueFormat = PayloadFormat.Auto)
+    ISchemaLookup? schemas, string topic, PayloadFormat keyFormat = PayloadFormat.Auto, PayloadFormat valueFormat = PayloadFormat.Auto)
 {
     /// <summary>The key.</summary>
     public PayloadText Key { get; } = new(schemas, topic, isKey: true, keyFormat);

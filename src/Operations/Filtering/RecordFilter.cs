@@ -16,7 +16,8 @@ public sealed class RecordFilter
     /// <summary>The terms of a filter.</summary>
     public const int MaxTerms = 32;
 
-    private readonly List<FilterTerm> _ofRecords = [];
+    private readonly List<FilterTerm> _terms = [];
+    private readonly List<ICondition> _ofRecords = [];
     private readonly List<FilterTerm> _ofPartitions = [];
 
     /// <summary>Reads a filter. An empty one selects every record.</summary>
@@ -30,11 +31,13 @@ public sealed class RecordFilter
 
         for (ReadOnlySpan<char> rest = text.AsSpan().TrimStart(); !rest.IsEmpty; rest = rest.TrimStart())
         {
-            FilterTerm term = ReadTerm(ref rest);
-            (term.IsPartition ? _ofPartitions : _ofRecords).Add(term);
+            if (!TryAddJson(ref rest))
+            {
+                Add(ReadTerm(ref rest));
+            }
         }
 
-        if (_ofRecords.Count + _ofPartitions.Count > MaxTerms)
+        if (Math.Max(_terms.Count, _ofRecords.Count) > MaxTerms)
         {
             throw new FormatException($"A filter may have at most {MaxTerms} terms.");
         }
@@ -44,7 +47,7 @@ public sealed class RecordFilter
     public bool IsEmpty => _ofRecords.Count == 0;
 
     /// <summary>A line for each term whose result depends on whether a date means its first instant or its whole period.</summary>
-    public IEnumerable<string> DateBoundaries => _ofRecords.Select(term => term.DateBoundary).OfType<string>();
+    public IEnumerable<string> DateBoundaries => _terms.Select(term => term.DateBoundary).OfType<string>();
 
     /// <summary>Whether it selects a partition.</summary>
     public bool Matches(int partition) => _ofPartitions.TrueForAll(term => term.Matches(partition));
@@ -52,7 +55,7 @@ public sealed class RecordFilter
     /// <summary>Whether it selects a record of a selected partition. The caller resets <paramref name="text"/> for each record.</summary>
     public bool Matches(in Record record, RecordText text)
     {
-        foreach (FilterTerm term in _ofRecords)
+        foreach (ICondition term in _ofRecords)
         {
             if (!term.Matches(record, text))
             {
@@ -63,8 +66,69 @@ public sealed class RecordFilter
         return true;
     }
 
+    /// <summary>The facts of each term so far, in the order in which the terms are tested.</summary>
+    public List<TermFacts> Explain() => [.. _ofPartitions.Concat(_ofRecords).Select(term => term.Explain())];
+
+    private void Add(FilterTerm term)
+    {
+        _terms.Add(term);
+        if (term.IsPartition)
+        {
+            _ofPartitions.Add(term);
+        }
+        else
+        {
+            _ofRecords.Add(term);
+        }
+    }
+
+    private bool TryAddJson(ref ReadOnlySpan<char> rest)
+    {
+        int length = PastedJson.LengthAt(rest);
+        if (length == 0)
+        {
+            return false;
+        }
+
+        List<FilterTerm> terms = TermsOf(rest, ref length);
+
+        // A minus sign applies to one term only, and partitions are selected before any record is read.
+        if (terms is [{ IsNegated: true }, _, ..] || terms.Exists(term => term.IsPartition))
+        {
+            return false;
+        }
+
+        _terms.AddRange(terms);
+        _ofRecords.Add(new PastedJson(rest[..length].ToString(), terms));
+        rest = rest[length..];
+        return true;
+    }
+
+    /// <summary>The terms that begin within a length, which grows to their end; none if they are malformed or too many.</summary>
+    private static List<FilterTerm> TermsOf(ReadOnlySpan<char> text, ref int length)
+    {
+        List<FilterTerm> terms = [];
+        ReadOnlySpan<char> rest = text;
+        try
+        {
+            while (text.Length - rest.TrimStart().Length < length)
+            {
+                rest = rest.TrimStart();
+                terms.Add(ReadTerm(ref rest));
+            }
+        }
+        catch (FormatException)
+        {
+            return [];
+        }
+
+        length = text.Length - rest.Length;
+        return terms.Count > MaxTerms ? [] : terms;
+    }
+
     private static FilterTerm ReadTerm(ref ReadOnlySpan<char> rest)
     {
+        ReadOnlySpan<char> start = rest;
         bool isNegated = rest is ['-', not ' ', ..];
         if (isNegated)
         {
@@ -83,11 +147,12 @@ public sealed class RecordFilter
         rest = rest[(rest is ['=', '=', not ' ', ..] ? 2 : sign.Length)..];
         bool isOperandQuoted = rest is ['"', ..];
         string second = ReadText(ref rest, "");
+        string typed = start[..^rest.Length].ToString();
 
         // Without an operand it is a word too, such as "error:" or base 64 with its padding.
         return sign.Length == 0 || (!isOperandQuoted && second is "" or "=")
-            ? new FilterTerm(null, ":", first + sign + second, isQuoted: true) { IsNegated = isNegated }
-            : new FilterTerm(first, sign, second, isOperandQuoted) { IsNegated = isNegated };
+            ? new FilterTerm(null, ":", first + sign + second, isQuoted: true) { IsNegated = isNegated, Typed = typed }
+            : new FilterTerm(first, sign, second, isOperandQuoted) { IsNegated = isNegated, Typed = typed };
     }
 
     /// <summary>Reads text in quotes, or up to white space or one of the <paramref name="ends"/>.</summary>

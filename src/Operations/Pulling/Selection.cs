@@ -1,3 +1,4 @@
+using System.Text;
 using Compat.Operations.Filtering;
 using Compat.Wire.Records;
 
@@ -72,6 +73,30 @@ public sealed record Selection
 
         return true;
     }
+
+    /// <summary>For an empty result: a line for each condition of the search, which says how it was understood.</summary>
+    public List<string> Explain()
+    {
+        List<string> lines = [];
+        if (Keys.Count > 0)
+        {
+            lines.Add($"The key must equal {string.Join(" or ", Keys.Select(Quote))}.");
+        }
+
+        foreach ((byte[] name, byte[]? value) in Headers)
+        {
+            lines.Add(value is null ? $"The header {Quote(name)} must exist." : $"The header {Quote(name)} must equal {Quote(value)}.");
+        }
+
+        foreach (TermFacts term in Filters.SelectMany(filter => filter.Explain()))
+        {
+            lines.Add($"'{term.Text}' {term.Meaning} {term.DescribeAbsence(isFirst: lines.Count == 0)}".TrimEnd());
+        }
+
+        return lines;
+    }
+
+    private static string Quote(byte[] text) => $"\"{Encoding.UTF8.GetString(text)}\"";
 
     private static bool HasHeader(in Record record, byte[] name, byte[]? value)
     {

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using Compat.Client.Producing;
@@ -27,6 +28,7 @@ public sealed class CsvLineReader(Stream input, TimeText times) : RecordLineRead
     private readonly List<string> _columns = [];
     private byte _separator;
     private ItemKind _items;
+    private bool _isExport;
 
     // The names after renaming, from the first data row on.
     private string[] _names = [];
@@ -200,6 +202,7 @@ public sealed class CsvLineReader(Stream input, TimeText times) : RecordLineRead
         }
 
         names = Options.Columns?.ToList() ?? names;
+        _isExport = StatedItems != ItemKind.Events && names.Contains("value_encoding");
         _items = StatedItems ?? ItemNames.KindOf(names.ConvertAll(name => NewNameOf(name).ToLowerInvariant()), IsRecordColumn);
         _isPadded = Options.Columns is null && _items == ItemKind.Events
             && _cells.Count > 1 && _cells.Skip(1).All(cell => cell is [(byte)' ', ..]);
@@ -236,7 +239,11 @@ public sealed class CsvLineReader(Stream input, TimeText times) : RecordLineRead
         }
     }
 
-    private string NewNameOf(string column) => Options.Renamed?.GetValueOrDefault(column) ?? column;
+    private string NewNameOf(string column)
+    {
+        bool isCopyOfField = _isExport && column.StartsWith(CsvLineWriter.FieldPrefix, StringComparison.Ordinal);
+        return Options.Renamed?.GetValueOrDefault(column) ?? (isCopyOfField ? "" : column);
+    }
 
     private string FinalNameOf(string column) => _items == ItemKind.Events ? NewNameOf(column) : NewNameOf(column).ToLowerInvariant();
 
@@ -376,6 +383,7 @@ public sealed class CsvLineReader(Stream input, TimeText times) : RecordLineRead
             Partition = Text("partition") is { } partition ? ParsePartition(partition) : null,
             Timestamp = Text("timestamp") is { } timestamp ? ParseTimestamp(timestamp) : null,
             HasOffset = Cell("offset") is not null,
+            Offset = long.TryParse(Text("offset"), CultureInfo.InvariantCulture, out long offset) ? offset : null,
             Ignored = Array.Find(["offset", CsvRow.IndexColumn], column => Cell(column) is not null),
         };
         record.SetState(Text("state"));

@@ -12,6 +12,9 @@ namespace Compat.Operations.Records;
 /// <param name="times">Writes the timestamps as dates.</param>
 public sealed class CsvLineWriter(TimeText times) : RecordLineWriter
 {
+    /// <summary>It keeps a field such as <c>state</c> apart from the column of that name.</summary>
+    internal const string FieldPrefix = "field:";
+
     private const string Columns = "partition,offset,timestamp,key,value,headers,key_encoding,value_encoding,state";
 
     private readonly ArrayBufferWriter<byte> _headers = new();
@@ -19,9 +22,23 @@ public sealed class CsvLineWriter(TimeText times) : RecordLineWriter
     /// <summary>Whether two more columns have the decoded key and value.</summary>
     public bool HasDecodedColumns { get; init; }
 
+    /// <summary>The paths of further columns, which an import ignores.</summary>
+    public IReadOnlyList<string> FieldNames { get; init; } = [];
+
+    /// <summary>The next record's text for each of the <see cref="FieldNames"/>; null if it lacks the field.</summary>
+    public List<string?> FieldTexts { get; } = [];
+
     /// <inheritdoc/>
-    public override ReadOnlySpan<byte> Preamble =>
-        Encoding.UTF8.GetBytes(HasDecodedColumns ? $"{Columns},key_decoded,value_decoded\r\n" : $"{Columns}\r\n");
+    public override ReadOnlySpan<byte> Preamble
+    {
+        get
+        {
+            var names = new ArrayBufferWriter<byte>();
+            WriteText(names, HasDecodedColumns ? $"{Columns},key_decoded,value_decoded" : Columns);
+            EndRow(names, FieldNames.Select(name => FieldPrefix + name));
+            return names.WrittenSpan;
+        }
+    }
 
     /// <inheritdoc/>
     public override void Write(
@@ -48,7 +65,7 @@ public sealed class CsvLineWriter(TimeText times) : RecordLineWriter
             WriteDecoded(output, decodedValue);
         }
 
-        output.Write("\r\n"u8);
+        EndRow(output, FieldTexts);
     }
 
     /// <summary>The length of the apostrophe that was put before a cell: 0 or 1.</summary>
@@ -60,6 +77,16 @@ public sealed class CsvLineWriter(TimeText times) : RecordLineWriter
     private static bool LooksLikeFormula(ReadOnlySpan<byte> cell) => cell.TrimStart("' "u8)
         is [(byte)'=' or (byte)'+' or (byte)'-' or (byte)'@' or (byte)'\t' or (byte)'\r' or (byte)'\n', ..]
         or [0xEF, 0xBC, 0x9D or 0x8B or 0x8D or 0xA0, ..]; // The same four signs in full width.
+
+    private static void EndRow(IBufferWriter<byte> output, IEnumerable<string?> lastCells)
+    {
+        foreach (string? cell in lastCells)
+        {
+            WriteBytes(output, Encoding.UTF8.GetBytes(cell ?? ""), isNull: cell is null, isText: true);
+        }
+
+        output.Write("\r\n"u8);
+    }
 
     private static void WriteDecoded(IBufferWriter<byte> output, DecodedPayload decoded)
     {

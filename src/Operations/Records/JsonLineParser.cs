@@ -103,6 +103,11 @@ internal ref struct JsonLineParser(RecordLineReader source, ReadOnlySpan<byte> t
                 case var _ when CsvRow.LooseName(name) is "TIMESTAMPTYPE" or "LEADEREPOCH" or "KEYSIZE" or "VALUESIZE":
                     record.Ignored = name;
                     record.HasOffset |= name == "offset";
+                    if (name == "offset" && _json.TokenType == JsonTokenType.Number && _json.TryGetInt64(out long offset))
+                    {
+                        record.Offset = offset;
+                    }
+
                     _json.Skip();
                     break;
                 default:

@@ -7,6 +7,10 @@ namespace Compat.Operations.Records;
 /// <summary>Finds the records of one file that are well-formed but probably not what their author meant.</summary>
 internal sealed class RecordDoubts(RecordFileOptions options)
 {
+    private const int MaxPartitions = 10_000;
+
+    private readonly Dictionary<(string? Topic, int Partition), long> _lastOffsets = [];
+    private bool _hasWarnedOfOrder;
     private bool _hasRecords;
     private bool _hasWarnedOfKey;
     private bool _hasWarnedOfUnit;
@@ -38,6 +42,7 @@ internal sealed class RecordDoubts(RecordFileOptions options)
             options.Warn?.Invoke(record.Line, warning);
         }
 
+        CheckOrder(record);
         bool hasContent = record.Key.IsGiven || record.Value.IsGiven;
         bool isExported = record is { Partition: not null, HasOffset: true };
         if (!_hasWarnedOfIgnored && hasContent && options.Items is null && !isExported && record.Ignored is { } ignored)
@@ -69,6 +74,27 @@ internal sealed class RecordDoubts(RecordFileOptions options)
         if (!_hasRecords)
         {
             options.Warn?.Invoke(1, "The file has no records.");
+        }
+    }
+
+    private void CheckOrder(RecordLine record)
+    {
+        if (_hasWarnedOfOrder || record is not { Partition: { } partition, Offset: { } offset })
+        {
+            return;
+        }
+
+        bool isKnown = _lastOffsets.TryGetValue((record.Topic, partition), out long last);
+        if (isKnown && offset < last)
+        {
+            _hasWarnedOfOrder = true;
+            options.Warn?.Invoke(record.Line, $"Offset {offset} follows offset {last} of partition {partition}. Records are sent in the "
+                + "file's order, so a key's older value can replace its newest. Export them oldest first.");
+        }
+
+        if (isKnown || _lastOffsets.Count < MaxPartitions)
+        {
+            _lastOffsets[(record.Topic, partition)] = offset;
         }
     }
 

@@ -44,6 +44,9 @@ public sealed class RecordLine
     /// <summary>Whether it names an offset, as an export does.</summary>
     internal bool HasOffset { get; set; }
 
+    /// <summary>That offset, if it is a number.</summary>
+    internal long? Offset { get; set; }
+
     /// <summary>The field or column that the key was taken from.</summary>
     internal string? KeyField { get; set; }
 

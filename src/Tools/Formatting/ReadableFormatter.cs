@@ -17,6 +17,9 @@ internal sealed class ReadableFormatter(bool isColoured, LenientDecoder decoder)
 {
     private const long LastMillisecond = 253_402_300_799_999;
 
+    /// <summary>The text of a column after the time; null for no such column.</summary>
+    public string? Topic { get; init; }
+
     private static ReadOnlySpan<byte> Dim => "\e[2m"u8;
 
     private static ReadOnlySpan<byte> Plain => "\e[0m"u8;
@@ -42,6 +45,12 @@ internal sealed class ReadableFormatter(bool isColoured, LenientDecoder decoder)
         Colour(Dim, output);
         WriteTime(record.Timestamp, output);
         output.WriteRaw("\t"u8);
+        if (Topic is not null)
+        {
+            output.Write(Topic);
+            output.WriteRaw("\t"u8);
+        }
+
         output.Write(origin.Partition.Partition);
         output.WriteRaw("@"u8);
         output.Write(record.Offset);

@@ -69,6 +69,9 @@ public sealed record ToolContext
     /// <summary>Saves or restores a broker of this machine, which needs the broker's code. Returns the lines for the user.</summary>
     public Func<StateArguments, StateResult>? SaveOrRestore { get; init; }
 
+    /// <summary>Declares the commands that are no tools, by name, for completion. The broker is "start".</summary>
+    public Func<Dictionary<string, Command>>? DeclareOtherCommands { get; init; }
+
     /// <summary>Signals Ctrl+C.</summary>
     public CancellationToken Interrupted { get; init; }
 }

@@ -48,6 +48,7 @@ internal static class LookTool
         var ends = await OrAsync(OffsetsAsync([.. starts.Keys], OffsetRequests.Latest), [], "end offsets");
         var view = new LookView(run, groups, starts, ends)
         {
+            AllTopics = all.ToDictionary(topic => topic.Name),
             HasAllGroups = hasAllGroups,
             Diagnosis = await Diagnosis.ReadAsync(client, groups, run.Interrupted),
             Delayed = await OrAsync(DelayedRecords.CountAsync(client, ends, run.Interrupted), [], "delayed records"),

@@ -14,6 +14,8 @@ internal sealed class LookView(ToolRun run, List<GroupView> groups, Dictionary<T
 
     private bool _hasPrinted;
 
+    public required Dictionary<string, TopicMetadata> AllTopics { get; init; }
+
     public required bool HasAllGroups { get; init; }
 
     public required Diagnosis Diagnosis { get; init; }
@@ -60,12 +62,19 @@ internal sealed class LookView(ToolRun run, List<GroupView> groups, Dictionary<T
     public void PrintGroups(List<GroupView> shown, string? topic = null)
     {
         Table table = Create("group", "GROUP", "TYPE", "STATE", "MEMBERS", "LAG", "TOPICS");
+        List<string> notes = [];
         foreach (GroupView group in shown)
         {
             List<OffsetView> offsets = [.. group.Offsets.Where(offset => offset.Offset >= 0 && (topic ?? offset.Partition.Topic) == offset.Partition.Topic)];
             long? lag = offsets.Count == 0 || offsets.Exists(offset => LagOf(group, offset) is null) ? null : offsets.Sum(offset => LagOf(group, offset));
             Color color = group.State switch { "Stable" => Color.Green, "Empty" => Color.None, _ => Color.Yellow };
             List<string> topics = TopicsOf(group);
+            int uncounted = CountWithoutOffset(topic is null ? topics : [topic], offsets);
+            if (lag is not null && uncounted > 0 && !run.IsJson)
+            {
+                notes.Add($"The lag of {group.Id} is at least {lag}, because it has no offset in {uncounted} partition(s).");
+            }
+
             table.Add(
                 Named(group.Id),
                 group.Type,
@@ -77,6 +86,7 @@ internal sealed class LookView(ToolRun run, List<GroupView> groups, Dictionary<T
 
         string none = topic is null ? "No groups." : "No group reads this topic.";
         Print(table, HasAllGroups ? none : "The groups are unknown, because a part of the cluster did not answer.");
+        notes.ForEach(note => run.Out.WriteLine("\n" + OutputWriter.Escape(note)));
     }
 
     public void PrintTopic(TopicMetadata topic)
@@ -156,6 +166,12 @@ internal sealed class LookView(ToolRun run, List<GroupView> groups, Dictionary<T
         partitions.Count == 0 || partitions.Any(each => each.LeaderId < 0) ? new Cell("offline", "offline") { Color = Color.Red }
         : partitions.Any(each => each.IsrNodes.Count < each.ReplicaNodes.Count) ? new Cell("under-replicated", "under-replicated") { Color = Color.Yellow }
         : new Cell("ok", "ok") { Color = Color.Green };
+
+    /// <summary>The partitions that may have records which the lag leaves out.</summary>
+    private int CountWithoutOffset(List<string> topics, List<OffsetView> offsets) => topics
+        .SelectMany(topic => AllTopics.GetValueOrDefault(topic)?.TopicPartitions() ?? [])
+        .Except(offsets.Select(offset => offset.Partition))
+        .Count(partition => OffsetsOf(partition) != 0);
 
     /// <summary>The span of offsets, which also counts transaction markers and records that compaction has removed.</summary>
     private long? OffsetsOf(TopicPartition partition) => ends.Find(partition) - starts.Find(partition);

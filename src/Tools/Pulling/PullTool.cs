@@ -80,6 +80,11 @@ internal static class PullTool
             }
 
             report.PrintSummary(result, path);
+            if (options.Selection.Last != 0 && !result.Partitions.Any(each => each.Records > 0 && options.Topics.Contains(each.Partition.Topic)))
+            {
+                SearchOptions.ExplainNoMatch(options.Selection, line => run.Out.WriteLine(line));
+            }
+
             return 0;
         }
         catch (Exception e) when (

@@ -9,20 +9,22 @@ namespace Compat.Tools.Reading;
 /// <summary>Prints up to a number of records, either as they arrive or merged by time.</summary>
 internal sealed class ReadPrinter
 {
+    public const int MaxSorted = 10_000;
+
     private const int MaxHeldBytes = 16 * 1024 * 1024;
 
     private readonly OutputWriter _output;
-    private readonly RecordFormatter _formatter;
+    private readonly Dictionary<string, ReadTopic> _topics;
     private readonly MemoryStream _held = new();
     private readonly OutputWriter _heldOutput;
     private readonly List<Line> _lines = [];
     private readonly Dictionary<TopicPartition, long> _latest = [];
     private long _left;
 
-    public ReadPrinter(OutputWriter output, RecordFormatter formatter, long maxRecords) =>
-        (_output, _formatter, _left, _heldOutput) = (output, formatter, maxRecords, new OutputWriter(_held, output.IsTerminal));
+    public ReadPrinter(OutputWriter output, Dictionary<string, ReadTopic> topics, long maxRecords) =>
+        (_output, _topics, _left, _heldOutput) = (output, topics, maxRecords, new OutputWriter(_held, output.IsTerminal));
 
-    /// <summary>Whether records are held until <see cref="Flush"/> or a memory limit, and then merged.</summary>
+    /// <summary>Whether records are held until <see cref="Flush"/> or a memory limit, and then merged. Too many records turn it off.</summary>
     public bool SortsByTime { get; set; }
 
     public bool IsDone => _left == 0 || _output.IsClosed;
@@ -36,7 +38,7 @@ internal sealed class ReadPrinter
         }
         else if (!IsDone)
         {
-            _formatter.Write(record, new RecordOrigin(source), _output);
+            _topics[source.Partition.Topic].Formatter.Write(record, new RecordOrigin(source), _output);
             _left--;
         }
 
@@ -59,13 +61,14 @@ internal sealed class ReadPrinter
     private void Hold(in Record record, FetchedRecords source)
     {
         int start = (int)_held.Length;
-        _formatter.Write(record, new RecordOrigin(source), _heldOutput);
+        _topics[source.Partition.Topic].Formatter.Write(record, new RecordOrigin(source), _heldOutput);
         _heldOutput.Flush();
 
         // A partition keeps its order even where its timestamps go back.
         long time = _latest[source.Partition] = Math.Max(record.Timestamp, _latest.GetValueOrDefault(source.Partition));
         _lines.Add(new Line(time, source.Partition.Partition, start, (int)_held.Length - start));
-        if (_held.Length > MaxHeldBytes)
+        SortsByTime = _lines.Count <= MaxSorted;
+        if (!SortsByTime || _held.Length > MaxHeldBytes)
         {
             Flush();
         }

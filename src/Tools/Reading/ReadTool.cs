@@ -2,38 +2,38 @@ using Compat.Client.Admin;
 using Compat.Client.Cluster;
 using Compat.Client.Consuming;
 using Compat.Client.Reading;
+using Compat.Operations.Pulling;
 using Compat.Operations.Values;
 using Compat.Schemas.Formats;
 using Compat.Schemas.Remote;
 using Compat.Schemas.Serdes;
 using Compat.Text.Times;
-using Compat.Tools.Formatting;
 using Compat.Tools.Framework;
 using Compat.Tools.Registry;
 using Compat.Wire;
-using Compat.Wire.Records;
 
 namespace Compat.Tools.Reading;
 
-/// <summary>compat read: prints a topic without a group, and never changes the cluster.</summary>
+/// <summary>compat read: prints topics without a group, and never changes the cluster.</summary>
 internal static class ReadTool
 {
     private const string IsolationLevel = "isolation.level";
 
     public static Command Declare() => new(
         Dialect.Own,
-        "Prints the records of a topic, up to its current end.\nEach line has the time in UTC, PARTITION@OFFSET, the key, the value and the headers, separated by tabs.",
+        "Prints or searches the records of topics, up to their current end.\nEach line has the time in UTC, PARTITION@OFFSET, the key, the value and the headers, separated by tabs.\nWith several topics, the topic follows the time.",
         RunAsync)
     {
-        Words = "TOPIC",
+        Words = "TOPIC...",
         OnFailure = (run, error) => run.Fail($"compat read: {error.Message}"),
         Options =
         [
-            Option.Value("last", "N", "only the newest N records").Short('n'),
+            Option.Value("last", "N", "only the newest N of the selected records").Short('n'),
             Option.Flag("follow", "wait for new records at the end").Short('f'),
             .. TimeOptions.Range("records"),
+            .. SearchOptions.Declare("records"),
             Option.Value("partition", "N", "only this partition").Short('p'),
-            Option.Value("offset", "N", "start at this offset").Short('o').Excludes("since"),
+            Option.Value("offset", "N", "start at this offset; PARTITION@OFFSET also selects the partition").Short('o').Excludes("since"),
             Option.Value("max-messages", "N", "exit after this many records"),
             Option.Value(
                 "format",
@@ -53,16 +53,18 @@ internal static class ReadTool
         ParsedArguments arguments = run.Arguments;
         string end = TimeOptions.EndOption(arguments);
         arguments.Exclude(end, "follow");
-        string name = arguments.Words is [var word] ? word : throw new UsageException("Name exactly one topic, as in: compat read orders");
+        List<string> names = [.. arguments.Words.Distinct()];
+        UsageException.ThrowIf(names.Count == 0, "Name at least one topic, as in: compat read orders");
         Dictionary<string, string> properties = PropertiesOf(run);
         UncommittedRecords? uncommitted = properties.ContainsKey(IsolationLevel) ? null : new(text => run.Error.WriteLine($"compat read: {text}"));
         properties.TryAdd(IsolationLevel, "read_uncommitted");
         var formats = FormatOptions.Of(arguments);
         RemoteSchemas? schemas = arguments.Has("registry") || formats.NeedsSchema ? run.RegistryOfCommand(properties) : null;
-        var decoder = new LenientDecoder(schemas, name, formats, run.Error);
-        var printer = new ReadPrinter(run.Out, FormatterOf(run, decoder), CountOf(arguments, "max-messages") ?? long.MaxValue);
-        (long? since, long? until) = (TimeOf(run, "since"), TimeOf(run, end));
-        (long? last, long? offset, int? partition) = (CountOf(arguments, "last"), CountOf(arguments, "offset"), arguments.Int("partition"));
+        Dictionary<string, ReadTopic> topics = names.ToDictionary(name => name, name => new ReadTopic(run, name, schemas, formats, names.Count > 1));
+        var printer = new ReadPrinter(run.Out, topics, CountOf(arguments, "max-messages") ?? long.MaxValue);
+        long? last = CountOf(arguments, "last");
+        (int? partition, long? offset) = PlaceOf(arguments);
+        Selection selection = SearchOptions.Of(arguments) with { Since = TimeOf(run, "since"), Before = TimeOf(run, end), FirstOffset = offset ?? 0 };
 
         var options = new ConsumerOptions(new ClientSettings(properties), run.Warn);
         bool isIncomplete = false;
@@ -73,52 +75,66 @@ internal static class ReadTool
         KafkaClient client = await run.ConnectAsync(properties, "the client settings cannot be used");
         await client.ConnectAsync(run.Interrupted);
         var watch = new LogWatch(client, run.Interrupted);
-        List<TopicPartition> partitions = await PartitionsAsync(client, watch, name, partition);
-        RequireSubject(schemas, name, isKey: true, formats.Key);
-        RequireSubject(schemas, name, isKey: false, formats.Value);
+        List<TopicPartition> partitions = [];
+        foreach (string name in names)
+        {
+            TopicMetadata topic = await NamedTopic.RequireAsync(client, name, run.Interrupted);
+            watch.NoteTopic(topic);
+            partitions.AddRange(NamedTopic.PartitionsOf(topic, partition));
+            RequireSubject(schemas, name, isKey: true, formats.Key);
+            RequireSubject(schemas, name, isKey: false, formats.Value);
+        }
+
+        partitions.RemoveAll(each => !selection.Includes(each.Partition));
         AvailableOffsets ends = await AvailableOffsets.ReadAsync(client, partitions, OffsetRequests.Latest, run.Interrupted);
 
         // If no partition is available, nothing is gained by leaving them out, so the command waits.
         HashSet<TopicPartition> skipped = ends.Offsets.Count > 0 ? [.. ends.Failures.Keys] : [];
         foreach (TopicPartition each in skipped)
         {
-            ReportGap($"the records of partition {each.Partition} are missing: {ends.Failures[each].Message}");
+            isIncomplete = true;
+            topics[each.Topic].Warn($"the records of partition {each.Partition} are missing: {ends.Failures[each].Message}");
         }
 
         Dictionary<string, long> delayed = await DelayedRecords.CountAsync(client, ends.Offsets, run.Interrupted);
-        var ranges = new TopicRanges(client, options.Reader, watch, run.Interrupted);
-        await ranges.SelectAsync([.. partitions.Except(skipped)], since, until, offset);
+        var ranges = new TopicRanges(client, options.Reader, watch, selection, topics, run.Interrupted);
+        await ranges.SelectAsync([.. partitions.Except(skipped)]);
         if (last is { } count)
         {
             await ranges.KeepLastAsync(count);
         }
 
-        printer.SortsByTime = ranges.AreFewAndMixed;
-        await ranges.ScanAsync(printer.Print, uncommitted);
-        printer.Flush();
-        uncommitted?.WarnOfUnfinished();
-        printer.SortsByTime = false;
+        // Few records may match in a long range. But a search with a limit is expected to end at its first matches.
+        bool mayBeFew = selection.Before is not null || (selection.IsSearch && !arguments.Has("max-messages"));
+        printer.SortsByTime = ranges.AreMixed && (mayBeFew || ranges.Size <= ReadPrinter.MaxSorted);
+        await PrintAsync(ranges, printer, uncommitted);
+        if (!ranges.HasMatch && last != 0)
+        {
+            SearchOptions.ExplainNoMatch(selection, line => run.Error.WriteLine(line));
+        }
+
         if (!run.Out.IsClosed && await watch.FindChangeAsync() is { } change)
         {
             ReportGap(change);
         }
 
-        if (delayed.TryGetValue(name, out long hidden))
+        foreach ((string name, long hidden) in delayed)
         {
-            run.Error.WriteLine($"compat read: {hidden} delayed record(s) are not due yet; the topic has {DelayedRecords.Setting}.");
+            topics[name].Warn($"{hidden} delayed record(s) are not due yet; the topic has {DelayedRecords.Setting}.");
         }
 
         if (arguments.Has("follow"))
         {
-            long startOfSkipped = (last ?? since ?? offset) is null ? OffsetRequests.Earliest : OffsetRequests.Latest;
-            var consumer = new Consumer(client, options, new SoleMember(client, options, new Subscription(name), partition))
+            long startOfSkipped = (last ?? selection.Since ?? offset) is null ? OffsetRequests.Earliest : OffsetRequests.Latest;
+            Subscription subscription = names is [var only] ? new(only) : new(topics.ContainsKey);
+            var consumer = new Consumer(client, options, new SoleMember(client, options, subscription, partition))
             {
                 StartOf = each => skipped.Contains(each) ? startOfSkipped : ranges.EndOf(each),
             };
-            await FollowAsync(run, consumer, printer, uncommitted);
+            await FollowAsync(run, consumer, ranges, printer, uncommitted);
         }
 
-        int exitCode = ReportUndecoded(run, decoder);
+        int exitCode = topics.Values.Max(topic => topic.ReportUndecoded());
         return isIncomplete ? 1 : exitCode;
 
         void ReportGap(string text)
@@ -128,20 +144,37 @@ internal static class ReadTool
         }
     }
 
-    private static int ReportUndecoded(ToolRun run, LenientDecoder decoder)
+    private static async Task PrintAsync(TopicRanges ranges, ReadPrinter printer, UncommittedRecords? uncommitted)
     {
-        if (decoder.MissingIdAt is { } place)
+        try
         {
-            run.Error.WriteLine($"compat read: the value of {place} has no schema id, but others have one. Consumers may fail on it.");
+            await ranges.ScanAsync(printer.Print, uncommitted);
+        }
+        finally
+        {
+            // An interrupted search still shows what it has found.
+            printer.Flush();
         }
 
-        if (decoder is not { Undecoded: > 0 })
+        uncommitted?.WarnOfUnfinished();
+        printer.SortsByTime = false;
+    }
+
+    private static (int? Partition, long? Offset) PlaceOf(ParsedArguments arguments)
+    {
+        int? chosen = arguments.Int("partition");
+        if (arguments.Text("offset") is not { } text || text.Split('@') is not [var first, var second])
         {
-            return decoder.MissingIdAt is null ? 0 : run.LenientExitCode;
+            return (chosen, CountOf(arguments, "offset"));
         }
 
-        run.Error.WriteLine($"compat read: {decoder.Undecoded} key(s) and value(s) were not decoded.");
-        return decoder.RegistryHasFailed ? 1 : run.LenientExitCode;
+        if (JavaText.TryParse(first, 0, int.MaxValue) is not { } partition || JavaText.TryParse(second, min: 0) is not { } offset)
+        {
+            throw UsageException.BadValue("offset", "an offset or PARTITION@OFFSET, such as 4@100", text);
+        }
+
+        UsageException.ThrowIf(chosen is not null && chosen != partition, $"--offset {text} and --partition {chosen} name different partitions");
+        return ((int)partition, offset);
     }
 
     /// <summary>Without its subject, the format unprefixed can decode no record at all.</summary>
@@ -162,20 +195,14 @@ internal static class ReadTool
         }
     }
 
-    private static async Task FollowAsync(ToolRun run, Consumer consumer, ReadPrinter printer, UncommittedRecords? uncommitted)
+    private static async Task FollowAsync(ToolRun run, Consumer consumer, TopicRanges ranges, ReadPrinter printer, UncommittedRecords? uncommitted)
     {
         try
         {
             while (!printer.IsDone)
             {
-                FetchedRecords records = await consumer.ReadAsync(run.Interrupted);
-                foreach (Record record in records)
-                {
-                    printer.Print(record, records);
-                }
-
+                ranges.VisitNew(await consumer.ReadAsync(run.Interrupted), printer.Print, uncommitted);
                 printer.Flush();
-                uncommitted?.Observe(records, end: long.MaxValue);
                 uncommitted?.WarnOfUnfinished();
             }
         }
@@ -196,26 +223,10 @@ internal static class ReadTool
 
         // A settings file may belong to an application, whose group this command must not touch.
         properties.Remove("group.id");
+        properties["exclude.internal.topics"] = "false";
         (properties["auto.offset.reset"], properties["allow.auto.create.topics"]) = ("earliest", "false");
         return properties;
     }
-
-    private static async Task<List<TopicPartition>> PartitionsAsync(KafkaClient client, LogWatch watch, string name, int? partition)
-    {
-        TopicMetadata topic = await client.FindTopicAsync(name) ?? throw new ToolException($"topic {name} does not exist") { Advice = "compat look lists the topics." };
-        watch.NoteTopic(topic);
-        return partition is not { } only ? topic.TopicPartitions()
-            : topic.Has(only) ? [new TopicPartition(name, only)]
-            : throw new ToolException($"topic {name} has no partition {only}; its last one is {topic.Partitions.Count - 1}");
-    }
-
-    private static RecordFormatter FormatterOf(ToolRun run, LenientDecoder decoder) => (run.Arguments.Text("format"), run.Arguments.Text("output")) switch
-    {
-        ({ } format, _) => new TemplateFormatter(format, decoder),
-        (_, "json") => new JsonFormatter(decoder),
-        (_, null or "text") => new ReadableFormatter(run.UsesColor, decoder),
-        (_, var other) => throw UsageException.BadValue("output", "text or json", other),
-    };
 
     internal static long? CountOf(ParsedArguments arguments, string option) =>
         arguments.Text(option) is not { } text ? null

@@ -22,6 +22,16 @@ internal static class SearchOptions
         Filters = [.. arguments.All("where").Select(FilterOf)],
     };
 
+    /// <summary>Says how a search without a result was understood.</summary>
+    public static void ExplainNoMatch(Selection selection, Action<string> writeLine)
+    {
+        if (selection.IsSearch)
+        {
+            writeLine("No record matches. A record must meet all of these conditions:");
+            selection.Explain().ForEach(line => writeLine($"  {OutputWriter.Escape(line)}"));
+        }
+    }
+
     private static (byte[] Name, byte[]? Value) HeaderOf(string text)
     {
         string[] parts = text.Split('=', 2);

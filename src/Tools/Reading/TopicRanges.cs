@@ -1,6 +1,7 @@
 using Compat.Client.Admin;
 using Compat.Client.Cluster;
 using Compat.Client.Reading;
+using Compat.Operations.Pulling;
 using Compat.Wire;
 using Compat.Wire.Records;
 
@@ -9,46 +10,52 @@ namespace Compat.Tools.Reading;
 /// <summary>Receives a record; false ends the scan.</summary>
 internal delegate bool RecordVisitor(in Record record, FetchedRecords source);
 
-/// <summary>A range of offsets in each partition of a topic.</summary>
-internal sealed class TopicRanges(KafkaClient client, ReaderOptions options, LogWatch watch, CancellationToken cancellation)
+/// <summary>A range of offsets in each partition of some topics, and the selected records in it.</summary>
+internal sealed class TopicRanges(
+    KafkaClient client,
+    ReaderOptions options,
+    LogWatch watch,
+    Selection selection,
+    Dictionary<string, ReadTopic> topics,
+    CancellationToken cancellation)
 {
-    private const int MostToSort = 10_000;
+    private List<PartitionRange> _ranges = [];
 
-    /// <summary>The offsets of a scan exist already, so a broker waits only where they have no records.</summary>
-    private const int ScanWaitMs = 20;
+    /// <summary>Whether the records come from several partitions.</summary>
+    public bool AreMixed => _ranges.Count(range => range.Size > 0) > 1;
 
-    private List<OffsetRange> _ranges = [];
+    public long Size => _ranges.Sum(range => range.Size);
 
-    /// <summary>Whether the records come from several partitions, and are few enough to be merged by time.</summary>
-    public bool AreFewAndMixed => _ranges.Count(range => range.Size > 0) > 1 && _ranges.Sum(range => range.Size) <= MostToSort;
+    public bool HasMatch { get; private set; }
 
     /// <summary>Where the records after the ranges start. A partition that was added later has only such records.</summary>
-    public long EndOf(TopicPartition partition) => _ranges.Find(range => range.Partition == partition)?.End ?? OffsetRequests.Earliest;
+    public long EndOf(TopicPartition partition) => selection.Includes(partition.Partition)
+        ? _ranges.Find(range => range.Partition == partition)?.End ?? OffsetRequests.Earliest
+        : OffsetRequests.Latest;
 
-    /// <summary>Selects what the partitions hold now, between two times or from an offset.</summary>
-    public async Task SelectAsync(List<TopicPartition> partitions, long? since, long? until, long? offset)
+    /// <summary>Selects what the partitions hold now. No time ends a range, because an older record can follow a newer one.</summary>
+    public async Task SelectAsync(List<TopicPartition> partitions)
     {
         Dictionary<TopicPartition, long> ends = await watch.ReadEndsAsync(partitions, options.ReadCommitted);
-        Dictionary<TopicPartition, long> starts = await OffsetsAsync(partitions, since ?? OffsetRequests.Earliest);
-        Dictionary<TopicPartition, long> limits = until is { } time ? await OffsetsAsync(partitions, time) : ends;
+        Dictionary<TopicPartition, long> starts = await OffsetsAsync(partitions, selection.Since ?? OffsetRequests.Earliest);
         _ranges = partitions.ConvertAll(partition =>
         {
-            long end = Math.Min(ends[partition], limits[partition]);
-            return new OffsetRange(partition, Math.Min(Math.Max(starts[partition], offset ?? 0), end), end);
+            long start = Math.Max(starts[partition], selection.FirstOffset);
+            return new PartitionRange(partition, Math.Min(start, ends[partition]), ends[partition]);
         });
     }
 
     /// <summary>Shrinks the ranges to the newest records of all partitions together.</summary>
     public async Task KeepLastAsync(long count)
     {
-        if (_ranges.Sum(range => range.Size) <= count)
+        if (Size <= count)
         {
             return;
         }
 
-        // Transaction markers and compaction leave offsets without a record, so the search goes back in growing steps.
+        // Filters, transaction markers and compaction leave offsets without a match, so the search goes back in growing steps.
         Dictionary<TopicPartition, List<Mark>> tails = _ranges.ToDictionary(range => range.Partition, _ => new List<Mark>());
-        List<OffsetRange> unread = count == 0 ? [] : _ranges;
+        List<PartitionRange> unread = count == 0 ? [] : _ranges;
         for (long step = count; unread.Count > 0; step *= 2)
         {
             Dictionary<TopicPartition, Queue<Mark>> found = unread.ToDictionary(range => range.Partition, _ => new Queue<Mark>());
@@ -73,6 +80,15 @@ internal sealed class TopicRanges(KafkaClient client, ReaderOptions options, Log
 
     public Task ScanAsync(RecordVisitor visit, UncommittedRecords? uncommitted = null) => ScanAsync(_ranges, visit, uncommitted);
 
+    /// <summary>Visits the matches among records that have arrived after the ranges, whatever their timestamps are.</summary>
+    public void VisitNew(FetchedRecords records, RecordVisitor visit, UncommittedRecords? uncommitted)
+    {
+        if (selection.Includes(records.Partition.Partition))
+        {
+            Visit(records, selection with { Since = null }, end: long.MaxValue, visit, uncommitted);
+        }
+    }
+
     /// <summary>Appends marks from the newest to the oldest. Their times never rise, so any number of the newest form the end of the partition.</summary>
     private static void AddOlder(List<Mark> tail, Queue<Mark> older)
     {
@@ -82,60 +98,54 @@ internal sealed class TopicRanges(KafkaClient client, ReaderOptions options, Log
         }
     }
 
-    private async Task ScanAsync(List<OffsetRange> ranges, RecordVisitor visit, UncommittedRecords? uncommitted = null)
+    private async Task ScanAsync(List<PartitionRange> ranges, RecordVisitor visit, UncommittedRecords? uncommitted = null)
     {
-        await using var reader = new PartitionReader(client, options with { MaxWaitMs = ScanWaitMs });
-        Dictionary<TopicPartition, long> ends = [];
-        foreach (OffsetRange range in ranges.Where(range => range.Size > 0))
+        Dictionary<TopicPartition, long> ends = ranges.ToDictionary(range => range.Partition, range => range.End);
+        await using var reader = new RangeReader(client, options, ranges);
+        while (await reader.ReadAsync(cancellation) is { } records)
         {
-            reader.Assign(range.Partition, range.Start);
-            ends[range.Partition] = range.End;
-        }
-
-        while (ends.Count > 0)
-        {
-            FetchedRecords records = await reader.ReadAsync(cancellation);
             watch.NoteRecords(records);
-            long end = ends[records.Partition];
-            uncommitted?.Observe(records, end);
-            foreach (Record record in records)
+            if (!Visit(records, selection, ends[records.Partition], visit, uncommitted))
             {
-                if (record.Offset < end && !visit(record, records))
-                {
-                    return;
-                }
+                return;
             }
 
-            if (records.NextOffset >= end || await IsTruncatedAsync(records, end))
+            // The range ends at a stable offset, so only a rewritten log can block it.
+            if (reader.Outcomes.GetValueOrDefault(records.Partition) == RangeOutcome.Blocked)
             {
-                ends.Remove(records.Partition);
-                reader.Unassign(records.Partition);
+                options.OnReset?.Invoke(records.Partition, records.NextOffset);
             }
         }
     }
 
-    /// <summary>A new leader's high watermark may only be behind. ListOffsets waits until it has caught up (KIP-207).</summary>
-    private async Task<bool> IsTruncatedAsync(FetchedRecords records, long end)
+    private bool Visit(FetchedRecords records, Selection wanted, long end, RecordVisitor visit, UncommittedRecords? uncommitted)
     {
-        if (records.NextOffset < records.HighWatermark
-            || await client.ListOffsetAsync(records.Partition, OffsetRequests.Latest, cancellation: cancellation) >= end)
+        ReadTopic topic = topics[records.Partition.Topic];
+        long visitedEnd = 0;
+        bool continues = true;
+        foreach (Record record in records)
         {
-            return false;
+            if (record.Offset >= end || !continues)
+            {
+                break;
+            }
+
+            if (topic.Matches(wanted, record, records.Partition.Partition))
+            {
+                HasMatch = true;
+                visitedEnd = record.Offset + 1;
+                continues = visit(record, records);
+            }
         }
 
-        options.OnReset?.Invoke(records.Partition, records.NextOffset);
-        return true;
+        uncommitted?.Observe(records, visitedEnd);
+        return continues;
     }
 
     /// <summary>The offset is the largest number if no record is as new as the timestamp.</summary>
     private async Task<Dictionary<TopicPartition, long>> OffsetsAsync(List<TopicPartition> partitions, long timestamp) =>
         (await client.ListOffsetsAsync(partitions, timestamp, options.ReadCommitted, cancellation)).Values
             .ToDictionary(result => result.Partition, result => result.OrThrow().Offset is >= 0 and var offset ? offset : long.MaxValue);
-
-    private sealed record OffsetRange(TopicPartition Partition, long Start, long End)
-    {
-        public long Size => End - Start;
-    }
 
     private sealed record Mark(TopicPartition Partition, long Offset, long Time);
 }

@@ -8,7 +8,7 @@ using Compat.Wire.Records;
 namespace Compat.Tools.Registry;
 
 /// <summary>Decodes what it can of any topic. Each reason for leaving bytes as they are is reported once.</summary>
-internal sealed class LenientDecoder(ISchemaLookup? schemas, string topic, FormatOptions formats, OutputWriter error)
+internal sealed class LenientDecoder(ISchemaLookup? schemas, string topic, FormatOptions formats, Action<string> warn)
 {
     private const int MaxWarnings = 20;
 
@@ -64,7 +64,7 @@ internal sealed class LenientDecoder(ISchemaLookup? schemas, string topic, Forma
             Undecoded++;
             if (_reasons.Count < MaxWarnings && _reasons.Add(reason))
             {
-                error.WriteLine($"compat read: the {(decoder == Key ? "key" : "value")} of {partition.Partition}@{record.Offset} is not decoded. {OutputWriter.Escape(reason)}");
+                warn($"the {(decoder == Key ? "key" : "value")} of {partition.Partition}@{record.Offset} is not decoded. {OutputWriter.Escape(reason)}");
             }
         }
     }

@@ -20,10 +20,25 @@ internal static class Candidates
         }
 
         string? linked = ToolList.NameOfLink(program.Split('/', '\\')[^1]);
-        IEnumerable<string> found = linked is null && before.Length == 0 ? ToolList.All().Select(tool => tool.Name)
-            : ToolList.Find(linked ?? before[0]) is { } chosen ? await OfToolAsync(run, chosen.Declare(), linked is null ? before[1..] : before, current)
-            : [];
+        IEnumerable<string> found = await OfProgramAsync(run, linked is null ? before : [linked, .. before], current);
         return found.Where(word => word.StartsWith(current, StringComparison.Ordinal)).Order(StringComparer.Ordinal);
+    }
+
+    private static async Task<IEnumerable<string>> OfProgramAsync(ToolRun run, string[] before, string current)
+    {
+        Dictionary<string, Command> others = run.Context.DeclareOtherCommands?.Invoke() ?? [];
+        if ((before.FirstOrDefault() ?? current).StartsWith('-'))
+        {
+            before = ["start", .. before];
+        }
+
+        if (before is [] or ["help"])
+        {
+            return [.. ToolList.All().Select(tool => tool.Name), .. others.Keys, before is [] ? "help" : "tools"];
+        }
+
+        Command? command = ToolList.Find(before[0])?.Declare() ?? others.GetValueOrDefault(before[0]);
+        return command is null ? [] : await OfToolAsync(run, command, before[1..], current);
     }
 
     private static async Task<IEnumerable<string>> OfToolAsync(ToolRun run, Command tool, string[] before, string current)
@@ -47,6 +62,7 @@ internal static class Candidates
             {
                 null => names,
                 "SHELL" => ["bash", "zsh", "fish", "powershell"],
+                "[NAME]" => (await NamesAsync(run, Completion.Topics, before)).Union(await NamesAsync(run, Completion.Groups, before)),
                 var text when text.Contains("TOPIC", StringComparison.Ordinal) => await NamesAsync(run, Completion.Topics, before),
                 _ => [],
             };

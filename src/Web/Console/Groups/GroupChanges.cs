@@ -50,7 +50,7 @@ internal sealed class GroupChanges(GroupIndexReader groupIndex)
         string verb = report.State is "" ? "Create the group and move" : "Move";
         List<CountedReset> counted = await CountedReset.CountAsync(call.Host.View, plan);
         var details = new MovePlan(plan.Count, [.. counted.Take(MaxShownPartitions).Select(OffsetMove.ToRow)]);
-        string text = $"{verb} {Words.Clip(id)} {OffsetMove.Describe(target, counted)}";
+        string text = $"{verb} {Words.Clip(id)} {OffsetMove.Describe(target, counted)}{OffsetMove.DescribeOmitted(scope, plan, report.Type)}";
         if (report.Type == GroupView.Share)
         {
             text += " From the new offsets on, the group forgets its delivery counts and which records it has finished.";

@@ -10,6 +10,9 @@ namespace Compat.Web.Console.Groups;
 /// <summary>The partitions of an offset move, ordered, and the options that select them in Kafka's tool.</summary>
 internal sealed record MoveScope(List<TopicPartition> Partitions, List<string> Options)
 {
+    /// <summary>The partitions of the group's topics that a move of all topics leaves out, because they have no offset.</summary>
+    public List<TopicPartition> Omitted { get; private init; } = [];
+
     /// <summary>The partitions that the request names, or else those in which the group has an offset.</summary>
     public static async Task<MoveScope> SelectAsync(ConsoleCall call, MoveRequest request, GroupReport group)
     {
@@ -75,7 +78,11 @@ internal sealed record MoveScope(List<TopicPartition> Partitions, List<string> O
             call.Caller.DemandTopic(AclOperation.Read, topic);
         }
 
-        return new MoveScope(partitions, [isStreams ? "--all-input-topics" : "--all-topics"]);
+        IEnumerable<TopicPartition> all =
+            from topic in partitions.Select(each => each.Topic).Distinct()
+            from index in Enumerable.Range(0, call.Topic(AclOperation.Read, topic).Partitions.Length)
+            select new TopicPartition(topic, index);
+        return new MoveScope(partitions, [isStreams ? "--all-input-topics" : "--all-topics"]) { Omitted = [.. all.Except(partitions)] };
     }
 
     private static async Task<HashSet<string>> FindInternalTopicsAsync(ConsoleCall call, GroupReport group)

@@ -55,7 +55,31 @@ internal static class OffsetMove
             text += $" It skips {Wording.Count(skipped, "record")}.";
         }
 
+        int fromStart = plan.Count(each => each is { Reset.Current: null, Skipped: > 0 });
+        if (fromStart > 0)
+        {
+            text += $" That counts {Wording.Count(fromStart, "partition")} without an offset from the start of the log.";
+        }
+
         return text;
+    }
+
+    /// <summary>The sentences about the partitions that get no offset; empty if there are none.</summary>
+    public static string DescribeOmitted(MoveScope scope, List<PartitionReset> plan, string type)
+    {
+        List<string> omitted = plan.Where(each => each.Offset is null)
+            .Select(each => each.Partition)
+            .Concat(scope.Omitted)
+            .Select(each => $"{each.Topic} {each.Partition}")
+            .ToList();
+        if (omitted.Count == 0)
+        {
+            return "";
+        }
+
+        string setting = type == GroupView.Share ? "share.auto.offset.reset" : "auto.offset.reset";
+        return $" It leaves out {Wording.Count(omitted.Count, "partition")} without an offset: {Words.List(omitted)}. "
+            + $"There the group starts where {setting} says. To include them, name the topic and a target other than a count.";
     }
 
     public static MovedPartition ToRow(CountedReset counted)

@@ -1,3 +1,4 @@
+using Compat.Operations.Filtering;
 using Compat.Replication.Metadata;
 using Compat.Web.Console.Api;
 using Compat.Web.Console.Records.Scanning;
@@ -16,14 +17,23 @@ internal sealed class LeaderScan(int brokerId) : RowSource(brokerId)
     /// <summary>The latest values may need a whole partition's keys for their first row.</summary>
     private const int LatestGraceMs = 120_000;
 
+    /// <summary>The last row of a response has this partition, and a <see cref="FieldPresence"/> for each term as its text.</summary>
+    private const int PresenceRow = -1;
+
+    /// <summary>An older release cannot read that row, so a request asks for it.</summary>
+    private const string PresenceParameter = "presence";
+
     public List<ScanRange> Ranges { get; } = [];
+
+    /// <summary>What each term has seen; empty if nothing was read, and null if the leader has not reported it.</summary>
+    public byte[]? Presence { get; private set; }
 
     /// <summary>Answers <see cref="AskAsync"/>.</summary>
     public static async Task AnswerAsync(ConsoleCall call, ScanResources shared)
     {
         TopicImage topic = call.Topic(AclOperation.Read);
         var input = new BinaryReader(new MemoryStream(call.Body.ToArray()));
-        ScanQuery query = ScanQuery.Read(input, Decoding.Of(call));
+        ScanQuery query = ScanQuery.Read(input, Decoding.Of(call), TimeRange.Of(call));
         var ranges = new ScanRange[input.ReadInt32()];
         for (int index = 0; index < ranges.Length; index++)
         {
@@ -36,9 +46,15 @@ internal sealed class LeaderScan(int brokerId) : RowSource(brokerId)
         bool hasWork = Array.Exists(ranges, range => range.Left > 0);
         List<Row> rows = [];
         long? frontier = null;
+        List<TermFacts> terms = [];
         if (hasWork)
         {
-            frontier = await Worker.Compute(() => Read(call, shared, topic, logs, query, ranges, rows));
+            frontier = await Worker.Compute(() => Read(call, shared, topic, logs, query, ranges, rows, terms));
+        }
+
+        if (call.Flag(PresenceParameter))
+        {
+            rows.Add(new Row(PresenceRow, 0, 0, terms.Select(term => (byte)term.Presence).ToArray()));
         }
 
         var response = new MemoryStream(rows.Sum(row => row.Text.Length + 24) + (16 * ranges.Length) + 16);
@@ -72,7 +88,7 @@ internal sealed class LeaderScan(int brokerId) : RowSource(brokerId)
         }
 
         int timeoutMs = query.MaxMs + (query.IsLatest ? LatestGraceMs : GraceMs);
-        string path = $"topics/{query.Topic}/{Route}?{query.Decoding.Query}";
+        string path = $"topics/{query.Topic}/{Route}?{query.Decoding.Query}{query.Times.Query}&{PresenceParameter}=true";
         BrokerReply reply = await LeaderLogs.AskAsync(call, Id, path, request.ToArray(), timeoutMs);
         if (!reply.IsSuccess)
         {
@@ -92,13 +108,24 @@ internal sealed class LeaderScan(int brokerId) : RowSource(brokerId)
         while (response.Position < response.Length)
         {
             (int partition, long offset, long rank, int length) = (input.ReadInt32(), input.ReadInt64(), input.ReadInt64(), input.ReadInt32());
+            if (partition == PresenceRow)
+            {
+                Presence = input.ReadBytes(length);
+                return;
+            }
+
             Rows.Enqueue(new Row(partition, offset, rank, bytes.AsMemory((int)response.Position, length)));
             response.Position += length;
+        }
+
+        if (query.Times.IsLimited || query.Decoding.HasFieldColumns)
+        {
+            throw ConsoleException.BadRequest($"Broker {Id} runs an earlier release, which lacks minTime, maxTime and fieldColumns. Upgrade it.");
         }
     }
 
     private static long? Read(
-        ConsoleCall call, ScanResources shared, TopicImage topic, LeaderLogs logs, ScanQuery query, ScanRange[] ranges, List<Row> rows)
+        ConsoleCall call, ScanResources shared, TopicImage topic, LeaderLogs logs, ScanQuery query, ScanRange[] ranges, List<Row> rows, List<TermFacts> terms)
     {
         using var scan = new Scan(query, new CallSchemas(call), shared.Turns, call.Host.Time, call.Aborted);
         LatestKeys? keys = query.IsLatest ? shared.KeysOf(topic.Id) : null;
@@ -115,6 +142,7 @@ internal sealed class LeaderScan(int brokerId) : RowSource(brokerId)
 
         long? frontier = Merge(partitions, query, rows);
         partitions.ForEach(partition => partition.GiveBack(query, _ => partition.Range));
+        terms.AddRange(scan.Filter.Explain());
         return frontier;
     }
 

@@ -59,6 +59,7 @@ internal sealed class ListRequest
             Zone = call.Query("zone") ?? "UTC",
             Format = format,
             Decoding = Decoding.Of(call),
+            Times = TimeRange.Of(call),
             IsBackward = Start.IsBackward,
             StartMs = Start.StartMs,
             IsCommitted = call.Flag("committed"),
@@ -84,7 +85,7 @@ internal sealed class ListRequest
     public bool Follows { get; }
 
     /// <summary>Whether it may read much more than it returns. A live poll reads only what is new.</summary>
-    public bool IsSearch => (!_filter.IsEmpty || Query.IsLatest) && Until is null && !Follows;
+    public bool IsSearch => (!_filter.IsEmpty || Query.IsLatest || Query.Times.IsLimited) && Until is null && !Follows;
 
     public static TimeText TimesOf(ConsoleCall call) => new(
         call.NowMs,
@@ -112,6 +113,8 @@ internal sealed class ListRequest
             : throw ConsoleException.BadRequest($"{ConsoleException.Quote(text)} must be a partition and an offset, such as 0:42.");
         return PartitionOf(topic, parts[0]);
     }
+
+    public List<TermFacts> ExplainTerms() => _filter.Explain();
 
     public bool Selects(int partition) => (_partitions?.Contains(partition) ?? true) && _filter.Matches(partition);
 

@@ -29,7 +29,15 @@ internal sealed record RecordPage(
     long Of,
     bool Complete,
     IReadOnlyList<PassedRange> Partitions,
-    IReadOnlyList<MissingPartitions> Missing);
+    IReadOnlyList<MissingPartitions> Missing)
+{
+    /// <summary>How the search was understood, if the page has no rows.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<SearchTerm>? Terms { get; init; }
+}
+
+/// <summary><c>Absence</c> is a sentence if no record of this page had the term's field. <c>FieldSeen</c> on another page refutes it.</summary>
+internal sealed record SearchTerm(string Text, string Meaning, string? Absence, bool FieldSeen);
 
 /// <summary>The end is exclusive.</summary>
 internal sealed record PassedRange(int Partition, long From, long To);

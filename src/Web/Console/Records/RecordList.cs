@@ -1,3 +1,4 @@
+using Compat.Operations.Filtering;
 using Compat.Replication.Metadata;
 using Compat.Web.Console.Api;
 using Compat.Web.Console.Records.Scanning;
@@ -52,7 +53,13 @@ internal static class RecordList
             Of: reader.Read + reader.Ranges.Sum(range => range.Left),
             Complete: reader.Ranges.All(range => range.Left == 0 && range.Problem is null),
             Partitions: [.. passed],
-            Missing: TopicScan.MissingOf(reader.Ranges));
+            Missing: TopicScan.MissingOf(reader.Ranges))
+        {
+            Terms = rows.Count == 0 && reader.Terms.Count > 0 ? [.. reader.Terms.Select(Describe)] : null,
+        };
         await call.ReplyAsync(page, RecordJson.Default.RecordPage);
     }
+
+    private static SearchTerm Describe(TermFacts term, int index) =>
+        new(term.Text, term.Meaning, term.DescribeAbsence(isFirst: index == 0), term.Presence == FieldPresence.Present);
 }

@@ -1,3 +1,4 @@
+using Compat.Operations.Filtering;
 using Compat.Replication.Metadata;
 using Compat.Web.Console.Api;
 using Compat.Web.Console.Records.Scanning;
@@ -17,6 +18,9 @@ internal sealed class TopicScan(ConsoleCall call, ListRequest request, TopicImag
 
     /// <summary>The topic as of the last round. Partitions are added and leaders move while a stream runs.</summary>
     public TopicImage Topic { get; private set; } = initial;
+
+    /// <summary>The terms of the search, with what all rounds have seen.</summary>
+    public List<TermFacts> Terms { get; } = request.ExplainTerms();
 
     public IEnumerable<ScanRange> Ranges => _ranges.OfType<ScanRange>();
 
@@ -53,6 +57,7 @@ internal sealed class TopicScan(ConsoleCall call, ListRequest request, TopicImag
         foreach (LeaderScan leader in leaders.Values)
         {
             leader.GiveBack(_query, partition => _ranges[partition]!);
+            NotePresence(leader.Presence);
         }
 
         return rows;
@@ -88,6 +93,19 @@ internal sealed class TopicScan(ConsoleCall call, ListRequest request, TopicImag
     private static bool IsOpen(ScanRange range) => range.Problem is null && (!range.IsResolved || range.Left > 0);
 
     private static long At(long[] positions, int partition, long fallback) => partition < positions.Length ? positions[partition] : fallback;
+
+    private void NotePresence(byte[]? reported)
+    {
+        for (int index = 0; index < Terms.Count; index++)
+        {
+            // Without a leader's report, no field is called absent.
+            FieldPresence presence = reported is null ? FieldPresence.Present : (FieldPresence)reported.ElementAtOrDefault(index);
+            if (presence > Terms[index].Presence)
+            {
+                Terms[index] = Terms[index] with { Presence = presence };
+            }
+        }
+    }
 
     private long[] Collect(Func<ScanRange, long> positionOf)
     {

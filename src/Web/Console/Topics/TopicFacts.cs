@@ -28,7 +28,7 @@ internal static class TopicFacts
             UnderReplicatedPartitions = topic.Partitions.Count(partition => partition.Isr.Length < partition.Replicas.Length),
             Estimate = figures.IsEstimate || unavailable > 0,
             ReaderCount = readers.Count,
-            Readers = [.. slowest.Select(reader => new ReaderLag(reader.Group, reader.Lag))],
+            Readers = [.. slowest.Select(reader => new ReaderLag(reader.Group, reader.Lag, reader.Accuracy == LagAccuracy.Exact ? null : reader.Accuracy))],
         };
     }
 

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Compat.Web.Console.Api;
+using Compat.Web.Console.Groups;
 using Compat.Web.Console.Settings;
 
 namespace Compat.Web.Console.Topics;
@@ -78,7 +79,9 @@ internal record ListedTopic : FigureSummary
     public IReadOnlyList<ReaderLag> Readers { get; init; } = [];
 }
 
-internal sealed record ReaderLag(string Group, long? Lag);
+/// <summary>An exact lag has no accuracy.</summary>
+internal sealed record ReaderLag(
+    string Group, long? Lag, [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] LagAccuracy? LagAccuracy);
 
 internal sealed record TopicDetails : ListedTopic
 {

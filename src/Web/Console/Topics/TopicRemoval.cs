@@ -1,7 +1,7 @@
 using System.Globalization;
 using Compat.Brokers.Clients;
 using Compat.Client.Admin;
-using Compat.Client.Cluster;
+using Compat.Operations.Offsets;
 using Compat.Replication.Metadata;
 using Compat.Web.Console.Api;
 using Compat.Web.Console.Groups;
@@ -14,7 +14,6 @@ internal sealed class TopicRemoval(FigureReader figureReader, GroupIndexReader g
 {
     private const int MaxNamedGroups = 5;
     private const int MaxPartitionsInCommand = 200;
-    private const long ToHighWatermark = -1;
 
     public async Task DeleteAsync(ConsoleCall call)
     {
@@ -67,7 +66,8 @@ internal sealed class TopicRemoval(FigureReader figureReader, GroupIndexReader g
             partitions.Add(new TopicPartition(topic.Name, index));
         }
 
-        CheckPolicy(call, topic);
+        bool isOnlyCompacted = call.Host.LogConfigOf(topic.Name) is { CleanupCompact: true, CleanupDelete: false };
+        ThrowIfFailed(TopicEmptying.FindRefusal(topic.Name, topic.IsInternal, isOnlyCompacted));
         ClusterFigures all = await figureReader.ReadAsync(call, [topic], only is null ? FigureKind.Topics : FigureKind.Partitions);
         Figures figures = all[only?.ToString(CultureInfo.InvariantCulture) ?? topic.Name];
         List<TopicReader> behind = only is null ? (await groupIndex.ReadAsync(call)).ReadersOf(call, topic.Name).FindAll(reader => reader.Lag > 0) : [];
@@ -93,34 +93,16 @@ internal sealed class TopicRemoval(FigureReader figureReader, GroupIndexReader g
         return call.Topic(AclOperation.Delete, name);
     }
 
-    private static void CheckPolicy(ConsoleCall call, TopicImage topic)
+    private static void ThrowIfFailed(EmptyingFailure? failure)
     {
-        if (topic.IsInternal)
+        if (failure is not null)
         {
-            throw ConsoleException.Of(ErrorCode.InvalidTopicException, $"{topic.Name} holds the broker's own state and cannot be emptied.");
-        }
-
-        if (call.Host.LogConfigOf(topic.Name) is { CleanupCompact: true, CleanupDelete: false })
-        {
-            throw ConsoleException.Of(
-                ErrorCode.PolicyViolation, $"{topic.Name} is only compacted, so its records cannot be deleted. Change cleanup.policy to compact,delete first, and back afterwards.", "cleanup.policy");
+            throw ConsoleException.Of(failure.Error, failure.Message, failure.Setting);
         }
     }
 
-    /// <summary>Deletion is not atomic across leaders. So it begins only if all of them answer, and with those that may refuse.</summary>
     private static async Task DeleteRecordsAsync(ConsoleCall call, TopicImage topic, List<TopicPartition> partitions)
     {
-        KafkaClient client = call.Client;
-        client.Metadata.Invalidate(topic.Name);
-        try
-        {
-            await client.RequireOffsetsAsync(partitions, OffsetRequests.Earliest, cancellation: call.Aborted);
-        }
-        catch (KafkaException e)
-        {
-            throw ConsoleException.Of(e.Error, $"Nothing was deleted, because not all partitions can be reached: {e.Message}");
-        }
-
         // A foreign leader checks this broker's rights as well as the user's.
         List<TopicPartition> foreign = [];
         foreach (IGrouping<int, TopicPartition> leader in partitions.GroupBy(partition => topic.Partitions[partition.Partition].Leader))
@@ -131,28 +113,8 @@ internal sealed class TopicRemoval(FigureReader figureReader, GroupIndexReader g
             }
         }
 
-        int left = partitions.Count;
-        try
-        {
-            await DeleteFromAsync(foreign);
-            await DeleteFromAsync(partitions.Except(foreign));
-        }
-        catch (KafkaException e)
-        {
-            string total = Wording.Count(partitions.Count, "partition");
-            throw ConsoleException.Of(e.Error, $"{left} of {total} may still have records, and some may have been emptied. {e.Message}");
-        }
-
-        async Task DeleteFromAsync(IEnumerable<TopicPartition> some)
-        {
-            // It goes on if the client leaves, which would otherwise leave half a topic.
-            var results = await client.DeleteRecordsAsync(some, _ => ToHighWatermark, CancellationToken.None);
-            left -= results.Values.Count(result => result.Error == ErrorCode.None);
-            if (results.Values.FirstOrDefault(result => result.Error != ErrorCode.None) is { } failed)
-            {
-                throw KafkaException.Of(failed.Partition, failed.Error);
-            }
-        }
+        call.Client.Metadata.Invalidate(topic.Name);
+        ThrowIfFailed(await TopicEmptying.RunAsync(call.Client, partitions, foreign, call.Aborted));
     }
 
     private static string? EmptyCommand(ConsoleCall call, List<TopicPartition> partitions)

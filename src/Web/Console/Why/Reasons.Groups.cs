@@ -62,7 +62,7 @@ internal static partial class Reasons
         {
             long commitMs = partition!.Stored!.CommitMs;
             string age = commitMs < 0 ? "" : $", {Words.Duration(nowMs - commitMs)} ago";
-            return new("passed", $"The group has passed it: it committed offset {committed}{age}. It has either read the record or started behind it.")
+            return new("passed", $"The group has passed it: it committed offset {committed}{age}. It has either read the record or started after it.")
             {
                 Remedy = MoveBack,
             };
@@ -98,7 +98,7 @@ internal static partial class Reasons
 
         if (fetched?.FirstOffset > record.Offset)
         {
-            return new("no-offset", $"The group has no {(committed < 0 ? "committed" : "valid")} offset here, and {holder!.Name} started behind the record, at offset {fetched.FirstOffset}.")
+            return new("no-offset", $"The group has no {(committed < 0 ? "committed" : "valid")} offset here, and {holder!.Name} started after the record, at offset {fetched.FirstOffset}.")
             {
                 Remedy = $"A new group reads old records only with auto.offset.reset=earliest. {MoveBack}",
                 Setting = "auto.offset.reset",
@@ -151,7 +151,7 @@ internal static partial class Reasons
             DeliveryOutcome.Rejected => new("rejected", $"A member rejected it in {count}. {deadLetter}"),
             DeliveryOutcome.GivenUp => new("given-up", $"The group gave it up after {delivery.Count} deliveries that no member accepted. {deadLetter}") { Setting = "share.delivery.count.limit" },
             DeliveryOutcome.Finished => new("finished", "The group is done with it: it was accepted, rejected, given up or skipped. The broker no longer knows which.") { Remedy = MoveBack },
-            DeliveryOutcome.Skipped => new("skipped", $"The group started behind it, at offset {delivery.StartOffset}.") { Remedy = MoveBack, Setting = "share.auto.offset.reset" },
+            DeliveryOutcome.Skipped => new("skipped", $"The group started after it, at offset {delivery.StartOffset}.") { Remedy = MoveBack, Setting = "share.auto.offset.reset" },
             DeliveryOutcome.Released when delivery.LeftMs > 0 => new("released", $"It was released after {count}, and its next delivery is in {Words.Duration(delivery.LeftMs)}.")
             {
                 UntilMs = nowMs + delivery.LeftMs,

@@ -178,7 +178,7 @@ public sealed class WhyTests
         await member.FetchAsync("t", 1);
         await fixture.ProduceAsync("t", 0, "c");
         await ExpectAsync(fixture, "g", "no-offset", "fetched", "not-reached");
-        Assert.Contains("started behind the record, at offset 1", (await fixture.Http.JsonAsync(PathOf(0, "g"))).Show("message"));
+        Assert.Contains("started after the record, at offset 1", (await fixture.Http.JsonAsync(PathOf(0, "g"))).Show("message"));
         Assert.Contains("auto.offset.reset", (await fixture.Http.JsonAsync(PathOf(1, "g"))).Show("remedy"));
         await member.CommitAsync("t", 0, 1);
         Assert.Contains("gets it again", (await fixture.Http.JsonAsync(PathOf(1, "g"))).Show("remedy"));

@@ -10,6 +10,8 @@ namespace Compat.Web.Console.Groups;
 /// <summary>The troubles that a group's history shows, and their sentences.</summary>
 internal sealed class GroupFindings
 {
+    private const int MaxHangingPartitions = 10;
+
     private readonly GroupEvidence _evidence;
     private readonly Func<string, bool> _maySkipIn;
     private readonly PollTimeout? _timeout;
@@ -98,9 +100,17 @@ internal sealed class GroupFindings
     }
 
     /// <summary>The records that the group does not get past.</summary>
-    public List<StuckRecord> ListStuckRecords() => CrashLoops.Count > 0
-        ? CrashLoops.ConvertAll(loop => new StuckRecord(loop.Partition.Topic, loop.Partition.Partition, loop.Offset, SkipOf(loop)))
-        : [.. StalledPartitions.Select(each => new StuckRecord(each.Key.Topic, each.Key.Partition, each.Value.Offset, SkipOf(each.Value)))];
+    public List<StuckRecord> ListStuckRecords()
+    {
+        if (CrashLoops.Count > 0)
+        {
+            return CrashLoops.ConvertAll(loop => new StuckRecord(loop.Partition.Topic, loop.Partition.Partition, loop.Offset, SkipOf(loop)));
+        }
+
+        IEnumerable<Stall> hanging = Stalls.Where(stall => stall.HasCommit).DistinctBy(stall => stall.Partition).Take(MaxHangingPartitions);
+        IEnumerable<Stall> stalls = StalledPartitions.Count > 0 ? StalledPartitions.Values : hanging;
+        return [.. stalls.Select(stall => new StuckRecord(stall.Partition.Topic, stall.Partition.Partition, stall.Offset, SkipOf(stall)))];
+    }
 
     /// <summary>The sentence and the remedy for one of the <see cref="StalledPartitions"/>.</summary>
     public (string Message, string Remedy) Explain(Stall stall)
@@ -119,11 +129,11 @@ internal sealed class GroupFindings
 
     private ProblemAction? SkipOf(CrashLoop loop) => SkipOf(loop.Partition, loop.Offset);
 
-    /// <summary>Only retries point to the record itself, and only the group's next record can be skipped.</summary>
+    /// <summary>Only the group's next record can be skipped.</summary>
     private ProblemAction? SkipOf(Stall stall)
     {
         bool isNext = _evidence.Backlogs.After(_evidence.OffsetOf(stall.Partition))?.Next == stall.Offset;
-        return stall.Repeats > 0 && isNext ? SkipOf(stall.Partition, stall.Offset) : null;
+        return isNext ? SkipOf(stall.Partition, stall.Offset) : null;
     }
 
     /// <summary>Null if the caller may not skip the record.</summary>
@@ -192,7 +202,8 @@ internal sealed class GroupFindings
             message += $" The group is also stuck in {Wording.Count(StalledPartitions.Count - 1, "other partition")}.";
         }
 
-        return Create("stalled", message, remedy, NamesOf(stall)) with { Action = SkipOf(stall) };
+        // Only retries point to the record itself.
+        return Create("stalled", message, remedy, NamesOf(stall)) with { Action = stall.Repeats > 0 ? SkipOf(stall) : null };
     }
 
     private LinkedName[] NamesOf(Stall stall)

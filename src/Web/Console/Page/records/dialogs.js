@@ -1,6 +1,6 @@
 import {
-    ActionDialog, apiUrl, Button, Code, curlLine, Dialog, Field, formatDateTime, formatIso, formatOffset, go, html, Notice, parseTime, setQuery, setSetting, useMemo,
-    usePoll, useState, zone,
+    ActionDialog, apiUrl, Button, Code, curlLine, Dialog, Field, formatDateTime, formatIso, formatOffset, go, html, InlineError, Notice, parseTime,
+    setQuery, setSetting, useMemo, usePoll, useState, zone,
 } from '../ui/index.js';
 import { chooseFormats, FORMATS, formatsOf } from './formats.js';
 import { isJson, line } from './text.js';
@@ -25,15 +25,27 @@ const ViewDialog = ({ title, verb, onSubmit, onClose, children }) => html`
 
 /** @param {{view: View, onClose: () => void}} props */
 export function GoToDialog({ view, onClose }) {
-    const [initial] = useState(view.time ?? Date.now());
-    const [text, setText] = useState(formatDateTime(initial).slice(0, view.time === undefined ? 19 : 23));
+    const shown = view.time ?? view.range?.[0];
+    const [initial] = useState(shown ?? Date.now());
+    const [text, setText] = useState(formatDateTime(initial).slice(0, shown === undefined ? 19 : 23));
+    const [endText, setEndText] = useState(view.range ? formatIso(view.range[1]) : '');
     const [picked, setPicked] = useState(initial);
     const [order, setOrder] = useState(view.order);
     const times = parseTime(text), time = times.find(candidate => formatOffset(candidate) === formatOffset(picked)) ?? times[0];
     const [, partition, offset] = /^(\d+)[@/](\d+)$/.exec(text.trim()) ?? (times.length === 0 && /^(\d+):(\d+)$/.exec(text.trim()) || []);
     const isSkipped = times.length === 0 && parseTime(`${text}Z`).length > 0;
-    const submit = offset ? () => go(addressOf(view.topic, { partition, offset }, { ...NOWHERE, order, partition, from: offset }))
-        : time !== undefined && (() => go(addressOf(view.topic, null, { ...NOWHERE, order: order === 'oldest' && order, at: formatIso(time) })));
+    // Of an hour that the clocks repeat, the range includes both.
+    const end = parseTime(endText).at(-1);
+    const isRange = !offset && endText.trim() !== '';
+    const range = time !== undefined && end !== undefined ? [Math.min(time, end), Math.max(time, end)].map(ms => formatIso(ms)) : undefined;
+    const findTarget = () => {
+        if (offset) return addressOf(view.topic, { partition, offset }, { ...NOWHERE, order, partition, from: offset });
+        if (isRange) return range && addressOf(view.topic, null, { ...NOWHERE, order: 'oldest', minTime: range[0], maxTime: range[1] });
+        return time !== undefined && addressOf(view.topic, null, { ...NOWHERE, order: order === 'oldest' && order, at: formatIso(time) });
+    };
+    const target = findTarget();
+    const submit = !!target && (() => go(target));
+    const rangeHint = range ? `Records from ${range.join(' to ').replaceAll('T', ' ')}, oldest first.` : 'A range needs two times.';
     return html`
         <${ViewDialog} title="Go to a time or an offset" verb="Go" onSubmit=${submit} onClose=${onClose}>
             <${Field} mono label=${`Time in ${zone()}`} value=${text} onChange=${setText} onFocus=${(/** @type {{currentTarget: HTMLInputElement}} */ event) => event.currentTarget.select()}
@@ -49,11 +61,13 @@ export function GoToDialog({ view, onClose }) {
                 </div>`
             : html`
                 <${Notice} tone=${submit ? 'quiet' : 'wait'}>
-                    ${offset ? `Offset ${offset} of partition ${partition}` : submit ? formatIso(time).replace('T', ' ')
+                    ${offset ? `Offset ${offset} of partition ${partition}` : time !== undefined ? formatIso(time).replace('T', ' ')
                     : isSkipped ? `The clocks in ${zone()} skip this time. Choose an earlier or later one.` : 'This is not a time yet.'}
                 <//>`}
-            <${Field} label="Show" value=${order} onChange=${setOrder}
-                options=${[{ value: 'newest', label: 'Records up to there, newest first' }, { value: 'oldest', label: 'Records from there on, oldest first' }]} />
+            <${Field} mono label="Second time" placeholder="optional, for a range" value=${endText} onChange=${setEndText} hint=${isRange && rangeHint} />
+            ${!isRange && html`
+                <${Field} label="Show" value=${order} onChange=${setOrder}
+                    options=${[{ value: 'newest', label: 'Records up to there, newest first' }, { value: 'oldest', label: 'Records from there on, oldest first' }]} />`}
         <//>`;
 }
 
@@ -73,7 +87,7 @@ function suggestColumns(rows) {
         for (const [name] of headers) add(`header.${name}`);
         if (!value || !isJson(value)) continue;
         try {
-            walk(JSON.parse(value.text), []);
+            walk(JSON.parse(value.brief ?? value.text), []);
         } catch {
             // The value is cut. Its first field is still known.
             add(/^\s*\{\s*"(\w+)"/.exec(value.text)?.[1] ?? '');
@@ -117,17 +131,27 @@ export function FormatsDialog({ topic, onClose }) {
 }
 
 /** @param {{view: View, onClose: () => void}} props */
-export function ExportDialog({ view: { topic, scope, begin, isPast, isOldest, since, time }, onClose }) {
+export function ExportDialog({ view: { topic, scope, begin, isPast, isOldest, since, time, range }, onClose }) {
     const [format, setFormat] = useState('ndjson');
-    const start = isPast ? begin : scope.latest ? { until: since } : { after: since };
+    const [hasColumns, setHasColumns] = useState(true);
+    // An import needs the oldest record first, so the export ends where a backward list begins.
+    const hasEnd = isPast && !isOldest;
+    /** @type {ReturnType<typeof usePoll<import('./json.js').RecordPage>>} */
+    const top = usePoll(hasEnd ? recordsPath(topic) : null, { ...begin, partition: scope.partition, limit: 1, maxMs: 1 }, { every: 0, quiet: true });
+    const problem = top.error?.message ?? top.data?.missing[0]?.message;
+    const isReady = !hasEnd || (!!top.data && !problem);
+    const start = isPast && isOldest ? begin : { after: since, until: top.data?.before };
+    const offersColumns = format === 'csv' && scope.fields !== '';
+    const fieldColumns = offersColumns && hasColumns;
     // A broker without the zone database knows only offsets.
     const trial = usePoll(recordsPath(topic), { limit: 1, maxMs: 1, zone: zone() }, { every: 0, quiet: true });
     const exportZone = trial.error?.code === 'UNKNOWN_TIME_ZONE' ? formatOffset(time ?? Date.now()) : zone();
-    const query = { ...scope, fields: format === 'csv' && scope.fields, decoded: format === 'csv', ...start, format, zone: exportZone };
+    const query = { ...scope, fields: fieldColumns && scope.fields, fieldColumns, decoded: format === 'csv', ...start, format, zone: exportZone };
     const which = [
         scope.latest ? 'the latest value of each key' : scope.committed ? 'all committed records' : 'all records',
         scope.partition && `of partition ${scope.partition}`,
         scope.q && 'that match the filter',
+        range && `from ${range.map(ms => formatIso(ms).replace('T', ' ')).join(' to ')}`,
         since && 'since “From now on”',
         isPast && `${isOldest ? 'from' : 'up to'} ${time === undefined ? 'the start of the list' : formatIso(time).replace('T', ' ')}`,
     ];
@@ -136,11 +160,14 @@ export function ExportDialog({ view: { topic, scope, begin, isPast, isOldest, si
             <div class="stack">
                 <${Field} label="Format" value=${format} onChange=${setFormat}
                     options=${[{ value: 'ndjson', label: 'JSON lines, with exact bytes' }, { value: 'csv', label: 'CSV, for spreadsheets' }]} />
-                <${Notice}>The file has ${which.filter(Boolean).join(' ')}, ${(isPast || scope.latest) && !isOldest ? 'newest' : 'oldest'} first. Times are in ${exportZone}.<//>
-                <div class="commands"><small>The same from a shell</small><${Code} label="curl" text=${curlLine({ path: recordsPath(topic), query })} /></div>
+                ${offersColumns && html`<${Field} label="Append the chosen columns" value=${hasColumns} onChange=${setHasColumns} />`}
+                <${InlineError} error=${problem && new Error(problem)} />
+                <${Notice}>The file has ${which.filter(Boolean).join(' ')}, oldest first. Times are in ${exportZone}.<//>
+                ${isReady && html`
+                    <div class="commands"><small>The same from a shell</small><${Code} label="curl" text=${curlLine({ path: recordsPath(topic), query })} /></div>`}
                 <div class="dialog-buttons">
                     <${Button} onClick=${onClose}>Close<//>
-                    <a class="button records-primary" href=${apiUrl(recordsPath(topic), query)} download>Download</a>
+                    ${isReady && html`<a class="button records-primary" href=${apiUrl(recordsPath(topic), query)} download>Download</a>`}
                 </div>
             </div>
         <//>`;

@@ -42,6 +42,8 @@ export class Feed {
         this.passed = new Map();
         /** @type {import('./json.js').MissingPartitions[]} */
         this.missing = [];
+        /** @type {import('./json.js').SearchTerm[]} How the search was understood, over all answers. */
+        this.terms = [];
         /** @type {ApiError | undefined} */
         this.error = undefined;
         this.isStopped = false;
@@ -216,6 +218,11 @@ export class Feed {
 
     /** @param {RecordPage} page */
     #pass(page) {
+        this.terms = (page.terms ?? this.terms).map((term, index) => ({
+            ...term,
+            absence: term.absence ?? this.terms[index]?.absence,
+            fieldSeen: term.fieldSeen || this.terms[index]?.fieldSeen,
+        }));
         for (const { partition, from, to } of page.partitions) {
             const known = this.passed.get(partition) ?? { from, to };
             this.passed.set(partition, { from: Math.min(from, known.from), to: Math.max(to, known.to) });

@@ -62,6 +62,7 @@ export interface RecordPage {
     complete: boolean;
     partitions: PassedRange[];
     missing: MissingPartitions[];
+    terms?: SearchTerm[];
 }
 
 export interface RecordPlace {
@@ -72,6 +73,13 @@ export interface RecordPlace {
 export interface RecordTemplate {
     key: PartTemplate | null;
     value: PartTemplate | null;
+}
+
+export interface SearchTerm {
+    text: string;
+    meaning: string;
+    absence: string | null;
+    fieldSeen: boolean;
 }
 
 export interface SendReply {

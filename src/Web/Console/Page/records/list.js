@@ -53,6 +53,8 @@ export function Records({ view, place, maySend }) {
         Object.assign(shown, { identity, place });
         // The address has the zone of the table and the picker.
         if (view.time !== undefined && route.query.get('at') !== formatIso(view.time)) setQuery({ at: formatIso(view.time) });
+        // A shared link shows the remembered columns too.
+        if (view.scope.fields && !route.query.has('columns')) setQuery({ columns: view.scope.fields });
         if (route.query.has('new')) {
             setQuery({ new: null });
             if (maySend) setDialog({ name: 'new' });

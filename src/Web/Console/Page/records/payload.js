@@ -1,4 +1,5 @@
-import { apiUrl, Button, copy, fetchApi, FoldedJson, formatBytes, formatCount, html, InlineError, Notice, useMemo, useRepeat, useState } from '../ui/index.js';
+import { apiUrl, Button, copy, fetchApi, formatBytes, formatCount, html, InlineError, Notice, useMemo, useRepeat, useState } from '../ui/index.js';
+import { SearchableJson } from './terms.js';
 import { blockText, detailOf, hexOf, isDecoded, isJson, note, spaced, startOf, visible } from './text.js';
 
 /** @typedef {import('./record.js').Payload} Payload */
@@ -65,7 +66,7 @@ export function PartText({ part: { payload, path, formats }, absent, label, isIn
     const hasFolds = isIndented && !!payload && isJson(payload);
     const content = useMemo(() => {
         const start = startOf(text, length), escape = (/** @type {string} */ part) => visible(part, true);
-        return hasFolds ? html`<${FoldedJson} text=${start} escape=${escape} />` : escape(start);
+        return hasFolds ? html`<${SearchableJson} text=${start} escape=${escape} />` : escape(start);
     }, [text, length, hasFolds]);
     if (!payload || payload.format === 'empty') return html`<p class="records-text" role="group" aria-label=${label}>${note(payload ? 'empty' : absent)}</p>`;
     return html`

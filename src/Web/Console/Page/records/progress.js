@@ -53,9 +53,12 @@ export function NoRows({ feed, view, onNew }) {
     if (view.scope.q) {
         return html`
             <${Empty} title="No record matches" action=${action('Clear the search', { q: null })}>
+                ${feed.terms.map(({ text, meaning, absence, fieldSeen }) => html`
+                    <span class="records-terms"><code>${text}</code> ${meaning} ${!fieldSeen && absence}</span>`)}
                 A search has words, <code>key:42</code>, <code>header.trace:4bf9</code>, <code>status=failed</code>, <code>${'total>10'}</code> or <code>-word</code>. All must match.
             <//>`;
     }
+    if (view.range) return html`<${Empty} title="No records in this time range" action=${action('Show the newest records', { ...NOWHERE, order: null })} />`;
     if (view.isPast) return html`<${Empty} title=${`No records ${view.isOldest ? 'from here on' : 'up to here'}`} action=${action('Show the newest records', { ...NOWHERE, order: null })} />`;
     if (view.since) return html`<${Empty} title="No records since then" action=${action('Show earlier records', { since: null })}>What arrives from now on appears here.<//>`;
     return html`

@@ -37,6 +37,11 @@ export interface ListQuery {
   valueFormat?: string;
   /** CSV gets columns with the decoded key and value. */
   decoded?: boolean;
+  /** CSV gets a column for each of the `fields`. */
+  fieldColumns?: boolean;
+  /** Only records with a timestamp from this time on, or up to it. Both are inclusive. */
+  minTime?: string;
+  maxTime?: string;
 }
 
 export type State = 'marker' | 'aborted' | 'not-replicated' | 'open-transaction' | 'behind-open-transaction' | 'not-due' | 'behind-not-due';

@@ -3,7 +3,7 @@ import {
 } from '../ui/index.js';
 import { FORMATS, formatsOf } from './formats.js';
 import { useRecord } from './pane.js';
-import { isScalar, spaced } from './text.js';
+import { indent, isScalar, spaced } from './text.js';
 import { placeOf, recordsPath } from './view.js';
 
 /** @typedef {import('./record.js').Payload} Payload */
@@ -52,6 +52,7 @@ function draftOf(payload, chosen = '') {
     const form = formOf(payload, chosen), { message, window, suffix } = payload;
     const draft = { form, schemaId: usesSchema(form) ? payload.schemaId : undefined, message, window, suffix };
     if (payload.cut) return { ...draft, text: '', size: payload.size };
+    if (usesSchema(form)) return { ...draft, text: payload.brief ?? payload.text };
     return { ...draft, text: form === 'hex' ? spaced(payload.text) : payload.text };
 }
 
@@ -173,6 +174,15 @@ export function SendDialog({ topic, original, like, onClose, onDone }) {
         <//>`;
 }
 
+/** In other text, indenting would remove spaces. @param {string} text */
+function isJsonText(text) {
+    try {
+        return JSON.parse(text) instanceof Object;
+    } catch {
+        return false;
+    }
+}
+
 /** @param {{label: string, absent: string, subject?: string, draft: Draft, onChange: (draft: Draft) => void}} props */
 function DraftField({ label, absent, subject, draft, onChange, ...rest }) {
     const change = (/** @type {Partial<Draft>} */ values) => onChange({ ...draft, ...values, isChanged: true, size: undefined });
@@ -187,6 +197,8 @@ function DraftField({ label, absent, subject, draft, onChange, ...rest }) {
                     onInput=${(/** @type {{currentTarget: HTMLSelectElement}} */ event) => change({ form: event.currentTarget.value, subject: draft.subject ?? (draft.schemaId ? undefined : subject) })}>
                     ${forms.map(form => html`<option value=${form.value}>${form.label}</option>`)}
                 </select>
+                ${label === 'Value' && draft.form !== 'null' && isJsonText(draft.text) && html`
+                    <${Button} onClick=${() => change({ text: indent(draft.text) })}>Indent<//>`}
             </div>
         </div>
         ${draft.window && draft.form !== 'null' && html`<small>The key keeps its window ${draft.window}.</small>`}

@@ -9,14 +9,21 @@ const Choice = ({ label, value, options, onChange }) => html`
         ${useMemo(() => options.map(([value, text]) => html`<option value=${value}>${text}</option>`), [options.join()])}
     </select>`;
 
+/** @param {import('./view.js').View} view */
+function timeLabelOf({ time, range }) {
+    const toSeconds = (/** @type {number} */ ms) => formatDateTime(ms).slice(0, 19);
+    if (range) return range.map(toSeconds).join(' to ');
+    return time === undefined ? 'Go to time…' : `At ${toSeconds(time)} ${formatOffset(time)}`;
+}
+
 /** @param {{view: import('./view.js').View, partitionCount: number, maySend: boolean, onDialog: (name: string) => void, onError: (error: Error) => void}} props */
 export function Toolbar({ view, partitionCount, maySend, onDialog, onError }) {
-    const { scope, time } = view;
+    const { scope } = view;
     const partitions = new Set(Array.from({ length: Math.min(partitionCount, MOST_LISTED_PARTITIONS) }, (_, index) => String(index)));
     if (scope.partition) partitions.add(scope.partition);
     const fromNowOn = () => view.since ? setQuery({ since: null })
         : get(recordsPath(view.topic), { limit: 1 }).then(page => setQuery({ ...NOWHERE, order: view.isOldest && 'oldest', live: null, since: page.before }), onError);
-    const changed = [scope.partition, scope.latest || scope.committed, view.isOldest, view.isPast || !view.isLive, view.since]
+    const changed = [scope.partition, scope.latest || scope.committed, view.isOldest, view.isPast || !view.isLive, view.since, view.range]
         .filter(Boolean).length;
     return html`
         <div class="toolbar records-tools">
@@ -32,9 +39,10 @@ export function Toolbar({ view, partitionCount, maySend, onDialog, onError }) {
                 ${!scope.latest && html`
                     <${Choice} label="Order" value=${view.order} options=${[['newest', 'Newest first'], ['oldest', 'Oldest first']]}
                         onChange=${(/** @type {string} */ order) => setQuery({ order: (order === 'oldest' || route.query.has('from')) && order, after: null })} />`}
-                <${Button} shortcut="g" pressed=${view.isPast} onClick=${() => onDialog('go')}>
-                    ${time === undefined ? 'Go to time…' : `At ${formatDateTime(time).slice(0, 19)} ${formatOffset(time)}`}
+                <${Button} shortcut="g" pressed=${view.isPast || !!view.range} onClick=${() => onDialog('go')}>
+                    ${timeLabelOf(view)}
                 <//>
+                ${view.range && html`<${Button} onClick=${() => setQuery({ ...NOWHERE, order: null })}>All times<//>`}
                 <${Button} shortcut="l" pressed=${view.isLive} class="records-live" onClick=${() => view.isLive ? setQuery({ live: 'false' }) : view.isPast && !view.isOldest ? goLive() : setQuery({ live: null })}>Live<//>
                 <${Button} shortcut="f" pressed=${view.since !== ''} onClick=${fromNowOn}>From now on<//>
                 ${maySend && html`<${Button} shortcut="n" kind="primary" onClick=${() => onDialog('new')}>New record<//>`}

@@ -7,7 +7,7 @@ import { formatsOf } from './formats.js';
 export const MOST_COLUMNS = 20;
 
 /** Leaves every position, for a change that sets another one. */
-export const NOWHERE = { at: null, from: null, after: null, since: null };
+export const NOWHERE = { at: null, from: null, after: null, since: null, minTime: null, maxTime: null };
 
 /**
  * The list that the address describes.
@@ -25,15 +25,18 @@ export function readView(topic) {
     const isPlaced = !['', 'newest', 'oldest'].includes(start);
     const isPast = isPlaced || after !== '';
     const columns = splitColumns(route.query.get('columns') ?? setting(`columns.${topic}`, ''));
+    const [minTime, maxTime] = ['minTime', 'maxTime'].map(name => parseTime(value(name)).at(0));
+    const range = minTime !== undefined && maxTime !== undefined ? [minTime, maxTime] : undefined;
+    const times = { minTime: range ? `@${minTime}` : '', maxTime: range ? `@${maxTime}` : '' };
 
     /** What every request of the list repeats. */
-    const scope = { q: value('q').trim(), partition: value('partition'), committed, latest, fields: columns.join(','), ...formatsOf(topic) };
+    const scope = { q: value('q').trim(), partition: value('partition'), committed, latest, fields: columns.join(','), ...times, ...formatsOf(topic) };
     const cursor = after || (isOldest && !isPlaced ? since : '');
     return {
-        topic, time, order, isOldest, isPast, since, columns, scope,
+        topic, time, range, order, isOldest, isPast, since, columns, scope,
         isLive: value('live') !== 'false' && (isOldest || !isPast),
         /** Not every offset has a row. */
-        isSearch: scope.q !== '' || latest || committed,
+        isSearch: scope.q !== '' || latest || committed || !!range,
         /** @type {Query} */
         begin: cursor ? { after: cursor } : isPlaced ? { from: start, order } : { from: order },
         until: isOldest ? '' : since,

@@ -1,6 +1,7 @@
 import {
     Button, CopyButton, Empty, Facts, Field, Filter, FoldedJson, formatWhen, Header, html, Name, path, Pending, plural, route, setQuery, Table, usePoll, useWindow,
 } from '../ui/index.js';
+import { Changes } from './changes.js';
 
 /** @import { ListedSubject, SubjectList, SubjectVersion } from './json.js' */
 
@@ -54,6 +55,7 @@ export function Schema({ subject }) {
     const poll = usePoll(path`schemas/${subject}`, { version: route.query.get('version') }, { every: POLL_MS });
     const data = /** @type {SubjectVersion | undefined} */ (poll.data);
     const text = data?.formatted ?? data?.schema ?? '', start = text.slice(0, MOST_SHOWN);
+    const previous = data?.versions.findLast(version => version < data.version);
     return html`
         <${Header} title=${subject} parent=${{ label: 'Schemas', href: '#/schemas' }} facts=${data ? [TYPES[data.type] ?? data.type, plural(data.versions.length, 'version')] : []}>
             ${data && html`
@@ -73,6 +75,7 @@ export function Schema({ subject }) {
                 data.references.length > 0 && ['References', data.references.map(reference => html`
                     <div><code>${reference.name}</code> is <a href=${path`#/schemas/${reference.subject}?version=${reference.version}`}>${reference.subject}, version ${reference.version}</a></div>`)],
             ].filter(Boolean)} />
+            ${previous !== undefined && html`<${Changes} key=${previous} subject=${subject} current=${data} previous=${previous} />`}
             <pre class="schemas-text" role="region" aria-label="Schema">
                 ${data.formatted ? html`<${FoldedJson} key=${data.id} text=${start} />` : start}
             </pre>

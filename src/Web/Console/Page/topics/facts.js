@@ -1,3 +1,4 @@
+import { lagOf } from '../groups/facts.js';
 import { formatBytes, formatCount, formatRate, html, Name, Notice, path, Status } from '../ui/index.js';
 
 /** @import { FigureSummary, ListedTopic } from './json.js' */
@@ -23,10 +24,10 @@ export const troubleOf = ({ unavailablePartitions: unavailable, underReplicatedP
  * @param {{topic: ListedTopic, most: number, tabindex?: number}} props
  */
 export const Readers = ({ topic: { readers, readerCount }, most, tabindex }) => html`
-    ${readers.slice(0, most).map(({ group, lag }, index) => html`
+    ${readers.slice(0, most).map(({ group, lag, lagAccuracy = 'exact' }, index) => html`
         ${index > 0 && ', '}
         <a class="topics-reader" href=${path`#/groups/${group}`} tabindex=${tabindex}><${Name} text=${group} /></a>
-        ${!!lag && ` ${formatCount(lag)} behind`}`)}
+        ${!!lag && ` ${lagOf({ lag, lagAccuracy })} behind`}`)}
     ${readerCount > most && ` and ${formatCount(readerCount - most)} more`}`;
 
 /** @param {{missing?: string[]}} props */

@@ -77,6 +77,7 @@ export interface PartitionList {
 export interface ReaderLag {
     group: string;
     lag: number | null;
+    lagAccuracy?: import('../groups/json.js').LagAccuracy;
 }
 
 export interface RemovalPlan {

@@ -93,6 +93,7 @@ export function ActionDialog({ title, verb, request, onClose, onDone, details, d
             setActing(false);
         }
     };
+    const tool = /(?:^|\| )kafka-([a-z-]+)/.exec(plan?.command ?? '')?.[1];
     return html`
         <${Dialog} title=${title} onClose=${onClose}>
             <form class="stack" onSubmit=${act} onKeyDown=${(/** @type {KeyboardEvent} */ event) => event.key === 'Enter' && (event.ctrlKey || event.metaKey) && act(event)}>
@@ -106,6 +107,7 @@ export function ActionDialog({ title, verb, request, onClose, onDone, details, d
                     <div class="commands">
                         <small>The same from a shell</small>
                         ${plan?.command && html`<${Code} label="Command" text=${plan.command} />`}
+                        ${tool && html`<small>Without Kafka's tools or <code>compat links</code>, call it as <code>compat ${tool}</code>.</small>`}
                         <${Code} label="curl" text=${curl} />
                     </div>`}
                 <div class="dialog-buttons">

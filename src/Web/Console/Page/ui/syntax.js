@@ -45,9 +45,9 @@ function findFolds(lines) {
 
 /**
  * Indented JSON with colours and folds, as the content of a `pre`.
- * @param {{text: string, escape?: Escape}} props
+ * @param {{text: string, escape?: Escape, afterLine?: (index: number) => Children}} props
  */
-export function FoldedJson({ text, escape = part => part }) {
+export function FoldedJson({ text, escape = part => part, afterLine }) {
     const [folded, setFolded] = useState(/** @type {number[]} */ ([]));
     return useMemo(() => {
         const lines = text.split('\n'), ends = findFolds(lines), shown = [];
@@ -62,6 +62,7 @@ export function FoldedJson({ text, escape = part => part }) {
                         <button type="button" class="json-fold" aria-expanded=${!isFolded} onClick=${toggle}
                             aria-label="Line ${index + 1}: ${lines[index].trim().slice(0, 80)}" />`}
                     ${colourJson(lines[index], escape)}
+                    ${afterLine?.(index)}
                     ${isFolded && html`<span class="json-gap" onClick=${toggle}>…</span>${lines[end]?.trimStart()}`}
                     ${next < lines.length && '\n'}
                 </span>`);

@@ -8,11 +8,14 @@ namespace Compat.Web.Console.Records.Scanning;
 /// <param name="Key">The format of keys.</param>
 /// <param name="Value">The format of values.</param>
 /// <param name="InCsv">Whether CSV has columns for the results.</param>
-internal readonly record struct Decoding(PayloadFormat Key, PayloadFormat Value, bool InCsv)
+/// <param name="HasFieldColumns">Whether CSV has columns for the query's fields.</param>
+internal readonly record struct Decoding(PayloadFormat Key, PayloadFormat Value, bool InCsv, bool HasFieldColumns = false)
 {
-    public string Query => $"keyFormat={Key.Name()}&valueFormat={Value.Name()}&decoded={(InCsv ? "true" : "false")}";
+    public string Query => $"keyFormat={Key.Name()}&valueFormat={Value.Name()}&decoded={(InCsv ? "true" : "false")}"
+        + (HasFieldColumns ? "&fieldColumns=true" : "");
 
-    public static Decoding Of(ConsoleCall call) => new(FormatOf(call, "keyFormat"), FormatOf(call, "valueFormat"), call.Flag("decoded"));
+    public static Decoding Of(ConsoleCall call) =>
+        new(FormatOf(call, "keyFormat"), FormatOf(call, "valueFormat"), call.Flag("decoded"), call.Flag("fieldColumns"));
 
     public RecordText CreateText(ISchemaLookup schemas, string topic) => new(schemas, topic, Key, Value);
 

@@ -31,6 +31,11 @@ internal sealed class PartitionScan(Scan scan, IRecordLog log, ScanRange range, 
     {
         long start = log.LogStartOffset;
         long end = Math.Max(start, query.IsCommitted || query.IsLatest ? log.CommittedEndOffset : log.LogEndOffset);
+        if (query.Times.MinMs is { } minMs and > 0)
+        {
+            start = Math.Clamp(log.OffsetForTimestamp(minMs) ?? end, start, end);
+        }
+
         long position = range.Position == ScanRange.Unknown ? FirstPositionOf(query, log, start, end) : range.Position;
 
         // A position may lie above the committed end, but after a truncation it also lies above the log.

@@ -25,7 +25,9 @@ internal sealed class RowWriter(RecordText text, string fields, bool isDetail = 
     private const int DetailBytes = 256 << 10;
     private const int SmallBytes = 256;
 
-    private readonly FieldPath[] _fields = Array.ConvertAll(fields.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries), path => new FieldPath(path));
+    private readonly FieldPath[] _fields = Array.ConvertAll(SplitFields(fields), path => new FieldPath(path));
+
+    public static string[] SplitFields(string paths) => paths.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
 
     public static Utf8JsonWriter CreateJson(IBufferWriter<byte> output) => new(output, new JsonWriterOptions { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, SkipValidation = true });
 

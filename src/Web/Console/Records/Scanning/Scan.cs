@@ -27,6 +27,9 @@ internal sealed class Scan : IDisposable
     /// <summary>An export loads larger records one at a time.</summary>
     private const int MaxInlineBytes = 64 << 10;
 
+    /// <summary>A cell of Excel holds 32,767 characters.</summary>
+    private const int MaxCellBytes = 32_000;
+
     /// <summary>A page or a poll that ends within this time waits for no search.</summary>
     private const int MsWithoutTurns = 20;
 
@@ -59,6 +62,15 @@ internal sealed class Scan : IDisposable
     public static void WriteLine(RecordLineWriter lines, IBufferWriter<byte> output, in Record record, int partition, RecordStates states, RecordText text)
     {
         text.Reset();
+        if (lines is CsvLineWriter { FieldNames.Count: > 0 } csv)
+        {
+            csv.FieldTexts.Clear();
+            foreach (string path in csv.FieldNames)
+            {
+                csv.FieldTexts.Add(new FieldPath(path).First(record, text, MaxCellBytes));
+            }
+        }
+
         lines.Write(output, record, partition, LogVisibility.NameOf(states), Decoded(text.Key, record), Decoded(text.Value, record));
 
         DecodedPayload Decoded(PayloadText payload, in Record record) =>
@@ -68,7 +80,7 @@ internal sealed class Scan : IDisposable
     public bool Matches(in Record record)
     {
         _text.Reset();
-        return Filter.Matches(record, _text);
+        return !Query.Times.Excludes(record.Timestamp) && Filter.Matches(record, _text);
     }
 
     /// <summary>Lets a partition read one chunk. Returns false if the time is up, but only once the round has a result that moves the cursor.</summary>

@@ -26,6 +26,8 @@ internal sealed class ScanQuery
 
     public Decoding Decoding { get; init; }
 
+    public TimeRange Times { get; init; }
+
     public bool IsBackward { get; init; }
 
     public bool IsCommitted { get; init; }
@@ -41,9 +43,10 @@ internal sealed class ScanQuery
 
     public int MaxMs { get; set; }
 
-    public static ScanQuery Read(BinaryReader input, Decoding decoding) => new()
+    public static ScanQuery Read(BinaryReader input, Decoding decoding, TimeRange times) => new()
     {
         Decoding = decoding,
+        Times = times,
         Topic = input.ReadString(),
         Filter = input.ReadString(),
         Fields = input.ReadString(),
@@ -78,10 +81,11 @@ internal sealed class ScanQuery
     public RecordLineWriter? CreateWriter()
     {
         var times = new TimeText(0, TimeText.FindZone(Zone));
+        string[] fieldNames = Decoding.HasFieldColumns ? RowWriter.SplitFields(Fields) : [];
         return Format switch
         {
             RowFormat.JsonLines => new JsonLineWriter(Topic, times),
-            RowFormat.Csv => new CsvLineWriter(times) { HasDecodedColumns = Decoding.InCsv },
+            RowFormat.Csv => new CsvLineWriter(times) { HasDecodedColumns = Decoding.InCsv, FieldNames = fieldNames },
             _ => null,
         };
     }

@@ -19,6 +19,7 @@ public sealed class StallTests
 
         Assert.Contains("although orders 0@3 waits", (await scene.ProblemAsync("stalled")).Show("message"));
         Assert.Equal(["stalled"], (await scene.ReadPageAsync()).ShowAll("members", "status"));
+        Assert.Contains("?skip=3&", (await scene.ReadPageAsync()).GetProperty("stuckAt")[0].GetProperty("action").Show("link"));
         Assert.Equal("stalled", (await scene.Http.JsonAsync("topics/orders/records/0/3/why?group=billing")).Show("reason"));
         await ProcessAsync(consumer, 1);
         await scene.AssertHealthyAsync();

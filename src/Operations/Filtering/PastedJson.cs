@@ -1,0 +1,125 @@
+using System.Text;
+using Compat.Wire.Records;
+
+namespace Compat.Operations.Filtering;
+
+/// <summary>
+/// A piece of JSON in a filter, such as <c>"status": "failed"</c>. The filter's syntax gives its quotes and spaces another meaning, so a
+/// record matches if it fits those terms or contains the piece.
+/// </summary>
+internal sealed class PastedJson : ICondition
+{
+    private readonly string _typed;
+    private readonly List<FilterTerm> _terms;
+    private readonly bool _isNegated;
+    private readonly TextSearch[] _forms;
+
+    /// <param name="typed">The piece.</param>
+    /// <param name="terms">The same text as terms; empty if it is malformed as such.</param>
+    public PastedJson(string typed, List<FilterTerm> terms)
+    {
+        _typed = typed;
+        _terms = terms;
+        _isNegated = typed[0] == '-';
+        string piece = _isNegated ? typed[1..] : typed;
+
+        // The console indents JSON, so a copy from there has other white space than the record.
+        string[] forms = [piece, WithSpacing(piece, ""), WithSpacing(piece, " ")];
+        _forms = [.. forms.Distinct().Select(form => new TextSearch(form))];
+    }
+
+    /// <summary>The length of the piece with which a text begins; 0 unless it has a member's name.</summary>
+    public static int LengthAt(ReadOnlySpan<char> text)
+    {
+        int at = 0;
+        bool hasName = false;
+        while (at < text.Length && !EndsAt(text, at))
+        {
+            at = EndOfToken(text, at);
+            hasName |= text[at - 1] == '"' && text[at..].TrimStart() is [':', ..];
+        }
+
+        return hasName ? at : 0;
+    }
+
+    public bool Matches(in Record record, RecordText text)
+    {
+        bool fitsTerms = true;
+        foreach (FilterTerm term in _terms)
+        {
+            fitsTerms = fitsTerms && term.Matches(record, text);
+        }
+
+        return _isNegated ? fitsTerms && !IsIn(record, text) : (fitsTerms && _terms.Count > 0) || IsIn(record, text);
+    }
+
+    public TermFacts Explain() => _terms is [var only] && only.Explain() is { Field: not null } facts
+        ? facts with { Meaning = $"{facts.Meaning} It is also searched as typed." }
+        : new TermFacts(_typed, "is a piece of JSON, which is searched as text.");
+
+    private static bool EndsAt(ReadOnlySpan<char> text, int at)
+    {
+        if (!char.IsWhiteSpace(text[at]))
+        {
+            return false;
+        }
+
+        if (text[at..].TrimStart() is not [var next, ..])
+        {
+            return true;
+        }
+
+        char previous = text[..at].TrimEnd()[^1];
+        bool continues = previous is ':' or '{' or '[' || next is ':' or ',' or '}' or ']' || (previous == ',' && !char.IsLetter(next));
+        return !continues;
+    }
+
+    /// <summary>The position after a string or another character.</summary>
+    private static int EndOfToken(ReadOnlySpan<char> text, int at)
+    {
+        // A quote after a letter or digit closes a string whose start was not copied.
+        if (text[at] != '"' || (at > 0 && char.IsLetterOrDigit(text[at - 1])))
+        {
+            return at + 1;
+        }
+
+        at++;
+        while (at < text.Length && text[at] != '"')
+        {
+            at += text[at] == '\\' ? 2 : 1;
+        }
+
+        return Math.Min(at + 1, text.Length);
+    }
+
+    private static string WithSpacing(string piece, string afterSeparator)
+    {
+        var result = new StringBuilder();
+        for (int at = 0; at < piece.Length; at = EndOfToken(piece, at))
+        {
+            if (!char.IsWhiteSpace(piece[at]))
+            {
+                result.Append(piece, at, EndOfToken(piece, at) - at);
+                result.Append(piece[at] is ':' or ',' ? afterSeparator : "");
+            }
+        }
+
+        return result.ToString();
+    }
+
+    private static bool IsInBrief(TextSearch form, in Record record, PayloadText part) =>
+        part.Decoder.HasBriefForm && form.IsIn(part.Decoder.Brief(record));
+
+    private bool IsIn(in Record record, RecordText text)
+    {
+        foreach (TextSearch form in _forms)
+        {
+            if (FilterTerm.IsAnywhere(form, record, text) || IsInBrief(form, record, text.Value) || IsInBrief(form, record, text.Key))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+}

@@ -1,0 +1,104 @@
+using System.Text.Json;
+using Compat.Tools.Tests;
+using Compat.Web.Tests.Console;
+
+namespace Compat.Operations.Tests.EntryPoints;
+
+public class SearchTests(SharedKafka shared)
+{
+    private const string Avro = """
+        {"type":"record","name":"Order","fields":[{"name":"total","type":"int"},
+          {"name":"customer","type":{"type":"record","name":"Customer","fields":[{"name":"country","type":["null","string"]}]}}]}
+        """;
+
+    private const string Protobuf = """
+        syntax = "proto3"; message Order { int32 total = 1; Customer customer = 2; message Customer { string country = 1; } }
+        """;
+
+    private static readonly string[] Countries = ["DE", "FR", "DE"];
+
+    private static readonly (string Filter, string Offsets)[] Table =
+    [
+        ("customer.country=DE", "02"),
+        ("total>10 -key=k2", "1"),
+        ("header.trace=t2", "2"),
+        ("\"country\":\"DE\"", "02"),
+        ("\"country\": \"FR\"", "1"),
+        ("partition:0 offset<2", "01"),
+        ("country=DE", ""),
+    ];
+
+    private string Registry => $"--registry={shared.Kafka.SchemaRegistryUrl}";
+
+    [Theory]
+    [InlineData(null)]
+    [InlineData(Avro)]
+    [InlineData(Protobuf)]
+    public async Task A_filter_selects_the_same_offsets_everywhere(string? schema)
+    {
+        string topic = await CreateOrdersAsync(schema);
+        using var http = new ConsoleHttp(shared.Kafka.ConsoleUrl);
+        foreach ((string filter, string offsets) in Table)
+        {
+            string[] search = [topic, "--where", filter, Registry];
+            ToolResult read = await shared.RunAsync("read", [.. search, "--format", "%o"]);
+            PulledFile pulled = await PulledFile.PullAsync(shared.Address, search);
+            JsonElement page = await http.JsonAsync($"topics/{topic}/records?from=oldest&q={Uri.EscapeDataString(filter)}");
+            string[] found =
+            [
+                read.Out,
+                string.Concat(pulled.Records.Select(record => record.Offset)),
+                string.Concat(page.GetProperty("records").EnumerateArray().Select(row => row.GetProperty("offset"))),
+            ];
+
+            Assert.All(found, each => Assert.Equal((filter, offsets), (filter, each)));
+        }
+    }
+
+    [Theory]
+    [InlineData("total > 504", "'>' is a word", false)]
+    [InlineData("country=DE", "No record had the field country.", true)]
+    [InlineData("total>10 country=DE", "No record that fits the other conditions had the field country.", true)]
+    [InlineData("total>99 customer.country=DE", "whose field total is greater than 99.", false)]
+    public async Task An_empty_result_explains_its_terms(string filter, string sentence, bool lacksField)
+    {
+        string topic = await CreateOrdersAsync(schema: null);
+
+        ToolResult read = await shared.RunAsync("read", topic, "--where", filter);
+
+        Assert.Equal((0, ""), (read.ExitCode, read.Out));
+        Assert.Contains(sentence, read.Error);
+        Assert.Equal(lacksField, read.Error.Contains("had the field", StringComparison.Ordinal));
+        Assert.Contains(sentence, (await PulledFile.PullAsync(shared.Address, [topic, "--where", filter])).Result.Out);
+    }
+
+    [Fact]
+    public async Task A_search_reports_records_that_it_cannot_decode()
+    {
+        string topic = await CreateOrdersAsync(Avro);
+        await shared.Kafka.Topic(topic).ProduceBytesAsync(null, [0, 0, 1, 2, 3, 4]);
+
+        ToolResult withoutRegistry = await shared.RunAsync("read", topic, "--where", "total=10");
+        ToolResult strict = await shared.RunAsync("read", topic, "--where", "total=10", Registry, "--strict", "--format", "%o");
+
+        Assert.Contains("With --registry", withoutRegistry.Error);
+        Assert.Equal((1, "0"), (strict.ExitCode, strict.Out));
+        Assert.Contains("cannot be decoded, such as 0@3", strict.Error);
+    }
+
+    private async Task<string> CreateOrdersAsync(string? schema)
+    {
+        using var scene = new WriteScene(shared, schema);
+        using var http = new ConsoleHttp(shared.Kafka.ConsoleUrl);
+        string topic = await scene.CreateTopicAsync();
+        var orders = Countries.Select((country, index) => new
+        {
+            key = $"k{index}",
+            value = new { total = 10 * (index + 1), customer = new { country } },
+            valueSubject = schema is null ? null : $"{topic}-value",
+            headers = new { trace = $"t{index}" },
+        });
+        await http.JsonAsync("POST", $"topics/{topic}/records", orders.ToArray());
+        return topic;
+    }
+}
