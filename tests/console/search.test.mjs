@@ -72,11 +72,14 @@ test('a schema shows its changes, and Send again indents its record without bran
     assert.deepEqual(lines.replaceAll(' ', '').match(/^[+-].*/gm), ['-"name":"voucher",', '+"name":"coupon",']);
 
     await page.goto(`${broker.url}#/topics/sales/0/0`);
+    await shows(page, 1, ['0@0']);
     await page.getByRole('button', { name: 'Send again…' }).click();
     await page.getByRole('dialog').getByRole('button', { name: 'Indent' }).click();
     assert.equal(await page.getByRole('textbox', { name: 'Value', exact: true }).inputValue(), '{\n  "coupon": "A"\n}');
     await page.getByRole('dialog').getByRole('button', { name: 'Send', exact: true }).click();
-    await shows(page, 3, ['avro {"coupon":"A"}', 'avro {"coupon":"A"}']);
+    await page.getByText('Sent as 0@1').waitFor();
+    const { records } = await broker.api('GET', 'topics/sales/records?valueFormat=hex');
+    assert.equal(records[0].value.text, records[1].value.text);
     await page.getByRole('button', { name: 'Columns…' }).click();
     await page.getByRole('dialog').getByRole('button', { name: 'coupon', exact: true }).waitFor();
 });

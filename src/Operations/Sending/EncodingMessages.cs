@@ -82,7 +82,7 @@ internal sealed class EncodingMessages(TopicLookup lookup, WriteWarnings warning
                 warnings.Note($"The {Side}s are encoded as {lookup.Format.Description}, because the topic has that schema. "
                     + $"To store them as written, use {FormatOption(PayloadFormat.Text)}.");
                 break;
-            case EncodingReason.IdOfOtherRegistry when decision.Action == EncodingAction.EncodeDecoded:
+            case EncodingReason.IdOfOtherRegistry when decision is { Schema: SchemaOrigin.Topic, Action: EncodingAction.EncodeDecoded }:
                 warnings.Note($"The {Side}s are converted to {lookup.Format.Description} from their decoded form, because their bytes "
                     + $"do not decode to it here. Either it was edited, or the schema differs. {KeepAdvice}");
                 break;
