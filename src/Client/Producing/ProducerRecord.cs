@@ -13,6 +13,9 @@ public readonly record struct ProducerRecord(string Topic, ReadOnlyMemory<byte>?
     /// <summary>The partition. By default the key chooses it, and records without a key fill one partition's batch after the other.</summary>
     public int? Partition { get; init; }
 
+    /// <summary>How the key chooses the partition; by default as in Java clients.</summary>
+    public KeyPartitioner? Partitioner { get; init; }
+
     /// <summary>Milliseconds since 1970; by default the current time.</summary>
     public long? Timestamp { get; init; }
 
@@ -24,6 +27,9 @@ public readonly record struct ProducerRecord(string Topic, ReadOnlyMemory<byte>?
 
     /// <summary>An upper bound for the record's size in a batch.</summary>
     internal long MaxSize => 32L + (Key?.Length ?? 0) + (Value?.Length ?? 0) + (Headers?.Sum(header => 10 + (3L * header.Key.Length) + (header.Value?.Length ?? 0)) ?? 0);
+
+    /// <summary>Its partition in a topic with so many; null if it may go to any.</summary>
+    public int? PartitionAmong(int partitions) => Partition ?? (Partitioner ?? KeyPartitioner.Java).PartitionOf(Key, partitions);
 
     /// <summary>Converts an array and keeps null.</summary>
     public static ReadOnlyMemory<byte>? BytesOf(byte[]? bytes) => bytes is null ? default(ReadOnlyMemory<byte>?) : bytes;

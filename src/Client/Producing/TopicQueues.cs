@@ -23,7 +23,7 @@ internal sealed class TopicQueues(int batchBytes)
     /// <summary>The queue for a record; null if it names a partition that is not known.</summary>
     public PartitionQueue? Choose(in ProducerRecord record, long size, Random random)
     {
-        int partition = record.Partition ?? (record.Key is { } key ? Partitioner.PartitionOf(key.Span, _topic.Partitions.Count) : Sticky(size, random));
+        int partition = record.PartitionAmong(_topic.Partitions.Count) ?? Sticky(size, random);
         return _topic.Has(partition) ? _queues[partition] : null;
     }
 

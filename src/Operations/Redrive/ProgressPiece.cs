@@ -62,9 +62,10 @@ internal sealed class ProgressPiece(byte[] value, long writtenMs)
     /// <summary>It leaves out key and value, because a pull may mask them.</summary>
     private static ushort ChecksumOf(DeadLetter letter)
     {
+        (int partition, long offset) = letter.ProgressSource ?? (letter.Source.Partition, letter.SourceOffset);
         uint crc = BitOperations.Crc32C(uint.MaxValue, (ulong)letter.Record.Timestamp);
-        crc = BitOperations.Crc32C(crc, (uint)letter.Source.Partition);
-        crc = BitOperations.Crc32C(crc, (ulong)letter.SourceOffset);
+        crc = BitOperations.Crc32C(crc, (uint)partition);
+        crc = BitOperations.Crc32C(crc, (ulong)offset);
         return (ushort)(1 + (crc % ushort.MaxValue));
     }
 

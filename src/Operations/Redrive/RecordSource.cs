@@ -1,6 +1,7 @@
 using Compat.Client.Admin;
 using Compat.Client.Cluster;
 using Compat.Client.Reading;
+using Compat.Operations.Records;
 using Compat.Operations.States;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -11,12 +12,22 @@ namespace Compat.Operations.Redrive;
 /// <summary>Reads ranges and single records. It uses single fetches, because prefetching beyond a range would only wait.</summary>
 public sealed class RecordSource(KafkaClient client, CancellationToken cancellation)
 {
+    private const int NearbyBytes = 32 << 10;
+    private const int MaxCachedBytes = 32 << 20;
+
+    /// <summary>The memory of a cached record besides its content.</summary>
+    private const int RecordOverhead = 200;
+
     private static readonly ReaderOptions Committed = new() { ReadCommitted = true };
     private static readonly ReaderOptions Uncommitted = new() { ReadCommitted = false };
-    private static readonly ReaderOptions OneBatch = new() { MaxWaitMs = 0, MaxBytes = 1, MaxPartitionBytes = 1 };
+    private static readonly ReaderOptions Nearby = new() { MaxWaitMs = 0, MaxBytes = NearbyBytes, MaxPartitionBytes = NearbyBytes };
 
-    // Dead letters come in runs from one batch, which would otherwise be fetched once for each.
-    private (TopicPartition Partition, List<StoredRecord> Records) _lastFound = (default, []);
+    // Dead letters come in runs from neighbouring records of each partition, which would otherwise be fetched once for each.
+    private readonly Dictionary<(TopicPartition Partition, long Offset), StoredRecord> _found = [];
+    private long _foundBytes;
+
+    /// <summary>Leaves out the records that do not match.</summary>
+    internal LetterSearch? Search { get; init; }
 
     /// <summary>Reads the committed records between two offsets, and waits for open transactions among them. It skips what retention deletes meanwhile.</summary>
     public IAsyncEnumerable<StoredRecord> ReadAsync(TopicPartition partition, long from, long to) =>
@@ -65,19 +76,30 @@ public sealed class RecordSource(KafkaClient client, CancellationToken cancellat
     /// <param name="isOptional">Whether a topic that the user may not read counts as empty.</param>
     public async Task<StoredRecord?> FindAsync(TopicPartition partition, long offset, bool isOptional)
     {
-        if (_lastFound.Partition == partition && _lastFound.Records.Find(record => record.Offset == offset) is { } known)
+        if (_found.TryGetValue((partition, offset), out StoredRecord? known))
         {
             return known;
         }
 
-        (ErrorCode error, List<StoredRecord> records, _) = await FetchAsync(OneBatch, partition, offset);
+        (ErrorCode error, List<StoredRecord> records, _) = await FetchAsync(Nearby, partition, offset);
         if (error == ErrorCode.OffsetOutOfRange || (isOptional && error == ErrorCode.TopicAuthorizationFailed))
         {
             return null;
         }
 
         KafkaException.ThrowIfError(error, partition.ToString());
-        _lastFound = (partition, records);
+        if (_foundBytes > MaxCachedBytes)
+        {
+            _found.Clear();
+            _foundBytes = 0;
+        }
+
+        foreach (StoredRecord record in records)
+        {
+            _found[(partition, record.Offset)] = record;
+            _foundBytes += record.Size + RecordOverhead;
+        }
+
         return records.FirstOrDefault();
     }
 
@@ -93,19 +115,32 @@ public sealed class RecordSource(KafkaClient client, CancellationToken cancellat
 
         var fetched = new FetchedRecords(partition, offset, response.Responses[0].Partitions[0]);
         List<StoredRecord> records = [];
+        if (Search is null)
+        {
+            Copy(fetched, offset, records);
+        }
+        else
+        {
+            // A search may wait for a registry, which must not hold a thread of the broker's pool.
+            await LineReader.RunOnThread(() => Copy(fetched, offset, records));
+        }
+
+        return (ErrorCode.None, records, fetched.NextOffset);
+    }
+
+    private void Copy(FetchedRecords fetched, long offset, List<StoredRecord> records)
+    {
         foreach (RecordBatch batch in fetched.Batches)
         {
             bool isLocal = batch.IsTransactional && batch.ProducerId < LoadedPartition.LoadedProducers;
             foreach (Record record in batch.Records())
             {
-                if (record.Offset >= offset)
+                if (record.Offset >= offset && Search?.Matches(fetched.Partition.Partition, record) != false)
                 {
                     records.Add(StoredRecord.Of(record, batch.CompressionType) with { IsFromLocalTransaction = isLocal });
                 }
             }
         }
-
-        return (ErrorCode.None, records, fetched.NextOffset);
     }
 
     private static ErrorCode ErrorOf(FetchResponse response) =>

@@ -1,3 +1,5 @@
+using Compat.Client.Producing;
+
 namespace Compat.Operations.Redrive;
 
 /// <summary>Selects the dead letters that a <see cref="RedriveRun"/> sends back. A filter that is not set matches all.</summary>
@@ -5,6 +7,27 @@ public sealed record RedriveOptions
 {
     /// <summary>The dead-letter topic.</summary>
     public required string Topic { get; init; }
+
+    /// <summary>The framework that wrote the dead letters. Without this and <see cref="To"/>, only those of share groups count.</summary>
+    public LetterFormat? Headers { get; init; }
+
+    /// <summary>The topic that gets the records instead of their source.</summary>
+    public string? To { get; init; }
+
+    /// <summary>How a key chooses its partition in <see cref="To"/>; by default as in Java clients.</summary>
+    public KeyPartitioner? Partitioner { get; init; }
+
+    /// <summary>Whether Spring's dead letters are sent instead of their originals.</summary>
+    public bool SendsCopies { get; init; }
+
+    /// <summary>Whether records may go to a compacted topic, where they replace newer values.</summary>
+    public bool AllowsCompacted { get; init; }
+
+    /// <summary>More headers to remove. A name that ends in * is a prefix.</summary>
+    public IReadOnlyList<string> DroppedHeaders { get; init; } = [];
+
+    /// <summary>The search that a dead letter itself must match.</summary>
+    public LetterSearch? Search { get; init; }
 
     /// <summary>The topic of the original records.</summary>
     public string? SourceTopic { get; init; }
@@ -18,7 +41,7 @@ public sealed record RedriveOptions
     /// <summary>The highest original offset.</summary>
     public long LastOffset { get; init; } = long.MaxValue;
 
-    /// <summary>The share group that dead-lettered them.</summary>
+    /// <summary>The group that dead-lettered them.</summary>
     public string? Group { get; init; }
 
     /// <summary>Text that the dead letter's reason must contain.</summary>
@@ -56,4 +79,20 @@ public sealed record RedriveOptions
 
     /// <summary>How long a temporary failure is retried. A transaction that another process has left open may last as long.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(90);
+
+    /// <summary>Whether only the dead letters of share groups count.</summary>
+    public bool IsForShareGroups => Headers is null && To is null;
+
+    internal bool FiltersBySource => SourceTopic is not null || SourcePartition is not null || FirstOffset > 0 || LastOffset < long.MaxValue;
+
+    /// <summary>Why the options cannot be used together; null if they can.</summary>
+    public string? FindConflict() => this switch
+    {
+        { SendsCopies: true } when Headers != LetterFormat.Spring => "--copies needs --headers spring",
+        { Partitioner: not null, To: null } => "--partitioner needs --to; without it, a record returns to its source partition",
+        _ when To == Topic => "--to must differ from the dead-letter topic",
+        _ when DroppedHeaders.Any(name => name.Length == 0 || name[..^1].Contains('*')) =>
+            "--drop-header needs a name, in which only the last character may be *",
+        _ => null,
+    };
 }

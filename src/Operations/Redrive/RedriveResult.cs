@@ -7,4 +7,10 @@ public sealed record RedriveResult(long Count, IReadOnlyDictionary<string, int> 
 {
     /// <summary>How many of the records got the current time, because retention would soon have deleted them.</summary>
     public long Restamped { get; init; }
+
+    /// <summary>The number of records by destination topic.</summary>
+    public IReadOnlyDictionary<string, long> Destinations { get; init; } = new Dictionary<string, long>();
+
+    /// <summary>Sentences on what the user may not expect. They do not make the run a failure.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
 }

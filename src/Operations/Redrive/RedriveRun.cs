@@ -7,7 +7,7 @@ using Compat.Wire.Records;
 namespace Compat.Operations.Redrive;
 
 /// <summary>
-/// Sends dead letters back to their original partitions. Each transaction holds some records and their progress, so that both commit
+/// Sends dead letters where the <see cref="LetterRouter"/> says. Each transaction holds some records and their progress, so that both commit
 /// atomically. A run first aborts any transaction that an earlier run left open.
 /// </summary>
 /// <remarks>
@@ -22,28 +22,27 @@ public sealed class RedriveRun
     private const int MaxWaitingRecords = ProgressPiece.Length;
     private const int MaxWaitingBytes = 16 << 20;
 
-    /// <summary>The number of dead letters remembered to detect duplicates. A new leader may rewrite the last one or two.</summary>
-    private const int MaxRemembered = 10_000;
+    /// <summary>Further causes are counted together.</summary>
+    private const int MaxCauses = 1000;
 
-    /// <summary>How many records after the limit are searched for duplicates, which the next run would not recognize.</summary>
+    /// <summary>How many records after the limit are searched for a share group's duplicates, which the next run would send.</summary>
     private const int MaxAfterLimit = 16;
 
     private readonly KafkaClient _client;
     private readonly Producer _producer;
     private readonly RedriveOptions _options;
     private readonly RecordSource _reader;
-    private readonly SourceRetention _retention;
+    private readonly LetterParser _parser;
+    private readonly LetterRouter _router;
+    private readonly ChosenRecords _records;
     private readonly CancellationToken _cancellation;
-    private readonly HashSet<string> _lookedUp = [];
+    private readonly SortedDictionary<string, long> _destinations = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, int> _left = new(StringComparer.Ordinal);
     private readonly Dictionary<TopicPartition, WaitingBatch> _waiting = [];
-    private readonly HashSet<Identity> _remembered = [];
-    private readonly Queue<Identity> _toForget = [];
     private RedriveProgress _progress = null!;
     private int _waitingRecords;
     private int _waitingBytes;
     private long _chosen;
-    private long _sent;
     private long _restamped;
 
     private RedriveRun(KafkaClient client, Producer producer, RedriveOptions options, CancellationToken cancellation)
@@ -51,10 +50,17 @@ public sealed class RedriveRun
         _client = client;
         _producer = producer;
         _options = options;
-        _reader = new RecordSource(client, cancellation);
-        _retention = new SourceRetention(client, cancellation);
+        _reader = new RecordSource(client, cancellation) { Search = options.Search };
+        _parser = new LetterParser(options);
+        _router = new LetterRouter(client, options, cancellation);
+        _records = new ChosenRecords(options);
         _cancellation = cancellation;
     }
+
+    private bool IsAtLimit => _chosen >= _options.Limit;
+
+    /// <summary>The letters that other groups wrote for a chosen record can be anywhere, and the next run would send them.</summary>
+    private bool ReadsPastLimit => _options is { Headers: not null, IsDryRun: false };
 
     /// <summary>Sends or lists the selected dead letters. Cancellation takes effect between transactions.</summary>
     /// <exception cref="RedriveException">The topic does not exist, or another run has fenced this one. Committed records stay.</exception>
@@ -98,6 +104,11 @@ public sealed class RedriveRun
             {
                 await OtherRuns.WaitAsync(_client, _options, _cancellation);
             }
+            else if (await PreviewFirstAsync() is { Count: 0 } nothing)
+            {
+                // A run that sends nothing creates no topic.
+                return nothing;
+            }
 
             await _producer.InitializeAsync(_cancellation);
             await CreateProgressTopicAsync((short)topic.Partitions[0].ReplicaNodes.Count);
@@ -113,23 +124,51 @@ public sealed class RedriveRun
         }
 
         await LoadProgressAsync(topic.Id, starts);
-        for (int partition = 0; partition < topic.Partitions.Count && _chosen < _options.Limit; partition++)
+        for (int partition = 0; partition < topic.Partitions.Count && (!IsAtLimit || ReadsPastLimit); partition++)
         {
             await RedriveAsync(partition, starts[partition], ends[partition]);
         }
 
         await SendWaitingAsync();
-        return new RedriveResult(_options.IsDryRun ? _chosen : _sent, _left) { Restamped = _restamped };
+        return new RedriveResult(_destinations.Values.Sum(), _left)
+        {
+            Restamped = _restamped,
+            Destinations = _destinations,
+            Warnings = await CollectWarningsAsync(),
+        };
     }
 
-    /// <summary>Asks the cluster the first time, because a long-lived client may remember a former topic of this name.</summary>
-    private Task<TopicMetadata?> FindTopicAsync(string name)
+    private Task<RedriveResult> PreviewFirstAsync()
     {
-        if (_lookedUp.Add(name))
+        RedriveOptions first = _options with { IsDryRun = true, Limit = Math.Min(_options.Limit, 1), OnListed = null };
+        return new RedriveRun(_client, _producer, first, _cancellation).RunAsync();
+    }
+
+    private async Task<List<string>> CollectWarningsAsync()
+    {
+        List<string> warnings = [];
+        foreach (string topic in _destinations.Keys)
         {
-            _client.Metadata.Invalidate(name);
+            if (!_options.AllowsCompacted && (await _router.SettingsOfAsync(topic)).IsCompacted == true)
+            {
+                warnings.Add($"The topic {topic} is compacted, so a record that is sent back replaces any newer value of its key.");
+            }
         }
 
+        warnings.AddRange(_parser.Warnings());
+        warnings.AddRange(_options.Search?.Warnings() ?? []);
+        if (_records.Warning is { } warning)
+        {
+            warnings.Add(warning);
+        }
+
+        return warnings;
+    }
+
+    /// <summary>Asks the cluster, because a long-lived client may remember a former topic of this name.</summary>
+    private Task<TopicMetadata?> FindTopicAsync(string name)
+    {
+        _client.Metadata.Invalidate(name);
         return _client.FindTopicAsync(name);
     }
 
@@ -138,81 +177,77 @@ public sealed class RedriveRun
         int afterLimit = 0;
         await foreach (StoredRecord record in _reader.ReadAsync(new TopicPartition(_options.Topic, partition), start, end))
         {
-            bool isAtLimit = _chosen >= _options.Limit;
-            afterLimit += isAtLimit ? 1 : 0;
+            afterLimit += IsAtLimit && !ReadsPastLimit ? 1 : 0;
             if (afterLimit > MaxAfterLimit)
             {
                 return;
             }
 
-            if (DeadLetter.TryRead(partition, record) is { } letter && !_progress.Contains(letter) && letter.IsChosenBy(_options))
+            if (_parser.Choose(partition, record, _progress) is { } letter)
             {
-                await (isAtLimit ? MarkIfRepeatedAsync(letter) : TakeAsync(letter));
+                await (IsAtLimit ? MarkIfRepeatedAsync(letter) : TakeAsync(letter));
             }
         }
     }
 
     private async Task TakeAsync(DeadLetter letter)
     {
-        (StoredRecord? original, string? problem) = await RestoreAsync(letter);
-        if (original is not null && IsRepeated(letter, original))
+        (StoredRecord? record, TopicPartition destination, string? problem) = await _router.RouteAsync(letter);
+        if (record is null)
         {
-            // It counts as sent with the first one.
-            await AddAsync(new Chosen(letter, Record: null, IsRestamped: false));
-            return;
-        }
-
-        if (_options.IsDryRun)
-        {
-            _options.OnListed?.Invoke(letter, problem);
-        }
-
-        if (original is null)
-        {
+            List(letter, problem);
             Leave(problem!);
             return;
         }
 
+        letter = letter with { Destination = destination };
+        if (_records.Contains(letter, record))
+        {
+            // It counts as sent with the first one.
+            await AddAsync(new Chosen(letter, destination, Record: null, IsRestamped: false));
+            return;
+        }
+
+        List(letter, problem: null);
+        _records.Add(letter, record);
         _chosen++;
         long nowMs = _client.Time.GetUtcNow().ToUnixTimeMilliseconds();
-        bool expiresSoon = await _retention.ExpiresSoonAsync(letter.Source.Topic, original.Timestamp, nowMs);
-        await AddAsync(new Chosen(letter, expiresSoon ? original with { Timestamp = nowMs } : original, expiresSoon));
+        bool expiresSoon = (await _router.SettingsOfAsync(destination.Topic)).ExpiresSoon(record.Timestamp, nowMs);
+        await AddAsync(new Chosen(letter, destination, expiresSoon ? record with { Timestamp = nowMs } : record, expiresSoon));
     }
 
     private async Task MarkIfRepeatedAsync(DeadLetter letter)
     {
-        bool hasKnownSource = _remembered.Any(each => each.Source == letter.Source && each.Offset == letter.SourceOffset);
-        if (hasKnownSource && (await RestoreAsync(letter)).Record is { } original && _remembered.Contains(IdentityOf(letter, original)))
+        // Routing may fetch the original, which a letter beyond the limit must not cause without need.
+        if (_records.MayContain(letter) && await _router.RouteAsync(letter) is { Record: { } record } route
+            && _records.Contains(letter, record))
         {
-            await AddAsync(new Chosen(letter, Record: null, IsRestamped: false));
+            await AddAsync(new Chosen(letter, route.Destination, Record: null, IsRestamped: false));
         }
     }
 
-    private static Identity IdentityOf(DeadLetter letter, StoredRecord original) =>
-        new(letter.Group, letter.Source, letter.SourceOffset, original.Timestamp, original.HashContent());
-
-    private bool IsRepeated(DeadLetter letter, StoredRecord original)
+    private void List(DeadLetter letter, string? problem)
     {
-        Identity record = IdentityOf(letter, original);
-        if (!_remembered.Add(record))
+        if (_options.IsDryRun)
         {
-            return true;
+            _options.OnListed?.Invoke(letter, problem);
         }
+    }
 
-        _toForget.Enqueue(record);
-        if (_toForget.Count > MaxRemembered)
+    private void Count(Chosen chosen)
+    {
+        if (chosen.Record is not null)
         {
-            _remembered.Remove(_toForget.Dequeue());
+            _destinations[chosen.Destination.Topic] = _destinations.GetValueOrDefault(chosen.Destination.Topic) + 1;
+            _restamped += chosen.IsRestamped ? 1 : 0;
         }
-
-        return false;
     }
 
     private async Task AddAsync(Chosen chosen)
     {
         if (_options.IsDryRun)
         {
-            _restamped += chosen.IsRestamped ? 1 : 0;
+            Count(chosen);
             return;
         }
 
@@ -222,10 +257,10 @@ public sealed class RedriveRun
             await SendWaitingAsync();
         }
 
-        if (!_waiting.TryGetValue(chosen.Letter.Source, out WaitingBatch? batch))
+        if (!_waiting.TryGetValue(chosen.Destination, out WaitingBatch? batch))
         {
             batch = new WaitingBatch();
-            _waiting[chosen.Letter.Source] = batch;
+            _waiting[chosen.Destination] = batch;
         }
         else if (batch.Letters.Count == _options.TransactionRecords || batch.Bytes + size > MaxBytes)
         {
@@ -240,64 +275,6 @@ public sealed class RedriveRun
         batch.Bytes += size;
         _waitingRecords++;
         _waitingBytes += size;
-    }
-
-    /// <summary>The original record, or why there is none to send.</summary>
-    private async Task<(StoredRecord? Record, string? Problem)> RestoreAsync(DeadLetter letter)
-    {
-        if (_options.MayWrite?.Invoke(letter.Source.Topic) == false)
-        {
-            return (null, $"you may not write to topic {letter.Source.Topic}");
-        }
-
-        if (await FindTopicAsync(letter.Source.Topic) is not { } source)
-        {
-            return (null, $"there is no topic {letter.Source.Topic}");
-        }
-
-        if (!source.Has(letter.Source.Partition))
-        {
-            return (null, $"there is no partition {letter.Source}");
-        }
-
-        // Kafka's copy setting keeps neither headers nor timestamp, so only a dead letter with headers is certainly complete.
-        if (letter.Record.Headers.Count == 0 && await FindOriginalAsync(letter) is { } original)
-        {
-            return (original, null);
-        }
-
-        if (letter.HasRecord)
-        {
-            return (letter.Record, null);
-        }
-
-        return (null, "the dead letter has no copy of the record, and its topic no longer has it");
-    }
-
-    /// <summary>The record of a dead letter in its topic; null if it is gone, or if the topic was recreated and has another record at that offset.</summary>
-    private async Task<StoredRecord?> FindOriginalAsync(DeadLetter letter)
-    {
-        StoredRecord? found = await _reader.FindAsync(letter.Source, letter.SourceOffset, isOptional: letter.HasRecord);
-        if (found?.Offset != letter.SourceOffset || (letter.HasRecord && !found.HasKeyAndValueOf(letter.Record)))
-        {
-            return null;
-        }
-
-        long deadLetteredMs = letter.Record.Timestamp;
-        if (found.Timestamp <= deadLetteredMs)
-        {
-            return found;
-        }
-
-        if (found.Timestamp > deadLetteredMs + DeadLetterTimes.ClockSkewMs)
-        {
-            return null;
-        }
-
-        // Either its producer's clock is ahead or the topic is newer than the dead letter. An older record rules out the second.
-        long start = await _client.ListOffsetAsync(letter.Source, OffsetRequests.Earliest);
-        StoredRecord? first = await _reader.FindAsync(letter.Source, start, isOptional: false);
-        return first?.Timestamp <= deadLetteredMs ? found : null;
     }
 
     private async Task SendWaitingAsync()
@@ -319,11 +296,10 @@ public sealed class RedriveRun
         string? refusal = await TrySendAsync(letters);
         if (refusal is null)
         {
-            foreach ((DeadLetter letter, _, bool isRestamped) in letters.Where(each => each.Record is not null))
+            foreach (Chosen sent in letters.Where(each => each.Record is not null))
             {
-                _sent++;
-                _restamped += isRestamped ? 1 : 0;
-                _options.OnSent?.Invoke(letter);
+                Count(sent);
+                _options.OnSent?.Invoke(sent.Letter);
             }
 
             return;
@@ -355,9 +331,9 @@ public sealed class RedriveRun
                 await _producer.FlushAsync();
             }
 
-            foreach ((DeadLetter letter, StoredRecord? record, _) in letters.Where(each => each.Record is not null))
+            foreach ((_, TopicPartition destination, StoredRecord? record, _) in letters.Where(each => each.Record is not null))
             {
-                await _producer.SendAsync((record! with { Compression = codec }).For(letter.Source));
+                await _producer.SendAsync((record! with { Compression = codec }).For(destination));
             }
 
             await _producer.CommitAsync();
@@ -376,7 +352,11 @@ public sealed class RedriveRun
         return null;
     }
 
-    private void Leave(string reason) => _left[reason] = _left.GetValueOrDefault(reason) + 1;
+    private void Leave(string reason)
+    {
+        string cause = _left.Count < MaxCauses || _left.ContainsKey(reason) ? reason : "other causes, which --dry-run lists";
+        _left[cause] = _left.GetValueOrDefault(cause) + 1;
+    }
 
     private async Task CreateProgressTopicAsync(short replicationFactor)
     {
@@ -408,16 +388,14 @@ public sealed class RedriveRun
         }
 
         // Read up to the high watermark, not the last stable offset: our records may follow another dead-letter topic's open transaction.
-        await _progress.LoadAsync(_reader, await _client.ListOffsetAsync(RedriveProgress.Partition, OffsetRequests.Latest));
+        long end = await _client.ListOffsetAsync(RedriveProgress.Partition, OffsetRequests.Latest);
+        await _progress.LoadAsync(new RecordSource(_client, _cancellation), end);
     }
 
-    /// <summary>Identifies duplicate dead letters of one record. The location alone is not enough, because a recreated topic reuses offsets.</summary>
-    private sealed record Identity(string Group, TopicPartition Source, long Offset, long Timestamp, int ContentHash);
-
     /// <summary>A dead letter to mark as sent. Its record is null if another dead letter has sent the same one.</summary>
-    private sealed record Chosen(DeadLetter Letter, StoredRecord? Record, bool IsRestamped);
+    private sealed record Chosen(DeadLetter Letter, TopicPartition Destination, StoredRecord? Record, bool IsRestamped);
 
-    /// <summary>The next transaction of a source partition.</summary>
+    /// <summary>The next transaction of a destination.</summary>
     private sealed class WaitingBatch
     {
         public List<Chosen> Letters { get; } = [];

@@ -67,4 +67,13 @@ public sealed record StoredRecord(long Offset, long Timestamp, byte[]? Key, byte
         byte[]? value = record.IsValueNull ? null : record.Value.ToArray();
         return new StoredRecord(record.Offset, record.Timestamp, key, value, headers) { Compression = compression };
     }
+
+    /// <summary>Removes headers by name. A name that ends in * is a prefix.</summary>
+    internal StoredRecord WithoutHeaders(IReadOnlyList<string> names)
+    {
+        return this with { Headers = [.. Headers.Where(header => !names.Any(name => Matches(name, header.Key)))] };
+
+        static bool Matches(string name, string key) =>
+            name.EndsWith('*') ? key.AsSpan().StartsWith(name.AsSpan(..^1), StringComparison.Ordinal) : key == name;
+    }
 }

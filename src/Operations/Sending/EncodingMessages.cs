@@ -82,6 +82,11 @@ internal sealed class EncodingMessages(TopicLookup lookup, WriteWarnings warning
                 warnings.Note($"The {Side}s are encoded as {lookup.Format.Description}, because the topic has that schema. "
                     + $"To store them as written, use {FormatOption(PayloadFormat.Text)}.");
                 break;
+            case EncodingReason.IdOfOtherRegistry when decision is { Schema: SchemaOrigin.Topic, Action: EncodingAction.EncodeDecoded }:
+                warnings.Note($"The {Side}s are encoded from {Side}Decoded as {lookup.Format.Description}, because it differs from what "
+                    + "their bytes mean here. It was edited, or comes from another registry. "
+                    + $"To choose the schema, use {warnings.Spell($"{Side}Subject", "SUBJECT")}.");
+                break;
             case EncodingReason.IdOfOtherRegistry when decision.Schema == SchemaOrigin.Topic:
                 warnings.Note($"The {Side}s are converted to {lookup.Format.Description}, because their schema id has another meaning "
                     + $"here, or none. To choose the schema, use {warnings.Spell($"{Side}Subject", "SUBJECT")}.");

@@ -26,6 +26,12 @@ internal sealed class KeyPartitions
     private string? _problem;
     private int _partitionCount;
 
+    /// <summary>Decides whether a topic with several partitions is read. Its time counts as part of the search.</summary>
+    public Func<CancellationToken, Task<bool>>? Precondition { get; init; }
+
+    /// <summary>The partitioner of keys that are not found, if the user has chosen one.</summary>
+    public KeyPartitioner? Fallback { get; init; }
+
     /// <summary>Limits the search to this key and the others that are named so. By default it remembers every key.</summary>
     public void Want(ReadOnlySpan<byte> key)
     {
@@ -42,6 +48,11 @@ internal sealed class KeyPartitions
         {
             client.Metadata.Invalidate(topic);
             if (await client.FindTopicAsync(topic, stop.Token) is not { Partitions.Count: > 1 } found)
+            {
+                return;
+            }
+
+            if (Precondition is not null && !await Precondition(stop.Token))
             {
                 return;
             }
@@ -71,9 +82,10 @@ internal sealed class KeyPartitions
     /// <summary>Adds a record that is sent after the search, if the search has found its key.</summary>
     public void NoteSent(in ProducerRecord record)
     {
-        if (record.Key is { } key && _places.GetValueOrDefault(XxHash128.HashToUInt128(key.Span)) is { Last: not null } place)
+        if (record.Key is { } key && _places.GetValueOrDefault(XxHash128.HashToUInt128(key.Span)) is { Last: not null } place
+            && record.PartitionAmong(_partitionCount) is { } partition)
         {
-            place.Note(record.Partition ?? Partitioner.PartitionOf(key.Span, _partitionCount), hasValue: record.Value is not null);
+            place.Note(partition, hasValue: record.Value is not null);
         }
     }
 
@@ -84,6 +96,34 @@ internal sealed class KeyPartitions
     public string? FirstWarning() =>
         _places.Values.Select(WarningOf).OfType<string>().FirstOrDefault() ?? (_places.Count == MaxKeys ? WarningOf(null) : null);
 
+    /// <summary>Why a record may not replace the value of its key; null if it does, or if the topic was not read.</summary>
+    public string? WarningForValue(in ProducerRecord record, Func<string, string, string> spell)
+    {
+        if (_partitionCount == 0 || record.Key is not { } key)
+        {
+            return null;
+        }
+
+        int? target = record.PartitionAmong(_partitionCount);
+        List<int> holders = _places.GetValueOrDefault(XxHash128.HashToUInt128(key.Span))?.WithValue ?? [];
+        List<int> others = [.. holders.Where(partition => partition != target).Order()];
+        if (others.Count == 0)
+        {
+            bool isKnown = _problem is null || holders.Count > 0;
+            return isKnown ? null : $"The search for the key is incomplete ({_problem}). Another partition may hold an older value.";
+        }
+
+        string advice = spell("partition", $"{others[0]}");
+        if (KeyPartitioner.Librdkafka.PartitionOf(key, _partitionCount) == others[0])
+        {
+            advice += $" or {spell("partitioner", KeyPartitioner.Librdkafka.Name)}";
+        }
+
+        string destination = target is null ? "any partition" : $"partition {target}";
+        return $"The key has a value in partition {string.Join(" and ", others)}, but this record goes to {destination}. "
+            + $"Compaction keeps both, so readers can end with the old value. To replace it, use {advice}.";
+    }
+
     private string? WarningOf(Place? place)
     {
         if (place is { WithValue: [_, _, ..] partitions })
@@ -92,9 +132,10 @@ internal sealed class KeyPartitions
                 + "Send it again for each of the others.";
         }
 
+        string partitioner = Fallback?.Name ?? "Java's producer";
         return _problem is null || place?.Last is not null
             ? null
-            : $"The search for a key's partition is incomplete ({_problem}). Its tombstone goes where Java's producer puts the key. "
+            : $"The search for a key's partition is incomplete ({_problem}). Its tombstone goes where {partitioner} puts the key. "
                 + "If another client wrote the key, name the partition.";
     }
 

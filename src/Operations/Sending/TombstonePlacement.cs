@@ -15,6 +15,13 @@ public sealed class TombstonePlacement(
     /// <summary>Waits for the sent records, because the search must see the values that a pipe had before its first tombstone.</summary>
     public Func<Task>? Flush { get; init; }
 
+    /// <summary>The partitioner of all other records, if the user has chosen one.</summary>
+    public KeyPartitioner? Partitioner
+    {
+        get => _keys.Fallback;
+        init => _keys = new KeyPartitions { Fallback = value };
+    }
+
     /// <summary>Whether a tombstone may miss its key.</summary>
     public bool HasWarned { get; private set; }
 
@@ -41,7 +48,7 @@ public sealed class TombstonePlacement(
     /// <summary>The record for a producer. Without a first pass, the first tombstone starts a search for all keys.</summary>
     public ProducerRecord Place(RecordLine line)
     {
-        ProducerRecord record = line.ToRecord(topic);
+        ProducerRecord record = line.ToRecord(topic) with { Partitioner = Partitioner };
         if (record is { Partition: null, Key: { } key } && (_firstExpected is not null || record.Value is null))
         {
             SearchOnce();

@@ -1,3 +1,4 @@
+using Compat.Client.Producing;
 using Compat.Operations.Records;
 using Compat.Operations.States;
 using Compat.Operations.Values;
@@ -38,6 +39,9 @@ public sealed record WriteOptions(RecordFileOptions File)
 
     /// <summary>Whether records keep their timestamps. Otherwise they get the current time.</summary>
     public bool KeepsTimestamps { get; init; } = true;
+
+    /// <summary>The partitioner that the user has chosen, or null. Seed files have <c>init.partitioner</c> instead.</summary>
+    public KeyPartitioner? Partitioner { get; init; }
 
     /// <summary>Applies the user's options.</summary>
     /// <param name="defaults">The format that the input's name or type states, and the syntax of options.</param>

@@ -62,6 +62,7 @@ public sealed class WritePlan
 
         WarnOfOtherTopic(record);
         ApplyOptions(record);
+        WarnOfUnusedPartitioner(record);
         _keys.Add(record);
         _values.Add(record);
         long size = record.BatchSize();
@@ -124,6 +125,15 @@ public sealed class WritePlan
         if (!_options.KeepsTimestamps)
         {
             record.Timestamp = null;
+        }
+    }
+
+    private void WarnOfUnusedPartitioner(RecordLine record)
+    {
+        if (_options.Partitioner is not null && record.Partition is not null)
+        {
+            _warnings.Add(record.Line, "The record names its partition, so the partitioner does not apply. "
+                + $"To apply it, use {_warnings.Spell(WriteOptions.KeepPartitionsName, "false")}.");
         }
     }
 

@@ -18,7 +18,7 @@ internal sealed class OpenBatches(SeedTarget target, long nowMs) : IDisposable
     // The limit of all open batches, which only files with hundreds of partitions reach.
     private const int MaxOpenBytes = 16 << 20;
 
-    private readonly bool _usesCrc = target.Context.Config.Seed.Partitioner == "consistent_random";
+    private readonly KeyPartitioner _partitioner = KeyPartitioner.Find(target.Context.Config.Seed.Partitioner) ?? KeyPartitioner.Java;
     private readonly Dictionary<RecordTopic, TopicBatches> _topics = [];
     private readonly NativeBuffer _output = new();
     private long _openBytes;
@@ -79,9 +79,7 @@ internal sealed class OpenBatches(SeedTarget target, long nowMs) : IDisposable
 
     // Clients choose at random where no key decides. Round-robin gives the same result at each start.
     private int PartitionOf(ReadOnlyMemory<byte>? key, TopicBatches open) =>
-        key is not { } bytes || (_usesCrc && bytes.IsEmpty) ? (int)(open.Turn++ % open.Builders.Length)
-        : _usesCrc ? Partitioner.Crc32PartitionOf(bytes.Span, open.Builders.Length)
-        : Partitioner.PartitionOf(bytes.Span, open.Builders.Length);
+        _partitioner.PartitionOf(key, open.Builders.Length) ?? (int)(open.Turn++ % open.Builders.Length);
 
     private void Write(TopicBatches open, int partition)
     {

@@ -26,6 +26,10 @@ internal static class BrokerDialectParser
             {
                 result.Add(option, parts[1]);
             }
+            else if (option is { Arity: Arity.Optional, IsValue: { } isValue })
+            {
+                result.Add(option, words.TryPeek(out string? next) && isValue(next) ? [words.Dequeue()] : []);
+            }
             else if (words.TryDequeue(out string? value) && Find(result, SplitOption(value)[0]) is null)
             {
                 result.Add(option, value);

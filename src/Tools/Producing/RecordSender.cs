@@ -47,6 +47,8 @@ internal sealed class RecordSender : IAsyncDisposable
     /// <summary>Whether the time after Ctrl+C is over, so that all remaining records fail.</summary>
     public bool HasGivenUp => _giveUp.IsCancellationRequested;
 
+    public bool IsRoundRobin => _settings.IsRoundRobin;
+
     private static TimeSpan Second => TimeSpan.FromSeconds(1);
 
     public static async Task<RecordSender> CreateAsync(ToolRun run, IReadOnlyDictionary<string, string> properties, string topic, bool allowsTransactions = false)

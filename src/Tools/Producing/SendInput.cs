@@ -21,6 +21,7 @@ internal sealed class SendInput
     private readonly SendTarget _target;
     private readonly WriteWarnings _warnings;
     private readonly TombstonePlacement _tombstones;
+    private readonly SingleKeyCheck _singleKey;
     private readonly TimeText _times;
     private readonly LineFormat? _keyedLines;
     private readonly string? _path;
@@ -41,8 +42,12 @@ internal sealed class SendInput
         _isTombstone = run.Arguments.Has("tombstone");
         _times = new TimeText(nowMs);
         _warnings = new WriteWarnings(Warn, options.File.Spell) { Inform = Inform };
-        _tombstones =
-            new TombstonePlacement(sender.Client, sender.Topic, run.Time, _warnings, run.Interrupted) { Flush = sender.FlushAsync };
+        _tombstones = new TombstonePlacement(sender.Client, sender.Topic, run.Time, _warnings, run.Interrupted)
+        {
+            Flush = sender.FlushAsync,
+            Partitioner = options.Partitioner,
+        };
+        _singleKey = new SingleKeyCheck(sender.Topic, options.Partitioner, IsCompactedAsync);
         Plan = new WritePlan(target, options, _warnings, nowMs, ReadAgain);
         IsDryRun = run.Arguments.Has("dry-run");
         if (options.File.KeySeparator is { } separator)
@@ -152,7 +157,14 @@ internal sealed class SendInput
     {
         Plan.Complete();
         _tombstones.Complete();
+        if (Load is null && !_sender.IsRoundRobin)
+        {
+            _singleKey.CompleteAsync(_sender.Client, _run.Time, _warnings, _run.Interrupted).GetAwaiter().GetResult();
+        }
     }
+
+    private async Task<bool> IsCompactedAsync(CancellationToken cancellation) =>
+        (await TopicRules.ReadAsync(_sender.Client, _sender.Topic, cancellation)).IsCompacted;
 
     private string PlaceOf(long line) => IsFile ? $"{Name}:{line}" : $"line {line}";
 
@@ -174,6 +186,7 @@ internal sealed class SendInput
     /// <summary>Sends a record of the first pass, or notes it for the second.</summary>
     private void Take(RecordLine record, Action<ProducerRecord>? send)
     {
+        _singleKey.Add(record);
         if (send is not null)
         {
             send(_tombstones.Place(record));

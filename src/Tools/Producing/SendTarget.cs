@@ -1,4 +1,3 @@
-using Compat.Client.Cluster;
 using Compat.Operations.Records;
 using Compat.Operations.Sending;
 using Compat.Operations.Values;
@@ -16,8 +15,6 @@ namespace Compat.Tools.Producing;
 internal sealed class SendTarget(ToolRun run, Dictionary<string, string> properties, WriteOptions options, RecordSender sender)
     : WriteTarget(sender.Topic, PolicyOf(run.Arguments, options))
 {
-    private const int DefaultBrokerPort = 9092;
-
     private readonly bool _isDryRun = run.Arguments.Has("dry-run");
     private readonly bool _hasSchemaFile = run.Arguments.Has("schema");
     private readonly bool _hasKeySchemaFile = run.Arguments.Has("key-schema");
@@ -111,8 +108,7 @@ internal sealed class SendTarget(ToolRun run, Dictionary<string, string> propert
     private RemoteSchemas? FindUnaskedRegistry()
     {
         bool isNamed = properties.ContainsKey(RegistrySettings.UrlSetting);
-        var brokers = new ClientSettings(properties).Addresses("bootstrap.servers");
-        if (!isNamed && brokers is not [{ Host: "localhost" or "127.0.0.1" or "::1", Port: DefaultBrokerPort }, ..])
+        if (!isNamed && !RegistrySetup.HasDefaultBroker(properties))
         {
             return null;
         }

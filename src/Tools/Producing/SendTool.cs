@@ -38,6 +38,7 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
             Option.Value("key-separator", "TEXT", @"each value begins with its key and this text; \t is a tab").Short('K'),
             Option.Value("header", "NAME=VALUE", "a header for every record").Short('H').Repeated(),
             Option.Value("partition", "N", "the partition; by default the key chooses it").Short('p'),
+            PartitionerOption.Declare().Excludes("partition"),
             Option.Flag("tombstone", "send null values, which delete keys in a compacted topic: one for --key, or else one for each VALUE or line as the key")
                 .Excludes("key-separator"),
             RegistrySetup.RegistryOption("values are JSON, and are encoded with the topic's latest schema; so are keys, if the topic has a key schema"),
@@ -70,6 +71,10 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
         UsageException.ThrowIf(
             plan?.Group is not null && new ProducerSettings(properties).Options.Acks == 0,
             "--wait-for-group needs the offsets of the records, and acks=0 returns none. Use acks=1 or acks=all.");
+        UsageException.ThrowIf(
+            options.Partitioner is not null && new ProducerSettings(properties).IsRoundRobin,
+            "--partitioner contradicts the client setting partitioner.class or partitioner.ignore.keys. Leave out one of them.");
+        PartitionerOption.WarnOfSetting(run, properties.GetValueOrDefault("partitioner"));
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(run.Interrupted);
         RecordSender sender = await RecordSender.CreateAsync(run, properties, template.Topic);
         await using LoadRun? load = plan is null ? null : new LoadRun(run, plan, sender, stop);

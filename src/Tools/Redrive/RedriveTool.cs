@@ -1,17 +1,25 @@
 using System.Globalization;
 using Compat.Client.Cluster;
+using Compat.Operations.Filtering;
+using Compat.Operations.Pulling;
 using Compat.Operations.Redrive;
+using Compat.Operations.Sending;
 using Compat.Platform.Processes;
+using Compat.Schemas.Remote;
 using Compat.Text;
 using Compat.Text.Times;
 using Compat.Tools.Framework;
+using Compat.Tools.Producing;
+using Compat.Tools.Reading;
+using Compat.Tools.Registry;
 
 namespace Compat.Tools.Redrive;
 
 /// <summary><c>compat redrive</c>.</summary>
 internal static class RedriveTool
 {
-    private const string Description = "Sends the dead letters of share groups back to their topics, each once.";
+    private const string Description = "Sends dead letters back to their topics, each once.";
+    private const string Servers = "bootstrap.servers";
 
     public static Command Declare() => new(Dialect.Broker, Description, RunAsync)
     {
@@ -22,20 +30,31 @@ internal static class RedriveTool
         [
             Connection.BootstrapServer().Default(Connection.DefaultServer),
             Connection.CommandConfig(),
+            Connection.CommandProperty(),
             Option.Flag("dry-run", "list the dead letters and send nothing"),
+            Option.Value("headers", "FRAMEWORK", $"the writer of the dead letters, {LetterFormat.Choices}; by default a share group")
+                .Suggests([.. LetterFormat.All.Select(format => format.Name)]),
+            Option.Value("to", "TOPIC", "send to this topic; without --headers, every record is sent as it is"),
+            PartitionerOption.Declare(),
+            Option.Flag("copies", "send Spring's dead letters, which may lack data, instead of the originals"),
+            Option.Value("drop-header", "NAME", "remove this header, such as a count of attempts; NAME may end in *").Repeated(),
+            Option.Flag("allow-compacted", "also send to compacted topics, where an old value replaces a newer one"),
             Option.Value("source", "TOPIC", "only records from this topic"),
             Option.Value("partition", "N", "only records from this partition of it"),
             Option.Value("offsets", "FIRST-LAST", "only records that had these offsets there"),
-            Option.Value("group", "GROUP", "only dead letters of this share group"),
+            Option.Value("group", "GROUP", "only dead letters of this share group or Spring consumer group"),
             Option.Value("reason", "TEXT", "only dead letters whose reason contains TEXT, such as \"rejected\""),
             .. TimeOptions.Range("dead letters"),
+            .. SearchOptions.Declare("dead letters"),
+            RegistrySetup.RegistryOption("read Avro and Protobuf for --key and --where"),
+            .. FormatOptions.Declare(),
             Option.Value("limit", "N", "at most N"),
         ],
     };
 
     /// <summary>Runs the redrive and prints its report. Returns whether every selected dead letter was sent, or could be.</summary>
     internal static async Task<bool> SendAsync(
-        KafkaClient client, RedriveOptions options, Action<string> print, CancellationToken cancellation)
+        KafkaClient client, RedriveOptions options, Action<string> print, Action<string> note, CancellationToken cancellation)
     {
         await client.ConnectAsync(cancellation);
         RedriveResult result = await RedriveRun.RunAsync(client, options with { OnListed = List }, cancellation);
@@ -49,29 +68,52 @@ internal static class RedriveTool
         print(summary);
         foreach ((string reason, int count) in result.Left)
         {
-            print($"left {count}: {reason}");
+            print(OutputWriter.Escape($"left {count}: {reason}"));
+        }
+
+        // Scripts for share groups count the lines of standard output.
+        Action<string> preview = options.IsForShareGroups ? note : print;
+        foreach ((string topic, long count) in result.Destinations.Where(_ => options.IsDryRun))
+        {
+            preview($"{WritePlan.Counted(count, "record")} would go to {topic}; every group that reads it gets the records again");
+        }
+
+        foreach (string warning in result.Warnings)
+        {
+            note(warning);
         }
 
         return result.Left.Count == 0;
 
         void List(DeadLetter letter, string? problem) =>
-            print(letter.Describe(options.Topic) + (problem is null ? "" : $" Cannot be sent: {problem}."));
+            print(OutputWriter.Escape(letter.Describe(options.Topic) + (problem is null ? "" : $" Cannot be sent: {problem}.")));
     }
 
     private static async Task<int> RunAsync(ToolRun run)
     {
         RedriveOptions options = ReadOptions(run);
-        await using KafkaClient client = CreateClient(run, options.Timeout);
+        if (options.FindConflict() is { } conflict)
+        {
+            throw new UsageException(conflict);
+        }
+
+        Dictionary<string, string> properties = ReadProperties(run);
+        SelectCluster(run, properties);
+        PartitionerOption.WarnOfSetting(run, options.To is null ? null : properties.GetValueOrDefault("partitioner"));
+        await using KafkaClient client = CreateClient(run, properties, options.Timeout);
+        options = options with { Search = ReadSearch(run, properties, options.Topic) };
         try
         {
-            return await SendAsync(client, options, run.Out.WriteLine, run.Interrupted) ? 0 : 1;
+            return await SendAsync(client, options, run.Out.WriteLine, text => Note(run, text), run.Interrupted) ? 0 : 1;
         }
-        catch (Exception e) when (e is KafkaException or RedriveException)
+        catch (Exception e) when (e is KafkaException or RedriveException or RegistryClientException)
         {
             // The runner would translate the message into that of a Java client.
             throw new ToolException(e.Message);
         }
     }
+
+    private static void Note(ToolRun run, string text) => run.Error.WriteLine($"compat redrive: {OutputWriter.Escape(text)}");
 
     private static RedriveOptions ReadOptions(ToolRun run)
     {
@@ -92,6 +134,12 @@ internal static class RedriveTool
         {
             Topic = topic,
             IsDryRun = arguments.Has("dry-run"),
+            Headers = arguments.Text("headers") is { } name ? ParseFormat(name) : null,
+            To = arguments.Text("to"),
+            Partitioner = PartitionerOption.Read(arguments),
+            SendsCopies = arguments.Has("copies"),
+            DroppedHeaders = arguments.All("drop-header"),
+            AllowsCompacted = arguments.Has("allow-compacted"),
             SourceTopic = arguments.Text("source"),
             SourcePartition = arguments.Text("partition") is { } index ? (int)ParseNumber("partition", index, int.MaxValue) : null,
             FirstOffset = range[0],
@@ -104,15 +152,51 @@ internal static class RedriveTool
         };
     }
 
-    /// <summary>Only the command line selects the cluster. Scripts rely on the client id and on errors of one line.</summary>
-    private static KafkaClient CreateClient(ToolRun run, TimeSpan timeout)
+    private static LetterFormat ParseFormat(string name) =>
+        LetterFormat.Find(name) ?? throw UsageException.BadValue("headers", LetterFormat.Choices, name);
+
+    private static LetterSearch? ReadSearch(ToolRun run, Dictionary<string, string> properties, string topic)
     {
-        string given = run.Arguments.Has("bootstrap-server") ? run.Arguments.Text("bootstrap-server")! : run.DefaultServers();
-        string servers = ClientSettings.WithDefaultHost(given);
-        ClientSettings settings = ReadSettings(run);
+        Selection selection = SearchOptions.Of(run.Arguments);
+        var formats = FormatOptions.Of(run.Arguments);
+        if (!selection.IsSearch)
+        {
+            return null;
+        }
+
+        RemoteSchemas? schemas = run.Arguments.Has("registry") || formats.NeedsSchema ? run.RegistryOfCommand(properties) : null;
+        return new LetterSearch(selection, new RecordText(schemas!, topic, formats.Key, formats.Value));
+    }
+
+    /// <summary>Client settings do not select the cluster, because existing scripts would then write to another one.</summary>
+    private static void SelectCluster(ToolRun run, Dictionary<string, string> properties)
+    {
+        if (run.Arguments.Has("bootstrap-server"))
+        {
+            properties[Servers] = ClientSettings.WithDefaultHost(run.Arguments.Text("bootstrap-server")!);
+            return;
+        }
+
+        string servers = ClientSettings.WithDefaultHost(run.DefaultServers());
+        if (properties.GetValueOrDefault(Servers) is { } ignored && ignored != servers)
+        {
+            Note(run, $"The client setting {Servers} is ignored, and this run uses {servers}. For that cluster, add -b {ignored}.");
+        }
+
+        properties[Servers] = servers;
+        if (run.Context.Variable(Connection.RegistryVariable) is { Length: > 0 } registry)
+        {
+            properties.TryAdd(RegistrySettings.UrlSetting, registry);
+        }
+    }
+
+    /// <summary>Scripts rely on the client id and on errors of one line.</summary>
+    private static KafkaClient CreateClient(ToolRun run, Dictionary<string, string> properties, TimeSpan timeout)
+    {
+        var settings = new ClientSettings(properties) { Variable = run.Context.Variable };
         var options = new ClientOptions
         {
-            BootstrapServers = Array.ConvertAll(servers.Split(','), ParseServer),
+            BootstrapServers = Array.ConvertAll(properties[Servers].Split(','), ParseServer),
             ClientId = "compat-redrive",
             Timeout = timeout,
             FallsBackToBootstrap = settings.Choice(ClientOptions.FallbackSetting, "true", "false") != 1,
@@ -121,7 +205,7 @@ internal static class RedriveTool
         return KafkaClient.Create(settings, options, run.Context.Dialer, run.Context.Version, run.Time, run.Context.CreateRandom());
     }
 
-    private static ClientSettings ReadSettings(ToolRun run)
+    private static Dictionary<string, string> ReadProperties(ToolRun run)
     {
         Dictionary<string, string> properties = [];
         if (run.Arguments.Text("command-config") is { } file)
@@ -141,7 +225,8 @@ internal static class RedriveTool
             }
         }
 
-        return new ClientSettings(ClientEnvironment.Apply(properties, run.Files, run.Context.Variable)) { Variable = run.Context.Variable };
+        properties.SetAll(run.Arguments.Properties("command-property"));
+        return ClientEnvironment.Apply(properties, run.Files, run.Context.Variable);
     }
 
     private static (string Host, int Port) ParseServer(string text)

@@ -7,6 +7,8 @@ namespace Compat.Tools.Registry;
 /// <summary>The settings that name a schema registry, and the client that follows from them.</summary>
 internal static class RegistrySetup
 {
+    private const int DefaultBrokerPort = 9092;
+
     /// <summary><c>--registry [URL]</c> of the short commands.</summary>
     public static Option RegistryOption(string effect) => Option.OptionalValue(
         "registry", "URL", $"{effect}; default: schema.registry.url of the client settings, or port {RegistrySettings.DefaultPort} of the first broker's host").TakesOnly(IsUrl);
@@ -31,10 +33,22 @@ internal static class RegistrySetup
     public static RemoteSchemas RegistryOfCommand(this ToolRun run, Dictionary<string, string> clientProperties, string option = "registry")
     {
         var settings = new Dictionary<string, string>(clientProperties) { [RegistrySettings.UrlSetting] = UrlOf(run.Arguments.Text(option), clientProperties) };
+        bool isNamed = run.Arguments.Text(option) is not null || clientProperties.ContainsKey(RegistrySettings.UrlSetting);
+        if (!isNamed && !HasDefaultBroker(clientProperties))
+        {
+            run.Warn($"The schema registry is assumed to be {settings[RegistrySettings.UrlSetting]}, which may belong to another cluster. "
+                + $"To name it, use --{option} URL.");
+        }
+
         settings.TryAdd("max.retries", "1");
         settings.TryAdd("http.read.timeout.ms", "10000");
         return Connect(run, settings);
     }
+
+    /// <summary>Only beside this broker is the registry on the default port likely to be the cluster's own.</summary>
+    public static bool HasDefaultBroker(Dictionary<string, string> clientProperties) =>
+        new ClientSettings(clientProperties).Addresses("bootstrap.servers")
+            is [{ Host: "localhost" or "127.0.0.1" or "::1", Port: DefaultBrokerPort }, ..];
 
     public static string UrlOf(string? option, Dictionary<string, string> clientProperties)
     {

@@ -7,7 +7,7 @@ using Compat.Wire;
 namespace Compat.Server.Tests.Redriving;
 
 /// <summary>Connects a process to a broker. After so many requests the process is dead: its connections are cut, and it makes no others.</summary>
-internal sealed class MortalDialer(MemoryBroker broker, int requests = int.MaxValue) : IChannelDialer
+internal sealed class MortalDialer(MemoryBroker broker, int requests = int.MaxValue, ApiKey? counted = null) : IChannelDialer
 {
     private readonly TaskCompletionSource _death = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private int _left = requests;
@@ -22,6 +22,9 @@ internal sealed class MortalDialer(MemoryBroker broker, int requests = int.MaxVa
 
     public async ValueTask<DialResult> DialAsync(string host, int port, CancellationToken cancellation) =>
         IsDead ? new DialResult(null, "dead") : new DialResult(new MortalChannel(this, (await broker.ConnectAsync()).Channel), null);
+
+    private int CountDown(ApiKey request) =>
+        IsDead || counted is null || counted == request ? Interlocked.Decrement(ref _left) : int.MaxValue;
 
     private sealed class MortalChannel(MortalDialer process, IByteChannel channel) : IByteChannel
     {
@@ -48,10 +51,11 @@ internal sealed class MortalDialer(MemoryBroker broker, int requests = int.MaxVa
 
         public async ValueTask<bool> SendAsync(IReadOnlyList<ReadOnlyMemory<byte>> segments)
         {
-            int left = Interlocked.Decrement(ref process._left);
+            var request = (ApiKey)BinaryPrimitives.ReadInt16BigEndian(segments[0].Span[sizeof(int)..]);
+            int left = process.CountDown(request);
             if (left == 0)
             {
-                _diesAtResponse = (ApiKey)BinaryPrimitives.ReadInt16BigEndian(segments[0].Span[sizeof(int)..]) == ApiKey.InitProducerId;
+                _diesAtResponse = request == ApiKey.InitProducerId;
             }
 
             bool isSent = left >= 0 && await channel.SendAsync(segments);

@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.Globalization;
 using System.Text;
 using Compat.Brokers.Tests.Hosting;
@@ -87,6 +88,53 @@ public class RedriveTests
             return dead.TrueForAll(each => each.IsCompleted);
         });
         await Task.WhenAll(dead).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+    }
+
+    [Fact]
+    public async Task Half_of_many_Spring_letters_arrive_once_despite_a_kill_and_the_others_later()
+    {
+        const int PerPartition = 6000;
+        await using MemoryBroker broker = await StartAsync();
+        using TestClient client = await broker.ConnectAsync();
+        int[] offsets = [.. Enumerable.Range(0, PerPartition)];
+        foreach (int[] chunk in offsets.Chunk(500))
+        {
+            await WriteAsync(client, MemoryBroker.Topic, 0, [.. chunk.Select(offset => Original(0, offset))]);
+            await WriteAsync(client, MemoryBroker.Topic, 1, [.. chunk.Select(offset => Original(1, offset))]);
+            await WriteAsync(client, Topic, 0, [.. chunk.SelectMany(offset => new[] { SpringLetter(0, offset), SpringLetter(1, offset) })]);
+        }
+
+        RedriveOptions all = Options with { Headers = LetterFormat.Spring };
+        RedriveOptions half = all with { Reason = "timed out" };
+        var clock = new Compat.Testing.KafkaClock(SteadyClock.Shared);
+
+        // Each transaction writes its progress and then its records. The fourth is left open with both.
+        var process = new MortalDialer(broker, requests: 8, counted: ApiKey.Produce);
+        Task killed = RunAsync(half, process, new StringWriter(), clock);
+        Assert.Same(process.Death, await Task.WhenAny(killed, process.Death));
+
+        Assert.True((await SendAsync(broker, half)).IsWhole);
+        await AssertArrivedAsync(offsets.Where(int.IsEvenInteger));
+        Assert.Equal((true, "sent back 6000 dead letters of dlq\n"), await SendAsync(broker, all));
+        await AssertArrivedAsync(offsets.OrderBy(int.IsOddInteger));
+
+        await Eventually.True(() =>
+        {
+            clock.Advance(Options.Timeout);
+            return killed.IsCompleted;
+        });
+        Assert.NotNull(killed.Exception);
+
+        static StoredRecord Original(int partition, int offset) => new(0, Written, null, Bytes($"{partition}@{offset}"), []);
+
+        async Task AssertArrivedAsync(IEnumerable<int> expected)
+        {
+            foreach (int partition in Enumerable.Range(0, 2))
+            {
+                IEnumerable<StoredRecord> arrived = (await ReadAsync(client, MemoryBroker.Topic, partition)).Skip(PerPartition);
+                Assert.Equal(expected.Select(offset => $"{partition}@{offset}"), arrived.Select(record => Text(record.Value)));
+            }
+        }
     }
 
     [Fact]
@@ -298,7 +346,7 @@ public class RedriveTests
         var settings = new ClientSettings(new Dictionary<string, string>());
         var limits = new ClientOptions { Timeout = options.Timeout };
         await using var client = KafkaClient.Create(settings, limits, process, "1.0", time ?? TimeProvider.System, new Random(0));
-        return await RedriveTool.SendAsync(client, options, output.WriteLine, CancellationToken.None);
+        return await RedriveTool.SendAsync(client, options, output.WriteLine, note: _ => { }, CancellationToken.None);
     }
 
     private static StoredRecord Letter(
@@ -316,6 +364,15 @@ public class RedriveTests
                 Header("delivery.count", "5"),
                 Header("message", reason),
             ]);
+
+    private static StoredRecord SpringLetter(int partition, int offset) => new(0, Written + 1, null, Bytes("a copy"),
+    [
+        new("kafka_dlt-original-topic", Bytes(MemoryBroker.Topic)),
+        new("kafka_dlt-original-partition", BitConverter.GetBytes(BinaryPrimitives.ReverseEndianness(partition))),
+        new("kafka_dlt-original-offset", BitConverter.GetBytes(BinaryPrimitives.ReverseEndianness((long)offset))),
+        new("kafka_dlt-original-timestamp", BitConverter.GetBytes(BinaryPrimitives.ReverseEndianness(Written))),
+        new("kafka_dlt-exception-message", Bytes(int.IsEvenInteger(offset) ? "payment timed out" : "unknown article")),
+    ]);
 
     private static RecordHeader Header(string name, string value) => new("__dlq.errors." + name, Bytes(value));
 

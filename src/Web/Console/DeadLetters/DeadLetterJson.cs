@@ -10,7 +10,15 @@ namespace Compat.Web.Console.DeadLetters;
 [JsonSerializable(typeof(RedrivePlan))]
 internal sealed partial class DeadLetterJson : JsonSerializerContext;
 
-internal sealed record DeadLetterList(IReadOnlyList<DeadLetterTopic> Topics, IReadOnlyList<string> Missing);
+internal sealed record DeadLetterList(IReadOnlyList<DeadLetterTopic> Topics, IReadOnlyList<string> Missing)
+{
+    /// <summary>Only the reply to <c>frameworks=true</c> has it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<FrameworkTopic>? Frameworks { get; init; }
+}
+
+/// <summary>A topic with the dead letters of a framework, and the value of <c>headers</c> that reads them.</summary>
+internal sealed record FrameworkTopic(string Topic, string Headers);
 
 internal sealed record DeadLetterTopic(string Topic, long Waiting, long SentBack, bool Complete, IReadOnlyList<DeadLetterCause> Causes)
 {
@@ -22,7 +30,7 @@ internal sealed record DeadLetterTopic(string Topic, long Waiting, long SentBack
 /// <summary>The dead letters with one group, source and reason. Deliveries and the newest timestamp are their maximums.</summary>
 internal sealed record DeadLetterCause(string Group, string Source, string Reason, int Deliveries, long Count, long Newest);
 
-/// <summary>The options of <c>compat redrive</c>. Each is a text or a number.</summary>
+/// <summary>The options of <c>compat redrive</c>. Each is a text, a number or a flag, and DropHeader may be an array.</summary>
 internal sealed record RedriveRequest(
     JsonElement Source,
     JsonElement Partition,
@@ -31,10 +39,21 @@ internal sealed record RedriveRequest(
     JsonElement Reason,
     JsonElement Since,
     JsonElement Before,
-    JsonElement Limit);
+    JsonElement Limit,
+    JsonElement Headers,
+    JsonElement To,
+    JsonElement Partitioner,
+    JsonElement Copies,
+    JsonElement AllowCompacted,
+    JsonElement DropHeader,
+    JsonElement Where);
 
 internal sealed record RedrivePlan(
-    long Count, IReadOnlyList<RedriveTarget> Partitions, IReadOnlyList<LeftLetters> Left, IReadOnlyList<ListedLetter> Letters) : PlanReply;
+    long Count, IReadOnlyList<RedriveTarget> Partitions, IReadOnlyList<LeftLetters> Left, IReadOnlyList<ListedLetter> Letters) : PlanReply
+{
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Warnings { get; init; }
+}
 
 internal sealed record RedriveTarget(string Topic, int Partition, long Count);
 
@@ -50,4 +69,6 @@ internal sealed record ListedLetter(
     string Reason,
     int Deliveries,
     long Timestamp,
-    string? Problem);
+    string? Problem,
+    string? Destination,
+    int? DestinationPartition);

@@ -12,7 +12,7 @@ internal sealed class DeadLetterRoutes(DeadLetterCounts all)
 {
     public void Add(RouteTable routes)
     {
-        routes.Get("dead-letters", call => ListAsync(call, only: null));
+        routes.Get("dead-letters", call => call.Flag("frameworks") ? FrameworkTopics.ReplyAsync(call) : ListAsync(call, only: null));
         routes.Get("dead-letters/{topic}", call => ListAsync(call, call.Topic(AclOperation.Read)));
         routes.Post("dead-letters/{topic}/redrive", call => new RedriveCall(call).RunAsync());
     }

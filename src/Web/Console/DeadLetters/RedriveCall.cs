@@ -1,9 +1,14 @@
 using System.Text.Json;
 using Compat.Brokers.Clients;
 using Compat.Client.Cluster;
+using Compat.Operations.Filtering;
+using Compat.Operations.Pulling;
 using Compat.Operations.Redrive;
+using Compat.Schemas.Serdes;
 using Compat.Text.Times;
 using Compat.Web.Console.Api;
+using Compat.Web.Console.Records;
+using Compat.Web.Console.Records.Scanning;
 using Compat.Wire;
 
 namespace Compat.Web.Console.DeadLetters;
@@ -21,6 +26,11 @@ internal sealed class RedriveCall(ConsoleCall call)
     public async Task RunAsync()
     {
         RedriveOptions options = ReadOptions(call.Topic(AclOperation.Read).Name);
+        if (options.FindConflict() is { } conflict)
+        {
+            throw ConsoleException.BadRequest($"{conflict}.");
+        }
+
         DemandRights(options);
         call.CountSearch();
         RedriveResult result;
@@ -47,7 +57,10 @@ internal sealed class RedriveCall(ConsoleCall call)
             plan += $" {count} {(count == 1 ? "stays" : "stay")}: {reason.TrimEnd('.')}.";
         }
 
-        var details = new RedrivePlan(result.Count, [.. targets.Take(MaxListed)], left, _letters);
+        var details = new RedrivePlan(result.Count, [.. targets.Take(MaxListed)], left, _letters)
+        {
+            Warnings = result.Warnings.Count > 0 ? [.. result.Warnings.Take(MaxListed)] : null,
+        };
         await call.ReplyPlanAsync(plan, _command, details, DeadLetterJson.Default.RedrivePlan);
     }
 
@@ -58,7 +71,11 @@ internal sealed class RedriveCall(ConsoleCall call)
             return $"No dead letter of {topic} can be sent back.";
         }
 
-        string places = Words.List(targets.ConvertAll(target => $"{target.Topic} {target.Partition}"));
+        // The list of partitions is shortened, which must not hide a topic.
+        List<string> topics = [.. targets.Select(target => target.Topic).Distinct()];
+        string places = topics.Count is > 1 and <= MaxListed
+            ? string.Join(", ", topics)
+            : Words.List(targets.ConvertAll(target => $"{target.Topic} {target.Partition}"));
         return $"Send {Wording.Count(count, "record")} from {topic} back to {places}. "
             + $"Every group that reads there gets {(count == 1 ? "it" : "them")} again.";
     }
@@ -79,6 +96,13 @@ internal sealed class RedriveCall(ConsoleCall call)
             Topic = topic,
             IsDryRun = call.DryRun,
             Timeout = call.Client.Options.Timeout,
+            Headers = Option("headers", body.Headers) is { } name ? ParseFormat(name) : null,
+            To = Option("to", body.To),
+            Partitioner = SendRoutes.ParsePartitioner(Option("partitioner", body.Partitioner)),
+            SendsCopies = Flag("copies", body.Copies),
+            AllowsCompacted = Flag("allowCompacted", body.AllowCompacted),
+            DroppedHeaders = Repeated("dropHeader", body.DropHeader),
+            Search = Text("where", body.Where) is { } filter ? ReadSearch(topic, filter) : null,
             SourceTopic = Option("source", body.Source),
             SourcePartition = (int?)Number("partition", body.Partition, int.MaxValue),
             FirstOffset = range[0],
@@ -94,22 +118,82 @@ internal sealed class RedriveCall(ConsoleCall call)
         };
     }
 
+    private static LetterFormat ParseFormat(string name) => LetterFormat.Find(name)
+        ?? throw ConsoleException.BadRequest($"headers must be {LetterFormat.Choices}, not {ConsoleException.Quote(name)}.");
+
+    private LetterSearch ReadSearch(string topic, string filter)
+    {
+        // The command reads "a=b c" as one comparison whose quotes the shell removed. A leading space keeps two terms.
+        AddToCommand("where", filter.Contains(' ') ? $" {filter}" : filter);
+        var decoding = Decoding.Of(call);
+        AddToCommand("keyFormat", decoding.Key == PayloadFormat.Auto ? null : decoding.Key.Name());
+        AddToCommand("valueFormat", decoding.Value == PayloadFormat.Auto ? null : decoding.Value.Name());
+        if (call.Host.HasSchemas)
+        {
+            _command.Add("--registry");
+        }
+
+        try
+        {
+            var selection = new Selection { Filters = [new RecordFilter(filter)] };
+            return new LetterSearch(selection, decoding.CreateText(new CallSchemas(call), topic));
+        }
+        catch (FormatException e)
+        {
+            throw ConsoleException.BadRequest(e.Message);
+        }
+    }
+
     /// <summary>Reads a parameter and adds it to the command.</summary>
     private string? Option(string name, JsonElement member)
     {
-        string? value = call.Query(name) ?? member.ValueKind switch
-        {
-            JsonValueKind.Undefined or JsonValueKind.Null => null,
-            JsonValueKind.String or JsonValueKind.Number => member.ToString(),
-            _ => throw ConsoleException.BadRequest($"{name} must be a string."),
-        };
-        if (value is not null)
-        {
-            _command.AddRange([$"--{name}", value]);
-        }
-
+        string? value = Text(name, member);
+        AddToCommand(name, value);
         return value;
     }
+
+    private string? Text(string name, JsonElement member) => call.Query(name) ?? TextOf(name, member);
+
+    private static string? TextOf(string name, JsonElement member) => member.ValueKind switch
+    {
+        JsonValueKind.Undefined or JsonValueKind.Null => null,
+        JsonValueKind.String or JsonValueKind.Number => member.ToString(),
+        _ => throw ConsoleException.BadRequest($"{name} must be a string."),
+    };
+
+    private List<string> Repeated(string name, JsonElement member)
+    {
+        JsonElement[] items = member.ValueKind == JsonValueKind.Array ? [.. member.EnumerateArray()] : [member];
+        List<string> values = [.. call.QueryAll(name), .. items.Select(item => TextOf(name, item)).OfType<string>()];
+        values.ForEach(value => AddToCommand(name, value));
+        return values;
+    }
+
+    private bool Flag(string name, JsonElement member)
+    {
+        bool isSet = call.Flag(name, member.ValueKind switch
+        {
+            JsonValueKind.Undefined or JsonValueKind.Null or JsonValueKind.False => false,
+            JsonValueKind.True => true,
+            _ => throw ConsoleException.BadRequest($"{name} must be true or false."),
+        });
+        if (isSet)
+        {
+            _command.Add(OptionOf(name));
+        }
+
+        return isSet;
+    }
+
+    private void AddToCommand(string name, string? value)
+    {
+        if (value is not null)
+        {
+            _command.AddRange([OptionOf(name), value]);
+        }
+    }
+
+    private static string OptionOf(string name) => $"--{JsonNamingPolicy.KebabCaseLower.ConvertName(name)}";
 
     private long? Number(string name, JsonElement member, long max) =>
         Option(name, member) is { } text ? ConsoleCall.ParseNumber(name, text, 0, max) : null;
@@ -140,9 +224,9 @@ internal sealed class RedriveCall(ConsoleCall call)
 
     private void List(DeadLetter letter, string? problem)
     {
-        if (problem is null)
+        if (letter.Destination is { } destination)
         {
-            _targets[letter.Source] = _targets.GetValueOrDefault(letter.Source) + 1;
+            _targets[destination] = _targets.GetValueOrDefault(destination) + 1;
         }
 
         if (_letters.Count < MaxListed)
@@ -157,7 +241,9 @@ internal sealed class RedriveCall(ConsoleCall call)
                 Words.Clip(letter.Reason),
                 letter.Deliveries,
                 letter.Record.Timestamp,
-                problem is null ? null : Words.Clip(problem)));
+                problem is null ? null : Words.Clip(problem),
+                letter.Destination?.Topic,
+                letter.Destination?.Partition));
         }
     }
 }

@@ -63,19 +63,31 @@ internal static class SendRoutes
         }
 
         string topic = RecordImporter.Check(() => ReadChanges(call, times)).Topic ?? source.Name;
-        await RecordImporter.SendAsync(call, new ConsoleWriteTarget(call, topic, IdOrigin.SameCluster), OptionsOf(call), _ =>
+        WriteOptions options = OptionsOf(call);
+        await RecordImporter.SendAsync(call, new ConsoleWriteTarget(call, topic, IdOrigin.SameCluster), options, _ =>
         {
             RecordLine record = ReadChanges(call, times);
             Complete(record.Key, copy.Key);
             Complete(record.Value, copy.Value);
             record.Headers ??= copy.Headers;
-            if (topic == source.Name && AreEqual(record.Key.Bytes, copy.Key.Bytes))
+            if (options.Partitioner is null && topic == source.Name && AreEqual(record.Key.Bytes, copy.Key.Bytes))
             {
                 record.Partition ??= (int)call.PathNumber("partition");
             }
 
             return [record];
         });
+    }
+
+    public static KeyPartitioner? ParsePartitioner(string? name)
+    {
+        if (name is null)
+        {
+            return null;
+        }
+
+        return KeyPartitioner.Find(name)
+            ?? throw ConsoleException.BadRequest($"partitioner must be {KeyPartitioner.Choices}, not {ConsoleException.Quote(name)}.");
     }
 
     private static void Complete(LinePart part, LinePart stored)
@@ -138,7 +150,8 @@ internal static class SendRoutes
         RecordFormat byType = isCsv ? RecordFormat.Csv : RecordFormat.Json;
         try
         {
-            return WriteOptions.Read(new(call.Query("file") is { } name ? RecordFiles.FormatOfFile(name) : byType), call.Query);
+            var defaults = new RecordFileOptions(call.Query("file") is { } name ? RecordFiles.FormatOfFile(name) : byType);
+            return WriteOptions.Read(defaults, call.Query) with { Partitioner = ParsePartitioner(call.Query("partitioner")) };
         }
         catch (FormatException e)
         {

@@ -1,20 +1,19 @@
 import {
-    ActionDialog, Button, Empty, Field, formatCount, formatWhen, Header, html, may, Name, Notice, path, Pending, plural, route, setQuery,
+    Button, Empty, formatCount, formatWhen, Header, html, may, Name, Notice, path, Pending, plural, route, setQuery,
     Status, useLayoutEffect, usePoll, useState,
 } from '../ui/index.js';
+import { describe, SendCounted, SendSearched, SentBack, WRITERS } from './sendback.js';
 
-/** @import { DeadLetterCause, DeadLetterList, DeadLetterTopic, RedrivePlan } from './json.js' */
+/** @import { DeadLetterCause, DeadLetterList, DeadLetterTopic, FrameworkTopic, RedrivePlan } from './json.js' */
 /** @typedef {{topic: string, count: number, cause?: DeadLetterCause}} Choice */
-
-const SHOWN_LETTERS = 8;
-
-/** The two reasons of Kafka's brokers in fewer words. @param {{reason: string, deliveries: number}} cause */
-const describe = ({ reason, deliveries }) => reason === 'Offset rejected by client.' ? 'rejected'
-    : reason === 'Offset delivery count exceeded the threshold.' ? `delivered ${plural(deliveries, 'time')}` : reason || 'no reason given';
 
 export function DeadLetters() {
     /** @type {ReturnType<typeof usePoll<DeadLetterList>>} */
     const poll = usePoll('dead-letters');
+    /** @type {ReturnType<typeof usePoll<DeadLetterList>>} */
+    const found = usePoll('dead-letters', { frameworks: true }, { every: 0, quiet: true });
+    const { frameworks = [], missing: unexamined = [] } = found.data ?? {};
+    const [searched, setSearched] = useState('');
     const [choice, setChoice] = useState(/** @type {Choice | null} */ (null));
     const [outcome, setOutcome] = useState(/** @type {RedrivePlan | null} */ (null));
     const { topics = [], missing = [] } = poll.data ?? {};
@@ -28,18 +27,19 @@ export function DeadLetters() {
     return html`
         <${Header} title="Dead letters" facts=${[topics.length > 0 && `${formatCount(waiting)} in ${plural(topics.length, 'topic')}`]} />
         <${Pending} poll=${poll} what="the dead letters" />
-        ${missing.map(sentence => html`<${Notice} tone="wait">${sentence}<//>`)}
-        ${outcome && html`
-            <${Notice} tone=${outcome.left.length > 0 ? 'wait' : 'good'}>
-                Sent ${plural(outcome.count, 'record')} back.${outcome.left.slice(0, 3).map(left => ` Left ${formatCount(left.count)}: ${left.reason.replace(/\.$/, '')}.`)}
-            <//>`}
-        ${poll.data && topics.length === 0 && html`
+        ${poll.data && html`<${Pending} poll=${found} what="the topics of frameworks" />`}
+        ${[...missing, ...unexamined].map(sentence => html`<${Notice} tone="wait">${sentence}<//>`)}
+        ${outcome && html`<${SentBack} outcome=${outcome} />`}
+        ${poll.data && found.data && topics.length + frameworks.length === 0 && html`
             <${Empty} title="No dead-letter topics">
                 A share group writes the records that it gives up to the topic in its setting <code>errors.deadletterqueue.topic.name</code>.
                 ${' '}That topic needs <code>errors.deadletterqueue.group.enable=true</code>.
+                ${' '}For dead letters that your own code writes, open their topic and choose Send back.
             <//>`}
         ${topics.toSorted((a, b) => Math.sign(b.waiting) - Math.sign(a.waiting)).map(topic => html`<${Card} key=${topic.topic} topic=${topic} onChoose=${setChoice} />`)}
-        ${choice && html`<${SendBack} choice=${choice} onClose=${() => setChoice(null)} onDone=${setOutcome} />`}`;
+        ${frameworks.map(each => html`<${FrameworkCard} ...${each} onChoose=${setSearched} />`)}
+        ${choice && html`<${SendCounted} ...${choice} onClose=${() => setChoice(null)} onDone=${setOutcome} />`}
+        ${searched && html`<${SendSearched} topic=${searched} onClose=${() => setSearched('')} onDone=${setOutcome} />`}`;
 }
 
 /** @param {{topic: DeadLetterTopic, onChoose: (choice: Choice) => void}} props */
@@ -71,30 +71,15 @@ const Card = ({ topic: { topic, waiting, sentBack, complete, causes }, onChoose 
             </table>`}
     </section>`;
 
-/** @param {{choice: Choice, onClose: () => void, onDone: (outcome: RedrivePlan) => void}} props */
-function SendBack({ choice: { topic, count, cause }, onClose, onDone }) {
-    // The limit keeps dead letters that arrive after the preview from making the run larger.
-    const [limit, setLimit] = useState(String(count));
-    const body = { ...cause && { source: cause.source, group: cause.group, reason: cause.reason }, limit: limit || undefined };
-    const details = (/** @type {RedrivePlan} */ { letters, count: sent, left }) => {
-        const others = left.reduce((sum, each) => sum + each.count, sent) - Math.min(letters.length, SHOWN_LETTERS);
-        return letters.length > 0 && html`
-            <table aria-label="Dead letters">
-                <thead><tr><th>Dead letter</th><th>Goes to</th><th class="number">Was offset</th><th>Cause</th></tr></thead>
-                <tbody>${letters.slice(0, SHOWN_LETTERS).map(letter => html`
-                    <tr>
-                        <td><a href=${path`#/topics/${topic}/${letter.partition}/${letter.offset}`}>${letter.partition}@${letter.offset}</a></td>
-                        <td>${letter.problem ? html`<${Status} tone="bad">${letter.problem}<//>` : `${letter.source} ${letter.sourcePartition}`}</td>
-                        <td class="number">${formatCount(letter.sourceOffset)}</td>
-                        <td>${describe(letter)}</td>
-                    </tr>`)}
-                </tbody>
-            </table>
-            ${others > 0 && html`<small>and ${formatCount(others)} more</small>`}`;
-    };
-    return html`
-        <${ActionDialog} danger title="Send dead letters back" verb="Send back" onClose=${onClose} onDone=${onDone} details=${details}
-            request=${{ method: 'POST', path: path`dead-letters/${topic}/redrive`, body }}>
-            <${Field} inline label="At most" inputmode="numeric" size="10" value=${limit} onChange=${setLimit} />
-        <//>`;
-}
+/** @param {FrameworkTopic & {onChoose: (topic: string) => void}} props */
+const FrameworkCard = ({ topic, headers, onChoose }) => html`
+    <section class="card" aria-label=${topic}>
+        <div class="toolbar">
+            <h2 class="deadletters-name"><${Name} text=${topic} href=${path`#/topics/${topic}`} /></h2>
+            ${may('writeRecords') && html`<${Button} onClick=${() => onChoose(topic)}>Send back…<//>`}
+        </div>
+        <p class="facts">
+            Its first record has the failure headers of ${WRITERS.find(({ value }) => value === headers)?.label}.
+            ${headers === 'spring' && ' Retry topics have them too, and need no sending back.'}
+        </p>
+    </section>`;

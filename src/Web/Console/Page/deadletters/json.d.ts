@@ -12,6 +12,7 @@ export interface DeadLetterCause {
 export interface DeadLetterList {
     topics: DeadLetterTopic[];
     missing: string[];
+    frameworks?: FrameworkTopic[];
 }
 
 export interface DeadLetterTopic {
@@ -21,6 +22,11 @@ export interface DeadLetterTopic {
     complete: boolean;
     causes: DeadLetterCause[];
     missing?: string[];
+}
+
+export interface FrameworkTopic {
+    topic: string;
+    headers: string;
 }
 
 export interface LeftLetters {
@@ -39,6 +45,8 @@ export interface ListedLetter {
     deliveries: number;
     timestamp: number;
     problem: string | null;
+    destination: string | null;
+    destinationPartition: number | null;
 }
 
 export interface RedrivePlan {
@@ -49,6 +57,7 @@ export interface RedrivePlan {
     partitions: RedriveTarget[];
     left: LeftLetters[];
     letters: ListedLetter[];
+    warnings?: string[];
 }
 
 export interface RedriveRequest {
@@ -60,6 +69,13 @@ export interface RedriveRequest {
     since?: unknown;
     before?: unknown;
     limit?: unknown;
+    headers?: unknown;
+    to?: unknown;
+    partitioner?: unknown;
+    copies?: unknown;
+    allowCompacted?: unknown;
+    dropHeader?: unknown;
+    where?: unknown;
 }
 
 export interface RedriveTarget {

@@ -3,6 +3,7 @@ import {
     usePoll, useState, zone,
 } from '../ui/index.js';
 import { chooseFormats, FORMATS, formatsOf } from './formats.js';
+import { PartitionerField } from './partitioner.js';
 import { isJson, line } from './text.js';
 import { addressOf, MOST_COLUMNS, NOWHERE, recordsPath, splitColumns } from './view.js';
 
@@ -159,6 +160,7 @@ const IMPORT_ITEMS = [
 export function ImportDialog({ topic, onClose, onDone }) {
     const [file, setFile] = useState(/** @type {File | undefined} */ (undefined));
     const [keepsPartitions, setKeepsPartitions] = useState(true);
+    const [partitioner, setPartitioner] = useState('');
     const [keepsTimes, setKeepsTimes] = useState(true);
     const [format, setFormat] = useState('');
     const [items, setItems] = useState('');
@@ -176,7 +178,7 @@ export function ImportDialog({ topic, onClose, onDone }) {
     const query = {
         file: file?.name, format, as: items, keyField, keySeparator, columns, rename,
         valueFormat, valueSubject, valueMessage, keyFormat, keySubject, keyMessage,
-        keepPartitions: !keepsPartitions && 'false', keepTimestamps: !keepsTimes && 'false',
+        keepPartitions: !keepsPartitions && 'false', keepTimestamps: !keepsTimes && 'false', partitioner,
     };
     return html`
         <${ActionDialog} title="Import records" verb="Import" request=${file ? { method: 'POST', path: recordsPath(topic), query, body: file } : null} onClose=${onClose} onDone=${onDone}>
@@ -207,6 +209,7 @@ export function ImportDialog({ topic, onClose, onDone }) {
                     </div>
                 </div>
             </details>
+            <${PartitionerField} inline value=${partitioner} onChange=${setPartitioner} />
             <${Field} label="Keep the partitions" value=${keepsPartitions} onChange=${setKeepsPartitions} />
             <${Field} label="Keep the times" hint="Retention counts from a record's time." value=${keepsTimes} onChange=${setKeepsTimes} />
         <//>`;

@@ -1,3 +1,4 @@
+import { SendSearched, SentBack } from '../deadletters/sendback.js';
 import {
     Button, focusContent, formatCount, formatIso, go, html, InlineError, may, Notice, plural, route, setQuery, Status, Table, useCommands, useKept,
     useLayoutEffect, useRef, useState,
@@ -7,6 +8,7 @@ import { ColumnsDialog, ExportDialog, FormatsDialog, GoToDialog, ImportDialog } 
 import { isGap, keyOf, mayChange } from './feed.js';
 import { useFeed } from './follow.js';
 import { formatsOf } from './formats.js';
+import { splitKeysOf } from './keys.js';
 import { Pane, useRecord } from './pane.js';
 import { copyPart } from './payload.js';
 import { NoRows, Progress } from './progress.js';
@@ -18,6 +20,7 @@ import { addressOf, placeOf, recordsPath } from './view.js';
 /** @typedef {import('./feed.js').Item} Item */
 /** @typedef {import('./feed.js').Entry} Entry */
 /** @typedef {import('./json.js').SendReply} Sent */
+/** @typedef {import('../deadletters/json.js').RedrivePlan} RedrivePlan */
 
 const ROWS_AHEAD = 60;
 
@@ -34,7 +37,7 @@ export function Records({ view, place, maySend }) {
     const [range, setRange] = useKept('records range', [0, 0]);
     const [returns, setReturns] = useState(0);
     const [dialog, setDialog] = useState(/** @type {{name?: string, place?: Entry | typeof place}} */ ({}));
-    const [outcome, setOutcome] = useState(/** @type {{sent?: Sent, error?: Error}} */ ({}));
+    const [outcome, setOutcome] = useState(/** @type {{sent?: Sent, sentBack?: RedrivePlan, error?: Error}} */ ({}));
     const selected = place && !cursor?.startsWith('gap') ? placeOf(place) : cursor;
     const hasSelectedText = useSelectedText();
     const { feed, identity, isHeld } = useFeed(view, ({ items }) =>
@@ -94,6 +97,7 @@ export function Records({ view, place, maySend }) {
         <div class="fill records-body">
             <div class="fill records-list" aria-busy=${!feed.bottom && !feed.error}>
                 <${InlineError} error=${feed.error} />
+                ${outcome.sentBack && html`<${SentBack} outcome=${outcome.sentBack} />`}
                 ${feed.missing.map(({ message }) => html`<${Notice} tone="wait">${message}<//>`)}
                 <div class="fill records-rows">
                     <div class="records-above records-small">
@@ -102,7 +106,8 @@ export function Records({ view, place, maySend }) {
                         ${mayReadBack && html`<${Button} shortcut="u" onClick=${() => feed.readBack()}>Show ${view.isOldest ? 'older' : 'newer'}<//>`}
                     </div>
                     <${Table} main anchor label="Records" rows=${items} rowKey=${keyOf} selected=${selected} onSelect=${select} onOpen=${open} reset=${`${identity} ${returns}`}
-                        columns=${columnsOf(view, [...inView, ...recordsIn([items[0], items[items.length - 1]])])} rowClass=${(/** @type {Item} */ item) => isGap(item) && 'records-gap'}
+                        columns=${columnsOf(view, [...inView, ...recordsIn([items[0], items[items.length - 1]])], splitKeysOf(view, items).rows)}
+                        rowClass=${(/** @type {Item} */ item) => isGap(item) && 'records-gap'}
                         onRange=${(/** @type {number} */ first, /** @type {number} */ end) => (feed.want(end + ROWS_AHEAD), setRange([first, end]))}
                         empty=${html`<${NoRows} feed=${feed} view=${view} onNew=${maySend ? () => openDialog('new') : undefined} />`} />
                 </div>
@@ -113,6 +118,7 @@ export function Records({ view, place, maySend }) {
                     <${Button} kind="plain" shortcut="o" onClick=${() => openDialog('columns')}>Columns…<//>
                     <${Button} kind="plain" shortcut="e" onClick=${() => openDialog('export')}>Export…<//>
                     ${maySend && html`<${Button} kind="plain" shortcut="i" onClick=${() => openDialog('import')}>Import…<//>`}
+                    ${may('writeRecords') && html`<${Button} write kind="plain" onClick=${() => openDialog('back')}>Send back…<//>`}
                 </div>
             </div>
             ${place && html`<${Pane} topic=${topic} place=${place} record=${record} isListed=${!!row}
@@ -120,6 +126,9 @@ export function Records({ view, place, maySend }) {
         </div>
         ${dialog.name === 'new' && html`<${SendDialog} like=${recordsIn(items).find(({ value }) => value)} ...${shared} />`}
         ${dialog.name === 'resend' && html`<${ResendDialog} place=${dialog.place} ...${shared} />`}
+        ${dialog.name === 'back' && html`
+            <${SendSearched} topic=${topic} search=${view.scope} onClose=${shared.onClose}
+                onDone=${(/** @type {RedrivePlan} */ sentBack) => setOutcome({ sentBack })} />`}
         ${dialog.name === 'go' && html`<${GoToDialog} ...${shared} />`}
         ${dialog.name === 'columns' && html`<${ColumnsDialog} rows=${recordsIn(items.slice(range[0], range[0] + 100))} ...${shared} />`}
         ${dialog.name === 'formats' && html`<${FormatsDialog} ...${shared} />`}
@@ -158,5 +167,6 @@ function SentLine({ topic, sent }) {
         <${Status} tone="good">
             ${only ? html`Sent as <a href=${addressOf(sent.topic, only)}>${placeOf(only)}</a>` : `Sent ${plural(sent.count, 'record')}`}${sent.topic !== topic && ` to ${sent.topic}`}
             ${sent.skipped > 0 && `; skipped ${plural(sent.skipped, 'line')}`}
-        <//>`;
+        <//>
+        ${only && sent.warnings?.map(warning => html` <${Status} tone="wait">${warning}<//>`)}`;
 }

@@ -1,5 +1,6 @@
 import { Button, Empty, formatCount, formatDuration, html, plural, setQuery } from '../ui/index.js';
 import { MOST_ROWS } from './feed.js';
+import { splitKeysOf } from './keys.js';
 import { NOWHERE } from './view.js';
 
 /** @typedef {import('./feed.js').Feed} Feed */
@@ -15,7 +16,7 @@ export function Progress({ feed, view }) {
     const { bottom, left, total } = feed;
     const found = feed.items.length - feed.gaps.length, read = Math.max(0, total - left);
     const isReading = feed.wantsMore(false) && !feed.error && (!bottom || bottom.left > 0);
-    const hits = view.scope.latest ? plural(found, 'key') : view.scope.q ? plural(found, 'match', 'matches') : plural(found, 'record');
+    const hits = view.scope.latest ? countKeys(found, splitKeysOf(view, feed.items)) : view.scope.q ? plural(found, 'match', 'matches') : plural(found, 'record');
     const words = !bottom ? (feed.isStopped ? 'Stopped before anything was read' : feed.error ? '' : view.isSearch ? 'Searching…' : 'Reading…')
         : !view.isSearch ? (left > 0 ? `${formatCount(found)} shown, up to ${formatCount(left)} more` : plural(found, 'row'))
         : left === 0 ? `${hits} in ${plural(total, 'offset')}; ${feed.missing.length > 0 ? 'some partitions were not read' : `all read in ${formatDuration(feed.spentMs)}`}`
@@ -31,6 +32,15 @@ export function Progress({ feed, view }) {
             <${Button} shortcut="s" onClick=${isReading ? () => feed.change({ isStopped: true }) : carryOn}>${isReading ? 'Stop' : 'Continue'}<//>`}
         ${feed.isFull && bottom && bottom.left > 0 && html`
             <${Button} shortcut="s" onClick=${() => setQuery({ after: bottom.after })}>Next ${formatCount(MOST_ROWS)}<//>`}`;
+}
+
+/**
+ * @param {number} rows
+ * @param {ReturnType<typeof splitKeysOf>} split
+ */
+function countKeys(rows, split) {
+    const keys = plural(rows - split.rows.size + split.count, 'key');
+    return split.count > 0 ? `${keys} (${formatCount(split.count)} in several partitions)` : keys;
 }
 
 /** @param {Feed} feed */

@@ -14,9 +14,10 @@ const KEY_LENGTH = 80;
  * The columns of the list. Dates and offsets from UTC appear in the rows once they differ from today's.
  * @param {import('./view.js').View} view
  * @param {Entry[]} sample The first and last rows, and those in view.
+ * @param {Map<Entry, Entry[]>} splitKeys
  * @returns {import('../ui/table.js').Column<Item>[]}
  */
-export function columnsOf(view, sample) {
+export function columnsOf(view, sample, splitKeys) {
     const now = Date.now(), today = formatDate(now), offsetNow = formatOffset(now);
     const times = sample.map(row => row.timestamp).filter(isTime);
     const hasDate = times.some(time => formatDate(time) !== today), hasOffset = times.some(time => formatOffset(time) !== offsetNow);
@@ -40,7 +41,10 @@ export function columnsOf(view, sample) {
             cell: ofRecord(row => row.marker || row.problem ? null : preview(row.key, 'no key', KEY_LENGTH)),
         },
         ...view.columns.map((title, index) => ({ title, mono: true, cell: ofRecord(row => fieldOf(row.fields?.[index])) })),
-        { title: 'Value', width: view.columns.length > 0 ? '2fr' : '1fr', mono: true, cell: ofRecord(valueOf) },
+        {
+            title: 'Value', width: view.columns.length > 0 ? '2fr' : '1fr', mono: true,
+            cell: ofRecord(row => [otherPartitionsOf(row, splitKeys.get(row)), valueOf(row)]),
+        },
         { title: 'Headers', width: '66px', number: true, optional: true, cell: ofRecord(row => row.headerCount > 0 && html`<span class="quiet">${formatCount(row.headerCount)}</span>`) },
         { title: 'Size', width: '64px', number: true, optional: true, cell: ofRecord(row => row.value && html`<span class="quiet">${formatBytes(row.value.size)}</span>`) },
     ];
@@ -48,6 +52,13 @@ export function columnsOf(view, sample) {
 
 /** @param {string | null | undefined} text */
 const fieldOf = text => text === '' ? note('empty') : text && line(text, 120);
+
+/**
+ * @param {Entry} row
+ * @param {Entry[] | undefined} rowsOfKey
+ */
+const otherPartitionsOf = (row, rowsOfKey) => rowsOfKey && html`
+    <${Status} tone="wait">key also in partition ${rowsOfKey.filter(each => each !== row).map(each => each.partition).join(', ')}<//>`;
 
 /** @param {Entry} row */
 function valueOf(row) {

@@ -3,6 +3,7 @@ import {
 } from '../ui/index.js';
 import { FORMATS, formatsOf } from './formats.js';
 import { useRecord } from './pane.js';
+import { PartitionerField } from './partitioner.js';
 import { isScalar, spaced } from './text.js';
 import { placeOf, recordsPath } from './view.js';
 
@@ -131,6 +132,7 @@ export function SendDialog({ topic, original, like, onClose, onDone }) {
     const [headers, setHeaders] = useState(firstHeaders);
     const [target, setTarget] = useState(topic);
     const [partition, setPartition] = useState('');
+    const [partitioner, setPartitioner] = useState('');
     const [time, setTime] = useState('');
     const areHeadersFixed = !!original && (original.headerCount > Math.min(firstHeaders.length, MOST_EDITED_HEADERS) || firstHeaders.some(header => header.value.size));
 
@@ -148,7 +150,8 @@ export function SendDialog({ topic, original, like, onClose, onDone }) {
     } catch (cause) {
         error = cause;
     }
-    const request = body ? { method: 'POST', path: original ? `${recordsPath(topic, original)}/resend` : recordsPath(topic), body } : null;
+    const query = { partitioner: !partition.trim() && partitioner };
+    const request = body ? { method: 'POST', path: original ? `${recordsPath(topic, original)}/resend` : recordsPath(topic), query, body } : null;
     const setHeader = (/** @type {number} */ index, /** @type {object} */ change) => setHeaders(headers.with(index, { ...headers[index], ...change }));
     return html`
         <${ActionDialog} title=${original ? `Send ${placeOf(original)} again` : 'New record'} verb="Send" request=${request} onClose=${onClose} onDone=${onDone}>
@@ -166,7 +169,8 @@ export function SendDialog({ topic, original, like, onClose, onDone }) {
                 <div class="records-small"><${Button} onClick=${() => setHeaders([...headers, { name: '', value: { form: 'text', text: '' } }])}>Add header<//></div>`}
             <div class="records-draft">
                 ${original && html`<${Field} label="Topic" value=${target} onChange=${setTarget} />`}
-                <${Field} label="Partition" placeholder=${original && !key.isChanged && target === topic ? original.partition : 'by key'} inputmode="numeric" value=${partition} onChange=${setPartition} />
+                <${Field} label="Partition" placeholder=${original && !key.isChanged && !partitioner && target === topic ? original.partition : 'by key'} inputmode="numeric" value=${partition} onChange=${setPartition} />
+                <${PartitionerField} value=${partitioner} onChange=${setPartitioner} disabled=${partition.trim() !== ''} />
                 <${Field} label="Time" placeholder="now" value=${time} onChange=${setTime} />
             </div>
             <${InlineError} error=${error} />

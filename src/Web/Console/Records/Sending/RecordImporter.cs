@@ -23,11 +23,20 @@ internal static class RecordImporter
         List<string> notes = [];
         var warnings = new WriteWarnings((line, text) => lines.Add($"Line {line}: {text}"), options.File.Spell) { Inform = notes.Add };
         var plan = new WritePlan(target, options, warnings, call.NowMs, () => read(WriteWarnings.Silent()));
-        var tombstones = new TombstonePlacement(call.Client, target.Topic, call.Host.Time, warnings, call.Aborted);
-        RecordLine? first = await Worker.Compute(() => Check(() => CheckAll(read(warnings), plan, tombstones, call.Aborted)));
+        var tombstones = new TombstonePlacement(call.Client, target.Topic, call.Host.Time, warnings, call.Aborted)
+        {
+            Partitioner = options.Partitioner,
+        };
+        var singleKey = new SingleKeyCheck(target.Topic, options.Partitioner, isCompacted: _ => Task.FromResult(true));
+        RecordLine? first = await Worker.Compute(() => Check(() => CheckAll(read(warnings), plan, tombstones, singleKey, call.Aborted)));
         if (plan.Count + plan.Skipped == 0)
         {
             throw ConsoleException.BadRequest("""The body has no record. One looks like {"key":"42","value":"hello"}.""");
+        }
+
+        if (target.Rules.IsCompacted && call.Caller.MayTopic(AclOperation.Read, target.Topic))
+        {
+            await singleKey.CompleteAsync(call.Client, call.Host.Time, warnings, call.Aborted);
         }
 
         var reply = new SendReply(target.Topic, plan.Count, plan.Skipped) { Warnings = lines.Count > 0 ? lines : null };
@@ -45,7 +54,7 @@ internal static class RecordImporter
         }
 
         string[] sentences = [Summarize(target, plan, tombstones.HasWarned ? null : first), .. plan.Describe(), .. notes, .. lines];
-        List<string>? command = SendCommand.Of(target.Topic, plan, first, call.Bootstrap);
+        List<string>? command = SendCommand.Of(target.Topic, plan, first, options, call.Bootstrap);
         await call.ReplyPlanAsync(string.Join(' ', sentences), command, reply, RecordJson.Default.SendReply);
     }
 
@@ -76,7 +85,11 @@ internal static class RecordImporter
 
     /// <summary>Returns the first record to send.</summary>
     private static RecordLine? CheckAll(
-        IEnumerable<RecordLine> records, WritePlan plan, TombstonePlacement tombstones, CancellationToken cancellation)
+        IEnumerable<RecordLine> records,
+        WritePlan plan,
+        TombstonePlacement tombstones,
+        SingleKeyCheck singleKey,
+        CancellationToken cancellation)
     {
         RecordLine? first = null;
         foreach (RecordLine record in records)
@@ -85,6 +98,7 @@ internal static class RecordImporter
             if (plan.Add(record))
             {
                 tombstones.Expect(record);
+                singleKey.Add(record);
                 first ??= record;
             }
         }

@@ -11,7 +11,7 @@ internal static class SendCommand
     private const int MaxCommandBytes = 4096;
 
     /// <summary>The words of <c>compat send</c>; null if it cannot send the same.</summary>
-    public static List<string>? Of(string topic, WritePlan plan, RecordLine? first, string bootstrap)
+    public static List<string>? Of(string topic, WritePlan plan, RecordLine? first, WriteOptions options, string bootstrap)
     {
         bool isOneShortRecord = plan is { Count: 1, LargestBytes: <= MaxCommandBytes };
         if (!isOneShortRecord || first is not { Timestamp: null } record || (record.Key.Bytes ?? record.Value.Bytes) is null)
@@ -22,6 +22,7 @@ internal static class SendCommand
         List<string?> words = ["compat", "send", topic, "--bootstrap-server", bootstrap];
         Add(record.Key.Bytes is not null, "--key", TextOf(record.Key.Bytes));
         Add(record.Partition is not null, "--partition", $"{record.Partition}");
+        Add(record.Partition is null && options.Partitioner is not null, "--partitioner", options.Partitioner?.Name);
         foreach (RecordHeader header in record.Headers ?? [])
         {
             Add(true, "--header", TextOf(header.Value) is { } value && !header.Key.Contains('=') ? $"{header.Key}={value}" : null);

@@ -4,8 +4,10 @@ using Compat.Wire.Messages;
 
 namespace Compat.Operations.Redrive;
 
-/// <summary>Finds the records that retention could delete before a worker reads them, if they kept their timestamp.</summary>
-internal sealed class SourceRetention(KafkaClient client, CancellationToken cancellation)
+/// <summary>What a topic does with an old record.</summary>
+/// <param name="IsCompacted">Null if the user may not read the topic's settings.</param>
+/// <param name="MaxAgeMs">Retention could delete an older record before a worker reads it.</param>
+internal sealed record DestinationSettings(bool? IsCompacted, long MaxAgeMs)
 {
     private const sbyte TopicResource = 2;
     private const long DayMs = 86_400_000;
@@ -16,20 +18,7 @@ internal sealed class SourceRetention(KafkaClient client, CancellationToken canc
     /// <summary>Kafka's default, for a user who may not read the topic's settings.</summary>
     private const long DefaultRetentionMs = 7 * DayMs;
 
-    private readonly Dictionary<string, long> _maxAges = [];
-
-    public async ValueTask<bool> ExpiresSoonAsync(string topic, long timestamp, long nowMs)
-    {
-        if (!_maxAges.TryGetValue(topic, out long maxAgeMs))
-        {
-            maxAgeMs = await ReadMaxAgeAsync(topic);
-            _maxAges[topic] = maxAgeMs;
-        }
-
-        return timestamp >= 0 && nowMs - timestamp > maxAgeMs;
-    }
-
-    private async Task<long> ReadMaxAgeAsync(string topic)
+    public static async Task<DestinationSettings> ReadAsync(KafkaClient client, string topic, CancellationToken cancellation)
     {
         var request = new DescribeConfigsRequest
         {
@@ -37,14 +26,14 @@ internal sealed class SourceRetention(KafkaClient client, CancellationToken canc
         };
         DescribeConfigsResponse response = await client.SendAsync(Destination.Any, client.Request(request), errorOf: null, cancellation);
         long retentionMs = long.TryParse(Find("retention.ms"), CultureInfo.InvariantCulture, out long ms) ? ms : DefaultRetentionMs;
-        bool deletes = Find("cleanup.policy")?.Contains("delete", StringComparison.Ordinal) ?? true;
-        if (retentionMs < 0 || !deletes || Find("message.timestamp.type") == "LogAppendTime")
-        {
-            return long.MaxValue;
-        }
-
-        return retentionMs - Math.Min(MinLifeMs, retentionMs / 2);
+        string? policy = Find("cleanup.policy");
+        bool deletes = policy?.Contains("delete", StringComparison.Ordinal) ?? true;
+        bool expires = retentionMs >= 0 && deletes && Find("message.timestamp.type") != "LogAppendTime";
+        long maxAgeMs = expires ? retentionMs - Math.Min(MinLifeMs, retentionMs / 2) : long.MaxValue;
+        return new DestinationSettings(policy?.Contains("compact", StringComparison.Ordinal), maxAgeMs);
 
         string? Find(string name) => response.Results.SelectMany(each => each.Configs).FirstOrDefault(each => each.Name == name)?.Value;
     }
+
+    public bool ExpiresSoon(long timestamp, long nowMs) => timestamp >= 0 && nowMs - timestamp > MaxAgeMs;
 }

@@ -1,0 +1,85 @@
+using System.IO.Hashing;
+using System.Runtime.InteropServices;
+using Compat.Wire;
+
+namespace Compat.Operations.Redrive;
+
+/// <summary>The records that a run has chosen, so that several dead letters of one record send it once.</summary>
+internal sealed class ChosenRecords(RedriveOptions options)
+{
+    /// <summary>A new leader may rewrite the last one or two dead letters of a share group.</summary>
+    private const int MaxOfShareGroups = 10_000;
+
+    /// <summary>Another group may fail on a record much later. These take about 70 MB.</summary>
+    private const int MaxOfFrameworks = 1_000_000;
+
+    private readonly Dictionary<UInt128, FirstLetter> _known = [];
+    private readonly Queue<UInt128> _toForget = [];
+    private readonly HashSet<TopicPartition> _sources = [];
+    private bool _hasForgotten;
+
+    public string? Warning => _hasForgotten && !options.IsForShareGroups
+        ? $"A record is sent twice if two of its dead letters are more than {MaxOfFrameworks} records apart."
+        : null;
+
+    /// <summary>Only a share group's dead letter needs its restored record. Any other identifies the record by itself.</summary>
+    public bool MayContain(DeadLetter letter) =>
+        options.IsForShareGroups ? _sources.Contains(letter.Source) : Contains(letter, restored: null);
+
+    public bool Contains(DeadLetter letter, StoredRecord? restored)
+    {
+        if (IdentityOf(letter, restored) is not { } identity || !_known.TryGetValue(identity, out FirstLetter first))
+        {
+            return false;
+        }
+
+        // Two groups may serialize one record differently. Different copies from one group are different records with forwarded headers.
+        FirstLetter current = Summarize(letter);
+        return !options.SendsCopies || first.Group != current.Group || first.Content == current.Content;
+    }
+
+    public void Add(DeadLetter letter, StoredRecord restored)
+    {
+        if (IdentityOf(letter, restored) is not { } identity || !_known.TryAdd(identity, Summarize(letter)))
+        {
+            return;
+        }
+
+        if (options.IsForShareGroups)
+        {
+            _sources.Add(letter.Source);
+        }
+
+        _toForget.Enqueue(identity);
+        if (_toForget.Count > (options.IsForShareGroups ? MaxOfShareGroups : MaxOfFrameworks))
+        {
+            _known.Remove(_toForget.Dequeue());
+            _hasForgotten = true;
+        }
+    }
+
+    private static int HashKeyAndValue(DeadLetter letter) => (letter.Record with { Headers = [] }).HashContent();
+
+    private FirstLetter Summarize(DeadLetter letter) =>
+        options.SendsCopies ? new FirstLetter(letter.Group.GetHashCode(StringComparison.Ordinal), HashKeyAndValue(letter)) : default;
+
+    /// <summary>The location alone is not enough, because a recreated topic reuses offsets.</summary>
+    private UInt128? IdentityOf(DeadLetter letter, StoredRecord? restored)
+    {
+        string? record = options switch
+        {
+            { IsForShareGroups: true } when restored is not null => $"{restored.Timestamp} {restored.HashContent()} {letter.Group}",
+            _ when options.Headers is null || !letter.HasSource => null,
+            _ when letter.SourceTimestamp is { } timestamp => $"{timestamp}",
+            _ => $"{letter.Record.Timestamp} {HashKeyAndValue(letter)}",
+        };
+        if (record is null)
+        {
+            return null;
+        }
+
+        return XxHash128.HashToUInt128(MemoryMarshal.AsBytes($"{letter.Source} {letter.SourceOffset} {record}".AsSpan()));
+    }
+
+    private readonly record struct FirstLetter(int Group, int Content);
+}

@@ -1,0 +1,115 @@
+using System.Buffers.Binary;
+using System.Globalization;
+using System.Text;
+using Compat.Wire;
+using Compat.Wire.Records;
+
+namespace Compat.Operations.Redrive;
+
+/// <summary>The headers in which a framework describes the source of a dead letter and its failure.</summary>
+public sealed class LetterFormat
+{
+    private const string SpringGroup = "kafka_dlt-original-consumer-group";
+
+    private readonly Layout[] _layouts;
+    private readonly string[] _ownHeaders;
+
+    private LetterFormat(string name, Layout[] layouts, string[] ownHeaders)
+    {
+        Name = name;
+        _layouts = layouts;
+        _ownHeaders = ownHeaders;
+    }
+
+    /// <summary>DeadLetterPublishingRecoverer, @RetryableTopic and Spring Cloud Stream.</summary>
+    public static LetterFormat Spring { get; } = new(
+        "spring",
+        [
+            new("kafka_dlt-original-", ["kafka_dlt-exception-message", "kafka_dlt-key-exception-message"]),
+            new("kafka_original-", ["kafka_exception-message", "kafka_key-exception-message"]),
+            new("x-original-", ["x-exception-message"]),
+        ],
+        [
+            "kafka_dlt-*", "kafka_original-*", "kafka_exception-*", "kafka_key-exception-*", "retry_topic-*", "x-exception-*",
+
+            // Applications use this prefix too, as in x-original-url.
+            "x-original-topic", "x-original-partition", "x-original-offset", "x-original-timestamp", "x-original-timestamp-type",
+        ]);
+
+    /// <summary>All formats.</summary>
+    public static IReadOnlyList<LetterFormat> All { get; } =
+    [
+        Spring,
+        new("connect", [new("__connect.errors.", ["__connect.errors.exception.message"])], ["__connect.errors.*"]),
+        new("streams", [new("__streams.errors.", ["__streams.errors.message"])], ["__streams.errors.*"]),
+    ];
+
+    /// <summary>The names, for help and errors.</summary>
+    public static string Choices => $"one of {string.Join(", ", All.Select(format => format.Name))}";
+
+    /// <summary>Its name in <c>--headers</c>.</summary>
+    public string Name { get; }
+
+    /// <summary>The format of a name; null if there is none.</summary>
+    public static LetterFormat? Find(string name) => All.FirstOrDefault(format => format.Name == name);
+
+    /// <summary>The format of a record's last source header; null if it has none.</summary>
+    public static LetterFormat? Of(StoredRecord record) => record.Headers
+        .Select(header => All.FirstOrDefault(format => format.LayoutOf(header) is not null))
+        .LastOrDefault(format => format is not null);
+
+    /// <summary>Reads any record as a dead letter. A record that failed again has several sets of headers, and the last counts.</summary>
+    internal DeadLetter Read(int partition, StoredRecord record)
+    {
+        DeadLetter letter = DeadLetter.WithoutSource(partition, record) with { Record = record.WithoutHeaders(_ownHeaders) };
+        if (record.Headers.Select(LayoutOf).LastOrDefault(each => each is not null) is not { } layout)
+        {
+            return letter;
+        }
+
+        letter = letter with
+        {
+            Group = this == Spring ? TextOf(record, SpringGroup) : "",
+            Reason = string.Join("; ", layout.Reasons.Select(name => TextOf(record, name)).Where(text => text.Length > 0)),
+            SourceTimestamp = this == Spring ? NumberOf(record, $"{layout.Prefix}timestamp", sizeof(long)) : null,
+        };
+        string topic = TextOf(record, layout.Topic);
+        long? index = NumberOf(record, $"{layout.Prefix}partition", sizeof(int));
+        long? offset = NumberOf(record, $"{layout.Prefix}offset", sizeof(long));
+        if (topic.Length == 0 || index is null or < 0 or > int.MaxValue || offset is null or < 0)
+        {
+            return letter;
+        }
+
+        return letter with { Source = new TopicPartition(topic, (int)index.Value), SourceOffset = offset.Value };
+    }
+
+    private static ReadOnlySpan<byte> BytesOf(StoredRecord record, string name) =>
+        record.Headers.Where(header => header.Key == name).Select(header => header.Value).LastOrDefault().GetValueOrDefault().Span;
+
+    private static string TextOf(StoredRecord record, string name) => Encoding.UTF8.GetString(BytesOf(record, name));
+
+    private Layout? LayoutOf(RecordHeader header) => Array.Find(_layouts, layout => layout.Topic == header.Key);
+
+    private long? NumberOf(StoredRecord record, string name, int binarySize)
+    {
+        ReadOnlySpan<byte> bytes = BytesOf(record, name);
+        if (this != Spring)
+        {
+            return long.TryParse(bytes, NumberStyles.None, CultureInfo.InvariantCulture, out long number) ? number : null;
+        }
+
+        if (bytes.Length != binarySize)
+        {
+            return null;
+        }
+
+        return binarySize == sizeof(int) ? BinaryPrimitives.ReadInt32BigEndian(bytes) : BinaryPrimitives.ReadInt64BigEndian(bytes);
+    }
+
+    /// <summary>The prefix of the source's topic, partition and offset, and the headers with the reason.</summary>
+    private sealed record Layout(string Prefix, string[] Reasons)
+    {
+        public string Topic { get; } = $"{Prefix}topic";
+    }
+}

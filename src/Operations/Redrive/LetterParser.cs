@@ -1,0 +1,75 @@
+using Compat.Operations.Sending;
+
+namespace Compat.Operations.Redrive;
+
+/// <summary>Reads records as the dead letters that a run's options ask for, and counts those that the options do not fit.</summary>
+internal sealed class LetterParser(RedriveOptions options)
+{
+    private readonly SortedSet<string> _otherFormats = new(StringComparer.Ordinal);
+    private long _withoutSource;
+    private long _withoutCopy;
+
+    /// <summary>The dead letter; null if the record is none, was sent already, or does not match the filters.</summary>
+    public DeadLetter? Choose(int partition, StoredRecord record, RedriveProgress progress)
+    {
+        DeadLetter letter = options.Headers?.Read(partition, record)
+            ?? DeadLetter.TryRead(partition, record)
+            ?? DeadLetter.WithoutSource(partition, record);
+        if (progress.Contains(letter))
+        {
+            return null;
+        }
+
+        if (!letter.HasSource)
+        {
+            NoteMissingSource(letter, record);
+        }
+
+        if (!letter.IsChosenBy(options) || (options.IsForShareGroups && !letter.HasSource))
+        {
+            return null;
+        }
+
+        if (options is not { Headers: null, To: not null })
+        {
+            return letter;
+        }
+
+        _withoutCopy += letter is { HasSource: true, HasRecord: false } ? 1 : 0;
+        return letter with { Record = record };
+    }
+
+    public IEnumerable<string> Warnings()
+    {
+        string records = $"{WritePlan.Counted(_withoutSource, "record")} of {options.Topic}";
+        if (_withoutSource > 0 && options.IsForShareGroups)
+        {
+            yield return $"Skipped {records} without the headers of a share group. "
+                + $"To send them, use --to TOPIC, or --headers with {LetterFormat.Choices}.";
+        }
+        else if (_withoutSource > 0 && (options.FiltersBySource || options.Group is not null || options.Reason is not null))
+        {
+            yield return $"Skipped {records} without a known source, group or reason to filter by. --where searches any record.";
+        }
+
+        foreach (string format in _otherFormats)
+        {
+            yield return $"Some records have dead-letter headers that only --headers {format} reads and removes.";
+        }
+
+        if (_withoutCopy > 0)
+        {
+            yield return $"A share group stored no key or value in {WritePlan.Counted(_withoutCopy, "dead letter")}. "
+                + "Only a run without --to fetches the originals.";
+        }
+    }
+
+    private void NoteMissingSource(DeadLetter letter, StoredRecord record)
+    {
+        _withoutSource += letter.Reason.Length == 0 ? 1 : 0;
+        if (LetterFormat.Of(record) is { } format && format != options.Headers)
+        {
+            _otherFormats.Add(format.Name);
+        }
+    }
+}

@@ -1,0 +1,242 @@
+using Compat.Client.Admin;
+using Compat.Client.Cluster;
+using Compat.Client.Producing;
+using Compat.Wire;
+using Compat.Wire.Records;
+
+namespace Compat.Operations.Redrive;
+
+/// <summary>The record to send for a dead letter and its partition, or why the letter stays.</summary>
+internal sealed record Route(StoredRecord? Record, TopicPartition Destination, string? Problem)
+{
+    public static Route Stays(string problem) => new(Record: null, Destination: default, problem);
+}
+
+/// <summary>Decides what is sent for each dead letter of a run, and where.</summary>
+internal sealed class LetterRouter(KafkaClient client, RedriveOptions options, CancellationToken cancellation)
+{
+    /// <summary>Headers can name any number of topics. The cache is cleared at this size.</summary>
+    private const int MaxTopics = 10_000;
+
+    private const int MaxShownName = 300;
+    private const string CopiesAdvice = "--copies sends the dead letter instead, which may lack data";
+
+    private readonly RecordSource _reader = new(client, cancellation);
+    private readonly Dictionary<string, FoundTopic> _topics = [];
+    private readonly Dictionary<string, DestinationSettings> _settings = [];
+
+    /// <summary>Spring serializes a record again for its dead letter, which can lose fields and change bytes.</summary>
+    private bool NeedsOriginal => options.Headers == LetterFormat.Spring && !options.SendsCopies;
+
+    public async Task<Route> RouteAsync(DeadLetter letter)
+    {
+        if (!letter.HasSource && (options.To is null || NeedsOriginal))
+        {
+            string needed = NeedsOriginal ? "--copies --to TOPIC" : "--to TOPIC";
+            return Route.Stays($"the headers give no usable source; {needed} sends such dead letters");
+        }
+
+        string topic = options.To ?? letter.Source.Topic;
+        if (await FindRefusalAsync(topic, letter) is { } refusal)
+        {
+            return Route.Stays(refusal);
+        }
+
+        (StoredRecord? record, string? problem) = await RestoreAsync(letter);
+        if (record is null)
+        {
+            return Route.Stays(problem!);
+        }
+
+        int partitions = (await FindAsync(topic)).Partitions;
+        var destination = new TopicPartition(topic, PartitionOf(letter, record, partitions));
+        return new Route(record.WithoutHeaders(options.DroppedHeaders), destination, Problem: null);
+    }
+
+    /// <summary>The settings of an existing topic.</summary>
+    public async ValueTask<DestinationSettings> SettingsOfAsync(string topic)
+    {
+        if (!_settings.TryGetValue(topic, out DestinationSettings? settings))
+        {
+            settings = await DestinationSettings.ReadAsync(client, topic, cancellation);
+            _settings[topic] = settings;
+        }
+
+        return settings;
+    }
+
+    private int PartitionOf(DeadLetter letter, StoredRecord record, int partitions)
+    {
+        if (options.To is null)
+        {
+            return letter.Source.Partition;
+        }
+
+        // Without a key, the letter's place decides, so that a run does what its preview showed.
+        return (options.Partitioner ?? KeyPartitioner.Java).PartitionOf(ProducerRecord.BytesOf(record.Key), partitions)
+            ?? (int)((letter.Partition + letter.Offset) % partitions);
+    }
+
+    private async Task<string?> FindRefusalAsync(string topic, DeadLetter letter)
+    {
+        if (options.MayWrite?.Invoke(topic) == false)
+        {
+            return $"you may not write to topic {Shorten(topic)}";
+        }
+
+        FoundTopic found = await FindAsync(topic);
+        if (found.Problem is not null)
+        {
+            return found.Problem;
+        }
+
+        if (options.To is null && letter.Source.Partition >= found.Partitions)
+        {
+            return $"there is no partition {letter.Source}";
+        }
+
+        if (options.IsForShareGroups || options.AllowsCompacted)
+        {
+            return null;
+        }
+
+        return (await SettingsOfAsync(topic)).IsCompacted switch
+        {
+            true => $"topic {topic} is compacted, so an old value could replace a newer one; --allow-compacted sends them",
+            null => $"topic {topic} may be compacted, and finding out needs the right DescribeConfigs; --allow-compacted sends them",
+            false => null,
+        };
+    }
+
+    private async Task<(StoredRecord? Record, string? Problem)> RestoreAsync(DeadLetter letter)
+    {
+        if (NeedsOriginal)
+        {
+            return await FetchSpringOriginalAsync(letter);
+        }
+
+        if (!options.IsForShareGroups)
+        {
+            return (letter.SourceTimestamp is >= 0 and { } timestamp ? letter.Record with { Timestamp = timestamp } : letter.Record, null);
+        }
+
+        // Kafka's copy setting keeps neither headers nor timestamp, so only a dead letter with headers is certainly complete.
+        if (letter.Record.Headers.Count == 0 && await FindOriginalAsync(letter) is { } original)
+        {
+            return (original, null);
+        }
+
+        if (letter.HasRecord)
+        {
+            return (letter.Record, null);
+        }
+
+        return (null, "the dead letter has no copy of the record, and its topic no longer has it");
+    }
+
+    private async Task<(StoredRecord? Record, string? Problem)> FetchSpringOriginalAsync(DeadLetter letter)
+    {
+        string topic = letter.Source.Topic;
+        FoundTopic source = await FindAsync(topic);
+        if (letter.Source.Partition >= source.Partitions)
+        {
+            return (null, $"the original cannot be read: {source.Problem ?? $"there is no partition {letter.Source}"}; {CopiesAdvice}");
+        }
+
+        StoredRecord? found;
+        try
+        {
+            found = await _reader.FindAsync(letter.Source, letter.SourceOffset, isOptional: false);
+        }
+        catch (Exception e) when (e is WireFormatException
+            or KafkaException { Error: ErrorCode.TopicAuthorizationFailed or ErrorCode.CorruptMessage })
+        {
+            return (null, $"the original cannot be read: {e.Message.TrimEnd('.')}; {CopiesAdvice}");
+        }
+
+        if (found?.Offset != letter.SourceOffset)
+        {
+            return (null, $"topic {topic} no longer has the original; {CopiesAdvice}");
+        }
+
+        if (found.Timestamp != letter.SourceTimestamp)
+        {
+            return (null, $"the record at that offset of {topic} does not have the original's timestamp; {CopiesAdvice}");
+        }
+
+        return (found, null);
+    }
+
+    /// <summary>The record of a dead letter in its topic; null if it is gone, or if the topic was recreated and has another record at that offset.</summary>
+    private async Task<StoredRecord?> FindOriginalAsync(DeadLetter letter)
+    {
+        StoredRecord? found = await _reader.FindAsync(letter.Source, letter.SourceOffset, isOptional: letter.HasRecord);
+        if (found?.Offset != letter.SourceOffset || (letter.HasRecord && !found.HasKeyAndValueOf(letter.Record)))
+        {
+            return null;
+        }
+
+        long deadLetteredMs = letter.Record.Timestamp;
+        if (found.Timestamp <= deadLetteredMs)
+        {
+            return found;
+        }
+
+        if (found.Timestamp > deadLetteredMs + DeadLetterTimes.ClockSkewMs)
+        {
+            return null;
+        }
+
+        // Either its producer's clock is ahead or the topic is newer than the dead letter. An older record rules out the second.
+        long start = await client.ListOffsetAsync(letter.Source, OffsetRequests.Earliest);
+        StoredRecord? first = await _reader.FindAsync(letter.Source, start, isOptional: false);
+        return first?.Timestamp <= deadLetteredMs ? found : null;
+    }
+
+    private async ValueTask<FoundTopic> FindAsync(string topic)
+    {
+        if (TopicName.ReasonInvalid(topic) is not null)
+        {
+            return new FoundTopic(0, $"the topic name \"{Shorten(topic)}\" is invalid");
+        }
+
+        // Anyone who can write a dead letter chooses its headers.
+        if (!options.IsForShareGroups && topic.StartsWith("__", StringComparison.Ordinal))
+        {
+            return new FoundTopic(0, $"topic {topic} counts as internal, because its name begins with __");
+        }
+
+        if (_topics.Count == MaxTopics)
+        {
+            _topics.Clear();
+        }
+
+        if (!_topics.TryGetValue(topic, out FoundTopic? found))
+        {
+            found = await DescribeAsync(topic);
+            _topics[topic] = found;
+        }
+
+        return found;
+    }
+
+    private async Task<FoundTopic> DescribeAsync(string topic)
+    {
+        try
+        {
+            // A long-lived client may remember a former topic of this name.
+            client.Metadata.Invalidate(topic);
+            return await client.FindTopicAsync(topic, cancellation) is { } found
+                ? new FoundTopic(found.Partitions.Count, Problem: null)
+                : new FoundTopic(0, $"there is no topic {topic}");
+        }
+        catch (KafkaException e) when (e.Error == ErrorCode.TopicAuthorizationFailed)
+        {
+            return new FoundTopic(0, $"you are not authorized to access topic {topic}");
+        }
+    }
+
+    private static string Shorten(string name) => name.Length <= MaxShownName ? name : $"{name[..MaxShownName]}...";
+
+    private sealed record FoundTopic(int Partitions, string? Problem);
+}

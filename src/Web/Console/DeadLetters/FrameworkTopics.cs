@@ -1,0 +1,62 @@
+using Compat.Client.Admin;
+using Compat.Operations.Redrive;
+using Compat.Replication.Metadata;
+using Compat.Web.Console.Api;
+using Compat.Web.Console.Problems;
+using Compat.Wire;
+
+namespace Compat.Web.Console.DeadLetters;
+
+/// <summary>Finds the topics whose first record has a framework's dead-letter headers. It reads every topic, so no page polls it.</summary>
+internal static class FrameworkTopics
+{
+    private const int MaxTopics = 1000;
+
+    public static async Task ReplyAsync(ConsoleCall call)
+    {
+        call.CountSearch();
+        string? only = call.Query("topic");
+        List<TopicImage> topics = [.. call.Image.Topics.ByName.Values.Where(IsWanted).OrderBy(topic => topic.Name, StringComparer.Ordinal)];
+        List<FrameworkTopic> found = [];
+        int examined = 0;
+        using var deadline = new PollDeadline(call);
+        foreach (TopicImage topic in topics.Take(MaxTopics).TakeWhile(_ => !deadline.Token.IsCancellationRequested))
+        {
+            try
+            {
+                if (await ReadFirstAsync(call, topic, deadline.Token) is { } record && LetterFormat.Of(record) is { } format)
+                {
+                    found.Add(new FrameworkTopic(topic.Name, format.Name));
+                }
+
+                examined++;
+            }
+            catch (Exception e) when (e is WireFormatException || deadline.Explain(e) is not null)
+            {
+                // The reply counts the topic as not examined.
+            }
+        }
+
+        List<string> missing = examined == topics.Count
+            ? []
+            : [$"Only {examined} of {topics.Count} topics were examined for the dead letters of frameworks."];
+        await call.ReplyAsync(new DeadLetterList([], missing) { Frameworks = found }, DeadLetterJson.Default.DeadLetterList);
+
+        bool IsWanted(TopicImage topic) =>
+            (only is null || only == topic.Name) && !TopicName.IsInternal(topic.Name) && call.Caller.MayTopic(AclOperation.Read, topic.Name);
+    }
+
+    private static async Task<StoredRecord?> ReadFirstAsync(ConsoleCall call, TopicImage topic, CancellationToken cancellation)
+    {
+        List<TopicPartition> partitions = [.. topic.Partitions.Select((_, index) => new TopicPartition(topic.Name, index))];
+        call.Client.Metadata.Invalidate(topic.Name);
+        var starts = await call.Client.RequireOffsetsAsync(partitions, OffsetRequests.Earliest, cancellation: cancellation);
+        var ends = await call.Client.RequireOffsetsAsync(partitions, OffsetRequests.Latest, cancellation: cancellation);
+        if (partitions.FindAll(partition => starts[partition] < ends[partition]) is not [var first, ..])
+        {
+            return null;
+        }
+
+        return await new RecordSource(call.Client, cancellation).FindAsync(first, starts[first], isOptional: true);
+    }
+}
