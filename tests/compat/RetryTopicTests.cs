@@ -41,7 +41,7 @@ public class RetryTopicTests
             {
                 record.Message.Timestamp = Timestamp.Default;
                 record.Message.Headers.Add("failed", null);
-                bool isLast = record.Message.Headers.Count(header => header.Key == "failed") == 5;
+                bool isLast = record.Message.Headers.Count(header => header.Key == "failed") >= 5;
                 await producer.ProduceAsync(isLast ? "outbox.dead" : "outbox.retry", record.Message);
             }
 

@@ -31,3 +31,50 @@ test('rejected records go back as they were, once', async t => {
     assert.match(await run(BINARY, ['redrive', 'dlq.mail', '--bootstrap-server', broker.bootstrap]), /^sent back 0 /);
     assert.deepEqual(await read(), [...originals, ...originals].sort());
 });
+
+test("a framework's dead letters are found, and those of a search go back", async t => {
+    const broker = await startBroker(t, { settings: { 'num.partitions': 3 } });
+    await broker.tool('topics', '--create', '--topic', 'prices', '--config', 'cleanup.policy=compact');
+    await broker.api('POST', 'topics/failed/records', ['tea', 'rice'].map((key, offset) => ({
+        key, value: 'price',
+        headers: Object.entries({ topic: 'prices', partition: 1, offset, 'exception.message': 'timed out' })
+            .map(([name, value]) => [`__connect.errors.${name}`, `${value}`]),
+    })));
+    const read = () => broker.tool('read', 'prices', '--format', '%p %k %h;');
+
+    const page = await openPage(t, broker, '#/topics/failed?q=key:rice');
+    await page.getByRole('button', { name: 'Send back…' }).click();
+    const dialog = page.getByRole('dialog');
+    await dialog.getByText('1 stays: topic prices is compacted').waitFor();
+    await dialog.getByLabel('Allow compacted topics').check();
+    await dialog.getByRole('row', { name: /prices 1 1 timed out/ }).waitFor();
+    assert.equal(await read(), '');
+    await dialog.getByRole('button', { name: 'Send back', exact: true }).click();
+    await page.getByText('Sent 1 record back.').waitFor();
+    assert.match(await read(), /^1 rice ;(?!\d)/);
+
+    await page.goto(`${broker.url}#/dead-letters`);
+    await page.getByRole('region', { name: 'failed' }).getByRole('button', { name: 'Send back…' }).click();
+    await dialog.getByLabel('To topic').fill('nowhere');
+    await dialog.getByText('1 stays: there is no topic nowhere.').waitFor();
+});
+
+test('a key in two partitions is warned of and marked', async t => {
+    const broker = await startBroker(t, { settings: { 'num.partitions': 3, 'log.cleanup.policy': 'compact' } });
+    await broker.kcat(['-P', '-t', 'prices', '-k', 'k0'], 'old\n');
+    const page = await openPage(t, broker, '#/topics/prices?latest=true');
+    await page.getByRole('button', { name: 'New record' }).click();
+    const dialog = page.getByRole('dialog');
+    await dialog.getByLabel('Key', { exact: true }).fill('k0');
+    const warning = dialog.getByText('The key has a value in partition 0, but this record goes to partition 2.');
+    await warning.waitFor();
+    await dialog.getByLabel('Partitioner').selectOption('librdkafka');
+    await dialog.getByText('--partitioner consistent_random').waitFor();
+    assert.equal(await warning.count(), 0);
+    await dialog.getByLabel('Partitioner').selectOption('Default');
+    await warning.waitFor();
+    await dialog.getByRole('button', { name: 'Send', exact: true }).click();
+
+    await page.getByRole('row', { name: /key also in partition 2.*old/ }).waitFor();
+    await page.getByText('1 key (1 in several partitions)').waitFor();
+});

@@ -106,6 +106,7 @@ export const views = [
     { name: 'topic-settings', address: '#/topics/orders?tab=settings' },
     { name: 'records', address: '#/topics/orders' },
     { name: 'new-record', address: '#/topics/orders', act: press(/^New record/) },
+    { name: 'send-back', address: '#/topics/orders', act: press(/^Send back/) },
     { name: 'record', address: '#/topics/orders/0/900' },
     { name: 'open-transaction', address: '#/topics/payments', act: openFirstRow },
     { name: 'long-name', address: `#/topics/${LONG_NAME}/0/0` },

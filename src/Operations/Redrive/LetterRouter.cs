@@ -195,9 +195,10 @@ internal sealed class LetterRouter(KafkaClient client, RedriveOptions options, C
 
     private async ValueTask<FoundTopic> FindAsync(string topic)
     {
-        if (TopicName.ReasonInvalid(topic) is not null)
+        // The broker judges a name, but it must fit into a request.
+        if (topic.Length is 0 or > MaxShownName)
         {
-            return new FoundTopic(0, $"the topic name \"{Shorten(topic)}\" is invalid");
+            return Invalid(topic);
         }
 
         // Anyone who can write a dead letter chooses its headers.
@@ -234,7 +235,13 @@ internal sealed class LetterRouter(KafkaClient client, RedriveOptions options, C
         {
             return new FoundTopic(0, $"you are not authorized to access topic {topic}");
         }
+        catch (KafkaException e) when (e.Error == ErrorCode.InvalidTopicException)
+        {
+            return Invalid(topic);
+        }
     }
+
+    private static FoundTopic Invalid(string topic) => new(0, $"the topic name \"{Shorten(topic)}\" is invalid");
 
     private static string Shorten(string name) => name.Length <= MaxShownName ? name : $"{name[..MaxShownName]}...";
 

@@ -1,0 +1,174 @@
+using System.Buffers.Binary;
+using System.Net;
+using System.Text.Json;
+using Compat.Operations.Redrive;
+using Compat.Testing;
+using Compat.Tools.Tests;
+using Compat.Web.Tests.Console;
+
+namespace Compat.Operations.Tests.EntryPoints;
+
+/// <summary>A redrive with <c>--headers</c> or <c>--to</c>. The source topic has one record, in partition 1.</summary>
+public sealed class FrameworkRedriveTests(SharedKafka shared) : IAsyncLifetime
+{
+    private const long Written = 1_700_000_000_000;
+
+    private readonly ConsoleHttp _http = new(shared.Kafka.ConsoleUrl);
+    private string _source = "";
+    private string _letters = "";
+
+    public async ValueTask InitializeAsync()
+    {
+        _source = await shared.CreateTopicAsync(partitions: 3);
+        _letters = await shared.CreateTopicAsync();
+        await _http.JsonAsync("POST", $"topics/{_source}/records", new { key = "k", value = "original", partition = 1, timestamp = Written });
+    }
+
+    public ValueTask DisposeAsync()
+    {
+        _http.Dispose();
+        return ValueTask.CompletedTask;
+    }
+
+    [Theory]
+    [InlineData("kafka_dlt-original-", "kafka_dlt-key-exception-message")]
+    [InlineData("kafka_original-", "kafka_exception-message")]
+    [InlineData("x-original-", "x-exception-message")]
+    public async Task Spring_gets_the_original_that_the_last_headers_name(string prefix, string reason)
+    {
+        await WriteAsync("copy", [["x-original-topic", "earlier"], .. Spring(prefix), [reason, "Timed out"]]);
+
+        (await RedriveAsync("--headers spring --reason timed")).Succeeded();
+
+        await AssertSentAsync($"1 {Written} original ");
+    }
+
+    [Theory]
+    [InlineData(0, Written - 1)]
+    [InlineData(7, Written)]
+    public async Task Without_its_original_a_Spring_letter_stays_until_copies_are_allowed(long offset, long timestamp)
+    {
+        await WriteAsync("copy", [["x-original-url", "u"], ["retry_topic-attempts", "3"], .. Spring("x-original-", offset, timestamp)]);
+
+        AssertLeft(await RedriveAsync("--headers spring"), "--copies");
+        (await RedriveAsync("--headers spring --copies")).Succeeded();
+
+        await AssertSentAsync($"1 {timestamp} copy x-original-url=u");
+    }
+
+    [Theory]
+    [InlineData("audit", "--headers spring --limit 1", 1)]
+    [InlineData("audit", "--headers spring --copies", 1)]
+    [InlineData("billing", "--headers spring --copies", 2)]
+    public async Task Letters_of_one_record_send_it_once_but_different_copies_of_one_group_all_count(string group, string options, int sent)
+    {
+        await WriteAsync("a", [.. Spring("kafka_original-"), ["kafka_dlt-original-consumer-group", "billing"]]);
+        await WriteAsync("b", [.. Spring("kafka_original-"), ["kafka_dlt-original-consumer-group", group]]);
+
+        Assert.StartsWith($"sent back {sent} ", (await RedriveAsync(options)).Succeeded());
+
+        // The progress holds for other options too.
+        Assert.StartsWith("0 dead letters", (await RedriveAsync($"--to {_source} --dry-run")).Succeeded());
+    }
+
+    [Theory]
+    [InlineData("connect")]
+    [InlineData("streams")]
+    public async Task Unusable_letters_are_explained_and_the_others_are_sent(string format)
+    {
+        string compacted = Names.Unique("prices");
+        await shared.Kafka.CreateTopicAsync(compacted, 2, settings: new Dictionary<string, string> { ["cleanup.policy"] = "compact" });
+        foreach (string? topic in new[] { null, "a b", new string('x', 40_000), "__private", "missing", compacted, _source })
+        {
+            string prefix = $"__{format}.errors.";
+            await WriteAsync("copy", [["trace", "1"], [$"{prefix}topic", topic], [$"{prefix}partition", "1"], [$"{prefix}offset", "0"]]);
+        }
+
+        AssertLeft(await RedriveAsync($"--headers {format}"), "--to", "a b", "xxx", "internal", "no topic missing", "--allow-compacted");
+
+        await AssertSentAsync($"1 {Written + 1} copy trace=1");
+        Assert.Contains($"1 record would go to {compacted}", (await RedriveAsync($"--headers {format} --allow-compacted --dry-run")).Out);
+    }
+
+    [Fact]
+    public async Task The_command_of_the_consoles_preview_sends_what_the_preview_says()
+    {
+        foreach (string value in new[] { "seven", "eight", "seven" })
+        {
+            await WriteAsync(value, [["trace", "1"], ["failed", null], ["retry-count", "5"]]);
+        }
+
+        string[] dropHeader = ["failed", "retry-*"];
+        var body = new { to = _source, partitioner = "consistent_random", where = "seven", dropHeader };
+        JsonElement plan = await _http.JsonAsync("POST", $"dead-letters/{_letters}/redrive?dryRun=true", body);
+        string command = plan.GetProperty("command").GetString()!.Replace("'", "").Replace(" --registry", "");
+
+        (await ToolCall.RunAsync("redrive", command.Split(' ')[2..])).Succeeded();
+
+        Assert.StartsWith($"Send 2 records from {_letters} back to {_source} 0.", plan.GetProperty("plan").GetString());
+        await AssertSentAsync($"0 {Written + 1} seven trace=1", $"0 {Written + 1} seven trace=1");
+    }
+
+    [Fact]
+    public async Task A_run_that_sends_nothing_says_why_and_creates_no_topic()
+    {
+        await using TestKafka kafka = await TestKafka.StartAsync();
+        using var call = new ToolCall
+        {
+            Files = { ["other.properties"] = $"bootstrap.servers={shared.Address}" },
+            Variables = { ["COMPAT_BOOTSTRAP_SERVERS"] = kafka.BootstrapServers },
+        };
+        await ToolCall.RunAsync("send", "dlt", "-b", kafka.BootstrapServers, "-H", "__connect.errors.topic=t", "a", "b");
+
+        ToolResult result = await call.StartAsync("redrive", "dlt", "--command-config", "other.properties");
+
+        Assert.Equal((0, "sent back 0 dead letters of dlt\n"), (result.ExitCode, result.Out));
+        Assert.Matches("bootstrap.servers is ignored.*\n.*Skipped 2 records.*\n.*--headers connect", result.Error);
+        Assert.DoesNotContain(RedriveProgress.TopicName, (await ToolCall.RunAsync("topics", "-b", kafka.BootstrapServers, "--list")).Out);
+    }
+
+    [Theory]
+    [InlineData("--headers quarkus", "headers=quarkus")]
+    [InlineData("--copies", "copies")]
+    [InlineData("--partitioner consistent_random", "partitioner=consistent_random")]
+    [InlineData("--to t --partitioner crc", "to=t&partitioner=crc")]
+    [InlineData("--drop-header *a", "dropHeader=*a")]
+    [InlineData("--where \"a", "where=%22a")]
+    public async Task Tool_and_console_refuse_the_same_options(string options, string query)
+    {
+        Assert.Equal(1, (await RedriveAsync(options)).ExitCode);
+        Assert.Equal(HttpStatusCode.BadRequest, (await _http.AskAsync("POST", $"dead-letters/{_letters}/redrive?{query}")).Status);
+    }
+
+    private static void AssertLeft(ToolResult result, params string[] causes)
+    {
+        Assert.Equal((1, ""), (result.ExitCode, result.Error));
+        Assert.All(causes, cause => Assert.Matches($"left 1: .*{cause}", result.Out));
+    }
+
+    private static Dictionary<string, byte[]> BigEndian(long number, int size)
+    {
+        byte[] bytes = new byte[sizeof(long)];
+        BinaryPrimitives.WriteInt64BigEndian(bytes, number);
+        return new() { ["base64"] = bytes[^size..] };
+    }
+
+    private object?[][] Spring(string prefix, long offset = 0, long timestamp = Written) =>
+    [
+        [$"{prefix}topic", _source],
+        [$"{prefix}partition", BigEndian(1, sizeof(int))],
+        [$"{prefix}offset", BigEndian(offset, sizeof(long))],
+        [$"{prefix}timestamp", BigEndian(timestamp, sizeof(long))],
+    ];
+
+    private async Task WriteAsync(string value, object?[][] headers) =>
+        await _http.JsonAsync("POST", $"topics/{_letters}/records", new { key = "k0", value, headers, timestamp = Written + 1 });
+
+    private Task<ToolResult> RedriveAsync(string options) => shared.RunAsync("redrive", [_letters, .. options.Split(' ')]);
+
+    private async Task AssertSentAsync(params string[] expected)
+    {
+        ToolResult read = await shared.RunAsync("read", _source, "--format", @"%p %T %s %h\n");
+        Assert.Equal(expected.Append($"1 {Written} original ").Order(), read.Out.TrimEnd('\n').Split('\n').Order());
+    }
+}
