@@ -8,6 +8,7 @@ namespace Compat.Operations.Redrive;
 public sealed class LetterSearch(Selection selection, RecordText text)
 {
     private string? _problem;
+    private bool _hasMatched;
 
     internal IEnumerable<string> Warnings()
     {
@@ -15,12 +16,18 @@ public sealed class LetterSearch(Selection selection, RecordText text)
         {
             yield return $"Some dead letters cannot be decoded, so the search did not see their fields. {_problem}";
         }
+
+        if (!_hasMatched)
+        {
+            yield return $"No record matches the search. {string.Join(' ', selection.Explain())}";
+        }
     }
 
     internal bool Matches(int partition, in Record record)
     {
         bool matches = selection.Includes(partition) && selection.Matches(record, text);
         _problem ??= text.Value.Problem ?? text.Key.Problem;
+        _hasMatched |= matches;
         return matches;
     }
 }
