@@ -79,6 +79,9 @@ public sealed class LogContext(IStorage storage, TimeProvider time, Random rando
     /// <summary>Checkpoints the start offsets in the directories of some logs, and throws if that fails. Set once, before logs are opened.</summary>
     internal Action<List<PartitionLog>>? StoreStartOffsets { get; set; }
 
+    /// <summary>Whether deleted records wait neither for the retention check nor for <c>file.delete.delay.ms</c>.</summary>
+    internal bool FreesAtOnce { get; } = storage.IsProcessMemory;
+
     /// <summary>Logs writes that failed because the disk is full.</summary>
     internal RefusedWrites RefusedWrites { get; } = new(time, logger);
 

@@ -63,6 +63,42 @@ public sealed partial class PartitionLog
         }
     }
 
+    /// <summary>Deletes the segments below the log start offset if they are in memory. On a disk, the next retention check does that.</summary>
+    public void FreeDeletedRecords()
+    {
+        if (_context.FreesAtOnce)
+        {
+            _context.Try(this, DeleteSegmentsBelowStart);
+        }
+    }
+
+    /// <summary>Whether a transaction that began below an offset is unfinished, even if its records are deleted.</summary>
+    public bool HasTransactionBelow(long offset)
+    {
+        lock (_lock)
+        {
+            return _producers.FirstUnstableOffset is >= 0 and var first && first < offset;
+        }
+    }
+
+    private void DeleteSegmentsBelowStart()
+    {
+        using Lock.Scope maintenance = _maintenanceLock.EnterScope();
+        int count;
+        lock (_lock)
+        {
+            ThrowIfClosed();
+            if (_logStartOffset == _end.Offset)
+            {
+                Roll();
+            }
+
+            count = Math.Max(0, _segments.FloorIndex(_logStartOffset));
+        }
+
+        DeleteFirst(count);
+    }
+
     private int ApplyRetention()
     {
         using Lock.Scope maintenance = _maintenanceLock.EnterScope();
@@ -168,6 +204,13 @@ public sealed partial class PartitionLog
         foreach (Segment segment in removed)
         {
             segment.RenameFiles(LogFileNames.DeletedSuffix);
+        }
+
+        if (_context.FreesAtOnce)
+        {
+            // Each response keeps its file open.
+            Array.ForEach(removed, segment => segment.DeleteFiles());
+            return;
         }
 
         DeleteFilesLater(removed);

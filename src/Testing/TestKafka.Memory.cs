@@ -1,4 +1,5 @@
 using Compat.Platform.Files;
+using Compat.Testing.Cluster;
 
 namespace Compat.Testing;
 
@@ -6,6 +7,8 @@ namespace Compat.Testing;
 public sealed partial class TestKafka
 {
     private readonly HashSet<string> _reachedLimits = [];
+
+    internal ClusterMemory Memory { get; }
 
     /// <summary>The bytes of the brokers' files in memory.</summary>
     internal long StoredBytes => Brokers.Select(broker => broker.Machine.Device).OfType<MemoryStorage>().Sum(disk => disk.UsedBytes);

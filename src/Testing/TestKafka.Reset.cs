@@ -41,7 +41,7 @@ public sealed partial class TestKafka
     /// <exception cref="ArgumentException">The topic does not exist, or is internal.</exception>
     public async Task EmptyTopicAsync(string name)
     {
-        var emptier = new TopicEmptier(this, [FindUserTopic(name)]);
+        var emptier = new TopicEmptier(this, [FindUserTopic(name)], new RecordDiscarder(this, () => [FindUserTopic(name)]));
         await emptier.EmptyAsync();
         await emptier.WaitForConsumersAsync(assigned: []);
     }
@@ -70,15 +70,15 @@ public sealed partial class TestKafka
 
         // Faults of fetches end later, so that the application never gets the records that they have kept from it.
         Faults.List.Abort(forFetches: false);
-        await RepairBrokersAsync();
-        TopicImage[] kept = [.. keep.Select(FindUserTopic)];
-        TopicImage[] emptied = [.. Client.Image.Topics.ById.Values.Where(IsOfUser).ExceptBy(kept.Select(topic => topic.Id), topic => topic.Id)];
+        var discarder = new RecordDiscarder(this, () => FindUserTopicsExcept(keep));
+        await RepairBrokersAsync(discarder);
+        TopicImage[] emptied = FindUserTopicsExcept(keep);
         await Patience.RetryAsync(() =>
         {
             bool isHeld = emptied.Any(topic => TrafficLog.Writes.Of(topic.Name).Held.Length > 0);
             return Task.FromResult(isHeld ? "A Produce request that a fault has hit does not end" : null);
         });
-        var emptier = new TopicEmptier(this, emptied);
+        var emptier = new TopicEmptier(this, emptied, discarder);
         await emptier.EmptyAsync();
         _lastReset = (emptied, emptier.Ends);
         Faults.List.Abort(forFetches: true);
@@ -121,7 +121,13 @@ public sealed partial class TestKafka
         return IsOfUser(topic) ? topic : throw new ArgumentException($"{name} is an internal topic.", nameof(name));
     }
 
-    private async Task RepairBrokersAsync()
+    private TopicImage[] FindUserTopicsExcept(IEnumerable<string> names)
+    {
+        TopicImage[] kept = [.. names.Select(FindUserTopic)];
+        return [.. Client.Image.Topics.ById.Values.Where(IsOfUser).ExceptBy(kept.Select(topic => topic.Id), topic => topic.Id)];
+    }
+
+    private async Task RepairBrokersAsync(RecordDiscarder discarder)
     {
         foreach (KafkaBroker broker in Brokers)
         {
@@ -134,7 +140,11 @@ public sealed partial class TestKafka
         await Task.WhenAll(Brokers.Where(broker => broker.HasOfflineDisk || Clock.Ahead > TimeSpan.Zero).Select(broker => broker.KillAsync()));
         Clock.Ahead = TimeSpan.Zero;
         await Task.WhenAll(Brokers.Where(broker => !broker.IsRunning).Select(broker => broker.StartAsync(Disposing)));
-        await Patience.RetryAsync(() => Task.FromResult(Brokers.All(SeesHealthyCluster) ? null : "A broker has not caught up"));
+        await Patience.RetryAsync(() =>
+        {
+            discarder.DiscardIfFull();
+            return Task.FromResult(Brokers.All(SeesHealthyCluster) ? null : "A broker has not caught up");
+        });
 
         static bool SeesHealthyCluster(KafkaBroker broker)
         {

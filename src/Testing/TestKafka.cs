@@ -30,8 +30,8 @@ public sealed partial class TestKafka : IAsyncDisposable
         Clock = new KafkaClock(options.Time ?? HostMachine.Time);
         IReadOnlyList<BrokerConfig> configs = ClusterConfigs.Create(options);
         _configs = configs;
-        var memory = new ClusterMemory(configs[0].Storage.MaxMemoryBytes, OnMemoryFull);
-        Brokers = [.. configs.Select(config => new KafkaBroker(this, config, ClusterConfigs.StorageOf(options, Clock, memory)))];
+        Memory = new ClusterMemory(configs[0].Storage.MaxMemoryBytes, OnMemoryFull);
+        Brokers = [.. configs.Select(config => new KafkaBroker(this, config, ClusterConfigs.StorageOf(options, Clock, Memory)))];
         _registry = new RegistryEndpoint(Brokers, Web);
         DefaultPartitions = configs[0].Topics.DefaultPartitions;
         Client = new ClusterClient(this);

@@ -1,3 +1,6 @@
+using Compat.Testing.Tests.Clients;
+using Confluent.Kafka;
+
 namespace Compat.Testing.Tests;
 
 public sealed class ClusterMemoryTests
@@ -30,6 +33,65 @@ public sealed class ClusterMemoryTests
         await (deletesTopic ? kafka.DeleteTopicAsync("first") : kafka.EmptyTopicAsync("first"));
 
         Assert.Equal(0, await rejected);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public async Task Deleted_records_cause_no_rejection(int brokers)
+    {
+        await using TestKafka kafka = await TestKafka.StartAsync(Limited with { Brokers = brokers });
+        await kafka.Topic("orders").ProduceBytesAsync(null, Large);
+        await kafka.ResetAsync();
+        Assert.True(kafka.StoredBytes < Large.Length);
+
+        await kafka.Topic("orders").ProduceBytesAsync(null, Large);
+        using IAdminClient admin = new AdminClientBuilder(new AdminClientConfig { BootstrapServers = kafka.BootstrapServers }).Build();
+        await admin.DeleteRecordsAsync([new TopicPartitionOffset("orders", 0, Offset.End)]);
+        await kafka.WaitUntilAsync(() => kafka.StoredBytes < Large.Length);
+
+        await kafka.Topic("orders").ProduceBytesAsync(null, Large);
+        await kafka.DeleteTopicAsync("orders");
+        await kafka.WaitUntilAsync(() => kafka.StoredBytes < Large.Length);
+        Assert.Empty(kafka.Warnings);
+    }
+
+    [Fact]
+    public async Task A_reset_frees_a_follower_that_cannot_catch_up()
+    {
+        await using TestKafka kafka = await TestKafka.StartAsync(Limited with { Brokers = 3 });
+        await kafka.CreateTopicAsync("single", replicas: 1);
+        await kafka.CreateTopicAsync("orders", replicas: 3);
+        await kafka.MoveLeaderAsync("single", 0, kafka.Brokers[0]);
+        await kafka.MoveLeaderAsync("orders", 0, kafka.Brokers[1]);
+        await kafka.Topic("single").ProduceBytesAsync(null, Large);
+        using IProducer<string, string> producer = kafka.CreateProducer(config => (config.Acks, config.EnableIdempotence) = (Acks.Leader, false));
+        await producer.ProduceAsync("orders", new() { Value = new string('x', Large.Length) }, TestContext.Current.CancellationToken);
+        await kafka.WaitUntilAsync(() => kafka.Warnings.Count > 0);
+
+        await kafka.ResetAsync();
+
+        Assert.True(kafka.StoredBytes < Large.Length);
+        Assert.Equal(1, await kafka.Topic("orders").ProduceBytesAsync(null, Large));
+    }
+
+    [Fact]
+    public async Task A_reset_aborts_a_transaction_whose_marker_does_not_fit()
+    {
+        await using TestKafka kafka = await TestKafka.StartAsync(Limited);
+        using IProducer<string, string> producer = kafka.CreateProducer(config => config.TransactionalId = "id");
+        producer.InitTransactions(Eventually.Patience);
+        producer.BeginTransaction();
+        await producer.ProduceAsync("orders", new() { Value = new string('x', 980_000) }, TestContext.Current.CancellationToken);
+
+        // Metadata may exceed the limit.
+        await kafka.CreateTopicAsync("wide", partitions: 300);
+        Assert.True(kafka.StoredBytes > 1_000_000);
+
+        await kafka.ResetAsync();
+
+        // The record and the marker precede it.
+        Assert.Equal(2, await kafka.Topic("orders").ProduceBytesAsync(null, Large));
     }
 
     [Fact]

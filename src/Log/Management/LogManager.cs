@@ -211,8 +211,8 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
                 throw AsIOException(exception);
             }
 
-            _context.DeleteLater(
-                TimeSpan.FromMilliseconds(Math.Min(log.Config.FileDeleteDelayMs, int.MaxValue)), log.DirectoryPath, log.Delete, () => _deleted.TryRemove(log, out _));
+            long delayMs = _context.FreesAtOnce ? 0 : Math.Min(log.Config.FileDeleteDelayMs, int.MaxValue);
+            _context.DeleteLater(TimeSpan.FromMilliseconds(delayMs), log.DirectoryPath, log.Delete, () => _deleted.TryRemove(log, out _));
             return true;
         }
     }

@@ -10,6 +10,11 @@ public interface IMemoryLimit
     /// <exception cref="StorageFullException">The file may not grow.</exception>
     void Demand(string path, long growth, long usedBytes);
 
+    /// <summary>Reports the length of a deleted file.</summary>
+    void Release(long bytes)
+    {
+    }
+
     /// <summary>Reports that the process had no memory for a permitted write, and returns the exception for the writer.</summary>
     StorageFullException ReportOutOfMemory();
 }

@@ -7,6 +7,9 @@ namespace Compat.Platform.Files;
 /// </summary>
 public interface IStorage
 {
+    /// <summary>Whether the files share the process's memory with an application, so that deleted records must free it at once.</summary>
+    bool IsProcessMemory => false;
+
     /// <summary>Opens a file for positional reading and writing.</summary>
     /// <param name="path">The file.</param>
     /// <param name="mode">What to do when it exists or does not.</param>

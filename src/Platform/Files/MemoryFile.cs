@@ -46,6 +46,7 @@ internal sealed class MemoryFile(TimeProvider time, MemorySpace space)
         lock (_lock)
         {
             _space?.Add(-_length);
+            _space?.Limit?.Release(_length);
             _space = null;
         }
     }

@@ -5,8 +5,11 @@ namespace Compat.Platform.Files;
 /// </summary>
 internal sealed class PagedBytes
 {
-    /// <summary>Below the threshold of the large object heap, whose allocations trigger full collections.</summary>
-    internal const int PageBytes = 64 * 1024;
+    /// <summary>
+    /// A small heap has regions of 1 MB, and up to one page of each stays unused. With pages of 64 KB, that would be most of the memory
+    /// that a full test cluster has left for reads.
+    /// </summary>
+    internal const int PageBytes = 8 * 1024;
 
     private readonly List<Page> _pages = [];
 

@@ -16,6 +16,7 @@ public sealed class HeapCeiling(int percent)
     private readonly Lock _lock = new();
     private long _uncheckedBytes;
     private long _nextCollection;
+    private long _releasedBytes;
 
     /// <summary>The ceiling in bytes.</summary>
     public long Bytes => HostMachine.MemoryBytes * percent / 100;
@@ -40,14 +41,18 @@ public sealed class HeapCeiling(int percent)
         }
     }
 
+    /// <summary>Reports that lasting bytes have become garbage, so that another collection is worthwhile.</summary>
+    public void Release(long bytes) => Interlocked.Add(ref _releasedBytes, bytes);
+
     private bool TryFree(long bytes)
     {
         long start = HostMachine.Time.GetTimestamp();
-        if (start < _nextCollection)
+        if (start < _nextCollection && Interlocked.Read(ref _releasedBytes) < BytesBetweenChecks)
         {
             return false;
         }
 
+        Interlocked.Exchange(ref _releasedBytes, 0);
         GC.Collect();
         if (HostMachine.UsedMemoryBytes + bytes <= Bytes * ShareAfterCollection)
         {

@@ -158,6 +158,7 @@ public sealed partial class Partition
             if (logStartOffset > Log.LogStartOffset)
             {
                 Log.DeleteRecordsBefore(Math.Min(logStartOffset, Log.HighWatermark));
+                Log.FreeDeletedRecords();
             }
         }
         _waiters.Notify(this);

@@ -178,6 +178,7 @@ public sealed partial class Partition
                 return (ErrorCode.NotLeaderOrFollower, -1);
             }
             result = Log.DeleteRecordsBefore(offset);
+            Log.FreeDeletedRecords();
         }
         // Followers learn the new log start offset from their next fetch response.
         _waiters.Notify(this);

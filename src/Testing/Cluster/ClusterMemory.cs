@@ -22,6 +22,16 @@ internal sealed class ClusterMemory(long maxBytes, Action<string> onFull) : IMem
     private readonly HeapCeiling _records = new(RecordsPercent);
     private readonly HeapCeiling _reserve = new(ReservePercent);
     private int _isReporting;
+    private int _hasRejected;
+
+    /// <summary>Whether a write was rejected since the last call.</summary>
+    public bool TakeRejection() => Interlocked.Exchange(ref _hasRejected, 0) == 1;
+
+    public void Release(long bytes)
+    {
+        _records.Release(bytes);
+        _reserve.Release(bytes);
+    }
 
     public void Demand(string path, long growth, long usedBytes)
     {
@@ -59,6 +69,8 @@ internal sealed class ClusterMemory(long maxBytes, Action<string> onFull) : IMem
 
     private StorageFullException Reject(string reason)
     {
+        Volatile.Write(ref _hasRejected, 1);
+
         // The writer holds the lock of its log.
         if (Interlocked.Exchange(ref _isReporting, 1) == 0)
         {

@@ -13,6 +13,8 @@ internal sealed class ProcessDisk(IStorage device, DiskCondition condition) : IS
     private readonly ConcurrentDictionary<IDisposable, string> _locks = new();
     private bool _isEnded;
 
+    public bool IsProcessMemory => device is MemoryStorage;
+
     /// <summary>Detaches the process: running writes finish, later ones fail, and its locks are released.</summary>
     public void End()
     {

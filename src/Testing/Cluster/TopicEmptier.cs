@@ -8,7 +8,7 @@ using Compat.Wire.Messages;
 namespace Compat.Testing.Cluster;
 
 /// <summary>Empties topics by moving their start offsets. Ids, end offsets and sequence numbers stay valid for running clients.</summary>
-internal sealed class TopicEmptier(TestKafka kafka, IReadOnlyList<TopicImage> topics)
+internal sealed class TopicEmptier(TestKafka kafka, IReadOnlyList<TopicImage> topics, RecordDiscarder discarder)
 {
     // An abort fences the producer, so a running application first gets the time to end its transaction.
     private static readonly TimeSpan TransactionTimeout = TimeSpan.FromSeconds(2);
@@ -23,14 +23,14 @@ internal sealed class TopicEmptier(TestKafka kafka, IReadOnlyList<TopicImage> to
     public async Task EmptyAsync()
     {
         // A retry would otherwise put an old record into the emptied topic.
-        await new Patience(ClientTimeout).UntilAsync(() => Task.FromResult(topics.All(topic => kafka.TrafficLog.Writes.Of(topic.Name) is ([], []))));
+        await new Patience(ClientTimeout).UntilAsync(WithSpace(() => topics.All(topic => kafka.TrafficLog.Writes.Of(topic.Name) is ([], []))));
         await ForEachLeaderAsync("has no running leader", leader =>
         {
             _ends[leader.TopicPartition] = leader.Log.LogEndOffset;
             return true;
         });
         bool haveEnded = await new Patience(TransactionTimeout)
-            .UntilAsync(() => Task.FromResult(Partitions.All(each => LeaderOf(each) is { } leader && IsStable(leader))));
+            .UntilAsync(WithSpace(() => Partitions.All(each => LeaderOf(each) is { } leader && IsStable(leader))));
         if (!haveEnded)
         {
             await AbortTransactionsAsync();
@@ -50,6 +50,7 @@ internal sealed class TopicEmptier(TestKafka kafka, IReadOnlyList<TopicImage> to
             return leader.DeleteRecordsBefore(_ends[leader.TopicPartition]).ErrorCode == ErrorCode.None;
         });
         await ForEachLeaderAsync("has a replica that does not follow", leader => leader.LowWatermark >= _ends[leader.TopicPartition]);
+        _changed.UnionWith(discarder.Discarded);
         foreach (KafkaBroker broker in kafka.Brokers.Where(broker => broker.Awake is not null))
         {
             Seal(broker);
@@ -68,7 +69,20 @@ internal sealed class TopicEmptier(TestKafka kafka, IReadOnlyList<TopicImage> to
     private IEnumerable<TopicPartition> Partitions =>
         topics.SelectMany(topic => Enumerable.Range(0, topic.Partitions.Length).Select(index => new TopicPartition(topic.Name, index)));
 
-    private bool IsStable(Partition leader) => leader.Log.LastStableOffset >= _ends[leader.TopicPartition];
+    private bool IsStable(Partition leader)
+    {
+        long end = _ends[leader.TopicPartition];
+
+        // The last stable offset is never below the start, so it hides a transaction whose records were discarded.
+        bool hidesTransaction = discarder.Discarded.Contains(leader.TopicPartition) && leader.Log.HasTransactionBelow(end);
+        return leader.Log.LastStableOffset >= end && !hidesTransaction;
+    }
+
+    private Func<Task<T>> WithSpace<T>(Func<T> poll) => () =>
+    {
+        discarder.DiscardIfFull();
+        return Task.FromResult(poll());
+    };
 
     private Partition? LeaderOf(TopicPartition partition) =>
         kafka.Client.Image.Topics.TryGet(partition.Topic, out TopicImage? topic) ? kafka.LeaderReplicaOf(topic, partition.Partition) : null;
@@ -77,7 +91,7 @@ internal sealed class TopicEmptier(TestKafka kafka, IReadOnlyList<TopicImage> to
     {
         foreach (TopicPartition partition in Partitions)
         {
-            await Patience.RetryAsync(() => Task.FromResult(
+            await Patience.RetryAsync(WithSpace(() =>
                 LeaderOf(partition) is { IsLeader: true } leader && attempt(leader) ? null : $"{partition} cannot be emptied: it {problem}."));
         }
     }
@@ -116,5 +130,6 @@ internal sealed class TopicEmptier(TestKafka kafka, IReadOnlyList<TopicImage> to
         }
 
         broker.Broker.Parts.Logs.WriteLogStartOffsets();
+        broker.Broker.Parts.Logs.ExpediteDeletions();
     }
 }
