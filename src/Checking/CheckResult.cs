@@ -6,10 +6,12 @@ namespace Compat.Checking;
 public sealed class CheckResult
 {
     private readonly bool _showsNotes;
+    private readonly Report _redacted;
 
-    internal CheckResult(Report report, bool showsNotes)
+    internal CheckResult(Report report, Redaction redaction, bool showsNotes)
     {
         Report = report;
+        _redacted = redaction.Apply(report);
         _showsNotes = showsNotes;
     }
 
@@ -25,11 +27,11 @@ public sealed class CheckResult
     public List<string> ToLines() => [.. TextReport.ProblemsOf(Report, _showsNotes), "", Report.Summary];
 
     /// <summary>The report for scripts.</summary>
-    public string ToJson() => Report.ToJson();
+    public string ToJson() => _redacted.ToJson();
 
     /// <summary>The report for CI.</summary>
-    public string ToJUnit() => JUnitReport.Of(Report);
+    public string ToJUnit() => JUnitReport.Of(_redacted);
 
     /// <summary>A self-contained page.</summary>
-    public string ToHtml() => HtmlReport.Of(Report);
+    public string ToHtml() => HtmlReport.Of(_redacted);
 }

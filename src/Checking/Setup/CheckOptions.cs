@@ -33,6 +33,9 @@ public sealed record CheckOptions
     /// <summary>The command line that repeats a scenario.</summary>
     public required Func<string, string> Repeat { get; init; }
 
+    /// <summary>The texts that report files mask where a command has printed them.</summary>
+    public IReadOnlyList<string> PrivateValues { get; init; } = [];
+
     /// <summary>The basis of each scenario's cluster.</summary>
     public TestKafkaOptions Cluster { get; init; } = new();
 

@@ -104,6 +104,7 @@ internal sealed class CheckCommand(ToolRun run)
             Variables = variables.For,
             Artifacts = run.Files.FullPath(artifacts),
             Repeat = RepeatCommand,
+            PrivateValues = ListPrivateValues(),
             Cluster = ProgramCluster.OptionsOf(new ClusterArguments(Arguments)),
             Post = ParseUrl(),
             Method = ParseMethod(),
@@ -175,12 +176,23 @@ internal sealed class CheckCommand(ToolRun run)
     private TimeSpan? ParseTime(string option) =>
         TimeOptions.SecondsOf(Arguments, option, longest: TimeSpan.FromDays(1)) is { } seconds ? TimeSpan.FromSeconds(seconds) : null;
 
+    private List<string> ListPrivateValues()
+    {
+        string[] withCommandOrUrl = ["post", "send", "results", "state", "outage", "reset", "prepare"];
+        return
+        [
+            .. Arguments.All("env").Concat(Arguments.All("override")).Select(assignment => SingleQuotes.Remove(assignment).Split('=', 2)[^1]),
+            .. Arguments.All("user").Select(user => user.Split(':', 2)[^1]),
+            .. withCommandOrUrl.SelectMany(option => Arguments.All(option)),
+        ];
+    }
+
     private string RepeatCommand(string scenario)
     {
         List<string> words = ["compat", "check", "--scenario", scenario];
         foreach (string option in Arguments.Sequence.Except([.. _formats.Keys, "scenario", "artifacts"]))
         {
-            // Reports are shared, so they omit passwords.
+            // Only the terminal shows this line.
             IEnumerable<string> values = Arguments.All(option).Select(value => option == "user" ? $"{value.Split(':')[0]}:PASSWORD" : value);
             words.AddRange(values.SelectMany(value => (string[])[$"--{option}", value]).DefaultIfEmpty($"--{option}"));
         }

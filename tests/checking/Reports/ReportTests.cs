@@ -50,6 +50,26 @@ public sealed class ReportTests
         Assert.Equal(Outcome.Failed, ScenarioReport.OutcomeOf(findings, isStrict: true));
     }
 
+    [Theory]
+    [InlineData("login with hunter2 failed", "login with *** failed")]
+    [InlineData("a line that is cut in hunte...", "a line that is cut in ***...")]
+    [InlineData("the argument swordfish", "the argument ***")]
+    [InlineData("localhost:9092;key=sesame", "localhost:9092***")]
+    [InlineData("1 hunt for orders", "1 hunt for orders")]
+    public void Files_omit_the_values_of_the_command_line(string printed, string shown)
+    {
+        ScenarioReport scenario =
+            ScenarioReport.NotJudged("restart", "", printed) with { Log = [printed], LogExcerpt = [printed], Repeat = "--env A=hunter2" };
+        var redaction = new Redaction(["app", "--key=swordfish"], ["hunter2", "{bootstrap};key=sesame", "1", "orders"], topics: ["orders"]);
+
+        var result = new CheckResult(new Report("app --key=swordfish", [], [scenario]), redaction, showsNotes: false);
+
+        string[] files = [result.ToJson(), result.ToJUnit(), result.ToHtml()];
+        Assert.All(files, file => Assert.DoesNotMatch("hunte|swordfish|sesame", file));
+        Assert.All(files, file => Assert.Contains(shown, file));
+        Assert.Contains("--env A=hunter2", string.Concat(result.ToLines()));
+    }
+
     [Fact]
     public void Records_and_logs_stay_text_in_every_format()
     {
