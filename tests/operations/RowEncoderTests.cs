@@ -42,6 +42,22 @@ public sealed class RowEncoderTests
         }
     }
 
+    [Theory]
+    [InlineData("'double'", ".097", "0.097")]
+    [InlineData("['null','float']", "-.5E2", "-50")]
+    [InlineData("'int'", "+007", "7")]
+    [InlineData("{'type':'bytes','logicalType':'decimal','precision':4,'scale':2}", "5.", "5")]
+    [InlineData("'double'", ".", null)]
+    [InlineData("'double'", "-", null)]
+    [InlineData("'double'", "e5", null)]
+    [InlineData("{'type':'int','logicalType':'time-millis'}", "0930", null)]
+    public void A_number_needs_no_JSON_syntax(string type, string cell, string? number)
+    {
+        RowEncoder encoder = EncoderOf($"{{'type':'record','name':'R','fields':[{{'name':'a','type':{type}}}]}}");
+
+        Assert.Matches(number is null ? "[a-z]" : $"^{Encode(encoder, number, skipped: 0)}$", Encode(encoder, cell, skipped: 0));
+    }
+
     private static RowEncoder EncoderOf(string schema) =>
         new(AvroSchema.Parse(new SchemaSource(schema.Replace('\'', '"'), [])), message: null, ["a"], keyColumn: null);
 

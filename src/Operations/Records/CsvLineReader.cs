@@ -274,7 +274,7 @@ public sealed class CsvLineReader(Stream input, TimeText times) : RecordLineRead
         }
 
         bool isConfirmed = Options is not { Items: null, KeyField: null, Columns: null, Renamed: null };
-        if (isConfirmed || _cells.Exists(cell => LooksLikeData(Encoding.UTF8.GetString(cell ?? []))))
+        if (isConfirmed || _cells.Exists(cell => LooksLikeData(Encoding.UTF8.GetString(cell ?? []).TrimStart('-', '+', '.'))))
         {
             return;
         }
@@ -356,7 +356,7 @@ public sealed class CsvLineReader(Stream input, TimeText times) : RecordLineRead
         }
 
         var row = new CsvRow(_names, [.. _cells]) { Separator = (char)_separator };
-        var record = new RecordLine { Line = Line, IsEvent = true, Value = { IsGiven = true, IsRow = true, Row = row } };
+        var record = new RecordLine { Line = Line, IsEvent = true, Value = { IsGiven = true, IsRow = true, Row = row, Separator = row.Separator } };
         if (_keyColumn >= 0)
         {
             record.KeyField = _names[_keyColumn];

@@ -12,6 +12,7 @@ internal sealed class RecordDoubts(RecordFileOptions options)
     private bool _hasWarnedOfUnit;
     private bool _hasWarnedOfMeasurement;
     private bool _hasWarnedOfIgnored;
+    private bool _hasWarnedOfTombstone;
 
     private string Choices => $"If the file has events, use {options.Spell(RecordFileOptions.ItemsName, "events")}. "
         + $"Otherwise use {options.Spell(RecordFileOptions.ItemsName, "records")}.";
@@ -46,6 +47,12 @@ internal sealed class RecordDoubts(RecordFileOptions options)
             options.Warn?.Invoke(record.Line, $"The file is read as records, so {RecordLineReader.Quote(ignored)} is dropped. {Choices}");
         }
 
+        if (!_hasWarnedOfTombstone && options.Items is null && !isExported && record is { Key.IsGiven: true, Value.IsGiven: false })
+        {
+            _hasWarnedOfTombstone = true;
+            options.Warn?.Invoke(record.Line, $"The record has a key but no value, so it is a tombstone. {Choices}");
+        }
+
         if (options.Items is not null || record is not { Key.IsGiven: false, Topic: null, Partition: null, Headers: null })
         {
             return;
@@ -72,9 +79,14 @@ internal sealed class RecordDoubts(RecordFileOptions options)
         }
     }
 
-    private string? WrongUnitOf(long ms) => options.Format == RecordFormat.Csv && AvroDoubts.IsSpreadsheetDate(ms)
-        ? $"The column \"timestamp\" counts milliseconds, so {ms} is in 1970. If it is a spreadsheet's date, save it as ISO 8601."
-        : TimeText.WrongUnitOf(ms);
+    private string? WrongUnitOf(long ms) => ms switch
+    {
+        _ when options.Format == RecordFormat.Csv && AvroDoubts.IsSpreadsheetDate(ms) =>
+            $"The column \"timestamp\" counts milliseconds, so {ms} is in 1970. If it is a spreadsheet's date, save it as ISO 8601.",
+        _ when AvroDoubts.IsDateInDigits(ms) =>
+            $"The timestamp counts milliseconds, so {ms} is in {DateTimeOffset.FromUnixTimeMilliseconds(ms).Year}. If it is a date, write it as 2026-01-31.",
+        _ => TimeText.WrongUnitOf(ms),
+    };
 
     private static bool IsNumber(ReadOnlySpan<byte> text) => Utf8Parser.TryParse(text, out double _, out int used) && used == text.Length;
 }

@@ -141,6 +141,9 @@ public sealed class LinePart
     /// <summary>The cells of <see cref="Bytes"/>, whose JSON is built only on demand.</summary>
     internal CsvRow? Row { get; set; }
 
+    /// <summary>The separator of the row's file. It stays when filled placeholders replace <see cref="Row"/>.</summary>
+    internal char Separator { get; set; } = ',';
+
     /// <summary>Whether the text was printed from a stored record, and not written by a person or an application.</summary>
     internal bool IsPrinted { get; set; }
 

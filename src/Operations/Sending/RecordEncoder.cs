@@ -121,7 +121,7 @@ internal sealed class RecordEncoder
     {
         if (part.IsRow)
         {
-            return part.Row ?? CsvRow.Parse(part.Bytes!.Value.Span);
+            return part.Row ?? CsvRow.Parse(part.Bytes!.Value.Span) with { Separator = part.Separator };
         }
 
         ReadOnlySpan<byte> text = part.Bytes!.Value.Span;

@@ -80,15 +80,15 @@ internal sealed partial class RowEncoder
             return EncodeAvro(fields, row, encoder.Doubts);
         }
 
-        return encoder.Encode(_schema, WriteObject(_json.Restart(), Map, row), _message, ValueSyntax.Json, form);
+        return encoder.Encode(_schema, WriteObject(_json.Restart(), Map, row, form), _message, ValueSyntax.Json, form);
     }
 
-    private static ReadOnlySpan<byte> WriteObject(JsonBuffer buffer, ColumnMap map, CsvRow row)
+    private static ReadOnlySpan<byte> WriteObject(JsonBuffer buffer, ColumnMap map, CsvRow row, ValueForm form)
     {
         buffer.Open('{');
         foreach (RowMember member in map.Members)
         {
-            if (JsonOf(member, row) is { } json)
+            if (JsonOf(member, row, form) is { } json)
             {
                 buffer.Name(member.Name).Raw(Encoding.UTF8.GetBytes(json));
             }
@@ -97,20 +97,21 @@ internal sealed partial class RowEncoder
         return buffer.Close('}').Written.Span;
     }
 
-    private static string? JsonOf(RowMember member, CsvRow row)
+    private static string? JsonOf(RowMember member, CsvRow row, ValueForm form)
     {
         if (member.Nested is not { } nested)
         {
-            return JsonOf(row.Cells[member.Column], member.Field?.Forms ?? CellForms.None);
+            return JsonOf(row.Cells[member.Column], member.Field, form);
         }
 
         bool isOmitted = !member.Field!.IsRequired && nested.IsEmptyIn(row);
-        return isOmitted ? null : Encoding.UTF8.GetString(WriteObject(new JsonBuffer(), nested, row));
+        return isOmitted ? null : Encoding.UTF8.GetString(WriteObject(new JsonBuffer(), nested, row, form));
     }
 
     /// <summary>Null leaves the member out, so the field gets its default.</summary>
-    private static string? JsonOf(byte[]? cell, CellForms forms)
+    private static string? JsonOf(byte[]? cell, SchemaField? field, ValueForm form)
     {
+        CellForms forms = field?.Forms ?? CellForms.None;
         string text = Encoding.UTF8.GetString(cell ?? []);
         bool isText = forms.HasFlag(CellForms.Text);
         bool isEmpty = cell is null || (!isText && string.IsNullOrWhiteSpace(text));
@@ -130,7 +131,31 @@ internal sealed partial class RowEncoder
             text = text.Trim().Replace(' ', 'T');
         }
 
+        bool takesNumber = forms.HasFlag(CellForms.Number) || field is { Number: not NumberKind.None };
+        bool isDecimal = form == ValueForm.Logical && field?.Number == NumberKind.Decimal && !forms.HasFlag(CellForms.Number);
+        if (takesNumber && !isText && (isDecimal || !forms.HasFlag(CellForms.Code)))
+        {
+            text = AsJsonNumber(text.Trim()) ?? text;
+        }
+
         return (isText ? null : LiteralOf(text.Trim(), forms)) ?? new StringBuilder().AppendJsonString(text).ToString();
+    }
+
+    /// <summary>Tables also write numbers as <c>.5</c>, <c>5.</c>, <c>+5</c> and <c>05</c>. Null if the cell is no number.</summary>
+    private static string? AsJsonNumber(string cell)
+    {
+        if (NumberSyntax().IsMatch(cell))
+        {
+            return cell;
+        }
+
+        if (TableNumberSyntax().Match(cell) is not { Success: true, Groups: var parts })
+        {
+            return null;
+        }
+
+        string whole = parts["whole"].Value.TrimStart('0').PadLeft(1, '0');
+        return parts["minus"].Value + whole + parts["fraction"].Value.TrimEnd('.') + parts["exponent"].Value;
     }
 
     private static string? LiteralOf(string cell, CellForms forms)
@@ -147,6 +172,9 @@ internal sealed partial class RowEncoder
 
     [GeneratedRegex(@"\A-?(0|[1-9][0-9]*)(\.[0-9]+)?([eE][-+]?[0-9]+)?\z")]
     private static partial Regex NumberSyntax();
+
+    [GeneratedRegex(@"\A(\+|(?<minus>-))?(?=\.?[0-9])(?<whole>[0-9]*)(?<fraction>\.[0-9]*)?(?<exponent>[eE][-+]?[0-9]+)?\z")]
+    private static partial Regex TableNumberSyntax();
 
     private static string DescribeDropped(string column, string? unfilled, WriteWarnings warnings)
     {
@@ -174,7 +202,7 @@ internal sealed partial class RowEncoder
                 continue;
             }
 
-            string? json = member is null ? null : JsonOf(member, row);
+            string? json = member is null ? null : JsonOf(member, row, ValueForm.Logical);
             general ??= new AvroEncoder(_payload, ValueForm.Logical, doubts);
             general.WriteField(fields[i], json is null ? null : JsonValue.From(SchemaJson.Parse(json, "The cell")));
         }

@@ -25,6 +25,9 @@ internal enum CellForms
 
     /// <summary>A string that needs a T between its date and its time.</summary>
     Timestamp = 32,
+
+    /// <summary>Certain strings, such as times, symbols or bytes, in which a leading zero matters.</summary>
+    Code = 64,
 }
 
 /// <summary>How a field stores a number.</summary>
@@ -172,11 +175,13 @@ internal static class SchemaFields
     {
         AvroKind.Null => CellForms.Null,
         AvroKind.Boolean => CellForms.Boolean,
+        AvroKind.Int or AvroKind.Long when type.Logical.Kind is LogicalKind.Date or LogicalKind.Time or LogicalKind.Timestamp or LogicalKind.LocalTimestamp
+            => CellForms.Number | CellForms.Code,
         AvroKind.Int or AvroKind.Long or AvroKind.Float or AvroKind.Double => CellForms.Number,
         AvroKind.String => CellForms.Text,
         AvroKind.Array or AvroKind.Map or AvroKind.Record => CellForms.Container,
         AvroKind.Union => type.Branches.Aggregate(CellForms.None, (forms, branch) => forms | FormsOf(branch)),
-        _ => CellForms.None,
+        _ => CellForms.Code,
     };
 
     private static CellForms FormsOf(IEnumerable<Subschema> schemas) => schemas
@@ -195,7 +200,7 @@ internal static class SchemaFields
 
     // Among strings, a cell such as 1 may stand for "1".
     private static IEnumerable<CellForms> FormsOfConstants(JsonValue[] constants) =>
-        Array.Exists(constants, constant => constant.IsString) ? [] : constants.Select(FormOfConstant);
+        Array.Exists(constants, constant => constant.IsString) ? [CellForms.Code] : constants.Select(FormOfConstant);
 
     private static CellForms FormOfConstant(JsonValue constant) => constant.Kind switch
     {

@@ -40,6 +40,10 @@ internal sealed class AvroDoubts(Action<string, string> warn, Func<bool> inputHa
     /// <summary>Whether a timestamp is more likely a spreadsheet's serial number of a day.</summary>
     public static bool IsSpreadsheetDate(long count) => count is >= SpreadsheetYear1930 and < SpreadsheetYear2050;
 
+    /// <summary>Whether a timestamp is more likely a date without separators, with or without a time.</summary>
+    public static bool IsDateInDigits(long count) =>
+        count is (>= DigitsOfYear1900 and < DigitsOfYear2100) or (>= DigitsOfYear1900 * TimeDigitsFactor and < DigitsOfYear2100 * TimeDigitsFactor);
+
     public static bool HasWrongUnit(LogicalType type, long count)
     {
         if (type.Kind == LogicalKind.Time)
@@ -52,15 +56,13 @@ internal sealed class AvroDoubts(Action<string, string> warn, Func<bool> inputHa
             return type.Kind == LogicalKind.Date && count is >= DaysUntilYear10000 or (>= SpreadsheetYear1980 and < SpreadsheetYear2050);
         }
 
-        if (IsSpreadsheetDate(count) || IsDateInDigits(count) || IsDateInDigits(count / TimeDigitsFactor))
+        if (IsSpreadsheetDate(count) || IsDateInDigits(count))
         {
             return true;
         }
 
         return count >= SmallestLikelyCount
             && count / Temporals.UnitsPerSecond(type) is < SecondsUntilMarch1970 or >= SecondsUntilYear10000;
-
-        static bool IsDateInDigits(long number) => number is >= DigitsOfYear1900 and < DigitsOfYear2100;
     }
 
     /// <summary>Prepares for another pass over the input.</summary>

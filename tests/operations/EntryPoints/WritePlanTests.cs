@@ -104,6 +104,10 @@ public sealed class WritePlanTests(SharedKafka shared)
     [InlineData(null, "jsonl", "", """{"Key":"a","VALUE":"b","Partition":0,"Offset":3,"TimestampType":0}""", "61>62", "^$")]
     [InlineData(null, "jsonl", "", """{"Key":"a","Value":"b","Headers":[{"Key":"h","Value":"1"}]}""", "61>62", "^$")]
     [InlineData(null, "jsonl", "", """{"Time":1}""", "->7B2254696D65223A317D", "^$")]
+    [InlineData(null, "jsonl", "", """{"Key":"a"}""", "61>-", "it is a tombstone")]
+    [InlineData(null, "jsonl", "", """{"key":"a","value":null}""", "61>-", "^$")]
+    [InlineData(Closed, "csv", "as=events", "n\n+07.", "->#7B226E223A377D", "^$")]
+    [InlineData(ProtoNested, "csv", "", "b.n,d\n+07.,.0", "->#000A020807", "^$")]
     public async Task A_file_has_one_outcome(string? schema, string ending, string options, string text, string records, string said)
     {
         using var scene = new WriteScene(shared, schema);
@@ -112,6 +116,22 @@ public sealed class WritePlanTests(SharedKafka shared)
 
         Assert.Matches(said, outcome.Said);
         Assert.Equal(records, outcome.Records);
+    }
+
+    [Theory]
+    [InlineData(ProtoNested, "b.n;d\n1;1.500", "--count=2", "If it means 1500")]
+    [InlineData(null, "key,value,timestamp\na,b,20260131", "--strict", "20260131 is in 1970")]
+    public async Task Send_succeeds_with_a_warning_of_a_doubtful_cell(string? schema, string text, string option, string warning)
+    {
+        using var scene = new WriteScene(shared, schema);
+        using var folder = new ToolCall();
+        string file = Path.Combine(folder.Directory, "t.csv");
+        await File.WriteAllTextAsync(file, text, TestContext.Current.CancellationToken);
+
+        ToolResult result = await shared.RunAsync("send", [await scene.CreateTopicAsync(), "--file", file, option, scene.RegistrySetting]);
+
+        Assert.Equal(0, result.ExitCode);
+        Assert.Contains(warning, result.Error);
     }
 
     [Fact]
