@@ -1,5 +1,6 @@
 using Compat.Brokers.Transport;
 using Compat.Platform.Network;
+using Compat.Security.Sasl;
 using Compat.Wire;
 using Compat.Wire.Messages;
 
@@ -29,7 +30,7 @@ internal sealed class SaslSession(Func<SaslServer> server, Principal principal, 
             return null;
         }
 
-        return "its session or token has expired (connections.max.reauth.ms), and it did not reauthenticate";
+        return SaslReply.ExpiryReason;
     }
 
     private bool IsOver => (_lifetime is { } most && server().Time.GetElapsedTime(_since) > most) || (_tokenId is not null && !server().IsToken(_tokenId));

@@ -55,9 +55,15 @@ public sealed class IamSigner
 
     private static string? RegionIn(string host) => host.ToLowerInvariant().TrimEnd('.').Split('.') switch
     {
-        [.., var region, "amazonaws", "com"] => region,
-        [.., var region, "amazonaws", "com", "cn"] => region,
-        [.., var region, "api", "aws"] => region,
+        [.. var labels, "amazonaws", "com"] => Array.FindLast(labels, IsRegion),
+        [.. var labels, "amazonaws", "com", "cn"] => Array.FindLast(labels, IsRegion),
+        [.. var labels, "api", "aws"] => Array.FindLast(labels, IsRegion),
         _ => null,
     };
+
+    // A service's name may follow the region, as in NAME.us-east-1.elb.amazonaws.com.
+    private static bool IsRegion(string label) =>
+        label.Split('-') is [{ Length: >= 2 and <= 4 } area, _, .., { Length: 1 or 2 } number]
+        && area.All(char.IsAsciiLetter)
+        && number.All(char.IsAsciiDigit);
 }

@@ -30,6 +30,9 @@ public readonly record struct SaslReply(
     /// <summary>The text before the cause of a rejection in the log.</summary>
     public const string FailurePrefix = "its login failed: ";
 
+    /// <summary>The logged reason for closing the connection of an expired session.</summary>
+    public const string ExpiryReason = "its session or token has expired, and it did not reauthenticate";
+
     /// <summary>Refuses the client.</summary>
     public static SaslReply Refuse(string reason) => new(default, Refusal: reason);
 }

@@ -31,19 +31,19 @@ internal sealed class SecureCluster(ClusterArguments arguments)
     public string Requirements =>
         $"SASL_SSL with {(arguments.HasAwsIam ? "IAM, " : "")}PLAIN or SCRAM, and must trust {AuthorityFile} ({{ca}} in --env)";
 
-    /// <summary>Shows the cause of a refused login once, and ignores other log lines. The client itself is not told the cause.</summary>
+    /// <summary>Shows the cause of a refused login or an ended session once, and ignores other log lines. The client itself is not told the cause.</summary>
     public void ShowRefusal(string logLine)
     {
-        if (logLine.Split(SaslReply.FailurePrefix, 2) is not [_, var cause])
+        if (NoticeOf(logLine) is not { } notice)
         {
             return;
         }
 
         lock (_shownRefusals)
         {
-            if (_shownRefusals.Count < MaxShownRefusals && _shownRefusals.Add(cause))
+            if (_shownRefusals.Count < MaxShownRefusals && _shownRefusals.Add(notice))
             {
-                Notices.Write($"a client's login failed: {cause}");
+                Notices.Write(notice);
             }
         }
     }
@@ -92,5 +92,17 @@ internal sealed class SecureCluster(ClusterArguments arguments)
 
         await _secure.PrepareAsync(configs);
         return secured;
+    }
+
+    private static string? NoticeOf(string logLine)
+    {
+        if (logLine.Split(SaslReply.FailurePrefix, 2) is [_, var cause])
+        {
+            return $"a client's login failed: {cause}";
+        }
+
+        return logLine.Contains(SaslReply.ExpiryReason, StringComparison.Ordinal)
+            ? $"a client's connection was closed: {SaslReply.ExpiryReason}. The client must connect again"
+            : null;
     }
 }

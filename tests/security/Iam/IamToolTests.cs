@@ -50,6 +50,8 @@ public class IamToolTests
     [InlineData(Msk, "localhost", "eu-west-1")]
     [InlineData(Msk, "b-1.shop.kafka.cn-north-1.amazonaws.com.cn", "cn-north-1")]
     [InlineData(Msk, "b-1.shop.kafka.us-west-2.api.aws", "us-west-2")]
+    [InlineData(Msk, "shop-lb-1.us-gov-west-1.elb.amazonaws.com", "us-gov-west-1")]
+    [InlineData(Msk, "ec2-192-0-2-1.compute-1.amazonaws.com", "eu-west-1")]
     [InlineData(Bearer, "b-1.shop.kafka.us-east-2.amazonaws.com", "us-east-2")]
     public async Task Botocore_confirms_the_signature(string mechanism, string host, string region)
     {
