@@ -59,6 +59,7 @@ public sealed partial class TestKafka
 
         StartOffsets.NoteDeletion(name);
         await Patience.RetryAsync(() => Task.FromResult(Brokers.Any(HasTopic) ? $"A broker still has topic {name}" : null));
+        Memory.MakeRoom();
 
         bool HasTopic(KafkaBroker broker) => broker is { Awake: { } awake, IsIsolated: false } && awake.Parts.Image.Topics.TryGet(id, out _);
     }
@@ -66,6 +67,7 @@ public sealed partial class TestKafka
     /// <summary><see cref="ResetAsync"/> without the report of the warnings.</summary>
     internal async Task CleanUpAsync(IReadOnlyCollection<string> keep)
     {
+        Memory.MakeRoom();
         CollectWarnings();
 
         // Faults of fetches end later, so that the application never gets the records that they have kept from it.

@@ -1,4 +1,5 @@
 using Compat.Platform.Network;
+using Compat.Platform.Processes;
 using Compat.Wire;
 
 namespace Compat.Brokers.Transport;
@@ -19,6 +20,9 @@ internal sealed class ResponseQueue
     /// <summary>The bytes kept in memory while the channel is full. Once they are sent, the channel can accept another slice.</summary>
     internal const int WaitingBytes = 512;
 
+    // The pool keeps a slice for each concurrent sender, which a small heap cannot spare.
+    private static readonly int LargestSliceBytes = (int)Math.Clamp(HostMachine.MemoryBytes / 1024, MinSliceBytes, MaxSliceBytes);
+
     private readonly List<ReadOnlyMemory<byte>> _pieces = [];
 
     // Each entry replaces the empty piece at its index.
@@ -26,7 +30,7 @@ internal sealed class ResponseQueue
     private int _piece;
     private int _source;
     private int _offset;
-    private int _sliceBytes = MaxSliceBytes;
+    private int _sliceBytes = LargestSliceBytes;
     private bool _mayAvoidCopies;
 
     /// <summary>How many bytes are left to be sent.</summary>
@@ -70,7 +74,7 @@ internal sealed class ResponseQueue
 
             if (sent < wanted)
             {
-                _sliceBytes = Math.Clamp(2 * sent, MinSliceBytes, MaxSliceBytes);
+                _sliceBytes = Math.Clamp(2 * sent, MinSliceBytes, LargestSliceBytes);
                 return await SendWaitingAsync(channel);
             }
         }

@@ -5,10 +5,7 @@ namespace Compat.Platform.Files;
 /// </summary>
 internal sealed class PagedBytes
 {
-    /// <summary>
-    /// A small heap has regions of 1 MB, and up to one page of each stays unused. With pages of 64 KB, that would be most of the memory
-    /// that a full test cluster has left for reads.
-    /// </summary>
+    /// <summary>Small, because up to one page stays unused in each file and in each region of the heap.</summary>
     internal const int PageBytes = 8 * 1024;
 
     private readonly List<Page> _pages = [];

@@ -67,6 +67,15 @@ public sealed class LastUsedPool : ArrayPool<byte>
         }
     }
 
+    /// <summary>Frees all idle arrays.</summary>
+    public void Clear()
+    {
+        foreach (Shelf shelf in _shelves)
+        {
+            shelf.Trim(all: true);
+        }
+    }
+
     private byte[] Allocate(int length)
     {
         try
@@ -75,12 +84,9 @@ public sealed class LastUsedPool : ArrayPool<byte>
         }
         catch (OutOfMemoryException)
         {
-            // Idle arrays of other sizes may hold the memory.
-            foreach (Shelf shelf in _shelves)
-            {
-                shelf.Trim(all: true);
-            }
-
+            // Idle arrays of other sizes, or the free regions of the heap, may hold the memory.
+            Clear();
+            GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
             return GC.AllocateUninitializedArray<byte>(length);
         }
     }

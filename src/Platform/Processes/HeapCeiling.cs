@@ -53,7 +53,7 @@ public sealed class HeapCeiling(int percent)
         }
 
         Interlocked.Exchange(ref _releasedBytes, 0);
-        GC.Collect();
+        HostMachine.CompactHeap();
         if (HostMachine.UsedMemoryBytes + bytes <= Bytes * ShareAfterCollection)
         {
             return true;

@@ -85,6 +85,15 @@ public static class HostMachine
     /// <summary>The part of <see cref="MemoryBytes"/> that objects occupy, including garbage.</summary>
     public static long UsedMemoryBytes => GC.GetTotalMemory(forceFullCollection: false);
 
+    /// <summary>The larger of <see cref="UsedMemoryBytes"/> and the memory that was committed at the last collection.</summary>
+    public static long HeldMemoryBytes => Math.Max(UsedMemoryBytes, GC.GetGCMemoryInfo(GCKind.Any).TotalCommittedBytes);
+
+    /// <summary>
+    /// Collects garbage and returns the free memory. An ordinary collection keeps it committed, where it counts against
+    /// <see cref="MemoryBytes"/> and cannot serve every allocation.
+    /// </summary>
+    public static void CompactHeap() => GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+
     /// <summary>This machine's host name, fully qualified if the domain is known. Null if the name does not resolve or is localhost.</summary>
     public static string? FindName()
     {

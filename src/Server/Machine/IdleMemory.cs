@@ -1,3 +1,5 @@
+using Compat.Platform.Processes;
+
 namespace Compat.Server.Machine;
 
 /// <summary>
@@ -46,7 +48,7 @@ internal sealed class IdleMemory : IDisposable
         _allocated = allocated;
         long stored = _storedBytes?.Invoke() ?? 0;
         _peakStored = Math.Max(_peakStored, stored);
-        long held = HeldBytes();
+        long held = HostMachine.HeldMemoryBytes;
         _needed = Math.Min(_needed, held);
         _periodsLeft--;
 
@@ -61,11 +63,8 @@ internal sealed class IdleMemory : IDisposable
 
         _hasReleased = false;
         _peakStored = stored;
-        GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
-        _needed = HeldBytes();
+        HostMachine.CompactHeap();
+        _needed = HostMachine.HeldMemoryBytes;
         _periodsLeft = hasChanged && _needed > WorthwhileBytes ? PeriodsUntilFollowUp : null;
     }
-
-    // The larger of the live heap and the memory that was committed at the last collection.
-    private static long HeldBytes() => Math.Max(GC.GetTotalMemory(forceFullCollection: false), GC.GetGCMemoryInfo(GCKind.Any).TotalCommittedBytes);
 }

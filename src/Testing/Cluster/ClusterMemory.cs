@@ -1,5 +1,6 @@
 using Compat.Log;
 using Compat.Platform.Files;
+using Compat.Platform.Network;
 using Compat.Platform.Processes;
 
 namespace Compat.Testing.Cluster;
@@ -15,6 +16,7 @@ internal sealed class ClusterMemory(long maxBytes, Action<string> onFull) : IMem
     private const int RecordsPercent = 90;
     private const int ReservePercent = 95;
     private const long ReserveBytes = 16 * 1024 * 1024;
+    private const int GrowthBetweenCompactionsPercent = 3;
     private const string Remedies = "write less, or delete topics.";
 
     private static readonly string[] InternalLogs = ["__cluster_metadata-", "__consumer_offsets-", "__transaction_state-", "__share_group_state-"];
@@ -23,6 +25,8 @@ internal sealed class ClusterMemory(long maxBytes, Action<string> onFull) : IMem
     private readonly HeapCeiling _reserve = new(ReservePercent);
     private int _isReporting;
     private int _hasRejected;
+    private long _releasedBytes;
+    private long _heldAfterCompaction;
 
     /// <summary>Whether a write was rejected since the last call.</summary>
     public bool TakeRejection() => Interlocked.Exchange(ref _hasRejected, 0) == 1;
@@ -31,6 +35,23 @@ internal sealed class ClusterMemory(long maxBytes, Action<string> onFull) : IMem
     {
         _records.Release(bytes);
         _reserve.Release(bytes);
+        Interlocked.Add(ref _releasedBytes, bytes);
+    }
+
+    /// <summary>Compacts a heap that is near its limit, where garbage and idle buffers would make the test's next operation fail.</summary>
+    public void MakeRoom()
+    {
+        long ceiling = _records.Bytes;
+        long held = HostMachine.HeldMemoryBytes;
+        bool hasGrown = held - Interlocked.Read(ref _heldAfterCompaction) > ceiling * GrowthBetweenCompactionsPercent / 100;
+        bool hasMuchGarbage = Math.Min(held, Interlocked.Read(ref _releasedBytes)) > ceiling / 2;
+        if ((held > ceiling && hasGrown) || hasMuchGarbage)
+        {
+            LastUsedPool.Shared.Clear();
+            HostMachine.CompactHeap();
+            Interlocked.Exchange(ref _releasedBytes, 0);
+            Interlocked.Exchange(ref _heldAfterCompaction, HostMachine.HeldMemoryBytes);
+        }
     }
 
     public void Demand(string path, long growth, long usedBytes)

@@ -29,6 +29,8 @@ internal sealed class RecordDiscarder(TestKafka kafka, Func<TopicImage[]> findTo
                 Discard(kafka.LeaderReplicaOf(topic, index));
             }
         }
+
+        kafka.Memory.MakeRoom();
     }
 
     private void Discard(Partition? leader)

@@ -33,7 +33,10 @@ internal sealed class TopicEmptier(TestKafka kafka, IReadOnlyList<TopicImage> to
             .UntilAsync(WithSpace(() => Partitions.All(each => LeaderOf(each) is { } leader && IsStable(leader))));
         if (!haveEnded)
         {
-            await AbortTransactionsAsync();
+            // An abort ends only when its markers are written.
+            Task aborting = AbortTransactionsAsync();
+            await new Patience(within: null).UntilAsync(WithSpace(() => aborting.IsCompleted));
+            await aborting;
         }
 
         await ForEachLeaderAsync("has an open transaction or too few replicas", IsStable);
@@ -55,6 +58,8 @@ internal sealed class TopicEmptier(TestKafka kafka, IReadOnlyList<TopicImage> to
         {
             Seal(broker);
         }
+
+        kafka.Memory.MakeRoom();
     }
 
     /// <summary>Waits until consumers that were behind have a new position. One that jumps to the end later would skip new records.</summary>

@@ -144,6 +144,7 @@ internal sealed class TopicReader(TestKafka kafka, TopicRange range)
         long position = Math.Max(_positions[source.Index], source.Replica.Log.LogStartOffset);
         while (position < Math.Min(end, range.EndOf(source.Index)))
         {
+            kafka.Memory.MakeRoom();
             using PeerResult<FetchResponse> answer =
                 await kafka.Client.Requests.TrySendAsync(source.Leader, options.RequestFor(kafka.Client.Requests, place, position));
             if (!answer.IsAnswered || answer.Response.Responses is not [{ Partitions: [{ ErrorCode: ErrorCode.None } data] }])
