@@ -16,8 +16,6 @@ namespace Compat.Testing;
 /// </summary>
 public sealed partial class TestKafka : IAsyncDisposable
 {
-    private const int MinThreads = 256;
-
     private readonly TestKafkaOptions _options;
     private readonly RegistryEndpoint _registry;
     private readonly IReadOnlyList<BrokerConfig> _configs;
@@ -25,7 +23,7 @@ public sealed partial class TestKafka : IAsyncDisposable
     private TestKafka(TestKafkaOptions options)
     {
         _options = options;
-        TrafficLog = new TrafficLog(Warn);
+        TrafficLog = new TrafficLog(WarnStrictly);
         Web = options.Web ?? WebLoader.Sites;
         Clock = new KafkaClock(options.Time ?? HostMachine.Time);
         IReadOnlyList<BrokerConfig> configs = ClusterConfigs.Create(options);
@@ -135,8 +133,8 @@ public sealed partial class TestKafka : IAsyncDisposable
             throw new BrokerStartException($"Port {port} is reserved. Choose one from 1024 on.");
         }
 
-        ProvideThreads();
         var kafka = new TestKafka(options);
+        ThreadReserve.Shared.Acquire(kafka);
         try
         {
             await kafka.StartFirstAsync(cancellationToken);
@@ -175,7 +173,7 @@ public sealed partial class TestKafka : IAsyncDisposable
 
     /// <summary>Stops all brokers. Data in memory is gone. A broker that has not stopped after a minute is left behind with a warning.</summary>
     /// <exception cref="InvalidOperationException">The test called <see cref="KafkaFaults.On"/> without an action, so it ran without that fault.</exception>
-    /// <exception cref="KafkaAssertionException">There are warnings, and <see cref="TestKafkaOptions.Strict"/> is set.</exception>
+    /// <exception cref="KafkaAssertionException">A warning fails the test, as in <see cref="ReportWarnings"/>.</exception>
     public async ValueTask DisposeAsync()
     {
         await LargeCounts.LoadAsync();
@@ -187,29 +185,23 @@ public sealed partial class TestKafka : IAsyncDisposable
     /// <summary><see cref="DisposeAsync"/> without the report of mistakes and warnings.</summary>
     internal async Task StopAsync()
     {
-        CollectWarnings();
+        try
+        {
+            CollectWarnings();
 
-        // A stuck broker can block the thread that stops it, so each step runs on another thread.
-        Task client = Task.Run(StopClientAsync);
-        await AwaitStopAsync(client, "The test's client");
-        await Task.WhenAll(Brokers.Select(broker =>
-            AwaitStopAsync(Task.Run(() => broker.EndAsync(discardsData: _options.DataDirectory is null)), $"Broker {broker.Id}")));
+            // A stuck broker can block the thread that stops it, so each step runs on another thread.
+            Task client = Task.Run(StopClientAsync);
+            await AwaitStopAsync(client, "The test's client");
+            await Task.WhenAll(Brokers.Select(broker =>
+                AwaitStopAsync(Task.Run(() => broker.EndAsync(discardsData: _options.DataDirectory is null)), $"Broker {broker.Id}")));
+        }
+        finally
+        {
+            ThreadReserve.Shared.Release(this);
+        }
     }
 
     internal BrokerProcess CreateProcess(BrokerConfig config, Machine machine) => new(config, machine, this, _options);
-
-    /// <summary>
-    /// Raises the thread pool's minimum. A test that blocks in a client's <c>Consume</c> holds a thread, and brokers without one
-    /// would look slow.
-    /// </summary>
-    private static void ProvideThreads()
-    {
-        ThreadPool.GetMinThreads(out int workers, out int completions);
-        if (workers < MinThreads)
-        {
-            ThreadPool.SetMinThreads(MinThreads, completions);
-        }
-    }
 
     private void ApplyDueRetention()
     {

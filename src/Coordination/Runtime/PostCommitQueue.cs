@@ -57,7 +57,8 @@ internal sealed class PostCommitQueue(Action<PostCommitWork> finish, Action<Post
         _stopping.Cancel();
     }
 
-    private void Start(PostCommitWork work) => time.StartWork("post-commit work", OnFailure.StopNode, () => Task.Run(() => RunAsync(work, _stopping.Token)));
+    private void Start(PostCommitWork work) =>
+        time.StartWork("post-commit work", OnFailure.Retry, () => Task.Run(() => RunAsync(work, _stopping.Token)), _stopping.Token);
 
     private async Task RunAsync(PostCommitWork work, CancellationToken stopped)
     {
@@ -80,6 +81,10 @@ internal sealed class PostCommitQueue(Action<PostCommitWork> finish, Action<Post
                 if (failures == 0 && !stopped.IsCancellationRequested)
                 {
                     fail(work, failure);
+                }
+                else if (!stopped.IsCancellationRequested && InternalErrors.Includes(failure))
+                {
+                    time.ReportFailure("post-commit work", OnFailure.Retry, failure);
                 }
             }
         }
