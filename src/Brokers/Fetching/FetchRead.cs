@@ -44,13 +44,21 @@ internal sealed class FetchRead : IDisposable
         }
     }
 
-    /// <summary>Adds the response's bytes to each partition's counters.</summary>
-    /// <param name="throttle">The replication throttle for a follower's fetch; null for clients.</param>
-    public void CountBytesOut(ReplicationThrottle? throttle)
+    /// <summary>Adds the bytes of a client's response to each partition's counters.</summary>
+    public void CountBytesOut()
     {
         foreach ((Partition partition, LogReadResult read) in _open)
         {
             partition.Counters.CountBytesOut(read.Records.Size);
+        }
+    }
+
+    /// <summary>Adds the bytes of a follower's response to each partition's counters and to the throttle.</summary>
+    public void CountReplicationBytesOut(ReplicationThrottle? throttle)
+    {
+        foreach ((Partition partition, LogReadResult read) in _open)
+        {
+            partition.Counters.CountReplicationBytesOut(read.Records.Size);
             throttle?.CountSent(partition, read.Records.Size);
         }
     }

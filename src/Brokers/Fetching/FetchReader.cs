@@ -155,7 +155,7 @@ internal sealed class FetchReader(PartitionLookup partitions, PreferredReplicas?
         {
             result.Dispose();
             read.IsUrgent = true;
-            partition.Counters.CountFailedFetch();
+            CountFailure(partition, code);
             return Failed(plan, target, code, read);
         }
 
@@ -175,6 +175,15 @@ internal sealed class FetchReader(PartitionLookup partitions, PreferredReplicas?
         }
 
         return data;
+    }
+
+    // As in Kafka, errors that only send the client to another offset or leader are not failures of the broker.
+    private static void CountFailure(Partition partition, ErrorCode code)
+    {
+        if (code is not (ErrorCode.OffsetOutOfRange or ErrorCode.NotLeaderOrFollower or ErrorCode.UnknownLeaderEpoch or ErrorCode.UnknownTopicOrPartition))
+        {
+            partition.Counters.CountFailedFetch();
+        }
     }
 
     private static ErrorCode Check(FetchPlan plan, FetchTarget target, Partition partition)

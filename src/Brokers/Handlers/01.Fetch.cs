@@ -94,10 +94,14 @@ internal sealed class FetchHandler(
     private FetchResponse Answer(FetchContext session, FetchPlan plan, FetchRead read, RequestContext context)
     {
         context.Resources = read;
-        read.CountBytesOut(plan.Replica is null ? null : throttle);
         if (plan.Replica is null)
         {
+            read.CountBytesOut();
             ConnectionActivity.Of(context).CountFetched(plan, read, partitions.Image.Topics, context.ReceivedAt);
+        }
+        else
+        {
+            read.CountReplicationBytesOut(throttle);
         }
 
         FetchResponse response = session.Answer(read.Results, (_reader, plan));

@@ -21,12 +21,14 @@ namespace Compat.Brokers.Handlers;
 /// <param name="vanished">Tracks brokers that have disappeared before the image shows it; null disables the wait.</param>
 /// <param name="quotas">Limits the topics that a client creates; null for no limit.</param>
 /// <param name="suspended">Disconnects the clients of suspended leaders; null keeps them.</param>
+/// <param name="deleted">Logs the automatic creation of deleted topics; null logs nothing.</param>
 internal sealed class MetadataHandler(
     ClusterView cluster,
     AutoTopicCreator? creator,
     VanishedBrokers? vanished = null,
     ClientQuotas? quotas = null,
-    SuspendedLeaders? suspended = null)
+    SuspendedLeaders? suspended = null,
+    DeletedTopics? deleted = null)
     : ApiHandler<MetadataRequest, MetadataResponse>(MetadataRequest.UpToV13)
 {
     private const short FirstWithTopicIds = 12;
@@ -88,6 +90,7 @@ internal sealed class MetadataHandler(
     private async ValueTask<MetadataResponse?> CreateAndDescribeAsync(
         string[] missing, MetadataRequest request, RequestContext context)
     {
+        deleted?.OnAutoCreating(missing, context.ClientId, context.Connection.RemoteEndPoint);
         IReadOnlyDictionary<string, ErrorCode> failures = await creator!.CreateAsync(missing, context.ConnectionClosed);
         return Describe(request, context, failures);
     }

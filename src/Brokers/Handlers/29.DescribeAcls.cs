@@ -12,7 +12,8 @@ namespace Compat.Brokers.Handlers;
 internal sealed class DescribeAclsHandler(Func<AccessRulesImage>? rules)
     : ApiHandler<DescribeAclsRequest, DescribeAclsResponse>(DescribeAclsRequest.UpToV3)
 {
-    internal const string NoAuthorizer = "This broker has no authorizer (authorizer.class.name), so there are no access rules.";
+    /// <summary>It begins with Kafka's words, because applications look for them.</summary>
+    internal const string NoAuthorizer = "No Authorizer is configured on the broker. With no authorizer.class.name, there are no access rules.";
 
     public override ValueTask<DescribeAclsResponse?> HandleAsync(DescribeAclsRequest request, RequestContext context)
     {

@@ -131,7 +131,7 @@ internal static class ApiHandlerList
                 .Metered(parts.Quotas),
             new ListOffsetsHandler(parts.Lookup),
             new MetadataHandler(
-                cluster, config.Topics.AutoCreateEnable ? parts.TopicCreator : null, parts.Replication.Vanished, parts.Quotas, suspended),
+                cluster, config.Topics.AutoCreateEnable ? parts.TopicCreator : null, parts.Replication.Vanished, parts.Quotas, suspended, parts.Metadata.DeletedTopics),
             new OffsetCommitHandler(parts.Groups, () => parts.Image),
             new OffsetFetchHandler(parts.Groups, () => parts.Image),
             new FindCoordinatorHandler(parts.Coordinators, parts.TopicCreator, cluster, suspended),

@@ -67,6 +67,7 @@ internal sealed class BrokerParts : IAsyncDisposable
         Apply(options.Config);
 
         Loader.AddPublisher(new AddressConflicts(NodeId, _node.IncarnationId, _node.Logger<AddressConflicts>()));
+        Loader.AddPublisher(Metadata.DeletedTopics);
 
         // The order matters: settings apply before logs are opened or created, and a snapshot covers only metadata that the others have applied.
         IMetadataPublisher?[] publishers =

@@ -10,17 +10,14 @@ namespace Compat.Brokers.Hosting;
 /// <summary>Connects a broker's parts to its metrics and health checks.</summary>
 internal static class MonitoredParts
 {
-    /// <summary>Kafka's BrokerState value for a running broker.</summary>
-    private const int Running = 3;
-
     /// <summary>The sources of /metrics.</summary>
     public static MetricSource[] Sources(BrokerParts parts, ConnectionServer server, ConnectionQuotas quotas, IReadOnlyList<ListenerEndpoint> listeners) =>
     [
-        (writer, _) => writer.Gauge("kafka_server_kafkaserver_brokerstate", "State of the broker; 3 is running.").Sample(Running),
+        .. parts.Options.Config.Node.IsBroker ? [ReplicaMetrics.WriteBroker] : Array.Empty<MetricSource>(),
         ClusterMetrics.Write,
         (writer, cluster) => ClusterMetrics.WriteController(writer, cluster, parts.Controller.IsActive, parts.Metadata.Events),
         new QuorumMetrics(parts.Quorum, parts.Metadata.Events, parts.Metadata.QuorumTraffic, parts.Options.Time).Write,
-        new TopicMetrics().Write,
+        TopicMetrics.Write,
         (writer, cluster) => ReplicaMetrics.Write(writer, cluster, parts.Metadata.Events),
         (writer, cluster) => ReplicaMetrics.WriteProducers(
             writer, cluster, TimeSpan.FromMilliseconds(parts.Options.Config.Transactions.MaxTimeoutMs), parts.Options.Time.GetUtcNow()),

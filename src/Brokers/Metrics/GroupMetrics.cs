@@ -8,12 +8,18 @@ namespace Compat.Brokers.Metrics;
 /// <summary>The groups that this broker coordinates. Each group is reported by one broker, so a sum over the cluster counts it once.</summary>
 internal static class GroupMetrics
 {
-    /// <summary>kafka_consumergroup_*: offsets and lag, as kafka_exporter reports them.</summary>
+    /// <summary>kafka_consumergroup_*: offsets and lag, as kafka_exporter reports them. kafka_sharegroup_* has the same labels.</summary>
     public static void WriteLag(MetricWriter writer, ClusterState cluster)
     {
-        IReadOnlyList<CommittedOffsetSummary> offsets = cluster.Groups.Offsets;
-        WriteWithSums(writer, "kafka_consumergroup_current_offset", "Offset the group has committed", offsets, offset => offset.Offset);
-        WriteWithSums(writer, "kafka_consumergroup_lag", "Records between the group's committed offset and the high watermark", offsets, offset => cluster.Ends.LagOf(offset.TopicPartition, offset.Offset));
+        // A client commits -1 to say that it has no offset.
+        CommittedOffsetSummary[] offsets = [.. cluster.Groups.Offsets.Where(offset => offset.Offset >= 0)];
+        WriteWithSums(writer, "kafka_consumergroup_current_offset", "Offset the group has committed", offsets.Select(offset => ValueOf(offset, offset.Offset)));
+        WriteWithSums(
+            writer,
+            "kafka_consumergroup_lag",
+            "Records between the group's committed offset and the high watermark",
+            offsets.Select(offset => ValueOf(offset, cluster.Ends.LagOf(offset.TopicPartition, offset.Offset))));
+        WriteWithSums(writer, "kafka_sharegroup_lag", "Records that the share group has not finished", cluster.ShareLags);
         writer.Gauge("kafka_consumergroup_members", "Members of the group.").Samples("consumergroup", cluster.Groups.Groups, group => group.GroupId, group => group.MemberCount);
     }
 
@@ -58,18 +64,20 @@ internal static class GroupMetrics
         writer.Counter(Prefix + "failedproducerequestspersec_count", "Attempts to write one that failed. The record is kept and tried again.").Sample(failures);
     }
 
+    private static GroupPartitionValue ValueOf(CommittedOffsetSummary offset, long? value) =>
+        new(offset.GroupId, offset.TopicPartition.Topic, offset.TopicPartition.Partition, value);
+
     /// <summary>Writes a family by partition and its sums by topic. An unknown value is left out rather than shown as zero, and so is its sum.</summary>
-    private static void WriteWithSums(MetricWriter writer, string name, string help, IReadOnlyList<CommittedOffsetSummary> offsets, Func<CommittedOffsetSummary, long?> valueOf)
+    private static void WriteWithSums(MetricWriter writer, string name, string help, IEnumerable<GroupPartitionValue> values)
     {
         writer.Gauge(name, $"{help}.");
         Dictionary<(string Group, string Topic), long?> sums = [];
-        foreach (CommittedOffsetSummary offset in offsets)
+        foreach ((string group, string topic, int partition, long? value) in values)
         {
-            (string topic, long? value) = (offset.TopicPartition.Topic, valueOf(offset));
-            sums[(offset.GroupId, topic)] = sums.GetValueOrDefault((offset.GroupId, topic), 0) + value;
+            sums[(group, topic)] = sums.GetValueOrDefault((group, topic), 0) + value;
             if (value is { } known)
             {
-                writer.Sample([("consumergroup", offset.GroupId), ("topic", topic), ("partition", offset.TopicPartition.Partition.ToString(CultureInfo.InvariantCulture))], known);
+                writer.Sample([("consumergroup", group), ("topic", topic), ("partition", partition.ToString(CultureInfo.InvariantCulture))], known);
             }
         }
 

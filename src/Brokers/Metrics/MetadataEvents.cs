@@ -8,6 +8,8 @@ namespace Compat.Brokers.Metrics;
 /// <param name="time">The clock.</param>
 internal sealed class MetadataEvents(int nodeId, Func<bool> isControllerActive, TimeProvider time) : IMetadataPublisher
 {
+    private const sbyte Recovering = 1;
+
     private long _uncleanElections;
     private long _isrShrinks;
     private long _isrExpands;
@@ -53,15 +55,33 @@ internal sealed class MetadataEvents(int nodeId, Func<bool> isControllerActive, 
 
     private void Count(PartitionRegistration before, PartitionRegistration after, bool isActive)
     {
-        bool isElected = after.Leader != before.Leader && after.Leader != PartitionRegistration.NoLeader;
-        if (isActive && isElected && !before.Isr.Contains(after.Leader) && !before.EligibleLeaderReplicas.Contains(after.Leader))
+        if (isActive && IsUncleanElection(before, after))
         {
             Interlocked.Increment(ref _uncleanElections);
         }
 
-        if (after.Leader == nodeId && after.Isr.Length != before.Isr.Length)
+        if (after.Leader != nodeId)
         {
-            Interlocked.Increment(ref after.Isr.Length < before.Isr.Length ? ref _isrShrinks : ref _isrExpands);
+            return;
+        }
+
+        // A replica that a reassignment removes has not fallen behind.
+        if (before.Isr.Except(after.Isr).Any(replica => after.Replicas.Contains(replica)))
+        {
+            Interlocked.Increment(ref _isrShrinks);
+        }
+
+        if (after.Isr.Except(before.Isr).Any())
+        {
+            Interlocked.Increment(ref _isrExpands);
         }
     }
+
+    // The previous ISR is not enough, because a reassignment adds a replica to the ISR and elects it in one record (KAFKA-19212).
+    // The recovery state is not enough either, because it can remain from an earlier election.
+    private static bool IsUncleanElection(PartitionRegistration before, PartitionRegistration after) =>
+        after is { LeaderRecoveryState: Recovering, Leader: not PartitionRegistration.NoLeader }
+        && after.Leader != before.Leader
+        && !before.Isr.Contains(after.Leader)
+        && !before.EligibleLeaderReplicas.Contains(after.Leader);
 }

@@ -14,6 +14,7 @@ internal static class ReplicaMetrics
     /// <summary>The families with a sample for each partition. Each is a separate source, so that a large page is sent in pieces.</summary>
     public static MetricSource[] OfPartitions() =>
     [
+        OfLed("underreplicated", "1 if fewer replicas are in sync than the replication factor.", partition => partition.IsBelowReplicationFactor ? 1 : 0),
         OfLed("underminisr", "1 if fewer replicas are in sync than min.insync.replicas.", partition => partition.SpareInSyncCount < 0 ? 1 : 0),
         OfLed("atminisr", "1 if exactly min.insync.replicas are in sync.", partition => partition.SpareInSyncCount == 0 ? 1 : 0),
         OfLed("replicascount", "Replicas of the partition.", partition => partition.ReplicaCount),
@@ -33,10 +34,9 @@ internal static class ReplicaMetrics
     {
         PartitionState[] led = cluster.Led;
         writer.Gauge(Prefix + "partitioncount", "Replicas on this broker.").Sample(cluster.LocalCount);
-        writer.Gauge(Prefix + "leadercount", "Partitions this broker leads.").Sample(led.Length);
         writer.Gauge(Prefix + "offlinereplicacount", "Replicas of this broker whose log cannot be used.").Sample(cluster.OfflineReplicaCount);
-        writer.Gauge(Prefix + "underreplicatedpartitions", "Partitions led here with replicas that are not in sync.")
-            .Sample(led.Count(partition => partition.IsUnderReplicated));
+        writer.Gauge(Prefix + "underreplicatedpartitions", "Partitions led here with fewer replicas in sync than the replication factor.")
+            .Sample(led.Count(partition => partition.IsBelowReplicationFactor));
         writer.Gauge(Prefix + "underminisrpartitioncount", "Partitions led here with fewer replicas in sync than min.insync.replicas.")
             .Sample(led.Count(partition => partition.SpareInSyncCount < 0));
         writer.Gauge(Prefix + "atminisrpartitioncount", "Partitions led here with exactly min.insync.replicas in sync.")
@@ -44,6 +44,14 @@ internal static class ReplicaMetrics
         writer.Gauge(Prefix + "reassigningpartitions", "Partitions led here that are moving.").Sample(led.Count(partition => partition.Replica!.Registration.IsReassigning));
         writer.Counter(Prefix + "isrshrinks_total", "ISR shrinks of partitions led here.").Sample(events.IsrShrinks);
         writer.Counter(Prefix + "isrexpands_total", "ISR expansions of partitions led here.").Sample(events.IsrExpands);
+    }
+
+    /// <summary>Dashboards count brokers by these series, so a dedicated controller must not have them.</summary>
+    public static void WriteBroker(MetricWriter writer, ClusterState cluster)
+    {
+        const int Running = 3;
+        writer.Gauge("kafka_server_kafkaserver_brokerstate", "State of the broker; 3 is running.").Sample(Running);
+        writer.Gauge(Prefix + "leadercount", "Partitions this broker leads.").Sample(cluster.Led.Length);
     }
 
     /// <summary>The producer state of this broker's replicas.</summary>

@@ -67,16 +67,38 @@ public sealed partial class BrokerView
         OffsetView WithLag(OffsetView offset) => offset with { Lag = ends.LagOf(offset.Partition, offset.Offset) };
     }
 
-    /// <summary>Reads the metadata and what this node owns. It asks other brokers only for the ends of partitions that its groups read.</summary>
+    /// <summary>Reads the metadata and what this node owns. It asks other brokers only for what the lag of its groups depends on.</summary>
     internal async Task<ClusterState> ReadAsync()
     {
         GroupCoordinatorSnapshot groups = await _local.Groups.SnapshotAsync();
+        Task<GroupPartitionValue[][]> readingShares = Task.WhenAll(
+            groups.Groups.Where(group => group.GroupType == GroupView.Share).Select(group => ReadShareLagsAsync(group.GroupId)));
         PartitionEnds ends = await FindEndsAsync(groups.Offsets.Select(offset => offset.TopicPartition));
         IReadOnlyDictionary<string, int> transactions = await _local.Transactions.CountAsync();
-        return new ClusterState(_local.NodeId, _metadata.Image, _partitions) { Groups = groups, Ends = ends, Transactions = transactions };
+        GroupPartitionValue[] shareLags = [.. (await readingShares).SelectMany(lags => lags)];
+        return new ClusterState(_local.NodeId, _metadata.Image, _partitions) { Groups = groups, Ends = ends, ShareLags = shareLags, Transactions = transactions };
     }
 
-    /// <summary>A local replica knows its partition's end, even as a follower. The leaders of the other partitions are asked.</summary>
+    /// <summary>Returns the lag in each partition that a share group has begun to read, or nothing after a timeout.</summary>
+    private async Task<GroupPartitionValue[]> ReadShareLagsAsync(string groupId)
+    {
+        try
+        {
+            var described = await _local.DescribeShareOffsets(new() { GroupId = groupId, Topics = null }).WaitAsync(CoordinatorTimeout, _time);
+            return
+            [
+                .. described.Topics.SelectMany(topic => topic.Partitions
+                    .Where(each => each.StartOffset >= 0 || each.ErrorCode != ErrorCode.None)
+                    .Select(each => new GroupPartitionValue(groupId, topic.TopicName, each.PartitionIndex, each is { ErrorCode: ErrorCode.None, Lag: >= 0 } ? each.Lag : null))),
+            ];
+        }
+        catch (TimeoutException)
+        {
+            return [];
+        }
+    }
+
+    /// <summary>A local replica in the ISR knows its partition's end, even as a follower. The leaders of the other partitions are asked.</summary>
     /// <param name="partitions">The partitions.</param>
     /// <param name="prefersLeaders">Whether a follower's end, which may be a fetch behind, counts only if the leader does not answer.</param>
     public async Task<PartitionEnds> FindEndsAsync(IEnumerable<TopicPartition> partitions, bool prefersLeaders = false)
@@ -90,7 +112,8 @@ public sealed partial class BrokerView
                 ends[partition] = replica.Log.EndFor(FetchIsolation.HighWatermark);
             }
 
-            if ((replica is null || (prefersLeaders && !replica.IsLeader)) && _metadata.Image.Topics.TryGet(partition.Topic, out TopicImage? topic))
+            bool isKnown = replica is not null && (replica.IsLeader || (!prefersLeaders && replica.Registration.Isr.Contains(_local.NodeId)));
+            if (!isKnown && _metadata.Image.Topics.TryGet(partition.Topic, out TopicImage? topic))
             {
                 remote.Add((topic.Id, partition.Partition));
             }

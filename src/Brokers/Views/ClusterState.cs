@@ -11,8 +11,7 @@ internal sealed class ClusterState
     {
         Features = image.Features;
         MetadataOffset = image.Provenance.LastContainedOffset;
-        // This is read first. If a topic is deleted meanwhile, its counts are then missing instead of counted twice.
-        Retired.Add(partitions.Retired);
+        Traffic = partitions.SumCounters();
         Brokers = [.. image.Cluster.Brokers.Values.Where(broker => !broker.Fenced)];
         FencedBrokerCount = image.Cluster.Brokers.Count - Brokers.Length;
         Topics = [.. image.Topics.ById.Values.OrderBy(topic => topic.Name, StringComparer.Ordinal).Select(topic => new TopicState(topic, partitions))];
@@ -48,8 +47,8 @@ internal sealed class ClusterState
     /// <summary>Replicas of this broker whose log cannot be used.</summary>
     public int OfflineReplicaCount { get; }
 
-    /// <summary>The counters of replicas that this broker no longer has.</summary>
-    public PartitionCounters Retired { get; } = new();
+    /// <summary>This broker's traffic since its start.</summary>
+    public (PartitionCounters Total, Dictionary<string, PartitionCounters> ByTopic) Traffic { get; }
 
     /// <summary>The groups that this broker coordinates, and their committed offsets.</summary>
     public required GroupCoordinatorSnapshot Groups { get; init; }
@@ -57,12 +56,18 @@ internal sealed class ClusterState
     /// <summary>The ends of the partitions for which those groups have committed offsets.</summary>
     public required PartitionEnds Ends { get; init; }
 
+    /// <summary>The lag of the share groups that this broker coordinates.</summary>
+    public required IReadOnlyList<GroupPartitionValue> ShareLags { get; init; }
+
     /// <summary>How many transactional ids this broker coordinates, by the state of their transaction.</summary>
     public required IReadOnlyDictionary<string, int> Transactions { get; init; }
 
     /// <summary>The features of the cluster and their levels.</summary>
     public FeaturesImage Features { get; }
 }
+
+/// <summary>A group's offset or lag in one partition; null if it is unknown.</summary>
+internal sealed record GroupPartitionValue(string GroupId, string Topic, int Partition, long? Value);
 
 /// <summary>A snapshot of a topic.</summary>
 internal sealed class TopicState(TopicImage topic, PartitionRegistry partitions)
@@ -93,6 +98,9 @@ internal sealed record PartitionState(string Topic, int Index, PartitionRegistra
     public int ReplicaCount => (Replica?.Registration ?? Registration).Replicas.Length;
 
     public bool IsUnderReplicated => InSyncCount < ReplicaCount;
+
+    /// <summary>Whether the ISR is smaller than the replication factor, which excludes the replicas that a reassignment is adding.</summary>
+    public bool IsBelowReplicationFactor => InSyncCount < ReplicaCount - (Replica?.Registration ?? Registration).AddingReplicas.Length;
 
     /// <summary>The ISR size minus min.insync.replicas, which is capped at the replica count. It needs a local replica.</summary>
     public int SpareInSyncCount => InSyncCount - Math.Min(Replica!.Log.Config.MinInsyncReplicas, ReplicaCount);

@@ -135,7 +135,7 @@ public sealed partial class Partition
             }
             if (result.ErrorCode != ErrorCode.None)
             {
-                Counters.CountFailedAppend();
+                Counters.CountFailedAppend(result.ErrorCode);
                 return result;
             }
             Counters.CountAppend(result.IsDuplicate ? 0 : result.LastOffset - result.FirstOffset + 1, result.IsDuplicate ? 0 : batches.Length);

@@ -1,3 +1,5 @@
+using Compat.Wire;
+
 namespace Compat.Replication.Partitions;
 
 /// <summary>
@@ -13,12 +15,13 @@ public sealed class PartitionCounters
     private long _fetchRequests;
     private long _failedFetchRequests;
     private long _bytesOut;
+    private long _replicationBytesOut;
     private long _markers;
 
     /// <summary>Appends as a leader, failed ones included.</summary>
     public long ProduceRequests => Interlocked.Read(ref _produceRequests);
 
-    /// <summary>Appends that were answered with an error.</summary>
+    /// <summary>Appends that failed. A change of leader is not a failure.</summary>
     public long FailedProduceRequests => Interlocked.Read(ref _failedProduceRequests);
 
     /// <summary>Records appended.</summary>
@@ -30,11 +33,14 @@ public sealed class PartitionCounters
     /// <summary>Reads for a fetch, failed ones included.</summary>
     public long FetchRequests => Interlocked.Read(ref _fetchRequests);
 
-    /// <summary>Reads for a fetch that were answered with an error.</summary>
+    /// <summary>Reads for a fetch that failed. A change of leader or an offset out of range is not a failure.</summary>
     public long FailedFetchRequests => Interlocked.Read(ref _failedFetchRequests);
 
     /// <summary>Bytes of batches sent to clients.</summary>
     public long BytesOut => Interlocked.Read(ref _bytesOut);
+
+    /// <summary>Bytes of batches sent to followers.</summary>
+    public long ReplicationBytesOut => Interlocked.Read(ref _replicationBytesOut);
 
     /// <summary>Transaction markers appended. <see cref="MessagesIn"/> includes them.</summary>
     public long Markers => Interlocked.Read(ref _markers);
@@ -48,6 +54,9 @@ public sealed class PartitionCounters
     /// <summary>Counts the bytes sent to a client.</summary>
     public void CountBytesOut(long bytes) => Interlocked.Add(ref _bytesOut, bytes);
 
+    /// <summary>Counts the bytes sent to a follower.</summary>
+    public void CountReplicationBytesOut(long bytes) => Interlocked.Add(ref _replicationBytesOut, bytes);
+
     /// <summary>Adds the counts of a removed partition, so that totals never decrease.</summary>
     public void Add(PartitionCounters other)
     {
@@ -58,6 +67,7 @@ public sealed class PartitionCounters
         Interlocked.Add(ref _fetchRequests, other.FetchRequests);
         Interlocked.Add(ref _failedFetchRequests, other.FailedFetchRequests);
         Interlocked.Add(ref _bytesOut, other.BytesOut);
+        Interlocked.Add(ref _replicationBytesOut, other.ReplicationBytesOut);
         Interlocked.Add(ref _markers, other.Markers);
     }
 
@@ -70,9 +80,12 @@ public sealed class PartitionCounters
 
     internal void CountMarker() => Interlocked.Increment(ref _markers);
 
-    internal void CountFailedAppend()
+    internal void CountFailedAppend(ErrorCode error)
     {
         Interlocked.Increment(ref _produceRequests);
-        Interlocked.Increment(ref _failedProduceRequests);
+        if (error != ErrorCode.NotLeaderOrFollower)
+        {
+            Interlocked.Increment(ref _failedProduceRequests);
+        }
     }
 }

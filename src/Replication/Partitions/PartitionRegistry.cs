@@ -38,6 +38,9 @@ public sealed partial class PartitionRegistry(
 
     // Logged after the registration. Until then the replicas may be those of another running broker with the same id.
     private readonly Dictionary<TopicPartition, IOException> _openFailures = [];
+
+    // Makes the removal of a partition and the retirement of its counts one step. Unlike _gate, it is never held during disk access.
+    private readonly Lock _countersGate = new();
     private bool _isLoaded;
     private bool _isRegistered;
     private int _count;
@@ -50,6 +53,29 @@ public sealed partial class PartitionRegistry(
 
     /// <summary>All partitions, in no particular order.</summary>
     public IEnumerable<Partition> All => _byId.Values.SelectMany(topic => topic.All);
+
+    /// <summary>Sums the counters. A topic's sum includes its removed replicas, and the total includes deleted topics, so neither decreases.</summary>
+    public (PartitionCounters Total, Dictionary<string, PartitionCounters> ByTopic) SumCounters()
+    {
+        PartitionCounters total = new();
+        Dictionary<string, PartitionCounters> byTopic = [];
+        lock (_countersGate)
+        {
+            total.Add(Retired);
+            foreach ((string name, TopicPartitions topic) in _byName)
+            {
+                PartitionCounters sum = new();
+                foreach (Partition partition in topic.All)
+                {
+                    sum.Add(partition.Counters);
+                }
+                total.Add(sum);
+                sum.Add(topic.Retired);
+                byTopic[name] = sum;
+            }
+        }
+        return (total, byTopic);
+    }
 
     /// <summary>Adds a listener; before the quorum is started.</summary>
     public void AddListener(IPartitionListener listener) => _listeners.Add(listener);
@@ -323,7 +349,14 @@ public sealed partial class PartitionRegistry(
         {
             return;
         }
-        _byName.TryRemove(new KeyValuePair<string, TopicPartitions>(topic.Name, partitions));
+        lock (_countersGate)
+        {
+            _byName.TryRemove(new KeyValuePair<string, TopicPartitions>(topic.Name, partitions));
+            foreach (Partition partition in partitions.All)
+            {
+                Retired.Add(partition.Counters);
+            }
+        }
         foreach (Partition partition in partitions.All)
         {
             Stop(partition);
@@ -334,7 +367,12 @@ public sealed partial class PartitionRegistry(
     {
         if (_byId.TryGetValue(partition.TopicId, out TopicPartitions? topic))
         {
-            topic.Set(partition.TopicPartition.Partition, null);
+            lock (_countersGate)
+            {
+                topic.Set(partition.TopicPartition.Partition, null);
+                topic.Retired.Add(partition.Counters);
+                Retired.Add(partition.Counters);
+            }
         }
         Stop(partition);
     }
@@ -343,7 +381,6 @@ public sealed partial class PartitionRegistry(
     {
         bool wasLeading = partition.IsLeader;
         partition.MarkDeleted();
-        Retired.Add(partition.Counters);
         Interlocked.Decrement(ref _count);
         if (wasLeading)
         {
@@ -402,6 +439,9 @@ public sealed partial class PartitionRegistry(
         private volatile Partition?[] _partitions = [];
 
         public IEnumerable<Partition> All => _partitions.OfType<Partition>();
+
+        /// <summary>The summed counters of the replicas that have moved away.</summary>
+        public PartitionCounters Retired { get; } = new();
 
         public Partition? Get(int index)
         {

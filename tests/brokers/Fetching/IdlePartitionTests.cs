@@ -67,7 +67,7 @@ public sealed class IdlePartitionTests
         busy.AppendAsLeader(fixture.Batch("a"), 1, AppendOrigin.Client);
 
         await Eventually.True(() => client.Receive() is not null);
-        Assert.True(busy.Counters.BytesOut > 0);
+        Assert.Equal((replicaId < 0, replicaId >= 0), (busy.Counters.BytesOut > 0, busy.Counters.ReplicationBytesOut > 0));
         Assert.Equal(reads, idle.Counters.FetchRequests);
 
         FetchSession session = fixture.Sessions.Find(client.SessionId)!;

@@ -52,6 +52,7 @@ public class WithoutSecurityTests
             new() { ResourceTypeFilter = 1, PatternTypeFilter = 3, Operation = 1, PermissionType = 1 }, version);
 
         Assert.Equal(ErrorCode.SecurityDisabled, response.ErrorCode);
+        Assert.StartsWith("No Authorizer is configured", response.ErrorMessage, StringComparison.Ordinal);
         Assert.Contains("no authorizer", response.ErrorMessage, StringComparison.Ordinal);
         Assert.Empty(response.Resources);
     }

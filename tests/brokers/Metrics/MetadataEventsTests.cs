@@ -31,15 +31,28 @@ public class MetadataEventsTests
         Publish(new PartitionChangeRecord { TopicId = Topic, PartitionId = 0, Leader = 2 });
         Assert.Equal(0, _events.UncleanElections);
         Publish(new PartitionChangeRecord { TopicId = Topic, PartitionId = 0, Leader = PartitionRegistration.NoLeader, Isr = [2] });
-        Publish(new PartitionChangeRecord { TopicId = Topic, PartitionId = 0, Leader = 3, Isr = [3] });
+        Publish(new PartitionChangeRecord { TopicId = Topic, PartitionId = 0, Leader = 3, Isr = [3], LeaderRecoveryState = 1 });
         Assert.Equal(1, _events.UncleanElections);
+
+        // The same leader returns before it has reported its recovery.
+        Publish(new PartitionChangeRecord { TopicId = Topic, PartitionId = 0, Leader = PartitionRegistration.NoLeader });
+        Publish(new PartitionChangeRecord { TopicId = Topic, PartitionId = 0, Leader = 3 });
+        Assert.Equal(1, _events.UncleanElections);
+    }
+
+    [Fact]
+    public void A_reassignment_is_neither_an_unclean_election_nor_a_shrink()
+    {
+        Publish(new PartitionChangeRecord { TopicId = Topic, PartitionId = 0, Replicas = [1, 3], Isr = [1] });
+        Publish(new PartitionChangeRecord { TopicId = Topic, PartitionId = 0, Replicas = [3], Isr = [3], Leader = 3 });
+        Assert.Equal((0, 0), (_events.UncleanElections, _events.IsrShrinks));
     }
 
     [Fact]
     public void An_election_is_counted_by_the_active_controller_alone()
     {
         _isActive = false;
-        Publish(new PartitionChangeRecord { TopicId = Topic, PartitionId = 0, Leader = 3, Isr = [3] });
+        Publish(new PartitionChangeRecord { TopicId = Topic, PartitionId = 0, Leader = 3, Isr = [3], LeaderRecoveryState = 1 });
         Assert.Equal((0, 0), (_events.UncleanElections, _events.Commits - 1));
     }
 

@@ -180,6 +180,21 @@ public class MetricsTests
     }
 
     [Fact]
+    public async Task A_committed_offset_of_minus_one_has_no_lag()
+    {
+        await using MonitoredBroker broker = await MonitoredBroker.StartAsync();
+        await broker.CreateTopicAsync("t", partitions: 2);
+        await ProduceAsync(broker, "t", 0, Batch("one", "two", "three"));
+        await CommitAsync(broker, "g", "t", 0, offset: 1);
+        await CommitAsync(broker, "g", "t", 1, offset: -1);
+
+        Dictionary<string, double> samples = await broker.ScrapeAsync();
+
+        Assert.Equal(2, samples["kafka_consumergroup_lag_sum{consumergroup=\"g\",topic=\"t\"}"]);
+        Assert.Equal(1, samples["kafka_consumergroup_current_offset_sum{consumergroup=\"g\",topic=\"t\"}"]);
+    }
+
+    [Fact]
     public async Task Without_a_port_nothing_listens()
     {
         await using MonitoredBroker broker = await MonitoredBroker.StartAsync();

@@ -19,15 +19,18 @@ internal sealed class MonitoredBroker : IAsyncDisposable
     private readonly HttpClient _http = new();
     private TcpClient? _client;
 
-    private MonitoredBroker(Broker broker, MemoryStorage storage)
+    private MonitoredBroker(Broker broker, MemoryStorage storage, ListLogger log)
     {
         Broker = broker;
         Storage = storage;
+        Log = log;
     }
 
     public Broker Broker { get; }
 
     public MemoryStorage Storage { get; }
+
+    public ListLogger Log { get; }
 
     public static Task<MonitoredBroker> StartAsync(params string[] overrides) => StartAsync(new MemoryStorage(TimeProvider.System), overrides);
 
@@ -40,6 +43,7 @@ internal sealed class MonitoredBroker : IAsyncDisposable
 
     private static async Task<MonitoredBroker> StartAsync(MemoryStorage storage, string[] overrides)
     {
+        ListLogger log = new();
         Broker broker = new(new BrokerOptions
         {
             Config = BrokerConfig.Load(new ConfigInputs
@@ -50,12 +54,12 @@ internal sealed class MonitoredBroker : IAsyncDisposable
             Storage = storage,
             Time = SteadyClock.Shared,
             CreateRandom = () => new Random(1),
-            Loggers = new ListLogger(),
+            Loggers = log,
             CreateRequestMeter = () => new PrometheusMeter(),
             CreateHttpServer = MetricsSite.Create,
         });
         await broker.StartAsync();
-        return new MonitoredBroker(broker, storage);
+        return new MonitoredBroker(broker, storage, log);
     }
 
     /// <summary>Reads a page of the HTTP listener.</summary>

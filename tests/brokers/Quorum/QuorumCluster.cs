@@ -67,6 +67,13 @@ internal sealed class QuorumCluster : IAsyncDisposable
         await broker!.DisposeAsync();
     }
 
+    /// <summary>Stops a node without waiting for another one to take over.</summary>
+    public async Task EndAsync(int id)
+    {
+        _running.TryRemove(id, out Broker? broker);
+        await broker!.EndAsync(isWholeCluster: true);
+    }
+
     /// <summary>Waits until the nodes that run agree on a leader among them.</summary>
     public async Task<int> LeaderAsync()
     {

@@ -1,3 +1,4 @@
+using Compat.Brokers.Cluster;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Handlers;
 using Compat.Brokers.Metrics;
@@ -43,6 +44,7 @@ internal sealed class MetadataModule : IBrokerIdentity
             node.Logger<QuorumController>());
         Snapshots = new SnapshotGenerator(Quorum, Loader, new SnapshotOptions(node.Config.Read), node.Time, node.Logger<SnapshotGenerator>());
         Events = new MetadataEvents(node.NodeId, () => Controller.IsActive, node.Time);
+        DeletedTopics = new DeletedTopics(node.Logger<AutoTopicCreator>());
         Heartbeats = new ControllerChannel(Controller, Quorum.GuessLeader, AddressOfController, node.Peers);
         Channel = NewChannel();
         Forwarding = NewChannel();
@@ -66,6 +68,8 @@ internal sealed class MetadataModule : IBrokerIdentity
 
     /// <summary>Changes of the metadata, counted for metrics.</summary>
     public MetadataEvents Events { get; }
+
+    public DeletedTopics DeletedTopics { get; }
 
     /// <summary>The channel to the active controller.</summary>
     public ControllerChannel Channel { get; }
