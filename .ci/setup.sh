@@ -15,18 +15,22 @@ readonly packages=(
 )
 readonly sdk_tools=artifacts/sdk-tools conda_packages=(actionlint=1.7.12 junit5=6.0.1 ruff=0.16.9 uv=0.12.21)
 readonly image_store=artifacts/image
+readonly prometheus=artifacts/prometheus
+export PATH="$PWD/$prometheus/usr/bin:$PATH"
+
+as_root=()
+[ "$(id -u)" -eq 0 ] || as_root=(sudo)
+readonly apt=("${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get --quiet --quiet --option DPkg::Lock::Timeout=120)
 
 is_installed() { dpkg-query --show --showformat='${db:Status-Status}' "$1" 2>/dev/null | grep --quiet '^installed$'; }
 
 install_packages() {
-    local missing=() package as_root=()
+    local missing=() package
     for package in "${packages[@]}"; do
         is_installed "$package" || missing+=("$package")
     done
     [ ${#missing[@]} -gt 0 ] || return 0
     printf 'installing %s\n' "${missing[*]}"
-    [ "$(id -u)" -eq 0 ] || as_root=(sudo)
-    local apt=("${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get --quiet --quiet --option DPkg::Lock::Timeout=120)
     # The lists may be there and be good enough; they are fetched only when they are not.
     "${apt[@]}" install --yes --no-install-recommends "${missing[@]}" >"$output/apt.log" 2>&1 && return 0
     "${apt[@]}" update >>"$output/apt.log" 2>&1
@@ -34,6 +38,20 @@ install_packages() {
     tail -n 20 "$output/apt.log"
     return 1
 }
+
+# The package is only unpacked, because its installation would start a service.
+unpack_prometheus() (
+    rm -rf "$prometheus"
+    mkdir -p "$prometheus"
+    cd "$prometheus" || exit
+    if ! apt-get download prometheus; then
+        "${apt[@]}" update
+        apt-get download prometheus || exit
+    fi
+    dpkg-deb --extract prometheus_*.deb . && touch installed
+)
+
+install_prometheus() { [ -e "$prometheus/installed" ] || quietly prometheus unpack_prometheus; }
 
 install_node_modules() {
     local folder=$1 log="$output/npm-${1//\//-}.log"
@@ -61,6 +79,7 @@ install_tools() {
         installations+=($!)
     done
     install_packages || result=1
+    install_prometheus || result=1
     install_sdk_tools || result=1
     for installation in "${installations[@]}"; do
         wait "$installation" || result=1

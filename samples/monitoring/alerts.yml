@@ -1,0 +1,60 @@
+# Adjust the thresholds and durations to your traffic.
+groups:
+  - name: kafka-alerts
+    rules:
+      # The metrics that end in _sum are absent while one partition's lag is unknown, so these alerts add up the known lags.
+      - alert: KafkaConsumerGroupLag
+        expr: sum by (job, consumergroup, topic) (kafka_consumergroup_lag) > 1000
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Group {{ $labels.consumergroup }} is {{ $value }} records behind in {{ $labels.topic }}."
+
+      - alert: KafkaShareGroupLag
+        expr: sum by (job, consumergroup, topic) (kafka_sharegroup_lag) > 1000
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Share group {{ $labels.consumergroup }} has {{ $value }} unfinished records in {{ $labels.topic }}."
+
+      - alert: KafkaDeadLetters
+        expr: sum by (job) (increase(kafka_server_sharegroupmetrics_deadletterqueuerecordcount_count[10m])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Share groups have written dead letters in the last 10 minutes."
+
+      - alert: KafkaDeadLetterWritesFail
+        expr: sum by (job) (increase(kafka_server_sharegroupmetrics_deadletterqueuefailedproducerequestspersec_count[2m])) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "Dead letters cannot be written. The broker's log has the reason."
+
+      - alert: KafkaPartitionsOffline
+        expr: count by (job, topic) (kafka_topic_partition_leader == -1)
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} partitions of {{ $labels.topic }} have no leader."
+
+      - alert: KafkaPartitionsBelowMinIsr
+        expr: sum by (job, topic) (kafka_cluster_partition_underminisr) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} partitions of {{ $labels.topic }} reject writes with acks=all."
+
+      # Without a controller the metadata does not change, so the partition alerts may stay silent.
+      - alert: KafkaNoActiveController
+        expr: sum by (job) (kafka_controller_kafkacontroller_activecontrollercount) == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The cluster has no active controller, so it cannot elect leaders."
+
+      - alert: KafkaNodeDown
+        expr: up{job=~"kafka.*"} == 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "Prometheus cannot scrape {{ $labels.instance }}."
