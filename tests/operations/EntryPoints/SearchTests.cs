@@ -44,9 +44,13 @@ public class SearchTests(SharedKafka shared)
             ToolResult read = await shared.RunAsync("read", [.. search, "--format", "%o"]);
             PulledFile pulled = await PulledFile.PullAsync(shared.Address, search);
             JsonElement page = await http.JsonAsync($"topics/{topic}/records?from=oldest&q={Uri.EscapeDataString(filter)}");
+            string target = await shared.CreateTopicAsync();
+            await shared.RunAsync("redrive", await CreateOrdersAsync(schema), "--to", target, "--where", filter, Registry);
+            ToolResult sent = await shared.RunAsync("read", target, "--format", "%k");
             string[] found =
             [
                 read.Out,
+                sent.Out.Replace("k", "", StringComparison.Ordinal),
                 string.Concat(pulled.Records.Select(record => record.Offset)),
                 string.Concat(page.GetProperty("records").EnumerateArray().Select(row => row.GetProperty("offset"))),
             ];
