@@ -49,6 +49,8 @@ public class RecordFilterTests
     [InlineData("\"country\": \"Ann\"", false)]
     [InlineData("-\"country\":\"DE\"", false)]
     [InlineData("-\"country\":\"FR\"", true)]
+    [InlineData("-\"country\": \"DE\"", false)]
+    [InlineData("-\"country\": \"FR\"", true)]
     [InlineData("country\":\"D", true)]
     [InlineData("\"id\":-7,\"name\":\"Ann Lee\"", true)]
     [InlineData("\"customer\": {\n  \"id\": -7,\n  \"name\": \"Ann L", true)]
@@ -65,6 +67,7 @@ public class RecordFilterTests
     [Fact]
     public void A_term_without_its_field_is_text_and_a_word_is_found_anywhere_in_a_large_value()
     {
+        Assert.False(Matches("\"id\": 7", "Invalid: line 17"));
         Assert.True(Matches("level=error", "time=1 level=ERROR"));
         Assert.False(Matches("level=error", """{"level":"info","text":"level=error"}"""));
         Assert.All(Enumerable.Range(16_370, 60), at => Assert.True(Matches("überall", new string('x', at) + "\\u00dcberall" + new string('x', 20_000))));

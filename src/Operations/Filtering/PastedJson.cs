@@ -15,7 +15,7 @@ internal sealed class PastedJson : ICondition
     private readonly TextSearch[] _forms;
 
     /// <param name="typed">The piece.</param>
-    /// <param name="terms">The same text as terms; empty if it is malformed as such.</param>
+    /// <param name="terms">The same text as terms; empty if it is only JSON.</param>
     public PastedJson(string typed, List<FilterTerm> terms)
     {
         _typed = typed;
@@ -42,6 +42,20 @@ internal sealed class PastedJson : ICondition
         return hasName ? at : 0;
     }
 
+    /// <summary>Whether white space separates a name from a JSON value. As terms, they would be unrelated words.</summary>
+    public static bool HasSpacedValue(ReadOnlySpan<char> piece)
+    {
+        for (int at = 0; at < piece.Length; at = EndOfToken(piece, at))
+        {
+            if (piece[at..] is [':', var next, ..] && char.IsWhiteSpace(next) && StartsWithValue(piece[(at + 1)..].TrimStart()))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
     public bool Matches(in Record record, RecordText text)
     {
         bool fitsTerms = true;
@@ -56,6 +70,12 @@ internal sealed class PastedJson : ICondition
     public TermFacts Explain() => _terms is [var only] && only.Explain() is { Field: not null } facts
         ? facts with { Meaning = $"{facts.Meaning} It is also searched as typed." }
         : new TermFacts(_typed, "is a piece of JSON, which is searched as text.");
+
+    private static bool StartsWithValue(ReadOnlySpan<char> text) =>
+        text is ['"' or '{' or '[' or (>= '0' and <= '9'), ..] or ['-', >= '0' and <= '9', ..]
+        || text.StartsWith("true", StringComparison.Ordinal)
+        || text.StartsWith("false", StringComparison.Ordinal)
+        || text.StartsWith("null", StringComparison.Ordinal);
 
     private static bool EndsAt(ReadOnlySpan<char> text, int at)
     {

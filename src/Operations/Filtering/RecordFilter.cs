@@ -90,9 +90,13 @@ public sealed class RecordFilter
             return false;
         }
 
-        List<FilterTerm> terms = TermsOf(rest, ref length);
+        List<FilterTerm> terms = PastedJson.HasSpacedValue(rest[..length]) ? [] : TermsOf(rest, ref length);
+        if (terms is [{ IsNegated: true }, _, ..] && !rest[..length].Contains("\": ", StringComparison.Ordinal))
+        {
+            terms.Clear();
+        }
 
-        // A minus sign applies to one term only, and partitions are selected before any record is read.
+        // Before a word, a minus sign applies to one term only. Partitions are selected before any record is read.
         if (terms is [{ IsNegated: true }, _, ..] || terms.Exists(term => term.IsPartition))
         {
             return false;
