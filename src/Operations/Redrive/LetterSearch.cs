@@ -1,5 +1,6 @@
 using Compat.Operations.Filtering;
 using Compat.Operations.Pulling;
+using Compat.Operations.Sending;
 using Compat.Wire.Records;
 
 namespace Compat.Operations.Redrive;
@@ -9,6 +10,9 @@ public sealed class LetterSearch(Selection selection, RecordText text)
 {
     private string? _problem;
     private bool _hasMatched;
+
+    /// <summary>Whether the user has named neither a registry nor the format of the values.</summary>
+    public bool LacksRegistry { get; init; }
 
     internal IEnumerable<string> Warnings()
     {
@@ -27,6 +31,11 @@ public sealed class LetterSearch(Selection selection, RecordText text)
     {
         bool matches = selection.Includes(partition) && selection.Matches(record, text);
         _problem ??= text.Value.Problem ?? text.Key.Problem;
+        if (LacksRegistry && text.Value.WasRead && ImportedIds.IdOf(record.Value) is not null)
+        {
+            _problem ??= "They seem to have a schema. To decode them, add --registry.";
+        }
+
         _hasMatched |= matches;
         return matches;
     }

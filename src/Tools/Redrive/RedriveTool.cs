@@ -165,7 +165,10 @@ internal static class RedriveTool
         }
 
         RemoteSchemas? schemas = run.Arguments.Has("registry") || formats.NeedsSchema ? run.RegistryOfCommand(properties) : null;
-        return new LetterSearch(selection, new RecordText(schemas, topic, formats.Key, formats.Value));
+        return new LetterSearch(selection, new RecordText(schemas, topic, formats.Key, formats.Value))
+        {
+            LacksRegistry = schemas is null && !run.Arguments.Has("value-format"),
+        };
     }
 
     /// <summary>Client settings do not select the cluster, because existing scripts would then write to another one.</summary>

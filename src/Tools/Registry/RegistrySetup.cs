@@ -17,7 +17,8 @@ internal static class RegistrySetup
     public static RemoteSchemas RegistryOfConsole(this ToolRun run, IReadOnlyDictionary<string, string> properties)
     {
         var settings = new Dictionary<string, string>(properties);
-        foreach ((string name, string value) in run.ClientProperties())
+        Dictionary<string, string> clientProperties = run.ClientProperties();
+        foreach ((string name, string value) in clientProperties)
         {
             if (RegistrySettings.IsForRegistry(name))
             {
@@ -25,7 +26,12 @@ internal static class RegistrySetup
             }
         }
 
-        settings.TryAdd(RegistrySettings.UrlSetting, $"http://localhost:{RegistrySettings.DefaultPort}");
+        bool isAssumed = settings.TryAdd(RegistrySettings.UrlSetting, $"http://localhost:{RegistrySettings.DefaultPort}");
+        if (isAssumed && !HasDefaultBroker(clientProperties))
+        {
+            WarnOfAssumed(run, settings, $"the property {RegistrySettings.UrlSetting}");
+        }
+
         return Connect(run, settings);
     }
 
@@ -36,8 +42,7 @@ internal static class RegistrySetup
         bool isNamed = run.Arguments.Text(option) is not null || clientProperties.ContainsKey(RegistrySettings.UrlSetting);
         if (!isNamed && !HasDefaultBroker(clientProperties))
         {
-            run.Warn($"The schema registry is assumed to be {settings[RegistrySettings.UrlSetting]}, which may belong to another cluster. "
-                + $"To name it, use --{option} URL.");
+            WarnOfAssumed(run, settings, $"--{option} URL");
         }
 
         settings.TryAdd("max.retries", "1");
@@ -60,6 +65,10 @@ internal static class RegistrySetup
         string host = new ClientSettings(clientProperties).Addresses("bootstrap.servers")![0].Host;
         return $"http://{(host.Contains(':') ? $"[{host}]" : host)}:{RegistrySettings.DefaultPort}";
     }
+
+    private static void WarnOfAssumed(ToolRun run, Dictionary<string, string> settings, string remedy) => run.Warn(
+        $"The schema registry is assumed to be {settings[RegistrySettings.UrlSetting]}, which may belong to another cluster. "
+        + $"To name it, use {remedy}.");
 
     private static RemoteSchemas Connect(ToolRun run, Dictionary<string, string> settings)
     {

@@ -110,6 +110,16 @@ public sealed class FrameworkRedriveTests(SharedKafka shared) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_search_without_a_match_says_how_it_read_the_terms_and_that_it_needs_the_registry()
+    {
+        await WriteAsync("\0\0\0\0\u0001\u000e", []);
+
+        ToolResult result = await RedriveAsync($"--to {_source} --where id=7 --dry-run");
+
+        Assert.Matches("add --registry.*\n.*No record matches.*id=7", result.Error);
+    }
+
+    [Fact]
     public async Task A_run_that_sends_nothing_says_why_and_creates_no_topic()
     {
         await using TestKafka kafka = await TestKafka.StartAsync();
