@@ -1,4 +1,5 @@
 using Compat.Client.Admin;
+using Compat.Client.Cluster;
 using Compat.Operations.Redrive;
 using Compat.Replication.Metadata;
 using Compat.Web.Console.Api;
@@ -11,6 +12,7 @@ namespace Compat.Web.Console.DeadLetters;
 internal static class FrameworkTopics
 {
     private const int MaxTopics = 1000;
+    private const int MaxSeconds = 10;
 
     public static async Task ReplyAsync(ConsoleCall call)
     {
@@ -19,19 +21,20 @@ internal static class FrameworkTopics
         List<TopicImage> topics = [.. call.Image.Topics.ByName.Values.Where(IsWanted).OrderBy(topic => topic.Name, StringComparer.Ordinal)];
         List<FrameworkTopic> found = [];
         int examined = 0;
-        using var deadline = new PollDeadline(call);
-        foreach (TopicImage topic in topics.Take(MaxTopics).TakeWhile(_ => !deadline.Token.IsCancellationRequested))
+        using var deadline = new CancellationTokenSource(TimeSpan.FromSeconds(MaxSeconds), call.Host.Time);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(call.Aborted, deadline.Token);
+        foreach (TopicImage topic in topics.Take(MaxTopics).TakeWhile(_ => !stop.IsCancellationRequested))
         {
             try
             {
-                if (await ReadFirstAsync(call, topic, deadline.Token) is { } record && LetterFormat.Of(record) is { } format)
+                if (await ReadFirstAsync(call, topic, stop.Token) is { } record && LetterFormat.Of(record) is { } format)
                 {
                     found.Add(new FrameworkTopic(topic.Name, format.Name));
                 }
 
                 examined++;
             }
-            catch (Exception e) when (e is WireFormatException || deadline.Explain(e) is not null)
+            catch (Exception e) when (e is WireFormatException or KafkaException or OperationCanceledException)
             {
                 // The reply counts the topic as not examined.
             }
@@ -49,6 +52,12 @@ internal static class FrameworkTopics
     private static async Task<StoredRecord?> ReadFirstAsync(ConsoleCall call, TopicImage topic, CancellationToken cancellation)
     {
         List<TopicPartition> partitions = [.. topic.Partitions.Select((_, index) => new TopicPartition(topic.Name, index))];
+        if (!partitions.TrueForAll(partition => PollDeadline.HasLeader(call.Image, partition)))
+        {
+            // The client would retry until the deadline, and leave no time for the other topics.
+            throw new KafkaException(ErrorCode.LeaderNotAvailable, $"a partition of {topic.Name} has no leader");
+        }
+
         call.Client.Metadata.Invalidate(topic.Name);
         var starts = await call.Client.RequireOffsetsAsync(partitions, OffsetRequests.Earliest, cancellation: cancellation);
         var ends = await call.Client.RequireOffsetsAsync(partitions, OffsetRequests.Latest, cancellation: cancellation);

@@ -78,7 +78,7 @@ export function SendSearched({ search = {}, ...rest }) {
             <${Field} mono label="Search" hint=${`It covers ${extent}, not only the rows in view.`} ...${bind('where')} />
             <div class="deadletters-fields">
                 <${Field} label="Reason contains" ...${bind('reason')} />
-                <${Field} mono label="Drop headers" placeholder="failed, retry-*" ...${bind('dropHeader')} />
+                <${Field} mono label="Drop headers" placeholder="none" hint="Such as failed, retry-*" ...${bind('dropHeader')} />
                 <${Field} label="At most" inputmode="numeric" placeholder="all" ...${bind('limit')} />
             </div>
             ${headers === 'spring' && html`<${Field} label="Send copies instead of the originals" ...${bind('copies')} />`}
