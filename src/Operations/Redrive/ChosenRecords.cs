@@ -17,10 +17,21 @@ internal sealed class ChosenRecords(RedriveOptions options)
     private readonly Queue<UInt128> _toForget = [];
     private readonly HashSet<TopicPartition> _sources = [];
     private bool _hasForgotten;
+    private bool _hasMergedCopies;
 
-    public string? Warning => _hasForgotten && !options.IsForShareGroups
-        ? $"A record is sent twice if two of its dead letters are more than {MaxOfFrameworks} records apart."
-        : null;
+    public IEnumerable<string> Warnings()
+    {
+        if (_hasForgotten && !options.IsForShareGroups)
+        {
+            yield return $"A record is sent twice if two of its dead letters are more than {MaxOfFrameworks} records apart.";
+        }
+
+        if (_hasMergedCopies)
+        {
+            yield return "Several groups wrote different values for one source and key. Only the first group's are sent, and all count "
+                + "as sent. Runs with --group keep the groups apart.";
+        }
+    }
 
     /// <summary>Only a share group's dead letter needs its restored record. Any other identifies the record by itself.</summary>
     public bool MayContain(DeadLetter letter) =>
@@ -35,6 +46,7 @@ internal sealed class ChosenRecords(RedriveOptions options)
 
         // Two groups may serialize one record differently. Different copies from one group are different records with forwarded headers.
         FirstLetter current = Summarize(letter);
+        _hasMergedCopies |= first.Group != current.Group && first.Content != current.Content;
         return !options.SendsCopies || first.Group != current.Group || first.Content == current.Content;
     }
 
@@ -60,16 +72,19 @@ internal sealed class ChosenRecords(RedriveOptions options)
 
     private static int HashKeyAndValue(DeadLetter letter) => (letter.Record with { Headers = [] }).HashContent();
 
+    private static int HashKey(DeadLetter letter) => (letter.Record with { Value = null, Headers = [] }).HashContent();
+
     private FirstLetter Summarize(DeadLetter letter) =>
         options.SendsCopies ? new FirstLetter(letter.Group.GetHashCode(StringComparison.Ordinal), HashKeyAndValue(letter)) : default;
 
-    /// <summary>The location alone is not enough, because a recreated topic reuses offsets.</summary>
+    /// <summary>The location alone is not enough, because a recreated topic reuses offsets, and services forward source headers.</summary>
     private UInt128? IdentityOf(DeadLetter letter, StoredRecord? restored)
     {
         string? record = options switch
         {
             { IsForShareGroups: true } when restored is not null => $"{restored.Timestamp} {restored.HashContent()} {letter.Group}",
             _ when options.Headers is null || !letter.HasSource => null,
+            { SendsCopies: true } when letter.SourceTimestamp is not null => $"{letter.SourceTimestamp} {HashKey(letter)}",
             _ when letter.SourceTimestamp is { } timestamp => $"{timestamp}",
             _ => $"{letter.Record.Timestamp} {HashKeyAndValue(letter)}",
         };

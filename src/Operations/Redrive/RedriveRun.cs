@@ -157,11 +157,7 @@ public sealed class RedriveRun
 
         warnings.AddRange(_parser.Warnings());
         warnings.AddRange(_options.Search?.Warnings() ?? []);
-        if (_records.Warning is { } warning)
-        {
-            warnings.Add(warning);
-        }
-
+        warnings.AddRange(_records.Warnings());
         return warnings;
     }
 

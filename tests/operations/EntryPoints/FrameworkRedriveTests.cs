@@ -57,15 +57,21 @@ public sealed class FrameworkRedriveTests(SharedKafka shared) : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("audit", "--headers spring --limit 1", 1)]
-    [InlineData("audit", "--headers spring --copies", 1)]
-    [InlineData("billing", "--headers spring --copies", 2)]
-    public async Task Letters_of_one_record_send_it_once_but_different_copies_of_one_group_all_count(string group, string options, int sent)
+    [InlineData("audit", "k0", "--headers spring --limit 1", 1, false)]
+    [InlineData("audit", "k0", "--headers spring --copies", 1, true)]
+    [InlineData("audit", "k1", "--headers spring --copies", 2, false)]
+    [InlineData("billing", "k0", "--headers spring --copies", 2, false)]
+    public async Task Letters_of_one_record_send_it_once_but_copies_of_other_records_all_count(
+        string group, string key, string options, int sent, bool warns)
     {
         await WriteAsync("a", [.. Spring("kafka_original-"), ["kafka_dlt-original-consumer-group", "billing"]]);
-        await WriteAsync("b", [.. Spring("kafka_original-"), ["kafka_dlt-original-consumer-group", group]]);
+        await WriteAsync("b", [.. Spring("kafka_original-"), ["kafka_dlt-original-consumer-group", group]], key);
 
-        Assert.StartsWith($"sent back {sent} ", (await RedriveAsync(options)).Succeeded());
+        ToolResult result = await RedriveAsync(options);
+
+        Assert.Equal(0, result.ExitCode);
+        Assert.StartsWith($"sent back {sent} ", result.Out);
+        Assert.Matches(warns ? "different values" : "^$", result.Error);
 
         // The progress holds for other options too.
         Assert.StartsWith("0 dead letters", (await RedriveAsync($"--to {_source} --dry-run")).Succeeded());
@@ -171,8 +177,8 @@ public sealed class FrameworkRedriveTests(SharedKafka shared) : IAsyncLifetime
         [$"{prefix}timestamp", BigEndian(timestamp, sizeof(long))],
     ];
 
-    private async Task WriteAsync(string value, object?[][] headers) =>
-        await _http.JsonAsync("POST", $"topics/{_letters}/records", new { key = "k0", value, headers, timestamp = Written + 1 });
+    private async Task WriteAsync(string value, object?[][] headers, string key = "k0") =>
+        await _http.JsonAsync("POST", $"topics/{_letters}/records", new { key, value, headers, timestamp = Written + 1 });
 
     private Task<ToolResult> RedriveAsync(string options) => shared.RunAsync("redrive", [_letters, .. options.Split(' ')]);
 
