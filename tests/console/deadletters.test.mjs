@@ -35,11 +35,12 @@ test('rejected records go back as they were, once', async t => {
 test("a framework's dead letters are found, and those of a search go back", async t => {
     const broker = await startBroker(t, { settings: { 'num.partitions': 3 } });
     await broker.tool('topics', '--create', '--topic', 'prices', '--config', 'cleanup.policy=compact');
-    await broker.api('POST', 'topics/failed/records', ['tea', 'rice'].map((key, offset) => ({
+    const fail = (/** @type {string[]} */ keys) => broker.api('POST', 'topics/failed/records', keys.map((key, offset) => ({
         key, value: 'price',
         headers: Object.entries({ topic: 'prices', partition: 1, offset, 'exception.message': 'timed out' })
             .map(([name, value]) => [`__connect.errors.${name}`, `${value}`]),
     })));
+    await fail(['tea', 'rice']);
     const read = () => broker.tool('read', 'prices', '--format', '%p %k %h;');
 
     const page = await openPage(t, broker, '#/topics/failed?q=key:rice');
@@ -49,6 +50,7 @@ test("a framework's dead letters are found, and those of a search go back", asyn
     await dialog.getByLabel('Allow compacted topics').check();
     await dialog.getByRole('row', { name: /prices 1 1 timed out/ }).waitFor();
     assert.equal(await read(), '');
+    await fail(['rice after the preview']);
     await dialog.getByRole('button', { name: 'Send back', exact: true }).click();
     await page.getByText('Sent 1 record back.').waitFor();
     assert.match(await read(), /^1 rice ;(?!\d)/);
@@ -56,7 +58,7 @@ test("a framework's dead letters are found, and those of a search go back", asyn
     await page.goto(`${broker.url}#/dead-letters`);
     await page.getByRole('region', { name: 'failed' }).getByRole('button', { name: 'Send back…' }).click();
     await dialog.getByLabel('To topic').fill('nowhere');
-    await dialog.getByText('1 stays: there is no topic nowhere.').waitFor();
+    await dialog.getByText('2 stay: there is no topic nowhere.').waitFor();
 });
 
 test('a key in two partitions is warned of and marked', async t => {

@@ -7,7 +7,6 @@ internal sealed class LetterParser(RedriveOptions options)
 {
     private readonly SortedSet<string> _otherFormats = new(StringComparer.Ordinal);
     private long _withoutSource;
-    private long _withoutCopy;
 
     /// <summary>The dead letter; null if the record is none, was sent already, or does not match the filters.</summary>
     public DeadLetter? Choose(int partition, StoredRecord record, RedriveProgress progress)
@@ -30,13 +29,7 @@ internal sealed class LetterParser(RedriveOptions options)
             return null;
         }
 
-        if (options is not { Headers: null, To: not null })
-        {
-            return letter;
-        }
-
-        _withoutCopy += letter is { HasSource: true, HasRecord: false } ? 1 : 0;
-        return letter with { Record = record };
+        return options is { Headers: null, To: not null } ? letter with { Record = record } : letter;
     }
 
     public IEnumerable<string> Warnings()
@@ -55,12 +48,6 @@ internal sealed class LetterParser(RedriveOptions options)
         foreach (string format in _otherFormats)
         {
             yield return $"Some records have dead-letter headers that only --headers {format} reads and removes.";
-        }
-
-        if (_withoutCopy > 0)
-        {
-            yield return $"A share group stored no key or value in {WritePlan.Counted(_withoutCopy, "dead letter")}. "
-                + "Only a run without --to fetches the originals.";
         }
     }
 

@@ -72,9 +72,10 @@ internal sealed class LetterRouter(KafkaClient client, RedriveOptions options, C
             return letter.Source.Partition;
         }
 
-        // Without a key, the letter's place decides, so that a run does what its preview showed.
+        // Without a key, the place decides. A run then does what its preview showed, and the letters of one record stay together.
+        long place = letter.HasSource ? letter.SourceOffset : letter.Offset;
         return (options.Partitioner ?? KeyPartitioner.Java).PartitionOf(ProducerRecord.BytesOf(record.Key), partitions)
-            ?? (int)((letter.Partition + letter.Offset) % partitions);
+            ?? (int)(place % partitions);
     }
 
     private async Task<string?> FindRefusalAsync(string topic, DeadLetter letter)
@@ -113,6 +114,11 @@ internal sealed class LetterRouter(KafkaClient client, RedriveOptions options, C
         if (NeedsOriginal)
         {
             return await FetchSpringOriginalAsync(letter);
+        }
+
+        if (options.To is not null && DeadLetter.TryRead(letter.Partition, letter.Record) is { HasRecord: false })
+        {
+            return (null, "the share group stored no copy of the record; a run without --to and --headers fetches the original");
         }
 
         if (!options.IsForShareGroups)

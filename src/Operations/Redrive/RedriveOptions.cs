@@ -53,6 +53,9 @@ public sealed record RedriveOptions
     /// <summary>The exclusive upper bound of its timestamp.</summary>
     public long BeforeMs { get; init; } = long.MaxValue;
 
+    /// <summary>The <see cref="RedriveResult.Ends"/> of a preview, to leave the dead letters that arrived after it.</summary>
+    public IReadOnlyList<long>? Ends { get; init; }
+
     /// <summary>The maximum number of records to send.</summary>
     public long Limit { get; init; } = long.MaxValue;
 

@@ -11,6 +11,9 @@ public sealed record RedriveResult(long Count, IReadOnlyDictionary<string, int> 
     /// <summary>The number of records by destination topic.</summary>
     public IReadOnlyDictionary<string, long> Destinations { get; init; } = new Dictionary<string, long>();
 
+    /// <summary>The end offset of the run in each partition of the dead-letter topic.</summary>
+    public IReadOnlyList<long> Ends { get; init; } = [];
+
     /// <summary>Sentences on what the user may not expect. They do not make the run a failure.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 }

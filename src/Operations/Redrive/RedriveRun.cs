@@ -25,6 +25,9 @@ public sealed class RedriveRun
     /// <summary>Further causes are counted together.</summary>
     private const int MaxCauses = 1000;
 
+    /// <summary>After so many refused records, every duplicate dead letter stays.</summary>
+    private const int MaxRefused = 100_000;
+
     /// <summary>How many records after the limit are searched for a share group's duplicates, which the next run would send.</summary>
     private const int MaxAfterLimit = 16;
 
@@ -39,6 +42,7 @@ public sealed class RedriveRun
     private readonly SortedDictionary<string, long> _destinations = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, int> _left = new(StringComparer.Ordinal);
     private readonly Dictionary<TopicPartition, WaitingBatch> _waiting = [];
+    private readonly HashSet<(TopicPartition Source, long Offset)> _refused = [];
     private RedriveProgress _progress = null!;
     private int _waitingRecords;
     private int _waitingBytes;
@@ -120,7 +124,8 @@ public sealed class RedriveRun
             // Records that are dead-lettered again land after this end offset, and are left for the next run.
             TopicPartition place = new(_options.Topic, partition);
             starts[partition] = await _client.ListOffsetAsync(place, OffsetRequests.Earliest);
-            ends[partition] = await _client.ListOffsetAsync(place, OffsetRequests.Latest, readCommitted: true);
+            long end = await _client.ListOffsetAsync(place, OffsetRequests.Latest, readCommitted: true);
+            ends[partition] = Math.Min(end, _options.Ends?.ElementAtOrDefault(partition) ?? end);
         }
 
         await LoadProgressAsync(topic.Id, starts);
@@ -134,6 +139,7 @@ public sealed class RedriveRun
         {
             Restamped = _restamped,
             Destinations = _destinations,
+            Ends = [.. ends.OrderBy(each => each.Key).Select(each => each.Value)],
             Warnings = await CollectWarningsAsync(),
         };
     }
@@ -289,6 +295,17 @@ public sealed class RedriveRun
     private async Task SendAsync(Chosen[] letters)
     {
         _cancellation.ThrowIfCancellationRequested();
+        foreach (Chosen duplicate in letters.Where(RepeatsRefused))
+        {
+            Leave($"{duplicate.Destination} refused the record for another of its dead letters");
+        }
+
+        letters = Array.FindAll(letters, each => !RepeatsRefused(each));
+        if (letters.Length == 0)
+        {
+            return;
+        }
+
         string? refusal = await TrySendAsync(letters);
         if (refusal is null)
         {
@@ -305,12 +322,20 @@ public sealed class RedriveRun
         if (letters.Length == 1)
         {
             Leave(refusal);
+            if (_refused.Count < MaxRefused)
+            {
+                _refused.Add((letters[0].Letter.Source, letters[0].Letter.SourceOffset));
+            }
+
             return;
         }
 
         await SendAsync(letters[..(letters.Length / 2)]);
         await SendAsync(letters[(letters.Length / 2)..]);
     }
+
+    private bool RepeatsRefused(Chosen chosen) =>
+        chosen.Record is null && (_refused.Count == MaxRefused || _refused.Contains((chosen.Letter.Source, chosen.Letter.SourceOffset)));
 
     private async Task<string?> TrySendAsync(Chosen[] letters)
     {

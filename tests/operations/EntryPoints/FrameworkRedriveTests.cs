@@ -126,6 +126,36 @@ public sealed class FrameworkRedriveTests(SharedKafka shared) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task All_letters_of_a_refused_record_stay()
+    {
+        string small = Names.Unique("small");
+        await shared.Kafka.CreateTopicAsync(small, settings: new Dictionary<string, string> { ["max.message.bytes"] = "500" });
+        await WriteAsync(new string('x', 1000), [.. Spring("kafka_original-"), ["kafka_dlt-original-consumer-group", "billing"]]);
+        await WriteAsync(new string('x', 1000), [.. Spring("kafka_original-"), ["kafka_dlt-original-consumer-group", "audit"]]);
+
+        AssertLeft(await RedriveAsync($"--headers spring --copies --to {small}"), "larger", "another of its dead letters");
+
+        Assert.Contains("1 record would go", (await RedriveAsync("--headers spring --group audit --dry-run")).Out);
+    }
+
+    [Fact]
+    public async Task A_share_groups_letter_without_a_copy_is_not_sent_as_an_empty_record()
+    {
+        var headers = new Dictionary<string, string?>
+        {
+            ["__dlq.errors.topic"] = _source,
+            ["__dlq.errors.partition"] = "1",
+            ["__dlq.errors.offset"] = "0",
+        };
+        await shared.Kafka.Topic(_letters).ProduceAsync(null, null, headers);
+
+        AssertLeft(await RedriveAsync($"--to {_source}"), "no copy");
+        (await shared.RunAsync("redrive", _letters)).Succeeded();
+
+        await AssertSentAsync($"1 {Written} original ");
+    }
+
+    [Fact]
     public async Task A_run_that_sends_nothing_says_why_and_creates_no_topic()
     {
         await using TestKafka kafka = await TestKafka.StartAsync();

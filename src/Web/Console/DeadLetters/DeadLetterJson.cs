@@ -46,13 +46,17 @@ internal sealed record RedriveRequest(
     JsonElement Copies,
     JsonElement AllowCompacted,
     JsonElement DropHeader,
-    JsonElement Where);
+    JsonElement Where,
+    JsonElement Ends);
 
 internal sealed record RedrivePlan(
     long Count, IReadOnlyList<RedriveTarget> Partitions, IReadOnlyList<LeftLetters> Left, IReadOnlyList<ListedLetter> Letters) : PlanReply
 {
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Warnings { get; init; }
+
+    /// <summary>The end offsets that were read, separated by commas.</summary>
+    public string Ends { get; init; } = "";
 }
 
 internal sealed record RedriveTarget(string Topic, int Partition, long Count);

@@ -59,6 +59,7 @@ internal sealed class RedriveCall(ConsoleCall call)
 
         var details = new RedrivePlan(result.Count, [.. targets.Take(MaxListed)], left, _letters)
         {
+            Ends = string.Join(',', result.Ends),
             Warnings = result.Warnings.Count > 0 ? [.. result.Warnings.Take(MaxListed)] : null,
         };
         await call.ReplyPlanAsync(plan, _command, details, DeadLetterJson.Default.RedrivePlan);
@@ -112,6 +113,7 @@ internal sealed class RedriveCall(ConsoleCall call)
             SinceMs = Time("since", body.Since) ?? long.MinValue,
             BeforeMs = Time("before", body.Before) ?? long.MaxValue,
             Limit = Number("limit", body.Limit, long.MaxValue) ?? long.MaxValue,
+            Ends = Text("ends", body.Ends)?.Split(',').Select(end => ConsoleCall.ParseNumber("ends", end, 0, long.MaxValue)).ToList(),
             MayWrite = source => call.Caller.MayTopic(AclOperation.Write, source),
             OnListed = List,
             OnSent = letter => List(letter, null),

@@ -58,6 +58,7 @@ export interface RedrivePlan {
     left: LeftLetters[];
     letters: ListedLetter[];
     warnings?: string[];
+    ends: string;
 }
 
 export interface RedriveRequest {
@@ -76,6 +77,7 @@ export interface RedriveRequest {
     allowCompacted?: unknown;
     dropHeader?: unknown;
     where?: unknown;
+    ends?: unknown;
 }
 
 export interface RedriveTarget {

@@ -27,7 +27,6 @@ export const SentBack = ({ outcome: { count, left } }) => html`
 
 /** Sends the counted dead letters of share groups. @param {DialogProps & {count: number, cause?: DeadLetterCause}} props */
 export function SendCounted({ count, cause, ...rest }) {
-    // The limit keeps dead letters that arrive after the preview from making the run larger.
     const [limit, setLimit] = useState(String(count));
     const body = { ...cause && { source: cause.source, group: cause.group, reason: cause.reason }, limit: limit || undefined };
     return html`
@@ -90,6 +89,7 @@ export function SendSearched({ search = {}, ...rest }) {
 const RedriveDialog = ({ topic, body, query, ...rest }) => html`
     <${ActionDialog} danger title="Send dead letters back" verb="Send back" ...${rest}
         request=${body && { method: 'POST', path: path`dead-letters/${topic}/redrive`, query, body }}
+        pin=${(/** @type {RedrivePlan} */ { ends }) => ({ body: { ...body, ends } })}
         details=${(/** @type {RedrivePlan} */ plan) => html`<${Preview} topic=${topic} plan=${plan} />`} />`;
 
 /** @param {{topic: string, plan: RedrivePlan}} props */

@@ -53,10 +53,11 @@ export function Dialog({ title, onClose, children, kind }) {
  * @param {() => void} props.onClose Also called after success, before `onDone`.
  * @param {(result: any) => void} [props.onDone]
  * @param {(plan: any) => Children} [props.details] Shows more of the dry run's answer.
+ * @param {(plan: any) => Partial<ApiRequest>} [props.pin] With `danger`: limits the request to what its plan has shown.
  * @param {boolean} [props.danger]
  * @param {Children} [props.children]
  */
-export function ActionDialog({ title, verb, request, onClose, onDone, details, danger, children }) {
+export function ActionDialog({ title, verb, request, onClose, onDone, details, pin, danger, children }) {
     const curl = request && curlLine(request);
     const file = request?.body instanceof Blob ? request.body : null;
     const [tried, setTried] = useState(/** @type {{curl?: string | null, plan?: import('./json.js').PlanReply, error?: Error}} */ ({}));
@@ -84,7 +85,7 @@ export function ActionDialog({ title, verb, request, onClose, onDone, details, d
         if (!isReady) return;
         setActing(true);
         try {
-            const result = await send(request);
+            const result = await send({ ...request, ...pin?.(plan) });
             onClose();
             onDone?.(result);
             refresh();
