@@ -57,15 +57,21 @@ public sealed class FrameworkRedriveTests(SharedKafka shared) : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("audit", "--headers spring --limit 1", 1)]
-    [InlineData("audit", "--headers spring --copies", 1)]
-    [InlineData("billing", "--headers spring --copies", 2)]
-    public async Task Letters_of_one_record_send_it_once_but_different_copies_of_one_group_all_count(string group, string options, int sent)
+    [InlineData("audit", "k0", "--headers spring --limit 1", 1, false)]
+    [InlineData("audit", "k0", "--headers spring --copies", 1, true)]
+    [InlineData("audit", "k1", "--headers spring --copies", 2, false)]
+    [InlineData("billing", "k0", "--headers spring --copies", 2, false)]
+    public async Task Letters_of_one_record_send_it_once_but_copies_of_other_records_all_count(
+        string group, string key, string options, int sent, bool warns)
     {
         await WriteAsync("a", [.. Spring("kafka_original-"), ["kafka_dlt-original-consumer-group", "billing"]]);
-        await WriteAsync("b", [.. Spring("kafka_original-"), ["kafka_dlt-original-consumer-group", group]]);
+        await WriteAsync("b", [.. Spring("kafka_original-"), ["kafka_dlt-original-consumer-group", group]], key);
 
-        Assert.StartsWith($"sent back {sent} ", (await RedriveAsync(options)).Succeeded());
+        ToolResult result = await RedriveAsync(options);
+
+        Assert.Equal(0, result.ExitCode);
+        Assert.StartsWith($"sent back {sent} ", result.Out);
+        Assert.Matches(warns ? "different values" : "^$", result.Error);
 
         // The progress holds for other options too.
         Assert.StartsWith("0 dead letters", (await RedriveAsync($"--to {_source} --dry-run")).Succeeded());
@@ -107,6 +113,46 @@ public sealed class FrameworkRedriveTests(SharedKafka shared) : IAsyncLifetime
 
         Assert.StartsWith($"Send 2 records from {_letters} back to {_source} 0.", plan.GetProperty("plan").GetString());
         await AssertSentAsync($"0 {Written + 1} seven trace=1", $"0 {Written + 1} seven trace=1");
+    }
+
+    [Fact]
+    public async Task A_search_without_a_match_says_how_it_read_the_terms_and_that_it_needs_the_registry()
+    {
+        await WriteAsync("\0\0\0\0\u0001\u000e", []);
+
+        ToolResult result = await RedriveAsync($"--to {_source} --where id=7 --dry-run");
+
+        Assert.Matches("add --registry.*\n.*No record matches.*id=7", result.Error);
+    }
+
+    [Fact]
+    public async Task All_letters_of_a_refused_record_stay()
+    {
+        string small = Names.Unique("small");
+        await shared.Kafka.CreateTopicAsync(small, settings: new Dictionary<string, string> { ["max.message.bytes"] = "500" });
+        await WriteAsync(new string('x', 1000), [.. Spring("kafka_original-"), ["kafka_dlt-original-consumer-group", "billing"]]);
+        await WriteAsync(new string('x', 1000), [.. Spring("kafka_original-"), ["kafka_dlt-original-consumer-group", "audit"]]);
+
+        AssertLeft(await RedriveAsync($"--headers spring --copies --to {small}"), "larger", "another of its dead letters");
+
+        Assert.Contains("1 record would go", (await RedriveAsync("--headers spring --group audit --dry-run")).Out);
+    }
+
+    [Fact]
+    public async Task A_share_groups_letter_without_a_copy_is_not_sent_as_an_empty_record()
+    {
+        var headers = new Dictionary<string, string?>
+        {
+            ["__dlq.errors.topic"] = _source,
+            ["__dlq.errors.partition"] = "1",
+            ["__dlq.errors.offset"] = "0",
+        };
+        await shared.Kafka.Topic(_letters).ProduceAsync(null, null, headers);
+
+        AssertLeft(await RedriveAsync($"--to {_source}"), "no copy");
+        (await shared.RunAsync("redrive", _letters)).Succeeded();
+
+        await AssertSentAsync($"1 {Written} original ");
     }
 
     [Fact]
@@ -161,8 +207,8 @@ public sealed class FrameworkRedriveTests(SharedKafka shared) : IAsyncLifetime
         [$"{prefix}timestamp", BigEndian(timestamp, sizeof(long))],
     ];
 
-    private async Task WriteAsync(string value, object?[][] headers) =>
-        await _http.JsonAsync("POST", $"topics/{_letters}/records", new { key = "k0", value, headers, timestamp = Written + 1 });
+    private async Task WriteAsync(string value, object?[][] headers, string key = "k0") =>
+        await _http.JsonAsync("POST", $"topics/{_letters}/records", new { key, value, headers, timestamp = Written + 1 });
 
     private Task<ToolResult> RedriveAsync(string options) => shared.RunAsync("redrive", [_letters, .. options.Split(' ')]);
 

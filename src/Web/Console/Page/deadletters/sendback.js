@@ -27,7 +27,6 @@ export const SentBack = ({ outcome: { count, left } }) => html`
 
 /** Sends the counted dead letters of share groups. @param {DialogProps & {count: number, cause?: DeadLetterCause}} props */
 export function SendCounted({ count, cause, ...rest }) {
-    // The limit keeps dead letters that arrive after the preview from making the run larger.
     const [limit, setLimit] = useState(String(count));
     const body = { ...cause && { source: cause.source, group: cause.group, reason: cause.reason }, limit: limit || undefined };
     return html`
@@ -78,7 +77,7 @@ export function SendSearched({ search = {}, ...rest }) {
             <${Field} mono label="Search" hint=${`It covers ${extent}, not only the rows in view.`} ...${bind('where')} />
             <div class="deadletters-fields">
                 <${Field} label="Reason contains" ...${bind('reason')} />
-                <${Field} mono label="Drop headers" placeholder="failed, retry-*" ...${bind('dropHeader')} />
+                <${Field} mono label="Drop headers" placeholder="none" hint="Such as failed, retry-*" ...${bind('dropHeader')} />
                 <${Field} label="At most" inputmode="numeric" placeholder="all" ...${bind('limit')} />
             </div>
             ${headers === 'spring' && html`<${Field} label="Send copies instead of the originals" ...${bind('copies')} />`}
@@ -90,6 +89,7 @@ export function SendSearched({ search = {}, ...rest }) {
 const RedriveDialog = ({ topic, body, query, ...rest }) => html`
     <${ActionDialog} danger title="Send dead letters back" verb="Send back" ...${rest}
         request=${body && { method: 'POST', path: path`dead-letters/${topic}/redrive`, query, body }}
+        pin=${(/** @type {RedrivePlan} */ { ends }) => ({ body: { ...body, ends } })}
         details=${(/** @type {RedrivePlan} */ plan) => html`<${Preview} topic=${topic} plan=${plan} />`} />`;
 
 /** @param {{topic: string, plan: RedrivePlan}} props */
