@@ -56,6 +56,7 @@ public sealed class Pull
 
         var reader = new SliceReader(_context, client, _limits, source.Watch, _options.Rack);
         await reader.ReadAsync(copies, stage => _stage = stage);
+        await source.Cluster.WarnOfOtherProgressAsync();
 
         SavedState state = source.Cluster.State;
         _schemas.Export(state, spool);

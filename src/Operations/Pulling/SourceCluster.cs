@@ -57,8 +57,7 @@ internal sealed class SourceCluster(PullContext context, KafkaClient client, Log
             return;
         }
 
-        string text = $"the redrive progress of {string.Join(", ", names)} is left out, so a redrive in the copy may repeat records; "
-            + $"also pull the topic {RedriveProgress.TopicName}";
+        string text = DescribeMissingProgress(names);
         List<TopicMetadata> described = await client.DescribeTopicsAsync([RedriveProgress.TopicName], context.Cancellation);
         if (described is [{ Error: ErrorCode.TopicAuthorizationFailed }])
         {
@@ -69,6 +68,20 @@ internal sealed class SourceCluster(PullContext context, KafkaClient client, Log
             context.ReportOmission(text);
         }
     }
+
+    /// <summary>The same for other dead-letter topics. It reads records, and its warning fails no strict pull.</summary>
+    public async Task WarnOfOtherProgressAsync()
+    {
+        List<string> others = [.. State.Topics.Where(topic => !RedriveProgress.IsNeededBy(topic)).Select(topic => topic.Name)];
+        if (!others.Contains(RedriveProgress.TopicName) && await RedrivenTopics.FindAsync(client, others, context.Cancellation) is [_, ..] names)
+        {
+            context.Warn(DescribeMissingProgress(names));
+        }
+    }
+
+    private static string DescribeMissingProgress(List<string> names) =>
+        $"the redrive progress of {string.Join(", ", names)} is left out, so a redrive in the copy may repeat records; "
+        + $"also pull the topic {RedriveProgress.TopicName}";
 
     /// <summary>Notes the end of every partition, and returns the slices of the selected ones.</summary>
     public async Task<List<Slice>> SelectAsync(Selection selection)

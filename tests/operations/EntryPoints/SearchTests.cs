@@ -77,6 +77,18 @@ public class SearchTests(SharedKafka shared)
     }
 
     [Fact]
+    public async Task A_pull_warns_that_it_leaves_out_the_progress_of_any_redriven_topic()
+    {
+        string topic = await CreateOrdersAsync(schema: null);
+        string target = await shared.CreateTopicAsync();
+        await shared.RunAsync("redrive", topic, "--to", target);
+
+        PulledFile pulled = await PulledFile.PullAsync(shared.Address, [topic, target, "--strict"]);
+
+        Assert.Contains($"the redrive progress of {topic} is left out", pulled.Result.Error);
+    }
+
+    [Fact]
     public async Task A_search_reports_records_that_it_cannot_decode()
     {
         string topic = await CreateOrdersAsync(Avro);

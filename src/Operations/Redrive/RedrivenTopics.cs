@@ -1,0 +1,51 @@
+using System.Text;
+using Compat.Client.Cluster;
+using Compat.Client.Reading;
+using Compat.Wire;
+using Compat.Wire.Records;
+
+namespace Compat.Operations.Redrive;
+
+/// <summary>Finds the topics that have redrive progress. No setting marks the dead-letter topic of a framework.</summary>
+internal static class RedrivenTopics
+{
+    private const int MaxSeconds = 5;
+    private const long MaxBytes = 16 << 20;
+
+    /// <summary>The candidates whose progress can be read within the limits.</summary>
+    public static async Task<List<string>> FindAsync(KafkaClient client, List<string> candidates, CancellationToken cancellation)
+    {
+        HashSet<string> unseen = [.. candidates];
+        using var deadline = new CancellationTokenSource(TimeSpan.FromSeconds(MaxSeconds), client.Time);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, deadline.Token);
+        try
+        {
+            if (unseen.Count > 0 && await client.FindTopicAsync(RedriveProgress.TopicName, stop.Token) is not null)
+            {
+                await ScanAsync(client, unseen, stop.Token);
+            }
+        }
+        catch (Exception e) when (e is KafkaException or WireFormatException or OperationCanceledException)
+        {
+            // The user need not have the right to read the progress.
+            cancellation.ThrowIfCancellationRequested();
+        }
+
+        return [.. candidates.Except(unseen)];
+    }
+
+    private static async Task ScanAsync(KafkaClient client, HashSet<string> unseen, CancellationToken cancellation)
+    {
+        List<PartitionRange> ranges = await RangeReader.ListAsync(client, [RedriveProgress.Partition], cancellation);
+        await using var reader = new RangeReader(client, new ReaderOptions(), ranges);
+        long bytes = 0;
+        while (unseen.Count > 0 && bytes < MaxBytes && await reader.ReadAsync(cancellation) is { } records)
+        {
+            foreach (Record record in records)
+            {
+                bytes += record.SizeInBytes;
+                unseen.Remove(Encoding.UTF8.GetString(record.Key).Split('/')[0]);
+            }
+        }
+    }
+}
