@@ -18,6 +18,29 @@ public sealed partial class PartitionLog
         return new OffsetByTimestamp(RecordBatch.NoTimestamp, start, epoch);
     }
 
+    /// <summary>The first offsets of the segments that were last written by a time, descending. The log end leads them unless that time is past.</summary>
+    /// <param name="timestamp">ms since 1970.</param>
+    /// <exception cref="IOException">The device fails.</exception>
+    public IEnumerable<long> SegmentOffsetsBefore(long timestamp)
+    {
+        SegmentList segments = Volatile.Read(ref _segments);
+        long start = LogStartOffset;
+        bool isReached = timestamp >= _context.NowMs;
+        if (isReached)
+        {
+            yield return LogEndOffset;
+        }
+
+        for (int index = segments.Count - 1; index >= 0; index--)
+        {
+            isReached = isReached || segments[index].LastModifiedMs <= timestamp;
+            if (isReached)
+            {
+                yield return Math.Max(segments[index].BaseOffset, start);
+            }
+        }
+    }
+
     /// <summary>The first record at or after a timestamp, or null. The result is exact, because the record's batch is read.</summary>
     /// <param name="timestamp">ms since 1970.</param>
     /// <exception cref="IOException">The device fails.</exception>

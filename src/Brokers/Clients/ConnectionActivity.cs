@@ -132,6 +132,7 @@ internal sealed partial class ConnectionActivity(ConnectionInfo connection, long
                 ReadsCommitted = _readsCommitted,
                 Progress = _progress,
                 SucceededAt = [],
+                RemovedVersions = connection.RemovedVersions?.Values.ToList(),
             };
             for (ApiUse? use = _apis; use is not null; use = use.Next)
             {

@@ -76,6 +76,10 @@ public sealed class ConnectionReport(ClientIdentity client) : ClientReport(clien
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Dictionary<string, long>? SucceededAt { get; init; }
 
+    /// <summary>Its requests that Kafka 4 refuses, such as <c>Fetch v3</c>; null if it has sent none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public List<string>? RemovedVersions { get; init; }
+
     /// <summary>The topics that it has written or read.</summary>
     public List<TopicReport> Topics { get; init; } = [];
 

@@ -17,7 +17,7 @@ public sealed class ConfigValidator(DynamicBrokerConfig broker) : IConfigValidat
         BrokerConfig current = broker.Current;
         ConfigProblem? problem = resource.Type switch
         {
-            ConfigResourceType.Topic => ResourceConfigChange.CheckTopic(values, current),
+            ConfigResourceType.Topic => CheckRemoved(values, existing, current) ?? ResourceConfigChange.CheckTopic(values, current),
             ConfigResourceType.Broker => BrokerConfigChange.Check(resource.Name.Length == 0, values, current),
             ConfigResourceType.ClientMetrics => ResourceConfigChange.CheckClientMetrics(resource.Name, values),
             ConfigResourceType.Group => ResourceConfigChange.CheckGroup(resource.Name, values, current),
@@ -42,6 +42,12 @@ public sealed class ConfigValidator(DynamicBrokerConfig broker) : IConfigValidat
     /// <summary>Checks the name of a broker resource, which must be empty or this broker's id.</summary>
     internal static ConfigProblem? CheckBrokerName(string name, int nodeId) =>
         name.Length == 0 ? null : ConfigProblem.OfNodeId(name, nodeId, _ => $"Unexpected broker id, expected {nodeId}, but received {name}");
+
+    // A topic that already has such a setting must stay changeable.
+    private static ConfigProblem? CheckRemoved(IReadOnlyDictionary<string, string> values, IReadOnlyDictionary<string, string> existing, BrokerConfig config) =>
+        !config.Network.ServesLegacyRequests && values.Keys.Except(existing.Keys).FirstOrDefault(TopicConfigs.IsRemoved) is { } name
+            ? ConfigProblem.Config($"Unknown topic config name: {name}")
+            : null;
 
     private static ConfigDefinition? DefinitionOf(ConfigResourceType type, string name)
     {

@@ -1,3 +1,4 @@
+using Compat.Brokers.Logging;
 using Compat.Log.Configuration;
 using Compat.Replication.Metadata;
 using Compat.Text.Settings;
@@ -10,6 +11,8 @@ namespace Compat.Brokers.Configuration;
 /// <param name="logger">Reports invalid values in the metadata log.</param>
 public sealed partial class TopicLogConfigs(DynamicBrokerConfig broker, ILogger<TopicLogConfigs> logger)
 {
+    private readonly FirstOccurrences _removed = new();
+
     /// <summary>The settings of a topic.</summary>
     public LogConfig Of(MetadataImage image, string topic)
     {
@@ -36,10 +39,18 @@ public sealed partial class TopicLogConfigs(DynamicBrokerConfig broker, ILogger<
             {
                 LogUnusable(name, topic, problem);
             }
+            else if (TopicConfigs.IsRemoved(name))
+            {
+                LogLevel level = _removed.LevelOf($"{topic} {name}");
+                LogRemoved(level, name, topic);
+            }
         }
 
         return broker.Current.OfTopic(own);
     }
+
+    [LoggerMessage(Message = "Configuration {Name} of topic {Topic} has no effect, and Kafka 4 refuses it. Remove it from the topic")]
+    private partial void LogRemoved(LogLevel level, string name, string topic);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Configuration {Name} of topic {Topic} is ignored: {Problem}")]
     private partial void LogUnusable(string name, string topic, string problem);

@@ -138,9 +138,13 @@ internal sealed class FetchReader(PartitionLookup partitions, PreferredReplicas?
 
         // A shorter response must not make a follower wait for its minimum.
         bool endsAtBatch = plan.Replica is not null && plan.MinBytes <= 1;
-        LogReadResult result = partition.Log.Read(
-            target.FetchOffset, isThrottled ? 0 : Math.Min(target.MaxBytes, left), plan.Isolation, minOneBatch: read.Bytes == 0 && !isThrottled, endsAtBatch);
-        bool isEmptyEnd = result.Records.Size == RecordBatch.HeaderSize && plan.Replica is null
+        bool isLegacy = plan.ApiVersion < LegacyFetch.FirstWithBatches;
+        bool minOneBatch = read.Bytes == 0 && !isThrottled;
+        int room = isThrottled ? 0 : left;
+        LogReadResult result = isLegacy
+            ? LegacyFetch.Read(partition.Log, plan, target, room, minOneBatch)
+            : partition.Log.Read(target.FetchOffset, Math.Min(target.MaxBytes, room), plan.Isolation, minOneBatch, endsAtBatch);
+        bool isEmptyEnd = !isLegacy && result.Records.Size == RecordBatch.HeaderSize && plan.Replica is null
             && EmptyBatches.Skip(ref result, partition.Log, plan, Math.Min(target.MaxBytes, left), minOneBatch: read.Bytes == 0);
         ErrorCode code = UnlessUnsureOfLogEnd(result.ErrorCode, plan, partition);
         if (code == ErrorCode.None && isArrival && plan.Replica is { } replica)

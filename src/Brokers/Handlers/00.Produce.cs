@@ -15,8 +15,8 @@ namespace Compat.Brokers.Handlers;
 
 /// <summary>
 /// Produce: appends one record batch to each partition. acks 0: no response, and an error closes the connection; 1: responds once the batch
-/// is written, and flushed if flush.messages requires it; -1: once it is committed. Advertised from v0, because librdkafka before 2.11.1
-/// does not compress otherwise (KAFKA-18659). v7 allows zstd, v8 adds the errors of single records (KIP-467), v10 the new leader (KIP-951),
+/// is written, and flushed if flush.messages requires it; -1: once it is committed. Before v3, messages of magic 0 and 1 are
+/// converted to a batch. v7 allows zstd, v8 adds the errors of single records (KIP-467), v10 the new leader (KIP-951),
 /// v11 knows TRANSACTION_ABORTABLE, v12 adds a partition to the transaction by writing to it (KIP-890), v13 names topics by id (KIP-516).
 /// </summary>
 internal sealed class ProduceHandler(PartitionLookup partitions, TransactionGate transactions, TimestampWarnings timestamps)
@@ -25,6 +25,7 @@ internal sealed class ProduceHandler(PartitionLookup partitions, TransactionGate
     /// <summary>Kafka's own admin client may write to internal topics.</summary>
     private const string AdminClientId = "__admin_client";
 
+    private const short FirstWithOnlyBatches = 3;
     private const short FirstWithTopicIds = 13;
 
     private readonly TransactionalProduce _transactions = new(partitions, transactions);
@@ -120,7 +121,20 @@ internal sealed class ProduceHandler(PartitionLookup partitions, TransactionGate
             return Refuse(found);
         }
 
-        ErrorCode code = ProduceChecks.Check(data.Records.Memory, context.ApiVersion, request.TransactionalId, out ReadOnlyMemory<byte> batch, out string? message);
+        ReadOnlyMemory<byte> records = data.Records.Memory;
+        if (context.ApiVersion < FirstWithOnlyBatches && LegacyMessages.IsLegacy(records.Span))
+        {
+            string? problem = null;
+            ErrorCode converted = partition is null
+                ? ErrorCode.NotLeaderOrFollower
+                : LegacyMessages.ConvertProduced(records, partition.Log.Config.MaxMessageBytes, out records, out problem);
+            if (converted != ErrorCode.None)
+            {
+                return Refuse(converted, problem);
+            }
+        }
+
+        ErrorCode code = ProduceChecks.Check(records, context.ApiVersion, request.TransactionalId, out ReadOnlyMemory<byte> batch, out string? message);
         if (code != ErrorCode.None)
         {
             return Refuse(code, message);

@@ -11,7 +11,7 @@ namespace Compat.Brokers.Handlers;
 /// <summary>
 /// ListOffsets: finds offsets by timestamp. v2 adds the isolation level, v4 leader epochs (KIP-320), v7 the maximum timestamp
 /// (KIP-734), v8 the earliest local offset (KIP-405), v9 the latest tiered offset (KIP-1005), v10 a timeout, and v11 the earliest
-/// offset pending upload (KIP-1023). This broker has no remote storage.
+/// offset pending upload (KIP-1023). This broker has no remote storage. v0 lists the first offsets of segments instead.
 /// </summary>
 internal sealed class ListOffsetsHandler(PartitionLookup partitions) : ApiHandler<ListOffsetsRequest, ListOffsetsResponse>(ListOffsetsRequest.UpToV11)
 {
@@ -39,22 +39,21 @@ internal sealed class ListOffsetsHandler(PartitionLookup partitions) : ApiHandle
             response.Topics.Add(results);
             foreach (ListOffsetsRequest.ListOffsetsPartition partition in topic.Partitions)
             {
-                (ErrorCode code, OffsetByTimestamp? found) = duplicates.Contains(new TopicPartition(topic.Name, partition.PartitionIndex))
-                    ? (ErrorCode.InvalidRequest, null)
+                Result result = duplicates.Contains(new TopicPartition(topic.Name, partition.PartitionIndex))
+                    ? new(ErrorCode.InvalidRequest)
                     : Find(request, topic.Name, partition, context.ApiVersion);
-                results.Partitions.Add(Describe(partition.PartitionIndex, code, found, context.ApiVersion));
+                results.Partitions.Add(Describe(partition.PartitionIndex, result, context.ApiVersion));
             }
         }
 
         return new(response);
     }
 
-    private (ErrorCode Code, OffsetByTimestamp? Found) Find(
-        ListOffsetsRequest request, string topic, ListOffsetsRequest.ListOffsetsPartition wanted, short version)
+    private Result Find(ListOffsetsRequest request, string topic, ListOffsetsRequest.ListOffsetsPartition wanted, short version)
     {
         if (wanted.Timestamp < 0 && version < FirstVersionOf(wanted.Timestamp))
         {
-            return (ErrorCode.UnsupportedVersion, null);
+            return new(ErrorCode.UnsupportedVersion);
         }
 
         // Debugging tools may query any replica. All other clients must query the leader.
@@ -62,7 +61,7 @@ internal sealed class ListOffsetsHandler(PartitionLookup partitions) : ApiHandle
             topic, wanted.PartitionIndex, wanted.CurrentLeaderEpoch, needsLeader: request.ReplicaId != DebuggingReplicaId, out Partition? partition);
         if (code != ErrorCode.None)
         {
-            return (code, null);
+            return new(code);
         }
 
         // Consumers see only committed records. Older brokers and debugging tools see the whole log.
@@ -70,18 +69,35 @@ internal sealed class ListOffsetsHandler(PartitionLookup partitions) : ApiHandle
         bool isConsumer = request.ReplicaId == ConsumerReplicaId;
         if (isConsumer && partition.IsSuspended)
         {
-            return (ErrorCode.NotLeaderOrFollower, null);
+            return new(ErrorCode.NotLeaderOrFollower);
         }
 
         bool isStale = isConsumer && partition.IsHighWatermarkStale;
         long bound = log.EndFor(!isConsumer ? FetchIsolation.LogEnd : request.IsolationLevel == 1 ? FetchIsolation.TransactionCommitted : FetchIsolation.HighWatermark);
+        if (version == 0)
+        {
+            return isStale && wanted.Timestamp != Earliest
+                ? new(ErrorCode.LeaderNotAvailable)
+                : new(ErrorCode.None, Listed: [.. ListSegments(log, wanted.Timestamp, bound).Take(wanted.MaxNumOffsets)]);
+        }
+
         OffsetByTimestamp? found = Find(log, wanted.Timestamp, bound, partition.LeaderEpoch);
 
         // A new leader's high watermark may be stale. An error is better than an end offset that moves backward (KIP-207).
         bool isBeyond = wanted.Timestamp == Latest || (found is null && wanted.Timestamp is >= 0 or MaxTimestamp);
         return isStale && isBeyond
-            ? (version >= FirstWithOffsetNotAvailable ? ErrorCode.OffsetNotAvailable : ErrorCode.LeaderNotAvailable, null)
-            : (ErrorCode.None, found);
+            ? new(version >= FirstWithOffsetNotAvailable ? ErrorCode.OffsetNotAvailable : ErrorCode.LeaderNotAvailable)
+            : new(ErrorCode.None, found);
+    }
+
+    private static IEnumerable<long> ListSegments(PartitionLog log, long timestamp, long bound)
+    {
+        if (timestamp == Earliest)
+        {
+            return [log.LogStartOffset];
+        }
+
+        return log.SegmentOffsetsBefore(timestamp == Latest ? long.MaxValue : timestamp).Select(offset => Math.Min(offset, bound)).Distinct();
     }
 
     private static OffsetByTimestamp? Find(PartitionLog log, long timestamp, long bound, int leaderEpoch)
@@ -102,7 +118,7 @@ internal sealed class ListOffsetsHandler(PartitionLookup partitions) : ApiHandle
 
     private static int FirstVersionOf(long timestamp) => timestamp switch
     {
-        Latest or Earliest => 1,
+        Latest or Earliest => 0,
         MaxTimestamp => 7,
         EarliestLocal => 8,
         LatestTiered => 9,
@@ -110,12 +126,15 @@ internal sealed class ListOffsetsHandler(PartitionLookup partitions) : ApiHandle
         _ => int.MaxValue,
     };
 
-    private static ListOffsetsResponse.ListOffsetsPartitionResponse Describe(int index, ErrorCode code, OffsetByTimestamp? found, short version) => new()
+    private static ListOffsetsResponse.ListOffsetsPartitionResponse Describe(int index, Result result, short version) => new()
     {
         PartitionIndex = index,
-        ErrorCode = code,
-        Timestamp = found?.Timestamp ?? -1,
-        Offset = found?.Offset ?? -1,
-        LeaderEpoch = version >= FirstWithLeaderEpoch ? found?.LeaderEpoch ?? -1 : -1,
+        ErrorCode = result.Code,
+        OldStyleOffsets = result.Listed ?? [],
+        Timestamp = result.Found?.Timestamp ?? -1,
+        Offset = result.Found?.Offset ?? -1,
+        LeaderEpoch = version >= FirstWithLeaderEpoch ? result.Found?.LeaderEpoch ?? -1 : -1,
     };
+
+    private readonly record struct Result(ErrorCode Code, OffsetByTimestamp? Found = null, List<long>? Listed = null);
 }

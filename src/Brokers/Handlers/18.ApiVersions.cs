@@ -107,7 +107,10 @@ internal sealed partial class ApiVersionsHandler(Func<ApiHandlers> handlers, IBr
         {
             if (handler.Advertised is (short min, short max))
             {
-                apis.Add(new() { ApiKey = (short)handler.Key, MinVersion = min, MaxVersion = max });
+                // Kafka 4 advertises the Produce versions that it refuses, because librdkafka before 2.11.1 does not compress otherwise (KAFKA-18659).
+                bool listsRemoved = handlers().ServesRemovedVersions || handler.Key == ApiKey.Produce;
+                short first = listsRemoved ? min : Math.Max(min, ApiCatalog.Get(handler.Key).FirstCurrentVersion);
+                apis.Add(new() { ApiKey = (short)handler.Key, MinVersion = first, MaxVersion = max });
             }
         }
 

@@ -52,7 +52,7 @@ internal sealed class EnvelopeHandler(QuorumController controller, Func<ApiHandl
             return Failed(ErrorCode.InvalidRequest);
         }
 
-        if (handlers().Find((short)header.Key) is not { } handler || !handler.Serves(header.Version))
+        if (handlers().Find((short)header.Key) is not { } handler || !handlers().Serves(handler, header.Version))
         {
             return Failed(ErrorCode.UnsupportedVersion);
         }

@@ -48,7 +48,11 @@ internal static class ApiHandlerList
                 Listeners = ListenerChanges(parts),
             },
             new DescribeClusterHandler(ViewOf(parts)),
-        ])));
+        ])))
+        {
+            ServesRemovedVersions = config.Network.ServesLegacyRequests,
+            Removed = parts.Requests.RemovedVersions,
+        };
     }
 
     /// <summary>Creates the handlers of the controller listeners.</summary>
@@ -66,7 +70,11 @@ internal static class ApiHandlerList
                 Listeners = ListenerChanges(parts),
             },
             new ControllerDescribeClusterHandler(ViewOf(parts), parts.Quorum),
-        ]));
+        ]))
+        {
+            ServesRemovedVersions = parts.Options.Config.Network.ServesLegacyRequests,
+            Removed = parts.Requests.RemovedVersions,
+        };
     }
 
     /// <summary>Creates the handlers that check a console user's rights here and pass the requests on to a foreign broker.</summary>

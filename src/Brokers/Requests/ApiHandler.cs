@@ -13,6 +13,7 @@ public abstract class ApiHandler : RequestKind
         Key = key;
         MinVersion = minVersion;
         MaxVersion = maxVersion;
+        FirstCurrentVersion = ApiCatalog.TryGet(key, out ApiInfo api) ? Math.Max(minVersion, api.FirstCurrentVersion) : minVersion;
     }
 
     /// <summary>The API.</summary>
@@ -24,8 +25,11 @@ public abstract class ApiHandler : RequestKind
     /// <summary>The newest version that is served.</summary>
     public short MaxVersion { get; }
 
-    /// <summary>The oldest version that ApiVersions advertises. For Produce it is older than the oldest served version (KAFKA-18659).</summary>
-    public short AdvertisedMinVersion => Math.Min(MinVersion, ApiCatalog.Get(Key).AdvertisedMin);
+    /// <summary>The oldest version that ApiVersions advertises.</summary>
+    public short AdvertisedMinVersion => Math.Min(MinVersion, ApiCatalog.Get(Key).FirstCurrentVersion);
+
+    /// <summary>The oldest served version that Kafka 4 also serves.</summary>
+    internal short FirstCurrentVersion { get; }
 
     /// <summary>The range that ApiVersions advertises; null if the API is not advertised.</summary>
     internal virtual (short Min, short Max)? Advertised => (AdvertisedMinVersion, MaxVersion);

@@ -19,6 +19,18 @@ internal sealed class ApiHandlers(Func<IEnumerable<ApiHandler>> create)
     /// <summary>The handlers of the private APIs, which are not advertised.</summary>
     public IEnumerable<ApiHandler> Private => _table.Value.Private.Values;
 
+    /// <summary>Whether the versions that Kafka 4 removed are served.</summary>
+    public bool ServesRemovedVersions { get; init; } = true;
+
+    /// <summary>Reports the use of those versions. Optional.</summary>
+    public RemovedVersions? Removed { get; init; }
+
+    /// <summary>The oldest version of a handler that clients may use.</summary>
+    public short MinVersionOf(ApiHandler handler) => ServesRemovedVersions ? handler.MinVersion : handler.FirstCurrentVersion;
+
+    /// <summary>Whether clients may use a version of a handler.</summary>
+    public bool Serves(ApiHandler handler, short version) => version >= MinVersionOf(handler) && version <= handler.MaxVersion;
+
     /// <summary>The handler of an API; null if this broker does not serve it.</summary>
     public ApiHandler? Find(short key)
     {

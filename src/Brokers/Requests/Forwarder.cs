@@ -40,6 +40,8 @@ internal sealed class Forwarder(QuorumController local, IControllerChannel contr
         where TRequest : class, IWireMessage<TRequest>, IRequest
         where TResponse : class, IWireMessage<TResponse>, IResponse
     {
+        // The controller may refuse the versions that Kafka 4 removed. The next version only adds fields whose defaults keep the meaning.
+        short version = Math.Max(context.ApiVersion, handler.FirstCurrentVersion);
         long start = time.GetTimestamp();
         EnvelopeRequest? envelope = null;
         while (time.GetElapsedTime(start) is var elapsed && elapsed < timeout)
@@ -55,7 +57,7 @@ internal sealed class Forwarder(QuorumController local, IControllerChannel contr
             }
             else
             {
-                envelope ??= Envelope(request, context.ApiVersion, context);
+                envelope ??= Envelope(request, version, context);
                 using PeerResult<EnvelopeResponse> answer = await controller.SendAsync(
                     PeerRequest.Of(envelope, timeout - elapsed), context.ConnectionClosed);
                 if (answer.IsAnswered && answer.Response is { ErrorCode: ErrorCode.None, ResponseData: { } data })
@@ -65,7 +67,7 @@ internal sealed class Forwarder(QuorumController local, IControllerChannel contr
                         await CatchUpAsync(context).WaitAsync(CatchUpTimeout, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                     }
 
-                    TResponse decoded = Decode<TResponse>(data, TRequest.Key, context.ApiVersion);
+                    TResponse decoded = Decode<TResponse>(data, TRequest.Key, version);
 
                     // The controller computes the throttle time, but this broker has the client's connection.
                     context.Throttle(QuotaNames.TopicChanges, TimeSpan.FromMilliseconds(decoded.ThrottleTimeMs));

@@ -11,8 +11,12 @@ internal sealed class ForwardingHandler<TRequest, TResponse>(ApiHandler<TRequest
     where TRequest : class, IWireMessage<TRequest>, IRequest
     where TResponse : class, IWireMessage<TResponse>, IResponse
 {
-    /// <summary>Advertises only the versions that the active controller serves.</summary>
-    internal override (short Min, short Max)? Advertised => forwarder.ServedByController(Key, AdvertisedMinVersion, MaxVersion);
+    /// <summary>Advertises only the versions that the active controller serves, and the removed ones that are forwarded as one of those.</summary>
+    internal override (short Min, short Max)? Advertised => forwarder.ServedByController(Key, FirstCurrentVersion, MaxVersion) switch
+    {
+        (short min, short max) when min == FirstCurrentVersion => (MinVersion, max),
+        var served => served,
+    };
 
     /// <inheritdoc/>
     public override ValueTask<TResponse?> HandleAsync(TRequest request, RequestContext context) => forwarder.CarryOutAsync(request, context, local);

@@ -56,8 +56,13 @@ internal sealed class RequestDispatcher(
             }
 
             ApiHandler? handler = handlers.Find((short)header.Key);
-            if (handler is not null && handler.Serves(header.Version))
+            if (handler is not null && handlers.Serves(handler, header.Version))
             {
+                if (header.Version < handler.FirstCurrentVersion)
+                {
+                    handlers.Removed?.Report(header, connection.Info);
+                }
+
                 ReadOnlyMemory<byte> body = reader.PeekRemaining();
                 IRequestWatch? watch = Watch?.Invoke(connection, header.Key);
                 arrival = interceptor is null ? null : new ArrivingRequest(connection, header, handler, body);
@@ -124,7 +129,7 @@ internal sealed class RequestDispatcher(
     }
 
     /// <summary>Names the served versions, which shows whether the client is too old or too new.</summary>
-    private static string ServedVersions(ApiHandler? handler) => handler is null ? "" : $"; v{handler.MinVersion} to v{handler.MaxVersion} are";
+    private string ServedVersions(ApiHandler? handler) => handler is null ? "" : $"; v{handlers.MinVersionOf(handler)} to v{handler.MaxVersion} are";
 
     // A separate method, because its closure would cost every request an allocation.
     private static void StartIntercepted(

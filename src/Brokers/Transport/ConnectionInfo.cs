@@ -73,6 +73,9 @@ public sealed class ConnectionInfo(long id, string listenerName, IPEndPoint loca
     /// <summary>Completes when the latest Produce has appended or rejected its records. The next Produce appends after that.</summary>
     internal Task LastProduce { get; set; } = Task.CompletedTask;
 
+    /// <summary>Its requests that Kafka 4 refuses, such as <c>Fetch v3</c>, by API key. The table is replaced and never changed, so any thread may read it.</summary>
+    internal Dictionary<int, string>? RemovedVersions { get; set; }
+
     /// <summary>The version of the client library from its ApiVersions request, v3 and later (KIP-511).</summary>
     public string SoftwareVersion { get; internal set; } = UnknownSoftware;
 }

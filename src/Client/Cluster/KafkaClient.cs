@@ -94,7 +94,7 @@ public sealed partial class KafkaClient : IAsyncDisposable
         where TResponse : class, IWireMessage<TResponse>
     {
         ApiInfo api = ApiCatalog.Get(key);
-        return new(key, Math.Max(minVersion, api.MinVersion), Math.Min(maxVersion, api.LatestStableVersion), build, Options.RequestTimeout);
+        return new(key, Math.Max(minVersion, api.FirstCurrentVersion), Math.Min(maxVersion, api.LatestStableVersion), build, Options.RequestTimeout);
     }
 
     /// <summary>Sends a request in the highest common version. It retries failed connections and follows a role that has moved. Other errors are in the response.</summary>

@@ -35,7 +35,7 @@ public static class PeerRequest
         where TResponse : class, IWireMessage<TResponse>
     {
         ApiInfo api = ApiCatalog.Get(request.RequestKey);
-        return new PeerRequest<TResponse>(api.Key, api.MinVersion, api.LatestStableVersion, _ => request, timeout);
+        return new PeerRequest<TResponse>(api.Key, api.FirstCurrentVersion, api.LatestStableVersion, _ => request, timeout);
     }
 
     /// <summary>A request that is built for the negotiated version, from a minimum version on.</summary>

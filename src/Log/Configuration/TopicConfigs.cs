@@ -7,6 +7,7 @@ namespace Compat.Log.Configuration;
 public static class TopicConfigs
 {
     private const string RemoteStorageEnable = "remote.storage.enable";
+    private const string RemovedReason = "Kafka 4 removed the setting";
 
     /// <summary>All topic settings.</summary>
     public static ConfigCatalog Catalog { get; } = new(SettingReader.Collect(read =>
@@ -18,6 +19,9 @@ public static class TopicConfigs
     /// <summary>Whether a topic's own settings enable remote storage, which this broker does not have.</summary>
     public static bool WantRemoteStorage(IReadOnlyDictionary<string, string> values) =>
         values.TryGetValue(RemoteStorageEnable, out string? enable) && enable.Trim().Equals("true", StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>Whether a setting is one of Kafka 3 that Kafka 4 refuses.</summary>
+    public static bool IsRemoved(string name) => Catalog.TryGet(name, out ConfigDefinition? definition) && definition.Effect.Reason == RemovedReason;
 
     /// <summary>Declares the topic settings without effect.</summary>
     public static void DeclareUnused(SettingReader read)
@@ -37,5 +41,12 @@ public static class TopicConfigs
             "Bytes of newer local data required before a closed segment can be copied; -1 uses the local retention size.");
         unused.Topic().Bool("remote.log.delete.on.disable", false,
             "Whether remote data is deleted when remote storage is switched off for the topic.");
+
+        // Internal, so that only a topic that sets them lists them.
+        SettingReader removed = read.WithoutEffect(RemovedReason).Topic().Internal;
+        removed.Text("message.format.version", "3.0-IV1", null, "Format of stored messages before Kafka 3.");
+        removed.Long("message.timestamp.difference.max.ms", long.MaxValue, AtLeast(0),
+            "Replaced by message.timestamp.before.max.ms and message.timestamp.after.max.ms.");
+        removed.Bool("message.downconversion.enable", true, "Whether Kafka 3 converts records for old consumers.");
     }
 }

@@ -72,7 +72,7 @@ internal sealed class RefusedBatches(PartitionEnvironment environment)
         }
 
         // It may have been refused before it was validated.
-        if (bytes.Length < RecordBatch.HeaderSize || RecordBatchHeader.Read(bytes) is not { HasProducerId: true } batch)
+        if (bytes.Length < RecordBatch.HeaderSize || RecordBatchHeader.Read(bytes) is not { Magic: RecordBatch.CurrentMagic, HasProducerId: true } batch)
         {
             return;
         }

@@ -26,7 +26,7 @@ internal static class TopicSettings
     /// <summary>What is wrong with a value that a user has written, or null.</summary>
     public static string? ProblemWithValue(string name, string value) =>
         TopicConfigs.Catalog.TryGet(name, out ConfigDefinition? definition) && !definition.Effect.IsOnlyDefault && !WasValid(name, value)
-        && definition.ProblemWith(value) is { } problem
+        && !TopicConfigs.IsRemoved(name) && definition.ProblemWith(value) is { } problem
             ? new ConfigException(name, value, problem).Message
             : null;
 
@@ -38,10 +38,10 @@ internal static class TopicSettings
             ? ((long)number).ToString(CultureInfo.InvariantCulture)
             : value;
 
-    /// <summary>Whether this broker accepts a setting.</summary>
+    /// <summary>Whether this broker accepts a setting, whichever controller it has.</summary>
     public static bool CanWork(string name, string value) =>
         TopicConfigs.Catalog.TryGet(name, out ConfigDefinition? definition) && definition.ProblemWith(value) is null
-        && !TopicConfigs.WantRemoteStorage(new Dictionary<string, string> { [name] = value });
+        && !TopicConfigs.IsRemoved(name) && !TopicConfigs.WantRemoteStorage(new Dictionary<string, string> { [name] = value });
 
     /// <summary>Whether two texts are the same value of a setting.</summary>
     public static bool IsSame(string name, string one, string other) => one == other
@@ -51,9 +51,9 @@ internal static class TopicSettings
     /// <summary>Kafka before version 4 took segments from 14 bytes, and many files ask for less than today's 1 MiB.</summary>
     private static bool WasValid(string name, string value) => name == "segment.bytes" && int.TryParse(value, CultureInfo.InvariantCulture, out int bytes) && bytes >= 14;
 
-    /// <summary>Settings of Kafka before version 4, and of other vendors' brokers.</summary>
+    /// <summary>Settings of other vendors' brokers.</summary>
     private static bool IsOfOtherBroker(string name) =>
-        name is "message.format.version" or "message.timestamp.difference.max.ms" or "message.downconversion.enable" or "write.caching" or "flush.bytes"
+        name is "write.caching" or "flush.bytes"
         || name.Split('.')[0] is "confluent" or "redpanda" or "warpstream" or "automq" or "diskless" or "inkless" or "bufstream"
         || name.StartsWith("remote.log.msk.", StringComparison.Ordinal)
         || name.Contains("retention.local.target.", StringComparison.Ordinal);

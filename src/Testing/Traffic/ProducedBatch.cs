@@ -9,6 +9,18 @@ internal readonly record struct ProducedBatch(TopicPartition Partition, ReadOnly
 {
     private delegate T Selector<T>(in Record record);
 
+    /// <summary>Converts the messages of an old producer, so that observers see only batches.</summary>
+    public static ProducedBatch Of(TopicPartition partition, ReadOnlyMemory<byte> records)
+    {
+        if (LegacyMessages.IsLegacy(records.Span)
+            && LegacyMessages.ConvertProduced(records, Compression.DefaultMaxDecompressedBytes, out ReadOnlyMemory<byte> batch, out _) == ErrorCode.None)
+        {
+            return new(partition, batch);
+        }
+
+        return new(partition, records);
+    }
+
     /// <summary>A hash of each record's key and value. A retry may have other timestamps and other batches.</summary>
     public List<ulong> Fingerprints() =>
         Select(int.MaxValue, static (in Record record) => XxHash3.HashToUInt64(record.Value, (long)XxHash3.HashToUInt64(record.Key)));

@@ -14,7 +14,7 @@ internal sealed class RecordEvents(TopicNames names)
         ProduceRequest produce =>
             from topic in produce.TopicData
             from part in topic.PartitionData
-            select new Producing(new ProducedBatch(names.PartitionOf(topic.Name, topic.TopicId, part.Index), part.Records.Memory)),
+            select new Producing(ProducedBatch.Of(names.PartitionOf(topic.Name, topic.TopicId, part.Index), part.Records.Memory)),
         ListOffsetsRequest list =>
             from topic in list.Topics
             from part in topic.Partitions

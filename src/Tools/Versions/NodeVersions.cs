@@ -50,6 +50,6 @@ internal static class NodeVersions
         : $"{served.MinVersion}{(served.MaxVersion == served.MinVersion ? "" : $" to {served.MaxVersion}")}"
             + (!ApiCatalog.TryGet((ApiKey)served.ApiKey, out ApiInfo own) ? ""
                 : own.LatestStableVersion < served.MinVersion ? " [unusable: node too new]"
-                : own.MinVersion > served.MaxVersion ? " [unusable: node too old]"
+                : own.FirstCurrentVersion > served.MaxVersion ? " [unusable: node too old]"
                 : $" [usable: {Math.Min(own.LatestStableVersion, served.MaxVersion)}]");
 }

@@ -37,7 +37,7 @@ public static class CatalogEmitter
                 _ => "ApiListeners.Controller",
             };
             string permissions = string.Join(", ", api.Permissions.Select(each => $"new(AclOperation.{each.Operation}, AclResourceType.{each.Resource})"));
-            code.Line($"new ApiInfo(ApiKey.{api.Name}, {api.Versions.Low}, {api.Versions.High}, {api.AdvertisedFrom}, {First(api.RequestFlexible)}, {First(api.ResponseFlexible)}, {Literal(api.IsLatestUnstable)}, {listeners}, {Literal(api.IsForwarded)}, [{permissions}]),");
+            code.Line($"new ApiInfo(ApiKey.{api.Name}, {api.Versions.Low}, {api.Versions.High}, {api.Versions.Low}, {First(api.RequestFlexible)}, {First(api.ResponseFlexible)}, {Literal(api.IsLatestUnstable)}, {listeners}, {Literal(api.IsForwarded)}, [{permissions}]) {{ FirstCurrentVersion = {api.CurrentFrom} }},");
         }
 
         code.Close("];");

@@ -24,7 +24,7 @@ public sealed record TypeDeclaration(string Name, FieldType Type, string? EnumNa
 /// <param name="OnController">True when controllers' listeners serve it.</param>
 /// <param name="IsForwarded">True when brokers forward it to the active controller.</param>
 /// <param name="Permissions">The permissions that a client needs.</param>
-/// <param name="AdvertisedFrom">The first version that is advertised when it is not the first of the request; otherwise -1.</param>
+/// <param name="CurrentFrom">The first version that Kafka 4 serves when it is not the first of the request; otherwise -1.</param>
 /// <param name="Summary">The comment above the head.</param>
 /// <param name="Span">Where it is declared.</param>
 public sealed record ApiDeclaration(
@@ -34,7 +34,7 @@ public sealed record ApiDeclaration(
     bool OnController,
     bool IsForwarded,
     EquatableArray<PermissionDeclaration> Permissions,
-    int AdvertisedFrom,
+    int CurrentFrom,
     string Summary,
     SourceSpan Span);
 

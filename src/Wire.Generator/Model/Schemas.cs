@@ -99,7 +99,7 @@ public sealed record ErrorSchema(int Code, string Name, bool IsRetriable, string
 /// <param name="OnController">True when controllers' listeners serve it.</param>
 /// <param name="IsForwarded">True when brokers have the active controller carry it out.</param>
 /// <param name="Permissions">What a client has to be allowed.</param>
-/// <param name="AdvertisedFrom">The first version that is advertised.</param>
+/// <param name="CurrentFrom">The first version that Kafka 4 serves.</param>
 /// <param name="Versions">The versions of the request.</param>
 /// <param name="RequestFlexible">The request's versions in the flexible encoding.</param>
 /// <param name="ResponseFlexible">The response's versions in the flexible encoding.</param>
@@ -112,7 +112,7 @@ public sealed record ApiSchema(
     bool OnController,
     bool IsForwarded,
     EquatableArray<PermissionDeclaration> Permissions,
-    int AdvertisedFrom,
+    int CurrentFrom,
     VersionRange Versions,
     VersionRange RequestFlexible,
     VersionRange ResponseFlexible,

@@ -68,7 +68,7 @@ internal sealed class HeadParser(SourceLine line, List<Problem> problems)
         string name = _words.TakeName("the API's name");
         bool onBroker = false;
         bool onController = false;
-        int advertisedFrom = -1;
+        int currentFrom = -1;
         if (_words.TryTake("on"))
         {
             onBroker = _words.TryTake("broker");
@@ -91,13 +91,13 @@ internal sealed class HeadParser(SourceLine line, List<Problem> problems)
             while (_words.Peek().Contains(':'));
         }
 
-        if (_words.TryTake("advertised") && _words.TryTake("from"))
+        if (_words.TryTake("current") && _words.TryTake("from"))
         {
-            advertisedFrom = _words.TakeNumber("the first version that is advertised");
+            currentFrom = _words.TakeNumber("the first version that Kafka 4 serves");
         }
 
         _words.ExpectEnd();
-        return new ApiDeclaration(key, name, onBroker, onController, isForwarded, new(permissions), advertisedFrom, line.Comment, line.Span);
+        return new ApiDeclaration(key, name, onBroker, onController, isForwarded, new(permissions), currentFrom, line.Comment, line.Span);
     }
 
     /// <summary>Reads the head of a message, for example <c>request 3-13 flexible 9+</c>; null when the line is none.</summary>

@@ -72,7 +72,7 @@ public static class PageResolver
                 ProblemKind.Versions, $"The response has versions {response.Versions}, and the request has {request.Versions}.", response.Span));
         }
 
-        int advertisedFrom = api.AdvertisedFrom < 0 ? request.Versions.Low : api.AdvertisedFrom;
+        int currentFrom = api.CurrentFrom < 0 ? request.Versions.Low : api.CurrentFrom;
         return new ApiSchema(
             api.Key,
             api.Name,
@@ -80,7 +80,7 @@ public static class PageResolver
             api.OnController,
             api.IsForwarded,
             api.Permissions,
-            advertisedFrom,
+            currentFrom,
             request.Versions,
             request.Flexible,
             response.Flexible,

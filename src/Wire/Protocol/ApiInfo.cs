@@ -17,10 +17,7 @@ public enum ApiListeners
 /// <param name="Key">The API's key.</param>
 /// <param name="MinVersion">The first version with a schema.</param>
 /// <param name="MaxVersion">The last version with a schema, which may be one that still changes.</param>
-/// <param name="AdvertisedMin">
-/// The first version that ApiVersions advertises. It is lower than <paramref name="MinVersion"/> for Produce, although the old versions are
-/// rejected: older librdkafka disables compression without them (KAFKA-18659).
-/// </param>
+/// <param name="AdvertisedMin">The first version that ApiVersions advertises by default.</param>
 /// <param name="FirstFlexibleRequest">The first version with a flexible request; <see cref="short.MaxValue"/> for none.</param>
 /// <param name="FirstFlexibleResponse">The first version with a flexible response; <see cref="short.MaxValue"/> for none.</param>
 /// <param name="IsLatestUnstable">True when the last version may still change and is not advertised.</param>
@@ -41,6 +38,9 @@ public readonly record struct ApiInfo(
     bool IsForwarded,
     ImmutableArray<Permission> Permissions)
 {
+    /// <summary>The first version that Kafka 4 serves (KIP-896). Our client and our brokers send no earlier one.</summary>
+    public short FirstCurrentVersion { get; init; }
+
     /// <summary>The last stable version, which is the last that ApiVersions advertises.</summary>
     public short LatestStableVersion => IsLatestUnstable ? (short)(MaxVersion - 1) : MaxVersion;
 

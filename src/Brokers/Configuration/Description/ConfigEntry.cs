@@ -34,6 +34,7 @@ internal sealed record ConfigEntry(string Name, ConfigDefinition? Definition, st
         Name = Name,
         Value = Shown(VisibleValue),
         ReadOnly = IsReadOnly,
+        IsDefault = Source == ConfigSource.Default,
         ConfigSource = (sbyte)Source,
         IsSensitive = IsSensitive,
         ConfigType = (sbyte)(Definition?.Type ?? 0),

@@ -27,6 +27,9 @@ public sealed class NetworkConfig(SettingReader read)
     public int MaxPartitionsPerDescription { get; } = read.Int("max.request.partition.size.limit", 2000, AtLeast(1),
         "Maximum number of partitions in a DescribeTopicPartitions response.");
 
+    public bool ServesLegacyRequests { get; } = read.Bool("legacy.requests.enable", true,
+        "Whether the request versions and topic settings that Kafka 4 removed are accepted, with a warning. The value false refuses them, as Kafka 4 does.");
+
     public int QuotaSamples { get; } = read.Int("quota.window.num", 11, AtLeast(1),
         "Number of samples kept for client quotas.");
 

@@ -22,6 +22,7 @@ internal sealed class RequestModule
         _metadata = metadata;
         Deadlines = new DeadlineQueue(node.Time);
         Unsupported = new UnsupportedFeatures(node.Time, node.Logger<UnsupportedFeatures>());
+        RemovedVersions = new RemovedVersions(node.Logger<UnsupportedFeatures>());
         Forwarder = new Forwarder(metadata.Controller, metadata.Forwarding, metadata.Loader, node.Config.Brokers.RequestTimeout, node.Time)
         {
             ServedByController = metadata.Heartbeats.Served,
@@ -39,6 +40,8 @@ internal sealed class RequestModule
 
     /// <summary>Logs which clients ask for features that this broker lacks.</summary>
     public UnsupportedFeatures Unsupported { get; }
+
+    public RemovedVersions RemovedVersions { get; }
 
     public Forwarder Forwarder { get; }
 

@@ -17,6 +17,8 @@ internal sealed class Lz4FrameReader(ReadOnlyMemory<byte> source, int limit) : C
     private bool _hasBlockChecksums;
     private bool _isFinished;
 
+    internal bool IgnoresDescriptorChecksum { get; init; }
+
     public override void Dispose()
     {
         if (_block.Length > 0)
@@ -66,7 +68,7 @@ internal sealed class Lz4FrameReader(ReadOnlyMemory<byte> source, int limit) : C
         // The content size is only a claim; nothing depends on it.
         Take((flags & Lz4Framing.ContentSize) != 0 ? sizeof(ulong) : 0);
         descriptor = descriptor[..(descriptor.Length - _rest.Length)];
-        if (Take(1)[0] != Lz4Framing.DescriptorChecksum(descriptor))
+        if (Take(1)[0] != Lz4Framing.DescriptorChecksum(descriptor) && !IgnoresDescriptorChecksum)
         {
             throw new WireFormatException("An lz4 frame has a descriptor with a wrong checksum.");
         }

@@ -14,7 +14,7 @@ public static class ProducedRecords
     /// Checks that there is exactly one batch, of magic 2, with a codec that the request's version may use (KIP-98, KIP-110).
     /// </summary>
     /// <param name="records">The records field of a partition.</param>
-    /// <param name="version">The version of the request, 3 or more.</param>
+    /// <param name="version">The version of the request.</param>
     /// <param name="size">The size of the batch. Trailing bytes that are not a complete batch are ignored.</param>
     /// <param name="message">Details for the client; null without an error.</param>
     /// <returns>

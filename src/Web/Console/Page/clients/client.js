@@ -49,6 +49,7 @@ export function Client({ client: id }) {
         <//>
         <${Pending} poll=${poll} what="the client" />
         <${Missing} brokers=${client.unanswered} />
+        <${RemovedVersions} client=${client} />
         <${Section} title="Now"><${Now} client=${client} /><//>
         ${client.requests.length > 0 && html`<${Section} title="Requests"><${RequestList} label="Requests" requests=${steady(client.requests)} /><//>`}
         <div class="columns">
@@ -73,6 +74,16 @@ export function Client({ client: id }) {
 function steady(requests) {
     const rank = (/** @type {RequestReport} */ request) => request.failed ? 0 : request.reason && !request.error ? 1 : 2;
     return requests.toSorted((one, other) => rank(one) - rank(other) || byFirstTime(one, other));
+}
+
+/** @param {{client: ClientReply}} props */
+function RemovedVersions({ client }) {
+    const requests = [...new Set(client.connections.flatMap(connection => connection.removedVersions ?? []))].toSorted();
+    return requests.length > 0 && html`
+        <${Notice} tone="wait">
+            <strong>Kafka 4 refuses this client's ${requests.join(', ')}</strong>
+            <p>Upgrade the client, or raise its configured Kafka version, before it connects to Kafka 4.<${Setting} name="legacy.requests.enable" /></p>
+        <//>`;
 }
 
 /** @param {{client: ClientReply}} props */

@@ -57,6 +57,7 @@ export interface ConnectionReport {
     progress: Progress;
     advertised?: string;
     succeededAt?: Record<string, number>;
+    removedVersions?: string[];
     topics: TopicReport[];
     wait?: WaitReport;
 }
