@@ -46,7 +46,7 @@ public class AdminCallTests(SharedBroker broker)
         await scenario.ClusterAsync();
         await scenario.EndAsync();
 
-        Assert.Equal(kind.AdminCalls.Keys.Except(Refused).Except(kind.OutdatedAdminCalls).Order(StringComparer.Ordinal), scenario.Made.Order(StringComparer.Ordinal));
+        Assert.Equal(kind.AdminCalls.Keys.Except(Refused).Order(StringComparer.Ordinal), scenario.Made.Order(StringComparer.Ordinal));
     }
 
     [Theory]
@@ -58,7 +58,7 @@ public class AdminCallTests(SharedBroker broker)
         string topic = Names.Unique($"refused-{name}");
         await Reference.CreateTopicAsync(broker.Bootstrap, topic, 1);
 
-        foreach (string call in Refused.Intersect(kind.AdminCalls.Keys).Except(kind.UncheckedAdminCalls).Concat(kind.OutdatedAdminCalls))
+        foreach (string call in Refused.Intersect(kind.AdminCalls.Keys).Except(kind.UncheckedAdminCalls))
         {
             await Assert.ThrowsAsync<ClientException>(() => client.AdminAsync(call, new JsonObject { ["topic"] = topic }));
             if (kind.AdminCalls.ContainsKey("close"))

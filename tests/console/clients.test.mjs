@@ -67,3 +67,14 @@ test('without faults.enable there is no menu entry, and a failure from before th
     assert.equal(await page.getByRole('navigation').getByRole('link', { name: 'Faults' }).count(), 0);
     assert.equal((await fetch(`${broker.url}api/v1/faults`)).status, 403);
 });
+
+test('the page of a client names its requests that Kafka 4 refuses', async t => {
+    const broker = await startBroker(t);
+    await broker.python(t, `
+from confluent_kafka import Producer
+producer = Producer({'bootstrap.servers': BOOTSTRAP, 'client.id': 'old', 'api.version.request': False, 'broker.version.fallback': '0.9.0'})
+producer.produce('orders', b'x', on_delivery=lambda error, record: print('delivered', error))
+while True: producer.poll(1)`).printed(/delivered None/);
+    const page = await openPage(t, broker, '#/clients/old');
+    await page.getByText(/Kafka 4 refuses this client's Produce v1/).waitFor();
+});

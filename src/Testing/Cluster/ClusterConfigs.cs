@@ -53,6 +53,11 @@ internal static class ClusterConfigs
             settings["replica.selector.class"] = "org.apache.kafka.common.replica.RackAwareReplicaSelector";
         }
 
+        if (options.Release >= KafkaRelease.V4_0)
+        {
+            settings["legacy.requests.enable"] = "false";
+        }
+
         ConfigAssignment[] given = [.. options.Settings.Select(setting => new ConfigAssignment(setting.Key.Trim(), setting.Value, options.OriginOfSettings))];
         RefuseMisspelt(given);
         var inputs = new ConfigInputs

@@ -46,7 +46,7 @@ public class AccessRuleTests
     }
 
     [Theory]
-    [EveryVersion(ApiKey.DescribeAcls)]
+    [EveryVersion(ApiKey.DescribeAcls, From = 1)]
     public async Task Rules_are_found_by_what_they_say_and_by_what_they_match(short version)
     {
         await using MemoryBroker broker = await MemoryBroker.StartAsync(Authorizer, Super);
@@ -72,7 +72,7 @@ public class AccessRuleTests
     }
 
     [Theory]
-    [EveryVersion(ApiKey.DeleteAcls)]
+    [EveryVersion(ApiKey.DeleteAcls, From = 1)]
     public async Task Rules_are_removed_by_filters_that_are_answered_each(short version)
     {
         await using MemoryBroker broker = await MemoryBroker.StartAsync(Authorizer, Super);
@@ -86,6 +86,26 @@ public class AccessRuleTests
         Assert.Equal([2, 2, 0], response.FilterResults.Select(result => result.MatchingAcls.Count));
         Assert.Equal([ErrorCode.None, ErrorCode.None, ErrorCode.InvalidRequest], response.FilterResults.Select(result => result.ErrorCode));
         Assert.Equal("other", Assert.Single(broker.Parts.Image.AccessRules.ById.Values).ResourceName);
+    }
+
+    [Theory]
+    [EveryVersion(ApiKey.DescribeAcls, To = 0)]
+    [EveryVersion(ApiKey.DeleteAcls, To = 0)]
+    public async Task Version_0_neither_shows_nor_deletes_prefixed_rules(short version)
+    {
+        await using MemoryBroker broker = await MemoryBroker.StartAsync(Authorizer, Super);
+        using TestClient client = await broker.ConnectAsync();
+        await CreateAsync(client, Of("orders"), Of("ord", Prefixed));
+
+        DescribeAclsResponse described = await client.AskAsync<DescribeAclsRequest, DescribeAclsResponse>(
+            new() { ResourceTypeFilter = Any, ResourceNameFilter = null, PrincipalFilter = null, HostFilter = null, Operation = Any, PermissionType = Any }, version);
+        DeleteAclsResponse deleted = await client.AskAsync<DeleteAclsRequest, DeleteAclsResponse>(
+            new() { Filters = [new() { ResourceTypeFilter = Any, ResourceNameFilter = null, PrincipalFilter = null, HostFilter = null, Operation = Any, PermissionType = Any }] },
+            version);
+
+        Assert.Equal("orders", Assert.Single(described.Resources).ResourceName);
+        Assert.Equal("orders", Assert.Single(deleted.FilterResults[0].MatchingAcls).ResourceName);
+        Assert.Equal("ord", Assert.Single(broker.Parts.Image.AccessRules.ById.Values).ResourceName);
     }
 
     [Fact]

@@ -14,7 +14,7 @@ public class BrokerConfigsTests
         "zookeeper.connect", "zookeeper.session.timeout.ms", "zookeeper.connection.timeout.ms", "zookeeper.controller.address",
         "schema.registry.validate.new.schemas", "log.dirs.memory.max.bytes",
         "schema.registry.listeners", "schema.registry.security.listener", "schema.registry.compatibility.level", "console.access", "console.hosts",
-        "init.from", "init.partitioner", "group.disconnected.member.timeout.ms", "create.topics", "sasl.aws.iam.enable",
+        "init.from", "init.partitioner", "group.disconnected.member.timeout.ms", "create.topics", "sasl.aws.iam.enable", "legacy.requests.enable",
     ];
 
     [Fact]

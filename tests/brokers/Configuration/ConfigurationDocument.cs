@@ -56,7 +56,7 @@ internal static class ConfigurationDocument
         ("Controller quorum", @"^controller\.(?!quota)"),
         ("Metadata", @"^(metadata\.|broker\.|initial\.|sasl\.mechanism\.controller)"),
         ("Replication", @"^(replica\.(?!alter)|num\.replica|auto\.leader|leader\.imbalance|unclean\.|add\.partitions)"),
-        ("Not in Apache Kafka", @"^(cluster\.|java\.|org\.|metrics\.|faults\.)"),
+        ("Not in Apache Kafka", @"^(cluster\.|java\.|org\.|metrics\.|faults\.|legacy\.)"),
         ("Schema registry", @"^schema\.registry\."),
         ("Web console", @"^console\."),
         ("Seed data", @"^(init\.|create\.topics$)"),

@@ -33,6 +33,19 @@ public class ForwardingTests
     }
 
     [Fact]
+    public async Task A_removed_version_is_advertised_and_served_although_the_controller_refuses_it()
+    {
+        await using ControllerFixture fixture = await ControllerFixture.StartAsync("legacy.requests.enable=false");
+        await using Broker2 broker = new(fixture, fixture.Node.Broker.ControllerListeners[0].Port);
+        Assert.Equal(ErrorCode.UnsupportedVersion, (await AskAsync(fixture, Envelope(ApiKey.CreateTopics, 0, OneTopic()))).ErrorCode);
+
+        CreateTopicsResponse? response = await broker.CreateTopics.HandleAsync(OneTopic(), TestMetadata.Request(ApiKey.CreateTopics, 0));
+
+        Assert.Equal((ErrorCode.None, 1), (response!.Topics[0].ErrorCode, fixture.Image.Topics.Count));
+        Assert.Equal(0, broker.CreateTopics.Advertised!.Value.Min);
+    }
+
+    [Fact]
     public async Task The_controller_says_how_long_a_client_waits_that_is_over_its_quota_and_the_broker_takes_nothing_of_it_meanwhile()
     {
         await using ControllerFixture fixture = await ControllerFixture.StartAsync();
@@ -215,7 +228,8 @@ public class ForwardingTests
                 peers);
             TimeSpan patience = port is null ? TimeSpan.FromMilliseconds(1) : TimeSpan.FromSeconds(30);
             CreateTopics = new ForwardingHandler<CreateTopicsRequest, CreateTopicsResponse>(
-                new ControllerApis(_inactive, parts.Quotas).Decided(CreateTopicsRequest.UpToV7, 6), new Forwarder(_inactive, Channel, parts.Loader, patience, SteadyClock.Shared));
+                new ControllerApis(_inactive, parts.Quotas).Decided(CreateTopicsRequest.UpToV7, 6),
+                new Forwarder(_inactive, Channel, parts.Loader, patience, SteadyClock.Shared) { ServedByController = Channel.Served });
         }
 
         public ControllerChannel Channel { get; }

@@ -9,7 +9,7 @@ namespace Compat.Brokers.Tests.Data;
 public class FetchTests
 {
     [Theory]
-    [EveryVersion(ApiKey.Fetch)]
+    [EveryVersion(ApiKey.Fetch, From = 4)]
     public async Task Batches_come_as_they_were_produced(short version)
     {
         await using var fixture = new DataFixture();

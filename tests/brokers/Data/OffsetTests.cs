@@ -11,7 +11,7 @@ public class OffsetTests
     private const long Noon = 1_700_000_000_000;
 
     [Theory]
-    [EveryVersion(ApiKey.ListOffsets)]
+    [EveryVersion(ApiKey.ListOffsets, From = 1)]
     public async Task Offsets_are_found_by_time_exactly(short version)
     {
         await using DataFixture fixture = WithRecords();
@@ -94,7 +94,7 @@ public class OffsetTests
     }
 
     [Theory]
-    [EveryVersion(ApiKey.OffsetForLeaderEpoch)]
+    [EveryVersion(ApiKey.OffsetForLeaderEpoch, From = 2)]
     public async Task The_end_of_an_epoch_is_told(short version)
     {
         await using DataFixture fixture = WithRecords();
@@ -103,6 +103,16 @@ public class OffsetTests
         Assert.Equal((ErrorCode.None, DataFixture.LeaderEpoch, 4L), await EndAsync(client, version, DataFixture.LeaderEpoch, -1));
         Assert.Equal((ErrorCode.FencedLeaderEpoch, -1, -1L), await EndAsync(client, version, DataFixture.LeaderEpoch, DataFixture.LeaderEpoch - 1));
         Assert.Equal((ErrorCode.None, -1, -1L), await EndAsync(client, version, DataFixture.LeaderEpoch + 1, -1));
+    }
+
+    [Theory]
+    [EveryVersion(ApiKey.OffsetForLeaderEpoch, To = 1)]
+    public async Task The_end_of_an_epoch_has_its_epoch_from_version_1(short version)
+    {
+        await using DataFixture fixture = WithRecords();
+        using TestClient client = await fixture.ConnectAsync();
+
+        Assert.Equal((ErrorCode.None, version == 0 ? -1 : DataFixture.LeaderEpoch, 4L), await EndAsync(client, version, DataFixture.LeaderEpoch, -1));
     }
 
     [Theory]

@@ -16,7 +16,7 @@ public class ConfigVersionsTests
     private const sbyte DefaultSource = 5;
 
     [Theory]
-    [EveryVersion(ApiKey.DescribeConfigs)]
+    [EveryVersion(ApiKey.DescribeConfigs, From = 1)]
     public async Task A_setting_is_described_as_far_as_the_version_can_say_it(short version)
     {
         await using MemoryBroker broker = await WithRetentionAsync();
@@ -41,7 +41,7 @@ public class ConfigVersionsTests
     }
 
     [Theory]
-    [EveryVersion(ApiKey.DescribeConfigs)]
+    [EveryVersion(ApiKey.DescribeConfigs, From = 1)]
     public async Task Every_setting_is_described_for_null_with_its_default(short version)
     {
         await using MemoryBroker broker = await WithRetentionAsync();
@@ -55,6 +55,19 @@ public class ConfigVersionsTests
         DescribeConfigsResponse.DescribeConfigsResourceResult segment = response.Results[0].Configs.Single(config => config.Name == "segment.bytes");
         Assert.Equal(("1073741824", DefaultSource, 0), (segment.Value, segment.ConfigSource, segment.Synonyms.Count));
         Assert.Equal(version >= 3 ? null : "", segment.Documentation);
+    }
+
+    [Theory]
+    [EveryVersion(ApiKey.DescribeConfigs, To = 0)]
+    public async Task Version_0_marks_the_defaults(short version)
+    {
+        await using MemoryBroker broker = await WithRetentionAsync();
+        using TestClient client = await broker.ConnectAsync();
+        var request = new DescribeConfigsRequest { Resources = [Wanted(Topic, MemoryBroker.Topic, "cleanup.policy", "retention.ms")] };
+
+        DescribeConfigsResponse response = await client.AskAsync<DescribeConfigsRequest, DescribeConfigsResponse>(request, version);
+
+        Assert.Equal([("delete", true), ("5", false)], response.Results[0].Configs.Select(config => (config.Value!, config.IsDefault)));
     }
 
     [Theory]

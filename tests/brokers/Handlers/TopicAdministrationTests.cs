@@ -21,7 +21,7 @@ public class TopicAdministrationTests
         CreateTopicsResponse.CreatableTopicResult created = Assert.Single(await CreateAsync(
             client, version, new CreateTopicsRequest.CreatableTopic { Name = "t", NumPartitions = 3, ReplicationFactor = 1, Configs = [new() { Name = "retention.ms", Value = "5" }] }));
 
-        Assert.Equal(("t", ErrorCode.None, null), (created.Name, created.ErrorCode, created.ErrorMessage));
+        Assert.Equal(("t", ErrorCode.None, version == 0 ? "" : null), (created.Name, created.ErrorCode, created.ErrorMessage));
         Assert.NotEqual(Uuid.Zero, broker.IdOf("t"));
         Assert.Equal(version >= 7 ? broker.IdOf("t") : Uuid.Zero, created.TopicId);
         Assert.Equal(version >= 5 ? (3, 1) : (-1, -1), (created.NumPartitions, created.ReplicationFactor));
@@ -72,12 +72,12 @@ public class TopicAdministrationTests
                 ["both"] = ErrorCode.InvalidRequest,
             }.OrderBy(each => each.Key, StringComparer.Ordinal),
             results.Select(result => KeyValuePair.Create(result.Name, result.ErrorCode)).OrderBy(each => each.Key, StringComparer.Ordinal));
-        Assert.All(results, result => Assert.Equal(result.ErrorCode == ErrorCode.None, result.ErrorMessage is null));
+        Assert.All(results, result => Assert.Equal(version > 0 && result.ErrorCode == ErrorCode.None, result.ErrorMessage is null));
         Assert.Equal(2, broker.Parts.Image.Topics.ByName.Count);
     }
 
     [Theory]
-    [EveryVersion(ApiKey.CreateTopics)]
+    [EveryVersion(ApiKey.CreateTopics, From = 1)]
     public async Task A_topic_may_only_be_validated(short version)
     {
         await using MemoryBroker broker = await MemoryBroker.StartAsync();

@@ -186,7 +186,7 @@ internal sealed class AdminScenario(ClientProcess client, string bootstrap)
     /// <summary>Makes a call that the client has; null when it does not have it.</summary>
     private async Task<JsonObject?> MakeAsync(string call, JsonObject? arguments = null)
     {
-        if (!client.Kind.AdminCalls.ContainsKey(call) || client.Kind.OutdatedAdminCalls.Contains(call))
+        if (!client.Kind.AdminCalls.ContainsKey(call))
         {
             return null;
         }

@@ -36,9 +36,6 @@ internal sealed record ClientKind(string Name, string VersionPrefix)
     /// <summary>Admin calls its driver makes, each mapped to the library's own names for what it uses.</summary>
     public IReadOnlyDictionary<string, string> AdminCalls { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>Admin calls that it makes in a version which Kafka 4 has dropped; the broker closes the connection, as Kafka does.</summary>
-    public IReadOnlyList<string> OutdatedAdminCalls { get; init; } = [];
-
     /// <summary>Admin calls whose errors in the answer it does not look at.</summary>
     public IReadOnlyList<string> UncheckedAdminCalls { get; init; } = [];
 

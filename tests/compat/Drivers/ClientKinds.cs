@@ -73,7 +73,6 @@ internal static class ClientKinds
         // It sends zstd in versions of Produce and Fetch that are older than zstd, and no broker takes that.
         Codecs = ["none", "gzip", "snappy", "lz4"],
         UnreadableCodecs = ["zstd"],
-        OutdatedAdminCalls = ["listTopics", "describeConfigs"],
         UncheckedAdminCalls = ["createAcls", "describeAcls", "deleteAcls"],
         NoticesNewPartitions = false,
         AdminCalls = AdminTable(

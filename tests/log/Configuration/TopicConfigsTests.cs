@@ -9,7 +9,9 @@ public class TopicConfigsTests
     public void There_are_the_37_settings_of_Kafka_4_4_one_more_and_a_hidden_one()
     {
         Assert.Equal(37, TopicConfigs.Catalog.Public.Count(definition => definition.Name != "delivery.delay.ms"));
-        Assert.Equal(["internal.segment.bytes"], TopicConfigs.Catalog.All.Where(definition => definition.IsInternal).Select(definition => definition.Name));
+        Assert.Equal(
+            ["internal.segment.bytes", "message.downconversion.enable", "message.format.version", "message.timestamp.difference.max.ms"],
+            TopicConfigs.Catalog.All.Where(definition => definition.IsInternal).Select(definition => definition.Name));
     }
 
     [Fact]

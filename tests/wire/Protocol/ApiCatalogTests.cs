@@ -23,12 +23,13 @@ public class ApiCatalogTests
     }
 
     [Fact]
-    public void Only_Produce_is_advertised_from_before_its_first_version()
+    public void Seventeen_APIs_have_versions_that_Kafka_4_removed()
     {
         ApiInfo produce = ApiCatalog.Get(ApiKey.Produce);
 
-        Assert.Equal((0, 3, 13), (produce.AdvertisedMin, produce.MinVersion, produce.MaxVersion));
-        Assert.All(ApiCatalog.All.Where(api => api.Key != ApiKey.Produce), api => Assert.Equal(api.MinVersion, api.AdvertisedMin));
+        Assert.Equal((0, 3, 13), (produce.MinVersion, produce.FirstCurrentVersion, produce.MaxVersion));
+        Assert.Equal(17, ApiCatalog.All.Count(api => api.MinVersion < api.FirstCurrentVersion));
+        Assert.All(ApiCatalog.All, api => Assert.Equal(api.MinVersion, api.AdvertisedMin));
     }
 
     [Fact]

@@ -15,11 +15,16 @@ internal sealed class SchemaComparison(MessageSchema message, JsonElement fact)
     // Kafka's schemas speak of versions that are gone; our pages speak of those a message has, and of the ones to come.
     private readonly VersionRange _live = new(message.Versions.Low, VersionRange.Open);
 
+    // Kafka 4 has deleted the fields that exist only in earlier versions. It still gives the full ranges of the others.
+    private readonly int _firstCurrent = message.Kind is MessageKind.Request or MessageKind.Response
+        ? ApiCatalog.Get((ApiKey)message.Key).FirstCurrentVersion
+        : message.Versions.Low;
+
     public IReadOnlyList<string> Differences()
     {
         Compare(message.Name, "kind", KindOf(Text(fact, "type")), message.Kind);
         Compare(message.Name, "key", message.Kind is MessageKind.Data or MessageKind.Header ? -1 : fact.GetProperty("apiKey").GetInt32(), message.Key);
-        Compare(message.Name, "versions", Range(fact, "validVersions"), message.Versions);
+        Compare(message.Name, "versions", Range(fact, "validVersions"), message.Versions with { Low = _firstCurrent });
         Compare(message.Name, "flexible", Range(fact, "flexibleVersions"), message.Flexible);
         Compare(message.Name, "unstable", Flag(fact, "latestVersionUnstable"), message.IsLatestUnstable);
         CompareListeners();
@@ -39,7 +44,7 @@ internal sealed class SchemaComparison(MessageSchema message, JsonElement fact)
         ApiListeners listeners = fact.GetProperty("listeners").EnumerateArray()
             .Aggregate(default(ApiListeners), (all, one) => all | Enum.Parse<ApiListeners>(one.GetString()!, ignoreCase: true));
         Compare(message.Name, "listeners", listeners, api.Listeners);
-        Compare(message.Name, "catalog versions", Range(fact, "validVersions"), new VersionRange(api.MinVersion, api.MaxVersion));
+        Compare(message.Name, "catalog versions", Range(fact, "validVersions"), new VersionRange(api.FirstCurrentVersion, api.MaxVersion));
     }
 
     private void CompareStructs()
@@ -55,7 +60,8 @@ internal sealed class SchemaComparison(MessageSchema message, JsonElement fact)
     private void CompareFields(string owner, IReadOnlyList<FieldSchema> ours, JsonElement facts, VersionRange parent)
     {
         JsonElement[] theirs = [.. facts.EnumerateArray().Where(field => !VersionsOf(field, parent).IsEmpty)];
-        Compare(owner, "fields", string.Join(", ", theirs.Select(NameOf)), string.Join(", ", ours.Where(field => field.Tag < FirstOwnTag).Select(field => field.Name)));
+        IEnumerable<FieldSchema> shared = ours.Where(field => field.Tag < FirstOwnTag && field.Versions.High >= _firstCurrent);
+        Compare(owner, "fields", string.Join(", ", theirs.Select(NameOf)), string.Join(", ", shared.Select(field => field.Name)));
         foreach (JsonElement field in theirs)
         {
             if (ours.FirstOrDefault(other => other.Name == NameOf(field)) is { } match)

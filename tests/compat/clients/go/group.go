@@ -35,8 +35,6 @@ func (d *driver) subscribe(c *command) (fields, error) {
 	config := baseConfig()
 	config.Consumer.Offsets.Initial = sarama.OffsetOldest
 	config.Consumer.Offsets.CommitInterval = commitInterval
-	// Without a retention sarama sends OffsetCommit v1, which Kafka 4 no longer serves.
-	config.Consumer.Offsets.Retention = 24 * time.Hour
 	config.Consumer.Group.Session.Timeout = session
 	config.Consumer.Group.Heartbeat.Interval = session / 3
 	if config.Consumer.Group.Heartbeat.Interval > longestHeartbeat {

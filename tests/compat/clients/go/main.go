@@ -46,16 +46,23 @@ func (d *driver) do(c *command) (fields, error) {
 		return d.leave(c)
 	case "admin":
 		return d.callAdmin(c)
+	case "release":
+		var err error
+		release, err = sarama.ParseKafkaVersion(c.Release)
+		return nil, err
 	case "methods":
 		return adminMethods(), nil
 	}
 	return nil, fmt.Errorf("unknown op %s", c.Op)
 }
 
+// The Kafka release whose protocol new clients use.
+var release = sarama.V2_2_0_0
+
 func baseConfig() *sarama.Config {
 	config := sarama.NewConfig()
 	config.ClientID = "sarama-test"
-	config.Version = sarama.V2_2_0_0
+	config.Version = release
 	config.Net.ReadTimeout = 30 * time.Second
 	config.Metadata.Retry.Backoff = 50 * time.Millisecond
 	config.Metadata.Retry.Max = 20

@@ -39,6 +39,7 @@ type command struct {
 	Partition        *int32            `json:"partition"`
 	Group            string            `json:"group"`
 	Strategy         string            `json:"strategy"`
+	Release          string            `json:"release"`
 	SessionTimeoutMs int               `json:"sessionTimeoutMs"`
 	Partitions       json.RawMessage   `json:"partitions"`
 	From             json.RawMessage   `json:"from"`
