@@ -24,7 +24,7 @@ measure() {
 
     seq -f '%01000.0f' "$records" | kcat -P -b "$address" -t records
     for _ in $(seq "$consumers"); do
-        [ "$(kcat -C -b "$address" -t records -e -q -f '%o\n' -X "max.partition.fetch.bytes=$fetch_bytes" "${@:2}" | wc -l)" -eq "$records" ] &
+        kcat -C -b "$address" -t records -e -q -f '%o\n' -X "max.partition.fetch.bytes=$fetch_bytes" "${@:2}" | wc -l | grep -qx "$records" &
         readers+=($!)
     done
     for reader in "${readers[@]}"; do

@@ -42,7 +42,7 @@ public class KafkaConfigTableTests
         "schema.registry.validate.new.schemas",
         "schema.registry.listeners", "schema.registry.security.listener", "schema.registry.compatibility.level", "console.access", "console.hosts",
         "create.topics", "init.from", "init.partitioner", "group.disconnected.member.timeout.ms", "sasl.oauthbearer.expected.token.type", "sasl.aws.iam.enable",
-        "log.dirs.memory.max.bytes",
+        "log.dirs.memory.max.bytes", "legacy.requests.enable",
     ];
 
     private static readonly Dictionary<string, string> None = [];

@@ -61,7 +61,7 @@ public class ConfigHandlersTests
     }
 
     [Theory]
-    [InlineData(Broker, "1", 377)]
+    [InlineData(Broker, "1", 378)]
     [InlineData(Broker, "", 0)]
     [InlineData(Group, "g", 25)]
     [InlineData(ClientMetrics, "s", 3)]

@@ -43,6 +43,7 @@ internal sealed class Replay : IAsyncDisposable
     public static async Task<Replay> StartAsync(Recording recording)
     {
         MemoryBroker broker = await MemoryBroker.StartAsync(
+            "legacy.requests.enable=false",
             "offsets.topic.num.partitions=1", "transaction.state.log.num.partitions=1", "transaction.state.log.replication.factor=1");
         Assert.Equal(ErrorCode.None, (await broker.Parts.Controller.HandleAsync(
             new UpdateFeaturesRequest { FeatureUpdates = [new() { Feature = FeatureCatalog.TransactionVersion, MaxVersionLevel = recording.TransactionVersion, UpgradeType = 2 }] }, 1)).ErrorCode);
