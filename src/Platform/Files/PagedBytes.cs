@@ -5,8 +5,8 @@ namespace Compat.Platform.Files;
 /// </summary>
 internal sealed class PagedBytes
 {
-    /// <summary>Below the threshold of the large object heap, whose allocations trigger full collections.</summary>
-    internal const int PageBytes = 64 * 1024;
+    /// <summary>Small, because up to one page stays unused in each file and in each region of the heap.</summary>
+    internal const int PageBytes = 8 * 1024;
 
     private readonly List<Page> _pages = [];
 

@@ -20,6 +20,7 @@ internal sealed class AvroDoubts(Action<string, string> warn, Func<bool> inputHa
     // Spreadsheets count days from 1900. Their dates before 1980 are also plausible as days since 1970.
     private const long SpreadsheetYear1930 = 10_959;
     private const long SpreadsheetYear1980 = 29_221;
+    private const long SpreadsheetYear2000 = 36_526;
     private const long SpreadsheetYear2050 = 54_789;
 
     // Some programs write dates as yyyyMMdd, and times as yyyyMMddHHmmss.
@@ -40,6 +41,10 @@ internal sealed class AvroDoubts(Action<string, string> warn, Func<bool> inputHa
     /// <summary>Whether a timestamp is more likely a spreadsheet's serial number of a day.</summary>
     public static bool IsSpreadsheetDate(long count) => count is >= SpreadsheetYear1930 and < SpreadsheetYear2050;
 
+    /// <summary>Whether a timestamp is more likely a date without separators, with or without a time.</summary>
+    public static bool IsDateInDigits(long count) =>
+        count is (>= DigitsOfYear1900 and < DigitsOfYear2100) or (>= DigitsOfYear1900 * TimeDigitsFactor and < DigitsOfYear2100 * TimeDigitsFactor);
+
     public static bool HasWrongUnit(LogicalType type, long count)
     {
         if (type.Kind == LogicalKind.Time)
@@ -52,15 +57,13 @@ internal sealed class AvroDoubts(Action<string, string> warn, Func<bool> inputHa
             return type.Kind == LogicalKind.Date && count is >= DaysUntilYear10000 or (>= SpreadsheetYear1980 and < SpreadsheetYear2050);
         }
 
-        if (IsSpreadsheetDate(count) || IsDateInDigits(count) || IsDateInDigits(count / TimeDigitsFactor))
+        if (IsSpreadsheetDate(count) || IsDateInDigits(count))
         {
             return true;
         }
 
         return count >= SmallestLikelyCount
             && count / Temporals.UnitsPerSecond(type) is < SecondsUntilMarch1970 or >= SecondsUntilYear10000;
-
-        static bool IsDateInDigits(long number) => number is >= DigitsOfYear1900 and < DigitsOfYear2100;
     }
 
     /// <summary>Prepares for another pass over the input.</summary>
@@ -70,10 +73,13 @@ internal sealed class AvroDoubts(Action<string, string> warn, Func<bool> inputHa
         HasBytes = false;
     }
 
+    /// <summary>Whether a cause is in the fixed set that fails a strict test. A new warning needs another cause.</summary>
+    public static bool FailsStrict(string cause) => cause.Split(' ', 2)[0] is "dropped" or "unit" or "bytes";
+
     public void NoteDropped(AvroType record, string member)
     {
         string text = $"The member {SchemaJson.Quote(member)} is dropped, because the {record} has no such field.";
-        warn(text, text);
+        warn($"dropped {text}", text);
     }
 
     public void CheckUnit(LogicalType type, long count, ValuePath path)
@@ -93,7 +99,9 @@ internal sealed class AvroDoubts(Action<string, string> warn, Func<bool> inputHa
         string meaning = type.Kind == LogicalKind.Time
             ? $"midnight, so {count} is outside a day"
             : $"1970, so {count} means {Temporals.Print(type, count) ?? "a time after the year 9999"}";
-        warn($"unit {path}", $"The field {path} counts {unit} since {meaning}. Convert it, or write ISO 8601.");
+        bool isPlausible = IsSpreadsheetDate(count) && (type.Kind != LogicalKind.Date || count < SpreadsheetYear2000);
+        string cause = isPlausible ? "serial" : "unit";
+        warn($"{cause} {path}", $"The field {path} counts {unit} since {meaning}. Convert it, or write ISO 8601.");
     }
 
     /// <summary>Text that happens to have the length of a UUID's or a duration's bytes is taken as those bytes.</summary>
