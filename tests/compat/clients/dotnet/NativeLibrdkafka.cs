@@ -1,6 +1,7 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using Compat.Load.Librdkafka;
 using Confluent.Kafka;
 
 namespace Compat.Clients;
@@ -21,7 +22,7 @@ internal static class NativeLibrdkafka
         if (OperatingSystem.IsLinux() && RuntimeInformation.ProcessArchitecture == Architecture.X64)
         {
             NativeLibrary.SetDllImportResolver(typeof(Library).Assembly, Resolve);
-            NativeLibrary.SetDllImportResolver(typeof(NativeLibrdkafka).Assembly, Resolve);
+            NativeLibrary.SetDllImportResolver(typeof(NativeMethods).Assembly, Resolve);
         }
     }
 

@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 namespace Compat.Load.Librdkafka;
 
 /// <summary>What a worker says of a record, as librdkafka numbers it.</summary>
-internal enum ShareAnswer
+public enum ShareAnswer
 {
     Accept = 1,
     Release = 2,
@@ -11,13 +11,13 @@ internal enum ShareAnswer
 }
 
 /// <summary>Takes a record of a share group while its memory is borrowed.</summary>
-internal delegate void SharedRecordHandler(in NativeSharedRecord record);
+public delegate void SharedRecordHandler(in NativeSharedRecord record);
 
 /// <summary>
 /// The share consumer of librdkafka, for which Confluent.Kafka has no class yet. Each poll acknowledges what the one before gave: all of it if
 /// <c>share.acknowledgement.mode</c> is implicit, as it is by default, or what <see cref="NativeSharedRecord.Acknowledge"/> said. One thread at a time.
 /// </summary>
-internal sealed unsafe partial class NativeShareConsumer : IDisposable
+public sealed unsafe partial class NativeShareConsumer : IDisposable
 {
     private const int NoConsumerClose = 8;
     private readonly IntPtr _client;

@@ -4,7 +4,7 @@ using System.Text;
 namespace Compat.Load.Librdkafka;
 
 /// <summary>Makes a librdkafka client from settings.</summary>
-internal static unsafe class NativeHandle
+public static unsafe class NativeHandle
 {
     /// <summary>A new configuration with <paramref name="settings"/>.</summary>
     /// <exception cref="ArgumentException">librdkafka refuses a setting; its text says which and why.</exception>

@@ -6,7 +6,7 @@ namespace Compat.Load.Librdkafka;
 /// The C interface of librdkafka, as far as load needs it. Called directly because a delegate and an object a record
 /// would measure the .NET wrapper and not the broker.
 /// </summary>
-internal static unsafe partial class NativeMethods
+public static unsafe partial class NativeMethods
 {
     public const int Producer = 0;
     public const int Consumer = 1;

@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 namespace Compat.Load.Librdkafka;
 
 /// <summary>A record that a worker of a share group has; valid until its handler returns.</summary>
-internal readonly unsafe ref partial struct NativeSharedRecord(IntPtr consumer, NativeMethods.Message* message)
+public readonly unsafe ref partial struct NativeSharedRecord(IntPtr consumer, NativeMethods.Message* message)
 {
     public long Offset => message->Offset;
 
