@@ -38,7 +38,7 @@ public sealed class MemoryLimitTests : IDisposable
             // The records are old, and reading much of them takes longer than the first look for what is to be deleted.
             ["--override", "listeners=PLAINTEXT://127.0.0.1:0", "--override", $"log.dirs={_directory.Path}/data", "--override", "log.retention.ms=-1"],
             environment);
-        await broker.UntilAsync(() => broker.Output.Any(line => line.Contains(" is ready on ", StringComparison.Ordinal)), "a start-up line");
+        await broker.ReadyAsync();
         using SocketClient producer = await ConnectAsync(broker);
         await CreateTopicAsync(producer, Topic);
         await CreateTopicAsync(producer, "others");

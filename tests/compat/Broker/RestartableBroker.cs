@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Compat.Server.Tests.Hosting;
 
 namespace Compat.Clients.Tests.Broker;
 
@@ -10,7 +11,7 @@ internal abstract class RestartableBroker(string name, Dictionary<string, string
 {
     private readonly ConcurrentQueue<string> _lines = [];
     private ChildProcess? _process;
-    private volatile string? _startLine;
+    private ServerProcess? _lastStart;
 
     public string DataDirectory => settings["log.dirs"];
 
@@ -26,7 +27,7 @@ internal abstract class RestartableBroker(string name, Dictionary<string, string
     public bool IsRunning => _process is { HasExited: false };
 
     /// <summary>The line that reported its last start.</summary>
-    public string StartLine => _startLine ?? "";
+    public string StartLine => _lastStart is { IsReady: true } started ? started.ReadyLine : "";
 
     /// <summary>Its output since the first start.</summary>
     public IReadOnlyList<string> Lines => [.. _lines];
@@ -40,17 +41,18 @@ internal abstract class RestartableBroker(string name, Dictionary<string, string
     /// <summary>Starts the process and does not wait, because a node needs its quorum to become ready.</summary>
     public void Start()
     {
-        _startLine = null;
+        _lastStart = null;
         (string file, string[] before) = Command ?? BrokerBinary.Command(binary);
         _process?.Dispose();
-        _process = ChildProcess.Start(file, [.. before, .. settings.SelectMany(setting => new[] { "--override", $"{setting.Key}={setting.Value}" })], Keep);
+        _lastStart = ServerProcess.StartCommand([file, .. before, .. settings.SelectMany(setting => new[] { "--override", $"{setting.Key}={setting.Value}" })], onLine: Keep);
+        _process = _lastStart.Child;
     }
 
     /// <summary>Waits until it is ready.</summary>
     public async Task ReadyAsync()
     {
-        await Wait.UntilAsync(() => _startLine is not null || !IsRunning, () => $"{name} is ready\n{Output}");
-        if (_startLine is null)
+        await Wait.UntilAsync(() => _lastStart is { IsReady: true } || !IsRunning, () => $"{name} is ready\n{Output}");
+        if (_lastStart is not { IsReady: true })
         {
             Assert.Fail($"{name} has exited: {await Process.DescribeExitAsync()}\n{string.Join('\n', Lines)}");
         }
@@ -100,9 +102,5 @@ internal abstract class RestartableBroker(string name, Dictionary<string, string
     {
         OnLine(line);
         _lines.Enqueue(line);
-        if (line.Contains(" is ready on ", StringComparison.Ordinal))
-        {
-            _startLine = line;
-        }
     }
 }

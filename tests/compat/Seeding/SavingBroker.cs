@@ -1,6 +1,6 @@
-using System.Collections.Concurrent;
 using System.Text.RegularExpressions;
 using Compat.Clients.Tests.Broker;
+using Compat.Server.Tests.Hosting;
 using Confluent.Kafka;
 
 namespace Compat.Clients.Tests.Seeding;
@@ -9,7 +9,7 @@ namespace Compat.Clients.Tests.Seeding;
 internal sealed partial class SavingBroker : IDisposable
 {
     private readonly TemporaryDirectory _folder = new();
-    private ChildProcess? _process;
+    private ServerProcess? _process;
 
     public string Bootstrap { get; private set; } = "";
 
@@ -22,13 +22,12 @@ internal sealed partial class SavingBroker : IDisposable
 
     public async Task StartAsync(params string[] options)
     {
-        ConcurrentQueue<string> lines = [];
         (string file, string[] before) = BrokerBinary.Command(null);
-        _process = ChildProcess.Start(
-            file, [.. before, "--override", "schema.registry.listeners=", "--override", "group.initial.rebalance.delay.ms=0", .. options], lines.Enqueue, Variables);
-        _process.Watch(lines);
-        await Wait.UntilAsync(() => lines.Any(Ready().IsMatch), () => $"the broker is ready\n{string.Join('\n', lines)}");
-        Bootstrap = Ready().Match(lines.First(Ready().IsMatch)).Groups[1].Value;
+        _process = ServerProcess.StartCommand(
+            [file, .. before, "--override", "schema.registry.listeners=", "--override", "group.initial.rebalance.delay.ms=0", .. options], Variables);
+        _process.Watch();
+        await _process.ReadyAsync();
+        Bootstrap = Ready().Match(_process.Output.First(Ready().IsMatch)).Groups[1].Value;
     }
 
     public void Kill()
@@ -39,8 +38,8 @@ internal sealed partial class SavingBroker : IDisposable
 
     public async Task StopAsync()
     {
-        _process!.Terminate();
-        Assert.True(await _process.ExitsWithinAsync(Wait.Limit));
+        _process!.Child.Terminate();
+        Assert.True(await _process.Child.ExitsWithinAsync(Wait.Limit));
         Kill();
     }
 

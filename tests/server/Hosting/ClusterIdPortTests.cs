@@ -21,7 +21,7 @@ public class ClusterIdPortTests
             ["KAFKA_CONFLUENT_METADATA_SERVER_LISTENERS"] = $"https://127.0.0.1:{ports[1]}",
             ["KAFKA_CONFLUENT_METADATA_SERVER_SSL_KEYSTORE_LOCATION"] = TestStores.PathOf("server.pem"),
         });
-        await broker.UntilAsync(() => broker.Output.Any(line => line.Contains(" is ready on ", StringComparison.Ordinal)), "the start");
+        await broker.ReadyAsync();
         using var handler = new HttpClientHandler { UseProxy = false, ServerCertificateCustomValidationCallback = (_, shown, _, _) => shown?.Thumbprint == TestStores.Stranger.Thumbprint };
         using var http = new HttpClient(handler);
 

@@ -17,7 +17,7 @@ public sealed class PortableSwitchTests
         using ServerProcess process = ServerProcess.Start(
             ["--override", "listeners=PLAINTEXT://127.0.0.1:0", "--override", $"log.dirs={directory.Path}"],
             new Dictionary<string, string> { [Capabilities.PortableVariable] = value });
-        await process.UntilAsync(() => process.Output.Any(line => line.Contains(" is ready on ", StringComparison.Ordinal)), "a start-up line");
+        await process.ReadyAsync();
         await process.UntilAsync(() => new FileInfo(control) is { Exists: true, Length: > 0 }, "a control file");
 
         Assert.Equal(usesShortcuts, ProcessThreads.Count(process.Id, $"{SocketPoller.ThreadName} 1") > 0);

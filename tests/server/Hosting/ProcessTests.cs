@@ -132,7 +132,7 @@ public sealed partial class ProcessTests : IDisposable
         async Task<ServerProcess> StartEphemeralAsync(string brokers)
         {
             ServerProcess process = ServerProcess.Start([.. AnyPort, "--ephemeral", "--brokers", brokers], environment);
-            await process.UntilAsync(() => process.Output.Any(line => line.Contains(" is ready on ", StringComparison.Ordinal)), "a start-up line");
+            await process.ReadyAsync();
             return process;
         }
     }
@@ -176,7 +176,7 @@ public sealed partial class ProcessTests : IDisposable
         using ServerProcess broker = ServerProcess.Start(
             [.. OnDirectory, "--config", file, "--override", "no.such.override=1"],
             new Dictionary<string, string> { ["KAFKA_NO_SUCH_VARIABLE"] = "1" });
-        await broker.UntilAsync(() => broker.Output.Any(line => line.Contains(" is ready on ", StringComparison.Ordinal)), "a start-up line");
+        await broker.ReadyAsync();
         foreach (string name in (string[])["no.such.in.file", "no.such.variable", "no.such.override"])
         {
             Assert.Single(broker.Output, line => line.Contains(name, StringComparison.Ordinal));
@@ -224,7 +224,7 @@ public sealed partial class ProcessTests : IDisposable
     {
         Assert.SkipWhen(OperatingSystem.IsMacOS(), "macOS queues at most 128 connections for a listener, and this test needs more.");
         using ServerProcess broker = ServerProcess.Start(OnDirectory, maxOpenFiles: 512);
-        await broker.UntilAsync(() => broker.Output.Any(line => line.Contains(" is ready on ", StringComparison.Ordinal)), "a start-up line");
+        await broker.ReadyAsync();
         Assert.Contains(broker.Output, line => line.Contains("may open only 512 files", StringComparison.Ordinal));
         using SocketClient first = await ConnectAsync(broker);
         await first.AskAsync<ApiVersionsRequest, ApiVersionsResponse>(new(), 0);
@@ -254,7 +254,7 @@ public sealed partial class ProcessTests : IDisposable
     {
         const int Partitions = 500;
         using ServerProcess broker = ServerProcess.Start(OnDirectory, maxOpenFiles: 256);
-        await broker.UntilAsync(() => broker.Output.Any(line => line.Contains(" is ready on ", StringComparison.Ordinal)), "a start-up line");
+        await broker.ReadyAsync();
         using SocketClient client = await ConnectAsync(broker);
         await CreateTopicAsync(client, "wide", Partitions);
         var produce = new ProduceRequest
