@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using Compat.Wire;
 
 namespace Compat.Brokers.Tests.Monitoring;
@@ -16,25 +15,8 @@ internal static class KafkaExchange
         where TRequest : IWireMessage<TRequest>, IRequest
         where TResponse : IWireMessage<TResponse>
     {
-        await stream.WriteAsync(RequestFrame.Encode(new RequestHeader(TRequest.Key, version, version, "health"), request), cancellation);
-        byte[] length = new byte[sizeof(int)];
-        await stream.ReadExactlyAsync(length, cancellation);
-        int size = BinaryPrimitives.ReadInt32BigEndian(length);
-        if (size is < 0 or > MaxResponseBytes)
-        {
-            throw new WireFormatException($"an answer of {size} bytes");
-        }
-
-        byte[] answer = new byte[size];
-        await stream.ReadExactlyAsync(answer, cancellation);
-        return Decode<TResponse>(answer, TRequest.Key, version);
-    }
-
-    private static TResponse Decode<TResponse>(byte[] answer, ApiKey key, short version)
-        where TResponse : IWireMessage<TResponse>
-    {
-        WireReader reader = new(answer);
-        ResponseHeader.Read(ref reader, key, version);
-        return TResponse.Read(ref reader, version);
+        var connection = new StreamConnection(stream, cancellation) { MaxResponseBytes = MaxResponseBytes };
+        await connection.SendRequestAsync(new RequestHeader(TRequest.Key, version, version, "health"), request);
+        return (await connection.ReadAsync<TResponse>(TRequest.Key, version)).Response;
     }
 }

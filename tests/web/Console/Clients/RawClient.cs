@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
@@ -12,6 +11,7 @@ namespace Compat.Web.Tests.Console.Clients;
 internal sealed class RawClient(string clientId) : IDisposable
 {
     private readonly TcpClient _tcp = new();
+    private ApiKey _lastKey;
 
     public NetworkStream Stream => _tcp.GetStream();
 
@@ -41,9 +41,12 @@ internal sealed class RawClient(string clientId) : IDisposable
     };
 
     public async Task SendAsync<TResponse>(IRequest<TResponse> request, short version)
-        where TResponse : IWireMessage<TResponse> => await Stream.WriteAsync(RequestFrame.Encode(new RequestHeader(request.RequestKey, version, 1, clientId), request));
+        where TResponse : IWireMessage<TResponse>
+    {
+        _lastKey = request.RequestKey;
+        await new StreamConnection(Stream).SendRequestAsync(new RequestHeader(_lastKey, version, 1, clientId), request);
+    }
 
-    /// <summary>Takes versions before the flexible encoding, whose response header has only the correlation id.</summary>
     public async Task<TResponse> AskAsync<TResponse>(IRequest<TResponse> request, short version)
         where TResponse : IWireMessage<TResponse>
     {
@@ -55,12 +58,7 @@ internal sealed class RawClient(string clientId) : IDisposable
         where TResponse : IWireMessage<TResponse>
     {
         using var patience = new CancellationTokenSource(Eventually.Patience);
-        byte[] length = new byte[sizeof(int)];
-        await Stream.ReadExactlyAsync(length, patience.Token);
-        byte[] frame = new byte[BinaryPrimitives.ReadInt32BigEndian(length)];
-        await Stream.ReadExactlyAsync(frame, patience.Token);
-        var reader = new WireReader(frame.AsMemory(sizeof(int)));
-        return TResponse.Read(ref reader, version);
+        return (await new StreamConnection(Stream, patience.Token).ReadAsync<TResponse>(_lastKey, version)).Response;
     }
 
     public async Task<RawClient> LogInAsync(string user, string? password = null)
