@@ -1,9 +1,10 @@
+using System.Text;
 using Compat.Operations.Filtering;
 using Compat.Wire.Records;
 
 namespace Compat.Operations.Pulling;
 
-/// <summary>The records that a pull copies. A record must meet all conditions.</summary>
+/// <summary>The records that a command reads, copies or sends back. A record must meet all conditions.</summary>
 public sealed record Selection
 {
     /// <summary>How many matching records of each partition are kept, from the end; null for all.</summary>
@@ -33,10 +34,15 @@ public sealed record Selection
     /// <summary>The filters.</summary>
     public List<RecordFilter> Filters { get; init; } = [];
 
-    internal bool Includes(int partition) =>
+    /// <summary>Whether it has keys, headers or filters.</summary>
+    public bool IsSearch => Keys.Count + Headers.Count + Filters.Count > 0;
+
+    /// <summary>Whether it selects a partition.</summary>
+    public bool Includes(int partition) =>
         (Partitions.Count == 0 || Partitions.Contains(partition)) && Filters.TrueForAll(filter => filter.Matches(partition));
 
-    internal bool Matches(in Record record, RecordText text)
+    /// <summary>Whether a record of an included partition has the time and the content. It resets <paramref name="text"/>.</summary>
+    public bool Matches(in Record record, RecordText text)
     {
         if (record.Timestamp < Since || record.Timestamp >= Before)
         {
@@ -67,6 +73,30 @@ public sealed record Selection
 
         return true;
     }
+
+    /// <summary>For an empty result: a line for each condition of the search, which says how it was understood.</summary>
+    public List<string> Explain()
+    {
+        List<string> lines = [];
+        if (Keys.Count > 0)
+        {
+            lines.Add($"The key must equal {string.Join(" or ", Keys.Select(Quote))}.");
+        }
+
+        foreach ((byte[] name, byte[]? value) in Headers)
+        {
+            lines.Add(value is null ? $"The header {Quote(name)} must exist." : $"The header {Quote(name)} must equal {Quote(value)}.");
+        }
+
+        foreach (TermFacts term in Filters.SelectMany(filter => filter.Explain()))
+        {
+            lines.Add($"'{term.Text}' {term.Meaning} {term.DescribeAbsence(isFirst: lines.Count == 0)}".TrimEnd());
+        }
+
+        return lines;
+    }
+
+    private static string Quote(byte[] text) => $"\"{Encoding.UTF8.GetString(text)}\"";
 
     private static bool HasHeader(in Record record, byte[] name, byte[]? value)
     {

@@ -1,5 +1,4 @@
 using System.IO.Hashing;
-using Compat.Client.Admin;
 using Compat.Client.Cluster;
 using Compat.Client.Producing;
 using Compat.Client.Reading;
@@ -19,12 +18,17 @@ internal sealed class KeyPartitions
 
     private const int MaxSeconds = 5;
     private const long MaxBytes = 256 << 20;
-    private const int FetchWaitMs = 20;
 
     private readonly Dictionary<UInt128, Place> _places = [];
     private byte[]? _firstWanted;
     private string? _problem;
     private int _partitionCount;
+
+    /// <summary>Decides whether a topic with several partitions is read. Its time counts as part of the search.</summary>
+    public Func<CancellationToken, Task<bool>>? Precondition { get; init; }
+
+    /// <summary>The partitioner of keys that are not found, if the user has chosen one.</summary>
+    public KeyPartitioner? Fallback { get; init; }
 
     /// <summary>Limits the search to this key and the others that are named so. By default it remembers every key.</summary>
     public void Want(ReadOnlySpan<byte> key)
@@ -42,6 +46,11 @@ internal sealed class KeyPartitions
         {
             client.Metadata.Invalidate(topic);
             if (await client.FindTopicAsync(topic, stop.Token) is not { Partitions.Count: > 1 } found)
+            {
+                return;
+            }
+
+            if (Precondition is not null && !await Precondition(stop.Token))
             {
                 return;
             }
@@ -71,9 +80,10 @@ internal sealed class KeyPartitions
     /// <summary>Adds a record that is sent after the search, if the search has found its key.</summary>
     public void NoteSent(in ProducerRecord record)
     {
-        if (record.Key is { } key && _places.GetValueOrDefault(XxHash128.HashToUInt128(key.Span)) is { Last: not null } place)
+        if (record.Key is { } key && _places.GetValueOrDefault(XxHash128.HashToUInt128(key.Span)) is { Last: not null } place
+            && record.PartitionAmong(_partitionCount) is { } partition)
         {
-            place.Note(record.Partition ?? Partitioner.PartitionOf(key.Span, _partitionCount), hasValue: record.Value is not null);
+            place.Note(partition, hasValue: record.Value is not null);
         }
     }
 
@@ -84,6 +94,34 @@ internal sealed class KeyPartitions
     public string? FirstWarning() =>
         _places.Values.Select(WarningOf).OfType<string>().FirstOrDefault() ?? (_places.Count == MaxKeys ? WarningOf(null) : null);
 
+    /// <summary>Why a record may not replace the value of its key; null if it does, or if the topic was not read.</summary>
+    public string? WarningForValue(in ProducerRecord record, Func<string, string, string> spell)
+    {
+        if (_partitionCount == 0 || record.Key is not { } key)
+        {
+            return null;
+        }
+
+        int? target = record.PartitionAmong(_partitionCount);
+        List<int> holders = _places.GetValueOrDefault(XxHash128.HashToUInt128(key.Span))?.WithValue ?? [];
+        List<int> others = [.. holders.Where(partition => partition != target).Order()];
+        if (others.Count == 0)
+        {
+            bool isKnown = _problem is null || holders.Count > 0;
+            return isKnown ? null : $"The search for the key is incomplete ({_problem}). Another partition may hold an older value.";
+        }
+
+        string advice = spell("partition", $"{others[0]}");
+        if (KeyPartitioner.Librdkafka.PartitionOf(key, _partitionCount) == others[0])
+        {
+            advice += $" or {spell("partitioner", KeyPartitioner.Librdkafka.Name)}";
+        }
+
+        string destination = target is null ? "any partition" : $"partition {target}";
+        return $"The key has a value in partition {string.Join(" and ", others)}, but this record goes to {destination}. "
+            + $"Compaction keeps both, so readers can end with the old value. To replace it, use {advice}.";
+    }
+
     private string? WarningOf(Place? place)
     {
         if (place is { WithValue: [_, _, ..] partitions })
@@ -92,9 +130,10 @@ internal sealed class KeyPartitions
                 + "Send it again for each of the others.";
         }
 
+        string partitioner = Fallback?.Name ?? "Java's producer";
         return _problem is null || place?.Last is not null
             ? null
-            : $"The search for a key's partition is incomplete ({_problem}). Its tombstone goes where Java's producer puts the key. "
+            : $"The search for a key's partition is incomplete ({_problem}). Its tombstone goes where {partitioner} puts the key. "
                 + "If another client wrote the key, name the partition.";
     }
 
@@ -110,33 +149,22 @@ internal sealed class KeyPartitions
             return;
         }
 
-        var starts = await client.RequireOffsetsAsync(partitions, OffsetRequests.Earliest, cancellation: cancellation);
-        var ends = await client.RequireOffsetsAsync(partitions, OffsetRequests.Latest, cancellation: cancellation);
-        var options = new ReaderOptions { ReadCommitted = true, MaxWaitMs = FetchWaitMs, ResetTo = OffsetRequests.Earliest };
-        await using var reader = new PartitionReader(client, options);
-        partitions.ForEach(partition => reader.Assign(partition, starts[partition]));
+        List<PartitionRange> ranges = await RangeReader.ListAsync(client, partitions, cancellation);
+        await using var reader = new RangeReader(client, new ReaderOptions { ReadCommitted = true }, ranges);
         long bytes = 0;
-        while (ends.Count > 0 && bytes < MaxBytes)
+        while (await reader.ReadAsync(cancellation) is { } records)
         {
-            FetchedRecords records = await reader.ReadAsync(cancellation);
+            if (bytes >= MaxBytes)
+            {
+                _problem = $"it ended after {MaxBytes >> 20} MB";
+                return;
+            }
+
             bytes += Note(records);
-            bool isAtEnd = records.NextOffset >= ends[records.Partition];
-            bool isBlocked = !isAtEnd && records.NextOffset >= records.LastStableOffset;
-            if (isBlocked)
+            if (reader.Outcomes.GetValueOrDefault(records.Partition) == RangeOutcome.Blocked)
             {
                 _problem = $"partition {records.Partition.Partition} has records that cannot be read yet";
             }
-
-            if (isAtEnd || isBlocked)
-            {
-                ends.Remove(records.Partition);
-                reader.Unassign(records.Partition);
-            }
-        }
-
-        if (ends.Count > 0)
-        {
-            _problem = $"it ended after {MaxBytes >> 20} MB";
         }
     }
 

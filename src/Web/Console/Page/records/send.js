@@ -3,7 +3,8 @@ import {
 } from '../ui/index.js';
 import { FORMATS, formatsOf } from './formats.js';
 import { useRecord } from './pane.js';
-import { isScalar, spaced } from './text.js';
+import { PartitionerField } from './partitioner.js';
+import { indent, isScalar, spaced } from './text.js';
 import { placeOf, recordsPath } from './view.js';
 
 /** @typedef {import('./record.js').Payload} Payload */
@@ -52,6 +53,7 @@ function draftOf(payload, chosen = '') {
     const form = formOf(payload, chosen), { message, window, suffix } = payload;
     const draft = { form, schemaId: usesSchema(form) ? payload.schemaId : undefined, message, window, suffix };
     if (payload.cut) return { ...draft, text: '', size: payload.size };
+    if (usesSchema(form)) return { ...draft, text: payload.brief ?? payload.text };
     return { ...draft, text: form === 'hex' ? spaced(payload.text) : payload.text };
 }
 
@@ -131,6 +133,7 @@ export function SendDialog({ topic, original, like, onClose, onDone }) {
     const [headers, setHeaders] = useState(firstHeaders);
     const [target, setTarget] = useState(topic);
     const [partition, setPartition] = useState('');
+    const [partitioner, setPartitioner] = useState('');
     const [time, setTime] = useState('');
     const areHeadersFixed = !!original && (original.headerCount > Math.min(firstHeaders.length, MOST_EDITED_HEADERS) || firstHeaders.some(header => header.value.size));
 
@@ -148,7 +151,8 @@ export function SendDialog({ topic, original, like, onClose, onDone }) {
     } catch (cause) {
         error = cause;
     }
-    const request = body ? { method: 'POST', path: original ? `${recordsPath(topic, original)}/resend` : recordsPath(topic), body } : null;
+    const query = { partitioner: !partition.trim() && partitioner };
+    const request = body ? { method: 'POST', path: original ? `${recordsPath(topic, original)}/resend` : recordsPath(topic), query, body } : null;
     const setHeader = (/** @type {number} */ index, /** @type {object} */ change) => setHeaders(headers.with(index, { ...headers[index], ...change }));
     return html`
         <${ActionDialog} title=${original ? `Send ${placeOf(original)} again` : 'New record'} verb="Send" request=${request} onClose=${onClose} onDone=${onDone}>
@@ -166,11 +170,21 @@ export function SendDialog({ topic, original, like, onClose, onDone }) {
                 <div class="records-small"><${Button} onClick=${() => setHeaders([...headers, { name: '', value: { form: 'text', text: '' } }])}>Add header<//></div>`}
             <div class="records-draft">
                 ${original && html`<${Field} label="Topic" value=${target} onChange=${setTarget} />`}
-                <${Field} label="Partition" placeholder=${original && !key.isChanged && target === topic ? original.partition : 'by key'} inputmode="numeric" value=${partition} onChange=${setPartition} />
+                <${Field} label="Partition" placeholder=${original && !key.isChanged && !partitioner && target === topic ? original.partition : 'by key'} inputmode="numeric" value=${partition} onChange=${setPartition} />
+                <${PartitionerField} value=${partitioner} onChange=${setPartitioner} disabled=${partition.trim() !== ''} />
                 <${Field} label="Time" placeholder="now" value=${time} onChange=${setTime} />
             </div>
             <${InlineError} error=${error} />
         <//>`;
+}
+
+/** In other text, indenting would remove spaces. @param {string} text */
+function isJsonText(text) {
+    try {
+        return JSON.parse(text) instanceof Object;
+    } catch {
+        return false;
+    }
 }
 
 /** @param {{label: string, absent: string, subject?: string, draft: Draft, onChange: (draft: Draft) => void}} props */
@@ -187,6 +201,8 @@ function DraftField({ label, absent, subject, draft, onChange, ...rest }) {
                     onInput=${(/** @type {{currentTarget: HTMLSelectElement}} */ event) => change({ form: event.currentTarget.value, subject: draft.subject ?? (draft.schemaId ? undefined : subject) })}>
                     ${forms.map(form => html`<option value=${form.value}>${form.label}</option>`)}
                 </select>
+                ${label === 'Value' && draft.form !== 'null' && isJsonText(draft.text) && html`
+                    <${Button} onClick=${() => change({ text: indent(draft.text) })}>Indent<//>`}
             </div>
         </div>
         ${draft.window && draft.form !== 'null' && html`<small>The key keeps its window ${draft.window}.</small>`}
