@@ -5,11 +5,13 @@
 #   tests/load/application.sh PROGRAM [CASE...]
 #
 # WORKER names another worker program. It gets the arguments of PlantedWorker.cs, and prints "ready" when it has its partitions.
+# OUTPUT_RATE lowers the rate of the case output-rate.
 set -euo pipefail
 
 readonly program=$1
 shift
-[ $# -gt 0 ] || set -- keeps-up too-slow rare-commits stuck absent quota silent drops aborts pauses earlier delay rate memory
+[ $# -gt 0 ] || set -- keeps-up too-slow rare-commits stuck absent quota silent drops aborts pauses earlier delay rate memory \
+    output-drops output-aborts output-behind output-delay output-rate output-memory
 runner=$(dirname "$0")/Application/bin/Release/net10.0/Compat.Load.Application
 work=$(mktemp --directory)
 broker='' worker='' failures=0
@@ -45,6 +47,7 @@ run_case() {
     local send=("$program" send -b "$address" "$name" --file "$work/$name.jsonl")
     local watch=("${send[@]}" --wait-for-group "$name")
     local timed=(/usr/bin/time -f '  peak memory %M kB, processor %U + %S s' "${send[@]}")
+    local outputs=("${timed[@]}" --wait-for-output "$name-out")
     local scenario=("$runner" --bootstrap-server "$address" --scenario application --input "$work/$name.jsonl" --output "$name-out"
         --report-folder "$work/reports" --timeout 5 --rate 50 --duration 5)
     case $name in
@@ -70,6 +73,18 @@ run_case() {
     delay) start_worker 50ms; expect 0 'p50 5[0-9][. ]' "${scenario[@]}" --rate 10 --duration 10 ;;
     rate) expect 0 'Sent 1000000 ' "${timed[@]}" --rate 100000 --duration 10s ;;
     memory) for count in 1000000 10000000; do expect 0 "Sent $count " "${timed[@]}" --count "$count"; done ;;
+    output-drops) start_worker drops; expect 1 ' 3 missing' "${outputs[@]}" --rate 100 --count 300 --max-catch-up 5s ;;
+    output-aborts) start_worker aborts; expect 1 ' 0 received' "${outputs[@]}" --rate 20 --count 60 --max-catch-up 5s ;;
+    output-behind) start_worker 10ms; expect 1 'max-p99 allows' "${outputs[@]}" --rate 150 --duration 5s --max-p99 1s ;;
+    output-delay) start_worker 50ms; expect 0 'p50 5[0-9][. ]' "${outputs[@]}" --rate 10 --duration 10s ;;
+    output-rate) start_worker fast; expect 0 ' 0 missing' "${outputs[@]}" --rate "${OUTPUT_RATE:-50000}" --duration 10s --max-p99 1s ;;
+    output-memory)
+        # Both counts exceed the number of tracked inputs. The pattern accepts less than 200 MB.
+        for count in 5000000 10000000; do
+            expect 1 'peak memory 1?[0-9]{5} kB' "${outputs[@]}" --count "$count" --max-catch-up 1s
+            grep -q " $count missing" "$work/output" || failures=$((failures + 1))
+        done
+        ;;
     *) echo "There is no case $name." >&2; exit 2 ;;
     esac
 }

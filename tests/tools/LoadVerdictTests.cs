@@ -21,6 +21,7 @@ public sealed class LoadVerdictTests
 
         Assert.Equal(failures, CodesOf(report));
         Assert.Equal(grew, report.ToJson()["lagGrew"]);
+        Assert.Empty(report.Warnings());
         Assert.InRange((double)report.ToJson()["committedRate"]! / (3 * Math.Min(speed, PartitionRate)), 0.85, 1.15);
     }
 
@@ -69,6 +70,53 @@ public sealed class LoadVerdictTests
     [InlineData(3, 0.2, "")]
     public void The_sender_must_reach_its_rate(int records, double seconds, string failures) =>
         Assert.Equal(failures, CodesOf(new LoadReport(Plan, new("orders", records, seconds), group: null)));
+
+    [Fact]
+    public void A_long_wait_can_still_fail_on_growth() =>
+        Assert.Equal("lag-grew", CodesOf(Simulate(Plan with { MaxCatchUp = 100, FailsOnGrowth = true }, 5, (_, now) => 30 * now)));
+
+    [Theory]
+    [InlineData("small deficit", 1)]
+    [InlineData("tiny deficit", 1)]
+    [InlineData("late slowdown", 1)]
+    [InlineData("late pause", 1)]
+    [InlineData("rare commits", 50)]
+    public void A_pass_that_cannot_judge_the_rate_warns(string behavior, int commitSeconds)
+    {
+        LoadReport report = Simulate(Plan, commitSeconds, (_, now) => behavior switch
+        {
+            "small deficit" => 96.5 * now,
+            "tiny deficit" => 98.5 * now,
+            "late slowdown" when now > 23 => 2300 + (30 * (now - 23)),
+            "late pause" when now is > 20 and < 45 => 2000,
+            _ => PartitionRate * now,
+        });
+
+        Assert.Empty(report.Failures());
+        Assert.Null(report.ToJson()["lagGrew"]);
+        Assert.Contains("does not show that group billing sustains 300", Assert.Single(report.Warnings()));
+    }
+
+    [Theory]
+    [InlineData(600, 0L, false)]
+    [InlineData(310, 0L, false)]
+    [InlineData(600, null, false)]
+    [InlineData(200, 0L, true)]
+    public void A_backlog_that_is_read_partition_by_partition_is_growth_only_if_it_rises(int speed, long? committed, bool grew)
+    {
+        const int Backlog = 5000;
+        var progress = new GroupProgress([new(0, Backlog, committed), new(1, Backlog, committed), new(2, Backlog, committed)]);
+        for (int now = 1; now <= 20; now++)
+        {
+            long done = speed * (now - (now % 5));
+            long target = Backlog + (PartitionRate * now);
+            progress.Observe(now, Enumerable.Range(0, 3).Select(index => new PartitionPoll(index, target, OffsetOf(index))), endedAt: null);
+
+            long? OffsetOf(int index) => done > index * Backlog ? Math.Min(Backlog, done - (index * Backlog)) : committed;
+        }
+
+        Assert.Equal(grew, progress.Commits.FindGrowth(progress.Backlog) == true);
+    }
 
     private static string CodesOf(LoadReport report) => string.Join(' ', report.Failures().Select(failure => failure.Code));
 

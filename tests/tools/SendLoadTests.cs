@@ -50,6 +50,16 @@ public sealed class SendLoadTests(SharedKafka shared)
     [InlineData("a --count 2 --keys 2", "--keys needs {key}")]
     [InlineData("a --max-catch-up 5s", "needs --wait-for-group")]
     [InlineData("a --wait-for-group g --command-property acks=0", "acks=0 returns none")]
+    [InlineData("a --fail-on-growth", "needs --wait-for-group and --rate")]
+    [InlineData("a --max-p99 1s", "needs --wait-for-output")]
+    [InlineData("a --max-p99 200", "a time with a unit")]
+    [InlineData("a --max-missing 1", "needs --wait-for-output")]
+    [InlineData("a --max-missing 100", "less than 100")]
+    [InlineData("{id} --wait-for-output absent", "needs --count or --duration")]
+    [InlineData("{id} --count 2 --wait-for-output absent", "absent does not exist")]
+    [InlineData("{id} --count 2 --wait-for-output absent --dry-run", "absent does not exist")]
+    [InlineData("{id} --count 2 --wait-for-output INPUT", "would answer itself")]
+    [InlineData("{id} {key}-{now:ms} --count 2 --wait-for-output absent", "line 2: The record has no id")]
     [InlineData("--count 2", "cannot repeat a pipe")]
     [InlineData("--count 2 --file -", "cannot repeat a pipe")]
     [InlineData("--count 2 --file empty.jsonl", "no records to repeat")]
@@ -60,7 +70,7 @@ public sealed class SendLoadTests(SharedKafka shared)
         string topic = await shared.CreateTopicAsync();
         using var call = new ToolCall { Input = "a\n", Files = { ["empty.jsonl"] = "", ["large.txt"] = new string('x', (1 << 20) + 1) } };
 
-        ToolResult result = await SendAsync(call, topic, options);
+        ToolResult result = await SendAsync(call, topic, options.Replace("INPUT", topic));
 
         Assert.NotEqual(0, result.ExitCode);
         Assert.Contains(message, result.Error);
@@ -112,6 +122,40 @@ public sealed class SendLoadTests(SharedKafka shared)
 
         Assert.Contains("is a share group", (await shared.RunAsync("send", topic, "a", "--wait-for-group", topic)).Error);
         Assert.Equal(0, shared.Kafka.EndOf(topic));
+    }
+
+    [Fact]
+    public async Task A_load_without_keys_takes_the_partitions_in_turn()
+    {
+        string topic = await shared.CreateTopicAsync(partitions: 3);
+
+        (await shared.RunAsync("send", topic, "a", "--count", "9")).Succeeded();
+
+        Assert.All([0, 1, 2], partition => Assert.Equal(3, shared.Kafka.EndOf(topic, partition)));
+    }
+
+    [Fact]
+    public async Task Each_key_gets_each_sample()
+    {
+        string topic = await shared.CreateTopicAsync();
+
+        (await shared.RunAsync("send", topic, "a", "b", "--key", "{key}", "--keys", "4", "--count", "8")).Succeeded();
+
+        Assert.Equal("1=a 2=b 3=a 4=b 2=a 3=b 4=a 1=b", await ConsoleProducerToolTests.ReadAsync(shared, topic));
+    }
+
+    [Fact]
+    public async Task A_value_can_have_the_current_time()
+    {
+        string topic = await shared.CreateTopicAsync();
+        using var call = new ToolCall { Files = { ["s.jsonl"] = """{"value":[{now:ms},"{now:iso}"]}""" } };
+        long before = call.Time.GetUtcNow().ToUnixTimeMilliseconds();
+
+        (await SendAsync(call, topic, "--file s.jsonl --count 1")).Succeeded();
+
+        var times = JsonElement.Parse(Assert.Single(await shared.Kafka.Topic(topic).ReadAsync()).Value!);
+        Assert.InRange(times[0].GetInt64(), before, call.Time.GetUtcNow().ToUnixTimeMilliseconds());
+        Assert.Equal(times[0].GetInt64(), times[1].GetDateTimeOffset().ToUnixTimeMilliseconds());
     }
 
     private Task<ToolResult> SendAsync(ToolCall call, string topic, string options) =>

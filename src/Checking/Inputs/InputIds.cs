@@ -5,9 +5,9 @@ using Compat.Operations.Repeating;
 namespace Compat.Checking.Inputs;
 
 /// <summary>Finds the inputs whose ids a text contains, in one pass for each kind of id. Any thread may search.</summary>
-internal sealed partial class InputIds(Random random)
+internal sealed class InputIds(Random random)
 {
-    private static readonly Regex[] Patterns = [Id(), Uuid(), Number()];
+    private static readonly Regex[] Patterns = [IdPatterns.Id(), IdPatterns.Uuid(), IdPatterns.Number()];
 
     private readonly ConcurrentDictionary<string, int> _inputs = new(StringComparer.OrdinalIgnoreCase);
     private readonly ConcurrentDictionary<int, Placeholders> _values = new();
@@ -34,7 +34,7 @@ internal sealed partial class InputIds(Random random)
     public HashSet<int> FindIn(string text)
     {
         HashSet<int> found = [];
-        string searched = string.Join('\n', EmbeddedBytes.In(text).Prepend(text));
+        string searched = IdPatterns.WithEmbedded(text);
         foreach (Regex pattern in Patterns)
         {
             foreach (ValueMatch match in pattern.EnumerateMatches(searched))
@@ -53,13 +53,4 @@ internal sealed partial class InputIds(Random random)
     public string ReplaceIn(string text) => Patterns.Aggregate(text, (result, pattern) => pattern.Replace(result, NameOf));
 
     private string NameOf(Match id) => _inputs.TryGetValue(id.Value, out int input) ? $"<input {input + 1}>" : id.Value;
-
-    [GeneratedRegex(Placeholders.IdPattern, RegexOptions.IgnoreCase)]
-    private static partial Regex Id();
-
-    [GeneratedRegex(Placeholders.UuidPattern, RegexOptions.IgnoreCase)]
-    private static partial Regex Uuid();
-
-    [GeneratedRegex(Placeholders.NumberPattern)]
-    private static partial Regex Number();
 }

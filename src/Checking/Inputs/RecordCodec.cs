@@ -1,4 +1,3 @@
-using System.Text;
 using Compat.Checking.Setup;
 using Compat.Operations.Records;
 using Compat.Operations.Repeating;
@@ -17,24 +16,19 @@ namespace Compat.Checking.Inputs;
 internal sealed class RecordCodec : IDisposable
 {
     private readonly Lock _lock = new();
-    private readonly string _inputTopic;
-    private readonly PayloadFormat _valueFormat;
     private readonly RegistryClient _registry;
     private readonly RemoteSchemas _schemas;
     private readonly WritePlan _plan;
-
-    // The limit for the application's topics bounds it.
-    private readonly Dictionary<string, PayloadDecoder[]> _decoders = [];
+    private readonly OutputText _text;
 
     public RecordCodec(RegistrySettings settings, Samples samples, PayloadFormat valueFormat, Action<string> warn, CancellationToken cancellation)
     {
-        _inputTopic = samples.Topic;
         _registry = new RegistryClient(settings, HostMachine.Time, cancellation);
-        _valueFormat = valueFormat;
         _schemas = new RemoteSchemas(_registry, HostMachine.Time);
         var options = new WriteOptions(new RecordFileOptions(RecordFormat.Auto)) { Value = new FormatChoice(valueFormat) };
         var warnings = new WriteWarnings((line, text) => warn($"--input, line {line}: {text}"), Spell);
-        _plan = new WritePlan(new InputTarget(_inputTopic, _schemas), options, warnings, nowMs: 0, CopySamples);
+        _plan = new WritePlan(new InputTarget(samples.Topic, _schemas), options, warnings, nowMs: 0, CopySamples);
+        _text = new OutputText(_schemas, samples.Topic, valueFormat);
 
         IEnumerable<RecordLine> CopySamples() =>
             Enumerable.Range(0, samples.Count).Select(sample => samples.Copy(sample, Placeholders.Create(HostMachine.CreateRandom())));
@@ -68,27 +62,13 @@ internal sealed class RecordCodec : IDisposable
     /// <exception cref="RegistryClientException">The registry cannot be asked, so the ids are unknown.</exception>
     public HashSet<int> FindInputs(in Record record, string topic)
     {
-        var text = new StringBuilder();
-        text.AppendLine(Encoding.UTF8.GetString(record.Key));
-        text.AppendLine(Encoding.UTF8.GetString(record.Value));
-        foreach (RecordHeaderView header in record.Headers)
-        {
-            text.AppendLine(Encoding.UTF8.GetString(header.Value));
-        }
-
+        string text;
         lock (_lock)
         {
-            foreach (PayloadDecoder decoder in DecodersOf(topic))
-            {
-                decoder.Decode(record);
-                if (decoder.Kind != PayloadKind.Stored)
-                {
-                    text.AppendLine(Encoding.UTF8.GetString(decoder.Text));
-                }
-            }
+            text = _text.Of(record, topic);
         }
 
-        return Ids.FindIn(text.ToString());
+        return Ids.FindIn(text);
     }
 
     /// <summary>A record's value, decoded if it has a schema.</summary>
@@ -96,18 +76,8 @@ internal sealed class RecordCodec : IDisposable
     {
         lock (_lock)
         {
-            // The first decoder is for the key.
-            foreach (PayloadDecoder decoder in DecodersOf(topic).Skip(1))
-            {
-                decoder.Decode(record);
-                if (decoder.Kind != PayloadKind.Stored)
-                {
-                    return Encoding.UTF8.GetString(decoder.Text);
-                }
-            }
+            return _text.ValueOf(record, topic);
         }
-
-        return Encoding.UTF8.GetString(record.Value);
     }
 
     public void Dispose() => _registry.Dispose();
@@ -118,27 +88,6 @@ internal sealed class RecordCodec : IDisposable
         RecordFileOptions.RenameName => "only the schema's fields as columns",
         _ => $"\"{option}\": \"{value}\" in the record",
     };
-
-    private PayloadDecoder[] DecodersOf(string topic)
-    {
-        if (_decoders.TryGetValue(topic, out PayloadDecoder[]? known))
-        {
-            return known;
-        }
-
-        // Short unprefixed values may look like text, which is not decoded without this format.
-        PayloadFormat bare = _valueFormat == PayloadFormat.Unprefixed ? PayloadFormat.Unprefixed : PayloadFormat.Auto;
-        _decoders[topic] =
-        [
-            new(_schemas, topic, isKey: true, PayloadFormat.Auto) { TrustsSchemaIds = true },
-            new(_schemas, topic, isKey: false, PayloadFormat.Auto) { TrustsSchemaIds = true },
-            new(_schemas, topic, isKey: false, bare),
-
-            // Retry and dead-letter topics hold inputs, which may have no schema id.
-            new(_schemas, _inputTopic, isKey: false, bare),
-        ];
-        return _decoders[topic];
-    }
 
     private sealed class InputTarget(string topic, RemoteSchemas schemas)
         : WriteTarget(topic, new WritePolicy { EnforcesSchemas = true, Ids = IdOrigin.Test })

@@ -1,6 +1,7 @@
 using System.Text;
 using Compat.Operations.Records;
 using Compat.Operations.States;
+using Compat.Platform.Processes;
 using Compat.Wire.Records;
 
 namespace Compat.Operations.Repeating;
@@ -17,6 +18,7 @@ public sealed class SampleCycle
     private const int MaxFileMiB = 1;
 
     private readonly Random _random;
+    private readonly int _keys;
     private readonly IdSequence _ids;
     private readonly List<Sample> _samples = [];
     private readonly HashSet<Placeholder> _used = [];
@@ -26,7 +28,8 @@ public sealed class SampleCycle
     public SampleCycle(Random random, int keys)
     {
         _random = random;
-        _ids = new IdSequence(Placeholders.Create(random), keys);
+        _keys = keys;
+        _ids = new IdSequence(Placeholders.Create(random));
         _markers = Placeholders.Create(random);
     }
 
@@ -37,11 +40,15 @@ public sealed class SampleCycle
     public bool HasKeyPlaceholder => _used.Contains(Placeholder.Key);
 
     /// <summary>The line of the first sample whose copies have no id; null if all have one.</summary>
-    public long? LineWithoutId => _samples.Find(sample => sample.Slots.All(slot => slot == Placeholder.Key))?.Record.Line;
+    public long? LineWithoutId => _samples.Find(sample => !sample.HasUniqueId && !sample.Slots.Contains(Placeholder.Number))?.Record.Line;
 
     private string KeyMarker => $"20{_markers.Number[2..]}";
 
-    private string[] Markers => [_markers.Id, _markers.Uuid, _markers.Number, KeyMarker];
+    private string NowMsMarker => $"19{_markers.Number[2..]}";
+
+    private string NowIsoMarker => $"18{_markers.Number[2..]}";
+
+    private string[] Markers => [_markers.Id, _markers.Uuid, _markers.Number, KeyMarker, NowMsMarker, NowIsoMarker];
 
     /// <summary>Reads and closes a sample file. Parse the result, and pass its records to <see cref="Add"/>.</summary>
     /// <exception cref="IOException">The file is unreadable or too large.</exception>
@@ -72,16 +79,20 @@ public sealed class SampleCycle
     }
 
     /// <summary>The copy with a number, from 0. Copies use the samples in turn, and have no timestamp.</summary>
-    public RecordLine Copy(long number)
+    public RecordLine Copy(long number) => Copy(number, HostMachine.Time.GetUtcNow());
+
+    /// <summary>The same with a given time for <c>{now:ms}</c> and <c>{now:iso}</c>.</summary>
+    public RecordLine Copy(long number, DateTimeOffset now)
     {
-        Sample sample = _samples[(int)(number % Count)];
+        var facts = new CopyFacts(number, KeyOf(number), now);
+        Sample sample = SampleOf(number);
         RecordLine copy = sample.Record.Copy();
         copy.Timestamp = null;
-        copy.Key.Bytes = sample.Key?.Fill(_ids, number);
-        copy.Value.Bytes = sample.Value?.Fill(_ids, number);
+        copy.Key.Bytes = sample.Key?.Fill(_ids, facts);
+        copy.Value.Bytes = sample.Value?.Fill(_ids, facts);
         for (int i = 0; i < sample.Headers.Length; i++)
         {
-            copy.Headers![i] = new RecordHeader(copy.Headers[i].Key, sample.Headers[i]?.Fill(_ids, number));
+            copy.Headers![i] = new RecordHeader(copy.Headers[i].Key, sample.Headers[i]?.Fill(_ids, facts));
         }
 
         return copy;
@@ -89,6 +100,23 @@ public sealed class SampleCycle
 
     /// <summary>The numbers of the copies whose ids a text contains. The caller must ignore numbers that it has not sent.</summary>
     public IEnumerable<long> FindIn(string text) => _used.SelectMany(placeholder => _ids.FindIn(text, placeholder));
+
+    /// <summary>The copies that an output answers, among the first <paramref name="sent"/>. It also searches embedded bytes.</summary>
+    public HashSet<long> FindSent(string output, long sent)
+    {
+        string text = IdPatterns.WithEmbedded(output);
+        HashSet<long> found = [.. Find(Placeholder.Id), .. Find(Placeholder.Uuid)];
+
+        // Any other number of the output, such as a sum, may equal a neighbour's {number}. So a unique id takes precedence.
+        bool hasUniqueId = found.Count > 0;
+        found.UnionWith(Find(Placeholder.Number).Where(copy => !hasUniqueId || !SampleOf(copy).HasUniqueId));
+        return found;
+
+        IEnumerable<long> Find(Placeholder placeholder) =>
+            _used.Contains(placeholder) ? _ids.FindIn(text, placeholder).Where(copy => copy >= 0 && copy < sent) : [];
+    }
+
+    private static int GreatestCommonDivisor(int a, int b) => b == 0 ? a : GreatestCommonDivisor(b, a % b);
 
     private static string ReadAll(Stream file, RecordFormat format)
     {
@@ -109,7 +137,21 @@ public sealed class SampleCycle
         }
     }
 
-    private string Mark(string text) => _markers.Fill(text).Replace("{key}", KeyMarker, StringComparison.Ordinal);
+    private Sample SampleOf(long number) => _samples[(int)(number % Count)];
+
+    /// <summary>If both counts have a common divisor, a key would meet only some samples. The keys then shift before a pair repeats.</summary>
+    private long KeyOf(long number)
+    {
+        int divisor = GreatestCommonDivisor(_keys, Count);
+        long period = (long)_keys / divisor * Count;
+        long shift = number / period % divisor;
+        return ((number + shift) % _keys) + 1;
+    }
+
+    private string Mark(string text) => _markers.Fill(text)
+        .Replace("{key}", KeyMarker, StringComparison.Ordinal)
+        .Replace("{now:ms}", NowMsMarker, StringComparison.Ordinal)
+        .Replace("{now:iso}", NowIsoMarker, StringComparison.Ordinal);
 
     // Values from the command line are not marked yet.
     private SampleText? Split(ReadOnlyMemory<byte>? bytes) =>
@@ -117,6 +159,8 @@ public sealed class SampleCycle
 
     private sealed record Sample(RecordLine Record, SampleText? Key, SampleText? Value, SampleText?[] Headers)
     {
-        public IEnumerable<Placeholder> Slots => Headers.Append(Key).Append(Value).SelectMany(text => text?.Slots ?? []);
+        public HashSet<Placeholder> Slots { get; } = [.. Headers.Append(Key).Append(Value).SelectMany(text => text?.Slots ?? [])];
+
+        public bool HasUniqueId => Slots.Contains(Placeholder.Id) || Slots.Contains(Placeholder.Uuid);
     }
 }

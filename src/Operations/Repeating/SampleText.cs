@@ -23,7 +23,7 @@ internal sealed class SampleText
 
     public List<Placeholder> Slots { get; } = [];
 
-    public ReadOnlyMemory<byte> Fill(IdSequence ids, long copy)
+    public ReadOnlyMemory<byte> Fill(IdSequence ids, CopyFacts copy)
     {
         string[] pieces = new string[_literals.Length + Slots.Count];
         for (int i = 0; i < pieces.Length; i++)

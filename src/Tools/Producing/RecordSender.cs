@@ -49,6 +49,9 @@ internal sealed class RecordSender : IAsyncDisposable
 
     public bool IsRoundRobin => _settings.IsRoundRobin;
 
+    /// <summary>Whether records without a key take the partitions in turn, instead of filling one batch after the other.</summary>
+    public bool SpreadsKeyless { get; set; }
+
     private static TimeSpan Second => TimeSpan.FromSeconds(1);
 
     public static async Task<RecordSender> CreateAsync(ToolRun run, IReadOnlyDictionary<string, string> properties, string topic, bool allowsTransactions = false)
@@ -74,7 +77,7 @@ internal sealed class RecordSender : IAsyncDisposable
             return Task.CompletedTask;
         }
 
-        ValueTask sending = _settings.IsRoundRobin
+        ValueTask sending = _settings.IsRoundRobin || (SpreadsKeyless && record.PartitionAmong(1) is null)
             ? Producer.SendAsync(record with { Partition = record.Partition ?? NextPartition() }, onDelivered, _wait.Token)
             : Producer.SendAsync(record, onDelivered, _wait.Token);
         return sending.IsCompletedSuccessfully ? Task.CompletedTask : WaitAsync(sending.AsTask(), onDelivered);

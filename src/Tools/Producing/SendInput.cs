@@ -105,6 +105,7 @@ internal sealed class SendInput
             {
                 UsageException.ThrowIf(isPipe || IsLines, "--count and --duration cannot repeat a pipe. Give a VALUE or --file FILE.");
                 _samples = ReadSamples(file, Load!.Plan.Keys, cancellation);
+                ExpectOutputs(_samples, Load);
             }
 
             IEnumerable<RecordLine> firstPass = _samples is null ? Read(file, _warnings, cancellation) : CopyEach(_samples);
@@ -242,6 +243,23 @@ internal sealed class SendInput
         return samples;
     }
 
+    private void ExpectOutputs(SampleCycle samples, LoadRun load)
+    {
+        if (!load.Plan.HasOutputs)
+        {
+            return;
+        }
+
+        if (samples.LineWithoutId is { } line)
+        {
+            throw new LineException(line, "The record has no id, so its output cannot be recognized. "
+                + "Put {id}, {uuid} or {number} into a field that the service copies to its output. Nothing was sent.");
+        }
+
+        var text = new OutputText(_target.OpenRegistryOfOutputs(), _sender.Topic, _options.Value.Format);
+        load.ExpectOutputsAsync(samples, text).GetAwaiter().GetResult();
+    }
+
     private static IEnumerable<RecordLine> CopyEach(SampleCycle samples) =>
         Enumerable.Range(0, samples.Count).Select(number => samples.Copy(number));
 
@@ -249,7 +267,7 @@ internal sealed class SendInput
     {
         for (long number = 0; Load!.WantsMore; number++)
         {
-            yield return samples.Copy(number);
+            yield return samples.Copy(number, Load.NextSendTime);
         }
     }
 

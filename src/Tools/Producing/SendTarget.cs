@@ -74,6 +74,11 @@ internal sealed class SendTarget(ToolRun run, Dictionary<string, string> propert
             : null;
     }
 
+    /// <summary>A second client of <see cref="RegistryOfIds"/>, because a client serves only one thread.</summary>
+    public RemoteSchemas? OpenRegistryOfOutputs() => RegistryOfIds is null
+        ? null
+        : run.RegistryOfCommand(new(properties) { [RegistrySettings.UrlSetting] = RegistrySetup.UrlOf(option: null, properties) });
+
     private static WritePolicy PolicyOf(ParsedArguments arguments, WriteOptions options) => new()
     {
         EnforcesSchemas = arguments.Count("key-schema", "key-subject", "value-subject") > 0 || NeedsValueSchema(arguments, options),

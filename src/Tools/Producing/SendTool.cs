@@ -68,6 +68,16 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
         properties.TryAdd("client.id", "compat-send");
         properties.TryAdd("max.block.ms", "10000");
         properties.TryAdd("delivery.timeout.ms", "30000");
+        if (plan is { HasOutputs: true })
+        {
+            UsageException.ThrowIf(
+                plan.Outputs.Contains(template.Topic),
+                $"--wait-for-output names the input topic {template.Topic}, so each record would answer itself. Name a topic that the service writes.");
+
+            // The time that a record lingers would count as the service's latency.
+            properties.TryAdd("linger.ms", "0");
+        }
+
         UsageException.ThrowIf(
             plan?.Group is not null && new ProducerSettings(properties).Options.Acks == 0,
             "--wait-for-group needs the offsets of the records, and acks=0 returns none. Use acks=1 or acks=all.");
@@ -77,6 +87,7 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
         PartitionerOption.WarnOfSetting(run, properties.GetValueOrDefault("partitioner"));
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(run.Interrupted);
         RecordSender sender = await RecordSender.CreateAsync(run, properties, template.Topic);
+        sender.SpreadsKeyless = plan is { Repeats: true } or { Group: not null };
         await using LoadRun? load = plan is null ? null : new LoadRun(run, plan, sender, stop);
         var input = new SendInput(run, sender, template, options, new SendTarget(run, properties, options, sender)) { Load = load };
         return await new SendTool(run, sender, template, input, stop).SendAllAsync();

@@ -14,8 +14,9 @@ internal sealed class CommitSeries
     public const int MinCommits = 3;
 
     private const int MaxSamples = 4096;
+    private const double CommitJitterSeconds = 1;
 
-    // Growth is noise unless it exceeds all three: a count, a share of the records sent meanwhile, and the records of a moment.
+    // Growth is certain only if it exceeds all three: a count, a share of the records sent meanwhile, and the records of a moment.
     private const int NoiseRecords = 5;
     private const double NoiseShare = 0.05;
     private const double NoiseSeconds = 0.5;
@@ -23,6 +24,9 @@ internal sealed class CommitSeries
     private List<CommitSample> _samples = [];
     private long _seen;
     private long _stride = 1;
+
+    /// <summary>The seconds after which a group with this commit interval should have committed again.</summary>
+    public static double OverdueAfter(double interval) => (2 * interval) + CommitJitterSeconds;
 
     /// <summary>A long run keeps evenly spaced samples.</summary>
     public void Add(CommitSample sample)
@@ -48,7 +52,8 @@ internal sealed class CommitSeries
     }
 
     /// <summary>Whether the last third of the commits all left more lag than the first third usually did; null if that is unclear.</summary>
-    public bool? FindGrowth()
+    /// <param name="backlog">The lag before the load. Commits reveal it partition by partition, which is no growth.</param>
+    public bool? FindGrowth(long backlog)
     {
         int whileSending = _samples.Count(sample => sample.IsSending);
         if (_samples.Count < MinCommits || whileSending < MinCommits - 1)
@@ -60,17 +65,27 @@ internal sealed class CommitSeries
         List<CommitSample> samples = _samples.GetRange(0, Math.Max(whileSending, MinCommits));
         int third = samples.Count / 3;
         CommitSample early = samples.Take(third).OrderBy(sample => sample.Lag).ElementAt((third - 1) / 2);
-        if (samples.TakeLast(Math.Max(third, 2)).All(late => HasRisen(early, late)))
+        List<CommitSample> late = [.. samples.TakeLast(Math.Max(third, 2))];
+        if (late.TrueForAll(sample => HasRisen(early, sample) && IsLargeShare(early, sample)) && late.Exists(sample => sample.Lag > backlog))
         {
             return true;
         }
 
-        return HasRisen(early, samples[whileSending - 1]) ? null : false;
+        // Growth that is too small or too late to be certain must not be denied either.
+        long earlyPeak = samples.Take(third).Max(sample => sample.Lag);
+        bool staysHigher = late.TrueForAll(sample => sample.Lag > earlyPeak + NoiseRecords);
+        bool endsHigher = _samples.Skip(whileSending - 1).Take(2).Any(sample => HasRisen(early, sample));
+        return staysHigher || endsHigher || IsOverdue(whileSending) ? null : false;
     }
 
-    private static bool HasRisen(CommitSample early, CommitSample late)
-    {
-        long growth = late.Lag - early.Lag;
-        return growth > NoiseRecords && growth > NoiseShare * (late.Sent - early.Sent) && growth > NoiseSeconds * late.Sent / late.Seconds;
-    }
+    private static bool HasRisen(CommitSample early, CommitSample late) =>
+        late.Lag - early.Lag > Math.Max(NoiseRecords, NoiseSeconds * late.Sent / late.Seconds);
+
+    private static bool IsLargeShare(CommitSample early, CommitSample late) => late.Lag - early.Lag > NoiseShare * (late.Sent - early.Sent);
+
+    /// <summary>A group that pauses leaves no samples of its lag.</summary>
+    private bool IsOverdue(int index) =>
+        index < _samples.Count && GapBefore(index) > OverdueAfter(Enumerable.Range(1, index - 1).Max(GapBefore));
+
+    private double GapBefore(int index) => _samples[index].Seconds - _samples[index - 1].Seconds;
 }

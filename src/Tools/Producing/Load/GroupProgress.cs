@@ -24,7 +24,16 @@ internal sealed class PartitionProgress(int index, long end, long? committed)
 
     public long LargestLag { get; set; }
 
-    public long LagAtCommit { get; set; }
+    public long InitialLag { get; } = (end - committed) ?? 0;
+
+    /// <summary>The older records that the log had at the first poll.</summary>
+    public long? OlderRecords { get; set; }
+
+    /// <summary>Null until the first commit under load.</summary>
+    public long? LagAtCommit { get; set; }
+
+    /// <summary>The lag without the records that may only wait for the next commit.</summary>
+    public long SettledLag => LagAtCommit ?? Math.Min(InitialLag, Lag);
 
     public double? CommittedAt { get; set; }
 
@@ -44,16 +53,20 @@ internal sealed record PartitionPoll(int Index, long Target, long? Committed, lo
 /// <summary>Follows a group through the polls of a load. It has no clock: times are seconds since the start of the load.</summary>
 internal sealed class GroupProgress(List<PartitionProgress> partitions)
 {
-    private const double CommitJitterSeconds = 1;
-
     private long _committed;
+    private bool _startedInOlderRecords;
 
     /// <summary>All partitions of the topic, by index.</summary>
     public List<PartitionProgress> Partitions { get; } = partitions;
 
     public CommitSeries Commits { get; } = new();
 
-    public long InitialLag { get; } = partitions.Sum(partition => partition.FirstOffset - partition.Position);
+    public long InitialLag { get; } = partitions.Sum(partition => partition.InitialLag);
+
+    /// <summary>An upper bound of the initial lag in the loaded partitions. A group without commits may have begun at their start.</summary>
+    public long Backlog => Partitions
+        .Where(partition => partition.HasLoad)
+        .Sum(partition => _startedInOlderRecords && !partition.HadCommit ? partition.OlderRecords ?? 0 : partition.InitialLag);
 
     public long Lag => Partitions.Sum(partition => partition.Lag);
 
@@ -95,8 +108,8 @@ internal sealed class GroupProgress(List<PartitionProgress> partitions)
         if (hasCommit)
         {
             // Members commit at different times, so a partition's present lag counts only if its commit is overdue.
-            double overdueBefore = now - (2 * commitInterval) - CommitJitterSeconds;
-            long lag = Partitions.Sum(partition => partition.WaitingSince < overdueBefore ? partition.Lag : partition.LagAtCommit);
+            double overdueBefore = now - CommitSeries.OverdueAfter(commitInterval);
+            long lag = Partitions.Sum(partition => partition.WaitingSince < overdueBefore ? partition.Lag : partition.SettledLag);
             Commits.Add(new CommitSample(now, AddedOffsets, _committed, lag, IsSending: endedAt is null));
         }
 
@@ -109,6 +122,7 @@ internal sealed class GroupProgress(List<PartitionProgress> partitions)
     private static void TakeTarget(PartitionProgress partition, PartitionPoll poll, double now)
     {
         partition.Target = poll.Target;
+        partition.OlderRecords ??= Math.Max(0, partition.FirstOffset - poll.LogStart);
         if (partition.Lag == 0)
         {
             partition.WaitingSince = now;
@@ -123,6 +137,7 @@ internal sealed class GroupProgress(List<PartitionProgress> partitions)
     /// <summary>The target is still that of the previous poll, because newer records may have come after the commit.</summary>
     private void TakeCommit(PartitionProgress partition, long offset, double now)
     {
+        _startedInOlderRecords |= !partition.HadCommit && offset < partition.FirstOffset;
         _committed += Math.Max(0, offset - partition.Position);
         partition.Position = offset;
         partition.LagAtCommit = partition.Lag;

@@ -10,6 +10,7 @@ internal sealed class GroupWatch(ToolRun run, KafkaClient client, string topic, 
 {
     private const int MaxWaitSeconds = 60;
     private const int MaxNamedGroups = 10;
+    private const string AssignAdvice = "A consumer that assigns its own partitions joins no group; use --wait-for-output instead.";
 
     public static TimeSpan PollInterval => TimeSpan.FromMilliseconds(250);
 
@@ -50,13 +51,13 @@ internal sealed class GroupWatch(ToolRun run, KafkaClient client, string topic, 
         {
             if (run.Time.GetElapsedTime(start).TotalSeconds >= MaxWaitSeconds)
             {
-                throw new ToolException($"{obstacle} Start the application, or correct --wait-for-group. Nothing was sent.");
+                throw new ToolException($"{obstacle} Start the application, or correct --wait-for-group. {AssignAdvice} Nothing was sent.");
             }
 
             if (!hasInformed)
             {
                 hasInformed = true;
-                run.Error.WriteLine($"compat send: note: {OutputWriter.Escape(obstacle)} Waiting up to {MaxWaitSeconds} s.");
+                run.Error.WriteLine($"compat send: note: {OutputWriter.Escape(obstacle)} Waiting up to {MaxWaitSeconds} s. {AssignAdvice}");
             }
 
             await Task.Delay(PollInterval, run.Time, cancellation);
@@ -70,7 +71,7 @@ internal sealed class GroupWatch(ToolRun run, KafkaClient client, string topic, 
         GroupView? listed = groups.Find(each => each.Id == group);
         if (listed?.Type == GroupView.Share)
         {
-            throw new ToolException($"{group} is a share group, which commits no offsets. Leave out --wait-for-group. Nothing was sent.");
+            throw new ToolException($"{group} is a share group, which commits no offsets. Use --wait-for-output instead. Nothing was sent.");
         }
 
         if (listed is null)

@@ -19,7 +19,7 @@ internal sealed record SentLoad(string Topic, long Records, double Seconds)
 internal sealed record LoadFailure(string Code, string Message);
 
 /// <summary>The verdict on a load, as text and as JSON. <paramref name="abort"/> is what ended it early.</summary>
-internal sealed class LoadReport(LoadPlan plan, SentLoad sent, GroupProgress? group, LoadFailure? abort = null)
+internal sealed class LoadReport(LoadPlan plan, SentLoad sent, GroupProgress? group, LoadFailure? abort = null, OutputLedger? outputs = null)
 {
     /// <summary>The share of <c>--rate</c> that the sender must reach.</summary>
     public const double MinRateShare = 0.95;
@@ -31,6 +31,8 @@ internal sealed class LoadReport(LoadPlan plan, SentLoad sent, GroupProgress? gr
 
     /// <summary>A complete paced load also includes the interval after its last record.</summary>
     private double Seconds => abort is null ? Math.Max(sent.Seconds, ScheduledSeconds ?? 0) : sent.Seconds;
+
+    private OutputReport? Outputs => outputs is null ? null : new(plan, outputs, Seconds);
 
     private double? ScheduledSeconds => sent.Records / plan.Rate;
 
@@ -44,7 +46,7 @@ internal sealed class LoadReport(LoadPlan plan, SentLoad sent, GroupProgress? gr
     private bool MissedCatchUp => abort is null && group is not null && !(group.CatchUpSeconds <= plan.CatchUpLimit);
 
     /// <summary>A group that stops committing leaves only healthy samples.</summary>
-    private bool? LagGrew => group?.Commits.FindGrowth() switch
+    private bool? LagGrew => group?.Commits.FindGrowth(group.Backlog) switch
     {
         false when MissedCatchUp => null,
         var growth => growth,
@@ -80,13 +82,22 @@ internal sealed class LoadReport(LoadPlan plan, SentLoad sent, GroupProgress? gr
             yield return new("not-caught-up", $"Group {plan.Group} did not catch up within {plan.CatchUpLimit} s (--max-catch-up).{rest}");
         }
 
-        if (CannotSustainRate && plan.MaxCatchUp is null)
+        if (CannotSustainRate && !plan.AcceptsGrowth)
         {
-            yield return new("lag-grew", $"{Growth} To accept a backlog, set --max-catch-up.");
+            yield return new("lag-grew", plan.FailsOnGrowth ? Growth : $"{Growth} To accept a backlog, set --max-catch-up.");
+        }
+
+        foreach (LoadFailure failure in Outputs?.Failures() ?? [])
+        {
+            yield return failure;
         }
     }
 
-    public IEnumerable<string> Warnings()
+    public IEnumerable<string> Warnings() => GroupWarnings().Concat(Outputs?.Warnings() ?? []);
+
+    public IEnumerable<string> Lines() => SenderAndGroupLines().Concat(Outputs?.Lines() ?? []);
+
+    private IEnumerable<string> GroupWarnings()
     {
         if (group is null)
         {
@@ -103,7 +114,7 @@ internal sealed class LoadReport(LoadPlan plan, SentLoad sent, GroupProgress? gr
             yield return $"Other producers added {group.AddedOffsets - sent.Records} offset(s). The group's rate and lag include them.";
         }
 
-        if (CannotSustainRate && plan.MaxCatchUp is not null)
+        if (CannotSustainRate && plan.AcceptsGrowth)
         {
             yield return Growth;
         }
@@ -112,9 +123,41 @@ internal sealed class LoadReport(LoadPlan plan, SentLoad sent, GroupProgress? gr
         {
             yield return "The lag did not grow at full speed, so the sender was the limit. The group may be faster.";
         }
+
+        if (abort is null && FindDoubt(group) is { } doubt)
+        {
+            yield return doubt;
+        }
     }
 
-    public IEnumerable<string> Lines()
+    /// <summary>What the commits could not show; null if they support the verdict.</summary>
+    private string? FindDoubt(GroupProgress progress)
+    {
+        bool hasFewCommits = progress.Commits.FindRate() is null;
+        if (MissedCatchUp)
+        {
+            return hasFewCommits
+                ? "The group committed rarely or never. If its commit interval is long, raise --max-catch-up, or use only --wait-for-output."
+                : null;
+        }
+
+        if (plan.Rate is null)
+        {
+            double? least = Round(sent.Records / (sent.Seconds + progress.CatchUpSeconds));
+            return hasFewCommits && !plan.HasOutputs
+                ? $"The group committed too rarely to show its rate, which is at least {least} records a second. "
+                    + "Send more records, or use --wait-for-output."
+                : null;
+        }
+
+        string cause = hasFewCommits ? "it committed too rarely" : "its lag may be growing";
+        return LagGrew is null && plan.MaxP99 is null
+            ? $"This run does not show that group {plan.Group} sustains {Round(SendRate)} records a second, because {cause}. "
+                + "Use a longer --duration, or --wait-for-output with --max-p99."
+            : null;
+    }
+
+    private IEnumerable<string> SenderAndGroupLines()
     {
         yield return $"Sent {WritePlan.Counted(sent.Records, "record")} to {sent.Topic} in {Seconds:0.0} s";
         yield return $"  send rate          {Round(SendRate)} records/s";
@@ -147,6 +190,11 @@ internal sealed class LoadReport(LoadPlan plan, SentLoad sent, GroupProgress? gr
         {
             yield return $"  slowest partition  {slowest.Index}, with a lag of at most {slowest.LargestLag}";
         }
+
+        if (outputs is null)
+        {
+            yield return "  outputs            not checked without --wait-for-output";
+        }
     }
 
     public Dictionary<string, object?> ToJson() => new()
@@ -167,6 +215,7 @@ internal sealed class LoadReport(LoadPlan plan, SentLoad sent, GroupProgress? gr
         ["remainingLag"] = group?.Lag,
         ["catchUpMs"] = Milliseconds(group?.CatchUpSeconds),
         ["slowestPartition"] = group?.Slowest?.Index,
+        ["outputs"] = Outputs?.ToJson(),
         ["passed"] = !Failures().Any(),
         ["failures"] = Failures().Select(failure => failure.Code),
         ["warnings"] = Warnings(),
@@ -174,7 +223,7 @@ internal sealed class LoadReport(LoadPlan plan, SentLoad sent, GroupProgress? gr
 
     private static long? Milliseconds(double? seconds) => (long?)(seconds * 1000);
 
-    private static double? Round(double? rate) => rate switch
+    public static double? Round(double? rate) => rate switch
     {
         null => null,
         < 1 => Math.Round(rate.Value, 3),

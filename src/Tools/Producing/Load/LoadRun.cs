@@ -1,11 +1,12 @@
 using Compat.Client.Cluster;
 using Compat.Client.Producing;
+using Compat.Operations.Repeating;
 using Compat.Tools.Framework;
 using Compat.Wire;
 
 namespace Compat.Tools.Producing;
 
-/// <summary>Paces the sending thread of <c>compat send</c>, and meanwhile polls the group and shows progress.</summary>
+/// <summary>Paces the sending thread of <c>compat send</c>, and meanwhile watches the group and the outputs, and shows progress.</summary>
 internal sealed class LoadRun(ToolRun run, LoadPlan plan, RecordSender sender, CancellationTokenSource stop) : IAsyncDisposable
 {
     // The producer's buffer could hide minutes of a slow broker, so a paced load limits its unacknowledged records.
@@ -17,7 +18,8 @@ internal sealed class LoadRun(ToolRun run, LoadPlan plan, RecordSender sender, C
     private readonly Dictionary<TopicPartition, long> _targets = [];
     private readonly GroupWatch? _watch = plan.Group is null ? null : new(run, sender.Client, sender.Topic, plan.Group);
     private GroupProgress? _progress;
-    private Throttle? _throttle;
+    private OutputWatch? _outputs;
+    private volatile Throttle? _throttle;
     private Task _monitoring = Task.CompletedTask;
     private LoadFailure? _pollFailure;
     private long _start;
@@ -32,17 +34,34 @@ internal sealed class LoadRun(ToolRun run, LoadPlan plan, RecordSender sender, C
     /// <summary>Whether a repeating load needs another record.</summary>
     public bool WantsMore => _sent < _planned && !(Deadline is { } deadline && Seconds >= deadline);
 
+    /// <summary>A record is built before it waits for its turn.</summary>
+    public DateTimeOffset NextSendTime => run.Time.GetUtcNow().AddSeconds(plan.Rate is null ? 0 : Math.Max(0, NextDue - Seconds));
+
+    private double NextDue => (_sent / plan.Rate) ?? Seconds;
+
     /// <summary>A paced load that is slightly late still sends all its records.</summary>
     private double? Deadline => plan.Rate is null ? plan.Duration : (plan.Duration / LoadReport.MinRateShare) + LoadReport.GraceSeconds;
 
     private double Seconds => _throttle is null ? 0 : run.Time.GetElapsedTime(_start).TotalSeconds;
 
-    /// <summary>Waits until the next record is due. The first one waits for the group.</summary>
+    /// <exception cref="ToolException">An output topic does not exist.</exception>
+    public Task ExpectOutputsAsync(SampleCycle samples, OutputText text)
+    {
+        _outputs = new OutputWatch(sender.Client, plan, samples, text, () => Seconds, stop);
+        return _outputs.RequireTopicsAsync();
+    }
+
+    /// <summary>Waits until the next record is due. The first one waits for the group and the reader of outputs.</summary>
     public async Task WaitForTurnAsync()
     {
         if (_sent == 0 && _watch is not null)
         {
             _progress = await _watch.StartAsync(stop.Token);
+        }
+
+        if (_sent == 0 && _outputs is not null)
+        {
+            await _outputs.StartAsync();
         }
 
         if (_sent == 1)
@@ -60,9 +79,10 @@ internal sealed class LoadRun(ToolRun run, LoadPlan plan, RecordSender sender, C
             }
 
             await _throttle.WaitAsync(_sent, stop.Token);
-            _longestDelay = Math.Max(_longestDelay, Seconds - (_sent / rate));
+            _longestDelay = Math.Max(_longestDelay, Seconds - NextDue);
         }
 
+        _outputs?.Ledger.AddInput(NextDue);
         _sent++;
     }
 
@@ -75,13 +95,13 @@ internal sealed class LoadRun(ToolRun run, LoadPlan plan, RecordSender sender, C
         }
     }
 
-    /// <summary>After the last acknowledgement: waits for the group, prints the result and returns the exit code.</summary>
+    /// <summary>After the last acknowledgement: waits for outputs and commits, prints the result and returns the exit code.</summary>
     /// <param name="sendFailure">Why not all records were sent; null if they were.</param>
     public async Task<int> FinishAsync(string? sendFailure)
     {
         if (_sent == 0)
         {
-            throw new ToolException(sendFailure ?? "The input has no records, so there is no load.");
+            throw new ToolException(_outputs?.Failure?.Message ?? sendFailure ?? "The input has no records, so there is no load.");
         }
 
         double seconds = Seconds;
@@ -90,12 +110,22 @@ internal sealed class LoadRun(ToolRun run, LoadPlan plan, RecordSender sender, C
             _endedAt = seconds;
         }
 
-        if (sendFailure is not null || _watch is null)
+        if (sendFailure is not null)
         {
             await stop.CancelAsync();
         }
 
         StartClock();
+        if (_outputs is not null)
+        {
+            await _outputs.FinishAsync(seconds + plan.CatchUpLimit);
+        }
+
+        if (_watch is null)
+        {
+            await stop.CancelAsync();
+        }
+
         await _monitoring;
         var sent = new SentLoad(sender.Topic, _acknowledged, seconds)
         {
@@ -103,13 +133,17 @@ internal sealed class LoadRun(ToolRun run, LoadPlan plan, RecordSender sender, C
             UsedPartitions = _targets.Count,
             Partitions = sender.Client.Metadata.Topic(sender.Topic, evenIfStale: true)?.Partitions.Count ?? 0,
         };
-        return Print(new LoadReport(plan, sent, _progress, FindAbort(sendFailure)));
+        return Print(new LoadReport(plan, sent, _progress, FindAbort(sendFailure), _outputs?.Ledger));
     }
 
     public async ValueTask DisposeAsync()
     {
         await stop.CancelAsync();
         await _monitoring;
+        if (_outputs is not null)
+        {
+            await _outputs.DisposeAsync();
+        }
     }
 
     private LoadFailure? FindAbort(string? sendFailure)
@@ -119,7 +153,7 @@ internal sealed class LoadRun(ToolRun run, LoadPlan plan, RecordSender sender, C
             return new("interrupted", sendFailure ?? "interrupted");
         }
 
-        return _pollFailure ?? (sendFailure is null ? null : new("send-failed", sendFailure));
+        return _pollFailure ?? _outputs?.Failure ?? (sendFailure is null ? null : new("send-failed", sendFailure));
     }
 
     private int Print(LoadReport report)
@@ -154,7 +188,8 @@ internal sealed class LoadRun(ToolRun run, LoadPlan plan, RecordSender sender, C
             {
                 await Task.Delay(GroupWatch.PollInterval, run.Time, stop.Token);
                 string lag = _progress is null ? "" : $", lag {_progress.Lag}";
-                ShowProgress($"{Seconds:0} s: sent {Volatile.Read(ref _acknowledged)}{lag}");
+                string missing = _outputs is null ? "" : $", {_outputs.Ledger.Missing} without output";
+                ShowProgress($"{Seconds:0} s: sent {Volatile.Read(ref _acknowledged)}{lag}{missing}");
             }
             while (_watch is null || await PollAsync(_watch, _progress!));
         }

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
 
-namespace Compat.Checking.Inputs;
+namespace Compat.Operations.Repeating;
 
 /// <summary>Decodes the bytes that envelopes and databases write as base64, as hexadecimal digits or as an array of numbers.</summary>
 internal static partial class EmbeddedBytes
