@@ -86,7 +86,8 @@ public sealed class Check(CheckOptions options, Action<string> print, Action<str
         bool needsIds = options.HasRequests ? !hasIdInUrl : options.State is null;
 
         // In a state, another copy of a sample may repair the loss of the first.
-        var samples = Samples.Read(options.Input, needsIds, maxCount: options.State is null ? Samples.MaxCount : options.Count);
+        int maxCount = options.State is null ? Samples.MaxCount : options.Count;
+        var samples = Samples.Read(options.Input, needsIds, maxCount, options.ValueMessage);
         bool writesInput = !options.HasRequests && options.Outputs.Concat(options.DeadLetters).Contains(samples.Topic);
         if (writesInput || options.Outputs.Intersect(options.DeadLetters).Any())
         {

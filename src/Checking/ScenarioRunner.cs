@@ -11,12 +11,15 @@ namespace Compat.Checking;
 /// <summary>Runs the scenarios with faults. They take turns, because they share ports and databases.</summary>
 internal sealed class ScenarioRunner(CheckOptions options, Samples samples, Baseline baseline, LiveReport live, CancellationToken cancellation)
 {
+    private const string EarlyFailure = "the application did not work with a new broker";
+
     private static readonly TimeSpan UsualFault = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan SlowWork = TimeSpan.FromSeconds(30);
 
     private readonly Confirmations _confirmations = new(isEnabled: options.Settle is null);
     private string? _reasonToSkipRest;
-    private string? _failedTarget;
+    private OutputTarget? _failedTarget;
+    private bool _hasFailedEarly;
     private bool _swallowsErrors;
 
     public static ScenarioReport Skipped(Scenario scenario, string reason) =>
@@ -72,6 +75,12 @@ internal sealed class ScenarioRunner(CheckOptions options, Samples samples, Base
             return Skipped(scenario, skipReason);
         }
 
+        // It has no warm-up, so it would take the same failure for a loss.
+        if (_hasFailedEarly && scenario.HasNewGroup)
+        {
+            return Skipped(scenario, EarlyFailure);
+        }
+
         try
         {
             return await RunForEachTargetAsync(scenario, show);
@@ -92,12 +101,16 @@ internal sealed class ScenarioRunner(CheckOptions options, Samples samples, Base
         TimeSpan total = TimeSpan.Zero;
 
         // A failure ends the scenario, so an output that has failed before comes first.
-        foreach (string? target in scenario.TargetsFor(baseline).OrderByDescending(target => target == _failedTarget))
+        IEnumerable<OutputTarget> targets = scenario.TargetsFor(baseline)
+            .OrderByDescending(target => target.Place == _failedTarget?.Place)
+            .ThenByDescending(target => target == _failedTarget);
+        foreach (OutputTarget target in targets)
         {
             await using Stage stage = await Stage.StartAsync(options, samples, scenario.Brokers, cancellation);
             var run = new FaultRun(stage, baseline, show)
             {
-                Target = target,
+                Target = target.Place,
+                Position = target.Position,
                 HasNewGroup = scenario.HasNewGroup,
                 Previous = previous,
             };
@@ -119,10 +132,10 @@ internal sealed class ScenarioRunner(CheckOptions options, Samples samples, Base
                 report = await RunReports.CreateAsync(scenario.Name, scenario.Description, stage, history, findings);
             }
 
-            bool endsRepeats = target is null && report.NeedsAttention;
-            if (report.Outcome == Outcome.Failed || endsRepeats || _reasonToSkipRest is not null)
+            bool endsRepeats = target.Place is null && report.NeedsAttention;
+            if (report.Outcome == Outcome.Failed || endsRepeats || run.HasFailedEarly || _reasonToSkipRest is not null)
             {
-                _failedTarget = target ?? _failedTarget;
+                _failedTarget = target.Place is null ? _failedTarget : target;
                 break;
             }
         }
@@ -149,11 +162,13 @@ internal sealed class ScenarioRunner(CheckOptions options, Samples samples, Base
         {
             _reasonToSkipRest = "an earlier instance still runs";
         }
-        else if (run.HasFailedEarly)
+        else if (run.HasFailedEarly && _hasFailedEarly)
         {
-            _reasonToSkipRest = "the application did not work with a new broker";
+            // A single failure may be a slow start on a busy machine.
+            _reasonToSkipRest = EarlyFailure;
         }
 
+        _hasFailedEarly = run.HasFailedEarly;
         return findings;
     }
 }

@@ -20,6 +20,9 @@ internal sealed record ClientFacts
 
     public bool CommitsInTransactions { get; init; }
 
+    /// <summary>Whether a librdkafka producer has added a group to its transaction, but has not sent the offsets.</summary>
+    public bool HasUnsentOffsets { get; init; }
+
     /// <summary>The topics that it has asked for in vain, without allowing their creation.</summary>
     public IReadOnlyList<string> MissingTopics { get; init; } = [];
 

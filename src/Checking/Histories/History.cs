@@ -23,6 +23,9 @@ internal sealed record History
 
     public ClientFacts Client { get; init; } = new();
 
+    /// <summary>The warnings from encoding the samples with their topic's schema.</summary>
+    public IReadOnlyList<string> SampleWarnings { get; init; } = [];
+
     public bool HasFaultHit { get; init; }
 
     /// <summary>Null unless the scenario plans a series of kills.</summary>

@@ -27,5 +27,8 @@ internal sealed record OffsetRange(int Partition, long From, long To)
 /// <summary>One event of a run. Without a range and inputs, it concerns all records.</summary>
 internal sealed record Step(TimeSpan At, StepKind Kind, string Text, OffsetRange? Range = null, IReadOnlyList<int>? Inputs = null)
 {
+    /// <summary>Whether the application has received the records in the range. Other fetch steps only pass them.</summary>
+    public bool IsDelivery { get; init; }
+
     public bool Concerns(Input input) => Range?.Contains(input) ?? Inputs?.Contains(input.Number) ?? true;
 }

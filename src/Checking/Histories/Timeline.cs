@@ -19,13 +19,13 @@ internal sealed class Timeline(TimeProvider time)
         }
     }
 
-    public void Add(StepKind kind, string text, OffsetRange? range = null, IReadOnlyList<int>? inputs = null)
+    public void Add(StepKind kind, string text, OffsetRange? range = null, IReadOnlyList<int>? inputs = null, bool isDelivery = false)
     {
         lock (_lock)
         {
             if (_steps.Count < MaxSteps)
             {
-                _steps.Add(new Step(Now, kind, text, range, inputs));
+                _steps.Add(new Step(Now, kind, text, range, inputs) { IsDelivery = isDelivery });
             }
             else if (_steps.Count == MaxSteps)
             {

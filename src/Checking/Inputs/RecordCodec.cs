@@ -5,6 +5,7 @@ using Compat.Operations.Repeating;
 using Compat.Operations.Sending;
 using Compat.Operations.Values;
 using Compat.Platform.Processes;
+using Compat.Schemas.Formats;
 using Compat.Schemas.Remote;
 using Compat.Schemas.Serdes;
 using Compat.Wire.Records;
@@ -32,7 +33,8 @@ internal sealed class RecordCodec : IDisposable
         _registry = new RegistryClient(settings, HostMachine.Time, cancellation);
         _valueFormat = valueFormat;
         _schemas = new RemoteSchemas(_registry, HostMachine.Time);
-        var options = new WriteOptions(new RecordFileOptions(RecordFormat.Auto)) { Value = new FormatChoice(valueFormat) };
+        var value = new FormatChoice(valueFormat, Message: samples.ValueMessage);
+        var options = new WriteOptions(new RecordFileOptions(RecordFormat.Auto)) { Value = value };
         var warnings = new WriteWarnings((line, text) => warn($"--input, line {line}: {text}"), Spell);
         _plan = new WritePlan(new InputTarget(_inputTopic, _schemas), options, warnings, nowMs: 0, CopySamples);
 
@@ -41,6 +43,8 @@ internal sealed class RecordCodec : IDisposable
     }
 
     public InputIds Ids { get; } = new(HostMachine.CreateRandom());
+
+    private string ValueSubject => WireFormat.SubjectOf(_inputTopic, isKey: false);
 
     public static RegistrySettings RegistryAt(string url, IReadOnlyDictionary<string, string>? login = null)
     {
@@ -61,7 +65,7 @@ internal sealed class RecordCodec : IDisposable
         }
         catch (LineException e)
         {
-            throw new CheckException($"--input, line {e.Line}: {e.Reason} Each scenario has a new registry; --from or --reset fills it.");
+            throw new CheckException($"--input, line {e.Line}: {e.Reason} {EncodingAdvice(record)}");
         }
     }
 
@@ -112,8 +116,20 @@ internal sealed class RecordCodec : IDisposable
 
     public void Dispose() => _registry.Dispose();
 
-    private static string Spell(string option, string value) => option switch
+    private string EncodingAdvice(RecordLine record)
     {
+        lock (_lock)
+        {
+            return _schemas.FetchLatest(record.Value.Subject ?? ValueSubject) is { Schema.Type: SchemaType.Protobuf }
+                ? "If the schema has several messages, name one with --value-message, or with \"valueMessage\" in the record."
+                : "Each scenario has a new registry; --from or --reset fills it.";
+        }
+    }
+
+    private string Spell(string option, string value) => option switch
+    {
+        "valueFormat" when value == PayloadFormat.Schema.Name() =>
+            $"--value-format {value}, or \"valueSubject\": \"{ValueSubject}\" in the record",
         "valueFormat" => $"--value-format {value}",
         RecordFileOptions.RenameName => "only the schema's fields as columns",
         _ => $"\"{option}\": \"{value}\" in the record",

@@ -41,14 +41,17 @@ internal sealed class Samples
 
     public string Topic { get; }
 
+    /// <inheritdoc cref="CheckOptions.ValueMessage"/>
+    public string? ValueMessage { get; init; }
+
     public int Count => _hasFixedKey.Count;
 
     public bool HasUnused { get; }
 
     public bool HasAnyFixedKey => _hasFixedKey.Contains(true);
 
-    public static Samples Read(string path, bool needsIds, int maxCount) =>
-        new(path, SavedText.Decode(HostMachine.ReadFile("--input", path)), needsIds, maxCount);
+    public static Samples Read(string path, bool needsIds, int maxCount, string? valueMessage) =>
+        new(path, SavedText.Decode(HostMachine.ReadFile("--input", path)), needsIds, maxCount) { ValueMessage = valueMessage };
 
     public static string? TextOf(ReadOnlyMemory<byte>? bytes) => bytes is { } known ? Encoding.UTF8.GetString(known.Span) : null;
 

@@ -32,6 +32,9 @@ internal sealed class FaultRun(Stage stage, Baseline baseline, Action<string> st
     /// <summary>The place whose outputs the fault hits; null for any.</summary>
     public string? Target { get; init; }
 
+    /// <summary>Which of an input's outputs in that place the fault hits, from 1.</summary>
+    public int Position { get; init; } = 1;
+
     /// <summary>Whether the fault comes before any input and commit. Otherwise the group has offsets, like a deployed one.</summary>
     public bool HasNewGroup { get; init; }
 
@@ -90,9 +93,9 @@ internal sealed class FaultRun(Stage stage, Baseline baseline, Action<string> st
         stage.Timeline.Add(StepKind.Fault, text);
     }
 
-    /// <summary>A request with an output of an input after the warm-up.</summary>
-    public bool IsOutput(HeldRequest request) =>
-        request.Writes.Any(write => IsTarget(write.Place) && write.Inputs.Any(input => input >= InputPlan.WarmUp));
+    /// <summary>A request with the targeted output of an input after the warm-up.</summary>
+    public bool IsOutput(HeldRequest request) => request.Writes.Any(
+        write => IsTarget(write.Place) && write.Inputs.Any(input => input >= InputPlan.WarmUp && HasReachedPosition(input, write.Place)));
 
     /// <summary>An output that a later input's output has overtaken, or else the last one. A worker pool may commit past it.</summary>
     public bool IsOvertakenOutput(HeldRequest request)
@@ -106,8 +109,8 @@ internal sealed class FaultRun(Stage stage, Baseline baseline, Action<string> st
 
         // An output may precede its input's acknowledgement, but every run has the same plan.
         IEnumerable<Input> sent = baseline.History.Inputs.Take(InputPlan.WarmUp + MainCount - InputPlan.Wave);
-        List<Input> expected = [.. sent.Where(input => baseline.Fewest(input, Target!) > 0)];
-        List<Input> seen = expected.FindAll(input => stage.Traffic.Gate.HasSeen(input.Number, Target!));
+        List<Input> expected = [.. sent.Where(input => baseline.Fewest(input, Target!) >= Position)];
+        List<Input> seen = expected.FindAll(input => HasReachedPosition(input.Number, Target!));
         ILookup<bool, Input> isHeld = seen.ToLookup(input => held.Contains(input.Number));
         return seen.Count == expected.Count || isHeld[true].Any(input => isHeld[false].Any(input.Precedes));
     }
@@ -191,6 +194,8 @@ internal sealed class FaultRun(Stage stage, Baseline baseline, Action<string> st
 
     private bool IsTarget(string place) => Target is null ? baseline.Targets.Contains(place) : place == Target;
 
+    private bool HasReachedPosition(int input, string place) => stage.Traffic.Gate.HasSeen(input, place, Position);
+
     private bool IsWarm(History history)
     {
         var comparison = new Comparison(history, baseline);
@@ -236,6 +241,7 @@ internal sealed class FaultRun(Stage stage, Baseline baseline, Action<string> st
 
     private string ExplainEarlyFailure() => new Comparison(stage.Observe(), baseline).Unaccepted() is [var first, ..]
         ? $"Before the fault, a request {first.Response ?? "was not sent"}. If data of earlier runs is in the way, clear it with --reset."
-        : "Outputs were missing before the fault. Each scenario has a new broker, "
-            + "whose offsets start at 0. If the application stores offsets, clear them with --reset, or keep them in {dir}.";
+        : $"Outputs were missing before the fault. If the application was only slow, set --settle above {Wording.Seconds(StepLimit)}. "
+            + "Each scenario has a new broker, whose offsets start at 0. "
+            + "If the application stores offsets, clear them with --reset, or keep them in {dir}.";
 }

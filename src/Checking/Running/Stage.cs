@@ -27,6 +27,7 @@ internal sealed class Stage : IAsyncDisposable
     private readonly IStorage _storage = HostMachine.CreateStorage();
     private readonly string _folder = Path.Combine(Path.GetTempPath(), $"check-{Path.GetRandomFileName()}");
     private readonly RecordCodec _codec;
+    private volatile string[] _sampleWarnings = [];
     private volatile bool _isObserving;
 
     private Stage(TestKafka kafka, CheckOptions options, Samples samples, CancellationToken cancellation)
@@ -39,7 +40,7 @@ internal sealed class Stage : IAsyncDisposable
         var placeholders = new Dictionary<string, string> { ["dir"] = applicationFolder, ["http"] = HttpUrl, ["bootstrap"] = Bootstrap };
         IReadOnlyDictionary<string, string> variables = options.Variables(kafka, placeholders);
         var registry = RecordCodec.RegistryAt(kafka.SchemaRegistryUrl, options.RegistryLogin);
-        _codec = new RecordCodec(registry, samples, options.ValueFormat, text => Hint?.Invoke(text), cancellation);
+        _codec = new RecordCodec(registry, samples, options.ValueFormat, WarnOfSample, cancellation);
         Traffic = new ClientTraffic(Topic, _codec, Timeline);
         Commands = new ShellCommands(variables, cancellation);
         var command = new ChildCommand([.. options.Command.Select(FillAddresses)]) { Variables = variables };
@@ -193,6 +194,7 @@ internal sealed class Stage : IAsyncDisposable
         NeedsGroupSignal = Application.NeedsGroupSignal == true,
         Steps = Timeline.Copy(),
         Client = Client,
+        SampleWarnings = _sampleWarnings,
     });
 
     public async ValueTask DisposeAsync()
@@ -244,6 +246,12 @@ internal sealed class Stage : IAsyncDisposable
         }
 
         return settings;
+    }
+
+    private void WarnOfSample(string text)
+    {
+        _sampleWarnings = [.. _sampleWarnings, text];
+        Hint?.Invoke(text);
     }
 
     private string FillAddresses(string word) => AddressPlaceholders.Fill(word, Bootstrap, HttpUrl);

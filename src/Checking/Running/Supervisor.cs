@@ -123,6 +123,7 @@ internal sealed class Supervisor(Stage stage, Baseline? baseline, Action<string>
         {
             await stage.ClearInstanceAsync();
             await stage.Inputs.ExpectInstanceAsync();
+            stage.Traffic.Profile.ForgetInstance();
             stage.Application.Start();
             _startedAt = stage.Timeline.Now;
             _isStarting = true;

@@ -17,6 +17,7 @@ internal sealed record Scenario(string Name, string Description, Func<FaultRun, 
         },
         new("kill-before-output", "a crash before an output is written", Faults.KillBeforeOutputAsync, Need.Producer)
         {
+            HitsLaterOutputs = true,
             Runs = baseline => baseline.MayHaveWorkerPool() ? CommitKills.FewRuns : 1,
         },
         new("kill-after-output", "a crash directly after an output", Faults.KillAfterOutputAsync, Need.NoCommits, Need.Producer),
@@ -43,10 +44,12 @@ internal sealed record Scenario(string Name, string Description, Func<FaultRun, 
         },
         new("output-refused", "an output fails with an error that clients do not retry", Faults.RefuseAsync, Need.Producer)
         {
+            HitsLaterOutputs = true,
             Reading = new() { Loss = Cause.UncheckedDelivery },
         },
         new("output-down", "outputs fail for longer than frameworks retry them", Faults.KeepRefusingAsync, Need.Producer)
         {
+            HitsLaterOutputs = true,
             Reading = new() { Loss = Cause.RetriesExhausted },
         },
         new("rebalance", "another member joins the group and leaves", Faults.RebalanceAsync, Need.InputTopic, Need.Membership),
@@ -78,6 +81,9 @@ internal sealed record Scenario(string Name, string Description, Func<FaultRun, 
     /// <inheritdoc cref="FaultRun.HasNewGroup"/>
     public bool HasNewGroup { get; init; }
 
+    /// <summary>Whether the fault also runs for an input's later outputs in one place, which other code may send.</summary>
+    public bool HitsLaterOutputs { get; init; }
+
     /// <summary>How often the fault runs for each target, unless the scenario ends early.</summary>
     public Func<Baseline, int> Runs { get; init; } = _ => 1;
 
@@ -85,11 +91,13 @@ internal sealed record Scenario(string Name, string Description, Func<FaultRun, 
     public string? SkipReasonFor(Baseline baseline, CheckOptions options) =>
         Array.Find(Needs, need => !need.IsMet(baseline, options))?.SkipReason;
 
-    /// <summary>The <see cref="FaultRun.Target"/> of each of its runs.</summary>
-    public List<string?> TargetsFor(Baseline baseline)
+    /// <summary>The target of each of its runs.</summary>
+    public List<OutputTarget> TargetsFor(Baseline baseline)
     {
-        List<string?> targets = Needs.Contains(Need.Producer) ? [.. baseline.Targets] : [null];
+        List<OutputTarget> targets = Needs.Contains(Need.Producer) ? [.. baseline.Targets.SelectMany(TargetsIn)] : [new(Place: null)];
         return [.. targets.SelectMany(target => Enumerable.Repeat(target, Runs(baseline)))];
+
+        IEnumerable<OutputTarget> TargetsIn(string place) => HitsLaterOutputs ? OutputTarget.SeriesIn(place, baseline) : [new(place)];
     }
 }
 

@@ -42,7 +42,9 @@ internal sealed class HttpCaller(Uri url, HttpMethod method) : ICaller
         try
         {
             using HttpResponseMessage response = await _client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellation);
-            return new CallResult(OutcomeOf(response.StatusCode), $"got status {(int)response.StatusCode}");
+            CallOutcome outcome = OutcomeOf(response.StatusCode);
+            string reason = outcome == CallOutcome.Accepted ? "" : await ResponseExcerpt.ReadAsync(response.Content, cancellation);
+            return new CallResult(outcome, $"got status {(int)response.StatusCode}", reason);
         }
         catch (Exception e) when (e is HttpRequestException or SocketException)
         {

@@ -18,8 +18,11 @@ internal enum CallOutcome
     Refused,
 }
 
-/// <summary>The end of one attempt. The text continues "The request".</summary>
-internal sealed record CallResult(CallOutcome Outcome, string Text);
+/// <summary>The end of one attempt. The text continues "The request", and the reason is the service's own.</summary>
+internal sealed record CallResult(CallOutcome Outcome, string Text, string Reason = "")
+{
+    public string TextWithReason => Reason.Length == 0 ? Text : $"{Text} ({Reason})";
+}
 
 /// <summary>Makes single requests to the application. It is thread-safe.</summary>
 internal interface ICaller : IDisposable

@@ -166,7 +166,7 @@ internal sealed class RequestInputs(ICaller caller, Samples samples, InputIds id
             HasArrived = true,
             IsRefused = result.Outcome == CallOutcome.Refused,
             Attempts = input.Attempts + 1,
-            Response = result.Text,
+            Response = result.TextWithReason,
         };
     }
 }

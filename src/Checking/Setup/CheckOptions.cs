@@ -57,6 +57,9 @@ public sealed record CheckOptions
     /// <summary>The format of the input topic's values.</summary>
     public PayloadFormat ValueFormat { get; init; }
 
+    /// <summary>The Protobuf message of the values that name none; null for the schema's first.</summary>
+    public string? ValueMessage { get; init; }
+
     /// <summary>The server behind <c>{http}</c>; null if the application does not get that URL.</summary>
     public HttpStub? Http { get; init; }
 

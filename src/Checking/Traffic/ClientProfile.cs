@@ -18,6 +18,7 @@ internal sealed class ClientProfile(string inputTopic)
     private readonly Lock _lock = new();
     private readonly Dictionary<string, Join> _joins = [];
     private readonly Dictionary<string, int> _assignments = [];
+    private readonly HashSet<string> _withUnsentOffsets = [];
     private readonly RefusalLedger _refusals = new();
     private ClientLibrary? _consumerLibrary;
 
@@ -51,12 +52,23 @@ internal sealed class ClientProfile(string inputTopic)
         }
     }
 
+    /// <summary>A killed instance may have ended between any two requests.</summary>
+    public void ForgetInstance()
+    {
+        lock (_lock)
+        {
+            _withUnsentOffsets.Clear();
+            Facts = Facts with { HasUnsentOffsets = false };
+        }
+    }
+
     public void OnRequest(HookedRequest request, ObservedRequest observed, List<Commit> commits, List<WrittenBatch> batches)
     {
         RequestNames named = observed.Names;
         lock (_lock)
         {
             TransactionalIds = Union(TransactionalIds, named.TransactionalIds);
+            TrackUnsentOffsets(request, named.TransactionalIds);
             UsesGroup |= request.Body is FindCoordinatorRequest { KeyType: 0 };
             Facts = Facts with { Names = Union(Facts.Names, named.Topics) };
 
@@ -92,6 +104,12 @@ internal sealed class ClientProfile(string inputTopic)
     {
         lock (_lock)
         {
+            if (request is AddOffsetsToTxnRequest refused && response.FindErrors() is [_, ..])
+            {
+                _withUnsentOffsets.Remove(refused.TransactionalId);
+                Facts = Facts with { HasUnsentOffsets = _withUnsentOffsets.Count > 0 };
+            }
+
             _refusals.OnResponse(api, request, response);
             Facts = Facts with { MissingTopics = [.. _refusals.MissingTopics], Refusals = [.. _refusals.Refusals] };
         }
@@ -107,6 +125,21 @@ internal sealed class ClientProfile(string inputTopic)
                 _assignments[reassigned] = AssignmentsIn(reassigned) + 1;
             }
         }
+    }
+
+    // One call of librdkafka sends both AddOffsetsToTxn and TxnOffsetCommit, so the application cannot cause a stall between them.
+    private void TrackUnsentOffsets(HookedRequest request, List<string> transactionalIds)
+    {
+        if (request.Body is AddOffsetsToTxnRequest && ClientLibrary.IsBuiltOnLibrdkafka(request.Context.Connection.SoftwareName))
+        {
+            _withUnsentOffsets.UnionWith(transactionalIds);
+        }
+        else if (request.Body is TxnOffsetCommitRequest or EndTxnRequest or InitProducerIdRequest)
+        {
+            _withUnsentOffsets.ExceptWith(transactionalIds);
+        }
+
+        Facts = Facts with { HasUnsentOffsets = _withUnsentOffsets.Count > 0 };
     }
 
     private void OnProduce(ProduceRequest produce, List<WrittenBatch> batches, List<string> topics)

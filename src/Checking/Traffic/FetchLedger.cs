@@ -119,6 +119,6 @@ internal sealed class FetchLedger(string inputTopic, CommitLedger commits, Timel
     {
         _skipped.RemoveWhere(skipped => skipped.Partition == range.Partition && range.From < skipped.To);
         _fetchedEnds[range.Partition] = Math.Max(range.To, _fetchedEnds.GetValueOrDefault(range.Partition));
-        timeline.Add(StepKind.Fetch, $"The application fetched {range} of {inputTopic}-{range.Partition}.", range);
+        timeline.Add(StepKind.Fetch, $"The application fetched {range} of {inputTopic}-{range.Partition}.", range, isDelivery: true);
     }
 }

@@ -5,7 +5,7 @@ namespace Compat.Checking.Traffic;
 /// <summary>Passes the application's Kafka and HTTP requests on, unless a fault holds or refuses them. It is thread-safe.</summary>
 internal sealed class RequestGate
 {
-    private readonly ConcurrentDictionary<Output, bool> _written = new();
+    private readonly ConcurrentDictionary<Output, int> _written = new();
     private Trap? _trap;
 
     /// <summary>The place whose outputs are all refused at present.</summary>
@@ -23,14 +23,14 @@ internal sealed class RequestGate
 
     public void Disarm() => Interlocked.Exchange(ref _trap, null)?.Caught.TrySetResult(null);
 
-    /// <summary>Whether a request with such an output has arrived. That is known sooner than the output can be read.</summary>
-    public bool HasSeen(int input, string place) => _written.ContainsKey(new Output(input, place));
+    /// <summary>Whether requests with that many outputs of an input have arrived. That is known before the outputs can be read.</summary>
+    public bool HasSeen(int input, string place, int count = 1) => _written.GetValueOrDefault(new Output(input, place)) >= count;
 
     public Task RouteAsync(HeldRequest request)
     {
         foreach (Output output in request.Writes.SelectMany(write => write.Inputs, (write, input) => new Output(input, write.Place)))
         {
-            _written[output] = true;
+            _written.AddOrUpdate(output, 1, (_, count) => count + 1);
         }
 
         if (Volatile.Read(ref _trap) is { } trap && trap.Matches(request) && trap.Caught.TrySetResult(request))

@@ -9,7 +9,7 @@ namespace Compat.Checking.Traffic;
 /// <summary>The numbers by which a partition recognizes the retry of an idempotent producer's batch.</summary>
 internal sealed record BatchSequence(TopicPartition Partition, long ProducerId, short Epoch, int First);
 
-/// <summary>A batch of a Produce request that contains ids of inputs.</summary>
+/// <summary>A batch of a Produce request that contains ids of inputs. An input is listed once for each of its records.</summary>
 internal sealed record WrittenBatch(TopicPartition Partition, List<int> Inputs, BatchSequence? Sequence)
 {
     public bool IsIdempotent => Sequence is not null;
@@ -19,7 +19,7 @@ internal sealed record WrittenBatch(TopicPartition Partition, List<int> Inputs, 
 
     private static WrittenBatch? Read(TopicPartition partition, ReadOnlyMemory<byte> records, RecordCodec codec)
     {
-        HashSet<int> inputs = [];
+        List<int> inputs = [];
         BatchSequence? sequence = null;
         try
         {
@@ -28,7 +28,7 @@ internal sealed record WrittenBatch(TopicPartition Partition, List<int> Inputs, 
                 sequence = batch.HasProducerId ? new(partition, batch.ProducerId, batch.ProducerEpoch, batch.BaseSequence) : null;
                 foreach (Record record in batch.Records())
                 {
-                    inputs.UnionWith(codec.FindInputs(record, partition.Topic));
+                    inputs.AddRange(codec.FindInputs(record, partition.Topic));
                 }
             }
         }
@@ -38,6 +38,6 @@ internal sealed record WrittenBatch(TopicPartition Partition, List<int> Inputs, 
             return null;
         }
 
-        return inputs.Count == 0 ? null : new WrittenBatch(partition, [.. inputs], sequence);
+        return inputs.Count == 0 ? null : new WrittenBatch(partition, inputs, sequence);
     }
 }

@@ -54,6 +54,10 @@ internal sealed class Cause(string text, string rule, Cause? root = null)
         "The application does not commit its finished work when it stops.",
         "At SIGTERM, finish the current records, commit them, and close the consumer.");
 
+    public static readonly Cause Resent = new(
+        "Kafka delivered the input once, and the application repeated its output, for example from an outbox or in a retry.",
+        "Mark each acknowledged output as sent, also at SIGTERM. A crash can still repeat one, so make its readers idempotent.");
+
     public static readonly Cause NoIdempotence = new(
         "The producer is not idempotent, so a retry writes its records again.",
         "Enable the producer's idempotence, together with acknowledgements from all replicas.");
@@ -125,6 +129,12 @@ internal sealed class Cause(string text, string rule, Cause? root = null)
     public static readonly Cause NoRecovery = new(
         "An error has ended or blocked the consuming loop.",
         "Keep consuming after a temporary error, such as a failed commit. After any other error, exit, so that the process restarts.");
+
+    // The setting is part of the rule, because it applies to every framework on that library.
+    public static readonly Cause ClientHang = new(
+        "The client library hangs while it sends offsets to a transaction. That is a known bug: librdkafka issue 5511.",
+        "Set metadata.recovery.strategy=none in the producer, which prevents the hang after a lost connection to all brokers. "
+            + "If only the group's coordinator fails, the call can still hang and ignore its timeout, so exit when it takes too long.");
 
     public static readonly Cause ErrorAsAnswer = new(
         "A temporary error or a repeated input changes the application's answer.",

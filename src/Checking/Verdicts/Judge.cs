@@ -268,8 +268,17 @@ internal sealed class Judge(History history, Baseline baseline, Reading reading,
                 .Select(input => $"{input.Poison} at {history.InputTopic}-{input.Partition} offset {input.Offset}"),
         ];
         string poison = suspects.Count == 0 ? "" : $" Uncommitted poison records: {string.Join("; ", suspects)}.";
-        Cause cause = history.Inputs.Any(input => input.Poison is not null) ? Cause.Poison : Cause.NoRecovery;
-        return new Finding(Verdict.Stuck, Level.Failure, inputs, evidence + SlowAdvice + poison + DeadLetterAdvice(inputs[0]), cause);
+        return new Finding(Verdict.Stuck, Level.Failure, inputs, evidence + SlowAdvice + poison + DeadLetterAdvice(inputs[0]), CauseOfStall());
+    }
+
+    private Cause CauseOfStall()
+    {
+        if (history is { FatalExits: 0, Client.HasUnsentOffsets: true })
+        {
+            return Cause.ClientHang;
+        }
+
+        return history.Inputs.Any(input => input.Poison is not null) ? Cause.Poison : Cause.NoRecovery;
     }
 
     private Cause CauseOfLoss(Input input)
@@ -305,8 +314,7 @@ internal sealed class Judge(History history, Baseline baseline, Reading reading,
         Cause cause = reading.Loss == Cause.WeakAcks && Client.Acks is not (0 or 1) ? Cause.UncheckedDelivery : reading.Loss;
 
         // A service that has written the record has lost it in its own consumer.
-        bool isHandedOver = history.Client.Reads.Any(topic => _comparison.CountOf(input, topic) > 0);
-        if (!options.HasRequests || cause == Cause.WeakAcks || isHandedOver)
+        if (!options.HasRequests || cause == Cause.WeakAcks || IsHandedOver(input))
         {
             return cause;
         }
@@ -317,22 +325,35 @@ internal sealed class Judge(History history, Baseline baseline, Reading reading,
 
     private Finding? JudgeDuplicates()
     {
-        if (_comparison.Duplicated() is not [var first, ..] inputs)
+        // The report explains the first record, and an outbox must not hide a missing commit.
+        if (_comparison.Duplicated().OrderBy(WasDeliveredOnce).ToList() is not [var first, ..] inputs)
         {
             return null;
         }
 
         string place = _comparison.PlaceWithTooMany(first)!;
-        Cause cause = CauseOfDuplicate(place);
+        Cause cause = CauseOfDuplicate(first, place);
         bool hasNoCure = cause == Cause.Redelivery || (cause == Cause.NoIdempotence && Client.Library == ClientLibrary.KafkaGo);
         Level level = hasNoCure ? Level.Note : LevelOf(Verdict.Duplicated);
         string evidence = Counts(first, place, baseline.Most(first, place));
         return new Finding(Verdict.Duplicated, options.IsExactlyOnce ? Level.Failure : level, inputs, evidence, cause);
     }
 
-    private Cause CauseOfDuplicate(string place)
+    // The timeline has no fetches of retry or repartition topics.
+    private bool WasDeliveredOnce(Input input) => HasStep(StepKind.Commit, input)
+        && history.Steps.Count(step => step.IsDelivery && step.Concerns(input)) == 1
+        && !IsHandedOver(input);
+
+    private bool IsHandedOver(Input input) => history.Client.Reads.Any(topic => _comparison.CountOf(input, topic) > 0);
+
+    private Cause CauseOfDuplicate(Input input, string place)
     {
         Cause cause = reading.Duplicate;
+        if ((cause == Cause.NoCommitAtStop || cause == Cause.Redelivery) && WasDeliveredOnce(input))
+        {
+            return Cause.Resent;
+        }
+
         if (cause == Cause.NoCommitAtStop && baseline.CommitsTooLow)
         {
             return Cause.CommitTooLow;

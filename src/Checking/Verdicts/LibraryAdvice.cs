@@ -33,6 +33,7 @@ internal static class LibraryAdvice
         new(Dotnet, "Set AutoOffsetReset = AutoOffsetReset.Earliest.", ResetToLatest),
         new(Dotnet, "Set EnableIdempotence = true.", Retries),
         new(Dotnet, "Set IsolationLevel = IsolationLevel.ReadCommitted.", ReadUncommitted),
+        new(Dotnet, "In ProducerConfig, set MetadataRecoveryStrategy = MetadataRecoveryStrategy.None.", ClientHang),
 
         new(Wolverine, "Add ProcessInline() to the listener and SendInline() to the publishing rule.", [.. Unawaited, CommitAtStop]),
         new(

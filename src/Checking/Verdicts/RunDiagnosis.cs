@@ -12,8 +12,7 @@ internal static partial class RunDiagnosis
     private const string TypeHeaderAdvice = """Add the header to each sample: {"headers": {"NAME": "TYPE"}, "value": ...}. """
         + "Its name is __TypeId__ in Spring, Message-Type in KafkaFlow and message-type in Wolverine.";
 
-    private const string FormatAdvice =
-        "For Avro or Protobuf, give the schema with --from. If the application uses no registry, add --value-format unprefixed.";
+    private const string UnprefixedAdvice = "If the application uses no registry, add --value-format unprefixed.";
 
     /// <summary>The problem, followed by its evident reasons. Without any, it lists the usual ones.</summary>
     public static string Explain(string problem, History history, string log, CheckOptions options, bool hasLoggedId = false)
@@ -23,7 +22,7 @@ internal static partial class RunDiagnosis
         // This is no obstacle, because one sample may be invalid on purpose.
         if (WrongFormat().IsMatch(log) && !MissingType().IsMatch(log))
         {
-            reasons.Add($"Its log says that it cannot decode a record. Compare the samples with real records. {FormatAdvice}");
+            reasons.Add($"Its log says that it cannot decode a record. Compare the samples with real records. {FormatAdvice(history)}");
         }
 
         if (reasons.Count == 0 && history is { Problem: null, FatalExits: 0, Sightings: [], State: null })
@@ -31,7 +30,7 @@ internal static partial class RunDiagnosis
             reasons.Add(UsualReasons(history, options, hasLoggedId));
         }
 
-        return string.Join(' ', [problem, .. reasons]);
+        return string.Join(' ', [problem, .. history.SampleWarnings, .. reasons]);
     }
 
     /// <summary>What evidently hinders the application, each with its remedy.</summary>
@@ -52,11 +51,16 @@ internal static partial class RunDiagnosis
         return found;
     }
 
+    // A warning shows that the check has a schema already.
+    private static string FormatAdvice(History history) => history.SampleWarnings.Count > 0
+        ? UnprefixedAdvice
+        : $"For Avro or Protobuf, give the schema with --from. {UnprefixedAdvice}";
+
     private static string UsualReasons(History history, CheckOptions options, bool hasLoggedId)
     {
         if (history.Client.Writes.Count > 0)
         {
-            return $"Put the placeholder into a field that the application copies to its output. {FormatAdvice}";
+            return $"Put the placeholder into a field that the application copies to its output. {FormatAdvice(history)}";
         }
 
         if (history.InputTopic == History.Requests)
@@ -70,7 +74,7 @@ internal static partial class RunDiagnosis
         int committed = history.Inputs.Count(input => input.State == InputState.Committed);
         string decoding = hasLoggedId
             ? "Its log has the ids of inputs, so read what it says about them."
-            : $"A framework may skip records without a type header. {TypeHeaderAdvice} {FormatAdvice}";
+            : $"A framework may skip records without a type header. {TypeHeaderAdvice} {FormatAdvice(history)}";
         return $"It committed {committed} of {history.Inputs.Count} inputs. {PrepareAdvice} {outputs} "
             + $"{decoding} For late outputs, raise --settle.";
     }

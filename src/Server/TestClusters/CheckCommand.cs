@@ -94,6 +94,9 @@ internal sealed class CheckCommand(ToolRun run)
             (Arguments.Has("post") || Arguments.Has("send")) && (Arguments.Has("ordered") || Arguments.Has("value-format")),
             "--ordered and --value-format need an input topic, so they do not work with --post or --send");
         UsageException.ThrowIf(
+            (Arguments.Has("post") || Arguments.Has("send")) && Arguments.Has("value-message"),
+            "--value-message needs an input topic, so it does not work with --post or --send");
+        UsageException.ThrowIf(
             Arguments.All("ignore-topic").Intersect(Arguments.All("output")).Any(), "--output and --ignore-topic must name different topics");
         var variables = new CommandVariables(Arguments.All("env"));
         string artifacts = Arguments.Text("artifacts") ?? Path.Combine(Path.GetTempPath(), $"check-report-{Path.GetRandomFileName()}");
@@ -111,6 +114,7 @@ internal sealed class CheckCommand(ToolRun run)
             Count = Arguments.Int("count", CheckOptions.MinCount, CheckOptions.MaxCount) ?? CheckOptions.MaxCount,
             Send = Arguments.Text("send"),
             ValueFormat = ParseFormat(),
+            ValueMessage = Arguments.Text("value-message"),
             Http = OpenStub(),
             State = Arguments.Text("state"),
             Outputs = Arguments.All("output"),

@@ -38,6 +38,7 @@ internal static class CheckTool
             Option.Value("send", "COMMAND", "send each sample to this command's standard input; exit code 0 means accepted"),
             Option.Value("value-format", "FORMAT", "the input topic's format; unprefixed is Avro or Protobuf without a schema id")
                 .Suggests([.. PayloadFormats.Names]),
+            Option.Value("value-message", "NAME", "the Protobuf message of the samples; default: the schema's first"),
             Option.Value("output", "TOPIC", "a topic of outputs; default: those of the run without faults").Repeated(),
             Option.Value("ignore-topic", "TOPIC", "a topic whose records are no outputs, such as a log").Repeated(),
             Option.Value("results", "COMMAND", "prints one line for each output, such as a database query"),

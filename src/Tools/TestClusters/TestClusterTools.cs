@@ -11,6 +11,7 @@ internal static class TestClusterTools
         Dialect.Own,
         "Runs a command with a temporary cluster, and returns its exit code.\n"
             + "The command gets KAFKA_BOOTSTRAP_SERVERS, KAFKA_BROKERS, SPRING_KAFKA_BOOTSTRAP_SERVERS and SCHEMA_REGISTRY_URL.\n"
+            + "The schema registry takes a free port. To fix it, add --override schema.registry.listeners=http://localhost:8081\n"
             + "Example: compat run --brokers 3 -- npm test",
         run => Host(run, ParseRun(run.Arguments)))
     {

@@ -25,4 +25,14 @@ public sealed class HttpCallerTests
         await connection.GetStream().WriteAsync("HTTP/1.1 204 No Content\r\n\r\n"u8.ToArray(), cancellation);
         Assert.Equal(CallOutcome.Accepted, (await call).Outcome);
     }
+
+    [Fact]
+    public async Task Reason_of_a_refusal_is_one_short_line_without_control_characters()
+    {
+        using var body = new StringContent($"currency\r\n  is\u001brequired {new string('x', 100_000)}");
+
+        string reason = await ResponseExcerpt.ReadAsync(body, TestContext.Current.CancellationToken);
+
+        Assert.Matches(@"^currency is required x{1,600}\.\.\.$", reason);
+    }
 }

@@ -1,4 +1,5 @@
 using Compat.Checking.Inputs;
+using Compat.Checking.Setup;
 using Compat.Schemas.Serdes;
 using Compat.Testing;
 
@@ -23,5 +24,29 @@ public sealed class RecordCodecTests
 
         Assert.Equal("00000000010E", Convert.ToHexString(value!.Value.Span));
         Assert.Matches("line 1: .*\"coupon\" is dropped", Assert.Single(warnings));
+    }
+
+    [Fact]
+    public async Task Samples_that_are_not_encoded_name_what_they_need()
+    {
+        const string Order = """{"id":"{id}"}""";
+        CancellationToken cancellation = TestContext.Current.CancellationToken;
+        using var folder = new TemporaryDirectory();
+        string schema = Path.Combine(folder.Path, "orders.proto");
+        await File.WriteAllTextAsync(schema, """syntax = "proto3"; message Item { int32 id = 1; } message Order { string id = 1; }""", cancellation);
+        await using TestKafka kafka = await TestKafka.StartAsync(new() { From = [schema] }, cancellation);
+        List<string> warnings = [];
+
+        Assert.Contains("--value-message", Assert.Throws<CheckException>(() => Encode(Order, message: null)).Message);
+        Assert.StartsWith("00000000010202", Encode(Order, "Order"));
+        Encode($$"""{"key":"a","value":{{Order}} }""", "Order");
+        Assert.Contains("\"valueSubject\": \"orders-value\"", Assert.Single(warnings));
+
+        string Encode(string sample, string? message)
+        {
+            var samples = new Samples("orders.jsonl", sample) { ValueMessage = message };
+            using var codec = new RecordCodec(RecordCodec.RegistryAt(kafka.SchemaRegistryUrl), samples, PayloadFormat.Auto, warnings.Add, cancellation);
+            return Convert.ToHexString(codec.Encode(samples.Copy(0, codec.Ids.Add(0))).Value.Bytes!.Value.Span);
+        }
     }
 }

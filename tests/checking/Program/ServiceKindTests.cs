@@ -114,6 +114,7 @@ public sealed class AimedFaultTests
     [Theory]
     [InlineData("swaps", "kill-before-output", "0 outputs in invoices")]
     [InlineData("unchecked-shipments", "output-refused", "0 outputs in shipments")]
+    [InlineData("unchecked-invoices", "output-refused", "1 output in invoices, and had 2")]
     public async Task Fault_finds_the_one_unsafe_output(string trait, string scenario, string evidence)
     {
         using var check = new CheckCall();

@@ -29,7 +29,7 @@ public sealed class ClientTrafficTests : IAsyncLifetime
         await _stage.PrepareAsync();
         var address = new Uri($"kafka://{_stage.Kafka.BootstrapServers}");
         _client = new KafkaClient(
-            new PeerNetwork(_dialer, new PeerOptions { ClientId = "a", Software = "billing", SoftwareVersion = "1" }, TimeProvider.System),
+            new PeerNetwork(_dialer, new PeerOptions { ClientId = "a", Software = "librdkafka", SoftwareVersion = "1" }, TimeProvider.System),
             new ClientOptions { BootstrapServers = [(address.Host, address.Port)] },
             TimeProvider.System,
             new Random(1));
@@ -91,6 +91,26 @@ public sealed class ClientTrafficTests : IAsyncLifetime
         await leave();
         await joined;
         await Wait.UntilAsync(() => !_stage.Traffic.IsWaitingForGroup, "the end of the wait");
+    }
+
+    [Fact]
+    public async Task Offsets_are_unsent_only_between_an_accepted_announcement_and_their_commit()
+    {
+        var coordinator = Destination.Transaction("billing");
+        var init = new InitProducerIdRequest { TransactionalId = "billing", TransactionTimeoutMs = 600_000 };
+        InitProducerIdResponse producer = await SendAsync(coordinator, init, version: 1);
+
+        await AnnounceAsync(producer.ProducerId + 1);
+        Assert.False(_stage.Client.HasUnsentOffsets);
+        await AnnounceAsync(producer.ProducerId);
+        Assert.True(_stage.Client.HasUnsentOffsets);
+        await SendAsync(Destination.Group("billing"), new TxnOffsetCommitRequest { TransactionalId = "billing", GroupId = "billing" }, version: 1);
+        Assert.False(_stage.Client.HasUnsentOffsets);
+
+        Task AnnounceAsync(long id) => SendAsync(
+            coordinator,
+            new AddOffsetsToTxnRequest { TransactionalId = "billing", GroupId = "billing", ProducerId = id, ProducerEpoch = producer.ProducerEpoch },
+            version: 1);
     }
 
     private Task<TResponse> SendAsync<TResponse>(Destination to, IRequest<TResponse> request, short version)

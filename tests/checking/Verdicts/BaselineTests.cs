@@ -52,6 +52,25 @@ public sealed class BaselineTests
         Assert.Equal(["invoices", "by-key"], new Baseline(history, Options with { Outputs = ["invoices"] }).Targets);
     }
 
+    [Theory]
+    [InlineData(1, false, "1")]
+    [InlineData(2, false, "1,2")]
+    [InlineData(9, false, "1,2,3,9")]
+    [InlineData(9, true, "1")]
+    public void Faults_hit_the_first_outputs_of_an_input_and_its_last(int outputs, bool sharesRecords, string positions)
+    {
+        List<Input> inputs = [.. Enumerable.Range(0, Options.Count).Select(number => new Input(number, 0, 0, number))];
+        IEnumerable<Sighting> sightings =
+            from input in inputs
+            from offset in Enumerable.Range(sharesRecords ? 0 : input.Number * outputs, outputs)
+            select new Sighting(input.Number, "invoices", 0, offset, TimeSpan.Zero);
+        var baseline = new Baseline(Complete with { Inputs = inputs, Sightings = [.. sightings] }, Options);
+
+        List<OutputTarget> targets = Scenario.All.Single(each => each.Name == "output-refused").TargetsFor(baseline);
+
+        Assert.Equal(positions, string.Join(',', targets.Select(target => target.Position)));
+    }
+
     [Fact]
     public void State_that_the_inputs_do_not_change_prevents_a_verdict()
     {

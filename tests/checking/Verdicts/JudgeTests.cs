@@ -229,6 +229,25 @@ public sealed class JudgeTests
         Expect("NotJudged Warning", history.Change(3, input => input with { Poison = "{}" }).Judged(baseline: baseline));
     }
 
+    [Fact]
+    public void Stall_inside_the_client_names_its_bug_unless_the_application_keeps_exiting()
+    {
+        History history = Outputs(0, 1, 2).Uncommitted(3) with { Client = Planted.Client with { HasUnsentOffsets = true } };
+        Expect("Stuck Failure 3", history.Judged("response-lost"), Cause.ClientHang);
+        Expect("Stuck Failure 3", (history with { FatalExits = 4 }).Judged("response-lost"), Cause.NoRecovery);
+    }
+
+    [Fact]
+    public void Duplicate_blames_the_commit_only_if_an_input_was_delivered_again()
+    {
+        var fetch = new Step(default, StepKind.Fetch, "", new OffsetRange(0, 0, 4)) { IsDelivery = true };
+        History once = Outputs(0, 1, 1, 2, 3, 3) with { Steps = [fetch, new(default, StepKind.Commit, "", fetch.Range)] };
+        History again = once with { Steps = [.. once.Steps, fetch with { Range = new(0, 3, 4) }] };
+        Expect("Duplicated Warning 1,3", once.Judged("restart"), Cause.Resent);
+        Expect("Duplicated Note 1,3", once.Judged("kill-after-commit"), Cause.Resent);
+        Expect("Duplicated Warning 3,1", again.Judged("restart"), Cause.NoCommitAtStop);
+    }
+
     private static History Repeated(History history) => history.Change(0, input => input with { Attempts = 2 });
 
     private static List<Finding> AsRequests(History history, int[]? rows = null)

@@ -56,6 +56,15 @@ public sealed class RunDiagnosisTests
             new CreateTopicsResponse { Topics = [new() { Name = "invoices", ErrorCode = error }] });
     }
 
+    [Fact]
+    public void Warning_about_a_sample_replaces_the_request_for_a_schema()
+    {
+        History history = Planted.Outputs() with { SampleWarnings = ["Use valueSubject."] };
+        string text = RunDiagnosis.Explain("No output.", history, "Unknown magic byte", Planted.Options);
+        Assert.Contains("Use valueSubject.", text);
+        Assert.DoesNotContain("--from", text);
+    }
+
     private static string Explain(ClientFacts client, string log = "", string? results = null) =>
         RunDiagnosis.Explain("No output.", Planted.Outputs() with { Client = client }, log, Planted.Options with { Results = results });
 }

@@ -251,9 +251,9 @@ internal sealed class Worker(string[] traits, CancellationToken stopping) : IDis
 
             byte[] invoice = _avro?.CopyAsync(value!).GetAwaiter().GetResult() ?? value ?? [];
             _producer.ProduceAsync("invoices", new() { Key = key, Value = invoice }).GetAwaiter().GetResult();
-            if (traits.Contains("unchecked-shipments"))
+            if (Array.Find(["shipments", "invoices"], topic => traits.Contains($"unchecked-{topic}")) is { } second)
             {
-                _producer.Produce("shipments", new() { Key = key, Value = invoice });
+                _producer.Produce(second, new() { Key = key, Value = invoice });
                 _producer.Flush(Limit);
             }
         }
