@@ -25,12 +25,40 @@ public class ApplicationScenarioTests : LoadTestFixture
         Task application = Task.Factory.StartNew(
             () => Answer(kafka.BootstrapServers, outputs), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
-        string options = $"--bootstrap-server {kafka.BootstrapServers} --output invoices --timeout {(answers ? 60 : 10)}";
+        string options = $"--bootstrap-server {kafka.BootstrapServers} --output invoices --timeout {(answers ? 60 : 10)} --max-failed 1";
         await RunAsync(answers ? ExitCode.Passed : ExitCode.Failed, Samples, options);
 
         await application;
         Assert.Contains(counts, Output);
         Assert.Equal((Steps + 1, outputs), (kafka.EndOf("orders"), kafka.EndOf("invoices")));
+        Assert.Equal(answers, Output.Contains("answered inputs/s", StringComparison.Ordinal));
+        Assert.Contains("warning: No record of orders could be read", Error);
+    }
+
+    [Fact]
+    public async Task Samples_for_a_topic_with_a_schema_are_refused_encoded_or_sent_with_a_warning()
+    {
+        const string Keyed = """{"key": "a", "value": {"id": "{id}"}}""";
+        using var folder = new TemporaryDirectory();
+        string schema = Path.Combine(folder.Path, "orders.avsc");
+        File.WriteAllText(schema, """{"type":"record","name":"Order","fields":[{"name":"id","type":"string"}]}""");
+        await using TestKafka kafka = await TestKafka.StartAsync(new() { From = [schema] }, TestContext.Current.CancellationToken);
+        await kafka.CreateTopicAsync("invoices");
+        string plain = $"--bootstrap-server {kafka.BootstrapServers} --output invoices --timeout 60";
+        string encoded = $"{plain} --registry {kafka.SchemaRegistryUrl}";
+        Task application = Task.Factory.StartNew(
+            () => Answer(kafka.BootstrapServers, 2 * (Steps + 1)), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+
+        await RunAsync(ExitCode.BadOptions, Keyed + "\n" + """{"key": "{id}", "value": {}}""", encoded);
+        Assert.Contains("line 2: The value cannot be serialized", Error);
+        Assert.Equal(0, kafka.EndOf("orders"));
+
+        await RunAsync(ExitCode.Passed, Keyed, encoded);
+        Assert.DoesNotContain("warning", Error);
+
+        await RunAsync(ExitCode.Passed, Keyed, plain);
+        Assert.Contains("warning: The stored values of orders seem to have schema ids", Error);
+        await application;
     }
 
     [Theory]

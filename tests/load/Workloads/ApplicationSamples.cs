@@ -46,11 +46,20 @@ public sealed class ApplicationSamples
     /// <summary>The topic that the samples name, or else the file's name.</summary>
     public string Topic { get; }
 
+    /// <summary>The first line that names a schema or a binary format.</summary>
+    public long? EncodedLine { get; private set; }
+
+    /// <summary>Whether every sample states that its value is text.</summary>
+    public bool IsDeclaredText => CopyEach().All(record => record.Value.Format == PayloadFormat.Text);
+
+    public IEnumerable<RecordLine> CopyEach() => Enumerable.Range(0, _partitions.Count).Select(number => _cycle.Copy(number));
+
     public Partition PartitionOf(long number) => _partitions[(int)(number % _partitions.Count)];
 
-    public Message<byte[]?, byte[]?> Create(long number)
+    internal Message<byte[]?, byte[]?> Create(long number, SampleEncoder? encoder)
     {
         RecordLine copy = _cycle.Copy(number);
+        encoder?.Encode(copy);
         var headers = new Headers();
         Array.ForEach(copy.Headers ?? [], header => headers.Add(header.Key, header.Value?.ToArray()));
         return new() { Key = copy.Key.Bytes?.ToArray(), Value = copy.Value.Bytes?.ToArray(), Headers = headers };
@@ -74,7 +83,7 @@ public sealed class ApplicationSamples
 
         if (!IsText(record.Key) || !IsText(record.Value))
         {
-            throw new LineException(record.Line, "The scenario sends only JSON and text. Use Compat.LoadTesting with your serializers.");
+            EncodedLine ??= record.Line;
         }
 
         _cycle.Add(record);

@@ -22,6 +22,7 @@ public sealed record LoadOptions
           --setting NAME=VALUE       a librdkafka setting for all clients; repeatable
           --input FILE               application: sample records with an id; the file's name is the topic
           --output TOPIC             application: the topic in which the ids appear
+          --registry URL             application: encode the samples with the input topic's schema
           --rate N                   records a second (default: 200)
           --duration TIME            length of each scenario (default: 10s)
           --size BYTES               size of a record (default: 256)
@@ -49,6 +50,9 @@ public sealed record LoadOptions
     public ApplicationSamples? Samples { get; init; }
 
     public string? OutputTopic { get; init; }
+
+    /// <summary>Null sends the samples as they are written.</summary>
+    public string? RegistryUrl { get; init; }
 
     /// <summary>Records a second.</summary>
     public int Rate { get; init; } = 200;
@@ -89,6 +93,7 @@ public sealed record LoadOptions
                 "--setting" => options with { ClientSettings = [.. options.ClientSettings, ParseSetting(Text())] },
                 "--input" => options with { Samples = new ApplicationSamples(Text()) },
                 "--output" => options with { OutputTopic = Text() },
+                "--registry" => options with { RegistryUrl = Text() },
                 "--rate" => options with { Rate = Integer(1, 100_000) },
 
                 // A ramp sends nothing in its first second.
@@ -140,6 +145,16 @@ public sealed record LoadOptions
         if (!loadsApplication && (Samples is not null || OutputTopic is not null))
         {
             throw Invalid("--input and --output need --scenario application.");
+        }
+
+        if (!loadsApplication && RegistryUrl is not null)
+        {
+            throw Invalid("--registry needs --scenario application.");
+        }
+
+        if (RegistryUrl is null && Samples?.EncodedLine is { } line)
+        {
+            throw Invalid($"--input, line {line}: Without --registry, the scenario sends only JSON and text.");
         }
 
         if (Duration.Ticks % TimeSpan.TicksPerSecond != 0)

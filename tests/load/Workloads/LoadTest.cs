@@ -32,7 +32,7 @@ public static class LoadTest
                 }
                 else
                 {
-                    hasPassed &= await RunScenarioAsync(scenario, options, Path.Combine(runFolder, scenario.Name), measure, results);
+                    hasPassed &= await RunScenarioAsync(scenario, options, Path.Combine(runFolder, scenario.Name), measure, results, error);
                 }
             }
 
@@ -48,30 +48,41 @@ public static class LoadTest
     }
 
     private static async Task<bool> RunScenarioAsync(
-        LoadScenario scenario, LoadOptions options, string reportFolder, Func<ScenarioRun, Task<ScenarioSummary>> measure, TextWriter results)
+        LoadScenario scenario, LoadOptions options, string reportFolder, Func<ScenarioRun, Task<ScenarioSummary>> measure, TextWriter results, TextWriter error)
     {
         try
         {
             await using LoadTarget target = await LoadTarget.OpenAsync(scenario, options);
             await using Workload workload = scenario.Create(target, options);
+            workload.Warn = text => error.WriteLine($"warning: {text}");
             await workload.StartAsync();
+            if (workload.HasFailed)
+            {
+                results.WriteLine($"FAILED {scenario.Name}: the warm-up failed, so the load was not sent. If the service filters, set --max-failed.");
+                WriteDetails(results, workload, await workload.CheckAsync());
+                return false;
+            }
 
             ScenarioSummary summary = await measure(new ScenarioRun(scenario, workload, options, reportFolder));
             string[] violations = [.. summary.Check(scenario, options), .. await workload.CheckAsync()];
 
             results.WriteLine(
                 $"{(violations.Length == 0 ? "PASSED" : "FAILED")} {scenario.Name}: ok {summary.Ok}, failed {summary.Failed}, RPS {summary.Rps}, p50 {summary.P50Ms} ms, p99 {summary.P99Ms} ms");
-            foreach (string line in violations.Append(workload.Describe(hasPassed: violations.Length == 0)).OfType<string>())
-            {
-                results.WriteLine($"  {line}");
-            }
-
+            WriteDetails(results, workload, violations);
             results.WriteLine($"  report: {summary.HtmlReport}");
             return violations.Length == 0;
         }
         catch (Exception exception) when (exception is KafkaException or TimeoutException)
         {
             throw new LoadException(ExitCode.Unavailable, $"{scenario.Name} could not start: {exception.Message}");
+        }
+    }
+
+    private static void WriteDetails(TextWriter results, Workload workload, IReadOnlyList<string> violations)
+    {
+        foreach (string line in violations.Append(workload.Describe(hasPassed: violations.Count == 0)).OfType<string>())
+        {
+            results.WriteLine($"  {line}");
         }
     }
 

@@ -20,6 +20,12 @@ public abstract class Workload(LoadTarget target, LoadOptions options) : IAsyncD
 
     public LoadTarget Target { get; } = target;
 
+    /// <summary>Receives doubts that fail nothing.</summary>
+    public Action<string>? Warn { get; set; }
+
+    /// <summary>Whether the steps so far already fail the scenario, whatever the further ones do.</summary>
+    public virtual bool HasFailed => false;
+
     protected LoadOptions Options { get; } = options;
 
     protected virtual int WarmUpSteps => LoadTarget.Partitions;
