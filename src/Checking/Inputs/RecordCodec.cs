@@ -33,6 +33,7 @@ internal sealed class RecordCodec : IDisposable
         _registry = new RegistryClient(settings, HostMachine.Time, cancellation);
         _valueFormat = valueFormat;
         _schemas = new RemoteSchemas(_registry, HostMachine.Time);
+        ValueSubject = WireFormat.SubjectOf(samples.Topic, isKey: false);
         var value = new FormatChoice(valueFormat, Message: samples.ValueMessage);
         var options = new WriteOptions(new RecordFileOptions(RecordFormat.Auto)) { Value = value };
         var warnings = new WriteWarnings((line, text) => warn($"--input, line {line}: {text}"), Spell);
@@ -44,7 +45,7 @@ internal sealed class RecordCodec : IDisposable
 
     public InputIds Ids { get; } = new(HostMachine.CreateRandom());
 
-    private string ValueSubject => WireFormat.SubjectOf(_inputTopic, isKey: false);
+    private string ValueSubject { get; }
 
     public static RegistrySettings RegistryAt(string url, IReadOnlyDictionary<string, string>? login = null)
     {

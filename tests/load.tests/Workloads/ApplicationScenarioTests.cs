@@ -43,6 +43,7 @@ public class ApplicationScenarioTests : LoadTestFixture
         string schema = Path.Combine(folder.Path, "orders.avsc");
         File.WriteAllText(schema, """{"type":"record","name":"Order","fields":[{"name":"id","type":"string"}]}""");
         await using TestKafka kafka = await TestKafka.StartAsync(new() { From = [schema] }, TestContext.Current.CancellationToken);
+        await kafka.CreateTopicAsync("orders");
         await kafka.CreateTopicAsync("invoices");
         string plain = $"--bootstrap-server {kafka.BootstrapServers} --output invoices --timeout 60";
         string encoded = $"{plain} --registry {kafka.SchemaRegistryUrl}";
