@@ -23,7 +23,6 @@ internal static class LegacyFetch
         byte magic = plan.ApiVersion >= FirstWithTimestamps ? (byte)1 : (byte)0;
         int partitionBytes = Math.Max(target.MaxBytes, 0);
         int maxBytes = Math.Min(partitionBytes, left);
-        int maxFirstBytes = LimitOfOversizedMessage(plan.ApiVersion, partitionBytes, left, isFirst);
         long offset = target.FetchOffset;
         while (true)
         {
@@ -34,6 +33,7 @@ internal static class LegacyFetch
                 return read;
             }
 
+            int maxFirstBytes = LimitOfOversizedMessage(plan.ApiVersion, batches.Size, partitionBytes, left, isFirst);
             var messages = new DownConvertedRecords(batches, offset, magic);
             ErrorCode error = Measure(messages, maxBytes, maxFirstBytes);
             if (messages.Size > 0)
@@ -52,14 +52,20 @@ internal static class LegacyFetch
     }
 
     // Before v3, a lone incomplete message tells the client to raise its partition limit (KIP-74). No other limit may cause that signal.
-    private static int LimitOfOversizedMessage(short version, int partitionBytes, int left, bool isFirst)
+    private static int LimitOfOversizedMessage(short version, int storedBytes, int partitionBytes, int left, bool isFirst)
     {
         if (version >= FirstWithSoftLimits)
         {
             return isFirst ? int.MaxValue : 0;
         }
 
-        return isFirst || partitionBytes <= left ? partitionBytes : 0;
+        if (!isFirst && partitionBytes > left)
+        {
+            return 0;
+        }
+
+        // Kafka keeps the compression, so a limit that fits the stored batch must not block the client.
+        return storedBytes <= partitionBytes ? int.MaxValue : partitionBytes;
     }
 
     private static ErrorCode Measure(DownConvertedRecords messages, int maxBytes, int maxFirstBytes)

@@ -98,6 +98,19 @@ public class OldRecordsTests
         Assert.Equal(version == 3 ? second : second[..RecordBatch.HeaderSize], await ReadAsync(client, version, 1, RecordBatch.HeaderSize));
     }
 
+    [Theory]
+    [EveryVersion(ApiKey.Fetch, To = 3)]
+    public async Task A_message_that_fits_the_limit_only_compressed_is_sent_whole(short version)
+    {
+        await using var fixture = new DataFixture();
+        using TestClient client = await fixture.ConnectAsync();
+        using var gzip = new RecordBatchBuilder { Compression = Compression.Of(CompressionType.Gzip) };
+        string value = new('x', 10_000);
+        await ProduceAsync(client, 7, DataFixture.BatchOf(gzip, value));
+
+        Assert.Equal(OldMessage.Of(version / 2, value), await ReadAsync(client, version, 0, maxBytes: 1000));
+    }
+
     [Fact]
     public async Task A_fetch_keeps_the_append_time_and_stops_at_zstd()
     {
