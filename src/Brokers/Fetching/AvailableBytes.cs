@@ -5,7 +5,7 @@ namespace Compat.Brokers.Fetching;
 
 /// <summary>
 /// An upper bound of the bytes that a fetch would return while it waits for <c>fetch.min.bytes</c>. Many writes can arrive during that
-/// wait, so each one updates only the count of its own partition.
+/// wait, so each one updates only the count of its own partition. For Fetch v0 to v3 it counts the stored bytes, as Kafka does.
 /// </summary>
 internal sealed class AvailableBytes(FetchReader reader, FetchPlan plan)
 {
@@ -68,7 +68,9 @@ internal sealed class AvailableBytes(FetchReader reader, FetchPlan plan)
             return 0;
         }
 
-        using FetchRead read = reader.Read(plan with { Targets = targets }, isArrival: false);
+        // An older version would convert all accumulated records at each append.
+        short version = Math.Max(plan.ApiVersion, LegacyFetch.FirstWithBatches);
+        using FetchRead read = reader.Read(plan with { Targets = targets, ApiVersion = version }, isArrival: false);
         return read.IsUrgent ? plan.MinBytes : read.Bytes;
     }
 

@@ -47,8 +47,10 @@ internal sealed class WaitingFetch(FetchReader reader, FetchContext session, Fet
             return null;
         }
 
+        // Enough stored bytes end the wait of an old version, even if its messages are smaller.
+        int minBytes = plan.ApiVersion < LegacyFetch.FirstWithBatches && _available?.MayEndWait() == true ? 1 : plan.MinBytes;
         FetchRead read = reader.Read(plan, isArrival: false);
-        if (isOver || isGone || read.IsUrgent || read.Bytes >= plan.MinBytes)
+        if (isOver || isGone || read.IsUrgent || read.Bytes >= minBytes)
         {
             return read;
         }

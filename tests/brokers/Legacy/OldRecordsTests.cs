@@ -112,6 +112,21 @@ public class OldRecordsTests
     }
 
     [Fact]
+    public async Task A_waiting_fetch_counts_stored_bytes()
+    {
+        await using var fixture = new DataFixture();
+        using TestClient client = await fixture.ConnectAsync();
+        Task<FetchResponse.PartitionData> waiting = FetchAsync(client, 2, 0, maxBytes: 1000, minBytes: 2 * fixture.Batch("a").Length);
+        await Eventually.True(() => fixture.WaitingFetches == 1);
+
+        fixture.Append(0, "a");
+        fixture.Append(0, "b");
+
+        byte[] expected = [.. OldMessage.Of(1, "a"), .. OldMessage.Of(1, "b", 1)];
+        Assert.Equal(expected, (await waiting).Records.Memory.ToArray());
+    }
+
+    [Fact]
     public async Task A_fetch_keeps_the_append_time_and_stops_at_zstd()
     {
         await using var fixture = new DataFixture(config: new LogConfig { MessageTimestampType = TimestampType.LogAppendTime });
@@ -164,12 +179,12 @@ public class OldRecordsTests
     private static async Task<byte[]> ReadAsync(TestClient client, short version, long offset, int maxBytes = 1_000_000) =>
         (await FetchAsync(client, version, offset, maxBytes)).Records.Memory.ToArray();
 
-    private static async Task<FetchResponse.PartitionData> FetchAsync(TestClient client, short version, long offset, int maxBytes)
+    private static async Task<FetchResponse.PartitionData> FetchAsync(TestClient client, short version, long offset, int maxBytes, int minBytes = 1)
     {
         var request = new FetchRequest
         {
             MaxWaitMs = 30_000,
-            MinBytes = 1,
+            MinBytes = minBytes,
             Topics = [new() { Topic = DataFixture.Topic, Partitions = [new() { FetchOffset = offset, PartitionMaxBytes = maxBytes }] }],
         };
         return (await client.AskAsync<FetchRequest, FetchResponse>(request, version)).Responses[0].Partitions[0];
