@@ -88,7 +88,9 @@ internal sealed class ProduceHandler(PartitionLookup partitions, TransactionGate
             append.Response.Responses.Add(results);
             foreach (ProduceRequest.PartitionProduceData data in topic.PartitionData)
             {
-                results.PartitionResponses.Add(Append(request, topic, data, context, append, entered));
+                ProduceResponse.PartitionProduceResponse result = Append(request, topic, data, context, append, entered);
+                result.ErrorCode = append.ForClient(result.ErrorCode);
+                results.PartitionResponses.Add(result);
             }
         }
 

@@ -14,6 +14,7 @@ namespace Compat.Brokers.Producing;
 internal sealed class ProduceAppend(short requiredAcks, PartitionLookup partitions, RequestContext context)
 {
     private const short AllInSync = -1;
+    private const short FirstWithStorageError = 4;
     private const short FirstWithLeader = 10;
 
     private List<Unacknowledged>? _waiting;
@@ -29,6 +30,10 @@ internal sealed class ProduceAppend(short requiredAcks, PartitionLookup partitio
         NameLeader(response, topic, topicId);
         return response;
     }
+
+    /// <summary>The error code for the request's version. Old clients do not know the storage error and would not retry it.</summary>
+    public ErrorCode ForClient(ErrorCode code) =>
+        code == ErrorCode.KafkaStorageError && context.ApiVersion < FirstWithStorageError ? ErrorCode.NotLeaderOrFollower : code;
 
     /// <summary>Delays the response until an append may be acknowledged.</summary>
     public void Add(Partition partition, in AppendResult result, ProduceResponse.PartitionProduceResponse response)
@@ -73,7 +78,7 @@ internal sealed class ProduceAppend(short requiredAcks, PartitionLookup partitio
             ErrorCode code = await waits[i];
             if (code != ErrorCode.None)
             {
-                Fail(waiting[i].Response, code);
+                Fail(waiting[i].Response, ForClient(code));
                 if (code == ErrorCode.NotLeaderOrFollower)
                 {
                     NameLeader(waiting[i].Response, waiting[i].Partition.TopicPartition.Topic, waiting[i].Partition.TopicId);

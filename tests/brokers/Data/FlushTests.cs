@@ -96,18 +96,20 @@ public sealed class FlushTests : IDisposable
     }
 
     [Theory]
-    [InlineData(1)]
-    [InlineData(-1)]
-    public async Task A_failed_flush_acknowledges_nobody(short acks)
+    [InlineData(1, Version, ErrorCode.KafkaStorageError)]
+    [InlineData(-1, Version, ErrorCode.KafkaStorageError)]
+    [InlineData(1, 4, ErrorCode.KafkaStorageError)]
+    [InlineData(1, 3, ErrorCode.NotLeaderOrFollower)]
+    public async Task A_failed_flush_acknowledges_nobody(short acks, short version, ErrorCode error)
     {
         await using DataFixture fixture = NewFixture();
         using TestClient client = await fixture.ConnectAsync();
         _storage.Fault = (operation, path) => operation == StorageOperation.Flush ? new IOException("EIO") : null;
         _isDeviceDone.Set();
 
-        Assert.Equal(ErrorCode.KafkaStorageError, CodeOf(await client.AskAsync<ProduceRequest, ProduceResponse>(Request(0, acks, fixture.Batch("a")), Version)));
+        Assert.Equal(error, CodeOf(await client.AskAsync<ProduceRequest, ProduceResponse>(Request(0, acks, fixture.Batch("a")), version)));
         _storage.Heal();
-        Assert.Equal(ErrorCode.KafkaStorageError, CodeOf(await client.AskAsync<ProduceRequest, ProduceResponse>(Request(0, acks, fixture.Batch("b")), Version)));
+        Assert.Equal(error, CodeOf(await client.AskAsync<ProduceRequest, ProduceResponse>(Request(0, acks, fixture.Batch("b")), version)));
         Assert.Equal(0, fixture.Partition(0).HighWatermark);
     }
 
