@@ -132,6 +132,7 @@ internal sealed class ProduceHandler(PartitionLookup partitions, TransactionGate
                 : LegacyMessages.ConvertProduced(records, partition.Log.Config.MaxMessageBytes, out records, out problem);
             if (converted != ErrorCode.None)
             {
+                partition?.Counters.CountFailedAppend(converted);
                 return Refuse(converted, problem);
             }
         }

@@ -80,7 +80,8 @@ public sealed class PartitionCounters
 
     internal void CountMarker() => Interlocked.Increment(ref _markers);
 
-    internal void CountFailedAppend(ErrorCode error)
+    /// <summary>Counts a produce request whose records were refused.</summary>
+    public void CountFailedAppend(ErrorCode error)
     {
         Interlocked.Increment(ref _produceRequests);
         if (error != ErrorCode.NotLeaderOrFollower)

@@ -51,6 +51,7 @@ public class OldRecordsTests
             Assert.Equal((ErrorCode.CorruptMessage, -1L), await ProduceAsync(client, 2, [.. good, .. message]));
         }
 
+        Assert.Equal(corrupt.Length, fixture.Partition(0).Counters.FailedProduceRequests);
         Assert.Equal((ErrorCode.MessageTooLarge, -1L), await ProduceAsync(client, 2, OldMessage.Of(1, new string('x', 1000))));
         Assert.Equal((ErrorCode.InvalidRecord, -1L), await ProduceAsync(client, 3, good));
         Assert.Equal(0, fixture.Partition(0).Log.LogEndOffset);
