@@ -183,9 +183,9 @@ public sealed partial class PartitionLog
             return false;
         }
 
-        using SharedFile file = segment.Records.Acquire();
-        // Read the count before the size: a concurrent truncation then shows in the size now, or in the count when the slice is read.
+        // Read the count first: a concurrent truncation then shows in the size now, or in the count when the slice is read.
         int cuts = segment.Records.Cuts;
+        using SharedFile file = segment.Records.Acquire();
         limit = Math.Min(limit, segment.Size);
         int batchSize = 0;
         bool isInTail = segment.TryFindInTail(offset, out int position) && position < limit;

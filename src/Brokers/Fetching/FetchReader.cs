@@ -177,6 +177,11 @@ internal sealed class FetchReader(PartitionLookup partitions, PreferredReplicas?
                 data.Records = ZeroCopyRecords.Mark(data.Records);
             }
         }
+        else if (partition.Registration.Replicas.Length == 1)
+        {
+            // Truncating a pinned segment copies it, which would slow down the failovers of a replicated partition.
+            data.Records = ZeroCopyRecords.MarkPinned(data.Records);
+        }
 
         return data;
     }

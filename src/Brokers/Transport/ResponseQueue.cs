@@ -107,7 +107,7 @@ internal sealed class ResponseQueue
 
         // This passes over empty pieces.
         Skip(0);
-        IFileRecords records = ((ZeroCopyRecords)_records[_source].Source).File;
+        var records = (ZeroCopyRecords)_records[_source].Source;
         wanted = records.Size - _offset;
         int sent = records.TrySend(files, _offset);
         if (sent < 0)

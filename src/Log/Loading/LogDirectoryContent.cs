@@ -146,7 +146,7 @@ internal sealed class LogDirectoryContent(IStorage storage, LogFolder folder)
     {
         foreach (string name in (string[])[.. _files.Keys])
         {
-            if (IsIndexFile(name) && LogFileNames.TryParseOffset(name, out long offset)
+            if (IsSideFile(name) && LogFileNames.TryParseOffset(name, out long offset)
                 && !Has(LogFileNames.Name(offset, LogFileNames.LogSuffix)))
             {
                 Delete(name);
@@ -154,14 +154,10 @@ internal sealed class LogDirectoryContent(IStorage storage, LogFolder folder)
         }
     }
 
-    private static bool IsIndexFile(string name) =>
-        name.EndsWith(LogFileNames.OffsetIndexSuffix, StringComparison.Ordinal)
-        || name.EndsWith(LogFileNames.TimeIndexSuffix, StringComparison.Ordinal)
-        || name.EndsWith(LogFileNames.TransactionIndexSuffix, StringComparison.Ordinal)
-        || name.EndsWith(LogFileNames.TransactionChecksumSuffix, StringComparison.Ordinal);
+    private static bool IsSideFile(string name) => !name.EndsWith(LogFileNames.LogSuffix, StringComparison.Ordinal) && IsSegmentFile(name);
 
     private static bool IsSegmentFile(string name) =>
-        IsIndexFile(name) || name.EndsWith(LogFileNames.LogSuffix, StringComparison.Ordinal);
+        Array.Exists(LogFileNames.SegmentSuffixes, suffix => name.EndsWith(suffix, StringComparison.Ordinal));
 
     private List<string> NamesWith(string suffix) =>
         [.. _files.Keys.Where(name => name.EndsWith(suffix, StringComparison.Ordinal))];

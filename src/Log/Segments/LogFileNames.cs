@@ -20,6 +20,9 @@ public static class LogFileNames
     /// <summary>The checksum of a transaction index. Kafka has no such file and ignores it.</summary>
     public const string TransactionChecksumSuffix = ".txncrc";
 
+    /// <summary>An empty file that forbids truncating the segment in place, because sockets may refer to its pages. Kafka ignores it.</summary>
+    public const string PinnedSuffix = ".pinned";
+
     /// <summary>The state of the producers at an offset.</summary>
     public const string ProducerSnapshotSuffix = ".snapshot";
 
@@ -36,7 +39,8 @@ public static class LogFileNames
     public const string SwapSuffix = ".swap";
 
     /// <summary>The suffixes of all files that belong to a segment.</summary>
-    internal static readonly string[] SegmentSuffixes = [LogSuffix, OffsetIndexSuffix, TimeIndexSuffix, TransactionIndexSuffix, TransactionChecksumSuffix];
+    internal static readonly string[] SegmentSuffixes =
+        [LogSuffix, OffsetIndexSuffix, TimeIndexSuffix, TransactionIndexSuffix, TransactionChecksumSuffix, PinnedSuffix];
 
     private const int OffsetDigits = 20;
 

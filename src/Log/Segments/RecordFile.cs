@@ -1,4 +1,5 @@
 using Compat.Log.Configuration;
+using Compat.Platform;
 using Compat.Platform.Files;
 using Compat.Platform.Network;
 
@@ -44,7 +45,7 @@ internal sealed class RecordFile(LogContext context, SegmentFiles files, int siz
     /// <summary>Whether the file may have preallocated space beyond its records.</summary>
     public bool IsPreallocated { get; set; }
 
-    /// <summary>The number of truncations.</summary>
+    /// <summary>A number that grows with each truncation.</summary>
     public int Cuts => Volatile.Read(ref _cuts);
 
     /// <summary>Whether the file may have been truncated below a position since <see cref="Cuts"/> was <paramref name="cuts"/>.</summary>
@@ -136,7 +137,7 @@ internal sealed class RecordFile(LogContext context, SegmentFiles files, int siz
         }
     }
 
-    /// <summary>Truncates the file. Responses that include the removed bytes fail.</summary>
+    /// <summary>Truncates the file. Responses that include the removed bytes fail. The caller flushes the file and its directory.</summary>
     public void TruncateAt(int position)
     {
         Size = position;
@@ -145,7 +146,43 @@ internal sealed class RecordFile(LogContext context, SegmentFiles files, int siz
         // Count the truncation first, because a later read may return other bytes.
         Volatile.Write(ref _lowestCut, Math.Min(position, _lowestCut));
         Interlocked.Increment(ref _cuts);
+        if (Capabilities.HasSendFile && files.Exists(LogFileNames.PinnedSuffix))
+        {
+            ReplaceWithCopy();
+            return;
+        }
+
         file.File.Truncate(position);
+    }
+
+    /// <summary>Ensures that the batches in an open file never change, even after a restart. False if the caller has to copy them instead.</summary>
+    public bool TryPin(SharedFile file)
+    {
+        if (file.IsPinned)
+        {
+            return true;
+        }
+
+        lock (files.Lock)
+        {
+            if (_isClosed)
+            {
+                return false;
+            }
+
+            try
+            {
+                // No flush is needed: a power failure also discards the sockets.
+                files.OpenOrCreate(LogFileNames.PinnedSuffix).Dispose();
+                file.IsPinned = true;
+                return true;
+            }
+            catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+            {
+                // Consumers can still read from a full or read-only disk.
+                return false;
+            }
+        }
     }
 
     /// <summary>Copies the file from a position onward to another file, and flushes the copy.</summary>
@@ -195,7 +232,7 @@ internal sealed class RecordFile(LogContext context, SegmentFiles files, int siz
         }
     }
 
-    /// <summary>Makes the next use open the file at the log's new location, which has the same bytes.</summary>
+    /// <summary>Makes the next use open the file again, because a copy has taken its place.</summary>
     public void Reopen()
     {
         lock (files.Lock)
@@ -278,6 +315,22 @@ internal sealed class RecordFile(LogContext context, SegmentFiles files, int siz
         return file.File.Handle is { } handle ? sender.TrySend(handle, position, count) : IByteChannel.Failed;
     }
 
+    /// <summary>Like <see cref="Acquire"/>, even if the segment has left the log since <see cref="AddResponse"/>.</summary>
+    public SharedFile AcquireForResponse()
+    {
+        try
+        {
+            return Acquire();
+        }
+        catch (ObjectDisposedException)
+        {
+            lock (files.Lock)
+            {
+                return _kept?.TryAcquire() == true ? _kept : throw new IOException($"{files} was deleted while a part of it was being sent.");
+            }
+        }
+    }
+
     private SharedFile AcquireToWrite(LogConfig config) => Acquire(config.Preallocate ? config.SegmentBytes : 0);
 
     // Records in a deleted file must not be acknowledged. The check takes a system call, so a busy log makes it only at intervals.
@@ -346,19 +399,29 @@ internal sealed class RecordFile(LogContext context, SegmentFiles files, int siz
         return file;
     }
 
-    private SharedFile AcquireForResponse()
+    // Sockets keep the pages of the former file. A crash leaves either file complete, and the next start deletes an unfinished copy.
+    private void ReplaceWithCopy()
     {
+        string path = files.PathOf(LogFileNames.LogSuffix);
+        string copy = path + StorageText.TemporarySuffix;
         try
         {
-            return Acquire();
+            CopyTo(copy, 0);
         }
-        catch (ObjectDisposedException)
+        catch (StorageFullException)
         {
-            lock (files.Lock)
-            {
-                return _kept?.TryAcquire() == true ? _kept : throw new IOException($"{files} was deleted while a part of it was being sent.");
-            }
+            context.Storage.DeleteFile(copy);
+            throw;
         }
+
+        lock (files.Lock)
+        {
+            context.Storage.Rename(copy, path);
+            Reopen();
+        }
+
+        // A read that started during the copy has searched the former file.
+        Interlocked.Increment(ref _cuts);
     }
 
     // The segment is closed, and its files may be deleted next. Above the limit of kept files, responses fail with their connections, and clients retry.

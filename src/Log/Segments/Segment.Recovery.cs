@@ -45,10 +45,19 @@ internal sealed partial class Segment
     /// <summary>Durably truncates the file to its valid prefix, so that the removed bytes cannot reappear in place of later appends.</summary>
     public void TruncateInvalidEnd(InvalidEnd end)
     {
-        using SharedFile file = Records.Acquire();
-        file.File.Truncate(end.Position);
-        file.File.Flush();
-        Records.Size = end.Position;
+        if (end.IsFollowedByBatch)
+        {
+            Records.TruncateAt(end.Position);
+        }
+        else
+        {
+            // A torn end has no valid batch, so even a pinned segment needs no copy.
+            using SharedFile file = Records.Acquire();
+            file.File.Truncate(end.Position);
+            Records.Size = end.Position;
+        }
+
+        Records.Flush();
         ResetCount();
         _files.EmptyIndexFiles();
     }

@@ -31,6 +31,20 @@ internal sealed class SegmentSlice(RecordFile file, int cuts, int position, int 
         return sent;
     }
 
+    public int TrySendPinned(IFileSender sender, int offset)
+    {
+        ObjectDisposedException.ThrowIf(Volatile.Read(ref _released) != 0, this);
+        using SharedFile shared = file.AcquireForResponse();
+        if (shared.File.Handle is not { } handle || !file.TryPin(shared))
+        {
+            return IByteChannel.Failed;
+        }
+
+        // A truncation either was counted before this check, or finds the pin and leaves this file unchanged.
+        ThrowIfTruncated(isShort: false);
+        return sender.TrySend(handle, position + offset, size - offset);
+    }
+
     public void Dispose()
     {
         if (Interlocked.Exchange(ref _released, 1) == 0)
@@ -39,7 +53,7 @@ internal sealed class SegmentSlice(RecordFile file, int cuts, int position, int 
         }
     }
 
-    // Call it after the transfer, because truncated batches may have been replaced before it.
+    // Without a pin, call it after the transfer, because truncated batches may have been replaced before it.
     private void ThrowIfTruncated(bool isShort)
     {
         if (isShort || file.IsTruncatedBelow(position + size, cuts))

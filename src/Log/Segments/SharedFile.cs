@@ -10,6 +10,9 @@ internal sealed class SharedFile(IStorageFile file) : IDisposable
     /// <summary>The open file. The caller must hold a reference.</summary>
     public IStorageFile File => file;
 
+    /// <summary>Whether the file is known to be pinned. The handle caches this, because a segment that moves gets another file.</summary>
+    public bool IsPinned { get; set; }
+
     /// <summary>Adds a reference; false if the handle is already closed.</summary>
     public bool TryAcquire()
     {

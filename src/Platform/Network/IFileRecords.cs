@@ -10,4 +10,7 @@ public interface IFileRecords : IRecordsSource
     /// <see cref="IByteChannel.Failed"/> if the caller has to read them instead.
     /// </summary>
     int TrySend(IFileSender sender, int offset);
+
+    /// <summary>Like <see cref="TrySend"/>, but the sent bytes never change, even after a restart.</summary>
+    int TrySendPinned(IFileSender sender, int offset) => IByteChannel.Failed;
 }
