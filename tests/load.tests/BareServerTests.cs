@@ -18,7 +18,7 @@ public class BareServerTests
         var directory = Directory.CreateTempSubdirectory("compat-bare-");
         using (var server = new BareServer(directory.FullName, partitions: 2, flushes: true))
         {
-            foreach (var scenario in (Scenario[])[new ProduceScenario(), new EndToEndScenario(), new ConsumeScenario()])
+            foreach (var scenario in (Scenario[])[new ProduceScenario(), new EndToEndScenario(), new ConsumeScenario(), new FetchScenario()])
             {
                 var result = await RunAsync(scenario, server.Port);
                 Assert.True(result.Scenario.Figures["bare write MB/s before"] > 0);
@@ -57,9 +57,9 @@ public class BareServerTests
         {
             await RunAsync(new ProduceScenario(), server.Port, "--topic", "t", "--acks", "all");
 
-            var written = server.Find("t", 0)!.Read(0, int.MaxValue);
+            var written = server.Find("t", 0)!.Slice(0, int.MaxValue).Memory.ToArray();
             Assert.NotEmpty(written);
-            Assert.Equal([written, written], server.Followers.Select(follower => follower.Find("t", 0)!.Read(0, int.MaxValue)));
+            Assert.Equal([written, written], server.Followers.Select(follower => follower.Find("t", 0)!.Slice(0, int.MaxValue).Memory.ToArray()));
         }
 
         directory.Delete(recursive: true);

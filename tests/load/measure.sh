@@ -12,7 +12,8 @@ set -euo pipefail
 # shellcheck source=tests/load/slow-disk.sh
 source "$(dirname "$0")/slow-disk.sh"
 
-readonly all=(produce small frames consume roundtrip endtoend transactions commit share groups topics tls replicated replicated-roundtrip start restart stop stop-slow-disk failover)
+readonly all=(produce small frames consume fetch fetch-16k fetch-partitions fetch-consumers
+    roundtrip endtoend transactions commit share groups topics tls replicated replicated-roundtrip start restart stop stop-slow-disk failover)
 
 fail() {
     echo "measure.sh: $1" >&2
@@ -182,6 +183,15 @@ measure_stop() {
     row 'from SIGTERM to the exit, s' '.figures["seconds to end"]'
 }
 
+# measure_fetch ARGUMENT...
+measure_fetch() {
+    start_brokers 1 && start_bare
+    timed 3 0.5 fetch --records "$(either 400000 20000)" "$@"
+    row 'MB/s' '.steps[0].bytes / .seconds / 1048576'
+    row 'CPU per GB, s' '.brokerCpuSeconds * 1073741824 / ([.steps[0].bytes, 1] | max)'
+    peak_memory
+}
+
 measure() {
     case $1 in
         produce)
@@ -206,6 +216,10 @@ measure() {
             timed 6 0.5 consume --size 1024 --records "$(either 500000 20000)"
             throughput
             ;;
+        fetch) measure_fetch ;;
+        fetch-16k) measure_fetch --batch 16384 ;;
+        fetch-partitions) measure_fetch --partitions 100 ;;
+        fetch-consumers) measure_fetch --copies 8 ;;
         roundtrip)
             start_brokers 1
             timed 24 0.25 roundtrip

@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Buffers.Binary;
 using System.Runtime.InteropServices;
 using Compat.Wire;
@@ -18,7 +17,7 @@ internal sealed class BareConnection
 
     private readonly BareServer _server;
     private readonly Stream _stream;
-    private readonly ArrayBufferWriter<byte> _output = new(4096);
+    private readonly BareResponse _output;
 
     // The request with its length, as the followers get it.
     private byte[] _frame = new byte[2 * 1024 * 1024];
@@ -29,6 +28,7 @@ internal sealed class BareConnection
     {
         _server = server;
         _stream = stream;
+        _output = new BareResponse(stream);
     }
 
     public void Run()
@@ -218,7 +218,7 @@ internal sealed class BareConnection
                     HighWatermark = end,
                     LastStableOffset = end,
                     LogStartOffset = 0,
-                    Records = log?.Read(partition.FetchOffset, partition.PartitionMaxBytes) ?? [],
+                    Records = log?.Slice(partition.FetchOffset, partition.PartitionMaxBytes) ?? RecordsPayload.Empty,
                 });
             }
         }
@@ -250,15 +250,7 @@ internal sealed class BareConnection
     {
         lock (_output)
         {
-            _output.ResetWrittenCount();
-            var writer = new WireWriter(_output);
-            writer.WriteInt32(0);
-            new ResponseHeader(header.CorrelationId).Write(ref writer, header.Key, header.Version);
-            response.Write(ref writer, header.Version);
-            writer.Flush();
-            MemoryMarshal.TryGetArray(_output.WrittenMemory, out var frame);
-            BinaryPrimitives.WriteInt32BigEndian(frame.Array, frame.Count - sizeof(int));
-            _stream.Write(frame);
+            _output.Send(response, header);
         }
     }
 }

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Compat.Wire;
 using Compat.Wire.Records;
 
 namespace Compat.Load.Bare;
@@ -57,7 +58,7 @@ internal sealed class BarePartition : IDisposable
     }
 
     /// <summary>Whole batches from the one that begins at <paramref name="offset"/> on; none when it is the end.</summary>
-    public byte[] Read(long offset, int maxBytes)
+    public RecordsPayload Slice(long offset, int maxBytes)
     {
         long position;
         long end;
@@ -66,7 +67,7 @@ internal sealed class BarePartition : IDisposable
             var first = _batches.BinarySearch((offset, 0), ByOffset);
             if (first < 0)
             {
-                return [];
+                return RecordsPayload.Empty;
             }
 
             position = _batches[first].Position;
@@ -74,9 +75,7 @@ internal sealed class BarePartition : IDisposable
             end = Math.Max(end, Math.Min(_position, position + maxBytes));
         }
 
-        var bytes = new byte[end - position];
-        RandomAccess.Read(_file.SafeFileHandle, bytes, position);
-        return bytes;
+        return new RecordsPayload(new BareRecords(_file.SafeFileHandle, position, (int)(end - position)));
     }
 
     /// <summary>Reads the batch that begins at <paramref name="offset"/> into a buffer of its size.</summary>

@@ -11,6 +11,7 @@ internal static class Catalog
         () => new ProduceScenario(),
         () => new FramesScenario(),
         () => new ConsumeScenario(),
+        () => new FetchScenario(),
         () => new RoundTripScenario(),
         () => new CommitScenario(),
         () => new EndToEndScenario(),

@@ -10,14 +10,14 @@ namespace Compat.Load.Protocol;
 /// </summary>
 internal sealed class PolledConnection : IDisposable
 {
-    private const int LongestAnswer = 1024;
     private readonly Socket _socket;
-    private readonly byte[] _received = new byte[LongestAnswer];
+    private readonly byte[] _received;
     private int _count;
 
     /// <summary>Connects to <c>host:port</c> (the first of a list).</summary>
-    public PolledConnection(string bootstrapServers)
+    public PolledConnection(string bootstrapServers, int maxResponseBytes = 1024)
     {
+        _received = new byte[maxResponseBytes];
         var address = bootstrapServers.Split(',')[0];
         var colon = address.LastIndexOf(':');
         _socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };

@@ -3,7 +3,6 @@ using Compat.Load.Model;
 using Compat.Load.Protocol;
 using Compat.Wire;
 using Compat.Wire.Messages;
-using Compat.Wire.Records;
 
 namespace Compat.Load.Scenarios;
 
@@ -33,14 +32,9 @@ internal sealed class FramesScenario : Scenario
         var together = Math.Min(context.Options.Number("together", 1), partitions);
         var payload = Topics.Payload(context.Options.Number("size", 1024));
         var records = Math.Max(1, FrameBytes / together / payload.Length);
-        using var batch = new RecordBatchBuilder();
-        for (var i = 0; i < records; i++)
-        {
-            batch.Append(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), null, payload);
-        }
 
         // Each connection has partitions of its own, if there are enough.
-        var bytes = batch.Build();
+        var bytes = Topics.Batch(payload, records);
         var groups = Enumerable.Range(0, partitions).Chunk(together).ToArray();
         var requests = groups.Where((_, i) => i % Math.Min(groups.Length, context.Simulation.Copies) == copy % groups.Length)
             .Select(group => connection.Encode(Topics.Produce(metadata.Topics[0], group, bytes)))

@@ -3,6 +3,7 @@ using Compat.Load.Model;
 using Compat.Load.Protocol;
 using Compat.Wire;
 using Compat.Wire.Messages;
+using Compat.Wire.Records;
 
 namespace Compat.Load.Scenarios;
 
@@ -93,6 +94,18 @@ internal static class Topics
         {
             throw new InvalidOperationException($"only {written.Count} of {records} records were written: {written.LastFailure}");
         }
+    }
+
+    /// <summary>A batch of records with the same value.</summary>
+    public static byte[] Batch(byte[] payload, int records)
+    {
+        using var batch = new RecordBatchBuilder();
+        for (var i = 0; i < records; i++)
+        {
+            batch.Append(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), null, payload);
+        }
+
+        return batch.Build();
     }
 
     /// <summary>A request that produces the same records to each of the partitions, acknowledged by the leader.</summary>
