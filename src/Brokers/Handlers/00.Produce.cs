@@ -88,7 +88,9 @@ internal sealed class ProduceHandler(PartitionLookup partitions, TransactionGate
             append.Response.Responses.Add(results);
             foreach (ProduceRequest.PartitionProduceData data in topic.PartitionData)
             {
-                results.PartitionResponses.Add(Append(request, topic, data, context, append, entered));
+                ProduceResponse.PartitionProduceResponse result = Append(request, topic, data, context, append, entered);
+                result.ErrorCode = append.ForClient(result.ErrorCode);
+                results.PartitionResponses.Add(result);
             }
         }
 
@@ -130,6 +132,7 @@ internal sealed class ProduceHandler(PartitionLookup partitions, TransactionGate
                 : LegacyMessages.ConvertProduced(records, partition.Log.Config.MaxMessageBytes, out records, out problem);
             if (converted != ErrorCode.None)
             {
+                partition?.Counters.CountFailedAppend(converted);
                 return Refuse(converted, problem);
             }
         }

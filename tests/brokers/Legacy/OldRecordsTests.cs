@@ -51,6 +51,7 @@ public class OldRecordsTests
             Assert.Equal((ErrorCode.CorruptMessage, -1L), await ProduceAsync(client, 2, [.. good, .. message]));
         }
 
+        Assert.Equal(corrupt.Length, fixture.Partition(0).Counters.FailedProduceRequests);
         Assert.Equal((ErrorCode.MessageTooLarge, -1L), await ProduceAsync(client, 2, OldMessage.Of(1, new string('x', 1000))));
         Assert.Equal((ErrorCode.InvalidRecord, -1L), await ProduceAsync(client, 3, good));
         Assert.Equal(0, fixture.Partition(0).Log.LogEndOffset);
@@ -96,6 +97,34 @@ public class OldRecordsTests
 
         Assert.Equal(rest[..200], await ReadAsync(client, version, 1, maxBytes: 200));
         Assert.Equal(version == 3 ? second : second[..RecordBatch.HeaderSize], await ReadAsync(client, version, 1, RecordBatch.HeaderSize));
+    }
+
+    [Theory]
+    [EveryVersion(ApiKey.Fetch, To = 3)]
+    public async Task A_message_that_fits_the_limit_only_compressed_is_sent_whole(short version)
+    {
+        await using var fixture = new DataFixture();
+        using TestClient client = await fixture.ConnectAsync();
+        using var gzip = new RecordBatchBuilder { Compression = Compression.Of(CompressionType.Gzip) };
+        string value = new('x', 10_000);
+        await ProduceAsync(client, 7, DataFixture.BatchOf(gzip, value));
+
+        Assert.Equal(OldMessage.Of(version / 2, value), await ReadAsync(client, version, 0, maxBytes: 1000));
+    }
+
+    [Fact]
+    public async Task A_waiting_fetch_counts_stored_bytes()
+    {
+        await using var fixture = new DataFixture();
+        using TestClient client = await fixture.ConnectAsync();
+        Task<FetchResponse.PartitionData> waiting = FetchAsync(client, 2, 0, maxBytes: 1000, minBytes: 2 * fixture.Batch("a").Length);
+        await Eventually.True(() => fixture.WaitingFetches == 1);
+
+        fixture.Append(0, "a");
+        fixture.Append(0, "b");
+
+        byte[] expected = [.. OldMessage.Of(1, "a"), .. OldMessage.Of(1, "b", 1)];
+        Assert.Equal(expected, (await waiting).Records.Memory.ToArray());
     }
 
     [Fact]
@@ -151,12 +180,12 @@ public class OldRecordsTests
     private static async Task<byte[]> ReadAsync(TestClient client, short version, long offset, int maxBytes = 1_000_000) =>
         (await FetchAsync(client, version, offset, maxBytes)).Records.Memory.ToArray();
 
-    private static async Task<FetchResponse.PartitionData> FetchAsync(TestClient client, short version, long offset, int maxBytes)
+    private static async Task<FetchResponse.PartitionData> FetchAsync(TestClient client, short version, long offset, int maxBytes, int minBytes = 1)
     {
         var request = new FetchRequest
         {
             MaxWaitMs = 30_000,
-            MinBytes = 1,
+            MinBytes = minBytes,
             Topics = [new() { Topic = DataFixture.Topic, Partitions = [new() { FetchOffset = offset, PartitionMaxBytes = maxBytes }] }],
         };
         return (await client.AskAsync<FetchRequest, FetchResponse>(request, version)).Responses[0].Partitions[0];
