@@ -95,18 +95,19 @@ public sealed class ApplicationWorkload(LoadTarget target, LoadOptions options) 
             // A sample that does not fit must fail before anything is sent.
             samples.CopyEach().ToList().ForEach(_encoder.Encode);
         }
-        else if (!samples.IsDeclaredText && DoubtAboutText(samples.Topic, stored) is { } doubt)
+        else if (!samples.IsDeclaredText)
         {
-            Warn?.Invoke($"{doubt} If the topic has a schema, its consumers may fail; add --registry URL. "
+            Warn?.Invoke($"{DoubtAboutText(samples.Topic, stored)} If the topic has a schema, its consumers may fail; add --registry URL. "
                 + "To confirm text, put \"valueFormat\": \"text\" beside each sample's \"value\".");
         }
     }
 
-    private static string? DoubtAboutText(string topic, StoredSample? stored)
+    // Stored text proves nothing, because an earlier run may have written it.
+    private static string DoubtAboutText(string topic, StoredSample? stored)
     {
         return stored is null
             ? $"No record of {topic} could be read to learn its format. The samples are sent as written."
-            : WarningOf(isKey: false) ?? WarningOf(isKey: true);
+            : WarningOf(isKey: false) ?? WarningOf(isKey: true) ?? $"The samples are sent to {topic} as written.";
 
         string? WarningOf(bool isKey) => TopicFormat.Decide(registry: null, topic, isKey, stored: stored).Warning;
     }
