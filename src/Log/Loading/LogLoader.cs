@@ -267,6 +267,7 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
     {
         Segment segment = _segments[index];
         Segment[] following = [.. _segments.Skip(index + 1).Where(each => each.Size > 0)];
+        List<string> copies = [];
         if (following.Length == 0 && !end.IsFollowedByBatch)
         {
             LogMessages.TornBatchTruncated(context.Logger, segment, segment.Size - end.Position, end.NextOffset, end.Problem);
@@ -278,15 +279,30 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
         }
         else
         {
-            MoveAside(segment, end, following);
+            copies = MoveAside(segment, end, following);
         }
 
-        segment.TruncateInvalidEnd(end);
+        try
+        {
+            segment.TruncateInvalidEnd(end);
+        }
+        catch (StorageFullException)
+        {
+            // A pinned segment needs space for its truncation. While it still has the records, each attempt copies them again.
+            using SharedFile file = segment.Records.Acquire();
+            if (file.File.Length > end.Position)
+            {
+                copies.ForEach(copy => context.Storage.DeleteFile(copy));
+            }
+
+            throw;
+        }
+
         DeleteSegmentsFrom(index + 1);
         context.Storage.FlushDirectory(folder.Path);
     }
 
-    private void MoveAside(Segment segment, InvalidEnd end, Segment[] following)
+    private List<string> MoveAside(Segment segment, InvalidEnd end, Segment[] following)
     {
         List<string> copies = [];
         try
@@ -303,6 +319,7 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
 
         context.Storage.FlushDirectory(folder.Path);
         LogMessages.RecordsPutAside(context.Logger, segment, end.NextOffset, end.Problem, following.Length, copies[0]);
+        return copies;
 
         void Copy(Segment from, long offset, int position)
         {
