@@ -418,6 +418,9 @@ internal sealed class RecordFile(LogContext context, SegmentFiles files, int siz
         {
             context.Storage.Rename(copy, path);
             Reopen();
+
+            // No socket refers to the copy, and the lock keeps readers from opening it until the pin is gone.
+            files.Delete(LogFileNames.PinnedSuffix);
         }
 
         // A read that started during the copy has searched the former file.
