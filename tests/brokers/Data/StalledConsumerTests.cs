@@ -227,10 +227,31 @@ public sealed class StalledConsumerTests : IDisposable
         Assert.True(Path.Exists(SegmentFile(LogFileNames.PinnedSuffix)));
     }
 
+    private async Task<int> ReceiveAsync(Memory<byte> buffer)
+    {
+        int count = 0;
+        try
+        {
+            int read;
+            do
+            {
+                read = await _consumer.Client.ReceiveAsync(buffer[count..], SocketFlags.None);
+                count += read;
+            }
+            while (read > 0 && count < buffer.Length);
+        }
+        catch (SocketException exception) when (exception.SocketErrorCode == SocketError.ConnectionReset)
+        {
+            // A stopping broker may reset the connection. Linux delivers the bytes that have arrived first.
+        }
+
+        return count;
+    }
+
     private async Task AssertOriginalAsync(bool mayClose)
     {
         byte[] received = new byte[_original.Length];
-        int count = await _consumer.GetStream().ReadAtLeastAsync(received, received.Length, throwOnEndOfStream: false).AsTask().WaitAsync(Eventually.Patience);
+        int count = await ReceiveAsync(received).WaitAsync(Eventually.Patience);
 
         Assert.InRange(count, mayClose ? UnreadBytes : received.Length, received.Length);
         Assert.Equal(count, received.AsSpan(0, count).CommonPrefixLength(_original));
