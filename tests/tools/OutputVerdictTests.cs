@@ -39,9 +39,13 @@ public sealed class OutputVerdictTests
     }
 
     [Fact]
+    public void A_paced_pass_without_a_latency_limit_warns() =>
+        Assert.Contains("rate was not judged", Assert.Single(Simulate(Plan with { MaxP99 = null }, _ => 0.05).Warnings()));
+
+    [Fact]
     public void A_backlog_that_passes_as_filtered_gets_a_warning()
     {
-        OutputReport report = Simulate(Plan with { MaxMissing = 50, MaxP99 = null }, input => input < 2000 ? input / 50.0 : null);
+        OutputReport report = Simulate(Plan with { MaxMissing = 50, MaxP99 = 60 }, input => input < 2000 ? input / 50.0 : null);
 
         Assert.Contains("may be a backlog", Assert.Single(report.Warnings()));
     }

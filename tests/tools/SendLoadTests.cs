@@ -135,16 +135,6 @@ public sealed class SendLoadTests(SharedKafka shared)
     }
 
     [Fact]
-    public async Task Each_key_gets_each_sample()
-    {
-        string topic = await shared.CreateTopicAsync();
-
-        (await shared.RunAsync("send", topic, "a", "b", "--key", "{key}", "--keys", "4", "--count", "8")).Succeeded();
-
-        Assert.Equal("1=a 2=b 3=a 4=b 2=a 3=b 4=a 1=b", await ConsoleProducerToolTests.ReadAsync(shared, topic));
-    }
-
-    [Fact]
     public async Task A_value_can_have_the_current_time()
     {
         string topic = await shared.CreateTopicAsync();

@@ -23,6 +23,7 @@ public sealed class SampleCycle
     private readonly List<Sample> _samples = [];
     private readonly HashSet<Placeholder> _used = [];
     private Placeholders _markers;
+    private bool _allHaveUniqueIds = true;
 
     /// <summary>Starts without samples. <c>{key}</c> counts from 1 to <paramref name="keys"/>.</summary>
     public SampleCycle(Random random, int keys)
@@ -76,6 +77,7 @@ public sealed class SampleCycle
         var sample = new Sample(record, Split(record.Key.Bytes), Split(record.Value.Bytes), headers);
         _samples.Add(sample);
         _used.UnionWith(sample.Slots);
+        _allHaveUniqueIds &= sample.HasUniqueId;
     }
 
     /// <summary>The copy with a number, from 0. Copies use the samples in turn, and have no timestamp.</summary>
@@ -84,7 +86,7 @@ public sealed class SampleCycle
     /// <summary>The same with a given time for <c>{now:ms}</c> and <c>{now:iso}</c>.</summary>
     public RecordLine Copy(long number, DateTimeOffset now)
     {
-        var facts = new CopyFacts(number, KeyOf(number), now);
+        var facts = new CopyFacts(number, (number % _keys) + 1, now);
         Sample sample = SampleOf(number);
         RecordLine copy = sample.Record.Copy();
         copy.Timestamp = null;
@@ -101,22 +103,31 @@ public sealed class SampleCycle
     /// <summary>The numbers of the copies whose ids a text contains. The caller must ignore numbers that it has not sent.</summary>
     public IEnumerable<long> FindIn(string text) => _used.SelectMany(placeholder => _ids.FindIn(text, placeholder));
 
-    /// <summary>The copies that an output answers, among the first <paramref name="sent"/>. It also searches embedded bytes.</summary>
+    /// <summary>The copies that an output answers, among the first <paramref name="sent"/>.</summary>
     public HashSet<long> FindSent(string output, long sent)
     {
-        string text = IdPatterns.WithEmbedded(output);
+        // Decoding every run of letters or digits would limit the rate.
+        HashSet<long> plain = FindPlain(output, sent);
+        return plain.Count > 0 ? plain : FindPlain(IdPatterns.WithEmbedded(output), sent);
+    }
+
+    private HashSet<long> FindPlain(string text, long sent)
+    {
         HashSet<long> found = [.. Find(Placeholder.Id), .. Find(Placeholder.Uuid)];
 
         // Any other number of the output, such as a sum, may equal a neighbour's {number}. So a unique id takes precedence.
         bool hasUniqueId = found.Count > 0;
+        if (hasUniqueId && _allHaveUniqueIds)
+        {
+            return found;
+        }
+
         found.UnionWith(Find(Placeholder.Number).Where(copy => !hasUniqueId || !SampleOf(copy).HasUniqueId));
         return found;
 
         IEnumerable<long> Find(Placeholder placeholder) =>
             _used.Contains(placeholder) ? _ids.FindIn(text, placeholder).Where(copy => copy >= 0 && copy < sent) : [];
     }
-
-    private static int GreatestCommonDivisor(int a, int b) => b == 0 ? a : GreatestCommonDivisor(b, a % b);
 
     private static string ReadAll(Stream file, RecordFormat format)
     {
@@ -138,15 +149,6 @@ public sealed class SampleCycle
     }
 
     private Sample SampleOf(long number) => _samples[(int)(number % Count)];
-
-    /// <summary>If both counts have a common divisor, a key would meet only some samples. The keys then shift before a pair repeats.</summary>
-    private long KeyOf(long number)
-    {
-        int divisor = GreatestCommonDivisor(_keys, Count);
-        long period = (long)_keys / divisor * Count;
-        long shift = number / period % divisor;
-        return ((number + shift) % _keys) + 1;
-    }
 
     private string Mark(string text) => _markers.Fill(text)
         .Replace("{key}", KeyMarker, StringComparison.Ordinal)

@@ -41,6 +41,11 @@ internal sealed class OutputReport(LoadPlan plan, OutputLedger ledger, double lo
 
     public IEnumerable<string> Warnings()
     {
+        if (plan is { Rate: not null, MaxP99: null } && !Failures().Any())
+        {
+            yield return "The rate was not judged by the outputs, so a service that falls behind can pass. Set --max-p99.";
+        }
+
         if (ledger.ReaderDelaySeconds > LoadReport.GraceSeconds)
         {
             yield return $"This command read outputs up to {ledger.ReaderDelaySeconds:0.0} s late, and the latencies include that. "
