@@ -44,9 +44,13 @@ public class SearchTests(SharedKafka shared)
             ToolResult read = await shared.RunAsync("read", [.. search, "--format", "%o"]);
             PulledFile pulled = await PulledFile.PullAsync(shared.Address, search);
             JsonElement page = await http.JsonAsync($"topics/{topic}/records?from=oldest&q={Uri.EscapeDataString(filter)}");
+            string target = await shared.CreateTopicAsync();
+            await shared.RunAsync("redrive", await CreateOrdersAsync(schema), "--to", target, "--where", filter, Registry);
+            ToolResult sent = await shared.RunAsync("read", target, "--format", "%k");
             string[] found =
             [
                 read.Out,
+                sent.Out.Replace("k", "", StringComparison.Ordinal),
                 string.Concat(pulled.Records.Select(record => record.Offset)),
                 string.Concat(page.GetProperty("records").EnumerateArray().Select(row => row.GetProperty("offset"))),
             ];
@@ -70,6 +74,18 @@ public class SearchTests(SharedKafka shared)
         Assert.Contains(sentence, read.Error);
         Assert.Equal(lacksField, read.Error.Contains("had the field", StringComparison.Ordinal));
         Assert.Contains(sentence, (await PulledFile.PullAsync(shared.Address, [topic, "--where", filter])).Result.Out);
+    }
+
+    [Fact]
+    public async Task A_pull_warns_that_it_leaves_out_the_progress_of_any_redriven_topic()
+    {
+        string topic = await CreateOrdersAsync(schema: null);
+        string target = await shared.CreateTopicAsync();
+        await shared.RunAsync("redrive", topic, "--to", target);
+
+        PulledFile pulled = await PulledFile.PullAsync(shared.Address, [topic, target, "--strict"]);
+
+        Assert.Contains($"the redrive progress of {topic} is left out", pulled.Result.Error);
     }
 
     [Fact]
