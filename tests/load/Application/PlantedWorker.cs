@@ -10,7 +10,10 @@ internal static class PlantedWorker
     {
         bool aborts = behaviour == "aborts";
         var reading = new ConsumerConfig { BootstrapServers = servers, GroupId = name, AutoOffsetReset = AutoOffsetReset.Earliest, EnableAutoOffsetStore = false };
-        var writing = new ProducerConfig { BootstrapServers = servers, LingerMs = 0, TransactionalId = aborts ? name : null };
+
+        // Without batches, the fast worker would limit the rate. The others must add no latency of their own.
+        int lingerMs = behaviour == "fast" ? 5 : 0;
+        var writing = new ProducerConfig { BootstrapServers = servers, LingerMs = lingerMs, TransactionalId = aborts ? name : null };
         using IConsumer<byte[], byte[]> consumer = new ConsumerBuilder<byte[], byte[]>(reading)
             .SetPartitionsAssignedHandler((_, _) => Console.WriteLine("ready"))
             .Build();
@@ -31,7 +34,11 @@ internal static class PlantedWorker
                 continue;
             }
 
-            Thread.Sleep(DelayMs(behaviour, count));
+            if (DelayMs(behaviour, count) is > 0 and var delayMs)
+            {
+                Thread.Sleep(delayMs);
+            }
+
             if (aborts)
             {
                 producer.BeginTransaction();
