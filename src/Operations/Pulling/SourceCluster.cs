@@ -1,7 +1,6 @@
 using Compat.Client.Admin;
 using Compat.Client.Cluster;
 using Compat.Client.Reading;
-using Compat.Operations.Redrive;
 using Compat.Operations.States;
 using Compat.Wire;
 
@@ -20,7 +19,7 @@ internal sealed class SourceCluster(PullContext context, KafkaClient client, Log
     public string? SchemasTopic { get; private set; }
 
     /// <summary>Whether selections and masks skip a topic, because they would damage its content.</summary>
-    public bool IsCopiedWhole(string topic) => topic == SchemasTopic || topic == RedriveProgress.TopicName;
+    public bool IsCopiedWhole(string topic) => topic == SchemasTopic || topic == ProgressTopic.Name;
 
     public async Task DescribeAsync(List<string> names, bool withSchemas)
     {
@@ -51,14 +50,14 @@ internal sealed class SourceCluster(PullContext context, KafkaClient client, Log
     /// <summary>Reports dead letters that are copied without their redrive progress. The topics must have their settings.</summary>
     public async Task ReportMissingProgressAsync()
     {
-        List<string> names = [.. State.Topics.Where(RedriveProgress.IsNeededBy).Select(topic => topic.Name)];
-        if (names.Count == 0 || State.Topics.Exists(topic => topic.Name == RedriveProgress.TopicName))
+        List<string> names = [.. State.Topics.Where(ProgressTopic.IsNeededBy).Select(topic => topic.Name)];
+        if (names.Count == 0 || State.Topics.Exists(topic => topic.Name == ProgressTopic.Name))
         {
             return;
         }
 
         string text = DescribeMissingProgress(names);
-        List<TopicMetadata> described = await client.DescribeTopicsAsync([RedriveProgress.TopicName], context.Cancellation);
+        List<TopicMetadata> described = await client.DescribeTopicsAsync([ProgressTopic.Name], context.Cancellation);
         if (described is [{ Error: ErrorCode.TopicAuthorizationFailed }])
         {
             context.Warn($"{text} if it exists, which you may not see");
@@ -72,8 +71,8 @@ internal sealed class SourceCluster(PullContext context, KafkaClient client, Log
     /// <summary>The same for other dead-letter topics. It reads records, and its warning fails no strict pull.</summary>
     public async Task WarnOfOtherProgressAsync()
     {
-        List<string> others = [.. State.Topics.Where(topic => !RedriveProgress.IsNeededBy(topic)).Select(topic => topic.Name)];
-        if (!others.Contains(RedriveProgress.TopicName) && await RedrivenTopics.FindAsync(client, others, context.Cancellation) is [_, ..] names)
+        List<string> others = [.. State.Topics.Where(topic => !ProgressTopic.IsNeededBy(topic)).Select(topic => topic.Name)];
+        if (!others.Contains(ProgressTopic.Name) && await RedrivenTopics.FindAsync(client, others, context.Cancellation) is [_, ..] names)
         {
             context.Warn(DescribeMissingProgress(names));
         }
@@ -81,7 +80,7 @@ internal sealed class SourceCluster(PullContext context, KafkaClient client, Log
 
     private static string DescribeMissingProgress(List<string> names) =>
         $"the redrive progress of {string.Join(", ", names)} is left out, so a redrive in the copy may repeat records; "
-        + $"also pull the topic {RedriveProgress.TopicName}";
+        + $"also pull the topic {ProgressTopic.Name}";
 
     /// <summary>Notes the end of every partition, and returns the slices of the selected ones.</summary>
     public async Task<List<Slice>> SelectAsync(Selection selection)

@@ -13,7 +13,7 @@ namespace Compat.Operations.Redrive;
 public sealed class RedriveProgress(string topic, Uuid topicId, IReadOnlyDictionary<int, long> starts)
 {
     /// <summary>The topic that stores the progress of all dead-letter topics of a cluster.</summary>
-    public const string TopicName = "__redriven_dead_letters";
+    public const string TopicName = ProgressTopic.Name;
 
     private readonly string _id = topicId.ToString();
 
@@ -22,11 +22,10 @@ public sealed class RedriveProgress(string topic, Uuid topicId, IReadOnlyDiction
     private readonly HashSet<string> _obsolete = [];
 
     /// <summary>The only partition of <see cref="TopicName"/>.</summary>
-    public static TopicPartition Partition => new(TopicName, 0);
+    public static TopicPartition Partition => ProgressTopic.Partition;
 
     /// <summary>Whether a topic takes dead letters, so that a copy of it needs the progress.</summary>
-    public static bool IsNeededBy(SavedTopic saved) =>
-        bool.TryParse(saved.Settings.GetValueOrDefault("errors.deadletterqueue.group.enable"), out bool isEnabled) && isEnabled;
+    public static bool IsNeededBy(SavedTopic saved) => ProgressTopic.IsNeededBy(saved);
 
     /// <summary>Applies the records of <see cref="Partition"/> up to an offset.</summary>
     public async Task LoadAsync(RecordSource reader, long end)

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using Compat.Brokers.Clients;
 using Compat.Brokers.Faults;
 using Compat.Replication.Partitions;
-using Compat.Testing.Cluster;
 using Compat.Wire;
 using Compat.Wire.Messages;
 
@@ -28,7 +27,8 @@ internal sealed class RequestWarnings(TestKafka kafka)
                 + "The producer has acks=0, so it gets no response and never retries. Set acks=all.";
 
             // A fault with further hits may still affect another producer, so its test may be correct.
-            kafka.AddWarning(new TestWarning(text, FailsStrict: hit.Fault.Times == 1));
+            Action<string> warn = hit.Fault.Times == 1 ? kafka.WarnStrictly : kafka.Warn;
+            warn(text);
         }
     }
 

@@ -88,7 +88,8 @@ internal sealed class OutputWatch(
     {
         while (Ledger.Missing > 0 && (deadline - clock()) * 1000 is >= 1 and var leftMs)
         {
-            await Task.Delay(TimeSpan.FromMilliseconds(Math.Min(leftMs, PollMs)), client.Time, _stopped);
+            TimeSpan pause = TimeSpan.FromMilliseconds(Math.Min(leftMs, PollMs));
+            await Task.Delay(pause, client.Time, _stopped);
         }
 
         _ends = await FindEndsAsync(readCommitted: true);

@@ -1,10 +1,11 @@
 using System.Text;
 using Compat.Client.Cluster;
 using Compat.Client.Reading;
+using Compat.Operations.States;
 using Compat.Wire;
 using Compat.Wire.Records;
 
-namespace Compat.Operations.Redrive;
+namespace Compat.Operations.Pulling;
 
 /// <summary>Finds the topics that have redrive progress. No setting marks the dead-letter topic of a framework.</summary>
 internal static class RedrivenTopics
@@ -20,7 +21,7 @@ internal static class RedrivenTopics
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, deadline.Token);
         try
         {
-            if (unseen.Count > 0 && await client.FindTopicAsync(RedriveProgress.TopicName, stop.Token) is not null)
+            if (unseen.Count > 0 && await client.FindTopicAsync(ProgressTopic.Name, stop.Token) is not null)
             {
                 await ScanAsync(client, unseen, stop.Token);
             }
@@ -36,7 +37,7 @@ internal static class RedrivenTopics
 
     private static async Task ScanAsync(KafkaClient client, HashSet<string> unseen, CancellationToken cancellation)
     {
-        List<PartitionRange> ranges = await RangeReader.ListAsync(client, [RedriveProgress.Partition], cancellation);
+        List<PartitionRange> ranges = await RangeReader.ListAsync(client, [ProgressTopic.Partition], cancellation);
         await using var reader = new RangeReader(client, new ReaderOptions(), ranges);
         long bytes = 0;
         while (unseen.Count > 0 && bytes < MaxBytes && await reader.ReadAsync(cancellation) is { } records)
