@@ -30,6 +30,9 @@ public sealed class SupervisedTime(TimeProvider time, ISupervisor supervisor) : 
 
     private sealed class TimerCall(ISupervisor supervisor, TimerCallback callback, object? state)
     {
+        // The underlying clock sees the same callback for every timer, so only the state can identify one.
+        public override string ToString() => $"{callback.Target?.GetType()}({state})";
+
         public void Run()
         {
             try

@@ -204,8 +204,8 @@ public class ConsoleListenerTests
 
         public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
         {
-            bool isIdle = callback.Target is ConsoleHost;
-            Expire = isIdle ? callback : Expire;
+            bool isIdle = state?.ToString() == $"{typeof(ConsoleHost)}()";
+            Expire = isIdle ? _ => callback(state) : Expire;
             return base.CreateTimer(callback, state, isIdle ? Timeout.InfiniteTimeSpan : dueTime, period);
         }
     }
