@@ -60,7 +60,7 @@ export function SearchableJson({ text, escape }) {
     const afterLine = (/** @type {number} */ index) => {
         const term = terms[index];
         const label = `Add ${term} to the search`;
-        return term && html`<button type="button" class="records-term" title=${label} onClick=${() => addToSearch(term)} />`;
+        return term && html`<button type="button" class="records-term" aria-label=${label} title=${label} onClick=${() => addToSearch(term)} />`;
     };
     return html`<${FoldedJson} text=${text} escape=${escape} afterLine=${afterLine} />`;
 }
