@@ -137,9 +137,10 @@ test('a topic leads to its schema, and the broker page finds a setting', async t
     }
     const page = await openPage(t, broker, '#/topics/orders');
     await page.getByRole('link', { name: '1 schema' }).click();
-    await page.getByText('"doc": "<b>second</b>"').waitFor();
-    await page.getByLabel('Version').selectOption('1');
-    await page.getByText('"doc": "first"').waitFor();
+    const schemaText = page.locator('.schemas-text:not([aria-label="Changed lines"])');
+    await schemaText.filter({ hasText: '"doc": "<b>second</b>"' }).waitFor();
+    await page.getByLabel('Version', { exact: true }).selectOption('1');
+    await schemaText.filter({ hasText: '"doc": "first"' }).waitFor();
     await page.getByText('BACKWARD').waitFor();
 
     await page.goto(`${broker.url}#/broker`);
