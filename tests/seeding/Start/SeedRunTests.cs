@@ -40,8 +40,9 @@ public class SeedRunTests
         {
             Assert.Equal((first + 2, first + 200, first + 200), (log.LogStartOffset, log.HighWatermark, log.LogEndOffset));
 
-            // The records are decades old, and the default retention is a week.
-            Assert.Equal(0, log.DeleteOldSegments());
+            // The records are decades old, and the default retention is a week. Only an empty segment below the start may go.
+            int emptySegments = first > int.MaxValue ? 1 : 0;
+            Assert.Equal(emptySegments, log.DeleteOldSegments());
             Assert.Equal([first, first + 100, first + 105, first + 199], log.ReadBatches(first + 2).Select(batch => batch.BaseOffset));
         });
     }
