@@ -2,14 +2,14 @@ using BenchmarkDotNet.Attributes;
 using Compat.Log;
 using Compat.Log.Configuration;
 using Compat.Log.Loading;
-using Compat.Platform.Files;
+using Compat.Platform.Processes;
 using Compat.Wire;
 using Compat.Wire.Records;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Compat.Benchmarks.Tests;
 
-/// <summary>A partition's log over files in memory: batches appended, and read into an answer's buffer.</summary>
+/// <summary>A partition's log: batches appended, and read into an answer's buffer. Its files are real, because files in memory allocate pages.</summary>
 [MemoryDiagnoser]
 public class LogBenchmarks
 {
@@ -20,8 +20,23 @@ public class LogBenchmarks
     private readonly byte[] _record = Samples.Batch(1);
     private readonly byte[] _batch = Samples.Batch(BatchRecords);
     private readonly byte[] _answer = new byte[1 << 20];
-    private readonly PartitionLog _log = NewLog();
-    private readonly PartitionLog _written = NewLog();
+    private readonly TemporaryDirectory _directory = new();
+    private readonly PartitionLog _log;
+    private readonly PartitionLog _written;
+
+    public LogBenchmarks()
+    {
+        _log = NewLog("appended");
+        _written = NewLog("read");
+    }
+
+    [GlobalCleanup]
+    public void Delete()
+    {
+        _log.Close();
+        _written.Close();
+        _directory.Dispose();
+    }
 
     [GlobalSetup]
     public void Write()
@@ -48,7 +63,7 @@ public class LogBenchmarks
 
     private long Append(byte[] batch)
     {
-        // The file keeps its memory, so that it does not grow for ever and not anew.
+        // The file must not grow without limit.
         if (_log.Size > BytesUntilCut)
         {
             _log.TruncateTo(0);
@@ -72,8 +87,8 @@ public class LogBenchmarks
         return result.Records.Size > 0 ? result.Records.Size : throw new InvalidOperationException($"{result.ErrorCode}");
     }
 
-    private static PartitionLog NewLog() => PartitionLog.Open(
-        new LogContext(new MemoryStorage(TimeProvider.System), TimeProvider.System, new Random(1), NullLogger.Instance),
-        "/data/orders-0",
+    private PartitionLog NewLog(string folder) => PartitionLog.Open(
+        new LogContext(HostMachine.CreateStorage(), TimeProvider.System, new Random(1), NullLogger.Instance),
+        Path.Combine(_directory.Path, folder),
         new LogLoadOptions { TopicPartition = new TopicPartition(EmbeddedBroker.Topic, 0), Config = LogConfig.Default });
 }
