@@ -91,7 +91,7 @@ internal sealed class RecordCodec : IDisposable
     {
         lock (_lock)
         {
-            return _schemas.FetchLatest(record.Value.Subject ?? ValueSubject) is { Schema.Type: SchemaType.Protobuf }
+            return _schemas.TryFindLatest(record.Value.Subject ?? ValueSubject, out _) is { Type: SchemaType.Protobuf }
                 ? "If the schema has several messages, name one with --value-message, or with \"valueMessage\" in the record."
                 : "Each scenario has a new registry; --from or --reset fills it.";
         }

@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using Compat.Checking.Inputs;
 using Compat.Checking.Setup;
 using Compat.Schemas.Serdes;
@@ -24,6 +26,20 @@ public sealed class RecordCodecTests
 
         Assert.Equal("00000000010E", Convert.ToHexString(value!.Value.Span));
         Assert.Matches("line 1: .*\"coupon\" is dropped", Assert.Single(warnings));
+    }
+
+    [Fact]
+    public void An_unreachable_registry_does_not_hide_the_error_of_a_sample()
+    {
+        using var closed = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        closed.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        var registry = RecordCodec.RegistryAt($"http://{closed.LocalEndPoint}", new Dictionary<string, string> { ["max.retries"] = "0" });
+        var samples = new Samples("orders.jsonl", """{"value":"{id}"}""");
+        using var codec = new RecordCodec(registry, samples, PayloadFormat.JavaInteger, _ => { }, TestContext.Current.CancellationToken);
+
+        CheckException error = Assert.Throws<CheckException>(() => codec.Encode(samples.Copy(0, codec.Ids.Add(0))));
+
+        Assert.StartsWith("--input, line 1:", error.Message);
     }
 
     [Fact]
