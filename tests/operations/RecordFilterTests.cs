@@ -64,6 +64,20 @@ public class RecordFilterTests
         Assert.Equal(isFound, Matches(filter, Compact.Replace(":", ": ").Replace(",", ", ")));
     }
 
+    [Theory]
+    [InlineData("msg=\"timed out\"", "level=error msg=\"timed out\"", "level=error msg=\"timed in\"")]
+    [InlineData("<order id=\"7\"/>", "<a><order id=\"7\"/></a>", "<order id=\"8\"/>")]
+    [InlineData("topic \"orders\".", "Unknown topic \"orders\".", "Unknown topic \"others\".")]
+    [InlineData("[\"a\", \"b\"]", """{"tags": ["a", "b"]}""", """{"tags": ["a", "c"]}""")]
+    [InlineData("\"id\": 7,", "{\n  \"id\" : 7,\n  \"n\" : 1\n}", "{\n  \"id\" : 77,\n  \"n\" : 1\n}")]
+    [InlineData("-msg=\"late\"", "msg=\"early\"", "msg=\"late\"")]
+    [InlineData("msg=\"late\"", """{"log":"msg=\"late\""}""", """{"msg":"early","log":"msg=\"late\""}""")]
+    public void Pasted_text_is_found_with_its_quotes(string filter, string matching, string other)
+    {
+        Assert.True(Matches(filter, matching));
+        Assert.False(Matches(filter, other));
+    }
+
     [Fact]
     public void A_term_without_its_field_is_text_and_a_word_is_found_anywhere_in_a_large_value()
     {

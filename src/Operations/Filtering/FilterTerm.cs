@@ -19,6 +19,7 @@ internal sealed class FilterTerm : IFieldVisitor, ICondition
     private readonly byte[] _operand;
     private readonly TextSearch _search;
     private readonly TextSearch? _asWord;
+    private readonly TextSearch? _withQuotes;
     private readonly bool _isNumber;
     private readonly bool _isQuoted;
     private readonly bool _isOffset;
@@ -32,7 +33,8 @@ internal sealed class FilterTerm : IFieldVisitor, ICondition
     /// <param name="sign">The operator.</param>
     /// <param name="operand">The word, or what the field is compared with.</param>
     /// <param name="isQuoted">Whether the operand had quotes, so that <c>*</c> and <c>null</c> are only text.</param>
-    public FilterTerm(string? name, string sign, string operand, bool isQuoted)
+    /// <param name="literal">The term as typed, without its minus sign.</param>
+    public FilterTerm(string? name, string sign, string operand, bool isQuoted, string literal)
     {
         _name = name;
         IsPartition = name == "partition";
@@ -47,6 +49,12 @@ internal sealed class FilterTerm : IFieldVisitor, ICondition
         DateBoundary = name is null ? null : _time?.DescribeBoundary(name, sign, operand);
         _path = name is null ? null : new FieldPath(name);
         _asWord = _path is { IsField: true } ? new TextSearch(name + sign + operand) : null;
+
+        // Parsing removes quotes that pasted text needs, as in id="7". PastedJson searches for members of JSON.
+        bool hasLostQuotes = !literal.Contains(name is null ? operand : name + sign + operand, StringComparison.Ordinal)
+            && literal.Contains('"')
+            && PastedJson.LengthAt(literal) == 0;
+        _withQuotes = hasLostQuotes ? new TextSearch(literal) : null;
         if ((IsPartition || _isOffset) && !_isNumber)
         {
             throw new FormatException($"The {name} must be a number, as in {name}{sign}0. A field of that name is value.{name}.");
@@ -189,11 +197,14 @@ internal sealed class FilterTerm : IFieldVisitor, ICondition
 
     private int? CompareTimes(ReadOnlySpan<byte> text, FieldKind kind) => kind == FieldKind.Text ? _time?.Locate(text) : null;
 
+    private bool IsInText(TextSearch word, in Record record, RecordText text) =>
+        IsAnywhere(word, record, text) || (_withQuotes is not null && IsAnywhere(_withQuotes, record, text));
+
     private bool Holds(in Record record, RecordText text)
     {
         if (_path is null)
         {
-            return IsAnywhere(_search, record, text) || IsStoredTime(record, text.Key.Decoder) || IsStoredTime(record, text.Value.Decoder);
+            return IsInText(_search, record, text) || IsStoredTime(record, text.Key.Decoder) || IsStoredTime(record, text.Value.Decoder);
         }
 
         _hasField = false;
@@ -217,6 +228,6 @@ internal sealed class FilterTerm : IFieldVisitor, ICondition
         }
 
         // Without such a field, the term may be plain text, as in a URL or in a log line with level=error.
-        return !_hasField && _asWord is not null && IsAnywhere(_asWord, record, text);
+        return !_hasField && _asWord is not null && IsInText(_asWord, record, text);
     }
 }

@@ -9,10 +9,13 @@ namespace Compat.Operations.Filtering;
 /// </summary>
 internal sealed class PastedJson : ICondition
 {
+    private const string AfterNumber = ",}] \t\r\n";
+
     private readonly string _typed;
     private readonly List<FilterTerm> _terms;
     private readonly bool _isNegated;
     private readonly TextSearch[] _forms;
+    private readonly TextSearch[] _wholeForms;
 
     /// <param name="typed">The piece.</param>
     /// <param name="terms">The same text as terms; empty if it is only JSON.</param>
@@ -24,8 +27,11 @@ internal sealed class PastedJson : ICondition
         string piece = _isNegated ? typed[1..] : typed;
 
         // The console indents JSON, so a copy from there has other white space than the record.
-        string[] forms = [piece, WithSpacing(piece, ""), WithSpacing(piece, " ")];
+        string[] forms = [piece, WithSpacing(piece, ":", ","), WithSpacing(piece, ": ", ", "), WithSpacing(piece, " : ", ",")];
         _forms = [.. forms.Distinct().Select(form => new TextSearch(form))];
+        _wholeForms = char.IsAsciiDigit(piece[^1])
+            ? [.. forms.Distinct().SelectMany(form => AfterNumber.Select(end => new TextSearch(form + end)))]
+            : _forms;
     }
 
     /// <summary>The length of the piece with which a text begins; 0 unless it has a member's name.</summary>
@@ -64,7 +70,14 @@ internal sealed class PastedJson : ICondition
             fitsTerms = fitsTerms && term.Matches(record, text);
         }
 
-        return _isNegated ? fitsTerms && !IsIn(record, text) : (fitsTerms && _terms.Count > 0) || IsIn(record, text);
+        return _isNegated ? fitsTerms && !IsIn(_forms, record, text) : (fitsTerms && _terms.Count > 0) || IsIn(_forms, record, text);
+    }
+
+    /// <summary>Whether a matching record has the piece's value only inside a longer one, such as 7 in 77.</summary>
+    public bool MatchesOnlyPart(in Record record, RecordText text)
+    {
+        bool endsWithValue = _typed[^1] == '"' || char.IsAsciiDigit(_typed[^1]);
+        return endsWithValue && !_isNegated && !IsIn(_wholeForms, record, text);
     }
 
     public TermFacts Explain() => _terms is [var only] && only.Explain() is { Field: not null } facts
@@ -112,15 +125,19 @@ internal sealed class PastedJson : ICondition
         return Math.Min(at + 1, text.Length);
     }
 
-    private static string WithSpacing(string piece, string afterSeparator)
+    private static string WithSpacing(string piece, string colon, string comma)
     {
         var result = new StringBuilder();
         for (int at = 0; at < piece.Length; at = EndOfToken(piece, at))
         {
             if (!char.IsWhiteSpace(piece[at]))
             {
-                result.Append(piece, at, EndOfToken(piece, at) - at);
-                result.Append(piece[at] is ':' or ',' ? afterSeparator : "");
+                result.Append(piece[at] switch
+                {
+                    ':' => colon,
+                    ',' => comma,
+                    _ => piece[at..EndOfToken(piece, at)],
+                });
             }
         }
 
@@ -130,9 +147,9 @@ internal sealed class PastedJson : ICondition
     private static bool IsInBrief(TextSearch form, in Record record, PayloadText part) =>
         part.Decoder.HasBriefForm && form.IsIn(part.Decoder.Brief(record));
 
-    private bool IsIn(in Record record, RecordText text)
+    private static bool IsIn(TextSearch[] forms, in Record record, RecordText text)
     {
-        foreach (TextSearch form in _forms)
+        foreach (TextSearch form in forms)
         {
             if (FilterTerm.IsAnywhere(form, record, text) || IsInBrief(form, record, text.Value) || IsInBrief(form, record, text.Key))
             {

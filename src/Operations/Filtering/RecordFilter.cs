@@ -69,6 +69,8 @@ public sealed class RecordFilter
     /// <summary>The facts of each term so far, in the order in which the terms are tested.</summary>
     public List<TermFacts> Explain() => [.. _ofPartitions.Concat(_ofRecords).Select(term => term.Explain())];
 
+    internal IEnumerable<PastedJson> FindPastedPieces() => _ofRecords.OfType<PastedJson>();
+
     private void Add(FilterTerm term)
     {
         _terms.Add(term);
@@ -152,11 +154,12 @@ public sealed class RecordFilter
         bool isOperandQuoted = rest is ['"', ..];
         string second = ReadText(ref rest, "");
         string typed = start[..^rest.Length].ToString();
+        string literal = isNegated ? typed[1..] : typed;
 
         // Without an operand it is a word too, such as "error:" or base 64 with its padding.
         return sign.Length == 0 || (!isOperandQuoted && second is "" or "=")
-            ? new FilterTerm(null, ":", first + sign + second, isQuoted: true) { IsNegated = isNegated, Typed = typed }
-            : new FilterTerm(first, sign, second, isOperandQuoted) { IsNegated = isNegated, Typed = typed };
+            ? new FilterTerm(null, ":", first + sign + second, isQuoted: true, literal) { IsNegated = isNegated, Typed = typed }
+            : new FilterTerm(first, sign, second, isOperandQuoted, literal) { IsNegated = isNegated, Typed = typed };
     }
 
     /// <summary>Reads text in quotes, or up to white space or one of the <paramref name="ends"/>.</summary>
