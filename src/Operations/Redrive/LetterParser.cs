@@ -7,6 +7,8 @@ internal sealed class LetterParser(RedriveOptions options)
 {
     private readonly SortedSet<string> _otherFormats = new(StringComparer.Ordinal);
     private long _withoutSource;
+    private long _sentBefore;
+    private long _excluded;
 
     /// <summary>The dead letter; null if the record is none, was sent already, or does not match the filters.</summary>
     public DeadLetter? Choose(int partition, StoredRecord record, RedriveProgress progress)
@@ -16,6 +18,7 @@ internal sealed class LetterParser(RedriveOptions options)
             ?? DeadLetter.WithoutSource(partition, record);
         if (progress.Contains(letter))
         {
+            _sentBefore++;
             return null;
         }
 
@@ -24,12 +27,32 @@ internal sealed class LetterParser(RedriveOptions options)
             NoteMissingSource(letter, record);
         }
 
-        if (!letter.IsChosenBy(options) || (options.IsForShareGroups && !letter.HasSource))
+        if (options.IsForShareGroups && !letter.HasSource)
         {
             return null;
         }
 
+        if (!letter.IsChosenBy(options))
+        {
+            _excluded++;
+            return null;
+        }
+
         return options is { Headers: null, To: not null } ? letter with { Record = record } : letter;
+    }
+
+    /// <summary>Why a run has found nothing to send.</summary>
+    public IEnumerable<string> ExplainNothing()
+    {
+        if (_sentBefore > 0)
+        {
+            yield return $"Skipped {WritePlan.Counted(_sentBefore, "dead letter")} that an earlier run sent back.";
+        }
+
+        if (_excluded > 0)
+        {
+            yield return $"Skipped {WritePlan.Counted(_excluded, "dead letter")} that the filters exclude.";
+        }
     }
 
     public IEnumerable<string> Warnings()

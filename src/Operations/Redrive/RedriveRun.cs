@@ -152,7 +152,7 @@ public sealed class RedriveRun
 
     private async Task<List<string>> CollectWarningsAsync()
     {
-        List<string> warnings = [];
+        List<string> warnings = _chosen == 0 && !IsAtLimit ? [.. _parser.ExplainNothing()] : [];
         foreach (string topic in _destinations.Keys)
         {
             if (!_options.AllowsCompacted && (await _router.SettingsOfAsync(topic)).IsCompacted == true)
@@ -306,7 +306,7 @@ public sealed class RedriveRun
             return;
         }
 
-        string? refusal = await TrySendAsync(letters);
+        KafkaException? refusal = await TrySendAsync(letters);
         if (refusal is null)
         {
             foreach (Chosen sent in letters.Where(each => each.Record is not null))
@@ -319,14 +319,11 @@ public sealed class RedriveRun
         }
 
         await _producer.AbortAsync();
-        if (letters.Length == 1)
-        {
-            Leave(refusal);
-            if (_refused.Count < MaxRefused)
-            {
-                _refused.Add((letters[0].Letter.Source, letters[0].Letter.SourceOffset));
-            }
 
+        // A denial applies to every record, so bisecting would only abort two transactions for each.
+        if (letters.Length == 1 || refusal.Error == ErrorCode.TopicAuthorizationFailed)
+        {
+            Array.ForEach(letters, each => LeaveRefused(each.Letter, refusal));
             return;
         }
 
@@ -334,10 +331,19 @@ public sealed class RedriveRun
         await SendAsync(letters[(letters.Length / 2)..]);
     }
 
+    private void LeaveRefused(DeadLetter letter, KafkaException refusal)
+    {
+        Leave($"{refusal.Partition}: {refusal.Error.Message()}");
+        if (_refused.Count < MaxRefused)
+        {
+            _refused.Add((letter.Source, letter.SourceOffset));
+        }
+    }
+
     private bool RepeatsRefused(Chosen chosen) =>
         chosen.Record is null && (_refused.Count == MaxRefused || _refused.Contains((chosen.Letter.Source, chosen.Letter.SourceOffset)));
 
-    private async Task<string?> TrySendAsync(Chosen[] letters)
+    private async Task<KafkaException?> TrySendAsync(Chosen[] letters)
     {
         List<StoredRecord> progress = _progress.With(letters.Select(each => each.Letter));
 
@@ -366,7 +372,7 @@ public sealed class RedriveRun
                 throw new RedriveException($"the progress cannot be written to {partition}: {e.Error.Message()}");
             }
 
-            return $"{partition}: {e.Error.Message()}";
+            return e;
         }
 
         progress.ForEach(_progress.Apply);

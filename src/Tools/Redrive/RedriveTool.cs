@@ -58,7 +58,10 @@ internal static class RedriveTool
     {
         await client.ConnectAsync(cancellation);
         RedriveResult result = await RedriveRun.RunAsync(client, options with { OnListed = List }, cancellation);
-        string letters = $"{result.Count} dead letters of {options.Topic}";
+
+        // Scripts for share groups read the count from this line, which has always had the plural.
+        string amount = options.IsForShareGroups ? $"{result.Count} dead letters" : WritePlan.Counted(result.Count, "dead letter");
+        string letters = $"{amount} of {options.Topic}";
         string summary = options.IsDryRun ? $"{letters} would be sent back" : $"sent back {letters}";
         if (result.Restamped > 0)
         {

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Net;
 using System.Text.Json;
+using Compat.Client.Producing;
 using Compat.Operations.Redrive;
 using Compat.Testing;
 using Compat.Tools.Tests;
@@ -12,6 +13,7 @@ namespace Compat.Operations.Tests.EntryPoints;
 public sealed class FrameworkRedriveTests(SharedKafka shared) : IAsyncLifetime
 {
     private const long Written = 1_700_000_000_000;
+    private const string SentBefore = "that an earlier run sent back.";
 
     private readonly ConsoleHttp _http = new(shared.Kafka.ConsoleUrl);
     private string _source = "";
@@ -74,7 +76,9 @@ public sealed class FrameworkRedriveTests(SharedKafka shared) : IAsyncLifetime
         Assert.Matches(warns ? "different values" : "^$", result.Error);
 
         // The progress holds for other options too.
-        Assert.StartsWith("0 dead letters", (await RedriveAsync($"--to {_source} --dry-run")).Succeeded());
+        Assert.Equal(
+            new ToolResult(0, $"0 dead letters of {_letters} would be sent back\n", $"compat redrive: Skipped 2 dead letters {SentBefore}\n"),
+            await RedriveAsync($"--to {_source} --dry-run"));
     }
 
     [Theory]
@@ -86,14 +90,71 @@ public sealed class FrameworkRedriveTests(SharedKafka shared) : IAsyncLifetime
         await shared.Kafka.CreateTopicAsync(compacted, 2, settings: new Dictionary<string, string> { ["cleanup.policy"] = "compact" });
         foreach (string? topic in new[] { null, "a b", new string('x', 40_000), "__private", "missing", compacted, _source })
         {
-            string prefix = $"__{format}.errors.";
-            await WriteAsync("copy", [["trace", "1"], [$"{prefix}topic", topic], [$"{prefix}partition", "1"], [$"{prefix}offset", "0"]]);
+            await WriteAsync("copy", [["trace", "1"], .. TextSource($"__{format}.errors.", topic)]);
         }
 
         AssertLeft(await RedriveAsync($"--headers {format}"), "--to", "a b", "xxx", "internal", "no topic missing", "--allow-compacted");
 
         await AssertSentAsync($"1 {Written + 1} copy trace=1");
         Assert.Contains($"1 record would go to {compacted}", (await RedriveAsync($"--headers {format} --allow-compacted --dry-run")).Out);
+    }
+
+    [Theory]
+    [InlineData("compact")]
+    [InlineData("compact,delete")]
+    public async Task A_compacted_destination_is_refused_with_to_and_named_for_a_share_group(string policy)
+    {
+        string prices = Names.Unique("prices");
+        await shared.Kafka.CreateTopicAsync(prices, 2, settings: new Dictionary<string, string> { ["cleanup.policy"] = policy });
+        await WriteAsync("old", TextSource("__dlq.errors.", prices));
+
+        AssertLeft(await RedriveAsync($"--to {prices}"), "--allow-compacted");
+        ToolResult sent = await shared.RunAsync("redrive", _letters);
+
+        Assert.Equal(0, sent.ExitCode);
+        Assert.StartsWith("sent back 1 ", sent.Out);
+        Assert.Contains($"{prices} is compacted", sent.Error);
+    }
+
+    [Fact]
+    public async Task Different_records_from_one_source_offset_are_all_sent()
+    {
+        foreach (string value in new[] { "a", "b", "a" })
+        {
+            await WriteAsync(value, TextSource("__connect.errors.", _source));
+        }
+
+        (await RedriveAsync("--headers connect")).Succeeded();
+
+        await AssertSentAsync($"1 {Written + 1} a ", $"1 {Written + 1} b ");
+    }
+
+    [Fact]
+    public async Task The_next_record_does_not_replace_a_missing_original_with_the_same_timestamp()
+    {
+        await WriteAbortedAsync(_source, partition: 1);
+        await _http.JsonAsync("POST", $"topics/{_source}/records", new { key = "k", value = "next", partition = 1, timestamp = Written });
+
+        // The transaction's marker leaves an offset without a record, as compaction does.
+        await WriteAsync("copy", Spring("x-original-", offset: 2));
+
+        AssertLeft(await RedriveAsync("--headers spring"), "no longer has the original");
+    }
+
+    [Fact]
+    public async Task An_aborted_letter_is_not_sent()
+    {
+        await WriteAbortedAsync(_letters, partition: 0);
+
+        Assert.StartsWith("sent back 0 ", (await RedriveAsync($"--to {_source}")).Succeeded());
+    }
+
+    [Fact]
+    public async Task A_search_for_another_partition_selects_nothing()
+    {
+        await WriteAsync("a", []);
+
+        Assert.StartsWith("sent back 0 ", (await RedriveAsync($"--to {_source} --where partition:1")).Out);
     }
 
     [Fact]
@@ -123,6 +184,39 @@ public sealed class FrameworkRedriveTests(SharedKafka shared) : IAsyncLifetime
         ToolResult result = await RedriveAsync($"--to {_source} --where id=7 --dry-run");
 
         Assert.Matches("add --registry.*\n.*No record matches.*id=7", result.Error);
+    }
+
+    [Fact]
+    public async Task A_repeated_run_counts_the_letters_that_were_sent_and_those_that_its_filters_exclude()
+    {
+        await WriteAsync("a", [.. Spring("x-original-"), ["x-exception-message", "timeout"]]);
+        await WriteAsync("b", [.. Spring("x-original-", offset: 1), ["x-exception-message", "invalid"]]);
+
+        ToolResult first = await RedriveAsync("--headers spring --reason timeout");
+        ToolResult second = await RedriveAsync("--headers spring --reason timeout");
+
+        Assert.Equal($"sent back 1 dead letter of {_letters}\n", first.Succeeded());
+        Assert.Equal((0, $"sent back 0 dead letters of {_letters}\n"), (second.ExitCode, second.Out));
+        Assert.Matches($"1 dead letter {SentBefore}\n.*1 dead letter that the filters exclude", second.Error);
+    }
+
+    [Theory]
+    [InlineData("\"id\": 7", """{"c":{"id":77}}""", true)]
+    [InlineData("\"id\": 7", """{"id": 7.5}""", true)]
+    [InlineData("\"id\":7", """{"id":17}""", true)]
+    [InlineData("\"country\":\"DE\"", """{"country":"SWEDEN"}""", true)]
+    [InlineData("\"country\":\"DE\"", """{"country": "DE"}""", false)]
+    [InlineData("\"id\": 7", """{"id":77,"c":{"id":7}}""", false)]
+    [InlineData("\"id\":7", "{\"id\": 7\n}", false)]
+    [InlineData("-\"id\":7", """{"id":8}""", false)]
+    public async Task Pasted_JSON_that_selects_a_longer_value_gets_a_warning(string filter, string value, bool warns)
+    {
+        await WriteAsync(value, []);
+
+        ToolResult result = await shared.RunAsync("redrive", _letters, "--to", _source, $"--where={filter}", "--dry-run");
+
+        Assert.Contains("1 record would go", result.Out);
+        Assert.Matches(warns ? "only a part of a value in 0@0" : "^$", result.Error);
     }
 
     [Fact]
@@ -199,6 +293,9 @@ public sealed class FrameworkRedriveTests(SharedKafka shared) : IAsyncLifetime
         return new() { ["base64"] = bytes[^size..] };
     }
 
+    private static object?[][] TextSource(string prefix, string? topic) =>
+        [[$"{prefix}topic", topic], [$"{prefix}partition", "1"], [$"{prefix}offset", "0"]];
+
     private object?[][] Spring(string prefix, long offset = 0, long timestamp = Written) =>
     [
         [$"{prefix}topic", _source],
@@ -209,6 +306,16 @@ public sealed class FrameworkRedriveTests(SharedKafka shared) : IAsyncLifetime
 
     private async Task WriteAsync(string value, object?[][] headers, string key = "k0") =>
         await _http.JsonAsync("POST", $"topics/{_letters}/records", new { key, value, headers, timestamp = Written + 1 });
+
+    private async Task WriteAbortedAsync(string topic, int partition)
+    {
+        long afterMarker = shared.Kafka.EndOf(topic, partition) + 2;
+        await using var setup = new GroupSetup(shared.Kafka);
+        await using var producer = new Producer(setup.Client, new ProducerOptions { TransactionalId = topic });
+        await producer.ProduceAsync(new ProducerRecord(topic, null, "aborted"u8.ToArray()) { Partition = partition });
+        await producer.AbortAsync();
+        await Eventually.True(() => shared.Kafka.EndOf(topic, partition) >= afterMarker);
+    }
 
     private Task<ToolResult> RedriveAsync(string options) => shared.RunAsync("redrive", [_letters, .. options.Split(' ')]);
 
