@@ -3,9 +3,9 @@ namespace Compat.Tools.Tests;
 public sealed class EmptyToolTests(SharedKafka shared)
 {
     [Theory]
-    [InlineData("--strict", "Deleted the records at 2 offset(s) in 2 partition(s)", "")]
-    [InlineData("--partition=0", "Deleted the records at 1 offset(s) in 1 partition(s)", "b")]
-    [InlineData("--dry-run", "Would delete the records at 2 offset(s)", "ab")]
+    [InlineData("--strict", "Deleted the records at 2 offsets in 2 partitions", "")]
+    [InlineData("--partition=0", "Deleted the records at 1 offset in 1 partition", "b")]
+    [InlineData("--dry-run", "Would delete the records at 2 offsets", "ab")]
     public async Task Only_the_selected_partitions_are_emptied(string option, string message, string left)
     {
         string topic = await shared.CreateTopicAsync(partitions: 2);

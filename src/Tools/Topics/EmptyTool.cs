@@ -2,6 +2,7 @@ using Compat.Client.Admin;
 using Compat.Client.Cluster;
 using Compat.Client.Reading;
 using Compat.Operations.Offsets;
+using Compat.Operations.Sending;
 using Compat.Tools.Configs;
 using Compat.Tools.Framework;
 using Compat.Wire;
@@ -39,7 +40,8 @@ internal static class EmptyTool
         List<PartitionRange> ranges = await RangeReader.ListAsync(client, partitions, run.Interrupted);
         AvailableOffsets logEnds = await AvailableOffsets.ReadLogEndsAsync(client, partitions, run.Interrupted);
         long offsets = ranges.Sum(range => Math.Max(range.End, logEnds.Offsets.GetValueOrDefault(range.Partition)) - range.Start);
-        string records = $"the records at {offsets} offset(s) in {partitions.Count} partition(s) of {name} on {properties["bootstrap.servers"]}";
+        string extent = $"{WritePlan.Counted(offsets, "offset")} in {WritePlan.Counted(partitions.Count, "partition")}";
+        string records = $"the records at {extent} of {name} on {properties["bootstrap.servers"]}";
         if (run.Arguments.Has("dry-run"))
         {
             run.Out.WriteLine($"Would delete {records}.");
