@@ -118,6 +118,18 @@ public sealed class LoadVerdictTests
         Assert.Equal(grew, progress.Commits.FindGrowth(progress.Backlog) == true);
     }
 
+    [Fact]
+    public void A_shrinking_backlog_counts_in_a_partition_that_has_not_committed_yet()
+    {
+        var progress = new GroupProgress([new(0, 1000, 0), new(1, 1000, 0)]);
+        for (int now = 1; now <= 3; now++)
+        {
+            progress.Observe(now, [new(0, 1000 + now, 300 * now), new(1, 1000 + now, 100 * (now - 1))], endedAt: null);
+        }
+
+        Assert.False(progress.Commits.FindGrowth(progress.Backlog));
+    }
+
     private static string CodesOf(LoadReport report) => string.Join(' ', report.Failures().Select(failure => failure.Code));
 
     private static LoadReport Simulate(LoadPlan plan, int commitSeconds, Func<int, double, double> processed)

@@ -50,6 +50,27 @@ public sealed class OutputVerdictTests
         Assert.Contains("may be a backlog", Assert.Single(report.Warnings()));
     }
 
+    [Fact]
+    public void A_service_that_stops_does_not_pass_silently_as_a_filter()
+    {
+        LoadPlan plan = Plan with { MaxMissing = 50 };
+
+        Assert.Contains("last 1000 inputs", Assert.Single(Simulate(plan, input => input < 2000 ? 0.05 : null).Warnings()));
+        Assert.Empty(Simulate(plan, input => input % 300 < 200 ? 0.05 : null).Warnings());
+    }
+
+    [Fact]
+    public void A_slow_reader_and_an_open_transaction_are_named()
+    {
+        var ledger = new OutputLedger(window: 1) { ReaderDelaySeconds = 2, BlockedPartition = "invoices-0" };
+        ledger.AddInput(0);
+
+        var report = new OutputReport(Plan, ledger, 1);
+
+        Assert.Contains("read outputs up to 2", Assert.Single(report.Warnings()));
+        Assert.Contains("open transaction hides records in invoices-0", Assert.Single(report.Failures()).Message);
+    }
+
     [Theory]
     [InlineData(true, 2, "")]
     [InlineData(false, 3, "outputs-missing outputs-untracked")]

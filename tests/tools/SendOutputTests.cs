@@ -105,6 +105,20 @@ public sealed class SendOutputTests(SharedKafka shared) : IAsyncLifetime
         await ExpectAsync("p99-exceeded", missing: 0);
     }
 
+    [Fact]
+    public async Task Latency_includes_the_time_that_the_sender_was_stalled()
+    {
+        Task<string[]> sent = StartAsync("{id}", "--rate", "10");
+
+        // The load's clock runs from the second record on.
+        await Eventually.True(() => shared.Kafka.EndOf(_input) >= 2);
+        ((SkippingClock)_call.Time).Skip(TimeSpan.FromSeconds(20));
+        await WriteAsync(await sent);
+
+        JsonElement outputs = JsonElement.Parse((await _sending).Out)[0].GetProperty("outputs");
+        Assert.InRange(outputs.GetProperty("p50Ms").GetDouble(), 15_000, double.MaxValue);
+    }
+
     [Theory]
     [InlineData("s.avsc", """{"type":"record","name":"Invoice","fields":[{"name":"n","type":"long"}]}""")]
     [InlineData("s.proto", """syntax = "proto3"; message Invoice { int64 n = 1; }""")]
@@ -134,10 +148,12 @@ public sealed class SendOutputTests(SharedKafka shared) : IAsyncLifetime
     [Fact]
     public async Task A_reader_that_is_behind_at_the_deadline_misses_nothing()
     {
+        // Each read returns one partition, so the reader needs many after the deadline.
+        _output = await shared.CreateTopicAsync(partitions: 10);
         string[] ids = await StartAsync("{id}");
         using KafkaFault held = shared.Kafka.Faults.OnFetch(_output).Hold();
         await held.HitAsync(within: Eventually.Patience);
-        await WriteAsync(ids);
+        await WriteAsync([.. ids, "--count", $"{Count}"]);
 
         await PassDeadlineAsync();
         held.Release();
@@ -165,6 +181,18 @@ public sealed class SendOutputTests(SharedKafka shared) : IAsyncLifetime
         ToolResult result = await _sending;
         Assert.Equal(130, result.ExitCode);
         Assert.Contains("\"passed\":false,\"failures\":[\"interrupted\"]", result.Out);
+    }
+
+    [Fact]
+    public async Task A_missing_input_topic_is_refused_and_not_created()
+    {
+        string absent = Names.Unique("absent");
+
+        ToolResult result = await shared.RunAsync("send", absent, "{id}", "--count=1", "--wait-for-output", _output, "--max-catch-up=1ms");
+
+        Assert.Equal((1, ""), (result.ExitCode, result.Out));
+        Assert.Contains($"{absent} does not exist", result.Error);
+        Assert.DoesNotContain(absent, (await shared.RunAsync("topics", "--list")).Out);
     }
 
     /// <summary>Starts a load, and returns its values.</summary>

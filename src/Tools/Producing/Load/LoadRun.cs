@@ -44,11 +44,11 @@ internal sealed class LoadRun(ToolRun run, LoadPlan plan, RecordSender sender, C
 
     private double Seconds => _throttle is null ? 0 : run.Time.GetElapsedTime(_start).TotalSeconds;
 
-    /// <exception cref="ToolException">An output topic does not exist.</exception>
+    /// <exception cref="ToolException">The input topic or an output topic does not exist.</exception>
     public Task ExpectOutputsAsync(SampleCycle samples, OutputText text)
     {
         _outputs = new OutputWatch(sender.Client, plan, samples, text, () => Seconds, stop);
-        return _outputs.RequireTopicsAsync();
+        return _outputs.RequireTopicsAsync(sender.Topic);
     }
 
     /// <summary>Waits until the next record is due. The first one waits for the group and the reader of outputs.</summary>

@@ -16,11 +16,15 @@ internal sealed class OutputLedger(int window)
     private readonly double[] _scheduledAt = new double[window];
     private long _inputs;
     private long _missing;
+    private long _answeredEnd;
     private bool _hasEvictedMissing;
 
     public long Inputs => Volatile.Read(ref _inputs);
 
     public long Missing => Volatile.Read(ref _missing);
+
+    /// <summary>The inputs after the last one that has an output.</summary>
+    public long MissingAtEnd => Inputs - _answeredEnd;
 
     /// <summary>Further outputs for inputs that already had one.</summary>
     public long Repeated { get; private set; }
@@ -90,6 +94,7 @@ internal sealed class OutputLedger(int window)
         _scheduledAt[input % window] = AnsweredMark;
         PeriodOf(scheduledAt).Answer(now - scheduledAt);
         LastAnswerAt = now;
+        _answeredEnd = Math.Max(_answeredEnd, input + 1);
         _missing--;
     }
 

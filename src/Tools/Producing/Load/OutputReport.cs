@@ -5,6 +5,9 @@ namespace Compat.Tools.Producing;
 /// <summary>The part of a <see cref="LoadReport"/> about outputs. <paramref name="loadSeconds"/> is the length of the load.</summary>
 internal sealed class OutputReport(LoadPlan plan, OutputLedger ledger, double loadSeconds)
 {
+    /// <summary>A filter may drop the last few inputs by chance.</summary>
+    private const int MinMissingAtEnd = 10;
+
     private readonly LatencyTally _total = LatencyTally.Sum(ledger.Periods);
 
     private string Topics => string.Join(", ", plan.Outputs);
@@ -16,6 +19,8 @@ internal sealed class OutputReport(LoadPlan plan, OutputLedger ledger, double lo
     private bool MissesTooMany => 100m * _total.Missing > (decimal)(plan.MaxMissing ?? 0) * _total.Inputs;
 
     private bool WasStillAnswering => ledger.LastAnswerAt > loadSeconds + (plan.CatchUpLimit / 2);
+
+    private bool MissesMostlyAtEnd => ledger.MissingAtEnd >= MinMissingAtEnd && 2 * ledger.MissingAtEnd > _total.Missing;
 
     public IEnumerable<LoadFailure> Failures()
     {
@@ -55,6 +60,10 @@ internal sealed class OutputReport(LoadPlan plan, OutputLedger ledger, double lo
         if (_total.Missing > 0 && !MissesTooMany && WasStillAnswering)
         {
             yield return "Outputs still arrived late in the wait, so the missing ones may be a backlog. Raise --max-catch-up.";
+        }
+        else if (!MissesTooMany && MissesMostlyAtEnd)
+        {
+            yield return $"The last {ledger.MissingAtEnd} inputs have no output. --max-missing accepts that, but the service may have stopped.";
         }
     }
 

@@ -28,13 +28,13 @@ internal sealed class OutputWatch(
     public LoadFailure? Failure { get; private set; }
 
     /// <exception cref="ToolException">A topic does not exist.</exception>
-    public async Task RequireTopicsAsync()
+    public async Task RequireTopicsAsync(string input)
     {
-        foreach (string topic in plan.Outputs)
+        foreach (string topic in plan.Outputs.Append(input))
         {
             if (await client.FindTopicAsync(topic, _stopped) is null)
             {
-                throw new ToolException($"Topic {topic} does not exist. Create it, or correct --wait-for-output. Nothing was sent.");
+                throw new ToolException($"Topic {topic} does not exist. Create it, or correct its name. Nothing was sent.");
             }
         }
     }
