@@ -135,6 +135,50 @@ public class ConsumerModelTests
         Assert.Equal(Liveness.Alive, _model.LivenessOf(Billing));
     }
 
+    [Fact]
+    public void A_consumer_that_bootstraps_again_after_an_interrupted_fetch_is_awaited()
+    {
+        var starts = new Dictionary<TopicPartition, long> { [Orders] = 5 };
+        ClientConnection coordinator = Join(Billing);
+        _model.Apply(new ClientConnection(Broker), [new Fetching(Orders, 0), new Closed(IsByClient: false)]);
+
+        _model.Apply(new ClientConnection(Broker), [new Fetching(Orders, 0), new Closed(IsByClient: true)]);
+        _model.Apply(coordinator, [new HeartbeatEnded(Billing, ErrorCode.None, ReceivedAt: 0), new Closed(IsByClient: true)]);
+
+        Assert.Equal(Liveness.Missing, _model.LivenessOf(Billing));
+        Assert.True(_model.HasMemberOf("billing"));
+        Assert.False(_model.HaveReached(starts, assigned: []));
+    }
+
+    [Fact]
+    public void A_consumer_may_bootstrap_again_before_the_interruption_is_reported()
+    {
+        ClientConnection coordinator = Join(Billing);
+        var fetcher = new ClientConnection(Broker) { IsClosedByFault = () => true };
+        _model.Apply(fetcher, [new Fetching(Orders, 0)]);
+
+        _model.Apply(coordinator, [new Closed(IsByClient: true)]);
+        _model.Apply(fetcher, [new Closed(IsByClient: false)]);
+
+        Assert.Equal(Liveness.Missing, _model.LivenessOf(Billing));
+    }
+
+    [Theory]
+    [InlineData("other client", 0, 0)]
+    [InlineData("", 1, 0)]
+    [InlineData("", 0, 2)]
+    public void An_interruption_explains_no_close_of_another_client_or_after_the_recovery(string client, int nextOffset, int seconds)
+    {
+        ClientConnection coordinator = Join(Billing);
+        _model.Apply(new ClientConnection(Broker) { Client = client }, [new Fetching(Orders, 0), new Closed(IsByClient: false)]);
+        _model.Apply(new ClientConnection(Broker) { Client = client }, [new Fetching(Orders, 0), new Fetching(Orders, nextOffset)]);
+        _time.Advance(TimeSpan.FromSeconds(seconds));
+
+        _model.Apply(coordinator, [new Closed(IsByClient: true)]);
+
+        Assert.Equal(Liveness.Dead, _model.LivenessOf(Billing));
+    }
+
     private ClientConnection Join(MemberKey member)
     {
         var connection = new ClientConnection(Broker);

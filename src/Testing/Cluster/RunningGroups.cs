@@ -48,8 +48,14 @@ internal sealed class RunningGroups(TestKafka kafka, List<GroupSummary> groups)
         return ForEachAsync(kafka, async (client, group) =>
         {
             List<MemberKey> members = [.. group.Members.Select(member => new MemberKey(group.Id, member.MemberId))];
-            await reconnection.UntilAsync(() => Task.FromResult(members.TrueForAll(each => kafka.Consumers.LivenessOf(each) != Liveness.Missing)));
-            List<MemberKey> dead = members.FindAll(each => kafka.Consumers.LivenessOf(each) != Liveness.Alive);
+            List<MemberKey> dead = [];
+            await reconnection.UntilAsync(() =>
+            {
+                // One reading decides both, because a member that goes missing after it has had no time to return.
+                ILookup<Liveness, MemberKey> byLiveness = members.ToLookup(kafka.Consumers.LivenessOf);
+                dead = [.. byLiveness[Liveness.Dead], .. byLiveness[Liveness.Missing]];
+                return Task.FromResult(!byLiveness.Contains(Liveness.Missing));
+            });
             await MemberRemoval.RemoveAsync(client, group, dead.ConvertAll(member => member.Id), CancellationToken.None);
             dead.ForEach(kafka.Consumers.Forget);
         });

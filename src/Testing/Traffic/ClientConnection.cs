@@ -25,6 +25,12 @@ internal sealed class ClientConnection(int broker)
 
     public bool IsOpen => State == ClientConnectionState.Open;
 
+    /// <summary>Tells whether a fault has begun to close it. The client may notice that before the model gets the event.</summary>
+    public Func<bool> IsClosedByFault { get; init; } = () => false;
+
+    /// <summary>When the cluster closed it or its predecessor, by the machine's clock; null once a fetch offset has changed.</summary>
+    public long? InterruptedAt { get; set; }
+
     /// <summary>Whether a fault or an error since its last heartbeat gives a running client a reason to reconnect.</summary>
     public bool IsDisturbed { get; set; }
 

@@ -95,7 +95,7 @@ internal sealed class ClientObserver(TestKafka kafka, KafkaBroker broker, TopicN
         ConnectionInfo info = arrival.Connection;
         if (!_connections.TryGetValue(info, out ClientConnection? connection))
         {
-            connection = new ClientConnection(broker.Id);
+            connection = new ClientConnection(broker.Id) { IsClosedByFault = () => info.IsClosedByRequest };
             _connections.Add(info, connection);
             arrival.ConnectionClosed.Register(() => OnClosed(info, connection));
         }

@@ -12,6 +12,9 @@ internal sealed partial class ConsumerModel(TimeProvider time)
 {
     public const int Limit = 10_000;
 
+    // librdkafka starts within milliseconds. The rest is for a busy machine.
+    private static readonly TimeSpan RebootstrapWindow = TimeSpan.FromSeconds(2);
+
     private readonly Lock _lock = new();
     private readonly ReaderPositions _positions = new(time);
     private readonly Dictionary<MemberKey, GroupMember> _members = [];
@@ -161,8 +164,15 @@ internal sealed partial class ConsumerModel(TimeProvider time)
         // The client may have reconnected, or followed the leader.
         if (!connection.Offsets.ContainsKey(fetch.Partition) && _connections.FirstOrDefault(IsPredecessor) is { } predecessor)
         {
+            connection.InterruptedAt = predecessor.InterruptedAt;
+            connection.Offsets[fetch.Partition] = predecessor.Offsets[fetch.Partition];
             predecessor.Offsets.Remove(fetch.Partition);
             EndIfReplaced(predecessor);
+        }
+
+        if (connection.Offsets.TryGetValue(fetch.Partition, out long previous) && previous != fetch.Offset)
+        {
+            connection.InterruptedAt = null;
         }
 
         connection.Offsets[fetch.Partition] = fetch.Offset;
@@ -173,22 +183,40 @@ internal sealed partial class ConsumerModel(TimeProvider time)
 
     private void OnClosed(ClientConnection connection, bool isByClient)
     {
+        bool isExpectedBack = !isByClient || MayBeRebootstrap(connection);
+        if (!isByClient)
+        {
+            connection.InterruptedAt = time.GetTimestamp();
+        }
+
         connection.State = ClientConnectionState.Interrupted;
-        connection.IsDisturbed |= !isByClient;
+        connection.IsDisturbed |= isExpectedBack;
         foreach (GroupMember member in connection.Members)
         {
             _positions.Index(member);
         }
 
-        if (isByClient)
-        {
-            End(connection);
-        }
-        else
+        if (isExpectedBack)
         {
             EndIfReplaced(connection);
         }
+        else
+        {
+            End(connection);
+        }
     }
+
+    /// <summary>
+    /// When librdkafka loses its last fetch connection, it bootstraps again. It then closes the healthy connection to its coordinator,
+    /// and a fetch connection that it has just opened. Those closes do not mean that the consumer has ended.
+    /// </summary>
+    private bool MayBeRebootstrap(ClientConnection closed) => closed.Members.Count == 0
+        ? IsRecovering(closed)
+        : _connections.Any(other => other.Client == closed.Client && other.Offsets.Count > 0 && IsRecovering(other));
+
+    private bool IsRecovering(ClientConnection connection) =>
+        (connection.IsOpen && connection.IsClosedByFault())
+        || (connection.InterruptedAt is { } interruption && time.GetElapsedTime(interruption) < RebootstrapWindow);
 
     private void Track(ClientConnection connection)
     {
