@@ -113,6 +113,8 @@ internal sealed class BrokerProcess
     /// <summary>Ends the process at once, like kill -9. The cleanup of its objects is invisible to the test.</summary>
     public async Task KillAsync()
     {
+        // After a jump of the clock, timers would otherwise expire the members whose connections close here, and store that.
+        Pause();
         _loggers.End();
         _network.End();
         _disk.End();

@@ -23,11 +23,13 @@ internal sealed class ProcessClock(KafkaClock clock, ProcessGate gate, Func<bool
 
     private void Ring(TimerCallback callback, object? state)
     {
+        // The gate is read last, because a kill holds it and then ends the wait.
+        bool waits = mustWait?.Invoke() == true;
         if (gate.IsHeld)
         {
             gate.Run(() => Ring(callback, state));
         }
-        else if (mustWait?.Invoke() == true)
+        else if (waits)
         {
             _ = RingLaterAsync(callback, state);
         }
