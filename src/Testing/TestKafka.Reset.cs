@@ -84,11 +84,17 @@ public sealed partial class TestKafka
         await emptier.EmptyAsync();
         _lastReset = (emptied, emptier.Ends);
         Faults.List.Abort(forFetches: true);
-        await emptier.WaitForConsumersAsync(await RunningGroups.FindAssignedAsync(this));
+        bool areAllFetching = await emptier.WaitForConsumersAsync(await RunningGroups.FindAssignedAsync(this));
         await RunningGroups.RemoveDeadMembersAsync(this);
         await RunningGroups.DeleteEmptyAsync(this, keep);
         RunningGroups groups = await RunningGroups.FindAsync(this, onlyRebalancing: true);
         await groups.WaitUntilReadingAsync();
+        if (areAllFetching)
+        {
+            // After a rebalance, a member starts at its group's commit, which may be below the new start.
+            await emptier.WaitForConsumersAsync(await RunningGroups.FindAssignedAsync(this));
+        }
+
         _hadTrafficBeforeReset = HasHadClients;
         TrafficLog.Clear();
     }

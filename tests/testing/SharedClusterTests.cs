@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Compat.Clients.Tests.Drivers;
 using Compat.Load.Librdkafka;
 using Compat.Testing.Tests.Clients;
+using Compat.Testing.Traffic;
 using Confluent.Kafka;
 
 namespace Compat.Testing.Tests;
@@ -56,6 +57,30 @@ public class SharedClusterTests
         Assert.DoesNotContain("unread", application.Values);
         Assert.Equal(TimeSpan.Zero, kafka.Clock.Ahead);
         await kafka.Topic("customers").ShouldHaveAsync(1);
+    }
+
+    [Fact]
+    public async Task A_consumer_that_inherits_a_commit_below_the_new_start_gets_the_next_record()
+    {
+        await using TestKafka kafka = await TestKafka.StartAsync(new() { Strict = true });
+        await kafka.CreateTopicAsync("orders", partitions: 2);
+        using var dead = kafka.CreateConsumer("app", config => config.HeartbeatIntervalMs = 200);
+        dead.Subscribe("orders");
+        await kafka.WaitUntilAsync(() => dead.Consume(10) is null && dead.Assignment.Count == 2);
+        await using var application = new Application(kafka, GroupProtocol.Classic);
+        await kafka.WaitUntilAsync(() => dead.Consume(10) is null && dead.Assignment.Count == 1);
+        TopicPartition inherited = dead.Assignment[0];
+        var member = new MemberKey("app", dead.MemberId);
+        dead.Commit([new TopicPartitionOffset(inherited, 0)]);
+        dead.Dispose();
+        await kafka.WaitUntilAsync(() => kafka.Consumers.LivenessOf(member) == Liveness.Dead);
+        await kafka.Topic("orders").ProduceAsync("1", "unread", inherited.Partition);
+
+        await kafka.ResetAsync();
+        await kafka.Topic("orders").ProduceAsync("1", "new", inherited.Partition);
+
+        await kafka.WaitUntilAsync(() => !application.Values.IsEmpty);
+        Assert.Equal(["new"], application.Values);
     }
 
     [Fact]

@@ -64,11 +64,13 @@ internal sealed class TopicEmptier(TestKafka kafka, IReadOnlyList<TopicImage> to
 
     /// <summary>Waits until consumers that were behind have a new position. One that jumps to the end later would skip new records.</summary>
     /// <param name="assigned">A partition for each group member that reads it, and that may not have sent its first fetch yet.</param>
-    public async Task WaitForConsumersAsync(List<TopicPartition> assigned)
+    /// <returns>False if the time was up first, as with a paused consumer.</returns>
+    public async Task<bool> WaitForConsumersAsync(List<TopicPartition> assigned)
     {
         List<TopicPartition> awaited = assigned.FindAll(_changed.Contains);
-        await new Patience(ClientTimeout).UntilAsync(() => Task.FromResult(kafka.Consumers.HaveReached(_ends, awaited)));
+        bool haveReached = await new Patience(ClientTimeout).UntilAsync(() => Task.FromResult(kafka.Consumers.HaveReached(_ends, awaited)));
         kafka.Consumers.ForgetBehind(_ends);
+        return haveReached;
     }
 
     private IEnumerable<TopicPartition> Partitions =>
