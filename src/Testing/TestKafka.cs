@@ -23,7 +23,7 @@ public sealed partial class TestKafka : IAsyncDisposable
     private TestKafka(TestKafkaOptions options)
     {
         _options = options;
-        TrafficLog = new TrafficLog(WarnStrictly);
+        TrafficLog = new TrafficLog(Warn, WarnStrictly);
         Web = options.Web ?? WebLoader.Sites;
         Clock = new KafkaClock(options.Time ?? HostMachine.Time);
         IReadOnlyList<BrokerConfig> configs = ClusterConfigs.Create(options);

@@ -121,6 +121,24 @@ public sealed class FinalityTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_retry_after_the_longest_wait_is_reported_and_fails_no_strict_test()
+    {
+        using IProducer<string, string> producer = _kafka.CreateProducer(config => config.MessageSendMaxRetries = 0);
+        _kafka.Faults.On(Api.Produce).Times(2).Answer(ErrorCode.NotEnoughReplicas);
+        await Assert.ThrowsAnyAsync<KafkaException>(SendAsync);
+        await Orders.ShouldNotReceiveAsync(TimeSpan.Zero, key: "42");
+        await Assert.ThrowsAnyAsync<KafkaException>(SendAsync);
+        Assert.Empty(_kafka.Warnings);
+
+        await SendAsync();
+
+        await _kafka.WaitUntilAsync(() => _kafka.Warnings.Count > 0);
+        Assert.Contains("sent a refused record again", Assert.Single(_kafka.TakeWarnings(isStrict: true, areErrors: false)).Text);
+
+        Task SendAsync() => producer.ProduceAsync("orders", new() { Key = "42", Value = "forbidden" });
+    }
+
+    [Fact]
     public async Task A_killed_broker_holds_no_request()
     {
         using IProducer<string, string> producer = _kafka.CreateProducer();

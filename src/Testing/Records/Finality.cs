@@ -24,6 +24,7 @@ internal sealed class Finality(TestKafka kafka, TopicRange range, bool isAbsence
     private string? _pendingWrite;
     private string? _unreadable;
     private Task? _release;
+    private OwedRetry[] _awaitedRetries = [];
 
     /// <summary>Whether the wait is over. Read the topic after this call.</summary>
     public bool IsReached() => (_ends is not null || AreWritesDone()) && AreWritesReadable();
@@ -35,8 +36,9 @@ internal sealed class Finality(TestKafka kafka, TopicRange range, bool isAbsence
         _pendingWrite = Describe(held, retries);
         Fault[] skipped = [.. held.Select(write => write.Fault).Where(IsSkippedHold)];
         _release = skipped.Length == held.Length ? skipped.FirstOrDefault()?.Released : null;
+        _awaitedRetries = Array.FindAll(retries, retry => !retry.IsBlocked && !skipped.Any(fault => fault == retry.Fault));
         bool isExpected = held.Any(write => !skipped.Contains(write.Fault) && IsAwaited(write))
-            || retries.Any(retry => !retry.IsBlocked && !skipped.Any(fault => fault == retry.Fault) && Since(retry.FailedAt) < RetryLimit);
+            || _awaitedRetries.Any(retry => Since(retry.FailedAt) < RetryLimit);
         return !isExpected || Since(_start) >= RetryLimit;
     }
 
@@ -47,6 +49,10 @@ internal sealed class Finality(TestKafka kafka, TopicRange range, bool isAbsence
         if (_pendingWrite is not null)
         {
             kafka.AddWarning(new TestWarning($"{doubt}: {_pendingWrite}.", FailsStrict: _release is null) { Release = _release });
+        }
+        else
+        {
+            Array.ForEach(_awaitedRetries, retry => kafka.TrafficLog.Writes.NoteMissed(retry, assertion));
         }
 
         if (_unreadable is not null)

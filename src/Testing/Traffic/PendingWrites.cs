@@ -18,12 +18,15 @@ internal sealed record OwedRetry(string Topic, string Client, ulong? Fingerprint
     /// <summary>When the request failed, by the machine's clock.</summary>
     public long FailedAt { get; } = HostMachine.Time.GetTimestamp();
 
+    /// <summary>The count or absence that has passed without this retry, if any.</summary>
+    public string? MissedBy { get; init; }
+
     /// <summary>Whether the fault will refuse every retry, so that a wait would change nothing.</summary>
     public bool IsBlocked => !MayBeStored && Fault is { Times: null, Probability: 1, Released.IsCompleted: false };
 }
 
 /// <summary>The writes of clients that may still change a topic. It has one entry for each held request, and the newest 1,000 retries.</summary>
-internal sealed class PendingWrites
+internal sealed class PendingWrites(Action<string> warn)
 {
     private const int MaxRetries = 1000;
 
@@ -69,13 +72,29 @@ internal sealed class PendingWrites
     {
         lock (_lock)
         {
-            _retries.RemoveAll(retry => retry.Topic == owed.Topic && retry.Fingerprint == owed.Fingerprint && retry.MayBeStored == owed.MayBeStored);
+            string? missedBy = _retries.Find(IsSame)?.MissedBy;
+            _retries.RemoveAll(IsSame);
             if (_retries.Count == MaxRetries)
             {
                 _retries.RemoveAt(0);
             }
 
-            _retries.Add(owed);
+            _retries.Add(owed with { MissedBy = missedBy });
+        }
+
+        bool IsSame(OwedRetry retry) => retry.Topic == owed.Topic && retry.Fingerprint == owed.Fingerprint && retry.MayBeStored == owed.MayBeStored;
+    }
+
+    /// <summary>Notes that an assertion has stopped waiting for a retry. Its client may have given up, so only its arrival causes a warning.</summary>
+    public void NoteMissed(OwedRetry retry, string assertion)
+    {
+        lock (_lock)
+        {
+            int index = _retries.IndexOf(retry);
+            if (index >= 0)
+            {
+                _retries[index] = retry with { MissedBy = assertion };
+            }
         }
     }
 
@@ -85,11 +104,21 @@ internal sealed class PendingWrites
         string topic = batch.Partition.Topic;
         lock (_lock)
         {
-            if (_retries.Exists(retry => retry.Topic == topic))
+            if (!_retries.Exists(retry => retry.Topic == topic))
             {
-                HashSet<ulong> sent = [.. batch.Fingerprints()];
-                _retries.RemoveAll(retry => retry.Topic == topic && (retry.Fingerprint is not { } last || sent.Contains(last)));
+                return;
             }
+
+            HashSet<ulong> sent = [.. batch.Fingerprints()];
+            if (_retries.Find(retry => retry.MissedBy is not null && IsSent(retry)) is { } late)
+            {
+                warn($"{late.MissedBy} has passed, but client {KafkaRecord.Show(late.Client)} sent a refused record again afterwards. "
+                    + "Make the check last longer than the client's retry backoff, or shorten that backoff.");
+            }
+
+            _retries.RemoveAll(IsSent);
+
+            bool IsSent(OwedRetry retry) => retry.Topic == topic && (retry.Fingerprint is not { } last || sent.Contains(last));
         }
     }
 

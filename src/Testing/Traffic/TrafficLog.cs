@@ -1,7 +1,7 @@
 namespace Compat.Testing.Traffic;
 
 /// <summary>The most recent client requests of a cluster, up to <see cref="Limit"/>, and what assertions conclude from requests.</summary>
-internal sealed class TrafficLog(Action<string> warn)
+internal sealed class TrafficLog(Action<string> warn, Action<string> warnStrictly)
 {
     /// <summary>The maximum number of stored requests.</summary>
     public const int Limit = 10_000;
@@ -9,11 +9,11 @@ internal sealed class TrafficLog(Action<string> warn)
     private readonly Lock _lock = new();
     private readonly Queue<KafkaRequest> _requests = new();
 
-    public PendingWrites Writes { get; } = new();
+    public PendingWrites Writes { get; } = new(warn);
 
     public StreamsSources Streams { get; } = new();
 
-    public KeyHashes Hashes { get; } = new(warn);
+    public KeyHashes Hashes { get; } = new(warnStrictly);
 
     /// <summary>The requests in the order in which they were answered.</summary>
     public IReadOnlyList<KafkaRequest> All
