@@ -73,6 +73,11 @@ def test_python_strict_setting_turns_the_warning_into_a_failure(python: Python) 
     assert "never hit" in python.fail(*python.pytest, "-o", "kafka_strict=true", "features.py::test_missed_fault")
 
 
+def test_python_setting_turns_all_warnings_into_failures(python: Python) -> None:
+    setting = "kafka_warnings_as_errors=true"
+    assert "never hit" in python.fail(*python.pytest, "-o", setting, "features.py::test_missed_fault")
+
+
 def test_uvx_runs_a_broker_and_a_tool(python: Python) -> None:
     uvx = [
         conda_tool("uvx"),

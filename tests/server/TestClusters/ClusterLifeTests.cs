@@ -81,6 +81,11 @@ public class ClusterLifeTests(ControlApiTests.SharedServer server) : IClassFixtu
             Assert.Equal(variables["COMPAT_BOOTSTRAP_SERVERS"], kafka.BootstrapServers);
             await kafka.CallAsync("add-fault", new() { ["close"] = true });
             await Assert.ThrowsAsync<KafkaAssertionException>(() => kafka.ResetAsync());
+            await CauseAdvisoryWarningAsync(kafka);
+            await kafka.ResetAsync();
+            kafka.WarningsAsErrors = true;
+            await CauseAdvisoryWarningAsync(kafka);
+            Assert.Contains("compared as text", (await Assert.ThrowsAsync<KafkaAssertionException>(() => kafka.ResetAsync())).Message);
             using var http = new HttpClient();
             await http.GetStringAsync($"{kafka.SchemaRegistryUrl}/subjects");
         }
@@ -93,6 +98,12 @@ public class ClusterLifeTests(ControlApiTests.SharedServer server) : IClassFixtu
         Assert.Contains("neither reads nor writes log.dirs", errors);
         Assert.Contains("{bootstap} stays", errors);
         Assert.DoesNotContain("no Kafka client", errors);
+
+        static async Task CauseAdvisoryWarningAsync(AttachedKafka kafka)
+        {
+            await kafka.CallAsync("send", new() { ["topic"] = "orders", ["value"] = new JsonObject { ["id"] = 1 } });
+            await kafka.CallAsync("expect-no-record", new() { ["topic"] = "orders", ["value"] = "{}", ["withinMs"] = 0 });
+        }
     }
 
     [Fact]
