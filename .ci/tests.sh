@@ -88,6 +88,7 @@ replay_sequences() {
     local log="$output/sequences.log"
     # The replay takes about a minute. The limit only ends one that hangs.
     if COMPAT=$1 timeout --foreground --verbose --kill-after=10 20m /usr/bin/python3 -B "$COMPAT_RECORDINGS/cases/sequences/replay.py" >"$log" 2>&1; then
+        grep 'failed only once' "$log"
         printf 'sequences: %s\n' "$(tail -n 1 "$log")"
         passed=$((passed + 1))
     else

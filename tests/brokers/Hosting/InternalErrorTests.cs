@@ -27,8 +27,14 @@ public sealed class InternalErrorTests
         await cluster.StartAllAsync();
         Broker broker = cluster.Running[2];
 
-        RunInEachHeartbeat(broker, () => throw new NullReferenceException(Planted));
+        int thrown = 0;
+        RunInEachHeartbeat(broker, () =>
+        {
+            Interlocked.Increment(ref thrown);
+            throw new NullReferenceException(Planted);
+        });
 
+        await Eventually.True(() => Volatile.Read(ref thrown) > 0);
         await Eventually.True(async () => (await StatusAsync(broker)).EndsWith("belongs to a fenced broker", StringComparison.Ordinal));
         await Eventually.True(async () => !cluster.Running[1].Parts.Image.Cluster.IsActive(2) && await StatusAsync(cluster.Running[1]) == "ready");
         RunInEachHeartbeat(broker, () => []);

@@ -51,6 +51,8 @@ public sealed class ClusterMetricsTests : IAsyncDisposable
         sums[Replicas + "isrexpands_total"] = 1;
         await ExpectAsync(sums);
 
+        // A node that applied the move and the stop together would count no shrink.
+        await Eventually.True(() => _cluster.Nodes.Running.Values.All(node => node.Parts.Image.Topics.Partition(Moving)?.Leader == 3));
         await _cluster.Nodes.StopAsync(3);
         int third = await _cluster.ProduceAsync(Moving, 5);
         Assert.Equal(ErrorCode.None, await _cluster.FetchAsync(Moving, 0));

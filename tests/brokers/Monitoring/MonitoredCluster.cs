@@ -27,6 +27,7 @@ internal sealed class MonitoredCluster : IAsyncDisposable
         "share.coordinator.state.topic.num.partitions=1",
         "auto.create.topics.enable=false",
         "replica.lag.time.max.ms=120000",
+        "broker.heartbeat.interval.ms=15000", // A heartbeat that takes longer closes its connection, which fences the broker.
         "broker.session.timeout.ms=60000");
 
     public KafkaClient Client => _client!;

@@ -77,10 +77,16 @@ internal sealed class QuorumCluster : IAsyncDisposable
     /// <summary>Waits until the nodes that run agree on a leader among them.</summary>
     public async Task<int> LeaderAsync()
     {
-        await Eventually.True(
-            () => _running.Values.Select(broker => broker.Parts.Quorum.Leader).Distinct().ToArray() is [{ HasLeader: true } leader] && _running.ContainsKey(leader.LeaderId),
-            () => "one leader: " + string.Join(' ', _running.Values.Select(broker => broker.Parts.Quorum.Leader)));
-        return _running.Values.First().Parts.Quorum.Leader.LeaderId;
+        int leaderId = -1;
+        await Eventually.True(HaveAgreed, () => "one leader: " + string.Join(' ', _running.Values.Select(broker => broker.Parts.Quorum.Leader)));
+        return leaderId;
+
+        bool HaveAgreed()
+        {
+            var leaders = _running.Values.Select(broker => broker.Parts.Quorum.Leader).Distinct().ToArray();
+            leaderId = leaders[0].LeaderId;
+            return leaders is [{ HasLeader: true }] && _running.ContainsKey(leaderId);
+        }
     }
 
     public async Task<SocketClient> ConnectAsync(int id)

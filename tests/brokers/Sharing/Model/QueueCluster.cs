@@ -24,6 +24,7 @@ internal sealed class QueueCluster : IAsyncDisposable
         "group.share.delivery.count.limit=10",
         "log.retention.ms=-1",
         "auto.leader.rebalance.enable=false",
+        "broker.heartbeat.interval.ms=15000", // A heartbeat that takes longer closes its connection, which fences the broker.
         "broker.session.timeout.ms=60000");
 
     private readonly SocketChannelDialer _dialer = new(new SocketOptions(-1, -1, 0));
