@@ -1,13 +1,10 @@
-using System.Collections.Concurrent;
 using System.Globalization;
 using Compat.Clients.Tests.Broker;
+using Compat.Server.Tests.Hosting;
 
 namespace Compat.Clients.Tests;
 
-/// <summary>
-/// Limits for the native binary. They are counts, so a busy machine does not change them. Each limit is about 20 % above the figure in
-/// docs/reference/PERFORMANCE.md.
-/// </summary>
+/// <summary>Limits for the native binary. They are counts, so a busy machine does not change them.</summary>
 [Trait("Needs", "NativeBinary")]
 public class BudgetTests
 {
@@ -74,12 +71,11 @@ public class BudgetTests
     {
         // The number of threads follows the number of processors. Without a heap limit, the runtime reserves more addresses than valgrind has.
         var environment = new Dictionary<string, string> { ["DOTNET_PROCESSOR_COUNT"] = "2", ["DOTNET_GCHeapHardLimit"] = "10000000", ["TMPDIR"] = directory.Path };
-        ConcurrentQueue<string> lines = [];
-        ChildProcess process = ChildProcess.Start(file, arguments, lines.Enqueue, environment);
+        ServerProcess server = ServerProcess.StartCommand([file, .. arguments], environment);
+        ChildProcess process = server.Child;
         try
         {
-            bool isSettled = await Wait.IsSoonAsync(
-                () => process.HasExited || lines.Any(line => line.Contains(" is ready on ", StringComparison.Ordinal)), StartLimit);
+            bool isSettled = await Wait.IsSoonAsync(() => process.HasExited || server.IsReady, StartLimit);
             Assert.True(isSettled, $"no start line; {process.Evidence}");
             Assert.False(process.HasExited, process.Evidence);
             return process;

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Compat.Server.Tests.Hosting;
 using Compat.Testing;
 
 namespace Compat.Tools.Tests;
@@ -60,8 +61,7 @@ public sealed class ManualTests
         Dictionary<string, string> files = Enumerable.Range(1, 4).Select(node => $"docs/three/{node}.properties").ToDictionary(path => path, path => Regex
             .Replace(File.ReadAllText(Path.Combine(Paths.Repository, path)), @"(?<=localhost:)\d+", port => $"{ports[int.Parse(port.Value) - FirstPort]}")
             .Replace("log.dirs=", $"log.dirs={Paths.WithSlashes(directory.Path)}/"));
-        List<ChildProcess> nodes = [];
-        int ready = 0;
+        List<ServerProcess> nodes = [];
         try
         {
             foreach (ManualExample example in ManualExample.Of(ClustersPage))
@@ -70,11 +70,12 @@ public sealed class ManualTests
                 {
                     string copy = Path.Combine(directory.Path, Path.GetFileName(path));
                     File.WriteAllText(copy, files[path]);
-                    nodes.Add(ChildProcess.Start(ToolProcessTests.Built, ["--config", copy], line => Interlocked.Add(ref ready, line.Contains(" is ready on ") ? 1 : 0)).Watch());
+                    nodes.Add(ServerProcess.StartCommand([ToolProcessTests.Built, "--config", copy]));
+                    nodes[^1].Watch();
                 }
                 else if (example.Tool is not null)
                 {
-                    await Wait.UntilAsync(() => Volatile.Read(ref ready) == nodes.Count, () => $"{nodes.Count} ready nodes\n{string.Concat(nodes.Select(node => node.ErrorText))}");
+                    await Wait.UntilAsync(() => nodes.TrueForAll(node => node.IsReady), () => $"{nodes.Count} ready nodes\n{string.Concat(nodes.Select(node => node.Child.ErrorText))}");
 
                     // A ready node may not have caught up with the quorum yet.
                     ToolResult? result = null;

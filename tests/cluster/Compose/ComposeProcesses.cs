@@ -1,6 +1,6 @@
-using System.Collections.Concurrent;
 using Compat.Clients.Tests.Broker;
 using Compat.Platform.Network;
+using Compat.Server.Tests.Hosting;
 
 namespace Compat.Cluster.Tests.Compose;
 
@@ -44,8 +44,8 @@ internal sealed class ComposeProcesses : IAsyncDisposable
 
             foreach (Running running in processes._running)
             {
-                await Wait.UntilAsync(() => running.IsReady || running.Process.HasExited, () => $"{running.Name} is ready\n{running.Said}");
-                Assert.True(running.IsReady, $"{running.Name} has exited\n{running.Said}");
+                await Wait.UntilAsync(() => running.Process.IsReady || running.Process.Child.HasExited, () => $"{running.Name} is ready\n{running.Said}");
+                Assert.True(running.Process.IsReady, $"{running.Name} has exited\n{running.Said}");
             }
 
             return processes;
@@ -58,7 +58,7 @@ internal sealed class ComposeProcesses : IAsyncDisposable
     }
 
     /// <summary>What of the environments the processes did not know.</summary>
-    public IEnumerable<string> UnknownSettings => _running.SelectMany(running => running.Lines.Where(line => line.Contains("Unknown configuration", StringComparison.Ordinal)));
+    public IEnumerable<string> UnknownSettings => _running.SelectMany(running => running.Process.Output.Where(line => line.Contains("Unknown configuration", StringComparison.Ordinal)));
 
     public ValueTask DisposeAsync()
     {
@@ -69,7 +69,6 @@ internal sealed class ComposeProcesses : IAsyncDisposable
 
     private Running Start(ComposeService service)
     {
-        Running running = new(service.Name);
         (string file, string[] arguments) = BrokerBinary.Command(published: null);
         if (service.File is { } settings)
         {
@@ -78,8 +77,8 @@ internal sealed class ComposeProcesses : IAsyncDisposable
             arguments = [.. arguments, "--config", path];
         }
 
-        running.Process = ChildProcess.Start(file, arguments, running.Keep, service.Environment.ToDictionary(variable => variable.Key, variable => ValueFor(service, variable.Key, variable.Value)));
-        return running;
+        Dictionary<string, string> environment = service.Environment.ToDictionary(variable => variable.Key, variable => ValueFor(service, variable.Key, variable.Value));
+        return new Running(service.Name, ServerProcess.StartCommand([file, .. arguments], environment));
     }
 
     private string ValueFor(ComposeService service, string name, string value) => WithFreePort(Localize(service, name, value));
@@ -103,20 +102,8 @@ internal sealed class ComposeProcesses : IAsyncDisposable
 
     private string Published(ComposeService service) => $"{_addresses[service.Name]}:{service.InnerPort}";
 
-    private sealed class Running(string name)
+    private sealed record Running(string Name, ServerProcess Process)
     {
-        private readonly ConcurrentQueue<string> _lines = [];
-
-        public string Name => name;
-
-        public ChildProcess Process { get; set; } = null!;
-
-        public IReadOnlyList<string> Lines => [.. _lines];
-
-        public bool IsReady => Lines.Any(line => line.Contains(" is ready on ", StringComparison.Ordinal));
-
-        public string Said => $"{string.Join('\n', Lines)}\n{Process.ErrorText}";
-
-        public void Keep(string line) => _lines.Enqueue(line);
+        public string Said => $"{string.Join('\n', Process.Output)}\n{Process.Child.ErrorText}";
     }
 }

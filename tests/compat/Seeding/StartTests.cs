@@ -1,6 +1,6 @@
-using System.Collections.Concurrent;
 using Compat.Clients.Tests.Broker;
 using Compat.Clients.Tests.Drivers;
+using Compat.Server.Tests.Hosting;
 using Confluent.Kafka;
 using Confluent.Kafka.Admin;
 
@@ -17,9 +17,8 @@ public class StartTests
         (string file, string[] arguments) = BrokerBinary.Command(null);
         using IAdminClient early = new AdminClientBuilder(new AdminClientConfig { BootstrapServers = bootstrap, ReconnectBackoffMs = 10, ReconnectBackoffMaxMs = 10 })
             .SetLogHandler((_, _) => { }).SetErrorHandler((_, _) => { }).Build();
-        using ChildProcess broker = ChildProcess.Start(
-            file,
-            [.. arguments, "--ephemeral", "--override", $"listeners=PLAINTEXT://{bootstrap}"],
+        using ServerProcess broker = ServerProcess.StartCommand(
+            [file, .. arguments, "--ephemeral", "--override", $"listeners=PLAINTEXT://{bootstrap}"],
             environment: new Dictionary<string, string> { ["KAFKA_CREATE_TOPICS"] = "orders:3:1,prices:1:1:compact" });
 
         Metadata first = early.GetMetadata(Wait.Limit);
@@ -27,8 +26,8 @@ public class StartTests
         Assert.Equal(["orders 3", "prices 1"], first.Topics.Select(topic => $"{topic.Topic} {topic.Partitions.Count}").Order(StringComparer.Ordinal));
         Assert.Equal("delete", await Reference.TopicConfigAsync(bootstrap, "orders", "cleanup.policy"));
         Assert.Equal("compact", await Reference.TopicConfigAsync(bootstrap, "prices", "cleanup.policy"));
-        broker.Terminate();
-        Assert.True(await broker.ExitsWithinAsync(Wait.Limit));
+        broker.Child.Terminate();
+        Assert.True(await broker.Child.ExitsWithinAsync(Wait.Limit));
     }
 
     [Fact]
@@ -42,16 +41,13 @@ public class StartTests
         async Task<string> OutputOfAsync(params string[] options)
         {
             (string file, string[] arguments) = BrokerBinary.Command(null);
-            ConcurrentQueue<string> lines = [];
-            using ChildProcess broker = ChildProcess.Start(
-                file,
-                [.. arguments, "--override", "listeners=PLAINTEXT://127.0.0.1:0", .. options],
-                lines.Enqueue,
-                new Dictionary<string, string> { ["COMPAT_DATA_HOME"] = home.Path }).Watch(lines);
-            await Wait.UntilAsync(() => lines.Any(line => line.Contains(" is ready on ", StringComparison.Ordinal)), () => $"the start\n{broker.ErrorText}");
-            broker.Terminate();
-            Assert.True(await broker.ExitsWithinAsync(Wait.Limit));
-            return string.Join('\n', lines);
+            using ServerProcess broker = ServerProcess.StartCommand(
+                [file, .. arguments, "--override", "listeners=PLAINTEXT://127.0.0.1:0", .. options],
+                new Dictionary<string, string> { ["COMPAT_DATA_HOME"] = home.Path });
+            await broker.ReadyAsync();
+            broker.Child.Terminate();
+            Assert.True(await broker.Child.ExitsWithinAsync(Wait.Limit));
+            return string.Join('\n', broker.Output);
         }
     }
 
