@@ -13,6 +13,8 @@ public sealed class ThresholdTests : IDisposable
     [InlineData("--scenario produce-fixed", 100, 0, 2001, "p99 is 2001 ms, above --max-p99 2000")]
     [InlineData("--scenario broker-kill", 100, 0, 2001, null)]
     [InlineData("--scenario broker-kill --max-p99 0.5", 100, 0, 0.75, "p99 is 0.75 ms, above --max-p99 0.5")]
+    [InlineData("--scenario produce-fixed --max-p99 1.5s", 100, 0, 1501, "p99 is 1501 ms, above --max-p99 1500")]
+    [InlineData("--scenario produce-fixed --max-p99 1001ms", 100, 0, 1001, null)]
     [InlineData("--scenario produce-fixed", 99, 1, 1, "1 of 100 steps failed, above --max-failed 0 %")]
     [InlineData("--scenario produce-fixed --max-failed 1", 99, 1, 1, null)]
     [InlineData("--scenario produce-fixed --max-failed 1", 98, 2, 1, "2 of 100 steps failed, above --max-failed 1 %")]

@@ -27,7 +27,7 @@ public sealed record LoadOptions
           --duration TIME            length of each scenario (default: 10s)
           --size BYTES               size of a record (default: 256)
           --timeout TIME             limit for each send, commit and wait (default: 30s)
-          --max-p99 MS               threshold: 99th percentile of the latency (default: see below)
+          --max-p99 TIME             threshold: 99th percentile of the latency; milliseconds without a unit (default: see below)
           --max-failed PERCENT       threshold: failed steps (default: 0)
           --max-lag RECORDS          threshold: lag of consumer-group (default: 3 times the rate)
           --max-catch-up TIME        threshold: time for consumer-group to commit the rest after the run (default: 30s)
@@ -102,7 +102,7 @@ public sealed record LoadOptions
 
                 // NBomber waits 60 seconds for the steps that are running at the end of a scenario.
                 "--timeout" => options with { Timeout = Seconds(1, 60) },
-                "--max-p99" => options with { MaxP99Ms = Number(0, 600_000) },
+                "--max-p99" => options with { MaxP99Ms = Milliseconds(600_000) },
                 "--max-failed" => options with { MaxFailedPercent = Number(0, 100) },
                 "--max-lag" => options with { MaxLag = Integer(0, MaxRecords) },
                 "--max-catch-up" => options with { MaxCatchUp = Seconds(0, 3_600) },
@@ -120,6 +120,10 @@ public sealed record LoadOptions
                 ? TimeSpan.FromMilliseconds(Math.Round(value * 1000))
                 : throw Invalid($"{name} needs a time from {min}s to {max}s, such as 30s or 1m, but got '{next}'.");
 
+            double Milliseconds(int max) => ParseMilliseconds(Text()) is { } value && value >= 0 && value <= max
+                ? value
+                : throw Invalid($"{name} needs a number of milliseconds from 0 to {max}, or a time such as 2s, but got '{next}'.");
+
             double Number(int min, int max) => double.TryParse(Text(), NumberStyles.Float, CultureInfo.InvariantCulture, out double value) && value >= min && value <= max
                 ? value
                 : throw Invalid($"{name} needs a number from {min} to {max}, but got '{next}'.");
@@ -127,6 +131,17 @@ public sealed record LoadOptions
 
         options.Validate();
         return options;
+    }
+
+    /// <summary>A number without a unit is milliseconds. Rounding removes the error of the conversion from seconds.</summary>
+    private static double? ParseMilliseconds(string text)
+    {
+        if (double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out double number))
+        {
+            return number;
+        }
+
+        return DurationText.ParseSeconds(text) is { } seconds ? Math.Round(seconds * 1000, 6) : null;
     }
 
     private void Validate()
