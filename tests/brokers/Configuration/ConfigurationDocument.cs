@@ -31,8 +31,7 @@ internal static class ConfigurationDocument
         `listener.name.{listener}.{setting}`.
 
         The page covers [broker](#broker-settings), [topic](#topic-settings), [group](#group-settings) and
-        [client-metrics](#client-metrics-settings) settings. A test generates it from the definitions and fails if it is outdated.
-        Run that test with `UPDATE_DOCS=1` to update the page.
+        [client-metrics](#client-metrics-settings) settings. It is [generated](../../CONTRIBUTING.md#add-a-setting) from their definitions.
 
         """;
 
@@ -176,7 +175,7 @@ internal static class ConfigurationDocument
             string values = $"{definition.Type.ToString().ToLowerInvariant()} {definition.Rule?.Description}".TrimEnd();
             text.Append($"| `{definition.Name}` | {DefaultOf(definition)} | {Escaped(values)} ")
                 .Append(hasColumn ? $"| {cellOf(definition)} " : "")
-                .Append($"| {Escaped(definition.Documentation)} |\n");
+                .Append($"| {DescriptionOf(definition)} |\n");
         }
     }
 
@@ -205,6 +204,19 @@ internal static class ConfigurationDocument
         {
             text.Append($"- {string.Join(", ", reason.Select(definition => Code(definition.Name)))}: {reason.Key}\n");
         }
+    }
+
+    /// <summary>A broker setting refers to its topic or group setting instead of repeating the description.</summary>
+    private static string DescriptionOf(ConfigDefinition definition)
+    {
+        return ReferenceTo(TopicConfigs.Catalog, "topic") ?? ReferenceTo(GroupConfigs.Catalog, "group") ?? Escaped(definition.Documentation);
+
+        string? ReferenceTo(ConfigCatalog catalog, string kind) => catalog.Public
+            .Where(other => !ReferenceEquals(other, definition) && other.Effect.IsImplemented)
+            .Where(other => other.Synonyms.Any(synonym => synonym.Name == definition.Name))
+            .Where(other => definition.Documentation.EndsWith(other.Documentation, StringComparison.Ordinal))
+            .Select(other => $"Default of a {kind}'s [{Code(other.Name)}](#{kind}-settings).")
+            .FirstOrDefault();
     }
 
     private static string DefaultOf(ConfigDefinition definition) =>
