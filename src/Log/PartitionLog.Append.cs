@@ -23,10 +23,16 @@ public sealed partial class PartitionLog
     /// <param name="leaderEpoch">The epoch in which this broker leads.</param>
     /// <param name="origin">Where the batch comes from.</param>
     /// <param name="transactionVersion">The version of the transaction protocol, for markers; from 2 on they need a new epoch (KIP-890).</param>
-    /// <param name="mayStartAt">Can refuse a client's batch with NOT_LEADER_OR_FOLLOWER. Without it, an unknown producer may start at any sequence.</param>
     public AppendResult AppendAsLeader(
-        Memory<byte> batches, int leaderEpoch, AppendOrigin origin = AppendOrigin.Client, short transactionVersion = 0,
-        SequenceStartCheck? mayStartAt = null)
+        Memory<byte> batches, int leaderEpoch, AppendOrigin origin = AppendOrigin.Client, short transactionVersion = 0) =>
+        AppendAsLeader(batches, leaderEpoch, origin, transactionVersion, mayStartAt: null);
+
+    /// <summary>
+    /// Like the other overload, but <paramref name="mayStartAt"/> can refuse a client's batch with NOT_LEADER_OR_FOLLOWER. Without it, an
+    /// unknown producer may start at any sequence.
+    /// </summary>
+    public AppendResult AppendAsLeader(
+        Memory<byte> batches, int leaderEpoch, AppendOrigin origin, short transactionVersion, SequenceStartCheck? mayStartAt)
     {
         LogConfig config = Config;
         AppendValidator validator = new(config, _context.NowMs, origin, leaderEpoch);

@@ -79,7 +79,7 @@ internal sealed class SharePartitions(SharePartitionEnvironment environment, Fun
             return true;
         }
 
-        bool isChecked = await partition.ConfirmAsync().ConfigureAwait(false);
+        bool isChecked = await partition.CheckStoredStateAsync().ConfigureAwait(false);
         if (partition.IsFenced)
         {
             Remove(partition);

@@ -225,8 +225,8 @@ public sealed class SharePartitionTests : IDisposable
         Deliver(partition);
         _end = 12;
         _states.Refusal = ErrorCode.CoordinatorNotAvailable;
-        Task<bool> replaced = partition.ConfirmAsync();
-        Task<bool> last = partition.ConfirmAsync();
+        Task<bool> replaced = partition.CheckStoredStateAsync();
+        Task<bool> last = partition.CheckStoredStateAsync();
         await Eventually.True(() => IsDoneLater(() => replaced.IsCompleted));
         Assert.False(await replaced);
         Assert.Empty(Deliver(partition));

@@ -21,8 +21,11 @@ public sealed partial class SharePartition
     /// <summary>
     /// Checks whether the group was deleted or reset while it had no members and this object stayed in service. No records are delivered until the check completes.
     /// </summary>
+    public Task ConfirmAsync() => CheckStoredStateAsync();
+
+    /// <summary>Like <see cref="ConfirmAsync"/>, with a result.</summary>
     /// <returns>False if the state could not be read, and a later check has taken over the retries.</returns>
-    public async Task<bool> ConfirmAsync()
+    public async Task<bool> CheckStoredStateAsync()
     {
         int check;
         lock (_gate)
