@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Net;
 using System.Net.Sockets;
 using Compat.Platform.Network;
@@ -50,6 +51,21 @@ public sealed class SocketPollerTests : IDisposable
         ValueTask<int> receiving = second.ReceiveAsync(new byte[1]);
         late.Close();
         Assert.Equal(0, await receiving.AsTask().WaitAsync(Patience));
+    }
+
+    [Fact]
+    public async Task An_exception_on_a_poller_thread_fails_the_receive()
+    {
+        (Socket client, SocketChannel channel) = await ConnectAsync();
+        Task<int> receiving;
+        using (var buffer = new DisposableBuffer())
+        {
+            receiving = channel.ReceiveAsync(buffer.Memory).AsTask();
+        }
+
+        await client.SendAsync(new byte[] { 1 });
+
+        await Assert.ThrowsAsync<ObjectDisposedException>(() => receiving.WaitAsync(Patience));
     }
 
     [Fact]
@@ -210,5 +226,18 @@ public sealed class SocketPollerTests : IDisposable
         _open.Add(client);
         _open.Add(channel);
         return (client, channel);
+    }
+
+    private sealed class DisposableBuffer : MemoryManager<byte>
+    {
+        private byte[]? _bytes = new byte[1];
+
+        public override Span<byte> GetSpan() => _bytes ?? throw new ObjectDisposedException(nameof(DisposableBuffer));
+
+        public override MemoryHandle Pin(int elementIndex = 0) => throw new NotSupportedException();
+
+        public override void Unpin() => throw new NotSupportedException();
+
+        protected override void Dispose(bool disposing) => _bytes = null;
     }
 }

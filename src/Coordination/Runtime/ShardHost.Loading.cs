@@ -1,4 +1,5 @@
 using Compat.Platform;
+using Compat.Platform.Background;
 using Compat.Wire;
 
 namespace Compat.Coordination.Runtime;
@@ -129,7 +130,7 @@ internal sealed partial class ShardHost
 
         _unavailable = ErrorCode.CoordinatorLoadInProgress;
         _loading = shard;
-        ThreadPool.UnsafeQueueUserWorkItem(_ => Load(log, shard), null);
+        ThreadPool.UnsafeQueueUserWorkItem(_ => _environment.TimeProvider.RunOrStopNode("coordinator load", () => Load(log, shard)), null);
     }
 
     private void Install(ICoordinatorShard shard)

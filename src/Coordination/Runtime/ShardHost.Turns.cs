@@ -88,6 +88,8 @@ internal sealed partial class ShardHost
         }
         finally
         {
+            // A turn that has thrown must not run again with the next one.
+            _taken.Clear();
             End();
         }
     }
@@ -218,8 +220,9 @@ internal sealed partial class ShardHost
         {
             error = _appender.Append(_log!, turn.Records, turn.NowMs, turn.Producer, out offset);
         }
-        catch (IOException failure)
+        catch (Exception failure)
         {
+            // The shard has already applied the records, so it must be dropped after an exception of any type.
             RuntimeLog.AppendFailed(Logger, failure, _environment.Options.Name, _partition);
             return CoordinatorErrors.FromAppend(ErrorCode.KafkaStorageError);
         }

@@ -1,4 +1,5 @@
 using Compat.Platform;
+using Compat.Platform.Background;
 using Compat.Wire;
 using Microsoft.Extensions.Logging;
 
@@ -134,7 +135,9 @@ internal sealed partial class ShardHost : IThreadPoolWorkItem, IDisposable
     }
 
     /// <summary>Runs queued turns on a thread of the pool. The thread that owned the shard has handed it over.</summary>
-    void IThreadPoolWorkItem.Execute()
+    void IThreadPoolWorkItem.Execute() => _environment.TimeProvider.RunOrStopNode("coordinator turns", RunQueued);
+
+    private void RunQueued()
     {
         while (TakeQueued())
         {

@@ -87,10 +87,21 @@ internal sealed class PolledReceiver : IValueTaskSource<int>, IDisposable
     /// <summary>Called by a thread of the poller, once for each time the socket was armed.</summary>
     public void OnReady()
     {
-        int received = Receive(_buffer.Span);
-        if (received == WouldBlock)
+        int received;
+        try
         {
-            _poller.Arm(_descriptor, _self, isFirst: false);
+            received = Receive(_buffer.Span);
+            if (received == WouldBlock)
+            {
+                _poller.Arm(_descriptor, _self, isFirst: false);
+                return;
+            }
+        }
+        catch (Exception exception)
+        {
+            // The connection logs it and closes. On the poller's thread it would end the process.
+            _buffer = default;
+            _completion.SetException(exception);
             return;
         }
 

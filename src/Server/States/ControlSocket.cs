@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
+using Compat.Platform.Background;
 using Compat.Platform.Files;
 using Compat.Platform.Processes;
 using Compat.Wire;
@@ -53,7 +54,7 @@ internal sealed class ControlSocket : IDisposable
             throw;
         }
 
-        _ = control.AcceptAsync();
+        HostMachine.Time.StartWork("control socket", OnFailure.Retry, control.AcceptAsync);
         return control;
     }
 

@@ -15,7 +15,14 @@ internal sealed class MemoryLog : ICoordinatorLog
     private long _end;
     private long _highWatermark;
 
-    public Leadership Leadership { get; set; }
+    public Leadership Leadership
+    {
+        get => LeadershipFailure is null ? field : throw LeadershipFailure;
+        set;
+    }
+
+    /// <summary>What reading <see cref="Leadership"/> throws.</summary>
+    public Exception? LeadershipFailure { get; init; }
 
     public long StartOffset => 0;
 
@@ -63,7 +70,7 @@ internal sealed class MemoryLog : ICoordinatorLog
     public ErrorCode Refusal { get; set; }
 
     /// <summary>What the next appends throw.</summary>
-    public IOException? Failure { get; set; }
+    public Exception? Failure { get; set; }
 
     /// <summary>What the next reads throw.</summary>
     public IOException? ReadFailure { get; set; }

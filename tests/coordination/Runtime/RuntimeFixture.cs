@@ -1,4 +1,5 @@
 using Compat.Coordination.Runtime;
+using Compat.Platform.Background;
 using Compat.Wire;
 using Compat.Wire.Records;
 using Microsoft.Extensions.Logging;
@@ -11,10 +12,11 @@ internal sealed class RuntimeFixture : IDisposable
 {
     public const int CommitTimeoutMs = 5000;
 
-    public RuntimeFixture()
+    public RuntimeFixture(ISupervisor? supervisor = null)
     {
+        TimeProvider time = supervisor is null ? Time : new SupervisedTime(Time, supervisor);
         var options = new RuntimeOptions("Counter", CommitTimeoutMs, CompressionType.None);
-        var environment = new ShardHostEnvironment(options, NewShard, Time, new Random(1), Logger);
+        var environment = new ShardHostEnvironment(options, NewShard, time, new Random(1), Logger);
         Runtime = new CoordinatorRuntime(environment);
     }
 
