@@ -1,5 +1,4 @@
 using Compat.Log.Configuration;
-using Compat.Platform;
 using Compat.Platform.Files;
 using Compat.Platform.Network;
 
@@ -13,7 +12,7 @@ namespace Compat.Log.Segments;
 /// A response that waits for its client holds no file open, because the partitions of slow clients' responses can exceed the
 /// limit of open files. The response is counted here instead, and can still read after the segment has left the log.
 /// </remarks>
-internal sealed class RecordFile(LogContext context, SegmentFiles files, int size)
+internal sealed partial class RecordFile(LogContext context, SegmentFiles files, int size)
 {
     /// <summary>The minimum number of bytes for which a writeback is started.</summary>
     private const int MinWritebackBytes = 4 << 20;
@@ -29,8 +28,6 @@ internal sealed class RecordFile(LogContext context, SegmentFiles files, int siz
     private volatile bool _isClosed;
     private bool _wasOpened;
     private int _answers;
-    private int _cuts;
-    private long _lowestCut = long.MaxValue;
 
     // The file of a closed segment, kept open for the responses that started earlier.
     private SharedFile? _kept;
@@ -44,12 +41,6 @@ internal sealed class RecordFile(LogContext context, SegmentFiles files, int siz
 
     /// <summary>Whether the file may have preallocated space beyond its records.</summary>
     public bool IsPreallocated { get; set; }
-
-    /// <summary>A number that grows with each truncation.</summary>
-    public int Cuts => Volatile.Read(ref _cuts);
-
-    /// <summary>Whether the file may have been truncated below a position since <see cref="Cuts"/> was <paramref name="cuts"/>.</summary>
-    public bool IsTruncatedBelow(long position, int cuts) => Cuts != cuts && Volatile.Read(ref _lowestCut) < position;
 
     /// <summary>Creates the file before any write, so that the next start finds the log's next offset in its name.</summary>
     public void Create(LogConfig config) => AcquireToWrite(config).Dispose();
@@ -134,54 +125,6 @@ internal sealed class RecordFile(LogContext context, SegmentFiles files, int siz
             using SharedFile file = Acquire();
             file.File.StartFlush(from, end - from);
             _flushStartedUpTo = end;
-        }
-    }
-
-    /// <summary>Truncates the file. Responses that include the removed bytes fail. The caller flushes the file and its directory.</summary>
-    public void TruncateAt(int position)
-    {
-        Size = position;
-        using SharedFile file = Acquire();
-
-        // Count the truncation first, because a later read may return other bytes.
-        Volatile.Write(ref _lowestCut, Math.Min(position, _lowestCut));
-        Interlocked.Increment(ref _cuts);
-        if (Capabilities.HasSendFile && files.Exists(LogFileNames.PinnedSuffix))
-        {
-            ReplaceWithCopy();
-            return;
-        }
-
-        file.File.Truncate(position);
-    }
-
-    /// <summary>Ensures that the batches in an open file never change, even after a restart. False if the caller has to copy them instead.</summary>
-    public bool TryPin(SharedFile file)
-    {
-        if (file.IsPinned)
-        {
-            return true;
-        }
-
-        lock (files.Lock)
-        {
-            if (_isClosed)
-            {
-                return false;
-            }
-
-            try
-            {
-                // No flush is needed: a power failure also discards the sockets.
-                files.OpenOrCreate(LogFileNames.PinnedSuffix).Dispose();
-                file.IsPinned = true;
-                return true;
-            }
-            catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
-            {
-                // Consumers can still read from a full or read-only disk.
-                return false;
-            }
         }
     }
 
@@ -397,34 +340,6 @@ internal sealed class RecordFile(LogContext context, SegmentFiles files, int siz
         IsPreallocated |= preallocationBytes > 0;
         _wasOpened = true;
         return file;
-    }
-
-    // Sockets keep the pages of the former file. A crash leaves either file complete, and the next start deletes an unfinished copy.
-    private void ReplaceWithCopy()
-    {
-        string path = files.PathOf(LogFileNames.LogSuffix);
-        string copy = path + StorageText.TemporarySuffix;
-        try
-        {
-            CopyTo(copy, 0);
-        }
-        catch (StorageFullException)
-        {
-            context.Storage.DeleteFile(copy);
-            throw;
-        }
-
-        lock (files.Lock)
-        {
-            context.Storage.Rename(copy, path);
-            Reopen();
-
-            // No socket refers to the copy, and the lock keeps readers from opening it until the pin is gone.
-            files.Delete(LogFileNames.PinnedSuffix);
-        }
-
-        // A read that started during the copy has searched the former file.
-        Interlocked.Increment(ref _cuts);
     }
 
     // The segment is closed, and its files may be deleted next. Above the limit of kept files, responses fail with their connections, and clients retry.
