@@ -46,10 +46,24 @@ internal static class NodeVersions
 
     private static string NameOf(int key) => ApiCatalog.TryGet((ApiKey)key, out ApiInfo api) ? api.Key.ToString() : "UNKNOWN";
 
-    private static string RangeOf(ApiVersionsResponse.ApiVersion? served) => served is null ? "UNSUPPORTED"
-        : $"{served.MinVersion}{(served.MaxVersion == served.MinVersion ? "" : $" to {served.MaxVersion}")}"
-            + (!ApiCatalog.TryGet((ApiKey)served.ApiKey, out ApiInfo own) ? ""
-                : own.LatestStableVersion < served.MinVersion ? " [unusable: node too new]"
-                : own.FirstCurrentVersion > served.MaxVersion ? " [unusable: node too old]"
-                : $" [usable: {Math.Min(own.LatestStableVersion, served.MaxVersion)}]");
+    private static string RangeOf(ApiVersionsResponse.ApiVersion? served)
+    {
+        if (served is null)
+        {
+            return "UNSUPPORTED";
+        }
+
+        string range = served.MaxVersion == served.MinVersion ? $"{served.MinVersion}" : $"{served.MinVersion} to {served.MaxVersion}";
+        return ApiCatalog.TryGet((ApiKey)served.ApiKey, out ApiInfo own) ? $"{range} [{UsabilityOf(served, own)}]" : range;
+    }
+
+    private static string UsabilityOf(ApiVersionsResponse.ApiVersion served, ApiInfo own)
+    {
+        if (own.LatestStableVersion < served.MinVersion)
+        {
+            return "unusable: node too new";
+        }
+
+        return own.FirstCurrentVersion > served.MaxVersion ? "unusable: node too old" : $"usable: {Math.Min(own.LatestStableVersion, served.MaxVersion)}";
+    }
 }
