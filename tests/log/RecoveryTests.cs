@@ -460,6 +460,23 @@ public class RecoveryTests
         Assert.True(fixture.Append(Batches.FromProducer(9, 0, 0)).IsDuplicate);
     }
 
+    [Fact]
+    public void Retention_rebuilds_a_damaged_producer_snapshot_before_it_deletes_the_records()
+    {
+        LogFixture fixture = new(config: LogConfig.Default with { RetentionBytes = 1 });
+        fixture.Append(Batches.FromProducer(9, 0, 0));
+        fixture.Log.Roll();
+        fixture.AppendValues("a");
+        fixture.Log.Flush();
+        fixture.Log.AdvanceHighWatermark(2);
+        fixture.Storage.Open(Path.Combine(fixture.Directory, "00000000000000000001.snapshot"), StorageOpenMode.Truncate).Dispose();
+
+        Assert.Equal(1, fixture.Log.DeleteOldSegments());
+        fixture.Crash(logStartOffset: 1);
+
+        Assert.True(fixture.Append(Batches.FromProducer(9, 0, 0)).IsDuplicate);
+    }
+
     private static LogFixture ThreeSegmentsOfTwo()
     {
         LogFixture fixture = new();

@@ -138,6 +138,19 @@ public class OffsetTests
         Assert.Equal(ErrorCode.InvalidTopicException, response.Topics[1].Partitions.Single().ErrorCode);
     }
 
+    [Fact]
+    public async Task The_records_of_an_internal_topic_cannot_be_deleted()
+    {
+        await using var fixture = new DataFixture();
+        using TestClient client = await fixture.ConnectAsync();
+        fixture.AddTopic("__share_group_state", new Uuid(5, 5));
+        var request = new DeleteRecordsRequest { Topics = [new() { Name = "__share_group_state", Partitions = [new() { Offset = -1 }] }] };
+
+        DeleteRecordsResponse response = await client.AskAsync<DeleteRecordsRequest, DeleteRecordsResponse>(request, 2);
+
+        Assert.Equal(ErrorCode.InvalidTopicException, response.Topics[0].Partitions[0].ErrorCode);
+    }
+
     private static DataFixture WithRecords()
     {
         var fixture = new DataFixture();
