@@ -12,6 +12,26 @@ public class MemoryChannelTests
     private int _begun;
     private int _ended;
 
+    [Fact]
+    public async Task Sending_allocates_far_less_than_it_sends()
+    {
+        const int Sends = 200;
+        (MemoryChannel client, MemoryChannel server) = MemoryChannel.CreatePair(Address, Address);
+        byte[] bytes = new byte[16 * 1024];
+        long allocated = 0;
+
+        for (int send = 0; send < Sends; send++)
+        {
+            long before = GC.GetAllocatedBytesForCurrentThread();
+            int sent = server.TrySend(bytes);
+            allocated += GC.GetAllocatedBytesForCurrentThread() - before;
+            Assert.Equal(bytes.Length, sent);
+            Assert.Equal(bytes.Length, await client.ReceiveAsync(bytes));
+        }
+
+        Assert.InRange(allocated, 0, Sends * bytes.Length / 4);
+    }
+
     /// <summary>Both sides may end while an answer is on its way. The memory that it is written to is somebody else's from then on.</summary>
     [Fact]
     public async Task Whoever_sends_while_the_channel_ends_hears_of_it_by_the_result()

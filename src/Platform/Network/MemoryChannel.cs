@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.IO.Pipelines;
 using System.Net;
 
@@ -67,7 +68,7 @@ public sealed class MemoryChannel : IByteChannel
             }
 
             int count = (int)Math.Min(buffer.Length, result.Buffer.Length);
-            System.Buffers.BuffersExtensions.CopyTo(result.Buffer.Slice(0, count), buffer.Span);
+            result.Buffer.Slice(0, count).CopyTo(buffer.Span);
             _incoming.AdvanceTo(result.Buffer.GetPosition(count));
             return count;
         }
@@ -85,19 +86,24 @@ public sealed class MemoryChannel : IByteChannel
             return 0;
         }
 
+        // Accepts up to one window, regardless of the pipe's free space.
+        int taken = Math.Min(bytes.Length, WindowBytes);
+        byte[] copy = ArrayPool<byte>.Shared.Rent(taken);
         try
         {
-            // Accepts up to one window, regardless of the pipe's free space.
-            int taken = Math.Min(bytes.Length, WindowBytes);
-
-            // The pipe copies this array under its lock. Writing directly into the pipe's memory is unsafe, because a concurrent
-            // abort returns that memory to the pool.
-            _flushing = _outgoing.WriteAsync(bytes[..taken].ToArray()).AsTask();
+            // The pipe copies this array under its lock, before the call returns. Writing directly into the pipe's memory is unsafe,
+            // because a concurrent abort returns that memory to the pool.
+            bytes[..taken].CopyTo(copy);
+            _flushing = _outgoing.WriteAsync(copy.AsMemory(0, taken)).AsTask();
             return _flushing is { IsCompleted: true, Result.IsCompleted: true } ? IByteChannel.Failed : taken;
         }
         catch (InvalidOperationException)
         {
             return IByteChannel.Failed;
+        }
+        finally
+        {
+            ArrayPool<byte>.Shared.Return(copy);
         }
     }
 
