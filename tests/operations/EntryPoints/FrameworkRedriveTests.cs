@@ -117,6 +117,18 @@ public sealed class FrameworkRedriveTests(SharedKafka shared) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_limit_also_marks_a_distant_letter_of_the_same_record()
+    {
+        await WriteAsync("a", Spring("x-original-"));
+        (await shared.RunAsync("send", _letters, "unrelated", "--count", "50")).Succeeded();
+        await WriteAsync("b", Spring("x-original-"));
+
+        (await RedriveAsync("--headers spring --limit 1")).Succeeded();
+
+        Assert.Contains($"2 dead letters {SentBefore}", (await RedriveAsync("--headers spring --dry-run")).Error);
+    }
+
+    [Fact]
     public async Task Different_records_from_one_source_offset_are_all_sent()
     {
         foreach (string value in new[] { "a", "b", "a" })
