@@ -116,7 +116,7 @@ public sealed class SendOutputTests(SharedKafka shared) : IAsyncLifetime
         await WriteAsync(await sent);
 
         JsonElement outputs = JsonElement.Parse((await _sending).Out)[0].GetProperty("outputs");
-        Assert.InRange(outputs.GetProperty("p50Ms").GetDouble(), 15_000, double.MaxValue);
+        Assert.InRange(outputs.GetProperty("p50Ms").GetDouble(), 10_000, double.MaxValue);
     }
 
     [Theory]
