@@ -52,7 +52,7 @@ internal sealed class Finality(TestKafka kafka, TopicRange range, bool isAbsence
         }
         else
         {
-            Array.ForEach(_awaitedRetries, retry => kafka.TrafficLog.Writes.NoteMissed(retry, assertion));
+            Array.ForEach(_awaitedRetries, retry => kafka.TrafficLog.Writes.NoteMissed(retry, DescribeLateArrival(retry, assertion)));
         }
 
         if (_unreadable is not null)
@@ -113,6 +113,10 @@ internal sealed class Finality(TestKafka kafka, TopicRange range, bool isAbsence
             ? $"client {KafkaRecord.Show(lost.Client)} has not completed the retry of a Produce request whose response was lost"
             : null;
     }
+
+    private static string DescribeLateArrival(OwedRetry retry, string assertion) =>
+        $"{assertion} has passed, but client {KafkaRecord.Show(retry.Client)} sent a refused record again afterwards. "
+        + "Make the check last longer than the client's retry backoff, or shorten that backoff.";
 
     private static TimeSpan Since(long timestamp) => HostMachine.Time.GetElapsedTime(timestamp);
 }

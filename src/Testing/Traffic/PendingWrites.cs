@@ -18,8 +18,8 @@ internal sealed record OwedRetry(string Topic, string Client, ulong? Fingerprint
     /// <summary>When the request failed, by the machine's clock.</summary>
     public long FailedAt { get; } = HostMachine.Time.GetTimestamp();
 
-    /// <summary>The count or absence that has passed without this retry, if any.</summary>
-    public string? MissedBy { get; init; }
+    /// <summary>The warning for its arrival, if a count or an absence has passed without it.</summary>
+    public string? Warning { get; init; }
 
     /// <summary>Whether the fault will refuse every retry, so that a wait would change nothing.</summary>
     public bool IsBlocked => !MayBeStored && Fault is { Times: null, Probability: 1, Released.IsCompleted: false };
@@ -72,28 +72,28 @@ internal sealed class PendingWrites(Action<string> warn)
     {
         lock (_lock)
         {
-            string? missedBy = _retries.Find(IsSame)?.MissedBy;
+            string? warning = _retries.Find(IsSame)?.Warning;
             _retries.RemoveAll(IsSame);
             if (_retries.Count == MaxRetries)
             {
                 _retries.RemoveAt(0);
             }
 
-            _retries.Add(owed with { MissedBy = missedBy });
+            _retries.Add(owed with { Warning = warning });
         }
 
         bool IsSame(OwedRetry retry) => retry.Topic == owed.Topic && retry.Fingerprint == owed.Fingerprint && retry.MayBeStored == owed.MayBeStored;
     }
 
     /// <summary>Notes that an assertion has stopped waiting for a retry. Its client may have given up, so only its arrival causes a warning.</summary>
-    public void NoteMissed(OwedRetry retry, string assertion)
+    public void NoteMissed(OwedRetry retry, string warning)
     {
         lock (_lock)
         {
             int index = _retries.IndexOf(retry);
             if (index >= 0)
             {
-                _retries[index] = retry with { MissedBy = assertion };
+                _retries[index] = retry with { Warning = warning };
             }
         }
     }
@@ -110,10 +110,9 @@ internal sealed class PendingWrites(Action<string> warn)
             }
 
             HashSet<ulong> sent = [.. batch.Fingerprints()];
-            if (_retries.Find(retry => retry.MissedBy is not null && IsSent(retry)) is { } late)
+            if (_retries.Find(retry => retry.Warning is not null && IsSent(retry)) is { Warning: { } warning })
             {
-                warn($"{late.MissedBy} has passed, but client {KafkaRecord.Show(late.Client)} sent a refused record again afterwards. "
-                    + "Make the check last longer than the client's retry backoff, or shorten that backoff.");
+                warn(warning);
             }
 
             _retries.RemoveAll(IsSent);
