@@ -7,19 +7,22 @@ namespace Compat.Brokers.Tests.Configuration;
 
 public class BrokerConfigsTests
 {
-    private static readonly string[] Own =
-    [
-        "cluster.id", "faults.enable", "java.security.auth.login.config", "java.system.properties", "metrics.host", "metrics.port", "super.users", "allow.everyone.if.no.acl.found",
-        "org.apache.kafka.sasl.oauthbearer.allowed.urls", "org.apache.kafka.sasl.oauthbearer.allowed.files", "sasl.oauthbearer.expected.token.type",
-        "zookeeper.connect", "zookeeper.session.timeout.ms", "zookeeper.connection.timeout.ms", "zookeeper.controller.address",
-        "schema.registry.validate.new.schemas", "log.dirs.memory.max.bytes",
-        "schema.registry.listeners", "schema.registry.security.listener", "schema.registry.compatibility.level", "console.access", "console.hosts",
-        "init.from", "init.partitioner", "group.disconnected.member.timeout.ms", "create.topics", "sasl.aws.iam.enable", "legacy.requests.enable",
-    ];
+    [Theory]
+    [InlineData("broker", 353)]
+    [InlineData("topic", 37)]
+    [InlineData("group", 21)]
+    public void Every_public_setting_of_Kafka_4_4_is_declared(string kind, int count)
+    {
+        ConfigCatalog catalog = kind switch
+        {
+            "broker" => BrokerConfigs.Catalog,
+            "topic" => TopicConfigs.Catalog,
+            _ => GroupConfigs.Catalog,
+        };
 
-    [Fact]
-    public void There_are_the_353_public_settings_of_Kafka_4_4_and_those_beside_it() =>
-        Assert.Equal(353 + Own.Length, BrokerConfigs.Catalog.Public.Count());
+        Assert.Equal(count, KafkaSettings.Of(kind).Count);
+        Assert.Empty(KafkaSettings.Of(kind).Except(catalog.Public.Select(definition => definition.Name)));
+    }
 
     [Fact]
     public void Every_default_is_valid_and_written_as_it_would_be_shown()
@@ -39,7 +42,7 @@ public class BrokerConfigsTests
     public void Every_topic_setting_s_broker_synonym_exists()
     {
         string[] synonyms = [.. TopicConfigs.Catalog.All.SelectMany(topic => topic.Synonyms).Select(synonym => synonym.Name)];
-        Assert.Equal(36, synonyms.Length);
+        Assert.Equal(36, synonyms.Count(KafkaSettings.Of("broker").Contains));
         Assert.All(synonyms, synonym => Assert.True(BrokerConfigs.Catalog.Contains(synonym), synonym));
     }
 

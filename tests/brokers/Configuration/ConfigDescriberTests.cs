@@ -11,10 +11,10 @@ public class ConfigDescriberTests
     private static readonly Dictionary<string, string> None = [];
 
     [Fact]
-    public void A_topic_that_sets_nothing_shows_all_38_settings_with_the_broker_s_values()
+    public void A_topic_that_sets_nothing_shows_all_settings_with_the_broker_s_values()
     {
         ConfigEntry[] entries = [.. new ConfigDescriber(TestConfig.Load()).Topic(None)];
-        Assert.Equal(38, entries.Length);
+        Assert.Equivalent(TopicConfigs.Catalog.Public.Select(definition => definition.Name), entries.Select(entry => entry.Name), strict: true);
         Assert.Equal(entries.Select(entry => entry.Name).Order(StringComparer.Ordinal), entries.Select(entry => entry.Name));
         ConfigEntry retention = Entry(entries, "retention.ms");
         Assert.Equal("604800000", retention.Value);
@@ -128,11 +128,11 @@ public class ConfigDescriberTests
     }
 
     [Fact]
-    public void A_group_shows_25_settings_with_the_broker_s_values_behind_them()
+    public void A_group_shows_all_settings_with_the_broker_s_values_behind_them()
     {
         ConfigEntry[] entries = [.. new ConfigDescriber(TestConfig.Load("group.consumer.session.timeout.ms=50000"))
             .Group(new Dictionary<string, string> { ["share.isolation.level"] = "read_committed" })];
-        Assert.Equal(25, entries.Length);
+        Assert.Equivalent(GroupConfigs.Catalog.Public.Select(definition => definition.Name), entries.Select(entry => entry.Name), strict: true);
         ConfigEntry session = Entry(entries, "consumer.session.timeout.ms");
         Assert.Equal(("50000", ConfigSource.StaticBroker), (session.Value, session.Source));
         ConfigEntry isolation = Entry(entries, "share.isolation.level");

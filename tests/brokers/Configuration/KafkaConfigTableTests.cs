@@ -33,32 +33,20 @@ public class KafkaConfigTableTests
     // Its default and its place among the topic settings are not Kafka's yet.
     private const string Pending = "max.decompressed.message.bytes";
 
-    private static readonly string[] OwnSettings =
-    [
-        "faults.enable", "allow.everyone.if.no.acl.found", "super.users", "cluster.id", "java.security.auth.login.config", "java.system.properties", "org.apache.kafka.sasl.oauthbearer.allowed.urls",
-        "org.apache.kafka.sasl.oauthbearer.allowed.files", "metrics.host", "metrics.port", "delivery.delay.ms",
-        "errors.deadletterqueue.keep.record.enable", "share.release.backoff.mode", "share.release.backoff.ms", "share.release.backoff.max.ms",
-        "zookeeper.connect", "zookeeper.session.timeout.ms", "zookeeper.connection.timeout.ms", "zookeeper.controller.address",
-        "schema.registry.validate.new.schemas",
-        "schema.registry.listeners", "schema.registry.security.listener", "schema.registry.compatibility.level", "console.access", "console.hosts",
-        "create.topics", "init.from", "init.partitioner", "group.disconnected.member.timeout.ms", "sasl.oauthbearer.expected.token.type", "sasl.aws.iam.enable",
-        "log.dirs.memory.max.bytes", "legacy.requests.enable",
-    ];
-
     private static readonly Dictionary<string, string> None = [];
 
     [Fact]
     public void A_broker_is_described_as_Kafka_describes_it() =>
-        AssertSame("broker", describer => describer.Broker().Where(entry => !OwnSettings.Contains(entry.Name)));
+        AssertSame("broker", describer => describer.Broker().IntersectBy(KafkaSettings.Of("broker"), entry => entry.Name));
 
     [Fact]
     public void The_default_of_all_brokers_is_described_as_Kafka_describes_it() => AssertSame("broker-cluster-wide", describer => describer.BrokerDefaults());
 
     [Fact]
-    public void A_topic_is_described_as_Kafka_describes_it() => AssertSame("topic", describer => describer.Topic(None).Where(entry => !OwnSettings.Contains(entry.Name)));
+    public void A_topic_is_described_as_Kafka_describes_it() => AssertSame("topic", describer => describer.Topic(None).IntersectBy(KafkaSettings.Of("topic"), entry => entry.Name));
 
     [Fact]
-    public void A_group_is_described_as_Kafka_describes_it() => AssertSame("group", describer => describer.Group(None).Where(entry => !OwnSettings.Contains(entry.Name)));
+    public void A_group_is_described_as_Kafka_describes_it() => AssertSame("group", describer => describer.Group(None).IntersectBy(KafkaSettings.Of("group"), entry => entry.Name));
 
     [Fact]
     public void A_subscription_to_client_metrics_is_described_as_Kafka_describes_it() => AssertSame("client-metrics", describer => describer.ClientMetrics(None));

@@ -4,6 +4,7 @@ using Compat.Brokers.Handlers;
 using Compat.Brokers.Logging;
 using Compat.Brokers.Requests;
 using Compat.Brokers.Tests.Configuration;
+using Compat.Log.Configuration;
 using Compat.Replication.Metadata;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -27,7 +28,7 @@ public class ConfigHandlersTests
     public async Task A_topic_is_described_with_all_its_settings()
     {
         DescribeConfigsResponse.DescribeConfigsResult result = await DescribeAsync(Topic, "t");
-        Assert.Equal((ErrorCode.None, Topic, "t", 38), (result.ErrorCode, result.ResourceType, result.ResourceName, result.Configs.Count));
+        Assert.Equal((ErrorCode.None, Topic, "t", TopicConfigs.Catalog.Public.Count()), (result.ErrorCode, result.ResourceType, result.ResourceName, result.Configs.Count));
         DescribeConfigsResponse.DescribeConfigsResourceResult retention = result.Configs.Single(config => config.Name == "retention.ms");
         Assert.Equal(("1000", (sbyte)1, false), (retention.Value, retention.ConfigSource, retention.ReadOnly));
     }
@@ -39,7 +40,7 @@ public class ConfigHandlersTests
         Assert.Equal(count, (await DescribeAsync(Topic, "t", name)).Configs.Count);
 
     [Fact]
-    public async Task An_empty_list_of_names_asks_for_all() => Assert.Equal(38, (await DescribeAsync(Topic, "t", [])).Configs.Count);
+    public async Task An_empty_list_of_names_asks_for_all() => Assert.Equal(TopicConfigs.Catalog.Public.Count(), (await DescribeAsync(Topic, "t", [])).Configs.Count);
 
     [Theory]
     [InlineData(Topic, "u", ErrorCode.UnknownTopicOrPartition, null)]

@@ -1,6 +1,7 @@
 using Compat.Brokers.Tests.Coverage;
 using Compat.Brokers.Tests.Hosting;
 using Compat.Brokers.Tests.Transport;
+using Compat.Log.Configuration;
 using Compat.Wire;
 using Compat.Wire.Messages;
 
@@ -50,7 +51,7 @@ public class ConfigVersionsTests
 
         DescribeConfigsResponse response = await client.AskAsync<DescribeConfigsRequest, DescribeConfigsResponse>(request, version);
 
-        Assert.Equal(38, response.Results[0].Configs.Count);
+        Assert.Equal(TopicConfigs.Catalog.Public.Count(), response.Results[0].Configs.Count);
         Assert.True(response.Results[1].Configs.Count > 200);
         DescribeConfigsResponse.DescribeConfigsResourceResult segment = response.Results[0].Configs.Single(config => config.Name == "segment.bytes");
         Assert.Equal(("1073741824", DefaultSource, 0), (segment.Value, segment.ConfigSource, segment.Synonyms.Count));

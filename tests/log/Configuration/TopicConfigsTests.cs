@@ -6,9 +6,8 @@ namespace Compat.Log.Tests.Configuration;
 public class TopicConfigsTests
 {
     [Fact]
-    public void There_are_the_37_settings_of_Kafka_4_4_one_more_and_a_hidden_one()
+    public void Only_the_internal_and_removed_settings_of_Kafka_are_hidden()
     {
-        Assert.Equal(37, TopicConfigs.Catalog.Public.Count(definition => definition.Name != "delivery.delay.ms"));
         Assert.Equal(
             ["internal.segment.bytes", "message.downconversion.enable", "message.format.version", "message.timestamp.difference.max.ms"],
             TopicConfigs.Catalog.All.Where(definition => definition.IsInternal).Select(definition => definition.Name));
