@@ -1,17 +1,30 @@
-# Installs the programs that the gate needs. Each function does nothing when its programs are installed.
+# Installs the programs that the selected stages need. Each function does nothing when its programs are installed.
 # shellcheck shell=bash
 
-readonly packages=(
-    kcat python3-confluent-kafka python3-kafka python3-crc32c python3-lz4 python3-snappy python3-zstandard python3-botocore
-    golang-go golang-github-shopify-sarama-dev gcc libc6-dev libzstd-dev clang
-    gcc-aarch64-linux-gnu libc6-dev-arm64-cross qemu-user wine
-    buildah debootstrap dnsmasq-base iproute2 iptables shellcheck
-    zookeeper krb5-kdc krb5-admin-server libsasl2-modules-gssapi-mit
-    valgrind chromium-headless-shell sqlite3
-    g++ librdkafka++1 golang-github-xdg-go-scram-dev
-    python3-hatchling python3-pip python3-pytest python3-pytest-xdist python3-mypy
-    default-jdk-headless junit5 checkstyle maven libmaven-compiler-plugin-java libmaven-resources-plugin-java libsurefire-java
-    libspring-aop-java libspring-context-java libspring-expression-java libspring-test-java
+readonly clients='kcat python3-confluent-kafka'
+readonly go='golang-go gcc libc6-dev'
+readonly sarama="$go golang-github-shopify-sarama-dev golang-github-xdg-go-scram-dev libzstd-dev"
+readonly python='python3-hatchling python3-pytest'
+readonly java='default-jdk-headless junit5 libspring-aop-java libspring-context-java libspring-expression-java libspring-test-java'
+readonly linker='clang gcc libc6-dev'
+# shellcheck disable=SC2034 # `needed` reads it by name.
+declare -rA debian_packages=(
+    [lint]="$go $java $python checkstyle python3-mypy shellcheck"
+    [tests]="$clients $sarama python3-kafka python3-crc32c python3-lz4 python3-snappy python3-zstandard python3-botocore
+        zookeeper krb5-kdc krb5-admin-server libsasl2-modules-gssapi-mit sqlite3"
+    [portable]=$clients
+    [native]="$linker $clients $sarama chromium-headless-shell g++ librdkafka++1 valgrind"
+    [image]="$linker kcat buildah debootstrap dnsmasq-base iproute2 iptables"
+    [packages]="$linker $clients $sarama $java $python python3-pip python3-pytest-xdist gcc-aarch64-linux-gnu libc6-dev-arm64-cross qemu-user wine
+        maven libmaven-compiler-plugin-java libmaven-resources-plugin-java libsurefire-java"
+)
+# shellcheck disable=SC2034 # `needed` reads it by name.
+declare -rA npm_folders=(
+    [lint]='tests/compat/clients/js tests/console tests/images/node tests/sdk'
+    [tests]=tests/compat/clients/js
+    [native]=tests/console
+    [image]=tests/images/node
+    [packages]=tests/sdk
 )
 readonly sdk_tools=artifacts/sdk-tools conda_packages=(actionlint=1.7.12 junit5=6.0.1 ruff=0.16.9 uv=0.12.21)
 readonly image_store=artifacts/image
@@ -24,9 +37,18 @@ readonly apt=("${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get --quiet
 
 is_installed() { dpkg-query --show --showformat='${db:Status-Status}' "$1" 2>/dev/null | grep --quiet '^installed$'; }
 
+# needed TABLE prints the table's words for the selected stages, each once.
+needed() {
+    local -n table=$1
+    local name
+    for name in "${selected[@]}"; do
+        echo "${table[$name]-}"
+    done | tr ' ' '\n' | sort --unique
+}
+
 install_packages() {
     local missing=() package
-    for package in "${packages[@]}"; do
+    for package in $(needed debian_packages); do
         is_installed "$package" || missing+=("$package")
     done
     [ ${#missing[@]} -gt 0 ] || return 0
@@ -55,9 +77,10 @@ install_prometheus() { [ -e "$prometheus/installed" ] || quietly prometheus unpa
 
 install_node_modules() {
     local folder=$1 log="$output/npm-${1//\//-}.log"
-    cmp --silent "$folder/package.json" "$folder/node_modules/.installed.json" && return 0
-    npm --prefix "$folder" install --include=dev --no-package-lock --no-progress --ignore-scripts >"$log" 2>&1 \
-        && cp "$folder/package.json" "$folder/node_modules/.installed.json" && return 0
+    local manifests=("$folder/package.json" "$folder/package-lock.json") stamp="$folder/node_modules/.installed"
+    cat "${manifests[@]}" | cmp --silent - "$stamp" && return 0
+    npm --prefix "$folder" ci --include=dev --no-progress --ignore-scripts >"$log" 2>&1 \
+        && cat "${manifests[@]}" >"$stamp" && return 0
     tail -n 20 "$log"
     return 1
 }
@@ -74,13 +97,17 @@ install_sdk_tools() {
 # The installations mostly wait for the network, so they run concurrently.
 install_tools() {
     local folder installation installations=() result=0
-    for folder in tests/compat/clients/js tests/console tests/images/node tests/sdk; do
+    for folder in $(needed npm_folders); do
         in_background install_node_modules "$folder"
         installations+=($!)
     done
     install_packages || result=1
-    install_prometheus || result=1
-    install_sdk_tools || result=1
+    if is_selected tests; then
+        install_prometheus || result=1
+    fi
+    if is_selected lint || is_selected packages; then
+        install_sdk_tools || result=1
+    fi
     for installation in "${installations[@]}"; do
         wait "$installation" || result=1
     done

@@ -77,23 +77,3 @@ run_sdk_tests() {
         esac
     done < <(grep --only-matching --extended-regexp '[0-9]+ [a-z]+' <<<"$summary")
 }
-
-# replay_sequences PROGRAM compares a broker's responses to random sequences of requests with those of Apache Kafka. It counts as one test.
-replay_sequences() {
-    if [ -z "${COMPAT_RECORDINGS-}" ]; then
-        echo 'sequences: skipped, because COMPAT_RECORDINGS is not set'
-        skipped=$((skipped + 1))
-        return
-    fi
-    local log="$output/sequences.log"
-    # The replay takes about a minute. The limit only ends one that hangs.
-    if COMPAT=$1 timeout --foreground --verbose --kill-after=10 20m /usr/bin/python3 -B "$COMPAT_RECORDINGS/cases/sequences/replay.py" >"$log" 2>&1; then
-        grep 'failed only once' "$log"
-        printf 'sequences: %s\n' "$(tail -n 1 "$log")"
-        passed=$((passed + 1))
-    else
-        printf 'sequences failed; from %s:\n' "$log"
-        tail -n 200 "$log"
-        failed=$((failed + 1))
-    fi
-}

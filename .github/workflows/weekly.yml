@@ -42,5 +42,5 @@ jobs:
         if: ${{ !cancelled() }}
         working-directory: tests/console
         run: |
-          npm install --package-lock-only --no-audit
+          npm ci --ignore-scripts --no-audit
           npm audit
