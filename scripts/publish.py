@@ -93,7 +93,7 @@ def require_files(files: list[Path]) -> None:
 
 def check_release(version: str) -> None:
     checksums = RELEASE / "SHA256SUMS"
-    require_files([checksums, RELEASE / f"compat.{version}.nupkg"])
+    require_files([checksums, RELEASE / f"{NAME}.{version}.nupkg"])
     listed = set(checksums.read_text().splitlines())
     found = {f"{sha256(file)}  {file.name}" for file in release_files() if file != checksums}
     wrong = sorted({line.partition("  ")[2] for line in listed ^ found})
@@ -150,16 +150,20 @@ def push_nuget(names: list[str], version: str) -> None:
 
 
 def publish_nuget(version: str) -> None:
-    with ZipFile(RELEASE / f"compat.{version}.nupkg") as tool:
+    with ZipFile(RELEASE / f"{NAME}.{version}.nupkg") as tool:
         path = next(name for name in tool.namelist() if name.endswith("/DotnetToolSettings.xml"))
         settings = ElementTree.fromstring(tool.read(path))
     platforms = [package.attrib["Id"] for package in settings.iter("RuntimeIdentifierPackage")]
     suffix = f".{version}.nupkg"
     built = {file.name.removesuffix(suffix) for file in RELEASE.glob(f"*{suffix}")}
+    # In the public registry, the id of a build from a clone belongs to another author.
+    private = sorted(name for name in built.union(platforms) if name.split(".")[0] == "compat")
+    if private:
+        raise PublishError(f"{', '.join(private)}: not a public id. Pack into an empty folder with --public.")
 
     # The tool's main package comes last, because it cannot be installed without its platform packages.
-    push_nuget(sorted(built.union(platforms) - {"compat"}), version)
-    push_nuget(["compat"], version)
+    push_nuget(sorted(built.union(platforms) - {NAME}), version)
+    push_nuget([NAME], version)
 
 
 def publish_npm(version: str) -> None:

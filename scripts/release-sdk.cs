@@ -209,7 +209,7 @@ int PackJavaWrapper()
             "META-INF/MANIFEST.MF", $"Manifest-Version: 1.0\nImplementation-Version: {version}\nAutomatic-Module-Name: compat.kafka\n");
         Entry[] content = [.. Entry.ReadAll(Source("sdk/java/src/main/resources"), "*"), .. Entry.ReadAll(classes.FullName, "*.class")];
         WriteMavenFile(pom, ".jar", Archives.Zip([manifest, license.Under("META-INF"), .. content]));
-        WriteMavenFile(pom, "-sources.jar", Archives.Zip(Entry.ReadAll(sources, "*.java")));
+        WriteMavenFile(pom, "-sources.jar", Archives.Zip([license.Under("META-INF"), .. Entry.ReadAll(sources, "*.java")]));
         WritePom(pom);
         return 0;
     }

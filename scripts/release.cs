@@ -7,7 +7,8 @@
 //   dotnet run scripts/release.cs -- --binaries ...    only the binaries, in artifacts/publish
 //   dotnet run scripts/release.cs -- --published ...   only the packages for other languages, from the binaries in artifacts/publish
 //   dotnet run scripts/release.cs -- --public ...      for the public registries: the npm package depends on its platform packages,
-//                                                      and the packages link to COMPAT_REPOSITORY_URL
+//                                                      the packages link to COMPAT_REPOSITORY_URL, and the tool has the id compat-kafka
+//   dotnet run scripts/release.cs -- --public-tool ... only that id of the tool, for a build that `--published --public` completes later
 //
 // A binary is native where the SDK can compile it, and that is for its own operating system and C library only. On Linux with glibc those are linux-x64 and
 // linux-arm64 (one of them with Debian's gcc-aarch64-linux-gnu and libc6-dev-arm64-cross, or their x86-64 counterparts); the others contain the runtime and
@@ -26,7 +27,8 @@ string[] packed = Property("ReleasePlatforms").Split(';');
 string version = Property("Version");
 
 bool isQuick = args.Contains("--quick");
-string[] wanted = [.. args.Except(["--quick", "--binaries", "--published", "--public"])];
+string[] toolOptions = args.Contains("--public") || args.Contains("--public-tool") ? ["--property:PublicTool=true"] : [];
+string[] wanted = [.. args.Except(["--quick", "--binaries", "--published", "--public", "--public-tool"])];
 string[] unknown = [.. wanted.Except(packed)];
 if (unknown.Length > 0)
 {
@@ -67,7 +69,7 @@ Release(first);
 PackLanguages([first], "--common");
 
 // The package that is asked for by name; it sends the SDK to the one of its platform.
-Build("Server", ["pack", "--no-build", "--property:PackForPlatforms=true", "--output", output]);
+Build("Server", ["pack", "--no-build", "--property:PackForPlatforms=true", .. toolOptions, "--output", output]);
 
 // The broker for tests and for the app hosts of Aspire, and the step for load tests.
 Build("Testing", ["pack", "--output", output]);
@@ -120,7 +122,8 @@ void ArchiveRepository(string name)
 bool IsUnoptimized(string platform) => isQuick && platform != own;
 
 // A release contains no native debug symbols, so the compiler need not write them. Stack traces keep their method names.
-string[] OptionsFor(string platform) => ["--runtime", platform, "--property:NativeDebugSymbols=false", $"--property:Unoptimized={IsUnoptimized(platform)}"];
+string[] OptionsFor(string platform) =>
+    ["--runtime", platform, "--property:NativeDebugSymbols=false", $"--property:Unoptimized={IsUnoptimized(platform)}", .. toolOptions];
 
 string Publish(string platform)
 {

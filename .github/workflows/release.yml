@@ -70,7 +70,7 @@ jobs:
       - name: Build
         run: |
           mvn --batch-mode --file sdk/java dependency:build-classpath "-Dmdep.outputFile=$RUNNER_TEMP/junit"
-          COMPAT_JUNIT_CLASSPATH=$(cat "$RUNNER_TEMP/junit") dotnet run scripts/release.cs -- "$COMPAT_PLATFORM" ${{ matrix.others }}
+          COMPAT_JUNIT_CLASSPATH=$(cat "$RUNNER_TEMP/junit") dotnet run scripts/release.cs -- --public-tool "$COMPAT_PLATFORM" ${{ matrix.others }}
       - name: Check the required glibc
         if: matrix.container
         run: scripts/check-glibc.sh 2.34 "artifacts/publish/$COMPAT_PLATFORM/compat"
@@ -94,7 +94,7 @@ jobs:
         run: PATH="$PWD/../../artifacts/publish/$COMPAT_PLATFORM:$PATH" go test -mod=mod
       - name: Keep only one job's copy of the common .NET packages
         if: matrix.platform != 'linux-x64'
-        run: rm artifacts/release/{compat.[0-9],Compat.Testing.,Compat.Aspire.,Compat.LoadTesting.}*nupkg
+        run: rm artifacts/release/{compat-kafka.[0-9],Compat.Testing.,Compat.Aspire.,Compat.LoadTesting.}*nupkg
       - uses: actions/upload-artifact@v7
         with:
           name: ${{ matrix.platform }}
@@ -125,7 +125,7 @@ jobs:
           mvn --batch-mode --file sdk/java dependency:build-classpath "-Dmdep.outputFile=$RUNNER_TEMP/junit"
           COMPAT_JUNIT_CLASSPATH=$(cat "$RUNNER_TEMP/junit") dotnet run scripts/release.cs -- --published --public
           javadoc -quiet -Xdoclint:none -cp "$(cat "$RUNNER_TEMP/junit")" -sourcepath sdk/java/src/main/java -d javadoc compat.kafka compat.kafka.spring
-          jar --create --file artifacts/javadoc.jar -C javadoc .
+          jar --create --file artifacts/javadoc.jar LICENSE -C javadoc .
       - uses: actions/upload-artifact@v7
         with:
           name: release

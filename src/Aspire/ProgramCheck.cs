@@ -19,7 +19,8 @@ internal static partial class ProgramCheck
     }
 
     [LoggerMessage(1, LogLevel.Error,
-        "The resource {Resource} cannot start, because the program {Command} was not found. Install it with `dotnet tool install --global compat` and put "
-        + "the folder of global tools (~/.dotnet/tools) on PATH, or give its path to AddCompatKafka(command: ...).")]
+        "The resource {Resource} cannot start, because the program {Command} was not found. Install the .NET tool compat-kafka from the source of "
+        + "this package, or your own build with `dotnet tool install --global compat --source FOLDER`. "
+        + "Put the folder of global tools (~/.dotnet/tools) on PATH, or give the program's path to AddCompatKafka(command: ...).")]
     private static partial void LogMissing(ILogger logger, string resource, string command);
 }

@@ -13,6 +13,15 @@ public partial class TextTests
         Rule.Holds(Search(TextFiles(), RegistryHost().IsMatch), "Leave the choice of a registry or mirror to the user's package manager.");
 
     [Fact]
+    public void No_lock_file_names_a_host() => Rule.Holds(
+        Search(Repository.FilesUnder("tests", "package-lock.json"), line => line.Contains("\"resolved\":", StringComparison.Ordinal)),
+        "Write the file with npm's option --omit-lockfile-registry-resolved.");
+
+    [Fact]
+    public void No_command_asks_the_public_registry_for_the_id_compat() =>
+        Rule.Holds(Search(TextFiles(), ToolWithoutSource().IsMatch), "That id belongs to another author. Add --source, or use the public id compat-kafka.");
+
+    [Fact]
     public void No_file_names_the_absolute_path_of_the_checkout()
     {
         Regex absolute = new($@"(?<![\w./)}}-]){Regex.Escape(Path.TrimEndingDirectorySeparator(Repository.Root))}/(src|tests|docs)/");
@@ -90,6 +99,9 @@ public partial class TextTests
 
     [GeneratedRegex(@"(api\.nuget|deb\.debian|proxy\.golang|pypi)\.org|registry\.npmjs", RegexOptions.IgnoreCase)]
     private static partial Regex RegistryHost();
+
+    [GeneratedRegex(@"(dotnet tool (install|update|exec)|dnx)( --global| -g)? compat(?![\w.-])(?!.*--source)")]
+    private static partial Regex ToolWithoutSource();
 
     [GeneratedRegex(@"Thread\.Sleep|Task\.Delay\((?!(?:[^)]|\([^()]*\))*([tT]imeProvider|[tT]ime\b|[cC]lock))")]
     private static partial Regex DelayWithoutTimeProvider();

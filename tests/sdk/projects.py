@@ -13,6 +13,8 @@ from workspace import HERE, JUNIT, NODE_MODULES, QUICK_JVM, ROOT, Workspace
 RELEASE = Path(os.environ.get("COMPAT_PACKAGES", ROOT / "artifacts/release"))
 PROPERTIES = ElementTree.parse(ROOT / "Directory.Build.props")
 VERSION = "-".join(filter(None, [PROPERTIES.findtext(".//VersionPrefix"), PROPERTIES.findtext(".//VersionSuffix")]))
+MAVEN_GROUP = ElementTree.parse(ROOT / "sdk/java/pom.xml").findtext("{*}groupId", "")
+MAVEN_FOLDER = RELEASE.joinpath("maven", *MAVEN_GROUP.split("."))
 
 
 class Project(Workspace):
@@ -62,10 +64,8 @@ class Node(Project):
 
 
 class Java(Project):
-    jar = RELEASE / f"maven/example/compat/compat-kafka/{VERSION}/compat-kafka-{VERSION}.jar"
-    platform_jar = (
-        RELEASE / f"maven/example/compat/compat-kafka-linux-x64/{VERSION}/compat-kafka-linux-x64-{VERSION}.jar"
-    )
+    jar = MAVEN_FOLDER / f"compat-kafka/{VERSION}/compat-kafka-{VERSION}.jar"
+    platform_jar = MAVEN_FOLDER / f"compat-kafka-linux-x64/{VERSION}/compat-kafka-linux-x64-{VERSION}.jar"
     junit = ("org.junit.platform.console.ConsoleLauncher", "--disable-ansi-colors", "--details-theme=ascii", "-c")
     scenarios = ("java", *junit, "scenarios.ScenariosTest")
     passed = r"(\w+)\(.*\[OK\]"
@@ -78,7 +78,7 @@ class Java(Project):
 
 
 class Go(Project):
-    module = "compat.example/compattest"
+    module = (ROOT / "sdk/go/go.mod").read_text().split()[1]
     scenarios = ("./scenarios.test", "-test.v")
     passed = r"--- PASS: Test(\w+)"
     failing = ("./scenarios.test", "-test.run=^TestFailing$")
@@ -95,5 +95,6 @@ class Go(Project):
     @cached_property
     def with_sarama(self) -> dict[str, str]:
         """The variables of a build with Debian's sarama. That is in a GOPATH, so the installed module joins it."""
-        self.copy(self.home / f"go/pkg/mod/{self.module}@v{VERSION}", f"gopath/src/{self.module}")
+        installed = self.run("go", "list", "-m", "-f", "{{.Dir}}", self.module).strip()
+        self.copy(Path(installed), f"gopath/src/{self.module}")
         return {"GO111MODULE": "off", "GOPATH": f"/usr/share/gocode:{self.folder}/gopath"}

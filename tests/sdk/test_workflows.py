@@ -24,7 +24,7 @@ from workspace import ROOT
 VERSION = "1.2.3-rc.1"
 TAG = f"v{VERSION}"
 BINARY = "compat-kafka-linux-x64"
-MAVEN_STEMS = [f"example/compat/{name}/{VERSION}/{name}-{VERSION}" for name in ("compat-kafka", BINARY)]
+MAVEN_STEMS = [f"org/owner/{name}/{VERSION}/{name}-{VERSION}" for name in ("compat-kafka", BINARY)]
 
 
 def write_checksums() -> None:
@@ -42,11 +42,11 @@ def write_release() -> None:
     publish.JAVADOC.write_text("javadoc")
     write_npm_package(BINARY)
     write_npm_package("compat-kafka", optionalDependencies={BINARY: VERSION})
-    (RELEASE / f"compat.any.{VERSION}.nupkg").write_text("binary")
-    with ZipFile(RELEASE / f"compat.{VERSION}.nupkg", "w") as tool:
-        tool.writestr("tools/any/any/DotnetToolSettings.xml", '<RuntimeIdentifierPackage Id="compat.any" />')
+    (RELEASE / f"compat-kafka.any.{VERSION}.nupkg").write_text("binary")
+    with ZipFile(RELEASE / f"compat-kafka.{VERSION}.nupkg", "w") as tool:
+        tool.writestr("tools/any/any/DotnetToolSettings.xml", '<RuntimeIdentifierPackage Id="compat-kafka.any" />')
     with ZipFile(RELEASE / f"compat-kafka-maven-{VERSION}.zip", "w") as repository:
-        repository.writestr("example/compat/compat-kafka/maven-metadata.xml", "")
+        repository.writestr("org/owner/compat-kafka/maven-metadata.xml", "")
         repository.writestr(f"{MAVEN_STEMS[0]}-sources.jar", "sources")
         for stem in MAVEN_STEMS:
             repository.writestr(f"{stem}.pom", "pom")
@@ -75,7 +75,7 @@ def registry(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Regist
             "NUGET_API_KEY": "secret",
             "MAVEN_API_URL": server.url,
             "MAVEN_TOKEN": "secret",
-            "COMPAT_REPOSITORY_URL": "https://git.example/compat",
+            "COMPAT_REPOSITORY_URL": "https://git.example/broker",
         }
         for name in list(os.environ):
             monkeypatch.delenv(name)
@@ -102,7 +102,7 @@ def fail(target: str, message: str) -> None:
 
 
 def test_changed_or_missing_file_is_refused() -> None:
-    file = RELEASE / f"compat.any.{VERSION}.nupkg"
+    file = RELEASE / f"compat-kafka.any.{VERSION}.nupkg"
     file.write_text("cut")
     fail("github", f"does not match {file.name}")
     file.unlink()
@@ -110,11 +110,11 @@ def test_changed_or_missing_file_is_refused() -> None:
 
 
 def test_tag_of_another_version_is_refused() -> None:
-    with pytest.raises(SystemExit, match=r"lacks compat\.2\.0\.0"):
+    with pytest.raises(SystemExit, match=r"lacks compat-kafka\.2\.0\.0"):
         publish.main(["github", "v2.0.0"])
 
 
-@pytest.mark.parametrize(("target", "name"), [("npm", BINARY), ("nuget", "compat.any")])
+@pytest.mark.parametrize(("target", "name"), [("npm", BINARY), ("nuget", "compat-kafka.any")])
 def test_unbuilt_platform_is_refused_before_any_request(registry: Registry, target: str, name: str) -> None:
     next(RELEASE.glob(f"{name}*")).unlink()
     write_checksums()
@@ -157,7 +157,7 @@ def test_github_outage_creates_no_second_release() -> None:
 
 def test_nuget_waits_for_each_package(registry: Registry) -> None:
     dotnet = Program("dotnet")
-    names = ["compat.any", "compat"]
+    names = ["compat-kafka.any", "compat-kafka"]
     for name in names:
         registry.answers[f"GET /{name}/index.json"] = [404, {"versions": ["1.0.0"]}, {"versions": [VERSION]}]
     succeed("nuget")
@@ -166,10 +166,18 @@ def test_nuget_waits_for_each_package(registry: Registry) -> None:
     assert len(registry.received("GET /compat")) == 6
 
 
+@pytest.mark.parametrize("name", ["compat", "compat.any"])
+def test_nuget_refuses_the_id_of_a_private_build_before_any_request(registry: Registry, name: str) -> None:
+    (RELEASE / f"{name}.{VERSION}.nupkg").write_text("tool")
+    write_checksums()
+    fail("nuget", f"{name}: not a public id")
+    assert registry.requests == []
+
+
 def test_nuget_withholds_the_tool_if_a_platform_never_appears(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(publish, "WAIT_SECONDS", 0)
     dotnet = Program("dotnet")
-    fail("nuget", "compat.any: not published")
+    fail("nuget", "compat-kafka.any: not published")
     assert len(dotnet.calls) == 1
 
 
@@ -226,7 +234,7 @@ def test_maven_upload_alone_is_no_success(
 def test_maven_skips_a_published_version(registry: Registry) -> None:
     registry.answers["GET /published"] = [{"published": True}]
     succeed("maven")
-    assert registry.received(f"GET /published?namespace=example.compat&name={BINARY}&version={VERSION}")
+    assert registry.received(f"GET /published?namespace=org.owner&name={BINARY}&version={VERSION}")
     assert registry.received("POST") == []
 
 
@@ -234,9 +242,9 @@ def test_go_tags_only_a_module_that_is_named_after_the_repository() -> None:
     git = Program("git")
     module = Path("sdk/go/go.mod")
     module.parent.mkdir(parents=True)
-    module.write_text("module compat.example/compattest\n")
-    fail("go", "Rename it to git.example/compat/sdk/go")
-    module.write_text("module git.example/compat/sdk/go\n")
+    module.write_text("module other.example/module\n")
+    fail("go", "Rename it to git.example/broker/sdk/go")
+    module.write_text("module git.example/broker/sdk/go\n")
     succeed("go")
     assert git.calls == [f"push origin HEAD:refs/tags/sdk/go/{TAG}"]
 
