@@ -22,7 +22,7 @@ export const languages = [
     { id: 'javascript', label: 'JavaScript', install: folder => symlinkSync(here('node_modules'), join(folder, 'node_modules')) },
     {
         id: 'cpp', label: 'C++',
-        // The headers are only unpacked. With librdkafka-dev installed, Confluent.Kafka would load Debian's old library instead of its own.
+        // The headers are only unpacked. With librdkafka-dev installed, the developer's own .NET projects would load Debian's old library.
         install(folder) {
             const root = here('../../artifacts/console/cpp');
             if (!existsSync(join(root, 'usr/include/librdkafka'))) {
@@ -58,6 +58,7 @@ export const languages = [
                     <UseCurrentRuntimeIdentifier>true</UseCurrentRuntimeIdentifier><UseSharedCompilation>false</UseSharedCompilation>
                 </PropertyGroup>
                 <ItemGroup><PackageReference Include="Confluent.Kafka" Version="${version}" /></ItemGroup>
+                <Import Project="${here('../Librdkafka.targets')}" />
             </Project>`);
             return { MSBUILDDISABLENODEREUSE: '1', DOTNET_TieredPGO: '0' };
         },

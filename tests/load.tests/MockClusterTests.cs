@@ -31,5 +31,5 @@ public class MockClusterTests
 
     [Fact]
     public void The_figures_are_those_of_the_packaged_librdkafka()
-        => Assert.Equal("2.16.0", NativeClient.Version);
+        => Assert.Equal("2.16.0", Confluent.Kafka.Library.VersionString);
 }

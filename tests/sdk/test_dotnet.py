@@ -72,6 +72,7 @@ def write_project(folder: Path, framework: str, packages: dict[str, str]) -> Non
 
 def write_project_file(folder: Path, framework: str, packages: dict[str, str], items: str = "") -> None:
     shutil.copy(ROOT / "global.json", folder)
+    shutil.copy(ROOT / "tests/Librdkafka.targets", folder / "Directory.Build.targets")
     versions = packages | {"Compat.Testing": VERSION}
     references = "".join(f'<PackageReference Include="{name}" Version="[{versions[name]}]" />' for name in versions)
     project = PROJECT.format(framework=framework, references=references, items=items)

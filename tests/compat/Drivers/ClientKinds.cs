@@ -5,7 +5,7 @@ internal static class ClientKinds
 {
     private const string Python = "/usr/bin/python3";
 
-    public static ClientKind Dotnet { get; } = new("dotnet", "Confluent.Kafka on librdkafka " + NativeLibrdkafka.ExpectedVersion)
+    public static ClientKind Dotnet { get; } = new("dotnet", "Confluent.Kafka on librdkafka " + Confluent.Kafka.Library.VersionString)
     {
         CommandAsync = () => Command("dotnet", Path.Combine(Paths.Output, "Compat.DotnetClient.dll")),
         Strategies = ["range", "roundrobin", "cooperative-sticky"],

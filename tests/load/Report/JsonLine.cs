@@ -1,6 +1,5 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Compat.Load.Librdkafka;
 using Compat.Load.Model;
 
 namespace Compat.Load.Report;
@@ -42,7 +41,7 @@ internal static class JsonLine
         {
             ["target"] = label,
             ["scenario"] = result.Scenario.Name,
-            ["client"] = $"librdkafka {NativeClient.Version}",
+            ["client"] = $"librdkafka {Confluent.Kafka.Library.VersionString}",
             ["seconds"] = result.Elapsed.TotalSeconds,
             ["steps"] = steps,
             ["figures"] = figures,
