@@ -16,6 +16,7 @@ internal sealed class SequenceCommand
           --binary FILE          a binary of Compat; default: the build's own
           --override NAME=VALUE  a setting for the replay's broker
           --kill                 restarts the replay's broker with SIGKILL
+          --patient              replays with the longer pauses of a second attempt, which suit Kafka
         """;
 
     private readonly List<Family> _families = [];
@@ -26,6 +27,7 @@ internal sealed class SequenceCommand
     private int[]? _seeds;
     private int _steps = 80;
     private bool _kills;
+    private Pace _pace = Pace.Quick;
 
     private IEnumerable<Family> Families => _families.Count > 0 ? _families.Distinct() : Family.All;
 
@@ -87,6 +89,9 @@ internal sealed class SequenceCommand
                 case "--kill":
                     _kills = true;
                     break;
+                case "--patient":
+                    _pace = Pace.Patient;
+                    break;
                 case ['-', ..]:
                     throw new FormatException($"There is no option {word}.");
                 default:
@@ -120,7 +125,7 @@ internal sealed class SequenceCommand
             throw new FormatException($"{folder} has no sequence of these families and seeds.");
         }
 
-        SequenceReplay replay = await SequenceReplay.RunAsync(program with { Settings = [.. program.Settings, .. _overrides], IsKilled = _kills }, sequences);
+        SequenceReplay replay = await SequenceReplay.RunAsync(program with { Settings = [.. program.Settings, .. _overrides], IsKilled = _kills }, sequences, _pace);
         output.WriteLine(replay.Report(showsSteps: _seeds is [_]));
         return replay.HasPassed;
     }

@@ -12,9 +12,9 @@ internal sealed class SequenceReplay(SequenceRun[] runs, SequenceRun[] failedOnc
     public bool HasPassed => ComparedSteps > 0 && runs.All(run => run.HasPassed);
 
     /// <summary>A stalled machine can reorder requests or expire a lock. So a sequence fails only if it differs again, with longer pauses.</summary>
-    public static async Task<SequenceReplay> RunAsync(BrokerProgram program, IEnumerable<Sequence> sequences)
+    public static async Task<SequenceReplay> RunAsync(BrokerProgram program, IEnumerable<Sequence> sequences, Pace firstPace = Pace.Quick)
     {
-        SequenceRun[] first = await SequenceRun.AllAsync(program, sequences, Pace.Quick);
+        SequenceRun[] first = await SequenceRun.AllAsync(program, sequences, firstPace);
         SequenceRun[] suspects = [.. first.Where(run => !run.HasPassed)];
         SequenceRun[] second = await SequenceRun.AllAsync(program, suspects.Select(run => run.Sequence), Pace.Patient);
         return new([.. first.Except(suspects), .. second], [.. suspects.Where((_, index) => second[index].HasPassed)]);
