@@ -23,7 +23,15 @@ public sealed partial class PartitionLog
     {
         try
         {
-            return ReadWithRetry(offset, maxBytes, isolation, minOneBatch, endsAtBatch);
+            LogReadResult result = ReadWithRetry(offset, maxBytes, isolation, minOneBatch, endsAtBatch);
+            if (offset >= result.LogStartOffset)
+            {
+                return result;
+            }
+
+            // Retention moves the start before it removes segments. If it did so during the read, the result may begin with later records.
+            result.Dispose();
+            return result with { ErrorCode = ErrorCode.OffsetOutOfRange, Records = RecordsPayload.Empty, AbortedTransactions = null };
         }
         catch (LogDamagedException)
         {

@@ -20,6 +20,15 @@ public sealed partial class PartitionLog
         }
     }
 
+    /// <summary>Starts a new segment if the active one is pinned, so that truncating later records copies nothing. A failure is only logged.</summary>
+    internal void RollIfPinned() => _context.Try(this, () =>
+    {
+        if (!IsFailed && Segments.Active is { Size: > 0 } active && active.Records.HasPin())
+        {
+            Roll();
+        }
+    });
+
     private Segment MaybeRoll(int bytes, long firstOffset, long lastOffset, long maxTimestamp, LogConfig config)
     {
         Segment active = _segments.Active;

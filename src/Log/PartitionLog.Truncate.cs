@@ -139,13 +139,14 @@ public sealed partial class PartitionLog
         Segment last = _segments[keep - 1];
         (int position, long firstCut) = last.FindTruncationPoint(offset);
         long end = Math.Min(offset, firstCut);
+        bool isUncommitted = end >= _highWatermark.Offset;
 
         // Lower the end offset first, so that no new reader reaches the records being truncated.
         SetEnd(new LogOffsetMetadata(end, last.BaseOffset, position));
         Volatile.Write(ref _segments, _segments.Without(removed));
         Volatile.Write(ref _logStartOffset, Math.Min(_logStartOffset, end));
         DeleteFromTheEnd(removed);
-        last.TruncateAt(end, position);
+        last.TruncateAt(end, position, isUncommitted);
         _epochs.TruncateFromEnd(end);
         ReloadProducers();
     }

@@ -1,6 +1,7 @@
 namespace System.Runtime.InteropServices;
 
 /// <summary>The typed handle of .NET 10.</summary>
+[Microsoft.CodeAnalysis.Embedded]
 internal readonly struct GCHandle<T> : IDisposable
     where T : class
 {

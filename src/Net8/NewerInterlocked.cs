@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 namespace System.Threading;
 
 /// <summary>.NET 8 exchanges numbers and references only.</summary>
+[Microsoft.CodeAnalysis.Embedded]
 internal static class NewerInterlocked
 {
     extension(Interlocked)

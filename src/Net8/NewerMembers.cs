@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 namespace System;
 
 /// <summary>Members that .NET 9 and 10 added to types of the runtime.</summary>
+[Microsoft.CodeAnalysis.Embedded]
 internal static class NewerMembers
 {
     extension(Convert)

@@ -57,6 +57,23 @@ public sealed class ConcurrentDeletionTests : IDisposable
         Assert.Empty(_logger.Lines);
     }
 
+    /// <summary>A read cannot tell whether it took the segments before or after their removal, so it checks the start when it has finished.</summary>
+    [Fact]
+    public void A_read_that_retention_overtakes_is_out_of_range()
+    {
+        _storage.Before = (_, _) =>
+        {
+            _storage.Before = (_, _) => { };
+            _log.DeleteRecordsBefore(2);
+            _log.DeleteOldSegments();
+        };
+
+        using LogReadResult result = _log.Read(0, maxBytes: 1, FetchIsolation.LogEnd, minOneBatch: true);
+
+        Assert.Equal(2, _log.FirstSegmentOffset);
+        Assert.Equal((ErrorCode.OffsetOutOfRange, 0, 2), (result.ErrorCode, result.Records.Size, result.LogStartOffset));
+    }
+
     [Fact]
     public void A_flush_covers_the_remaining_segments_when_retention_deletes_files_under_it()
     {

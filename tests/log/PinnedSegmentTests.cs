@@ -17,10 +17,46 @@ public class PinnedSegmentTests
     private readonly FakeTimeProvider _time = new();
 
     [Fact]
-    public void A_truncation_on_a_full_disk_keeps_all_records_and_leaves_no_copy()
+    public void A_truncation_of_uncommitted_records_needs_no_space_even_if_the_roll_has_failed()
+    {
+        SimulatedDisk disk = PinnedDisk();
+        var storage = new FaultyStorage(disk);
+        PartitionLog log = Open(storage);
+        log.AdvanceHighWatermark(2);
+        disk.CapacityBytes = disk.UsedBytes + 1;
+        storage.Fault = (_, path) => path.EndsWith("3.log", StringComparison.Ordinal) ? new StorageFullException("full") : null;
+        log.RollIfPinned();
+        Assert.Equal(1, log.SegmentCount);
+
+        Assert.True(log.TruncateTo(2));
+
+        Assert.True(disk.FileExists(SegmentFile(LogFileNames.PinnedSuffix)));
+        disk.CapacityBytes = long.MaxValue;
+        Assert.Equal("ab", Recover(disk.AfterKill()));
+    }
+
+    [Fact]
+    public void A_truncation_of_uncommitted_records_survives_a_disk_that_fills_during_the_copy()
+    {
+        SimulatedDisk disk = PinnedDisk();
+        var storage = new FaultyStorage(disk);
+        PartitionLog log = Open(storage);
+        const string Copy = LogFileNames.LogSuffix + StorageText.TemporarySuffix;
+        storage.Fault = (operation, path) =>
+            operation == StorageOperation.Write && path.EndsWith(Copy, StringComparison.Ordinal) ? new StorageFullException("full") : null;
+
+        Assert.True(log.TruncateTo(2));
+
+        Assert.False(disk.FileExists(SegmentFile(Copy)));
+        Assert.Equal("ab", Recover(disk.AfterKill()));
+    }
+
+    [Fact]
+    public void A_truncation_of_committed_records_on_a_full_disk_keeps_all_records_and_leaves_no_copy()
     {
         SimulatedDisk disk = PinnedDisk();
         PartitionLog log = Open(disk);
+        log.AdvanceHighWatermark(3);
         disk.CapacityBytes = disk.UsedBytes + 1;
 
         Assert.Throws<IOException>(() => log.TruncateTo(2));

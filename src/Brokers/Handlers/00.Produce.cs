@@ -169,7 +169,7 @@ internal sealed class ProduceHandler(PartitionLookup partitions, TransactionGate
         }
 
         // The request owns its frame, so offsets and epoch are written into it in place.
-        AppendResult result = partition.AppendAsLeader(MemoryMarshal.AsMemory(batch), request.Acks, AppendOrigin.Client);
+        AppendResult result = partition.AppendFromClient(MemoryMarshal.AsMemory(batch), request.Acks, context.ClientGets(Departures.RefuseUnknownProducer));
         ProduceResponse.PartitionProduceResponse response = Describe(data.Index, result);
         if (result.ErrorCode == ErrorCode.NotLeaderOrFollower)
         {

@@ -28,7 +28,7 @@ internal sealed class OffsetFetchHandler(GroupCoordinator groups, Func<MetadataI
     public override async ValueTask<OffsetFetchResponse?> HandleAsync(OffsetFetchRequest request, RequestContext context)
     {
         OffsetFetchResponse response = await FetchAllAsync(request, context).ConfigureAwait(false);
-        if (request.RequireStable && IsLibrdkafka(context.Connection.SoftwareName)
+        if (request.RequireStable && context.ClientGets(Departures.DisconnectAtFormerCoordinator)
             && (response.ErrorCode == ErrorCode.NotCoordinator || response.Groups is [{ ErrorCode: ErrorCode.NotCoordinator }]))
         {
             context.CloseConnection("its group has another coordinator, and librdkafka repeats OffsetFetch only after a disconnect");
@@ -37,9 +37,6 @@ internal sealed class OffsetFetchHandler(GroupCoordinator groups, Func<MetadataI
 
         return response;
     }
-
-    private static bool IsLibrdkafka(string software) =>
-        software.Contains("rdkafka", StringComparison.Ordinal) || software.StartsWith("confluent-kafka", StringComparison.Ordinal);
 
     private async ValueTask<OffsetFetchResponse> FetchAllAsync(OffsetFetchRequest request, RequestContext context)
     {

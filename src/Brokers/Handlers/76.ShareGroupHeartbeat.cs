@@ -23,6 +23,10 @@ internal sealed class ShareGroupHeartbeatHandler(GroupCoordinator groups, Func<M
         }
 
         bool mayBeMixed = await peers.MayHaveForeignBrokerAsync();
-        return await groups.ShareHeartbeatAsync(request, context.ForGroups() with { RequiresShareState = mayBeMixed });
+        return await groups.ShareHeartbeatAsync(request, context.ForGroups() with
+        {
+            RequiresShareState = mayBeMixed,
+            AllowsShortInterval = context.ClientGets(Departures.ShortShareHeartbeats),
+        });
     }
 }

@@ -17,6 +17,7 @@ internal static class GroupContexts
         {
             Sight = context.SeesTopic is { } sees ? new TopicVisibility(context.Connection.Principal.ToString(), sees) : null,
             ConnectionClosed = context.ConnectionClosed,
+            AllowsShortInterval = context.ClientGets(Departures.ShortHeartbeats),
         };
 
     /// <summary>An address as java.net.InetAddress prints it, which is what tools show as a member's host: IPv6 without abbreviation.</summary>

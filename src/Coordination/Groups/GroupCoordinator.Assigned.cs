@@ -35,7 +35,7 @@ public sealed partial class GroupCoordinator
             isWatched = await NoteContactAsync(request.GroupId, request.MemberId, context, isJoin: true).ConfigureAwait(false);
         }
 
-        if (isWatched)
+        if (isWatched && context.AllowsShortInterval)
         {
             // Only a heartbeat gives a member the partitions of a removed one.
             response.HeartbeatIntervalMs = Math.Min(response.HeartbeatIntervalMs, ConsumerGroup.BusyHeartbeatIntervalMs);

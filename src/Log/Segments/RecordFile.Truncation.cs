@@ -16,7 +16,12 @@ internal sealed partial class RecordFile
     public bool IsTruncatedBelow(long position, int cuts) => Cuts != cuts && Volatile.Read(ref _lowestCut) < position;
 
     /// <summary>Truncates the file. Responses that include the removed bytes fail. The caller flushes the file and its directory.</summary>
-    public void TruncateAt(int position)
+    /// <param name="position">The new size.</param>
+    /// <param name="isUncommitted">
+    /// Whether the removed batches are above the high watermark, where consumers do not read. After a crash that offset can be too low, so a pinned
+    /// file is still copied if the disk has room.
+    /// </param>
+    public void TruncateAt(int position, bool isUncommitted)
     {
         Size = position;
         using SharedFile file = Acquire();
@@ -24,14 +29,24 @@ internal sealed partial class RecordFile
         // Count the truncation first, because a later read may return other bytes.
         Volatile.Write(ref _lowestCut, Math.Min(position, _lowestCut));
         Interlocked.Increment(ref _cuts);
-        if (Capabilities.HasSendFile && files.Exists(LogFileNames.PinnedSuffix))
+        try
         {
-            ReplaceWithCopy();
-            return;
+            if (HasPin() && (!isUncommitted || HasRoomForCopy()))
+            {
+                ReplaceWithCopy();
+                return;
+            }
+        }
+        catch (StorageFullException) when (isUncommitted)
+        {
+            // A quota or another writer has taken the room.
         }
 
         file.File.Truncate(position);
     }
+
+    /// <summary>Whether a consumer's socket may refer to the file.</summary>
+    public bool HasPin() => Capabilities.HasSendFile && files.Exists(LogFileNames.PinnedSuffix);
 
     /// <summary>Ensures that the batches in an open file never change, even after a restart. False if the caller has to copy them instead.</summary>
     public bool TryPin(SharedFile file)
@@ -61,6 +76,14 @@ internal sealed partial class RecordFile
                 return false;
             }
         }
+    }
+
+    // A copy that fills the disk would fail the appends of other logs, so it may take only half of the free space.
+    private bool HasRoomForCopy()
+    {
+        string directory = Path.GetDirectoryName(files.PathOf(LogFileNames.LogSuffix))!;
+        long usableBytes = context.Storage.Volume(directory).UsableBytes;
+        return usableBytes < 0 || Size <= usableBytes / 2;
     }
 
     // Sockets keep the pages of the former file. A crash leaves either file complete, and the next start deletes an unfinished copy.

@@ -143,7 +143,7 @@ internal sealed partial class Segment
     }
 
     /// <summary>Truncates the segment at the position of the batch with this offset. The segment can then be appended to.</summary>
-    public void TruncateAt(long offset, int position)
+    public void TruncateAt(long offset, int position, bool isUncommitted)
     {
         EnsureIndexesLoaded();
         if (position == Size)
@@ -151,7 +151,7 @@ internal sealed partial class Segment
             return;
         }
 
-        Records.TruncateAt(position);
+        Records.TruncateAt(position, isUncommitted);
         ResetCount();
         ForgetDamage();
         TransactionIndex.TruncateTo(offset);

@@ -47,7 +47,7 @@ internal sealed partial class Segment
     {
         if (end.IsFollowedByBatch)
         {
-            Records.TruncateAt(end.Position);
+            Records.TruncateAt(end.Position, isUncommitted: false);
         }
         else
         {

@@ -18,6 +18,7 @@ internal sealed partial class LeaderRole : PartitionRole
     private readonly PartitionEnvironment _environment;
     private readonly SequenceDoubts _doubts = new();
     private readonly SequenceStartCheck _mayStartAt;
+    private readonly SequenceStartCheck _mayStartAtWithOtherBrokers;
     private volatile FollowerProgress[] _followers;
     private volatile IsrState _isr;
     private bool _mayGrowIsr = true;
@@ -26,7 +27,8 @@ internal sealed partial class LeaderRole : PartitionRole
         : base(registration)
     {
         _environment = environment;
-        _mayStartAt = environment.Refused.MayStartAt;
+        _mayStartAt = (partition, batch) => _environment.Refused.MayStartAt(partition, batch, mayAwaitOtherBroker: false);
+        _mayStartAtWithOtherBrokers = (partition, batch) => _environment.Refused.MayStartAt(partition, batch, mayAwaitOtherBroker: true);
         StartOffset = startOffset;
         _isr = new IsrState(registration.Isr, registration.PartitionEpoch);
         _followers = FollowersOf(registration, []);
@@ -38,13 +40,14 @@ internal sealed partial class LeaderRole : PartitionRole
     /// <summary>The replicas in sync.</summary>
     public IsrState Isr => _isr;
 
-    public override AppendResult Append(PartitionLog log, Memory<byte> batches, short requiredAcks, AppendOrigin origin, short transactionVersion)
+    public override AppendResult Append(
+        PartitionLog log, Memory<byte> batches, short requiredAcks, AppendOrigin origin, short transactionVersion, bool mayAwaitOtherBroker)
     {
         if (IsSuspended)
         {
             return NotLeading(log);
         }
-        AppendResult result = AppendIfEnoughInSync(log, batches, requiredAcks, origin, transactionVersion);
+        AppendResult result = AppendIfEnoughInSync(log, batches, requiredAcks, origin, transactionVersion, mayAwaitOtherBroker);
         if (result.ErrorCode is not (ErrorCode.OutOfOrderSequenceNumber or ErrorCode.NotLeaderOrFollower))
         {
             return result;
@@ -61,7 +64,8 @@ internal sealed partial class LeaderRole : PartitionRole
     /// <summary>Whether as many replicas are in sync as acks=all needs.</summary>
     public bool HasEnoughInSync(PartitionLog log) => _isr.MinimalCount >= MinIsr(log);
 
-    private AppendResult AppendIfEnoughInSync(PartitionLog log, Memory<byte> batches, short requiredAcks, AppendOrigin origin, short transactionVersion)
+    private AppendResult AppendIfEnoughInSync(
+        PartitionLog log, Memory<byte> batches, short requiredAcks, AppendOrigin origin, short transactionVersion, bool mayAwaitOtherBroker)
     {
         if (requiredAcks == AllInSync && !HasEnoughInSync(log))
         {
@@ -72,7 +76,8 @@ internal sealed partial class LeaderRole : PartitionRole
                     + $"{MinIsr(log)} for partition {log.TopicPartition}");
         }
         int leaderEpoch = Registration.LeaderEpoch;
-        AppendResult result = log.AppendAsLeader(batches, leaderEpoch, origin, transactionVersion, _mayStartAt) with { LeaderEpoch = leaderEpoch };
+        SequenceStartCheck mayStartAt = mayAwaitOtherBroker ? _mayStartAtWithOtherBrokers : _mayStartAt;
+        AppendResult result = log.AppendAsLeader(batches, leaderEpoch, origin, transactionVersion, mayStartAt) with { LeaderEpoch = leaderEpoch };
         if ((result.ErrorCode == ErrorCode.KafkaStorageError || log.IsFlushRefused) && !log.IsFailed && !log.IsClosed)
         {
             _environment.HandOver(log.TopicPartition, log.TopicId, leaderEpoch, _isr, log.LogEndOffset);

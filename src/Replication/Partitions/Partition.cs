@@ -120,14 +120,22 @@ public sealed partial class Partition
     /// <param name="leaderEpoch">The required leader epoch; -1 for any.</param>
     /// <param name="transactionVersion">The version of the transaction protocol, for markers.</param>
     public AppendResult AppendAsLeader(
-        Memory<byte> batches, short requiredAcks, AppendOrigin origin, int leaderEpoch = NoLeaderEpoch, short transactionVersion = 0)
+        Memory<byte> batches, short requiredAcks, AppendOrigin origin, int leaderEpoch = NoLeaderEpoch, short transactionVersion = 0) =>
+        Append(batches, requiredAcks, origin, leaderEpoch, transactionVersion, mayAwaitOtherBroker: false);
+
+    /// <summary>Like <see cref="AppendAsLeader"/>, for a Produce request. <see cref="RefusedBatches.MayStartAt"/> explains the last parameter.</summary>
+    internal AppendResult AppendFromClient(Memory<byte> batch, short requiredAcks, bool mayAwaitOtherBroker) =>
+        Append(batch, requiredAcks, AppendOrigin.Client, NoLeaderEpoch, transactionVersion: 0, mayAwaitOtherBroker);
+
+    private AppendResult Append(
+        Memory<byte> batches, short requiredAcks, AppendOrigin origin, int leaderEpoch, short transactionVersion, bool mayAwaitOtherBroker)
     {
         AppendResult result;
         using (BeginWork())
         {
             PartitionRole role = _role;
             result = leaderEpoch == NoLeaderEpoch || leaderEpoch == role.Registration.LeaderEpoch
-                ? role.Append(Log, batches, requiredAcks, origin, transactionVersion)
+                ? role.Append(Log, batches, requiredAcks, origin, transactionVersion, mayAwaitOtherBroker)
                 : PartitionRole.NotLeading(Log);
             if (origin == AppendOrigin.Client)
             {
@@ -187,6 +195,11 @@ public sealed partial class Partition
     /// <summary>Applies the partition's registration; true if this broker leads in a new epoch.</summary>
     internal bool ApplyRegistration(PartitionRegistration registration)
     {
+        if (registration.Replicas.Length > 1)
+        {
+            // A failover truncates the newest records. A pin that a running fetch adds later is found when the new replica joins the ISR.
+            Log.RollIfPinned();
+        }
         bool leads = registration.Leader == _environment.BrokerId;
         if (leads && _role is LeaderRole leader && leader.Registration.LeaderEpoch == registration.LeaderEpoch)
         {

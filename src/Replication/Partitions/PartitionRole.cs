@@ -25,7 +25,8 @@ internal abstract class PartitionRole(PartitionRegistration registration)
     }
 
     /// <summary>Appends to the log as the leader, if the role may.</summary>
-    public abstract AppendResult Append(PartitionLog log, Memory<byte> batches, short requiredAcks, AppendOrigin origin, short transactionVersion);
+    public abstract AppendResult Append(
+        PartitionLog log, Memory<byte> batches, short requiredAcks, AppendOrigin origin, short transactionVersion, bool mayAwaitOtherBroker);
 
     /// <summary>Advances the high watermark to the lowest log end offset in the ISR; true if it moved.</summary>
     public abstract bool AdvanceHighWatermark(PartitionLog log);
@@ -43,7 +44,8 @@ internal abstract class PartitionRole(PartitionRegistration registration)
 /// <summary>Another broker leads, or none, or this broker is not registered yet.</summary>
 internal sealed class FollowerRole(PartitionRegistration registration) : PartitionRole(registration)
 {
-    public override AppendResult Append(PartitionLog log, Memory<byte> batches, short requiredAcks, AppendOrigin origin, short transactionVersion) =>
+    public override AppendResult Append(
+        PartitionLog log, Memory<byte> batches, short requiredAcks, AppendOrigin origin, short transactionVersion, bool mayAwaitOtherBroker) =>
         NotLeading(log);
 
     public override bool AdvanceHighWatermark(PartitionLog log) => false;

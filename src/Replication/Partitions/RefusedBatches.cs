@@ -29,7 +29,10 @@ internal sealed class RefusedBatches(PartitionEnvironment environment)
     private volatile bool _expectsRetries;
 
     /// <summary>Whether a log may append a batch although it does not know the producer's preceding one.</summary>
-    public bool MayStartAt(TopicPartition partition, RecordBatchHeader batch)
+    /// <param name="partition">The log's partition.</param>
+    /// <param name="batch">The batch.</param>
+    /// <param name="mayAwaitOtherBroker">Whether the client sends a batch while the preceding one waits at another broker.</param>
+    public bool MayStartAt(TopicPartition partition, RecordBatchHeader batch, bool mayAwaitOtherBroker)
     {
         lock (_lock)
         {
@@ -41,7 +44,8 @@ internal sealed class RefusedBatches(PartitionEnvironment environment)
 
             // The preceding batch may have gone to another broker, or to a former id of the topic. Producers retry their oldest batch
             // first, so one refusal reveals it.
-            bool mayOvertake = environment.Cluster.Brokers.Count > 1 || FindEarlier(partition with { Topic = UnknownTopic }, batch) is not null;
+            bool mayOvertake = (mayAwaitOtherBroker && environment.Cluster.Brokers.Count > 1)
+                || FindEarlier(partition with { Topic = UnknownTopic }, batch) is not null;
             return !mayOvertake || !TryMakeRoom();
         }
     }

@@ -150,6 +150,10 @@ internal sealed class ProducerOrderModel : IAsyncDisposable
 
         // Each request has its own connection, so the order cannot depend on the state of one.
         using TestClient client = await _broker.ConnectAsync();
+
+        // Only Java's client sends a batch while the preceding one waits at a former leader. A single broker keeps the order for every client.
+        string software = _isCluster ? "apache-kafka-java" : "other";
+        await client.AskAsync<ApiVersionsRequest, ApiVersionsResponse>(new() { ClientSoftwareName = software, ClientSoftwareVersion = "1" }, 3);
         Batch batch = request.Batch;
         long end = _partition?.Log.LogEndOffset ?? 0;
         ProduceResponse response = await client.AskAsync<ProduceRequest, ProduceResponse>(RequestOf(batch, request.TopicId), _version);

@@ -9,7 +9,7 @@ public sealed class DisconnectedMemberTests : IDisposable
 
     private readonly CancellationTokenSource _firstConnection = new();
 
-    private static GroupRequestContext Open => CoordinatorFixture.Context(1);
+    private static GroupRequestContext Open => CoordinatorFixture.Context(1) with { AllowsShortInterval = true };
 
     private GroupRequestContext First => Open with { ConnectionClosed = _firstConnection.Token };
 

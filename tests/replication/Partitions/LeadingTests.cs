@@ -724,6 +724,36 @@ public sealed class LeadingTests : IDisposable
     }
 
     [Fact]
+    public void An_unknown_producer_of_another_client_waits_only_for_a_batch_that_this_broker_has_refused()
+    {
+        Partition partition = Lead([1, 2], [1], minIsr: 2);
+        Assert.Equal(ErrorCode.None, AppendOf(partition, sequence: 40, producer: 1, isJava: false));
+
+        Assert.Equal(ErrorCode.NotEnoughReplicas, AppendOf(partition, sequence: 40, All, isJava: false));
+        Assert.Equal(ErrorCode.NotEnoughReplicas, AppendOf(partition, sequence: 41, isJava: false));
+        Assert.Equal(ErrorCode.None, AppendOf(partition, sequence: 40, isJava: false));
+    }
+
+    [Theory]
+    [InlineData(false, 1)]
+    [InlineData(true, 2)]
+    public void A_partition_that_gains_a_replica_leaves_its_pinned_segment(bool isPinned, int segments)
+    {
+        Assert.SkipUnless(Platform.Capabilities.HasSendFile, "this platform has no sendfile");
+        Partition partition = Lead([1], [1]);
+        Append(partition, 1);
+        if (isPinned)
+        {
+            string pin = Path.Combine(partition.Log.DirectoryPath, "00000000000000000000.pinned");
+            _fixture.Storage.Open(pin, Platform.Files.StorageOpenMode.OpenOrCreate).Dispose();
+        }
+
+        _fixture.Apply(Of(new PartitionChangeRecord { TopicId = Id(1), PartitionId = 0, Replicas = [1, 2] }, 2));
+
+        Assert.Equal(segments, partition.Log.SegmentCount);
+    }
+
+    [Fact]
     public void A_full_table_of_refusals_blocks_no_producer_and_drops_only_expired_entries()
     {
         const long Other = RefusedBatches.MaxEntries;
@@ -879,11 +909,11 @@ public sealed class LeadingTests : IDisposable
         ErrorCode.None,
         partition.AppendAsLeader(PartitionFixture.Batch([.. Enumerable.Range(0, records).Select(i => $"{i}")]), 1, AppendOrigin.Client).ErrorCode);
 
-    private static ErrorCode AppendOf(Partition partition, int sequence, short acks = 1, long producer = 7, short epoch = 0)
+    private static ErrorCode AppendOf(Partition partition, int sequence, short acks = 1, long producer = 7, short epoch = 0, bool isJava = true)
     {
         using var builder = new RecordBatchBuilder { ProducerId = producer, ProducerEpoch = epoch, BaseSequence = sequence };
         builder.Append(1, null, [1]);
-        return partition.AppendAsLeader(builder.Build(), acks, AppendOrigin.Client).ErrorCode;
+        return partition.AppendFromClient(builder.Build(), acks, mayAwaitOtherBroker: isJava).ErrorCode;
     }
 
     private static void Fetch(Partition partition, int replica, long offset, int leaderEpoch = 0, long logStart = 0, long brokerEpoch = 10, long connection = 1)

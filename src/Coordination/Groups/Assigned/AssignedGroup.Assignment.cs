@@ -81,32 +81,46 @@ internal abstract partial class AssignedGroup<TKey, TMember>
     /// <param name="hasChanged">Whether its metadata requires a new assignment.</param>
     /// <param name="report">The partitions that it owns.</param>
     /// <param name="turn">The turn.</param>
-    /// <returns>A retriable error if the member must report its partitions first. Clients send all fields after an error.</returns>
+    /// <returns>A retriable error if the member must report its partitions first. Java's client sends all fields after an error.</returns>
     protected ApiError ProcessHeartbeat(TMember member, bool hasChanged, in OwnedReport<TKey> report, Turn turn)
     {
-        if (report.Owned is { } owned)
-        {
-            member.Unconfirmed = member.Holding.Assigned.Except(owned);
-            member.NeedsReport = false;
-        }
-
+        member.Confirmations.NoteHeartbeat(member.Holding, report.Owned);
         Touch(member, turn);
         UpdateTargets(hasChanged, turn);
-        if (member.NeedsReport && !member.Holding.Assigned.Except(TargetFor(member)).IsEmpty)
+        if (report.Owned is null && MustRevokeInDoubt(member))
         {
-            // It is asked only once, so that a client that repeats its request unchanged still advances.
-            member.NeedsReport = false;
-            return new ApiError(ErrorCode.CoordinatorLoadInProgress, "The group was reloaded. Send a heartbeat with all fields.");
+            member.Confirmations.NoteAsked();
+            return new ApiError(ErrorCode.CoordinatorLoadInProgress, "The coordinator needs the member's partitions. Send a heartbeat with all fields.");
         }
 
         PartitionSet<TKey> had = report.IsFinal ? PartitionSet<TKey>.Empty : member.Holding.Assigned;
         Advance(member, hasChanged, report, turn);
         if (!ReferenceEquals(member.Holding.Assigned, had))
         {
-            member.Unconfirmed = member.Unconfirmed.Union(member.Holding.Assigned.Except(had));
+            member.Confirmations.Missing = member.Confirmations.Missing.Union(member.Holding.Assigned.Except(had));
         }
 
         return ApiError.None;
+    }
+
+    /// <summary>
+    /// Whether a response must have the assignment. It is repeated until the member confirms it, because a client may not notice a lost response.
+    /// </summary>
+    /// <param name="member">The member.</param>
+    /// <param name="had">Its assignment before the heartbeat.</param>
+    /// <param name="epoch">The member epoch in the request.</param>
+    /// <param name="report">The partitions in the request.</param>
+    protected static bool MayLackAssignment(TMember member, Holding<TKey> had, int epoch, in OwnedReport<TKey> report)
+    {
+        Holding<TKey> has = member.Holding;
+        if (epoch == Holding<TKey>.JoinEpoch || epoch != had.Epoch || !has.Assigned.Equals(had.Assigned))
+        {
+            return true;
+        }
+
+        return report.Owned is { } owned
+            ? !owned.Equals(has.Assigned)
+            : has.State == MemberState.Revoking || member.Confirmations.AreUnknown || !member.Confirmations.Missing.IsEmpty;
     }
 
     /// <summary>Moves a member towards its target, and times its rebalance.</summary>
@@ -142,15 +156,16 @@ internal abstract partial class AssignedGroup<TKey, TMember>
     {
         Holding<TKey> before = member.Holding;
         Holding<TKey> has = before;
-        PartitionSet<TKey> unconfirmed = (report.Owned is { } owned ? before.Assigned.Except(owned) : before.Assigned.Intersect(member.Unconfirmed)).Except(target);
+        PartitionSet<TKey> unconfirmed =
+            (report.Owned is { } owned ? before.Assigned.Except(owned) : before.Assigned.Intersect(member.Confirmations.Missing)).Except(target);
         if (!unconfirmed.IsEmpty && unconfirmed.Except(Usable(member, unconfirmed)) is { IsEmpty: false } obsolete)
         {
             // The member will never confirm these partitions, and it has nothing to revoke.
             has = before with { Assigned = before.Assigned.Except(obsolete) };
-            member.Unconfirmed = member.Unconfirmed.Except(obsolete);
+            member.Confirmations.Missing = member.Confirmations.Missing.Except(obsolete);
         }
 
-        Holding<TKey> after = Next(member, has, target, member.Unconfirmed, report);
+        Holding<TKey> after = Next(member, has, target, member.Confirmations.Missing, report);
         if (!after.Equals(before))
         {
             turn.Append(HoldingRecord(member.MemberId, after));
@@ -182,10 +197,24 @@ internal abstract partial class AssignedGroup<TKey, TMember>
     }
 
     /// <summary>The time in milliseconds until the member's next heartbeat. It is short while the group changes, so that partitions move quickly.</summary>
-    protected int HeartbeatIntervalMs(TMember member, int configuredMs, Turn turn) =>
-        turn.UptimeMs < _busyUntilMs || member.Holding.State == MemberState.Waiting || Epoch > TargetEpoch
-            ? Math.Min(configuredMs, BusyHeartbeatIntervalMs)
-            : configuredMs;
+    protected int HeartbeatIntervalMs(TMember member, int configuredMs, in GroupRequestContext client, Turn turn) =>
+        client.AllowsShortInterval && IsChanging(member, turn) ? Math.Min(configuredMs, BusyHeartbeatIntervalMs) : configuredMs;
+
+    /// <summary>Whether the member's assignment is likely to change soon.</summary>
+    protected virtual bool IsChanging(TMember member, Turn turn) =>
+        turn.UptimeMs < _busyUntilMs || member.Holding.State == MemberState.Waiting || Epoch > TargetEpoch;
+
+    // Whether the member must give up a partition of which the coordinator does not know if the member has confirmed it.
+    private bool MustRevokeInDoubt(TMember member)
+    {
+        if (member.Confirmations.AreUnknown)
+        {
+            return !member.Holding.Assigned.Except(TargetFor(member)).IsEmpty;
+        }
+
+        PartitionSet<TKey> retracted = member.Confirmations.Retracted;
+        return !retracted.IsEmpty && !Usable(member, retracted.Intersect(member.Holding.Assigned)).Except(TargetFor(member)).IsEmpty;
+    }
 
     private void LogIfAwaited(string memberId, PartitionSet<TKey> target, Turn turn)
     {

@@ -144,10 +144,14 @@ internal abstract partial class AssignedGroup<TKey, TMember>
 
     /// <summary>Accepts the current epoch. The previous one is accepted from a member that owns only assigned partitions: it missed a response.</summary>
     private ApiError CheckEpoch(Holding<TKey> holding, int epoch, in OwnedReport<TKey> report) =>
-        epoch == holding.Epoch || (epoch == holding.PreviousEpoch && report.Owned?.Except(holding.Assigned).IsEmpty == true) ? ApiError.None : new ApiError(
+        epoch == holding.Epoch || (epoch == holding.PreviousEpoch && OwnsOnlyAssigned(holding, report)) ? ApiError.None : new ApiError(
             ErrorCode.FencedMemberEpoch,
             $"The {TypeName} group member has a {(epoch > holding.Epoch ? "greater" : "smaller")} member epoch ({epoch}) than the one known by the group coordinator "
             + $"({holding.Epoch}). The member must abandon all its partitions and rejoin.");
+
+    // A member reaches an epoch only after it has revoked, so a retry that reports no change has nothing that another member may own.
+    private static bool OwnsOnlyAssigned(Holding<TKey> holding, in OwnedReport<TKey> report) =>
+        report.Owned is { } owned ? owned.Except(holding.Assigned).IsEmpty : holding.Epoch > Holding<TKey>.JoinEpoch;
 
     /// <summary>Deletes the records of a member, in the order that Apache Kafka requires to load them.</summary>
     private void Delete(TMember member, Turn turn)

@@ -70,7 +70,7 @@ internal abstract partial class AssignedGroup<TKey, TMember>(string groupId, Ass
     {
         foreach (TMember member in _members.Values)
         {
-            member.NeedsReport = true;
+            member.Confirmations.AreUnknown = true;
             Touch(member, turn);
             if (member.Holding.State == MemberState.Revoking)
             {

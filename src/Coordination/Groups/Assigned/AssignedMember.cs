@@ -1,4 +1,3 @@
-using Compat.Coordination.Groups.Common;
 using Compat.Coordination.Runtime;
 using Compat.Wire;
 
@@ -30,11 +29,8 @@ internal abstract class AssignedMember<TKey>(IWireMessage logged)
     /// <summary>The current assignment.</summary>
     public Holding<TKey> Holding { get; set; } = Holding<TKey>.None;
 
-    /// <summary>Assigned partitions that the member has not confirmed. Not logged.</summary>
-    public PartitionSet<TKey> Unconfirmed { get; set; } = PartitionSet<TKey>.Empty;
-
-    /// <summary>Whether <see cref="Unconfirmed"/> is unknown, because the member was loaded and has not reported its partitions since.</summary>
-    public bool NeedsReport { get; set; }
+    /// <summary>What the member has confirmed of its assignment.</summary>
+    public Confirmations<TKey> Confirmations { get; } = new();
 
     /// <summary>Fires when the member's session timeout expires.</summary>
     public ShardTimer Session { get; set; } = null!;

@@ -14,6 +14,9 @@ public readonly record struct GroupRequestContext(short ApiVersion, string Clien
 
     /// <summary>Cancelled when the client's connection closes.</summary>
     public CancellationToken ConnectionClosed { get; init; }
+
+    /// <summary>Whether the client works with a shorter heartbeat interval than the configured one.</summary>
+    internal bool AllowsShortInterval { get; init; }
 }
 
 /// <summary>The topics that a client may see. Each call uses the current access rules.</summary>

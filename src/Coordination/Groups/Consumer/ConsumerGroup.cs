@@ -59,10 +59,10 @@ internal sealed partial class ConsumerGroup(
             return request.Refuse(TooLarge("subscription", turn));
         }
 
-        PartitionSet<Uuid> had = member.Holding.Assigned;
+        Holding<Uuid> had = member.Holding;
         _patterns.NoteSight(member, call.Context.Sight);
         error = ProcessHeartbeat(member, metadata is not null && (subscription != member.Subscription || assignor != PreferredAssignor), report, turn);
-        return error.IsError ? request.Refuse(error) : Answer(request, member, had, turn);
+        return error.IsError ? request.Refuse(error) : Answer(call, member, had, report, turn);
     }
 
     /// <summary>The group as ConsumerGroupDescribe shows it.</summary>
@@ -160,19 +160,24 @@ internal sealed partial class ConsumerGroup(
         CheckedImage = IsEmpty ? null : CheckedImage;
     }
 
-    private ConsumerGroupHeartbeatResponse Answer(ConsumerGroupHeartbeatRequest request, ConsumerMember member, PartitionSet<Uuid> had, Turn turn)
+    /// <inheritdoc/>
+    protected override bool IsChanging(ConsumerMember member, Turn turn) => _patterns.IsSearching || base.IsChanging(member, turn);
+
+    private ConsumerGroupHeartbeatResponse Answer(
+        in GroupCall<ConsumerGroupHeartbeatRequest> call, ConsumerMember member, Holding<Uuid> had, in OwnedReport<Uuid> report, Turn turn)
     {
-        // A client sends all fields when it joins or has missed a response. It then gets its full assignment.
-        bool wantsAll = request.MemberEpoch == Holding<Uuid>.JoinEpoch || (request.RebalanceTimeoutMs >= 0
-            && (request.SubscribedTopicNames is not null || request.SubscribedTopicRegex is not null) && request.TopicPartitions is not null);
-        int intervalMs = _patterns.IsSearching ? Math.Min(Config.HeartbeatIntervalMs, BusyHeartbeatIntervalMs) : Config.HeartbeatIntervalMs;
+        // A client sends all fields when it knows that it has missed a response.
+        ConsumerGroupHeartbeatRequest request = call.Request;
+        bool hasAllFields = request.RebalanceTimeoutMs >= 0
+            && (request.SubscribedTopicNames is not null || request.SubscribedTopicRegex is not null) && request.TopicPartitions is not null;
+        bool needsAssignment = hasAllFields || MayLackAssignment(member, had, request.MemberEpoch, report);
         PartitionSet<Uuid> assigned = member.Holding.Assigned;
         return new ConsumerGroupHeartbeatResponse
         {
             MemberId = member.MemberId,
             MemberEpoch = member.Holding.Epoch,
-            HeartbeatIntervalMs = HeartbeatIntervalMs(member, intervalMs, turn),
-            Assignment = !wantsAll && assigned.Equals(had) ? null : new()
+            HeartbeatIntervalMs = HeartbeatIntervalMs(member, Config.HeartbeatIntervalMs, call.Context, turn),
+            Assignment = !needsAssignment ? null : new()
             {
                 TopicPartitions = assigned.ToList<ConsumerGroupHeartbeatResponse.TopicPartitions>((topicId, partitions) => new() { TopicId = topicId, Partitions = partitions }),
             },

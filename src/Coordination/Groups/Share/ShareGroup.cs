@@ -73,7 +73,7 @@ internal sealed class ShareGroup(string groupId, Func<ShareGroupConfig> config, 
             return request.Refuse(TooLarge("subscription", turn));
         }
 
-        PartitionSet<Uuid> had = member.Holding.Assigned;
+        Holding<Uuid> had = member.Holding;
         _requiresState = call.Context.RequiresShareState;
         bool canAssignMore = Epoch == TargetEpoch && !_withheld.IsEmpty && !_withheld.Intersect(progress.Started).IsEmpty;
         UpdateTargets(hasChanged || canAssignMore, turn);
@@ -85,14 +85,14 @@ internal sealed class ShareGroup(string groupId, Func<ShareGroupConfig> config, 
         Touch(member, turn);
         PartitionSet<Uuid> assigned = member.Holding.Assigned;
 
-        // A client sends its subscription when it joins or has missed a response.
-        bool wantsAll = request.SubscribedTopicNames is not null;
+        // A client sends its subscription when it joins or knows that it has missed a response. It confirms an assignment only by using its epoch.
+        bool needsAssignment = request.SubscribedTopicNames is not null || request.MemberEpoch != had.Epoch || !assigned.Equals(had.Assigned);
         return new ShareGroupHeartbeatResponse
         {
             MemberId = member.MemberId,
             MemberEpoch = member.Holding.Epoch,
-            HeartbeatIntervalMs = HeartbeatIntervalMs(member, Config.HeartbeatIntervalMs, turn),
-            Assignment = !wantsAll && assigned.Equals(had) ? null : new()
+            HeartbeatIntervalMs = HeartbeatIntervalMs(member, Config.HeartbeatIntervalMs, call.Context, turn),
+            Assignment = !needsAssignment ? null : new()
             {
                 TopicPartitions = assigned.ToList<ShareGroupHeartbeatResponse.TopicPartitions>((topicId, partitions) => new() { TopicId = topicId, Partitions = partitions }),
             },

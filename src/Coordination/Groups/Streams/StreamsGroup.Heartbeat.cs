@@ -140,7 +140,7 @@ internal sealed partial class StreamsGroup
             // Kafka Streams waits two heartbeat intervals for a missing source topic, and then fails.
             HeartbeatIntervalMs = _configured!.Problem?.Status == StreamsStatus.MissingSourceTopics
                 ? Config.HeartbeatIntervalMs
-                : HeartbeatIntervalMs(member, Config.HeartbeatIntervalMs, turn),
+                : HeartbeatIntervalMs(member, Config.HeartbeatIntervalMs, call.Context, turn),
             TaskOffsetIntervalMs = Config.TaskOffsetIntervalMs,
             AcceptableRecoveryLag = Config.AcceptableRecoveryLag,
             Status = [.. Statuses(member, call.Context.ApiVersion, turn).Select(status => new StreamsGroupHeartbeatResponse.StatusData
@@ -152,8 +152,7 @@ internal sealed partial class StreamsGroup
             PartitionsByUserEndpoint = request.EndpointInformationEpoch == _endpointEpoch ? null : PartitionsByEndpoint(),
         };
 
-        // A member that joins, or that owns other tasks than it was assigned, gets its full assignment.
-        if (request.MemberEpoch == Holding<TaskKey>.JoinEpoch || !tasks.Equals(had.Assigned) || (report.Owned is { } owned && !owned.Equals(tasks)))
+        if (MayLackAssignment(member, had, request.MemberEpoch, report))
         {
             response.ActiveTasks = ListOf(tasks, TaskRole.Active);
             response.StandbyTasks = ListOf(tasks, TaskRole.Standby);

@@ -146,7 +146,7 @@ internal sealed class ConsumerClient(ShardDriver shard, string name, string grou
         request.GroupId = group;
         request.MemberId = MemberId;
         request.InstanceId = InstanceId;
-        return shard.Decide(
-            GroupShard.ConsumerHeartbeatDecision, new GroupCall<ConsumerGroupHeartbeatRequest>(request, new GroupRequestContext(1, "raw", "/127.0.0.1") { Sight = Sight }));
+        var context = new GroupRequestContext(1, "raw", "/127.0.0.1") { Sight = Sight, AllowsShortInterval = true };
+        return shard.Decide(GroupShard.ConsumerHeartbeatDecision, new GroupCall<ConsumerGroupHeartbeatRequest>(request, context));
     }
 }

@@ -35,6 +35,20 @@ public sealed class ShareGroupTests : IDisposable
         Assert.Equal(ErrorCode.UnknownMemberId, (await Heartbeat("d", 7, "nobody")).ErrorCode);
     }
 
+    [Fact]
+    public async Task An_assignment_is_repeated_until_the_member_uses_its_epoch()
+    {
+        await Heartbeat("a", 0);
+        int epoch = (await Heartbeat("b", 0)).MemberEpoch;
+        await Heartbeat("a", -1);
+        await Heartbeat("b", epoch);
+
+        ShareGroupHeartbeatResponse repeated = await Heartbeat("b", epoch);
+
+        Assert.Equal([0, 1], Assert.Single(repeated.Assignment!.TopicPartitions).Partitions);
+        Assert.Null((await Heartbeat("b", repeated.MemberEpoch)).Assignment);
+    }
+
     /// <summary>A member can read a partition before the group coordinator has the responses of all share coordinators.</summary>
     [Fact]
     public async Task A_partition_that_was_read_is_described_before_its_initialization_is_logged()

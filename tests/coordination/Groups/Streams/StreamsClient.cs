@@ -102,6 +102,7 @@ internal sealed class StreamsClient(ShardDriver shard, string name)
         request.MemberId = name;
         request.InstanceId = InstanceId;
         request.EndpointInformationEpoch = _endpointEpoch;
-        return shard.Decide(GroupShard.StreamsHeartbeatDecision, new GroupCall<StreamsGroupHeartbeatRequest>(request, new GroupRequestContext(Version, name, "/127.0.0.1")));
+        var context = new GroupRequestContext(Version, name, "/127.0.0.1") { AllowsShortInterval = true };
+        return shard.Decide(GroupShard.StreamsHeartbeatDecision, new GroupCall<StreamsGroupHeartbeatRequest>(request, context));
     }
 }

@@ -27,6 +27,21 @@ public sealed class StreamsGroupTests
     }
 
     [Fact]
+    public void Tasks_are_repeated_after_a_lost_response()
+    {
+        ShardDriver shard = Shard();
+        StreamsClient a = new StreamsClient(shard, "a").Join().Confirm();
+        StreamsClient b = new StreamsClient(shard, "b").Join();
+
+        foreach (StreamsClient member in (StreamsClient[])[a, b])
+        {
+            member.Ask(new() { MemberEpoch = member.Epoch });
+            Assert.Equal(2, member.Beat().Tasks.Length);
+            Assert.Null(member.Confirm().Beat().Last.Response.ActiveTasks);
+        }
+    }
+
+    [Fact]
     public void A_second_member_gets_its_half_when_the_first_has_given_it_up()
     {
         ShardDriver shard = Shard();

@@ -1,0 +1,23 @@
+namespace Compat.Brokers.Requests;
+
+/// <summary>Differences from Apache Kafka that help some clients and can harm others. <see cref="TriedClients"/> says who gets them.</summary>
+[Flags]
+internal enum Departures
+{
+    None = 0,
+
+    /// <summary>
+    /// In a cluster, an unknown producer's batch above sequence 0 is refused once. Java's second batch would otherwise overtake its first at a
+    /// change of leader. KafkaJS loses a record by the refusal.
+    /// </summary>
+    RefuseUnknownProducer = 1,
+
+    /// <summary>A changing consumer or streams group has a short heartbeat interval. librdkafka uses that interval as the heartbeat's timeout.</summary>
+    ShortHeartbeats = 2,
+
+    /// <summary>A changing share group has a short heartbeat interval.</summary>
+    ShortShareHeartbeats = 4,
+
+    /// <summary>A former coordinator closes the connection at a consumer's OffsetFetch. librdkafka does not retry after NOT_COORDINATOR.</summary>
+    DisconnectAtFormerCoordinator = 8,
+}
