@@ -132,6 +132,8 @@ public class HeartbeatTests
         Assert.Equal(3, a.Epoch);
         Assert.Equal(kept, a.Assigned);
         a.Epoch = 2;
+        a.Report("t-0", "t-1", "t-2", "t-3").Expect(ErrorCode.FencedMemberEpoch);
+        a.Epoch = 1;
         a.Beat().Expect(ErrorCode.FencedMemberEpoch);
         a.Epoch = 4;
         a.Beat().Expect(ErrorCode.FencedMemberEpoch);
