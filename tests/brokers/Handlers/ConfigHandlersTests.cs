@@ -61,11 +61,16 @@ public class ConfigHandlersTests
         Assert.True(message is null || message == result.ErrorMessage, result.ErrorMessage);
     }
 
+    public static TheoryData<sbyte, string, int> SettingCounts => new()
+    {
+        { Broker, "1", BrokerConfigs.Catalog.Public.Count(definition => !definition.IsDynamicOnly) },
+        { Broker, "", 0 },
+        { Group, "g", GroupConfigs.Catalog.Public.Count() },
+        { ClientMetrics, "s", ClientMetricsConfig.Catalog.Public.Count() },
+    };
+
     [Theory]
-    [InlineData(Broker, "1", 378)]
-    [InlineData(Broker, "", 0)]
-    [InlineData(Group, "g", 25)]
-    [InlineData(ClientMetrics, "s", 3)]
+    [MemberData(nameof(SettingCounts))]
     public async Task Every_kind_of_resource_is_described(sbyte type, string name, int count)
     {
         DescribeConfigsResponse.DescribeConfigsResult result = await DescribeAsync(type, name);
