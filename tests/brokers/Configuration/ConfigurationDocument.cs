@@ -35,7 +35,24 @@ internal static class ConfigurationDocument
 
         """;
 
-    /// <summary>The tables in the order of the page. A setting goes to the first table whose pattern matches its name.</summary>
+    private const string DefaultAddresses = """
+
+        ### Default addresses
+
+        Without configuration, the broker listens over IPv4 and IPv6.
+        It advertises to each client the address that the client connected to, so local clients and clients on a container network need no `advertised.listeners`.
+
+        The advertised address is then an IP address. If the broker comes back under its name with another one, as a recreated container
+        can, some running clients do not find it. librdkafka does, and kafka-python does not. Advertise the name to avoid that:
+        `advertised.listeners=PLAINTEXT://kafka:9092`.
+
+        With `advertised.listeners` but no `listeners`, the broker binds all interfaces, as Kafka does. Outside containers, it binds only the
+        loopback interface for an advertised loopback address. There, a warning also names each client, controller, registry and metrics port
+        that is open on all interfaces without authentication.
+
+        """;
+
+    /// <summary>The tables in the order of the page. A setting goes to the first table whose pattern matches its name, or else to a general one.</summary>
     private static readonly (string Title, string Pattern)[] BrokerSubjects =
     [
         ("General", @"^(broker\.(id|rack)|node\.|process\.|num\.(recovery|partitions)|request\.|controlled\.|delete\.|auto\.create|default\.)"),
@@ -46,7 +63,6 @@ internal static class ConfigurationDocument
         ("Segments", @"^log\.(segment|roll|index|preallocate)"),
         ("Retention", @"^log\.(retention|cleanup)"),
         ("Flushing", @"^log\.flush"),
-        ("Writes", @"^(min\.insync|log\.message|message\.|max\.decompressed|compression\.)"),
         ("Compaction", @"^log\.cleaner"),
         ("Groups", @"^group\.(?!consumer|share|streams)"),
         ("Committed offsets", @"^offsets?\."),
@@ -67,8 +83,7 @@ internal static class ConfigurationDocument
         ("SASL", @"^sasl\.(?!oauthbearer)"),
         ("OAUTHBEARER login of nodes", @"^sasl\.oauthbearer\.(assertion|client|token|scope$|jwt\.retriever)"),
         ("OAUTHBEARER token validation", @"^sasl\.oauthbearer\."),
-        ("Share groups", @"^group\.share\.(?!.*(delivery|lock))"),
-        ("Share group delivery", @"^(group\.share|errors)\."),
+        ("Share groups", @"^(group\.share|errors)\."),
         ("Share coordinator", @"^share\.coordinator\."),
         ("Streams groups", @"^group\.streams\."),
     ];
@@ -92,49 +107,43 @@ internal static class ConfigurationDocument
     public static string Path([CallerFilePath] string here = "") =>
         System.IO.Path.GetFullPath(System.IO.Path.Combine(System.IO.Path.GetDirectoryName(here)!, "..", "..", "..", "docs", "reference", "CONFIGURATION.md"));
 
-    /// <summary>The page that lists the topic settings without effect.</summary>
-    public static string CompatibilityPath() => System.IO.Path.Combine(System.IO.Path.GetDirectoryName(Path())!, "COMPATIBILITY.md");
-
-    /// <summary>That page with the table as it should be.</summary>
-    public static string WriteCompatibility(string text)
-    {
-        const string Begin = "<!-- topic settings without effect -->\n";
-        const string End = "<!-- end -->";
-        int from = text.IndexOf(Begin, StringComparison.Ordinal) + Begin.Length;
-        StringBuilder table = new("\n| topic setting | reason |\n|---|---|\n");
-        foreach (IGrouping<string, ConfigDefinition> reason in TopicConfigs.Catalog.Public.Where(definition => !definition.Effect.IsImplemented).GroupBy(definition => definition.Effect.Reason))
-        {
-            table.Append($"| {string.Join(", ", reason.Select(definition => Code(definition.Name)))} | {reason.Key} |\n");
-        }
-
-        return text[..from] + table.Append('\n') + text[text.IndexOf(End, from, StringComparison.Ordinal)..];
-    }
-
     /// <summary>The document as it should be.</summary>
     public static string Write()
     {
         StringBuilder text = new(Introduction.ReplaceLineEndings("\n"));
         WriteDefaults(text);
+        text.Append(DefaultAddresses.ReplaceLineEndings("\n"));
         text.Append("\n## Broker settings\n\nA setting with a *change* entry can be changed at run time with IncrementalAlterConfigs.\n")
-            .Append("*broker* means for one broker, and *cluster* means for one broker or for all.\n");
-        WriteSubjects(text, BrokerConfigs.Catalog.Declared, BrokerSubjects, "change", ChangeOf);
-        WriteInternal(text, "broker", BrokerConfigs.Catalog, "change", ChangeOf);
+            .Append("*broker* means for one broker, and *cluster* means for one broker or for all.\n\n")
+            .Append("A broker setting that only supplies a default or a bound, such as `log.retention.ms`, is in the row of its\n")
+            .Append("[topic setting](#topic-settings) or [group setting](#group-settings).\n");
+        HashSet<string> folded = [.. TopicConfigs.Catalog.All.Concat(GroupConfigs.Catalog.All).SelectMany(FoldedInto).Select(broker => broker.Name)];
+        ConfigCatalog brokers = new([.. BrokerConfigs.Catalog.Declared.Where(definition => !folded.Contains(definition.Name))]);
+        WriteSubjects(text, "broker", brokers.Declared, BrokerSubjects, "change", ChangeOf);
+        WriteInternal(text, "broker", brokers, "change", ChangeOf);
         WriteUnsupported(text, "Broker", BrokerConfigs.Catalog);
 
-        text.Append("\n## Topic settings\n\nThe broker setting in the same row supplies the value for topics that do not set their own.\n");
-        WriteSubjects(text, TopicConfigs.Catalog.All, TopicSubjects, "broker setting", SynonymsOf);
-        WriteInternal(text, "topic", TopicConfigs.Catalog, "broker setting", SynonymsOf);
-        WriteUnsupported(text, "Topic", TopicConfigs.Catalog);
+        WriteTopicSettings(text, TopicConfigs.Catalog);
 
-        text.Append("\n## Group settings\n\nThe broker setting in the same row supplies the value for groups that do not set their own.\n");
-        WriteSubjects(text, GroupConfigs.Catalog.All, GroupSubjects, "broker setting", SynonymsOf);
-        WriteInternal(text, "group", GroupConfigs.Catalog, "broker setting", SynonymsOf);
+        text.Append("\n## Group settings\n\nThe first broker setting in a row supplies the value for groups that do not set their own.\n")
+            .Append("The others limit the value that a group can set. Parentheses have the same meaning as for [topics](#topic-settings).\n");
+        WriteSubjects(text, "group", GroupConfigs.Catalog.All, GroupSubjects, "broker setting", BrokerSettingsOf);
+        WriteInternal(text, "group", GroupConfigs.Catalog, "broker setting", BrokerSettingsOf);
         WriteUnsupported(text, "Group", GroupConfigs.Catalog);
 
         text.Append("\n## Client-metrics settings\n\n");
-        WriteTable(text, [.. ClientMetricsConfig.Catalog.Public.Where(definition => definition.Effect.IsImplemented)], "broker setting", SynonymsOf);
+        WriteTable(text, [.. ClientMetricsConfig.Catalog.Public.Where(definition => definition.Effect.IsImplemented)], "broker setting", BrokerSettingsOf);
         WriteUnsupported(text, "Client-metrics", ClientMetricsConfig.Catalog);
         return text.ToString();
+    }
+
+    public static void WriteTopicSettings(StringBuilder text, ConfigCatalog topics)
+    {
+        text.Append("\n## Topic settings\n\nThe broker setting in the same row supplies the value for topics that do not set their own.\n")
+            .Append("Parentheses show its default and its values where they differ from the row's, and its [*change* entry](#broker-settings).\n");
+        WriteSubjects(text, "topic", topics.All, TopicSubjects, "broker setting", BrokerSettingsOf);
+        WriteInternal(text, "topic", topics, "broker setting", BrokerSettingsOf);
+        WriteUnsupported(text, "Topic", topics);
     }
 
     private static void WriteDefaults(StringBuilder text)
@@ -151,12 +160,12 @@ internal static class ConfigurationDocument
     }
 
     private static void WriteSubjects(
-        StringBuilder text, IEnumerable<ConfigDefinition> definitions, (string Title, string Pattern)[] subjects, string column, Func<ConfigDefinition, string> cellOf)
+        StringBuilder text, string kind, IEnumerable<ConfigDefinition> definitions, (string Title, string Pattern)[] subjects, string column, Func<ConfigDefinition, string> cellOf)
     {
+        string general = $"Other {kind} settings";
         ILookup<string, ConfigDefinition> tables = definitions.Where(definition => !definition.IsInternal && definition.Effect.IsImplemented).ToLookup(definition =>
-            subjects.FirstOrDefault(subject => Regex.IsMatch(definition.Name, subject.Pattern)).Title
-                ?? throw new InvalidOperationException($"No table matches {definition.Name}; extend a pattern in {nameof(ConfigurationDocument)}."));
-        foreach ((string title, _) in subjects)
+            subjects.FirstOrDefault(subject => Regex.IsMatch(definition.Name, subject.Pattern)).Title ?? general);
+        foreach (string title in subjects.Select(subject => subject.Title).Append(general).Where(tables.Contains))
         {
             text.Append($"\n### {title}\n\n");
             WriteTable(text, [.. tables[title]], column, cellOf);
@@ -172,10 +181,9 @@ internal static class ConfigurationDocument
             : "| setting | default | values | description |\n|---|---|---|---|\n");
         foreach (ConfigDefinition definition in definitions)
         {
-            string values = $"{definition.Type.ToString().ToLowerInvariant()} {definition.Rule?.Description}".TrimEnd();
-            text.Append($"| `{definition.Name}` | {DefaultOf(definition)} | {Escaped(values)} ")
+            text.Append($"| `{definition.Name}` | {DefaultOf(definition)} | {ValuesOf(definition)} ")
                 .Append(hasColumn ? $"| {cellOf(definition)} " : "")
-                .Append($"| {DescriptionOf(definition)} |\n");
+                .Append($"| {Escaped(definition.Documentation)} |\n");
         }
     }
 
@@ -206,18 +214,40 @@ internal static class ConfigurationDocument
         }
     }
 
-    /// <summary>A broker setting refers to its topic or group setting instead of repeating the description.</summary>
-    private static string DescriptionOf(ConfigDefinition definition)
+    /// <summary>The broker settings that need no row, because the row of this topic or group setting describes them.</summary>
+    private static IEnumerable<ConfigDefinition> FoldedInto(ConfigDefinition definition)
     {
-        return ReferenceTo(TopicConfigs.Catalog, "topic") ?? ReferenceTo(GroupConfigs.Catalog, "group") ?? Escaped(definition.Documentation);
+        if (!definition.Effect.IsImplemented)
+        {
+            return [];
+        }
 
-        string? ReferenceTo(ConfigCatalog catalog, string kind) => catalog.Public
-            .Where(other => !ReferenceEquals(other, definition) && other.Effect.IsImplemented)
-            .Where(other => other.Synonyms.Any(synonym => synonym.Name == definition.Name))
-            .Where(other => definition.Documentation.EndsWith(other.Documentation, StringComparison.Ordinal))
-            .Select(other => $"Default of a {kind}'s [{Code(other.Name)}](#{kind}-settings).")
-            .FirstOrDefault();
+        return definition.Synonyms.Select(synonym => BrokerConfigs.Catalog[synonym.Name])
+            .Where(broker => broker.Documentation.EndsWith(definition.Documentation, StringComparison.Ordinal))
+            .Concat(new[] { definition.Minimum, definition.Maximum }.OfType<ConfigDefinition>());
     }
+
+    private static string BrokerSettingsOf(ConfigDefinition definition)
+    {
+        Dictionary<string, ConfigDefinition> folded = FoldedInto(definition).ToDictionary(broker => broker.Name);
+        IEnumerable<string> names = definition.Synonyms.Select(synonym => synonym.Name).Union(folded.Keys);
+        return string.Join("<br>", names.Select(name => folded.TryGetValue(name, out ConfigDefinition? broker) ? WithDifferences(broker, definition) : Code(name)));
+    }
+
+    private static string WithDifferences(ConfigDefinition broker, ConfigDefinition row)
+    {
+        string[] facts =
+        [
+            broker.Default == row.Default ? "" : $"default {DefaultOf(broker)}",
+            ValuesOf(broker) == ValuesOf(row) ? "" : ValuesOf(broker),
+            ChangeOf(broker),
+        ];
+        string differences = string.Join("; ", facts.Where(fact => fact.Length > 0));
+        return differences.Length == 0 ? Code(broker.Name) : $"{Code(broker.Name)} ({differences})";
+    }
+
+    private static string ValuesOf(ConfigDefinition definition) =>
+        Escaped($"{definition.Type.ToString().ToLowerInvariant()} {definition.Rule?.Description}".TrimEnd());
 
     private static string DefaultOf(ConfigDefinition definition) =>
         definition.IsRequired ? "(required)" : definition.Default is null ? "null" : definition.Default.Length == 0 ? "\"\"" : Code(definition.Default);
@@ -228,8 +258,6 @@ internal static class ConfigurationDocument
         ConfigUpdateMode.ClusterWide => "cluster",
         _ => "",
     };
-
-    private static string SynonymsOf(ConfigDefinition definition) => string.Join(", ", definition.Synonyms.Select(synonym => Code(synonym.Name)));
 
     private static string Code(string text) => $"`{text}`";
 

@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.RegularExpressions;
 using Compat.Brokers.Configuration;
 using Compat.Log.Configuration;
@@ -31,17 +32,22 @@ public partial class ConfigurationDocumentTests
     }
 
     [Fact]
-    public void The_compatibility_page_names_every_topic_setting_without_effect()
+    public void The_document_names_every_public_setting()
     {
-        string page = File.ReadAllText(ConfigurationDocument.CompatibilityPath()).ReplaceLineEndings("\n");
-        string expected = ConfigurationDocument.WriteCompatibility(page);
-        if (Environment.GetEnvironmentVariable("UPDATE_DOCS") == "1")
-        {
-            File.WriteAllText(ConfigurationDocument.CompatibilityPath(), expected);
-            return;
-        }
+        string page = ConfigurationDocument.Write();
+        ConfigCatalog[] catalogs = [BrokerConfigs.Catalog, TopicConfigs.Catalog, GroupConfigs.Catalog];
 
-        Assert.True(expected == page, "docs/reference/COMPATIBILITY.md does not name the topic settings without effect; run this test with UPDATE_DOCS=1 to write them.");
+        Assert.All(catalogs.SelectMany(catalog => catalog.Public), definition => Assert.Contains($"`{definition.Name}`", page, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void A_name_that_matches_no_pattern_goes_into_a_general_table()
+    {
+        StringBuilder text = new();
+
+        ConfigurationDocument.WriteTopicSettings(text, new ConfigCatalog([new ConfigDefinition("unmatched.name", ConfigType.Int, 1, null, "An example.")]));
+
+        Assert.Matches(@"### Other topic settings\n[^#]*\| `unmatched\.name` \|", text.ToString());
     }
 
     /// <summary>The page says that a setting works only if the product uses its value.</summary>
