@@ -24,6 +24,18 @@ public partial class PageTests
             select $"{page.Path}:{link.Line}: {link.Target}",
             "The target of the link has moved or has another heading: write the new one on the page.");
 
+    /// <summary>Released packages, scripts and samples name these places, and their users' copies cannot be corrected.</summary>
+    [Theory]
+    [InlineData("docs/guides/NODE.md", "")]
+    [InlineData("docs/guides/OPERATIONS.md", "monitor-a-cluster")]
+    [InlineData("docs/guides/SEED.md", "")]
+    [InlineData("docs/guides/TESTING.md", "")]
+    [InlineData("docs/internals/RELEASING.md", "")]
+    [InlineData("docs/reference/TEST-CLUSTERS.md", "net-dependencies")]
+    [InlineData("CONTRIBUTING.md", "run-the-tests")]
+    public void A_link_of_a_release_keeps_working(string path, string heading) =>
+        Assert.True(IsThere(path, heading), "Keep the page and its heading. If the text has moved, link to it from there.");
+
     [Fact]
     public void Every_path_that_a_page_names_exists() =>
         Rule.Holds(

@@ -4,7 +4,7 @@ using Confluent.Kafka;
 
 namespace Compat.Clients.Tests;
 
-/// <summary>A topic whose records come later (<c>delivery.delay.ms</c>), with clients that know nothing of it: the worker of docs/guides/QUEUES.md.</summary>
+/// <summary>A topic whose records come later (<c>delivery.delay.ms</c>), with clients that know nothing of it: the retry topic of docs/guides/QUEUES.md.</summary>
 public class RetryTopicTests
 {
     private const int DelayMs = 1_000;

@@ -10,7 +10,7 @@ public sealed class EncodingManualTests(SharedKafka shared)
     private const string FormatTable = "| format | meaning | text |";
 
     public static TheoryData<string, string, string, string, string> Encodings =>
-        [.. RowsOf("DATA.md", EncodingTable).Select(cells => (cells[0], cells[1], cells[2], cells[3], cells[4]))];
+        [.. RowsOf("VALUES.md", EncodingTable).Select(cells => (cells[0], cells[1], cells[2], cells[3], cells[4]))];
 
     public static TheoryData<string, string, string, string> Cells =>
         [.. RowsOf("DATA.md", "| Avro field |").Select(cells => (cells[0], cells[1], cells[2], cells[3]))];
@@ -22,7 +22,7 @@ public sealed class EncodingManualTests(SharedKafka shared)
     [MemberData(nameof(Encodings))]
     public async Task A_line_is_stored_as_documented(string line, string options, string latest, string stored, string message)
     {
-        using var scene = new WriteScene(shared, SchemaAbove("DATA.md", EncodingTable));
+        using var scene = new WriteScene(shared, SchemaAbove("VALUES.md", EncodingTable));
         string topic = await (latest == "" ? scene.CreateTopicAsync() : scene.CreateTopicAsync(latest));
         using var call = new ToolCall { Input = line };
         string[] words = options.Split(' ', StringSplitOptions.RemoveEmptyEntries);

@@ -10,6 +10,10 @@ internal static class BehaviorFiles
         [.. ReadRows(PathOf("Corrections.tsv"), columns: 5).Select(row => new Correction(row[0], Version.Parse(row[1]), row[2], row[3], row[4]))],
         ReadRows(PathOf("Conflicts.tsv"), columns: 2).ToDictionary(row => row[0], row => row[1]));
 
+    /// <summary>The justification of each row in VERSIONS.md, by VERSION SUBJECT.</summary>
+    public static Dictionary<string, (string Mark, string Test)> ReadVersionRows() =>
+        ReadRows(PathOf("VersionRows.tsv"), columns: 4).ToDictionary(row => $"{row[0]} {row[1]}", row => (row[2], row[3]));
+
     public static Dictionary<string, Observation> ReadRecording(Version release) =>
         File.Exists(PathOf(release)) ? ReadRows(PathOf(release), columns: 3).ToDictionary(row => row[0], row => new Observation(row[1], row[2])) : [];
 
