@@ -14,6 +14,28 @@ jobs:
     uses: ./.github/workflows/gate.yml
     with: { stage: tests, seeds: new }
 
+  network-faults:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    # The gate's image, for the same version of sarama.
+    container:
+      image: node:22-bookworm
+      options: --init
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-dotnet@v5
+        with: { global-json-file: global.json }
+      - name: Install sarama and kafkajs
+        run: |
+          apt-get update
+          apt-get install --yes --no-install-recommends golang-go golang-github-shopify-sarama-dev libzstd-dev
+          npm --prefix tests/compat/clients/js install --ignore-scripts --no-audit
+      - name: Run the whole table of network faults
+        run: dotnet test -c Release tests/compat -p:Precompile=true --filter FullyQualifiedName~LostResponseTests
+        env:
+          COMPAT_FAULT_CELLS: all
+          COMPAT_REQUIRE_CLIENTS: "1"
+
   simulation:
     runs-on: ubuntu-24.04
     timeout-minutes: 90

@@ -5,6 +5,8 @@ namespace Compat.Load.Librdkafka;
 /// <summary>A record that a worker of a share group has; valid until its handler returns.</summary>
 public readonly unsafe ref partial struct NativeSharedRecord(IntPtr consumer, NativeMethods.Message* message)
 {
+    public int Partition => message->Partition;
+
     public long Offset => message->Offset;
 
     public ReadOnlySpan<byte> Value => new(message->Payload, (int)message->Length);

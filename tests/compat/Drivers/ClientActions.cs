@@ -28,14 +28,16 @@ internal static class ClientActions
         return new BurstResult(answer["acked"]!.GetValue<int>(), answer["failed"]!.GetValue<int>(), answer["codes"]!.ToJsonString());
     }
 
-    /// <summary>Has a new producer begin a transaction and write values in it.</summary>
-    public static Task BeginAsync(this ClientProcess client, string transactionalId, string topic, string[] values, int timeoutMs = 60_000) =>
+    /// <summary>Begins a transaction and writes values in it. The producer is new, unless the previous transaction kept it.</summary>
+    public static Task BeginAsync(this ClientProcess client, string transactionalId, string topic, string[] values, int timeoutMs = 60_000, int[]? partitions = null, bool keepsProducer = false) =>
         client.CallAsync("begin", new JsonObject
         {
             ["transactionalId"] = transactionalId,
             ["timeoutMs"] = timeoutMs,
             ["topic"] = topic,
             ["values"] = new JsonArray([.. values.Select(value => JsonValue.Create(value))]),
+            ["partitions"] = partitions is null ? null : Array(partitions),
+            ["keepsProducer"] = keepsProducer,
         });
 
     /// <summary>Ends the transaction, with an offset of a group if one is named.</summary>
@@ -84,6 +86,9 @@ internal static class ClientActions
 /// <summary>How to produce: acks -1 is all; a timeout bounds one record's delivery with all its retries, and by default nearly the wait of a test, which a busy machine may need.</summary>
 internal sealed record ProduceSettings(int Acks = -1, string Codec = "none", bool Idempotent = false, int TimeoutMs = 100_000, int MaxRequestBytes = 1_000_000, int BatchRecords = 200)
 {
+    /// <summary>Makes kafkajs start concurrent sends of this many records. Other clients always send concurrently.</summary>
+    public int? RecordsPerSend { get; init; }
+
     public JsonObject ToJson(string topic) => new()
     {
         ["topic"] = topic,
@@ -93,6 +98,7 @@ internal sealed record ProduceSettings(int Acks = -1, string Codec = "none", boo
         ["timeoutMs"] = TimeoutMs,
         ["maxRequestBytes"] = MaxRequestBytes,
         ["batchRecords"] = BatchRecords,
+        ["recordsPerSend"] = RecordsPerSend,
     };
 }
 

@@ -86,13 +86,24 @@ internal sealed class FaultyProxy : IAsyncDisposable
             RequestFrame request = new(frame);
             Observer(request);
             Fate fate = Rule(request);
-            if (fate == Fate.CutBeforeTheBrokerSeesIt)
+            if (fate.CutsTheRequest)
             {
                 throw new IOException("cut by rule");
             }
 
             fates[request.CorrelationId] = fate;
+            if (fate.OutlivesTheClient)
+            {
+                client.Shutdown(SocketShutdown.Both);
+            }
+
+            await fate.Departure.WaitAsync(cancellation);
             await broker.SendAsync(frame, SocketFlags.None, cancellation);
+            if (fate.OutlivesTheClient)
+            {
+                // The other direction ends the connection when it has the answer.
+                await Task.Delay(Timeout.Infinite, cancellation);
+            }
         }
     }
 
@@ -100,16 +111,23 @@ internal sealed class FaultyProxy : IAsyncDisposable
     {
         while (await ReadFrameAsync(broker, cancellation) is { } frame)
         {
-            fates.TryRemove(BinaryPrimitives.ReadInt32BigEndian(frame.AsSpan(4)), out Fate fate);
-            switch (fate)
+            fates.TryRemove(BinaryPrimitives.ReadInt32BigEndian(frame.AsSpan(4)), out Fate? fate);
+            AnswerFate answer = await fate!.OnAnswer(frame).WaitAsync(cancellation);
+            if (answer == AnswerFate.Cut || fate.OutlivesTheClient)
             {
-                case Fate.CutInPlaceOfTheAnswer:
-                    throw new IOException("cut by rule");
-                case Fate.SwallowTheAnswer:
-                    break;
-                default:
+                throw new IOException("cut by rule");
+            }
+
+            try
+            {
+                if (answer == AnswerFate.Pass)
+                {
                     await client.SendAsync(frame, SocketFlags.None, cancellation);
-                    break;
+                }
+            }
+            catch (SocketException) when (fates.Values.Any(pending => pending.OutlivesTheClient))
+            {
+                // A later request still needs the broker's side of the connection.
             }
         }
     }
@@ -129,19 +147,4 @@ internal sealed class FaultyProxy : IAsyncDisposable
         await stream.ReadExactlyAsync(frame.AsMemory(length.Length), cancellation);
         return frame;
     }
-}
-
-/// <summary>What becomes of a request and its answer.</summary>
-internal enum Fate
-{
-    Pass,
-
-    /// <summary>The connection breaks before the broker has the request.</summary>
-    CutBeforeTheBrokerSeesIt,
-
-    /// <summary>The broker does what it was asked; the connection breaks before the client learns of it.</summary>
-    CutInPlaceOfTheAnswer,
-
-    /// <summary>The broker does what it was asked; the client waits until its own timeout.</summary>
-    SwallowTheAnswer,
 }

@@ -55,6 +55,7 @@ internal sealed class ConsumerLoop
             config.PartitionAssignmentStrategy = Strategy(Protocol.String(args, "strategy", "range"));
         }
 
+        Tuning.ApplyToMember(config);
         string[] topics = [.. args["topics"]!.AsArray().Select(topic => topic!.GetValue<string>())];
         return new ConsumerLoop(config, consumer => consumer.Subscribe(topics));
     }

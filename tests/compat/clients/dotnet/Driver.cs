@@ -9,21 +9,28 @@ internal sealed class Driver(string bootstrap)
 {
     private readonly Dictionary<string, IProducer<byte[]?, byte[]?>> _producers = [];
     private ConsumerLoop? _consumer;
+    private ShareLoop? _worker;
     private OpenTransaction? _transaction;
 
     public async Task<JsonObject> DoAsync(JsonObject command)
     {
         switch (Protocol.String(command, "op"))
         {
+            case "tune":
+                Tuning.Set(command);
+                return [];
             case "produce":
                 return await ProduceAsync(command);
             case "burst":
                 return await BurstAsync(command);
             case "begin":
-                _transaction = await OpenTransaction.BeginAsync(bootstrap, command);
+                _transaction = await OpenTransaction.BeginAsync(bootstrap, command, _transaction);
                 return [];
             case "end":
                 _transaction!.End(command);
+                return [];
+            case "subscribe" when Protocol.String(command, "protocol") == "share":
+                _worker = new ShareLoop(bootstrap, command);
                 return [];
             case "subscribe":
                 _consumer = ConsumerLoop.Subscribe(bootstrap, command);
@@ -48,6 +55,8 @@ internal sealed class Driver(string bootstrap)
     {
         _consumer?.Close();
         _consumer = null;
+        _worker?.Close();
+        _worker = null;
     }
 
     private async Task<JsonObject> ProduceAsync(JsonObject args)
@@ -134,6 +143,7 @@ internal sealed class Driver(string bootstrap)
             LingerMs = 2,
             BatchNumMessages = Protocol.Int(args, "batchRecords", 200),
         };
+        Tuning.ApplyToClient(config);
         string key = $"{config.Acks} {config.CompressionType} {config.EnableIdempotence} {config.MessageMaxBytes} {config.MessageTimeoutMs} {config.BatchNumMessages}";
         if (!_producers.TryGetValue(key, out IProducer<byte[]?, byte[]?>? producer))
         {

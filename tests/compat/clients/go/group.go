@@ -46,6 +46,15 @@ func (d *driver) subscribe(c *command) (fields, error) {
 	config.Consumer.Group.Rebalance.Retry.Max = 30
 	config.Consumer.MaxWaitTime = 100 * time.Millisecond
 	config.Metadata.RefreshFrequency = time.Second
+	if tuned != nil {
+		// JoinGroup has no timeout of its own, and may wait for the session of a missing member.
+		config.Net.ReadTimeout += session
+		config.Consumer.Group.Rebalance.Timeout = milliseconds(tuned.RebalanceTimeoutMs)
+		config.Consumer.Group.Heartbeat.Interval = milliseconds(tuned.HeartbeatIntervalMs)
+		config.Consumer.MaxWaitTime = milliseconds(tuned.FetchWaitMs)
+		config.Consumer.IsolationLevel = sarama.ReadCommitted
+		config.Metadata.RefreshFrequency = sarama.NewConfig().Metadata.RefreshFrequency
+	}
 	if c.Strategy == "roundrobin" {
 		config.Consumer.Group.Rebalance.Strategy = sarama.BalanceStrategyRoundRobin
 	}

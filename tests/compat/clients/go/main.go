@@ -30,6 +30,9 @@ func main() {
 
 func (d *driver) do(c *command) (fields, error) {
 	switch c.Op {
+	case "tune":
+		tuned = &c.tuning
+		return nil, nil
 	case "produce":
 		return d.produce(c)
 	case "burst":
@@ -59,6 +62,11 @@ func (d *driver) do(c *command) (fields, error) {
 // The Kafka release whose protocol new clients use.
 var release = sarama.V2_2_0_0
 
+// The settings of new clients, or nil.
+var tuned *tuning
+
+func milliseconds(count int) time.Duration { return time.Duration(count) * time.Millisecond }
+
 func baseConfig() *sarama.Config {
 	config := sarama.NewConfig()
 	config.ClientID = "sarama-test"
@@ -66,6 +74,11 @@ func baseConfig() *sarama.Config {
 	config.Net.ReadTimeout = 30 * time.Second
 	config.Metadata.Retry.Backoff = 50 * time.Millisecond
 	config.Metadata.Retry.Max = 20
+	if tuned != nil {
+		config.ClientID = tuned.ClientID
+		config.Net.ReadTimeout = milliseconds(tuned.RequestTimeoutMs)
+		config.Metadata.Full = false
+	}
 	secure(config)
 	return config
 }

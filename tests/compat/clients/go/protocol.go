@@ -47,6 +47,16 @@ type command struct {
 	Configs          map[string]string `json:"configs"`
 	Before           int64             `json:"before"`
 	Time             int64             `json:"time"`
+	tuning
+}
+
+// The arguments of the command tune.
+type tuning struct {
+	ClientID            string `json:"clientId"`
+	RequestTimeoutMs    int    `json:"requestTimeoutMs"`
+	RebalanceTimeoutMs  int    `json:"rebalanceTimeoutMs"`
+	HeartbeatIntervalMs int    `json:"heartbeatIntervalMs"`
+	FetchWaitMs         int    `json:"fetchWaitMs"`
 }
 
 type fields map[string]interface{}

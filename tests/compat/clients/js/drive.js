@@ -7,7 +7,6 @@ const { Kafka, CompressionTypes, CompressionCodecs, logLevel, AclResourceTypes, 
 const snappy = require('kafkajs-snappy');
 const lz4 = require('lz4js');
 const { hash } = require('lz4js/xxh32');
-const { ZstdCodec } = require('zstd-codec');
 
 const bootstrap = process.argv[2];
 const codecs = { none: CompressionTypes.None, gzip: CompressionTypes.GZIP, snappy: CompressionTypes.Snappy, lz4: CompressionTypes.LZ4, zstd: CompressionTypes.ZSTD };
@@ -16,6 +15,10 @@ let consumer = null;
 let admin = null;
 let compiledZstd = null;
 let transaction = null;
+/** @type {import('kafkajs').Producer | null} */
+let keptProducer = null;
+/** @type {{ client?: Partial<import('kafkajs').KafkaConfig>, member?: Partial<import('kafkajs').ConsumerConfig> }} */
+const tuning = {};
 const delivered = new Map();
 const producers = new Map();
 
@@ -46,7 +49,16 @@ function client() {
     connectionTimeout: 10000,
     requestTimeout: 10000,
     retry: { initialRetryTime: 50, maxRetryTime: 400, retries: 20 },
+    ...tuning.client,
   });
+}
+
+/** @param {{ clientId: string, requestTimeoutMs: number, rebalanceTimeoutMs: number, heartbeatIntervalMs: number, fetchWaitMs: number }} args */
+function tune(args) {
+  tuning.client = { clientId: args.clientId, requestTimeout: args.requestTimeoutMs };
+  tuning.member = {
+    rebalanceTimeout: args.rebalanceTimeoutMs, heartbeatInterval: args.heartbeatIntervalMs, maxWaitTimeInMs: args.fetchWaitMs, metadataMaxAge: undefined,
+  };
 }
 
 // lz4js marks its blocks as dependent on each other, which Kafka refuses. A batch is one block, so the mark is all that differs.
@@ -60,7 +72,7 @@ function independentBlocks(frame) {
 
 // It is compiled in the background when it is first needed; nothing else waits for that.
 function zstd() {
-  compiledZstd ||= new Promise(resolve => ZstdCodec.run(made => resolve({ simple: new made.Simple(), streaming: new made.Streaming() })));
+  compiledZstd ||= new Promise(resolve => require('zstd-codec').ZstdCodec.run(made => resolve({ simple: new made.Simple(), streaming: new made.Streaming() })));
   return compiledZstd;
 }
 
@@ -112,8 +124,22 @@ function failure(error) {
   return { code: typeof told.code === 'number' ? told.code : null, message: told.message };
 }
 
+/** @param {{ records: { v: string, p: number }[], recordsPerSend: number }} args */
+async function produceConcurrently(args) {
+  await producer(args);
+  const sends = [];
+  for (let first = 0; first < args.records.length; first += args.recordsPerSend) {
+    const messages = args.records.slice(first, first + args.recordsPerSend).map(record => ({ value: decode(record.v), partition: record.p }));
+    sends.push(send(args, messages).then(
+      () => messages.map(message => ({ p: message.partition, o: null })),
+      error => messages.map(() => failure(error))));
+  }
+  return { results: (await Promise.all(sends)).flat() };
+}
+
 // A send is one request, so each record is sent alone to have a result of its own.
 async function produce(args) {
+  if (args.recordsPerSend) return produceConcurrently(args);
   const results = [];
   for (const record of args.records) {
     const message = { key: decode(record.k), value: decode(record.v), headers: headersIn(record.h) };
@@ -150,13 +176,14 @@ async function burst(args) {
   return outcome;
 }
 
-// With a producer that is made for the transaction, so that the next one fences it.
+// A new producer fences the previous one.
 async function begin(args) {
-  const made = client().producer({ transactionalId: args.transactionalId, transactionTimeout: args.timeoutMs, idempotent: true, maxInFlightRequests: 1 });
-  await made.connect();
+  const made = keptProducer || client().producer({ transactionalId: args.transactionalId, transactionTimeout: args.timeoutMs, idempotent: true, maxInFlightRequests: 1 });
+  if (!keptProducer) await made.connect();
+  keptProducer = args.keepsProducer ? made : null;
   transaction = await made.transaction();
-  for (const value of args.values) {
-    await transaction.send({ topic: args.topic, messages: [{ value }] });
+  for (const [index, value] of args.values.entries()) {
+    await transaction.send({ topic: args.topic, messages: [{ value, partition: args.partitions?.[index] }] });
   }
 }
 
@@ -195,6 +222,7 @@ async function subscribe(args) {
     groupId: args.group, sessionTimeout: session, rebalanceTimeout: Math.max(session, 3000),
     heartbeatInterval: Math.min(300, Math.floor(session / 3)), metadataMaxAge: 1000, maxWaitTimeInMs: 100,
     partitionAssigners: [PartitionAssigners.roundRobin],
+    ...tuning.member,
   };
   await start(options, args.topics, ({ payload }) => {
     const partitions = Object.entries(payload.memberAssignment).flatMap(([topic, owned]) => owned.map(p => [topic, p]));
@@ -296,7 +324,7 @@ const adminCalls = {
 };
 
 const operations = {
-  produce, burst, begin, end, subscribe, assign, commit, committed, leave,
+  tune, produce, burst, begin, end, subscribe, assign, commit, committed, leave,
   admin: async args => adminCalls[args.call](await administrator(), args),
   methods: async () => ({ names: Object.keys(client().admin()).filter(name => typeof client().admin()[name] === 'function').sort() }),
 };
