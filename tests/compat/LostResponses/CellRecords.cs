@@ -13,7 +13,8 @@ namespace Compat.Clients.Tests.LostResponses;
 /// <summary>The history of a cell's topic. Values are unique numbers, and a write without a transaction counts as a transaction of one record.</summary>
 internal sealed class CellRecords
 {
-    private const short LastFetchWithNames = 12;
+    // A former leader would answer later versions as a follower, without the latest records.
+    private const short LastLeaderOnlyFetch = 10;
     private const sbyte ReadCommitted = 1;
 
     private readonly TransactionHistory _history = new();
@@ -116,7 +117,7 @@ internal sealed class CellRecords
             Topics = [new() { Topic = _topic, Partitions = [new() { Partition = index, PartitionMaxBytes = int.MaxValue }] }],
         };
         FetchResponse response = await _cluster.Admin.SendAsync(
-            new Destination.Leader(partition), _cluster.Admin.Request(request, maxVersion: LastFetchWithNames), each => DataOf(each).ErrorCode);
+            new Destination.Leader(partition), _cluster.Admin.Request(request, maxVersion: LastLeaderOnlyFetch), each => DataOf(each).ErrorCode);
         Assert.Equal(ErrorCode.None, DataOf(response).ErrorCode);
         return new FetchedRecords(partition, 0, DataOf(response));
     }

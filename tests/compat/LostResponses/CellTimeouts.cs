@@ -18,7 +18,8 @@ internal sealed class CellTimeouts(TableCell cell)
 
     public int RequestMs => cell.Fault == Fault.LateResponse ? 6_000 : 30_000;
 
-    public int SessionMs => cell.Fault == Fault.SlowResponses ? 30_000 : 10_000;
+    /// <summary>The session of a classic member. A throttle also holds back the heartbeats of clients that fetch on the same connection.</summary>
+    public int SessionMs => cell.Fault == Fault.SlowResponses || cell.Workload == GroupWorkloads.ExceededQuota ? 45_000 : 10_000;
 
     public int HeartbeatIntervalMs => cell.Fault == Fault.SlowResponses ? 3_000 : 1_000;
 

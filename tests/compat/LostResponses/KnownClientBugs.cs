@@ -23,7 +23,7 @@ internal static class KnownClientBugs
     public static IReadOnlyList<KnownClientBug> All { get; } =
     [
         new(
-            $"kafkajs/(concurrent-sends|forgotten-producer)/Produce.later/{AnyFault}",
+            "kafkajs/(concurrent-sends|forgotten-producer)/Produce.later/(Lost|Late)Response",
             "Duplicate|LostWrite",
             "It takes back the sequence numbers of a failed request, and a concurrent send reuses them.",
             "createProducerRequests in kafkajs's producer/sendMessages.js"),
@@ -38,15 +38,25 @@ internal static class KnownClientBugs
             "It does not retry these requests after a network error.",
             "kafkajs's producer/eosManager/index.js"),
         new(
-            $"kafkajs/(producing|transactions)/(ApiVersions|Metadata|InitProducerId|FindCoordinator|FindCoordinator.group)/{AnyFault}",
+            $"kafkajs/(producing|transactions|rebalance)/(Metadata|InitProducerId|FindCoordinator|FindCoordinator.group)/{AnyFault}",
             "FailedCall",
-            "It does not retry the requests of a producer's start after a network error.",
+            "It does not retry the requests of its start after a network error.",
             "initProducerId in kafkajs's producer/eosManager/index.js, and findGroupCoordinator in cluster/index.js"),
+        new(
+            $"kafkajs/rebalance/FindCoordinator/{AnyFault}",
+            "Stall in stage Start: expected that the group reads",
+            "The consumer stops if no broker answers its first FindCoordinator.",
+            "findGroupCoordinatorMetadata in kafkajs's cluster/index.js"),
         new(
             $"kafkajs/rebalance/SyncGroup.again/{AnyFault}",
             "Stall in stage PeerJoins: expected that 2 members divide",
             "After a failed SyncGroup, it continues with its old partitions in the new generation.",
             "scheduleFetchManager in kafkajs's consumer/runner.js"),
+        new(
+            $"sarama/producing/InitProducerId/{AnyFault}",
+            "Stall in stage Start: expected that a send returns",
+            "Version 1.22 panics if no broker answers InitProducerId, because it drops the error.",
+            "InitProducerID in sarama's client.go"),
         new(
             "(dotnet|kafkajs)/transactions/InitProducerId/LateRequest",
             "FailedCall: .*(fenced|old epoch)",

@@ -35,6 +35,7 @@ internal static class TransactionWorkloads
         await BeginAsync(run, run.Subject, ShortTimeoutMs);
         await CellRun.UntilAsync(run.Records.AreDecidedAsync, "the transaction times out");
         await ExpectRefusedCommitAsync(run);
+        run.Injector.Enter(Stage.End);
         await run.RestartSubjectAsync();
         await RunOneAsync(run, commits: true, offset: 1, completesFault: true);
     }
