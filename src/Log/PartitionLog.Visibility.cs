@@ -5,7 +5,7 @@ namespace Compat.Log;
 /// <summary>Gives the log's state to <see cref="DeliveryDelay"/> and <see cref="LogVisibility"/>.</summary>
 public sealed partial class PartitionLog
 {
-    private readonly DeliveryDelay _delay = new();
+    private volatile DeliveryDelay _delay = new();
 
     internal long NowMs => _context.NowMs;
 
@@ -45,6 +45,16 @@ public sealed partial class PartitionLog
             highWatermark = HighWatermark;
             stableOffset = LastStableOffset;
             return LogEndOffset;
+        }
+    }
+
+    /// <summary>After the clock was set back, hides the records that are no longer due, and lets producers expire on time.</summary>
+    internal void ResetDate()
+    {
+        _delay = new DeliveryDelay();
+        lock (_lock)
+        {
+            _producers.LimitAppendTimes(NowMs);
         }
     }
 

@@ -27,6 +27,9 @@ internal sealed partial class BrokerService : IHostedService
     /// <summary>The time limit of a shutdown after a fatal error.</summary>
     private const int FatalStopSeconds = 60;
 
+    /// <summary>How long the start of several brokers waits for the preferred leaders.</summary>
+    private const int ElectionSeconds = 10;
+
     private readonly IHostApplicationLifetime _lifetime;
     private readonly ILogger<BrokerService> _logger;
     private readonly LineLoggerProvider _log;
@@ -219,7 +222,16 @@ internal sealed partial class BrokerService : IHostedService
                 await start;
             }
 
+            if (seed is { MayHaveRecords: true })
+            {
+                // A load may continue in the background, and its leaders must not change.
+                await ElectPreferredLeadersAsync(cancellationToken);
+                await seed.ApplyAndListenAsync(_brokers, _lifetime.ApplicationStopping);
+                return;
+            }
+
             await (seed?.ApplyAndListenAsync(_brokers, _lifetime.ApplicationStopping) ?? Task.CompletedTask);
+            await ElectPreferredLeadersAsync(cancellationToken);
         }
         catch
         {
@@ -227,6 +239,19 @@ internal sealed partial class BrokerService : IHostedService
             await Task.WhenAll(starts).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await EndAsync();
             throw;
+        }
+    }
+
+    private async Task ElectPreferredLeadersAsync(CancellationToken cancellationToken)
+    {
+        if (_brokers.Count == 1 || !PreferredLeaders.AreAutomatic(_brokers[0]))
+        {
+            return;
+        }
+
+        if (await PreferredLeaders.ElectAsync(_brokers, TimeSpan.FromSeconds(ElectionSeconds), HostMachine.Time, cancellationToken) is { } warning)
+        {
+            LogWarning(warning);
         }
     }
 

@@ -16,17 +16,24 @@ public sealed class AttachedKafka : IAsyncDisposable
     internal const string UrlVariable = "COMPAT_CONTROL_URL";
     internal const string TokenVariable = "COMPAT_CONTROL_TOKEN";
     internal const string ClusterVariable = "COMPAT_CLUSTER";
+    internal const string FixtureHeader = "Compat-Fixture";
+    internal const string StrictHeader = "Compat-Strict";
+
+    /// <summary>How often a waiting fixture shows the server that it is not stopped at a breakpoint.</summary>
+    internal static readonly TimeSpan PulseInterval = TimeSpan.FromMilliseconds(100);
 
     // The server limits each wait. It is on this machine, and a proxy must not see its token.
     private static readonly HttpClient Http = new(new SocketsHttpHandler { UseProxy = false }) { Timeout = Timeout.InfiniteTimeSpan };
 
     private readonly string _url;
+    private readonly string _pulseUrl;
     private readonly string _token;
     private readonly bool _isStrict;
 
     private AttachedKafka(IReadOnlyDictionary<string, string> environment, bool isStrict)
     {
         _url = $"{Read(UrlVariable)}/clusters/{Read(ClusterVariable)}";
+        _pulseUrl = $"{Read(UrlVariable)}/pulse";
         _token = Read(TokenVariable);
         _isStrict = isStrict;
 
@@ -88,12 +95,38 @@ public sealed class AttachedKafka : IAsyncDisposable
         }
     }
 
+    private HttpRequestMessage CreateRequest(HttpMethod method, string url)
+    {
+        var request = new HttpRequestMessage(method, url);
+        request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", _token);
+        request.Headers.Add(FixtureHeader, $"{Environment.ProcessId}");
+        request.Headers.Add(StrictHeader, _isStrict || WarningsAsErrors ? "true" : "false");
+        return request;
+    }
+
+    private async Task PulseUntilAsync(Task answer, CancellationToken cancellation)
+    {
+        while (await Task.WhenAny(answer, Task.Delay(PulseInterval, HostMachine.Time, CancellationToken.None)).ConfigureAwait(false) != answer)
+        {
+            using HttpRequestMessage pulse = CreateRequest(HttpMethod.Post, _pulseUrl);
+            try
+            {
+                using HttpResponseMessage response = await Http.SendAsync(pulse, cancellation).ConfigureAwait(false);
+            }
+            catch (HttpRequestException)
+            {
+                // The waiting request reports a server that is gone.
+            }
+        }
+    }
+
     private async Task<JsonNode> SendAsync(HttpMethod method, string url, JsonObject? body, CancellationToken cancellation)
     {
-        using var request = new HttpRequestMessage(method, url);
-        request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", _token);
+        using HttpRequestMessage request = CreateRequest(method, url);
         request.Content = body is null ? null : new StringContent(body.ToJsonString(), Encoding.UTF8, "application/json");
-        using HttpResponseMessage response = await Http.SendAsync(request, cancellation);
+        Task<HttpResponseMessage> answer = Http.SendAsync(request, cancellation);
+        await PulseUntilAsync(answer, cancellation);
+        using HttpResponseMessage response = await answer;
         JsonNode reply = JsonNode.Parse(await response.Content.ReadAsStringAsync(cancellation))!;
         return response.StatusCode switch
         {

@@ -15,7 +15,7 @@ public sealed partial class TestKafka
 
     private void OnMemoryFull(string reason)
     {
-        Warn(reason);
+        WarnAllFixtures(reason);
         if (_reachedLimits.Add(reason))
         {
             _options.OnMemoryLimit?.Invoke(reason);

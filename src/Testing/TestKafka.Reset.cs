@@ -1,7 +1,9 @@
 using Compat.Brokers.Configuration;
+using Compat.Brokers.Fetching;
 using Compat.Client.Admin;
 using Compat.Platform.Processes;
 using Compat.Replication.Metadata;
+using Compat.Replication.Partitions;
 using Compat.Testing.Cluster;
 using Compat.Testing.Records;
 using Compat.Testing.Traffic;
@@ -16,7 +18,10 @@ public sealed partial class TestKafka
     private (TopicImage[] Topics, IReadOnlyDictionary<TopicPartition, long> Starts)? _lastReset;
 
     /// <summary>The consumers that assertions, resets and the clock wait for.</summary>
-    internal ConsumerModel Consumers { get; } = new(HostMachine.Time);
+    internal ConsumerModel Consumers { get; } = new(HostMachine.RunningTime);
+
+    /// <summary>The offsets that resets have removed. A restore replaces it while no broker runs.</summary>
+    internal ResetGaps Gaps { get; private set; } = new();
 
     /// <summary>Whether any client has used the brokers or the schema registry.</summary>
     internal bool HasHadClients => _hadTrafficBeforeReset || Traffic.Count > 0 || _registry.IsUsed;
@@ -25,6 +30,7 @@ public sealed partial class TestKafka
     /// Prepares the cluster for the next test while the application keeps running. It removes all faults, repairs and starts all
     /// brokers, sets the clock back, empties the topics, removes dead group members, deletes groups without members, clears
     /// <see cref="Traffic"/> and reports the <see cref="Warnings"/>. Topics, schemas and live members stay, and offsets do not start again at 0.
+    /// A consumer that is behind continues at the next record.
     /// </summary>
     /// <param name="keep">The topics that keep their records.</param>
     /// <exception cref="ArgumentException">One of these topics does not exist.</exception>
@@ -36,14 +42,15 @@ public sealed partial class TestKafka
     }
 
     /// <summary>
-    /// Deletes a topic's records, also if it is compacted. A transaction in it that stays open for 2 seconds is aborted.
+    /// Deletes a topic's records, also if it is compacted. A transaction in it that stays open for 2 seconds is aborted; a strict
+    /// cluster waits 30 seconds. Unlike after a reset, a consumer that is behind gets OFFSET_OUT_OF_RANGE.
     /// </summary>
     /// <exception cref="ArgumentException">The topic does not exist, or is internal.</exception>
     public async Task EmptyTopicAsync(string name)
     {
-        var emptier = new TopicEmptier(this, [FindUserTopic(name)], new RecordDiscarder(this, () => [FindUserTopic(name)]));
+        var emptier = new TopicEmptier(this, [FindUserTopic(name)], new RecordDiscarder(this, () => [FindUserTopic(name)], gaps: null));
         await emptier.EmptyAsync();
-        await emptier.WaitForConsumersAsync(assigned: []);
+        await emptier.WaitForConsumersAsync(isReset: false);
     }
 
     /// <summary>Deletes a topic. A running client may create it again.</summary>
@@ -72,7 +79,7 @@ public sealed partial class TestKafka
 
         // Faults of fetches end later, so that the application never gets the records that they have kept from it.
         Faults.List.Abort(forFetches: false);
-        var discarder = new RecordDiscarder(this, () => FindUserTopicsExcept(keep));
+        var discarder = new RecordDiscarder(this, () => FindUserTopicsExcept(keep), Gaps);
         await RepairBrokersAsync(discarder);
         TopicImage[] emptied = FindUserTopicsExcept(keep);
         await Patience.RetryAsync(() =>
@@ -82,19 +89,15 @@ public sealed partial class TestKafka
         });
         var emptier = new TopicEmptier(this, emptied, discarder);
         await emptier.EmptyAsync();
+        Gaps.ForgetDeletedTopics(Client.Image.Topics);
         _lastReset = (emptied, emptier.Ends);
         Faults.List.Abort(forFetches: true);
-        bool areAllFetching = await emptier.WaitForConsumersAsync(await RunningGroups.FindAssignedAsync(this));
         await RunningGroups.RemoveDeadMembersAsync(this);
         await RunningGroups.DeleteEmptyAsync(this, keep);
         RunningGroups groups = await RunningGroups.FindAsync(this, onlyRebalancing: true);
         await groups.WaitUntilReadingAsync();
-        if (areAllFetching)
-        {
-            // After a rebalance, a member starts at its group's commit, which may be below the new start.
-            await emptier.WaitForConsumersAsync(await RunningGroups.FindAssignedAsync(this));
-        }
-
+        await emptier.WaitForConsumersAsync(isReset: true);
+        Consumers.ExpectHeartbeats();
         _hadTrafficBeforeReset = HasHadClients;
         TrafficLog.Clear();
     }
@@ -114,6 +117,14 @@ public sealed partial class TestKafka
             throw new KafkaAssertionException($"A commit of offset {offset} proves nothing, because {partition} starts at {start} since the reset. "
                 + "Wait until the group has caught up, or add 1 to the offset of a new record.");
         }
+    }
+
+    /// <summary>Whether a consumer cannot continue from an offset, because records there were deleted without a gap.</summary>
+    internal bool IsDeleted(TopicImage topic, int partition, long offset)
+    {
+        long next = Gaps.FindEnd(topic.Id, partition, offset) ?? offset;
+        return Brokers.Any(broker => broker.Process?.AwakeParts is { } parts
+            && parts.Partitions.TryGet(topic.Id, partition, out Partition? replica) && next < replica.Log.LogStartOffset);
     }
 
     private static bool IsOfUser(TopicImage topic) => !topic.IsInternal && topic.Name != SchemasTopic.Name;
@@ -144,9 +155,13 @@ public sealed partial class TestKafka
             broker.Process?.Resume();
         }
 
-        // A running broker has deadlines that depend on the date.
-        await Task.WhenAll(Brokers.Where(broker => broker.HasOfflineDisk || Clock.Ahead > TimeSpan.Zero).Select(broker => broker.KillAsync()));
+        await Task.WhenAll(Brokers.Where(broker => broker.HasOfflineDisk).Select(broker => broker.KillAsync()));
         Clock.Ahead = TimeSpan.Zero;
+        foreach (KafkaBroker broker in Brokers)
+        {
+            broker.Process?.AwakeParts?.Logs.ResetDate();
+        }
+
         await Task.WhenAll(Brokers.Where(broker => !broker.IsRunning).Select(broker => broker.StartAsync(Disposing)));
         await Patience.RetryAsync(() =>
         {

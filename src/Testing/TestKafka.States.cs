@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Compat.Brokers.Fetching;
 using Compat.Brokers.Hosting;
 using Compat.Operations.States;
 using Compat.Platform.Files;
@@ -41,7 +42,7 @@ public sealed partial class TestKafka
     /// <summary>
     /// Replaces topics, records, groups, ACLs and quotas with those of a state file. All brokers restart on their addresses, and running clients
     /// continue: consumers join their groups again at the file's positions, and an open transaction has to be aborted.
-    /// The call waits up to 10 seconds for those consumers. Jumps of the clock since the file was saved are undone.
+    /// The call waits up to 15 seconds for those consumers. Jumps of the clock since the file was saved are undone.
     /// After an error or a cancellation, the brokers run with their former data.
     /// </summary>
     /// <exception cref="BrokerStartException">The file is damaged, and nothing has changed; or it cannot be applied.</exception>
@@ -81,7 +82,9 @@ public sealed partial class TestKafka
     private async Task RestoreOrRollBackAsync(TimeSpan clockAhead, Func<Task> restore, Func<Task> rollBack)
     {
         TimeSpan formerAhead = Clock.Ahead;
+        ResetGaps formerGaps = Gaps;
         Clock.Ahead = clockAhead;
+        Gaps = new ResetGaps();
         try
         {
             await restore();
@@ -93,6 +96,7 @@ public sealed partial class TestKafka
             {
                 await KillForRestoreAsync();
                 Clock.Ahead = formerAhead;
+                Gaps = formerGaps;
                 await rollBack();
             }
             catch (Exception again) when (again is BrokerStartException or IOException)

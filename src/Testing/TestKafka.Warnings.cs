@@ -21,6 +21,9 @@ public sealed partial class TestKafka
     /// <summary>Whether the cluster was created with an option that makes warnings fail.</summary>
     internal bool IsStrict => _options.Strict || _options.WarningsAsErrors;
 
+    /// <summary>Overrides <see cref="IsStrict"/> for the waits of one call. A fixture can be strict on a cluster that is not.</summary>
+    internal AsyncLocal<bool?> IsCallStrict { get; } = new();
+
     /// <summary>Finds the warnings that single requests cause.</summary>
     internal RequestWarnings RequestWarnings { get; }
 
@@ -59,10 +62,22 @@ public sealed partial class TestKafka
     }
 
     /// <summary>Adds an advisory warning, which fails no strict test. Every new warning uses this method.</summary>
-    internal void Warn(string message) => AddWarning(new TestWarning(message, FailsStrict: false));
+    internal void Warn(string message) => AddWarning(new TestWarning(message, FailsStrict: false) { IsAfterVersion06 = true });
+
+    /// <summary>Adds an advisory warning that version 0.6.0 already had, so that its strict fixtures may get it too.</summary>
+    internal void WarnAllFixtures(string message) => AddWarning(new TestWarning(message, FailsStrict: false));
+
+    /// <summary>Whether only the fixed set of warnings fails, with the overrides of <see cref="TakeWarnings(bool?, bool?)"/>.</summary>
+    internal bool IsOnlyStrict(bool? isStrict, bool? areErrors) => (isStrict ?? _options.Strict) && !(areErrors ?? _options.WarningsAsErrors);
 
     /// <summary>Adds a warning that fails a strict test. The set of these is fixed, because another one would fail existing tests.</summary>
     internal void WarnStrictly(string message) => AddWarning(new TestWarning(message, FailsStrict: true));
+
+    /// <summary>The limit of a wait that ends with <see cref="WarnStrictly"/>. Giving up early would only fail a strict test sooner.</summary>
+    internal TimeSpan LimitBeforeStrictWarning(TimeSpan lenient) => (IsCallStrict.Value ?? IsStrict) ? Patience.Default : LimitBeforeWarning(lenient);
+
+    /// <summary>The limit of a wait that ends with <see cref="Warn"/>.</summary>
+    internal TimeSpan LimitBeforeWarning(TimeSpan lenient) => _options.WarningsAsErrors ? Patience.Default : lenient;
 
     internal void AddWarning(TestWarning warning) => _warnings.Add(warning);
 

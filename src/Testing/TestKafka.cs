@@ -220,7 +220,7 @@ public sealed partial class TestKafka : IAsyncDisposable
 
     private async Task AwaitStopAsync(Task stop, string subject)
     {
-        await stop.WaitAsync(_options.StopTimeout, HostMachine.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await stop.WaitAsync(_options.StopTimeout, HostMachine.RunningTime).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (stop.IsCompleted)
         {
             await stop;
@@ -257,5 +257,10 @@ public sealed partial class TestKafka : IAsyncDisposable
         // Wait until all brokers are unfenced, so that the first topic can have a replica on each.
         await Task.WhenAll(Brokers.Select(broker => broker.Broker.Parts.Loader
             .WaitUntilAsync(image => image.Cluster.Brokers.Values.Count(other => !other.Fenced) == Brokers.Count, cancellationToken).AsTask()));
+        Broker[] started = [.. Brokers.Select(broker => broker.Broker)];
+        if (await PreferredLeaders.ElectAsync(started, Patience.Default, HostMachine.RunningTime, cancellationToken) is { } warning)
+        {
+            Warn(warning);
+        }
     }
 }

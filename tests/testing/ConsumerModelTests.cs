@@ -53,7 +53,7 @@ public class ConsumerModelTests
         var events = new GroupEvents(new TopicNames(() => throw new NotSupportedException()), new StreamsSources());
         _model.Apply(Join(Billing), [.. events.OfResponse(leave, new LeaveGroupResponse(), receivedAt: 0)]);
         Assert.False(_model.HasMemberOf("billing"));
-        Assert.False(_model.AwaitsHeartbeat(Broker, jumpedAt: 1));
+        Assert.False(_model.AwaitsHeartbeat(jumpedAt: 1));
 
         var next = new MemberKey("next", "b");
         _model.Apply(Join(next), [new Fetching(Orders, 0)]);
@@ -81,11 +81,11 @@ public class ConsumerModelTests
         var starts = new Dictionary<TopicPartition, long> { [Orders] = 5 };
         _model.Apply(Join(Billing), [new Fetching(Orders, 0), new Closed(IsByClient: false)]);
         Assert.True(_model.HasMemberOf("billing"));
-        Assert.False(_model.HaveReached(starts, [Orders]));
+        Assert.Single(_model.FindOutOfRange(starts, hasGaps: false));
 
         var again = new ClientConnection(Broker);
         _model.Apply(again, [new Heartbeat(Billing), new Fetching(Orders, 5)]);
-        Assert.True(_model.HaveReached(starts, [Orders]));
+        Assert.Empty(_model.FindOutOfRange(starts, hasGaps: false));
         Assert.True(_model.HasPosition(Billing, Orders));
 
         _model.Apply(again, [new Closed(IsByClient: true)]);
@@ -98,18 +98,18 @@ public class ConsumerModelTests
         Action<ClientConnection>[] endings =
         [
             connection => _model.Apply(connection, [new HeartbeatEnded(Billing, ErrorCode.None, ReceivedAt: 2)]),
-            connection => _model.Apply(connection, [new HeartbeatEnded(Billing, ErrorCode.RebalanceInProgress, ReceivedAt: 0)]),
+            connection => _model.Apply(connection, [new HeartbeatEnded(Billing, ErrorCode.FencedInstanceId, ReceivedAt: 0)]),
+            connection => _model.Apply(connection, [new Heartbeat(Billing) { WaitsForGroup = true }]),
             connection => _model.Apply(connection, [new FaultHit(IsOfHeartbeat: true)]),
-            connection => _model.Apply(connection, [new Closed(IsByClient: false)]),
+            connection => _model.Apply(connection, [new Closed(IsByClient: true)]),
             _ => _time.Advance(TimeSpan.FromSeconds(15)),
         ];
         Assert.All(endings, end =>
         {
             ClientConnection connection = Join(Billing);
-            Assert.True(_model.AwaitsHeartbeat(Broker, jumpedAt: 1));
-            Assert.False(_model.AwaitsHeartbeat(Broker + 1, jumpedAt: 1));
+            Assert.True(_model.AwaitsHeartbeat(jumpedAt: 1));
             end(connection);
-            Assert.False(_model.AwaitsHeartbeat(Broker, jumpedAt: 1));
+            Assert.False(_model.AwaitsHeartbeat(jumpedAt: 1));
         });
     }
 
@@ -147,7 +147,7 @@ public class ConsumerModelTests
 
         Assert.Equal(Liveness.Missing, _model.LivenessOf(Billing));
         Assert.True(_model.HasMemberOf("billing"));
-        Assert.False(_model.HaveReached(starts, assigned: []));
+        Assert.Single(_model.FindOutOfRange(starts, hasGaps: false));
     }
 
     [Fact]
@@ -177,6 +177,74 @@ public class ConsumerModelTests
         _model.Apply(coordinator, [new Closed(IsByClient: true)]);
 
         Assert.Equal(Liveness.Dead, _model.LivenessOf(Billing));
+    }
+
+    [Fact]
+    public void A_jump_waits_for_a_member_that_reconnects_or_has_to_join()
+    {
+        List<ClientEvent>[] interruptions =
+        [
+            [new Closed(IsByClient: false)],
+            [new HeartbeatEnded(Billing, ErrorCode.RebalanceInProgress, ReceivedAt: 2)],
+            [new HeartbeatEnded(Billing, ErrorCode.NotCoordinator, ReceivedAt: 2), new Closed(IsByClient: true)],
+        ];
+        Assert.All(interruptions, events =>
+        {
+            _model.Apply(Join(Billing), events);
+            Assert.True(_model.AwaitsHeartbeat(jumpedAt: 1));
+        });
+    }
+
+    [Fact]
+    public void A_jump_after_a_reset_waits_for_a_member_that_a_fault_had_silenced()
+    {
+        _model.Apply(Join(Billing), [new FaultHit(IsOfHeartbeat: true)]);
+
+        _model.ExpectHeartbeats();
+
+        Assert.True(_model.AwaitsHeartbeat(jumpedAt: 1));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_member_that_fetches_on_after_a_rebalance_has_its_position(bool hasSession)
+    {
+        ClientEvent fetch = hasSession ? new FetchContinued() : new Fetching(Orders, 0);
+        ClientConnection connection = Join(Billing);
+        _model.Apply(connection, [new CommitFound("billing", Orders), new Fetching(Orders, 0)]);
+        ClientConnection ofOtherGroup = Join(new MemberKey("audit", "b"));
+
+        _model.Apply(connection, [new Joining(Billing, "classic", []), new Assigned(Billing, [Orders])]);
+        _model.Apply(ofOtherGroup, [new Fetching(Orders, 0), fetch]);
+        Assert.False(_model.HasPosition(Billing, Orders));
+
+        _model.Apply(connection, [fetch]);
+        Assert.True(_model.HasPosition(Billing, Orders));
+    }
+
+    [Fact]
+    public void A_deleted_commit_is_no_position()
+    {
+        ClientConnection connection = Join(Billing);
+        _model.Apply(connection, [new CommitFound("billing", Orders, IsDeleted: true), new Fetching(Orders, 0) { IsDeleted = true }]);
+        Assert.Single(_model.FindUnpositioned(_ => true));
+
+        _model.Apply(connection, [new OffsetListed(Orders, IsOfEnd: true)]);
+        Assert.Empty(_model.FindUnpositioned(_ => true));
+    }
+
+    [Fact]
+    public void A_reset_waits_only_for_the_consumers_that_its_gap_does_not_help()
+    {
+        var changelog = new TopicPartition("totals-changelog", 0);
+        var starts = new Dictionary<TopicPartition, long> { [Orders] = 5, [changelog] = 5 };
+        _model.Apply(new ClientConnection(Broker) { Client = "paused" }, [new Fetching(Orders, 0)]);
+        _model.Apply(new ClientConnection(Broker) { Client = "old", PassesGaps = false }, [new Fetching(Orders, 0)]);
+        _model.Apply(new ClientConnection(Broker) { Client = "refused" }, [new Fetching(Orders, 0), new OutOfRange(Orders)]);
+        _model.Apply(new ClientConnection(Broker) { Client = "streams" }, [new Fetching(changelog, 0)]);
+
+        Assert.Equal(["old", "refused", "streams"], _model.FindOutOfRange(starts, hasGaps: true).Select(each => each.Client).Order());
     }
 
     private ClientConnection Join(MemberKey member)

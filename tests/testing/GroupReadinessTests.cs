@@ -152,6 +152,8 @@ public class GroupReadinessTests
     {
         await using TestKafka kafka = await StartAsync();
 
+        // A strict wait for a first record would take 30 s.
+        kafka.IsCallStrict.Value = false;
         await kafka.Group("app").ShouldCatchUpAsync("orders", TimeSpan.Zero);
         Assert.Contains("no such group", Assert.Throws<KafkaAssertionException>(kafka.ReportWarnings).Message, StringComparison.Ordinal);
 

@@ -11,7 +11,7 @@ public class StreamsReadinessTests
     [Fact]
     public async Task A_streams_group_is_ready_when_its_member_has_a_position()
     {
-        await using TestKafka kafka = await TestKafka.StartAsync(new TestKafkaOptions { Strict = true });
+        await using TestKafka kafka = await TestKafka.StartAsync();
         await kafka.CreateTopicAsync("orders");
         using var dialer = new SocketChannelDialer(new SocketOptions(-1, -1, 0));
         var settings = new ClientSettings(new Dictionary<string, string> { ["bootstrap.servers"] = kafka.BootstrapServers });
@@ -19,7 +19,8 @@ public class StreamsReadinessTests
         await JoinAsync(kafka, client);
 
         await kafka.Group("app").ShouldBeBalancedAsync(1);
-        Assert.Contains("no position in orders-0", Assert.Throws<KafkaAssertionException>(kafka.ReportWarnings).Message, StringComparison.Ordinal);
+        var failure = Assert.Throws<KafkaAssertionException>(() => kafka.TakeWarnings(isStrict: true, areErrors: false));
+        Assert.Contains("no position in orders-0", failure.Message, StringComparison.Ordinal);
 
         var lookup = new ListOffsetsRequest { ReplicaId = -1, Topics = [new() { Name = "orders", Partitions = [new() { Timestamp = OffsetRequests.Latest }] }] };
         await client.SendAsync(Destination.Group("app"), lookup);

@@ -13,6 +13,30 @@ internal static class EmptyBatches
     private const short VersionOfOldKafkaPython = 4;
     private const int MaxSkipped = 16;
 
+    /// <summary>Whether a version of Fetch gets empty batches.</summary>
+    public static bool AreSentTo(short version) => version > VersionOfOldKafkaPython;
+
+    /// <summary>Creates an empty batch that moves its reader to an offset.</summary>
+    public static RecordsPayload Before(long offset)
+    {
+        byte[] batch = new byte[RecordBatch.HeaderSize];
+        var header = new RecordBatchHeader
+        {
+            BaseOffset = offset - 1,
+            BatchLength = RecordBatch.HeaderSize - RecordBatch.LogOverhead,
+            PartitionLeaderEpoch = -1,
+            Magic = 2,
+            BaseTimestamp = RecordBatch.NoTimestamp,
+            MaxTimestamp = RecordBatch.NoTimestamp,
+            ProducerId = RecordBatch.NoProducerId,
+            ProducerEpoch = RecordBatch.NoProducerEpoch,
+            BaseSequence = RecordBatch.NoSequence,
+        };
+        header.Write(batch);
+        RecordBatchPatch.UpdateCrc(batch);
+        return batch;
+    }
+
     /// <summary>
     /// Replaces such a read by the records that follow. True if none follow: the read must then not end the fetch's wait, or a client
     /// that stays before the batch would fetch without a pause.
@@ -28,7 +52,7 @@ internal static class EmptyBatches
                 continue;
             }
 
-            if (plan.ApiVersion <= VersionOfOldKafkaPython)
+            if (!AreSentTo(plan.ApiVersion))
             {
                 read.Dispose();
                 read = read with { Records = RecordsPayload.Empty };

@@ -12,7 +12,7 @@ using Compat.Wire.Records;
 namespace Compat.Brokers.Fetching;
 
 /// <summary>Reads the partitions of a Fetch.</summary>
-internal sealed class FetchReader(PartitionLookup partitions, PreferredReplicas? preferred, ReplicationThrottle? throttle)
+internal sealed class FetchReader(PartitionLookup partitions, PreferredReplicas? preferred, ReplicationThrottle? throttle, ResetGaps? gaps = null)
 {
     private const short FirstWithTopicIds = 13;
     private const short FirstWithLeader = 16;
@@ -109,7 +109,7 @@ internal sealed class FetchReader(PartitionLookup partitions, PreferredReplicas?
             return Failed(plan, target, refused, read);
         }
 
-        if (partition.FindDivergence(target.FetchOffset, target.LastFetchedEpoch) is { } divergence)
+        if (partition.FindDivergence(target.FetchOffset, target.LastFetchedEpoch) is { } divergence && FindGapEnd(plan, target, partition) is null)
         {
             read.IsUrgent = true;
             return divergence.ErrorCode == ErrorCode.None
@@ -136,14 +136,16 @@ internal sealed class FetchReader(PartitionLookup partitions, PreferredReplicas?
         // A throttled follower gets the offsets but no records.
         bool isThrottled = plan.Replica is { } follower && throttle?.ThrottlesFollower(partition, follower.BrokerId) == true;
 
-        // A shorter response must not make a follower wait for its minimum.
-        bool endsAtBatch = plan.Replica is not null && plan.MinBytes <= 1;
         bool isLegacy = plan.ApiVersion < LegacyFetch.FirstWithBatches;
         bool minOneBatch = read.Bytes == 0 && !isThrottled;
         int room = isThrottled ? 0 : left;
-        LogReadResult result = isLegacy
-            ? LegacyFetch.Read(partition.Log, plan, target, room, minOneBatch)
-            : partition.Log.Read(target.FetchOffset, Math.Min(target.MaxBytes, room), plan.Isolation, minOneBatch, endsAtBatch);
+        LogReadResult result = ReadRecords(partition.Log, plan, target, room, minOneBatch);
+        while (result.ErrorCode == ErrorCode.OffsetOutOfRange && FindGapEnd(plan, target, partition) is { } gapEnd)
+        {
+            target = target with { FetchOffset = gapEnd };
+            result = ReadAfterGap(partition.Log, plan, target, room, minOneBatch);
+        }
+
         bool isEmptyEnd = !isLegacy && result.Records.Size == RecordBatch.HeaderSize && plan.Replica is null
             && EmptyBatches.Skip(ref result, partition.Log, plan, Math.Min(target.MaxBytes, left), minOneBatch: read.Bytes == 0);
         ErrorCode code = UnlessUnsureOfLogEnd(result.ErrorCode, plan, partition);
@@ -184,6 +186,36 @@ internal sealed class FetchReader(PartitionLookup partitions, PreferredReplicas?
         }
 
         return data;
+    }
+
+    private static LogReadResult ReadRecords(PartitionLog log, FetchPlan plan, FetchTarget target, int room, bool minOneBatch)
+    {
+        // A shorter response must not make a follower wait for its minimum.
+        bool endsAtBatch = plan.Replica is not null && plan.MinBytes <= 1;
+        return plan.ApiVersion < LegacyFetch.FirstWithBatches
+            ? LegacyFetch.Read(log, plan, target, room, minOneBatch)
+            : log.Read(target.FetchOffset, Math.Min(target.MaxBytes, room), plan.Isolation, minOneBatch, endsAtBatch);
+    }
+
+    private long? FindGapEnd(FetchPlan plan, FetchTarget target, Partition partition) =>
+        plan.Replica is null ? gaps?.FindEnd(partition.TopicId, target.Key.Partition, target.FetchOffset) : null;
+
+    private static LogReadResult ReadAfterGap(PartitionLog log, FetchPlan plan, FetchTarget target, int room, bool minOneBatch)
+    {
+        LogReadResult result = ReadRecords(log, plan, target, room, minOneBatch);
+        if (result.ErrorCode != ErrorCode.None || result.Records.Size > 0)
+        {
+            return result;
+        }
+
+        // A client that reads to the end needs an empty batch or the error to get there.
+        if (!EmptyBatches.AreSentTo(plan.ApiVersion))
+        {
+            return result.LogEndOffset == target.FetchOffset ? result with { ErrorCode = ErrorCode.OffsetOutOfRange } : result;
+        }
+
+        bool hasRoom = minOneBatch || Math.Min(target.MaxBytes, room) >= RecordBatch.HeaderSize;
+        return hasRoom ? result with { Records = EmptyBatches.Before(target.FetchOffset) } : result;
     }
 
     // As in Kafka, errors that only send the client to another offset or leader are not failures of the broker.

@@ -25,14 +25,15 @@ internal sealed class FetchHandler(
     DeadlineQueue deadlines,
     BurstWork deferredWork,
     int fetchMaxBytes,
-    ReplicationThrottle? throttle = null)
+    ReplicationThrottle? throttle = null,
+    ResetGaps? gaps = null)
     : ApiHandler<FetchRequest, FetchResponse>(FetchRequest.UpToV18)
 {
     private const short FirstWithTopicIds = 13;
     private const short FirstWithReplicaState = 15;
     private const int FutureReplicaId = -3;
 
-    private readonly FetchReader _reader = new(partitions, preferred, throttle);
+    private readonly FetchReader _reader = new(partitions, preferred, throttle, gaps);
 
     internal override bool WaitsForOthers => true;
 

@@ -1,3 +1,4 @@
+using Compat.Brokers.Fetching;
 using Compat.Brokers.Requests;
 using Compat.Coordination.Groups;
 using Compat.Replication.Metadata;
@@ -18,7 +19,7 @@ namespace Compat.Brokers.Handlers;
 /// After NOT_COORDINATOR a consumer of librdkafka reads nothing until its next rebalance, so it is disconnected instead. Its consumers ask for
 /// stable offsets by default. Its admin client does not, and gets the error.
 /// </remarks>
-internal sealed class OffsetFetchHandler(GroupCoordinator groups, Func<MetadataImage> image)
+internal sealed class OffsetFetchHandler(GroupCoordinator groups, Func<MetadataImage> image, ResetGaps? gaps = null)
     : ApiHandler<OffsetFetchRequest, OffsetFetchResponse>(OffsetFetchRequest.UpToV10)
 {
     private const short TopLevelErrorVersion = 2;
@@ -110,8 +111,31 @@ internal sealed class OffsetFetchHandler(GroupCoordinator groups, Func<MetadataI
             fetched.Topics.RemoveAll(topic => !TryIdentify(topic, topics));
         }
 
+        foreach (FetchedTopic topic in fetched.Topics)
+        {
+            SkipGaps(topic, topics);
+        }
+
         fetched.Topics.AddRange(unknown.Topics);
         return fetched;
+    }
+
+    // sarama compares its commit with the log's start, and goes to the end without a fetch if the commit is lower.
+    private void SkipGaps(FetchedTopic topic, TopicsImage topics)
+    {
+        if (gaps is null || !topics.TryGet(topic.Name, out TopicImage? found))
+        {
+            return;
+        }
+
+        foreach (OffsetFetchResponse.OffsetFetchResponsePartitions partition in topic.Partitions)
+        {
+            if (gaps.FindEnd(found.Id, partition.PartitionIndex, partition.CommittedOffset) is { } end)
+            {
+                partition.CommittedOffset = end;
+                partition.CommittedLeaderEpoch = -1;
+            }
+        }
     }
 
     private static bool TryName(AskedTopic topic, TopicsImage topics, FetchedGroup unknown)

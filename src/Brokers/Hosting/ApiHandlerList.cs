@@ -35,7 +35,8 @@ internal static class ApiHandlerList
                 parts.Requests.Deadlines,
                 parts.DeferredWork,
                 config.Network.FetchMaxBytes,
-                parts.Replication.Throttle).Metered(parts.Quotas),
+                parts.Replication.Throttle,
+                parts.Options.Gaps).Metered(parts.Quotas),
             new AlterConfigsHandler(ControllerOf(parts).Decided(AlterConfigsRequest.UpToV2).ForwardedBy(parts.Requests.Forwarder), parts.NodeId)
             {
                 LogDirs = parts.Options.Config.Storage.LogDirs,
@@ -141,7 +142,7 @@ internal static class ApiHandlerList
             new MetadataHandler(
                 cluster, config.Topics.AutoCreateEnable ? parts.TopicCreator : null, parts.Replication.Vanished, parts.Quotas, suspended, parts.Metadata.DeletedTopics),
             new OffsetCommitHandler(parts.Groups, () => parts.Image),
-            new OffsetFetchHandler(parts.Groups, () => parts.Image),
+            new OffsetFetchHandler(parts.Groups, () => parts.Image, parts.Options.Gaps),
             new FindCoordinatorHandler(parts.Coordinators, parts.TopicCreator, cluster, suspended),
             new LeaveGroupHandler(parts.Groups),
             new SaslHandshakeHandler(parts.Unsupported),

@@ -1,6 +1,7 @@
 using System.Net;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Faults;
+using Compat.Brokers.Fetching;
 using Compat.Brokers.Http;
 using Compat.Brokers.Logging;
 using Compat.Brokers.Metrics;
@@ -88,6 +89,9 @@ public sealed record BrokerOptions
 
     /// <summary>The clock that clients sign their logins with, which a test does not advance; null for <see cref="Time"/>.</summary>
     internal TimeProvider? ClientTime { get; init; }
+
+    /// <summary>The offsets that a test cluster's resets have removed; null for other brokers.</summary>
+    internal ResetGaps? Gaps { get; init; }
 
     /// <summary>Finds the machine's host name; null if it has no usable one.</summary>
     internal Func<string?> FindMachineName { get; init; } = HostMachine.FindName;

@@ -25,7 +25,11 @@ public sealed partial class LogManager
     /// <summary>Starts the background tasks: retention, checkpoints, producer expiration and compaction.</summary>
     public void Start()
     {
-        AddTask(WatchIntervalMs, WatchDirectories);
+        AddTask(WatchIntervalMs, () =>
+        {
+            WatchDirectories();
+            RunFirstCheckIfDue();
+        });
         _retentionDueAt = TimestampAfter(Math.Min(_options.InitialTaskDelayMs, _options.RetentionCheckIntervalMs));
         AddTask(_options.RetentionCheckIntervalMs, CheckRetention);
         AddTask(_options.FlushOffsetCheckpointIntervalMs, () => WriteRecoveryPoints());
@@ -39,6 +43,7 @@ public sealed partial class LogManager
     /// <summary>Applies retention on this thread if its periodic check is due or still running, as after a jump of the clock.</summary>
     public void ApplyDueRetention()
     {
+        RunFirstCheckIfDue();
         if (_context.Time.GetTimestamp() >= Volatile.Read(ref _retentionDueAt))
         {
             CheckRetention();

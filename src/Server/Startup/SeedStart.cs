@@ -24,14 +24,17 @@ internal sealed class SeedStart
         _plan = paths is null ? null : new SeedPlan(configs, paths, topics);
         _hasMarker = HasRestoreMarker(configs);
         Paths = [.. _plan?.Paths ?? []];
-        bool mayHaveRecords = _hasMarker || _plan?.MayHaveRecords == true;
-        Gate = new StartGate(HostMachine.CreateRandom(), connectsReplicas: mayHaveRecords && configs.Count > 1);
+        MayHaveRecords = _hasMarker || _plan?.MayHaveRecords == true;
+        Gate = new StartGate(HostMachine.CreateRandom(), connectsReplicas: MayHaveRecords && configs.Count > 1);
     }
 
     /// <summary>The files that will be read.</summary>
     public IReadOnlyList<string> Paths { get; }
 
     public StartGate Gate { get; }
+
+    /// <summary>Whether it may load records. Only then do replicas reach each other before the listeners open.</summary>
+    public bool MayHaveRecords { get; }
 
     /// <summary>Finds the files; null if there is nothing to load or to clean up.</summary>
     /// <exception cref="BrokerStartException">A path does not exist.</exception>

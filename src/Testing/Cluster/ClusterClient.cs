@@ -57,9 +57,9 @@ internal sealed class ClusterClient : IBrokerDirectory, IAsyncDisposable
     }
 
     private KafkaClient CreateClient() => new(
-        new PeerNetwork(_kafka.Network, new PeerOptions { ClientId = ClientId, SoftwareVersion = Broker.Version }, HostMachine.Time),
+        new PeerNetwork(_kafka.Network, new PeerOptions { ClientId = ClientId, SoftwareVersion = Broker.Version }, HostMachine.RunningTime),
         new ClientOptions { Directory = this, Timeout = Patience.Default, RequestTimeout = Patience.Default, Backoff = Backoff.FromMilliseconds(10, 10) },
-        HostMachine.Time,
+        HostMachine.RunningTime,
         HostMachine.CreateRandom());
 
     private InvalidOperationException NoBrokerRuns() =>

@@ -13,7 +13,7 @@ internal sealed class ClusterRegistry(TestKafka kafka) : IRegistryConnection
     public string Url => "this cluster";
 
     /// <summary>A new cache for one operation, because a restore can change the schemas.</summary>
-    public static RemoteSchemas OpenSchemas(TestKafka kafka) => new(new RegistryClient(new ClusterRegistry(kafka)), HostMachine.Time);
+    public static RemoteSchemas OpenSchemas(TestKafka kafka) => new(new RegistryClient(new ClusterRegistry(kafka)), HostMachine.RunningTime);
 
     public JsonDocument Send(string path, byte[]? body = null)
     {
@@ -48,6 +48,6 @@ internal sealed class ClusterRegistry(TestKafka kafka) : IRegistryConnection
             ?? throw new RegistryClientException("The broker has stopped.");
 
         // The registry's own timeouts do not run while its broker is paused.
-        return await registry.AnswerAsync(request, CancellationToken.None).WaitAsync(Patience.Default, HostMachine.Time);
+        return await registry.AnswerAsync(request, CancellationToken.None).WaitAsync(Patience.Default, HostMachine.RunningTime);
     }
 }

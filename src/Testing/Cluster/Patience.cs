@@ -16,14 +16,18 @@ internal sealed class Patience
 
     private readonly TimeSpan _within;
     private readonly TimeProvider _time;
+    private readonly TimeProvider _pollTime;
     private readonly long _start;
 
     /// <summary>Starts the timeout.</summary>
     /// <param name="within">The timeout; <see cref="Timeout.InfiniteTimeSpan"/> for none, and null for <see cref="Default"/>.</param>
-    /// <param name="time">The clock; null for the system's.</param>
+    /// <param name="time">The clock; null for the running time.</param>
     public Patience(TimeSpan? within, TimeProvider? time = null)
     {
-        _time = time ?? HostMachine.Time;
+        _time = time ?? HostMachine.RunningTime;
+
+        // Polls continue while another fixture's breakpoint holds the running time.
+        _pollTime = time ?? HostMachine.Time;
         _start = _time.GetTimestamp();
         _within = within ?? Default;
         if (_within != Timeout.InfiniteTimeSpan)
@@ -60,7 +64,7 @@ internal sealed class Patience
                 return isMet;
             }
 
-            await Task.Delay(Pause, _time);
+            await Task.Delay(Pause, _pollTime);
         }
     }
 

@@ -1,3 +1,4 @@
+using Compat.Brokers.Fetching;
 using Compat.Replication.Metadata;
 using Compat.Replication.Partitions;
 using Compat.Wire;
@@ -9,7 +10,8 @@ namespace Compat.Testing.Cluster;
 /// </summary>
 /// <param name="kafka">The cluster.</param>
 /// <param name="findTopics">Lists those topics.</param>
-internal sealed class RecordDiscarder(TestKafka kafka, Func<TopicImage[]> findTopics)
+/// <param name="gaps">Gets the deleted offsets; null if they are to be out of range.</param>
+internal sealed class RecordDiscarder(TestKafka kafka, Func<TopicImage[]> findTopics, ResetGaps? gaps)
 {
     /// <summary>The partitions whose records it has deleted.</summary>
     public HashSet<TopicPartition> Discarded { get; } = [];
@@ -33,6 +35,13 @@ internal sealed class RecordDiscarder(TestKafka kafka, Func<TopicImage[]> findTo
         kafka.Memory.MakeRoom();
     }
 
+    /// <summary>Moves a partition's start. It bypasses the request DeleteRecords, which refuses compacted topics.</summary>
+    public ErrorCode DeleteBefore(Partition leader, long offset)
+    {
+        gaps?.Extend(leader, offset);
+        return leader.DeleteRecordsBefore(offset).ErrorCode;
+    }
+
     private void Discard(Partition? leader)
     {
         if (leader is not { IsLeader: true } || leader.Log.LogStartOffset == leader.Log.LogEndOffset)
@@ -42,7 +51,7 @@ internal sealed class RecordDiscarder(TestKafka kafka, Func<TopicImage[]> findTo
 
         // The unreplicated records go too, so that a follower restarts at the end instead of copying them.
         leader.Log.AdvanceHighWatermark(leader.Log.LogEndOffset);
-        leader.DeleteRecordsBefore(leader.HighWatermark);
+        DeleteBefore(leader, leader.HighWatermark);
         Discarded.Add(leader.TopicPartition);
     }
 }

@@ -13,8 +13,9 @@ namespace Compat.Testing.Cluster;
 /// <summary>The consumer groups of an application that keeps running through a restore or a reset.</summary>
 internal sealed class RunningGroups(TestKafka kafka, List<GroupSummary> groups)
 {
-    // A member learns of a change at its next heartbeat, by default within 5 s.
-    private static readonly TimeSpan RejoinTimeout = TimeSpan.FromSeconds(10);
+    // A member learns of a change at its next heartbeat, by default within 5 s. A partition that moves needs one heartbeat of each owner.
+    private static readonly TimeSpan RejoinTimeout = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan ReconnectTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan CoordinatorTimeout = TimeSpan.FromSeconds(2);
 
     /// <summary>Notes the groups that have connected members now. A broker that cannot tell is left out.</summary>
@@ -23,7 +24,7 @@ internal sealed class RunningGroups(TestKafka kafka, List<GroupSummary> groups)
         List<GroupSummary> groups = [];
         foreach (KafkaBroker broker in kafka.Brokers.Where(broker => broker is { Awake: not null, IsIsolated: false }))
         {
-            Task<GroupCoordinatorSnapshot> reading = ReadAsync(broker).WaitAsync(CoordinatorTimeout, HostMachine.Time);
+            Task<GroupCoordinatorSnapshot> reading = ReadAsync(broker).WaitAsync(CoordinatorTimeout, HostMachine.RunningTime);
             await ((Task)reading).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (reading.IsCompletedSuccessfully)
             {
@@ -42,12 +43,14 @@ internal sealed class RunningGroups(TestKafka kafka, List<GroupSummary> groups)
         MemberRemoval.RemoveAsync(client, group, [.. group.Members.Select(member => member.MemberId)], CancellationToken.None));
 
     /// <summary>Removes the members that have ended without leaving. The next rebalance would wait for their sessions to expire.</summary>
-    public static Task RemoveDeadMembersAsync(TestKafka kafka)
+    public static async Task RemoveDeadMembersAsync(TestKafka kafka)
     {
-        var reconnection = new Patience(RejoinTimeout);
-        return ForEachAsync(kafka, async (client, group) =>
+        var reconnection = new Patience(ReconnectTimeout);
+        HashSet<MemberKey> expired = [.. kafka.Consumers.ListMembers()];
+        await ForEachAsync(kafka, async (client, group) =>
         {
             List<MemberKey> members = [.. group.Members.Select(member => new MemberKey(group.Id, member.MemberId))];
+            expired.ExceptWith(members);
             List<MemberKey> dead = [];
             await reconnection.UntilAsync(() =>
             {
@@ -59,26 +62,9 @@ internal sealed class RunningGroups(TestKafka kafka, List<GroupSummary> groups)
             await MemberRemoval.RemoveAsync(client, group, dead.ConvertAll(member => member.Id), CancellationToken.None);
             dead.ForEach(kafka.Consumers.Forget);
         });
-    }
 
-    /// <summary>The partitions of all connected members that keep their own positions.</summary>
-    public static async Task<List<TopicPartition>> FindAssignedAsync(TestKafka kafka)
-    {
-        Dictionary<string, GroupView> found = [];
-        await ForEachAsync(kafka, (_, group) =>
-        {
-            found[group.Id] = group;
-            return Task.CompletedTask;
-        });
-        IEnumerable<GroupView> connected = found.Values.Where(group => group.Type != GroupView.Share && kafka.Consumers.HasMemberOf(group.Id));
-        return
-        [
-            .. from each in connected
-               from member in each.Members
-               where kafka.Consumers.LivenessOf(new MemberKey(each.Id, member.MemberId)) != Liveness.Dead
-               from partition in member.Assignment
-               select partition,
-        ];
+        // No request tells the model that a session has expired.
+        expired.ToList().ForEach(kafka.Consumers.Forget);
     }
 
     /// <summary>Deletes the groups without members, unless they have a position in a kept topic.</summary>
@@ -96,13 +82,14 @@ internal sealed class RunningGroups(TestKafka kafka, List<GroupSummary> groups)
     /// <summary>Waits until the groups read again. A consumer that starts at the latest offset would miss an earlier record.</summary>
     public Task WaitUntilReadingAsync() => Task.WhenAll(groups.Select(async group =>
     {
+        TimeSpan limit = kafka.LimitBeforeStrictWarning(RejoinTimeout);
         try
         {
-            await kafka.Group(group.GroupId).ShouldBeBalancedAsync(group.MemberCount, RejoinTimeout);
+            await kafka.Group(group.GroupId).ShouldBeBalancedAsync(group.MemberCount, limit);
         }
         catch (KafkaAssertionException)
         {
-            kafka.WarnStrictly($"Group {group.GroupId} was not reading again {RejoinTimeout.TotalSeconds} s after a restore or a reset, "
+            kafka.WarnStrictly($"Group {group.GroupId} was not reading again {limit.TotalSeconds} s after a restore or a reset, "
                 + "so it may miss the next records. Check that its topics exist and its consumers keep polling, or close them first.");
         }
     }));

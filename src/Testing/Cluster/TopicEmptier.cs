@@ -15,7 +15,6 @@ internal sealed class TopicEmptier(TestKafka kafka, IReadOnlyList<TopicImage> to
     private static readonly TimeSpan ClientTimeout = TimeSpan.FromSeconds(5);
 
     private readonly Dictionary<TopicPartition, long> _ends = [];
-    private readonly HashSet<TopicPartition> _changed = [];
 
     /// <summary>The new start offsets, after <see cref="EmptyAsync"/>.</summary>
     public IReadOnlyDictionary<TopicPartition, long> Ends => _ends;
@@ -29,7 +28,7 @@ internal sealed class TopicEmptier(TestKafka kafka, IReadOnlyList<TopicImage> to
             _ends[leader.TopicPartition] = leader.Log.LogEndOffset;
             return true;
         });
-        bool haveEnded = await new Patience(TransactionTimeout)
+        bool haveEnded = await new Patience(kafka.LimitBeforeStrictWarning(TransactionTimeout))
             .UntilAsync(WithSpace(() => Partitions.All(each => LeaderOf(each) is { } leader && IsStable(leader))));
         if (!haveEnded)
         {
@@ -40,20 +39,12 @@ internal sealed class TopicEmptier(TestKafka kafka, IReadOnlyList<TopicImage> to
         }
 
         await ForEachLeaderAsync("has an open transaction or too few replicas", IsStable);
-
-        // This bypasses the request DeleteRecords, which refuses compacted topics.
         await ForEachLeaderAsync("has no running leader", leader =>
         {
             _ends[leader.TopicPartition] = leader.HighWatermark;
-            if (leader.Log.LogStartOffset < leader.HighWatermark)
-            {
-                _changed.Add(leader.TopicPartition);
-            }
-
-            return leader.DeleteRecordsBefore(_ends[leader.TopicPartition]).ErrorCode == ErrorCode.None;
+            return discarder.DeleteBefore(leader, _ends[leader.TopicPartition]) == ErrorCode.None;
         });
         await ForEachLeaderAsync("has a replica that does not follow", leader => leader.LowWatermark >= _ends[leader.TopicPartition]);
-        _changed.UnionWith(discarder.Discarded);
         foreach (KafkaBroker broker in kafka.Brokers.Where(broker => broker.Awake is not null))
         {
             Seal(broker);
@@ -62,15 +53,24 @@ internal sealed class TopicEmptier(TestKafka kafka, IReadOnlyList<TopicImage> to
         kafka.Memory.MakeRoom();
     }
 
-    /// <summary>Waits until consumers that were behind have a new position. One that jumps to the end later would skip new records.</summary>
-    /// <param name="assigned">A partition for each group member that reads it, and that may not have sent its first fetch yet.</param>
-    /// <returns>False if the time was up first, as with a paused consumer.</returns>
-    public async Task<bool> WaitForConsumersAsync(List<TopicPartition> assigned)
+    /// <summary>Waits for the consumers that are about to look up a position. One that goes to the end later would skip new records.</summary>
+    /// <param name="isReset">Whether the deleted offsets are a gap, so that most consumers keep their positions.</param>
+    public async Task WaitForConsumersAsync(bool isReset)
     {
-        List<TopicPartition> awaited = assigned.FindAll(_changed.Contains);
-        bool haveReached = await new Patience(ClientTimeout).UntilAsync(() => Task.FromResult(kafka.Consumers.HaveReached(_ends, awaited)));
-        kafka.Consumers.ForgetBehind(_ends);
-        return haveReached;
+        TimeSpan limit = kafka.LimitBeforeWarning(ClientTimeout);
+        List<(string Client, TopicPartition Partition)> awaited = [];
+        await new Patience(limit).UntilAsync(() =>
+        {
+            awaited = kafka.Consumers.FindOutOfRange(_ends, hasGaps: isReset);
+            awaited.AddRange(isReset ? kafka.Consumers.FindUnpositioned(_ends.ContainsKey) : []);
+            return Task.FromResult(awaited.Count == 0);
+        });
+        kafka.Consumers.ForgetOutOfRange(_ends, hasGaps: isReset);
+        foreach ((string client, TopicPartition partition) in awaited.DistinctBy(each => (each.Client, each.Partition.Topic)))
+        {
+            kafka.Warn($"Client {KafkaRecord.Show(client)} had no valid position in {partition} {limit.TotalSeconds} s after the topic was emptied, "
+                + "so it may miss the next records. Keep it polling, or close it first.");
+        }
     }
 
     private IEnumerable<TopicPartition> Partitions =>

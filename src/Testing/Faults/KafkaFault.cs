@@ -66,7 +66,7 @@ public sealed class KafkaFault : IDisposable
     {
         try
         {
-            await _fault.WaitForHitsAsync(times, cancellation).WaitAsync(patience, HostMachine.Time, cancellation);
+            await _fault.WaitForHitsAsync(times, cancellation).WaitAsync(patience, HostMachine.RunningTime, cancellation);
         }
         catch (TimeoutException e)
         {

@@ -18,7 +18,7 @@ internal sealed class Finality(TestKafka kafka, TopicRange range, bool isAbsence
     private static readonly TimeSpan RetryLimit = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan HoldLimit = TimeSpan.FromSeconds(3);
 
-    private readonly long _start = HostMachine.Time.GetTimestamp();
+    private readonly long _start = HostMachine.RunningTime.GetTimestamp();
     private long[]? _ends;
     private long _endsTakenAt;
     private string? _pendingWrite;
@@ -37,9 +37,7 @@ internal sealed class Finality(TestKafka kafka, TopicRange range, bool isAbsence
         Fault[] skipped = [.. held.Select(write => write.Fault).Where(IsSkippedHold)];
         _release = skipped.Length == held.Length ? skipped.FirstOrDefault()?.Released : null;
         _awaitedRetries = Array.FindAll(retries, retry => !retry.IsBlocked && !skipped.Any(fault => fault == retry.Fault));
-        bool isExpected = held.Any(write => !skipped.Contains(write.Fault) && IsAwaited(write))
-            || _awaitedRetries.Any(retry => Since(retry.FailedAt) < RetryLimit);
-        return !isExpected || Since(_start) >= RetryLimit;
+        return !held.Any(write => !skipped.Contains(write.Fault) && IsAwaited(write)) && !_awaitedRetries.Any(IsAwaited);
     }
 
     /// <summary>Warns of each cause that has outlasted its wait.</summary>
@@ -67,10 +65,14 @@ internal sealed class Finality(TestKafka kafka, TopicRange range, bool isAbsence
 
     private bool IsAwaited(HeldWrite write) => write.Fault.Effect switch
     {
-        FaultEffect.Hold or FaultEffect.Drop => Since(_start) < HoldLimit,
-        FaultEffect.Delay => !isAbsence,
-        _ => true,
+        FaultEffect.Hold or FaultEffect.Drop => Since(_start) < kafka.LimitBeforeStrictWarning(HoldLimit),
+        FaultEffect.Delay when isAbsence => false,
+        _ => Since(_start) < kafka.LimitBeforeStrictWarning(RetryLimit),
     };
+
+    // The producer of a refused record may have given up, which fails no test.
+    private bool IsAwaited(OwedRetry retry) =>
+        Since(Math.Min(_start, retry.FailedAt)) < (retry.MayBeStored ? kafka.LimitBeforeStrictWarning(RetryLimit) : RetryLimit);
 
     private bool AreWritesReadable()
     {
@@ -84,11 +86,11 @@ internal sealed class Finality(TestKafka kafka, TopicRange range, bool isAbsence
         if (_ends is null)
         {
             _ends = [.. logs.Select(log => log.LogEndOffset)];
-            _endsTakenAt = HostMachine.Time.GetTimestamp();
+            _endsTakenAt = HostMachine.RunningTime.GetTimestamp();
         }
 
         _unreadable = logs.Take(_ends.Length).Select(FindUnreadable).OfType<string>().FirstOrDefault();
-        return _unreadable is null || Since(_endsTakenAt) >= HoldLimit;
+        return _unreadable is null || Since(_endsTakenAt) >= kafka.LimitBeforeStrictWarning(HoldLimit);
     }
 
     private string? FindUnreadable(PartitionLog log, int partition)
@@ -118,5 +120,5 @@ internal sealed class Finality(TestKafka kafka, TopicRange range, bool isAbsence
         $"{assertion} has passed, but client {KafkaRecord.Show(retry.Client)} sent a refused record again afterwards. "
         + "Make the check last longer than the client's retry backoff, or shorten that backoff.";
 
-    private static TimeSpan Since(long timestamp) => HostMachine.Time.GetElapsedTime(timestamp);
+    private static TimeSpan Since(long timestamp) => HostMachine.RunningTime.GetElapsedTime(timestamp);
 }

@@ -59,7 +59,7 @@ public sealed class KafkaGroup
     /// Waits until the group has exactly this many members and they will get the next record of each partition. A consumer notices a
     /// new member at its next heartbeat, which takes up to 3 seconds with the default <c>heartbeat.interval.ms</c>.
     /// </summary>
-    /// <remarks>A member that has partitions but looks up no position for 10 seconds adds a warning.</remarks>
+    /// <remarks>A member that has partitions but looks up no position for 10 seconds adds a warning. A strict cluster waits 30 seconds.</remarks>
     /// <param name="members">The number of members.</param>
     /// <param name="within">How long to wait; 30 seconds by default.</param>
     /// <exception cref="KafkaAssertionException">The group has another number of members, is still rebalancing, or subscribes to no existing topic.</exception>
@@ -85,7 +85,7 @@ public sealed class KafkaGroup
             bool isBalanced = await IsBalancedAsync(state);
             if (isBalanced && balance.Unread.Count > 0)
             {
-                await new Patience(PositionLimit).UntilAsync(async () =>
+                await new Patience(_kafka.LimitBeforeStrictWarning(PositionLimit)).UntilAsync(async () =>
                 {
                     isBalanced = await IsBalancedAsync(await TryReadAsync());
                     return !isBalanced || balance.Unread.Count == 0;

@@ -50,7 +50,7 @@ internal sealed class SerializerCheck(TestKafka kafka, TopicRange range, WantedR
         {
             if (FindRefusal(run, decoder, schema.Type) is { } refusal)
             {
-                kafka.Warn($"A deserializer for the {schema.Type} subject {subject} would refuse {refusal} Check the application's serializer.");
+                kafka.WarnAllFixtures($"A deserializer for the {schema.Type} subject {subject} would refuse {refusal} Check the application's serializer.");
                 return;
             }
 

@@ -95,7 +95,7 @@ internal sealed class TopicAssertions(TestKafka kafka, TopicRange range, bool de
 
         if (unwanted.JsonDoubt is { } jsonDoubt)
         {
-            kafka.Warn($"{assertion} may prove nothing. {jsonDoubt}");
+            kafka.WarnAllFixtures($"{assertion} may prove nothing. {jsonDoubt}");
         }
 
         async Task CheckAsync()
@@ -211,7 +211,8 @@ internal sealed class TopicAssertions(TestKafka kafka, TopicRange range, bool de
         finality.WarnOfDoubts(assertion);
         if (kafka.StartOffsets.AreStale(range))
         {
-            kafka.Warn($"{assertion} may prove nothing. Its start offsets are from before a restore or a deletion, so they hide new records. Take them again.");
+            kafka.WarnAllFixtures($"{assertion} may prove nothing. Its start offsets are from before a restore or a deletion, "
+                + "so they hide new records. Take them again.");
         }
 
         // This is no failure, because a correct application may never create its dead-letter topic.

@@ -27,7 +27,7 @@ internal sealed class TopicContent(TestKafka kafka, string topic)
         }
 
         _hasWaited = true;
-        await new Patience(FirstRecord).UntilAsync(() => Task.FromResult(!IsEmpty));
+        await new Patience(kafka.LimitBeforeStrictWarning(FirstRecord)).UntilAsync(() => Task.FromResult(!IsEmpty));
         await new Patience(Timeout.InfiniteTimeSpan).UntilAsync(() => Task.FromResult(_finality.AreWritesDone()));
         _wasEmpty = IsEmpty;
     }

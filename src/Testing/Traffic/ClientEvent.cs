@@ -9,7 +9,11 @@ internal readonly record struct MemberKey(string Group, string Id);
 internal abstract record ClientEvent
 {
     /// <summary>A request starts or renews a member's session.</summary>
-    public sealed record Heartbeat(MemberKey Member) : ClientEvent;
+    public sealed record Heartbeat(MemberKey Member) : ClientEvent
+    {
+        /// <summary>Whether its response waits for the other members, as those of JoinGroup and SyncGroup do.</summary>
+        public bool WaitsForGroup { get; init; }
+    }
 
     /// <summary>That request has ended. After an error, the member has to join or to find its coordinator again.</summary>
     /// <param name="Member">The member.</param>
@@ -29,8 +33,8 @@ internal abstract record ClientEvent
     /// <summary>A member is no longer in its group.</summary>
     public sealed record Left(MemberKey Member) : ClientEvent;
 
-    /// <summary>A client has learned its group's committed offset.</summary>
-    public sealed record CommitFound(string Group, TopicPartition Partition) : ClientEvent;
+    /// <summary>A client has learned its group's committed offset. A deleted offset is no position.</summary>
+    public sealed record CommitFound(string Group, TopicPartition Partition, bool IsDeleted = false) : ClientEvent;
 
     /// <summary>A client asks for the end of a partition.</summary>
     public sealed record SeekingEnd(TopicPartition Partition) : ClientEvent;
@@ -39,7 +43,17 @@ internal abstract record ClientEvent
     public sealed record OffsetListed(TopicPartition Partition, bool IsOfEnd) : ClientEvent;
 
     /// <summary>A fetch names an existing partition. It counts on arrival, because it may wait long for its response.</summary>
-    public sealed record Fetching(TopicPartition Partition, long Offset) : ClientEvent;
+    public sealed record Fetching(TopicPartition Partition, long Offset) : ClientEvent
+    {
+        /// <summary>Whether the offset is deleted, so that the client has to look up another one.</summary>
+        public bool IsDeleted { get; init; }
+    }
+
+    /// <summary>A fetch repeats the partitions of its session without naming them.</summary>
+    public sealed record FetchContinued : ClientEvent;
+
+    /// <summary>A fetch has got OFFSET_OUT_OF_RANGE.</summary>
+    public sealed record OutOfRange(TopicPartition Partition) : ClientEvent;
 
     /// <summary>A fetch session drops a partition.</summary>
     public sealed record FetchStopped(TopicPartition Partition) : ClientEvent;

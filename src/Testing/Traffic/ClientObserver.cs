@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Compat.Brokers.Faults;
+using Compat.Brokers.Fetching;
 using Compat.Brokers.Requests;
 using Compat.Brokers.Transport;
 using Compat.Wire;
@@ -22,7 +23,8 @@ internal sealed class ClientObserver(TestKafka kafka, KafkaBroker broker, TopicN
 
     public GroupEvents Groups { get; } = new(topics, kafka.TrafficLog.Streams);
 
-    public RecordEvents Records { get; } = new(topics);
+    public RecordEvents Records { get; } =
+        new(topics, (partition, offset) => topics.Find(partition.Topic) is { } topic && kafka.IsDeleted(topic, partition.Partition, offset));
 
     public InterceptedRequest? Intercept(ArrivingRequest arrival)
     {
@@ -101,6 +103,11 @@ internal sealed class ClientObserver(TestKafka kafka, KafkaBroker broker, TopicN
         }
 
         connection.Client = arrival.Header.ClientId ?? "";
+        if (arrival.Header.Key == ApiKey.Fetch)
+        {
+            connection.PassesGaps = EmptyBatches.AreSentTo(arrival.Header.Version);
+        }
+
         return connection;
     }
 

@@ -1,3 +1,4 @@
+using Compat.Brokers.Fetching;
 using Compat.Wire;
 
 namespace Compat.Testing.Traffic;
@@ -45,7 +46,7 @@ internal sealed partial class ConsumerModel
             return _members.GetValueOrDefault(key) switch
             {
                 null or { Connection.IsOpen: true } => Liveness.Alive,
-                { Connection.IsDisturbed: false } => Liveness.Dead,
+                { IsDead: true } => Liveness.Dead,
                 { Client: var client } when _connections.Any(other => other.IsOpen && other.Client == client) => Liveness.Alive,
                 _ => Liveness.Missing,
             };
@@ -53,36 +54,52 @@ internal sealed partial class ConsumerModel
     }
 
     /// <summary>
-    /// Whether a live member has sent a broker no heartbeat since a jump of the clock. Its own clock does not jump, so the group
-    /// coordinator's timers wait for that heartbeat, and then only the sessions of dead members end.
+    /// Whether a live member has had no heartbeat accepted since a jump of the clock. Its own clock does not jump, so the group
+    /// coordinators' timers wait for that heartbeat, and then only the sessions of dead members end. All coordinators wait, because
+    /// the member may be on its way to another one.
     /// </summary>
-    public bool AwaitsHeartbeat(int broker, long jumpedAt)
+    public bool AwaitsHeartbeat(long jumpedAt)
     {
         lock (_lock)
         {
-            return _connections.Any(connection => connection is { IsOpen: true, Members.Count: > 0, LastHeartbeat: { } last }
-                && connection.Broker == broker && last.ReceivedAt < jumpedAt && time.GetElapsedTime(last.AnsweredAt) < LongestInterval);
+            return _members.Values.Any(member => member is { IsDead: false, WaitsForGroup: false, ExpectedSince: { } since }
+                && member.HeartbeatReceivedAt < jumpedAt && time.GetElapsedTime(since) < LongestInterval);
         }
     }
 
-    /// <summary>Whether all readers have fetched, and no consumer fetches below the start offsets.</summary>
+    /// <summary>The partitions in which a live member does not know yet where to read.</summary>
+    public List<(string Client, TopicPartition Partition)> FindUnpositioned(Func<TopicPartition, bool> includes)
+    {
+        lock (_lock)
+        {
+            return
+            [
+                .. from member in _members.Values
+                   where !member.IsDead
+                   from partition in member.Partitions
+                   where includes(partition) && !_positions.HasPosition(member.Key, partition)
+                   select (member.Client, partition),
+            ];
+        }
+    }
+
+    /// <summary>The consumers that have got OFFSET_OUT_OF_RANGE below the start offsets, or will get it.</summary>
     /// <param name="starts">The start offsets.</param>
-    /// <param name="assigned">A partition for each group member that reads it.</param>
-    public bool HaveReached(IReadOnlyDictionary<TopicPartition, long> starts, List<TopicPartition> assigned)
+    /// <param name="hasGaps">Whether a reset has set them.</param>
+    public List<(string Client, TopicPartition Partition)> FindOutOfRange(IReadOnlyDictionary<TopicPartition, long> starts, bool hasGaps)
     {
         lock (_lock)
         {
-            return FindBehind(starts).Count == 0 && assigned.GroupBy(partition => partition)
-                .All(readers => _connections.Count(connection => connection.Offsets.ContainsKey(readers.Key)) >= readers.Count());
+            return FindBehind(starts, hasGaps).ConvertAll(each => (each.Connection.Client, each.Partition));
         }
     }
 
-    /// <summary>Forgets the fetch offsets below the start offsets, whose consumers are paused or gone.</summary>
-    public void ForgetBehind(IReadOnlyDictionary<TopicPartition, long> starts)
+    /// <summary>Forgets the fetch offsets of <see cref="FindOutOfRange"/>, whose consumers are paused or gone.</summary>
+    public void ForgetOutOfRange(IReadOnlyDictionary<TopicPartition, long> starts, bool hasGaps)
     {
         lock (_lock)
         {
-            foreach ((ClientConnection connection, TopicPartition partition) in FindBehind(starts))
+            foreach ((ClientConnection connection, TopicPartition partition) in FindBehind(starts, hasGaps))
             {
                 connection.Offsets.Remove(partition);
                 EndIfReplaced(connection);
@@ -90,11 +107,13 @@ internal sealed partial class ConsumerModel
         }
     }
 
-    private List<(ClientConnection Connection, TopicPartition Partition)> FindBehind(IReadOnlyDictionary<TopicPartition, long> starts) =>
+    private List<(ClientConnection Connection, TopicPartition Partition)> FindBehind(IReadOnlyDictionary<TopicPartition, long> starts, bool hasGaps) =>
     [
         .. from connection in _connections
            from offset in connection.Offsets
            where offset.Value < starts.GetValueOrDefault(offset.Key)
+           let passesGap = hasGaps && connection.PassesGaps && ResetGaps.AppliesTo(offset.Key.Topic)
+           where !passesGap || connection.LostPositions.Contains(offset.Key)
            select (connection, offset.Key),
     ];
 }

@@ -7,7 +7,7 @@ namespace Compat.Testing.Traffic;
 /// The consumers of a cluster, as their events show them. Assertions, resets and the clock ask it. It is thread-safe. It keeps
 /// 10,000 connections and as many members, and forgets the disconnected ones when it is full.
 /// </summary>
-/// <param name="time">The machine's clock, which the clients follow.</param>
+/// <param name="time">The running time, which the test's jumps do not change.</param>
 internal sealed partial class ConsumerModel(TimeProvider time)
 {
     public const int Limit = 10_000;
@@ -35,7 +35,32 @@ internal sealed partial class ConsumerModel(TimeProvider time)
     {
         lock (_lock)
         {
-            _connections.Where(each => !each.IsOpen).ToList().ForEach(End);
+            foreach (ClientConnection connection in _connections.Where(each => !each.IsOpen).ToList())
+            {
+                Silence(connection);
+                End(connection);
+            }
+        }
+    }
+
+    /// <summary>Notes that all faults and outages have ended, so that the next jump waits for the members that they have silenced.</summary>
+    public void ExpectHeartbeats()
+    {
+        lock (_lock)
+        {
+            foreach (GroupMember member in _members.Values.Where(member => member.Connection.IsDisturbed))
+            {
+                member.ExpectedSince = time.GetTimestamp();
+            }
+        }
+    }
+
+    /// <summary>The members that a coordinator has accepted.</summary>
+    public List<MemberKey> ListMembers()
+    {
+        lock (_lock)
+        {
+            return [.. _members.Values.Where(member => member.HeartbeatReceivedAt is not null).Select(member => member.Key)];
         }
     }
 
@@ -58,12 +83,13 @@ internal sealed partial class ConsumerModel(TimeProvider time)
         {
             case Heartbeat heartbeat:
                 Attach(connection, heartbeat.Member);
+                _members.GetValueOrDefault(heartbeat.Member)?.WaitsForGroup = heartbeat.WaitsForGroup;
                 break;
             case HeartbeatEnded ended:
                 OnHeartbeatEnded(connection, ended);
                 break;
             case Joining joining when _members.TryGetValue(joining.Member, out GroupMember? member):
-                _positions.Keep(member, joining.Kept);
+                _positions.OnJoin(member, joining.Kept);
                 break;
             case Assigned assigned:
                 OnAssigned(assigned);
@@ -72,7 +98,7 @@ internal sealed partial class ConsumerModel(TimeProvider time)
                 Forget(left.Member);
                 break;
             case CommitFound found:
-                _positions.OnCommitFound(found.Group, found.Partition);
+                _positions.OnCommitFound(found.Group, found.Partition, found.IsDeleted);
                 break;
             case OffsetListed listed:
                 _positions.OnLookup(connection, listed.Partition, listed.IsOfEnd);
@@ -80,12 +106,22 @@ internal sealed partial class ConsumerModel(TimeProvider time)
             case Fetching fetch:
                 OnFetch(connection, fetch);
                 break;
+            case FetchContinued:
+                OnFetchContinued(connection);
+                break;
+            case OutOfRange refused:
+                connection.LostPositions.Add(refused.Partition);
+                break;
             case FetchStopped stopped:
                 connection.Offsets.Remove(stopped.Partition);
                 break;
             case FaultHit hit:
                 connection.IsDisturbed = true;
-                connection.LastHeartbeat = hit.IsOfHeartbeat ? null : connection.LastHeartbeat;
+                if (hit.IsOfHeartbeat)
+                {
+                    Silence(connection);
+                }
+
                 break;
             case Closed closed:
                 OnClosed(connection, closed.IsByClient);
@@ -135,10 +171,33 @@ internal sealed partial class ConsumerModel(TimeProvider time)
     private void OnHeartbeatEnded(ClientConnection connection, HeartbeatEnded ended)
     {
         Attach(connection, ended.Member);
-        connection.LastHeartbeat = ended.Error == ErrorCode.None ? (ended.ReceivedAt, time.GetTimestamp()) : null;
         if (connection.IsOpen && ended.Error is { } error)
         {
             connection.IsDisturbed = error.IsRetriable();
+        }
+
+        if (!_members.TryGetValue(ended.Member, out GroupMember? member) || member.Connection != connection)
+        {
+            return;
+        }
+
+        member.WaitsForGroup = false;
+        if (ended.Error == ErrorCode.None)
+        {
+            member.HeartbeatReceivedAt = ended.ReceivedAt;
+            member.ExpectedSince = time.GetTimestamp();
+        }
+        else if (ended.Error is { } refusal && refusal != ErrorCode.RebalanceInProgress && !refusal.IsRetriable())
+        {
+            member.ExpectedSince = null;
+        }
+    }
+
+    private static void Silence(ClientConnection connection)
+    {
+        foreach (GroupMember member in connection.Members)
+        {
+            member.ExpectedSince = null;
         }
     }
 
@@ -158,8 +217,17 @@ internal sealed partial class ConsumerModel(TimeProvider time)
     private void OnFetch(ClientConnection connection, Fetching fetch)
     {
         Track(connection);
-        bool isFirst = connection.FetchedPartitions.Add(fetch.Partition);
-        _positions.OnFetch(connection.Client, fetch.Partition, isFirst);
+        if (fetch.IsDeleted)
+        {
+            connection.LostPositions.Add(fetch.Partition);
+        }
+        else
+        {
+            connection.LostPositions.Remove(fetch.Partition);
+            bool isFirst = connection.FetchedPartitions.Add(fetch.Partition);
+            _positions.OnFetch(connection.Client, fetch.Partition, isFirst);
+            _positions.OnReading(connection, fetch.Partition);
+        }
 
         // The client may have reconnected, or followed the leader.
         if (!connection.Offsets.ContainsKey(fetch.Partition) && _connections.FirstOrDefault(IsPredecessor) is { } predecessor)
@@ -179,6 +247,14 @@ internal sealed partial class ConsumerModel(TimeProvider time)
 
         bool IsPredecessor(ClientConnection other) =>
             other.Client == connection.Client && (!other.IsOpen || other.Broker != connection.Broker) && other.Offsets.ContainsKey(fetch.Partition);
+    }
+
+    private void OnFetchContinued(ClientConnection connection)
+    {
+        foreach (TopicPartition partition in connection.Offsets.Keys.Except(connection.LostPositions))
+        {
+            _positions.OnReading(connection, partition);
+        }
     }
 
     private void OnClosed(ClientConnection connection, bool isByClient)

@@ -18,7 +18,7 @@ internal sealed class GroupEvents(TopicNames names, StreamsSources streams)
             yield break;
         }
 
-        yield return new Heartbeat(sender.Member);
+        yield return new Heartbeat(sender.Member) { WaitsForGroup = request is JoinGroupRequest or SyncGroupRequest };
         if (sender.Epoch == JoinEpoch)
         {
             HashSet<TopicPartition> kept = request is JoinGroupRequest { ProtocolType: GroupView.Consumer, Protocols: [var protocol, ..] }

@@ -15,8 +15,8 @@ internal sealed record HeldWrite(IReadOnlyList<string> Topics, string Client, Fa
 /// <param name="Fault">The fault that hit the request, if any.</param>
 internal sealed record OwedRetry(string Topic, string Client, ulong? Fingerprint, bool MayBeStored, Fault? Fault)
 {
-    /// <summary>When the request failed, by the machine's clock.</summary>
-    public long FailedAt { get; } = HostMachine.Time.GetTimestamp();
+    /// <summary>When the request failed, in running time.</summary>
+    public long FailedAt { get; } = HostMachine.RunningTime.GetTimestamp();
 
     /// <summary>The warning for its arrival, if a count or an absence has passed without it.</summary>
     public string? Warning { get; init; }

@@ -36,6 +36,13 @@ internal sealed class ReaderPositions(TimeProvider time)
         }
     }
 
+    /// <summary>Notes a join. Some clients give up their partitions in it, but keep the positions of those that they get again.</summary>
+    public void OnJoin(GroupMember member, HashSet<TopicPartition> kept)
+    {
+        member.FormerPartitions.UnionWith(member.Partitions);
+        Keep(member, kept);
+    }
+
     /// <summary>Notes a member's whole assignment. It has no position in the partitions that are new to it.</summary>
     public void Assign(GroupMember member, HashSet<TopicPartition> partitions)
     {
@@ -45,11 +52,12 @@ internal sealed class ReaderPositions(TimeProvider time)
             Revoke(member.Key.Group, partition);
             if (HasRoomFor(1))
             {
-                _byGroup[(member.Key.Group, partition)] = new Assignment(member);
+                _byGroup[(member.Key.Group, partition)] = new Assignment(member) { MaySkipLookup = member.FormerPartitions.Contains(partition) };
                 member.Partitions.Add(partition);
             }
         }
 
+        member.FormerPartitions.Clear();
         Index(member);
     }
 
@@ -71,7 +79,14 @@ internal sealed class ReaderPositions(TimeProvider time)
     }
 
     /// <summary>Notes that a group has a committed offset to start from.</summary>
-    public void OnCommitFound(string group, TopicPartition partition) => _byGroup.GetValueOrDefault((group, partition))?.IsCertain = true;
+    public void OnCommitFound(string group, TopicPartition partition, bool isDeleted)
+    {
+        if (_byGroup.TryGetValue((group, partition), out Assignment? assignment))
+        {
+            assignment.IsCertain |= !isDeleted;
+            assignment.MaySkipLookup = true;
+        }
+    }
 
     /// <summary>Notes an answer to ListOffsets. Members with one client id are ready when as many connections have had one.</summary>
     public void OnLookup(ClientConnection connection, TopicPartition partition, bool isOfEnd)
@@ -103,6 +118,18 @@ internal sealed class ReaderPositions(TimeProvider time)
             {
                 _selfStarters.Add(reader);
             }
+        }
+    }
+
+    /// <summary>Notes any fetch from a valid offset. Members with one client id are ready when as many connections have sent one.</summary>
+    public void OnReading(ClientConnection connection, TopicPartition partition)
+    {
+        List<Assignment> all = OfClient(partition, connection.Client);
+        foreach (Assignment assignment in all.Where(each => each is { IsCertain: false, MaySkipLookup: true }))
+        {
+            assignment.Readers.RemoveWhere(reader => !reader.IsOpen || reader.Broker != connection.Broker);
+            assignment.Readers.Add(connection);
+            assignment.IsCertain = assignment.Readers.Count >= all.Count;
         }
     }
 
@@ -140,6 +167,11 @@ internal sealed class ReaderPositions(TimeProvider time)
         public bool IsConnected => member.Connection.IsOpen;
 
         public HashSet<ClientConnection> Lookups { get; } = [];
+
+        /// <summary>Whether fetches may be the only sign of its position, because the member has kept it or has cached the log's start.</summary>
+        public bool MaySkipLookup { get; set; }
+
+        public HashSet<ClientConnection> Readers { get; } = [];
 
         public long? LookedUpAt { get; set; }
 

@@ -6,7 +6,7 @@ using static Compat.Testing.Traffic.ClientEvent;
 namespace Compat.Testing.Traffic;
 
 /// <summary>Translates the requests about records and offsets into events.</summary>
-internal sealed class RecordEvents(TopicNames names)
+internal sealed class RecordEvents(TopicNames names, Func<TopicPartition, long, bool> isDeleted)
 {
     public IEnumerable<ClientEvent> OfRequest(IRequest request) => request switch
     {
@@ -30,11 +30,7 @@ internal sealed class RecordEvents(TopicNames names)
             from part in topic.PartitionResponses
             where part.ErrorCode != ErrorCode.None
             select new ProduceFailed(names.PartitionOf(topic.Name, topic.TopicId, part.Index), part.ErrorCode),
-        FetchResponse fetched =>
-            from topic in fetched.Responses
-            from part in topic.Partitions
-            where part.Records.Size > 0
-            select new Fetched(names.PartitionOf(topic.Topic, topic.TopicId, part.PartitionIndex), part.HighWatermark),
+        FetchResponse fetched => OfFetched(fetched),
         ShareFetchResponse { ErrorCode: ErrorCode.None } shared => OfShareFetch((ShareFetchRequest)request, shared),
         OffsetFetchResponse commits => OfOffsetFetch((OffsetFetchRequest)request, commits),
         ListOffsetsResponse listed => OfListOffsets((ListOffsetsRequest)request, listed),
@@ -60,9 +56,19 @@ internal sealed class RecordEvents(TopicNames names)
         IEnumerable<Fetching> named =
             from topic in fetch.Topics
             from part in topic.Partitions
-            select new Fetching(names.PartitionOf(topic.Topic, topic.TopicId, part.Partition), part.FetchOffset);
-        return stopped.Concat(named.Where(each => names.Exists(each.Partition)));
+            let partition = names.PartitionOf(topic.Topic, topic.TopicId, part.Partition)
+            where names.Exists(partition)
+            select new Fetching(partition, part.FetchOffset) { IsDeleted = isDeleted(partition, part.FetchOffset) };
+        IEnumerable<ClientEvent> events = stopped.Concat(named);
+        return fetch.SessionEpoch > 0 ? events.Append(new FetchContinued()) : events;
     }
+
+    private IEnumerable<ClientEvent> OfFetched(FetchResponse response) =>
+        from topic in response.Responses
+        from part in topic.Partitions
+        where part.Records.Size > 0 || part.ErrorCode == ErrorCode.OffsetOutOfRange
+        let partition = names.PartitionOf(topic.Topic, topic.TopicId, part.PartitionIndex)
+        select part.Records.Size > 0 ? (ClientEvent)new Fetched(partition, part.HighWatermark) : new OutOfRange(partition);
 
     private IEnumerable<ClientEvent> OfShareFetch(ShareFetchRequest request, ShareFetchResponse response)
     {
@@ -82,13 +88,15 @@ internal sealed class RecordEvents(TopicNames names)
     private IEnumerable<ClientEvent> OfOffsetFetch(OffsetFetchRequest request, OffsetFetchResponse response)
     {
         IEnumerable<ClientEvent> ofOneGroup =
-            GroupResponses.ToView(request.GroupId, response).Offsets.Select(offset => new CommitFound(request.GroupId, offset.Partition));
+            GroupResponses.ToView(request.GroupId, response).Offsets.Select(offset => Found(request.GroupId, offset.Partition, offset.Offset));
         IEnumerable<ClientEvent> ofSeveralGroups =
             from each in response.Groups
             from topic in each.Topics
             from part in topic.Partitions
             where part.CommittedOffset >= 0
-            select new CommitFound(each.GroupId, names.PartitionOf(topic.Name, topic.TopicId, part.PartitionIndex));
+            select Found(each.GroupId, names.PartitionOf(topic.Name, topic.TopicId, part.PartitionIndex), part.CommittedOffset);
         return ofOneGroup.Concat(ofSeveralGroups);
+
+        CommitFound Found(string group, TopicPartition partition, long offset) => new(group, partition, isDeleted(partition, offset));
     }
 }

@@ -14,5 +14,7 @@ internal sealed class TopicNames(Func<TopicsImage> topics)
 
     public TopicPartition PartitionOf(string? name, Uuid id, int index) => new(Of(name, id), index);
 
+    public TopicImage? Find(string name) => Image.TryGet(name, out TopicImage? topic) ? topic : null;
+
     public bool Exists(TopicPartition partition) => Image.Partition(partition) is not null;
 }

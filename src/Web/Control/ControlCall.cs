@@ -16,6 +16,12 @@ public sealed record ControlCall(IReadOnlyDictionary<string, string> PathValues,
     /// <summary>Sends a part of a long response. The handler returns the last part. A failure after this call closes the connection.</summary>
     public required Func<ReadOnlyMemory<byte>, Task> SendPartAsync { get; init; }
 
+    /// <summary>Gives a header's value; null if the request lacks it.</summary>
+    internal Func<string, string?> FindHeader { get; init; } = static _ => null;
+
+    /// <summary>Cancelled when the client has disconnected.</summary>
+    internal CancellationToken ConnectionClosed { get; init; }
+
     /// <summary>Reads an object into its record. The site answers an unknown member or a wrong type with status 400.</summary>
     public static T Read<T>(JsonElement json, JsonTypeInfo<T> type)
         where T : class => JsonRequest.Read(json, type);

@@ -115,6 +115,8 @@ public static class ControlSite
             return await route.Handler(new ControlCall(route.ValuesOf(path).ToDictionary(), JsonRequest.ParseObject(json, "The body"))
             {
                 SendPartAsync = part => SendPartAsync(context, part),
+                FindHeader = name => request.Headers[name],
+                ConnectionClosed = connection.Closed,
             });
         }
     }

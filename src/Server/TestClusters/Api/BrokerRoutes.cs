@@ -39,7 +39,7 @@ internal static class BrokerRoutes
 
     private static async Task StartInTimeAsync(KafkaBroker broker, Func<CancellationToken, Task> start)
     {
-        using var timeout = new CancellationTokenSource(Patience.Default, HostMachine.Time);
+        using var timeout = new CancellationTokenSource(Patience.Default, HostMachine.RunningTime);
         try
         {
             await start(timeout.Token);

@@ -13,7 +13,11 @@ internal sealed class ClusterRoutes(ClusterTable clusters, TestKafkaOptions defa
         routes.Add("POST", "clusters", call => CreateAsync(RequestValues.Read<ClusterRequest>(call.Body)));
         routes.Add("GET", ControlRoutes.ClusterPath, call => Task.FromResult<Reply>(Describe(clusters.Find(ControlRoutes.IdOf(call)))));
         routes.Add("DELETE", ControlRoutes.ClusterPath, DeleteAsync);
-        routes.Query<WarningsRequest>("warnings", (cluster, request) => WarningsReply.Take(cluster.Kafka, request.Strict, request.WarningsAsErrors));
+        routes.Operation("warnings", (cluster, call) =>
+        {
+            WarningsRequest request = RequestValues.Read<WarningsRequest>(call.Body);
+            return Task.FromResult<Reply>(WarningsReply.Take(cluster.Kafka, call, request.Strict, request.WarningsAsErrors));
+        });
     }
 
     private async Task<Reply> CreateAsync(ClusterRequest request)
@@ -57,7 +61,7 @@ internal sealed class ClusterRoutes(ClusterTable clusters, TestKafkaOptions defa
     {
         HostedCluster cluster = clusters.Find(ControlRoutes.IdOf(call));
         await clusters.DeleteAsync(cluster.Id);
-        return WarningsReply.Take(cluster.Kafka);
+        return WarningsReply.Take(cluster.Kafka, call);
     }
 
     private static DeclaredTopic Declare(NewTopicRequest topic)

@@ -11,7 +11,7 @@ using Compat.Web.Routing;
 namespace Compat.Server.TestClusters.Api;
 
 /// <summary>Declares routes in terms of the records of <see cref="ControlJson"/>, and gives their exceptions a status.</summary>
-internal sealed class ControlRoutes(ClusterTable clusters)
+internal sealed class ControlRoutes(ClusterTable clusters, FixturePulses pulses)
 {
     public const string ClusterPath = "clusters/{id}";
 
@@ -24,7 +24,12 @@ internal sealed class ControlRoutes(ClusterTable clusters)
 
     /// <summary>An operation that reads its body itself.</summary>
     public void Operation(string name, Func<HostedCluster, ControlCall, Task<Reply>> answer) =>
-        Add("POST", $"{ClusterPath}/{name}", call => answer(clusters.Find(IdOf(call)), call));
+        Add("POST", $"{ClusterPath}/{name}", call =>
+        {
+            HostedCluster cluster = clusters.Find(IdOf(call));
+            cluster.Kafka.IsCallStrict.Value = call.FindHeader(AttachedKafka.StrictHeader) == "true" ? true : null;
+            return answer(cluster, call);
+        });
 
     /// <summary>An operation with a response.</summary>
     public void Query<TRequest>(string name, Func<HostedCluster, TRequest, Task<Reply>> answer)
@@ -48,12 +53,12 @@ internal sealed class ControlRoutes(ClusterTable clusters)
             return new Reply();
         });
 
-    private static async Task<byte[]> AnswerAsync(Func<ControlCall, Task<Reply>> answer, ControlCall call)
+    private async Task<byte[]> AnswerAsync(Func<ControlCall, Task<Reply>> answer, ControlCall call)
     {
         Reply reply;
         try
         {
-            reply = await answer(call);
+            reply = await pulses.FollowAsync(call, answer);
             if (reply is RecordsReply list)
             {
                 return await RecordJson.SendAsync(list.Records, call);

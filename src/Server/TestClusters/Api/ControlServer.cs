@@ -28,7 +28,10 @@ internal sealed class ControlServer
 
     private IHttpServer CreateSite(ClusterTable clusters, TestKafkaOptions defaults)
     {
-        var routes = new ControlRoutes(clusters);
+        var pulses = new FixturePulses(HostMachine.Time);
+        RunningClock.Shared.MustHold = pulses.IsAnyStopped;
+        var routes = new ControlRoutes(clusters, pulses);
+        routes.Add("POST", "pulse", _ => Task.FromResult(new Reply()));
         new ClusterRoutes(clusters, defaults).Add(routes);
         BrokerRoutes.Add(routes);
         TopicRoutes.Add(routes);

@@ -1,5 +1,6 @@
 using Compat.Testing;
 using Compat.Testing.Cluster;
+using Compat.Web.Control;
 
 namespace Compat.Server.TestClusters.Api;
 
@@ -20,10 +21,15 @@ internal sealed record ClusterReply(
 
 internal sealed record WarningsReply(IReadOnlyList<string> Warnings, IReadOnlyList<string> Advisory) : Reply
 {
-    public static WarningsReply Take(TestKafka kafka, bool? isStrict = null, bool? areErrors = null)
+    public static WarningsReply Take(TestKafka kafka, ControlCall call, bool? isStrict = null, bool? areErrors = null)
     {
         List<TestWarning> taken = kafka.TakeWarnings(isStrict, areErrors);
-        return new([.. taken.Select(each => each.Text)], [.. taken.Where(each => !each.FailsStrict).Select(each => each.Text)]);
+
+        // A strict client that does not name itself may be a fixture of 0.6.0, which fails for every entry of `warnings`.
+        bool mayBeOld = FixturePulses.IdOf(call) is null && kafka.IsOnlyStrict(isStrict, areErrors);
+        List<TestWarning> withheld = taken.FindAll(each => mayBeOld && each.IsAfterVersion06);
+        Notices.WriteAll(withheld.Select(each => $"warning: {each.Text}"));
+        return new([.. taken.Except(withheld).Select(each => each.Text)], [.. taken.Where(each => !each.FailsStrict).Select(each => each.Text)]);
     }
 }
 

@@ -20,7 +20,7 @@ internal sealed class SentRecord(TestKafka kafka, SendRequest request)
     public override RemoteSchemas Registry { get; } = ClusterRegistry.OpenSchemas(kafka);
 
     public override TopicFormat Decide(bool isKey, FormatChoice choice) => DecideWithSample(
-        sample => TopicFormat.Decide(Registry, Topic, isKey, choice, sample), kafka.Client.Requests, HostMachine.Time, kafka.Disposing);
+        sample => TopicFormat.Decide(Registry, Topic, isKey, choice, sample), kafka.Client.Requests, HostMachine.RunningTime, kafka.Disposing);
 
     /// <summary>Reading the stored records blocks, so that gets its own thread.</summary>
     public async Task<ProducerRecord> EncodeAsync()
@@ -33,7 +33,7 @@ internal sealed class SentRecord(TestKafka kafka, SendRequest request)
         line.Key.Subject = OwnSubjectOf(key);
         line.Value.Subject = OwnSubjectOf(value);
         var options = new WriteOptions(new RecordFileOptions(RecordFormat.Json)) { Key = key, Value = value };
-        var warnings = new WriteWarnings((_, text) => kafka.Warn($"A record for {Topic}: {text}"), Spell)
+        var warnings = new WriteWarnings((_, text) => kafka.WarnAllFixtures($"A record for {Topic}: {text}"), Spell)
         {
             ReportStrict = (_, text) => kafka.WarnStrictly($"A record for {Topic}: {text}"),
         };

@@ -15,15 +15,17 @@ internal static class StateRoutes
         routes.Query<EmptyRequest>("snapshot", (cluster, _) => RunAloneAsync(cluster, () => SnapshotAsync(cluster)));
         routes.Query<RestoreRequest>("restore", (cluster, request) => RunAloneAsync(cluster, () => RestoreAsync(cluster, request)));
         routes.Query<SaveRequest>("save", (cluster, request) => RunAloneAsync(cluster, () => SaveAsync(cluster, request)));
-        routes.Query<ResetRequest>("reset", (cluster, request) => RunAloneAsync(cluster, () => ResetAsync(cluster, request)));
+        routes.Operation("reset", (cluster, call) => RunAloneAsync(cluster, () => ResetAsync(cluster, call)));
         routes.Command<TopicRequest>("empty-topic", (cluster, request) => cluster.Kafka.EmptyTopicAsync(request.Topic));
         routes.Command<TopicRequest>("delete-topic", (cluster, request) => cluster.Kafka.DeleteTopicAsync(request.Topic));
     }
 
-    private static async Task<Reply> ResetAsync(HostedCluster cluster, ResetRequest request)
+    private static async Task<Reply> ResetAsync(HostedCluster cluster, ControlCall call)
     {
+        ResetRequest request = RequestValues.Read<ResetRequest>(call.Body);
+        cluster.Kafka.IsCallStrict.Value ??= request.WarningsAsErrors == true ? true : request.Strict;
         await cluster.Kafka.CleanUpAsync(RequestValues.Texts("keep", request.Keep));
-        return WarningsReply.Take(cluster.Kafka, request.Strict, request.WarningsAsErrors);
+        return WarningsReply.Take(cluster.Kafka, call, request.Strict, request.WarningsAsErrors);
     }
 
     private static ClockReply Advance(KafkaClock clock, long ms)

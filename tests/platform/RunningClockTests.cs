@@ -1,8 +1,9 @@
+using Compat.Platform.Processes;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Compat.Architecture.Tests;
+namespace Compat.Platform.Tests;
 
-public class SteadyClockTests
+public class RunningClockTests
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
@@ -11,14 +12,14 @@ public class SteadyClockTests
     [Fact]
     public void A_stall_counts_as_one_step_and_postpones_the_timers()
     {
-        var clock = new SteadyClock(_machine);
+        var clock = new RunningClock(_machine);
         long start = clock.GetTimestamp();
         List<TimeSpan> fired = [];
         using ITimer timer = clock.CreateTimer(_ => fired.Add(clock.GetElapsedTime(start)), null, Second, Second);
 
         _machine.Advance(10 * Second);
 
-        Assert.Equal(SteadyClock.MaxStep, clock.GetElapsedTime(start));
+        Assert.Equal(RunningClock.MaxStep, clock.GetElapsedTime(start));
         Assert.Empty(fired);
 
         for (int step = 0; step < 200; step++)

@@ -1,0 +1,52 @@
+using Compat.Replication.Controller;
+using Compat.Wire.Messages;
+
+namespace Compat.Brokers.Hosting;
+
+/// <summary>
+/// Spreads the leaders after all brokers of one process have started. The first broker that returns would otherwise lead every
+/// partition until the controller's periodic check.
+/// </summary>
+internal static class PreferredLeaders
+{
+    private const sbyte PreferredElection = 0;
+    private const int ElectionTimeoutMs = 5_000;
+
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(10);
+
+    /// <summary>Whether auto.leader.rebalance.enable is on.</summary>
+    public static bool AreAutomatic(Broker broker) =>
+        new ControllerOptions(broker.Config.Read) { NodeId = broker.Parts.NodeId, ClusterId = broker.ClusterId }.LeaderBalanceInterval is not null;
+
+    /// <summary>Elects each preferred replica once it is in sync, and waits until all brokers know that.</summary>
+    /// <returns>A warning if the time was up first; otherwise null.</returns>
+    public static async Task<string?> ElectAsync(IReadOnlyList<Broker> brokers, TimeSpan limit, TimeProvider time, CancellationToken cancellation)
+    {
+        HashSet<int> ids = [.. brokers.Select(broker => broker.Parts.NodeId)];
+        long start = time.GetTimestamp();
+        while (brokers.SelectMany(broker => FindMisplaced(broker, ids)).FirstOrDefault() is { } partition)
+        {
+            if (time.GetElapsedTime(start) >= limit)
+            {
+                return $"{partition} does not have its preferred leader after {limit.TotalSeconds:0} s. Check that its first replica is in sync.";
+            }
+
+            if (brokers.FirstOrDefault(broker => broker.Parts.Controller.IsActive) is { } active)
+            {
+                var request = new ElectLeadersRequest { ElectionType = PreferredElection, TopicPartitions = null, TimeoutMs = ElectionTimeoutMs };
+                await active.Parts.Controller.HandleAsync(request, cancellation: cancellation);
+            }
+
+            await Task.Delay(Pause, time, cancellation);
+        }
+
+        return null;
+    }
+
+    private static IEnumerable<string> FindMisplaced(Broker broker, HashSet<int> running) =>
+        from topic in broker.Parts.Image.Topics.ById.Values
+        from index in Enumerable.Range(0, topic.Partitions.Length)
+        let preferred = topic.Partitions[index].Replicas[0]
+        where topic.Partitions[index].Leader != preferred && running.Contains(preferred)
+        select $"{topic.Name}-{index}";
+}

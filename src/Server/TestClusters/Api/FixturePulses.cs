@@ -1,0 +1,96 @@
+using Compat.Testing;
+using Compat.Web.Control;
+
+namespace Compat.Server.TestClusters.Api;
+
+/// <summary>
+/// Tells whether a waiting fixture stands still. A breakpoint stops the test and its application, but not this process. So a fixture
+/// names itself in a header, and sends pulses while it waits. Each of its requests counts as one. This class is thread-safe.
+/// </summary>
+/// <param name="time">The machine's clock.</param>
+internal sealed class FixturePulses(TimeProvider time)
+{
+    /// <summary>The most fixtures that it follows. The waits of further ones count real time.</summary>
+    private const int Limit = 1000;
+
+    private static readonly TimeSpan MaxSilence = 2 * AttachedKafka.PulseInterval;
+
+    // A fixture that was killed in a predicate has no connection whose end would show that.
+    private static readonly TimeSpan MaxPredicateStop = TimeSpan.FromMinutes(10);
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<string, Fixture> _waiting = [];
+
+    public static string? IdOf(ControlCall call) => call.FindHeader(AttachedKafka.FixtureHeader);
+
+    public bool IsAnyStopped()
+    {
+        lock (_lock)
+        {
+            bool isAnyStopped = false;
+            foreach ((string id, Fixture fixture) in _waiting)
+            {
+                TimeSpan silence = time.GetElapsedTime(fixture.HeardAt);
+                if (fixture.Connections.Exists(closed => !closed.IsCancellationRequested) || (fixture.RunsPredicate && silence < MaxPredicateStop))
+                {
+                    isAnyStopped |= silence > MaxSilence;
+                }
+                else
+                {
+                    _waiting.Remove(id);
+                }
+            }
+
+            return isAnyStopped;
+        }
+    }
+
+    /// <summary>Answers a request, and expects its fixture's pulses meanwhile.</summary>
+    public async Task<Reply> FollowAsync(ControlCall call, Func<ControlCall, Task<Reply>> answer)
+    {
+        Fixture fixture = Begin(call);
+        Reply? reply = null;
+        try
+        {
+            reply = await answer(call);
+            return reply;
+        }
+        finally
+        {
+            lock (_lock)
+            {
+                fixture.Connections.Remove(call.ConnectionClosed);
+                fixture.RunsPredicate = reply is ScanReply && !call.ConnectionClosed.IsCancellationRequested;
+            }
+        }
+    }
+
+    private Fixture Begin(ControlCall call)
+    {
+        string? id = IdOf(call);
+        lock (_lock)
+        {
+            Fixture fixture = (id is null ? null : _waiting.GetValueOrDefault(id)) ?? new Fixture();
+            fixture.HeardAt = time.GetTimestamp();
+            fixture.RunsPredicate = false;
+            fixture.Connections.Add(call.ConnectionClosed);
+            if (id is not null && _waiting.Count < Limit)
+            {
+                _waiting[id] = fixture;
+            }
+
+            return fixture;
+        }
+    }
+
+    private sealed class Fixture
+    {
+        public long HeardAt { get; set; }
+
+        /// <summary>The connections of its unanswered requests.</summary>
+        public List<CancellationToken> Connections { get; } = [];
+
+        /// <summary>Whether an expectation continues after the fixture has judged some records.</summary>
+        public bool RunsPredicate { get; set; }
+    }
+}
