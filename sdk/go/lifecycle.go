@@ -102,7 +102,7 @@ func attach(options Options, cluster *clusterInfo) (*server, error) {
 	if url == "" || token == "" || id == "" {
 		return nil, errors.New("there is no cluster to attach to; start the tests with: compat run -- COMMAND")
 	}
-	api := &server{greeting: greeting{URL: url, Token: token}}
+	api := &server{greeting: greeting{URL: url, Token: token}, isStrict: options.Strict || options.WarningsAsErrors}
 	return api, api.request(http.MethodGet, "/clusters/"+id, 0, nil, cluster)
 }
 

@@ -10,7 +10,9 @@ import (
 	"net/http"
 	"os"
 	"os/exec"
+	"strconv"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -18,6 +20,7 @@ const (
 	protocol        = 1
 	startTimeout    = time.Minute
 	responseTimeout = 2 * time.Minute
+	step            = 100 * time.Millisecond
 	remedy          = "put a compat of this module's version on the PATH, or set COMPAT_BINARY to it"
 )
 
@@ -27,6 +30,10 @@ type server struct {
 	// The process exits when this pipe closes, so it also ends when the tests are killed.
 	input   io.Writer
 	command *exec.Cmd
+	// An attached cluster does not know the test's options.
+	isStrict bool
+	// Parallel tests share their pulses.
+	lastPulse atomic.Pointer[time.Time]
 }
 
 // Tests often replace the default transport.
@@ -89,9 +96,9 @@ func startServer() (*server, error) {
 	}
 
 	s := &server{input: input, command: command}
-	deadline := time.AfterFunc(startTimeout, func() { _ = command.Process.Kill() })
+	stop := countDown(startTimeout, func() {}, func() { _ = command.Process.Kill() })
 	err = json.NewDecoder(output).Decode(&s.greeting)
-	deadline.Stop()
+	stop()
 	if err != nil {
 		s.end()
 		return nil, fmt.Errorf("%s did not start a test server (see its standard error); %s", binary, remedy)
@@ -101,6 +108,56 @@ func startServer() (*server, error) {
 		return nil, fmt.Errorf("%s uses protocol %d, but this package needs %d; %s", binary, s.Protocol, protocol, remedy)
 	}
 	return s, nil
+}
+
+// countDown counts a time limit in steps, so a breakpoint or a frozen host uses up only one.
+func countDown(limit time.Duration, onStep, onEnd func()) (stop func()) {
+	stopping, stopped := make(chan struct{}), make(chan struct{})
+	go func() {
+		defer close(stopped)
+		ticker := time.NewTicker(step)
+		defer ticker.Stop()
+		for left := limit; left > 0; left -= step {
+			select {
+			case <-stopping:
+				return
+			case <-ticker.C:
+				onStep()
+			}
+		}
+		onEnd()
+	}()
+	return func() {
+		close(stopping)
+		<-stopped
+	}
+}
+
+// pulse shows that this process runs. The server's waits stop while pulses are missing, as at a breakpoint.
+func (s *server) pulse() {
+	now := time.Now()
+	if last := s.lastPulse.Load(); last != nil && now.Sub(*last) < step/2 {
+		return
+	}
+	s.lastPulse.Store(&now)
+	ctx, cancel := context.WithTimeout(context.Background(), step)
+	defer cancel()
+	// The waiting request reports a server that is gone.
+	if response, err := s.send(ctx, http.MethodPost, "/pulse", http.NoBody); err == nil {
+		_ = response.Body.Close()
+	}
+}
+
+func (s *server) send(ctx context.Context, method, path string, content io.Reader) (*http.Response, error) {
+	request, err := http.NewRequestWithContext(ctx, method, s.URL+path, content)
+	if err != nil {
+		return nil, err
+	}
+	request.Header.Set("Authorization", "Bearer "+s.Token)
+	request.Header.Set("Content-Type", "application/json")
+	request.Header.Set("Compat-Fixture", strconv.Itoa(os.Getpid()))
+	request.Header.Set("Compat-Strict", strconv.FormatBool(s.isStrict))
+	return client.Do(request)
 }
 
 // request decodes the response into result, unless that is nil. The server may wait for the time within.
@@ -113,15 +170,14 @@ func (s *server) request(method, path string, within time.Duration, body, result
 			return err
 		}
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), responseTimeout+within)
+	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
-	request, err := http.NewRequestWithContext(ctx, method, s.URL+path, &content)
-	if err != nil {
-		return err
+	stop := countDown(responseTimeout+within, s.pulse, cancel)
+	defer stop()
+	response, err := s.send(ctx, method, path, &content)
+	if errors.Is(err, context.Canceled) {
+		err = context.DeadlineExceeded
 	}
-	request.Header.Set("Authorization", "Bearer "+s.Token)
-	request.Header.Set("Content-Type", "application/json")
-	response, err := client.Do(request)
 	if err != nil {
 		return fmt.Errorf("the test server did not answer: %w", err)
 	}

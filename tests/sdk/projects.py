@@ -22,6 +22,8 @@ class Project(Workspace):
     """A pattern that finds the names of passed tests in its output."""
     failing: Sequence[str]
     """The command that runs the test that fails on purpose."""
+    stopped: Sequence[str]
+    """The command that prints a cluster's address, and waits 3 seconds for a record."""
 
     def __init__(self, parent: Path, language: str) -> None:
         super().__init__(parent)
@@ -39,6 +41,7 @@ class Python(Project):
     scenarios = (*pytest, "scenarios.py")
     passed = r"::test_(\w+) PASSED"
     failing = (*pytest, "failing.py")
+    stopped = ("venv/bin/python", "stopped.py")
 
     def __init__(self, parent: Path) -> None:
         super().__init__(parent, "python")
@@ -52,6 +55,7 @@ class Node(Project):
     scenarios = ("node", "--test-reporter=tap", "scenarios.mjs")
     passed = r"(?m)^ok \d+ - (\w+)$"
     failing = ("node", "failing.mjs")
+    stopped = ("node", "stopped.mjs")
 
     def __init__(self, parent: Path) -> None:
         super().__init__(parent, "node")
@@ -70,6 +74,7 @@ class Java(Project):
     scenarios = ("java", *junit, "scenarios.ScenariosTest")
     passed = r"(\w+)\(.*\[OK\]"
     failing = ("java", *junit, "scenarios.FailingTest")
+    stopped = ("java", "scenarios.Stopped")
 
     def __init__(self, parent: Path) -> None:
         super().__init__(parent, "java")
@@ -82,6 +87,7 @@ class Go(Project):
     scenarios = ("./scenarios.test", "-test.v")
     passed = r"--- PASS: Test(\w+)"
     failing = ("./scenarios.test", "-test.run=^TestFailing$")
+    stopped = ("./scenarios.test", "-test.run=^TestBreakpoint$")
 
     def __init__(self, parent: Path) -> None:
         super().__init__(parent, "go")

@@ -1,10 +1,12 @@
 """Uses the released packages as a developer without .NET would."""
 
 import json
+import os
 import re
 import signal
 import subprocess
 import sys
+import time
 from pathlib import Path
 from typing import Any
 
@@ -33,6 +35,27 @@ def test_failed_test_shows_the_requests_of_its_clients(project: Project) -> None
     )
     assert "on purpose" in output
     assert any("Produce" in line and "checkout" in line for line in output.splitlines())
+
+
+def test_breakpoint_uses_up_no_wait(project: Project) -> None:
+    variables = project.variables | {"BREAKPOINT": "1"}
+    with subprocess.Popen(project.stopped, cwd=project.folder, env=variables, stdout=subprocess.PIPE) as test:
+        assert test.stdout is not None
+        servers = test.stdout.readline().decode().strip()
+        # The stop begins during the wait, and outlasts it. The server keeps running.
+        time.sleep(0.3)
+        test.send_signal(signal.SIGSTOP)
+        try:
+            time.sleep(4)
+            subprocess.run(["kcat", "-b", servers, "-P", "-t", "orders"], input=b"paid", check=True, timeout=60)
+        finally:
+            test.send_signal(signal.SIGCONT)
+        assert test.wait(60) == 0
+
+
+def test_running_sarama_consumer_gets_the_first_record_after_each_reset(go: Go) -> None:
+    resets = os.environ.get("COMPAT_RESETS", "6")
+    go.run("go", "test", "-count=1", "-vet=off", "-ldflags=-s -w", "./resets", COMPAT_RESETS=resets, **go.with_sarama)
 
 
 def test_server_ends_when_the_test_process_is_killed(project: Project) -> None:

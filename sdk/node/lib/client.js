@@ -15,10 +15,16 @@ class Client {
     /**
      * @param {string} url
      * @param {string} token
+     * @param {boolean} [strict] Makes the server wait longer before a warning that would fail the test.
      */
-    constructor(url, token) {
+    constructor(url, token, strict = false) {
         this.#url = url;
-        this.#headers = { Authorization: `Bearer ${token}`, 'Content-Type': 'application/json' };
+        this.#headers = {
+            Authorization: `Bearer ${token}`,
+            'Content-Type': 'application/json',
+            'Compat-Fixture': `${process.pid}`,
+            'Compat-Strict': `${strict}`,
+        };
     }
 
     /**

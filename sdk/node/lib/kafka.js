@@ -25,7 +25,7 @@ async function attachCluster({ strict, warningsAsErrors, ...others }) {
         throw new CompatError('There is no cluster to attach to. Start the tests with: compat run -- COMMAND');
     }
 
-    const client = new Client(url, token);
+    const client = new Client(url, token, strict || warningsAsErrors);
     const end = () => client.request('POST', `/clusters/${id}/warnings`, { strict }).finally(() => client.close());
     try {
         return connect(client, await client.request('GET', `/clusters/${id}`), end, { strict, warningsAsErrors });

@@ -5,6 +5,7 @@ const { createInterface } = require('node:readline');
 const { clearTimeout, setTimeout } = require('node:timers');
 const { CompatError, findBinary, remedy } = require('./binary.js');
 const { Client } = require('./client.js');
+const { countDown } = require('./count-down.js');
 
 const protocol = 1;
 const startMs = 60_000;
@@ -65,12 +66,12 @@ class Server {
  * @returns {Promise<{ url: string, token: string }>}
  */
 async function readGreeting(child, binary) {
-    const deadline = setTimeout(() => child.kill('SIGKILL'), startMs);
+    const stopCountDown = countDown(startMs, () => child.kill('SIGKILL'));
     const line = await new Promise((resolve, reject) => {
         child.on('error', (error) => reject(new CompatError(`Cannot run ${binary}: ${error.message}. ${remedy}`)));
         createInterface(child.stdout).once('line', resolve).once('close', () => resolve(''));
     }).finally(() => {
-        clearTimeout(deadline);
+        stopCountDown();
         child.stdout.destroy();
     });
 

@@ -1,5 +1,6 @@
 'use strict';
 const { MessageChannel, Worker, receiveMessageOnPort } = require('node:worker_threads');
+const { stepMs } = require('./count-down.js');
 
 /** @typedef {{ url: string, method: string, headers: Record<string, string>, timeout: number, content?: string }} Request */
 /** @typedef {{ status: number, content: string } | { error: unknown }} Response */
@@ -25,7 +26,7 @@ class Transport {
     send(request) {
         const port = this.#post(request);
         return new Promise((resolve) => {
-            port.once('message', resolve);
+            port.on('message', (message) => (message === 'step' ? port.postMessage(message) : resolve(message)));
             port.once('close', () => resolve({ error: this.#failure }));
         }).finally(() => port.close());
     }
@@ -37,8 +38,8 @@ class Transport {
     sendSync(request) {
         const done = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
         const port = this.#post(request, done);
-        if (this.#isRunning()) {
-            Atomics.wait(done, 0, 0, request.timeout);
+        for (let leftMs = request.timeout; leftMs > 0 && this.#isRunning() && Atomics.load(done, 0) === 0; leftMs -= stepMs) {
+            Atomics.wait(done, 0, 0, stepMs);
         }
 
         const response = receiveMessageOnPort(port)?.message;

@@ -82,6 +82,8 @@ class TestKafka:
         self._warnings_as_errors = warnings_as_errors
         if attach:
             self._server, cluster_id = find_attached()
+            if self._strict:
+                self._server.make_strict()
             cluster = self._server.request("GET", f"/clusters/{cluster_id}")
         else:
             self._server = shared_server()

@@ -5,11 +5,12 @@ from __future__ import annotations
 import atexit
 import json
 import os
+import selectors
 import subprocess
 import sys
 import threading
 from collections.abc import Mapping
-from contextlib import closing
+from contextlib import closing, suppress
 from http.client import HTTPConnection, HTTPException
 from pathlib import Path
 from typing import Any
@@ -19,6 +20,8 @@ PROTOCOL = 1
 START_SECONDS = 60
 EXIT_SECONDS = 10
 RESPONSE_SECONDS = 120
+# Time limits are counted in such steps, so a breakpoint or a frozen host uses up only one.
+STEP_SECONDS = 0.1
 REMEDY = "Install the compat-kafka wheel for this platform, or set COMPAT_BINARY to a compat of the same version."
 
 # pytest leaves this module's frames out of a failure.
@@ -51,15 +54,21 @@ class Client:
         self._address = urlsplit(url).netloc
         self._headers = {"Authorization": f"Bearer {token}", "Content-Type": "application/json"}
 
+    def make_strict(self) -> None:
+        """Makes the server wait longer before a warning that would fail the test."""
+        self._headers["Compat-Strict"] = "true"
+
     def request(self, method: str, path: str, body: Mapping[str, Any] | None = None, within_ms: int = 0) -> Any:
         members = {name: value for name, value in (body or {}).items() if value is not None}
         text = json.dumps(members, separators=(",", ":"), ensure_ascii=False, allow_nan=False, default=_to_json)
         content = text.encode()
         timeout = RESPONSE_SECONDS + max(members.get("withinMs", within_ms), 0) / 1000
+        headers = {**self._headers, "Compat-Fixture": str(os.getpid())}
         try:
             # Unlike urllib, http.client ignores HTTP_PROXY.
             with closing(HTTPConnection(self._address, timeout=timeout)) as connection:
-                connection.request(method, path, content if members else None, self._headers)
+                connection.request(method, path, content if members else None, headers)
+                self._await_response(connection, headers, timeout)
                 response = connection.getresponse()
                 result = json.load(response)
         except (OSError, HTTPException, ValueError) as error:
@@ -69,6 +78,20 @@ class Client:
         if result["error"] == "assertion":
             raise AssertionError(result["message"])
         raise CompatError(result["message"])
+
+    def _await_response(self, connection: HTTPConnection, headers: Mapping[str, str], timeout: float) -> None:
+        """Sends pulses meanwhile. The server's waits stop while these are missing, as at a breakpoint."""
+        with selectors.DefaultSelector() as selector:
+            selector.register(connection.sock, selectors.EVENT_READ)
+            for _ in range(round(timeout / STEP_SECONDS)):
+                if selector.select(STEP_SECONDS):
+                    return
+                # The waiting request reports a server that is gone.
+                pulse = HTTPConnection(self._address, timeout=STEP_SECONDS)
+                with suppress(OSError, HTTPException), closing(pulse):
+                    pulse.request("POST", "/pulse", headers=headers)
+                    pulse.getresponse().read()
+        raise TimeoutError("timed out")
 
 
 def find_attached() -> tuple[Client, str]:
@@ -98,18 +121,24 @@ class Server(Client):
 
     def _read_greeting(self, binary: str) -> Any:
         assert self.process.stdout is not None
-        deadline = threading.Timer(START_SECONDS, self.process.kill)
-        deadline.start()
+        answered = threading.Event()
+        threading.Thread(target=self._limit_start, args=(answered,)).start()
         try:
             greeting = json.loads(self.process.stdout.readline())
             protocol = greeting["protocol"]
         except (ValueError, KeyError, TypeError):
             raise CompatError(f"{binary} did not start a test server; see its standard error. {REMEDY}") from None
         finally:
-            deadline.cancel()
+            answered.set()
         if protocol != PROTOCOL:
             raise CompatError(f"{binary} uses protocol {protocol}, but this package needs {PROTOCOL}. {REMEDY}")
         return greeting
+
+    def _limit_start(self, answered: threading.Event) -> None:
+        for _ in range(round(START_SECONDS / STEP_SECONDS)):
+            if answered.wait(STEP_SECONDS):
+                return
+        self.process.kill()
 
     def close(self) -> None:
         # Closing the pipe is not enough here, because a forked process may still hold it.

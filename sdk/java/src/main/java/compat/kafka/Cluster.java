@@ -1,5 +1,6 @@
 package compat.kafka;
 
+import compat.kafka.internal.StrictTest;
 import compat.kafka.internal.WarningList;
 import compat.kafka.internal.Warnings;
 import java.util.LinkedHashSet;
@@ -57,7 +58,8 @@ final class Cluster {
     }
 
     Json call(String operation, Json body, long waitMs) {
-        Json result = server.request("POST", path() + "/" + operation, body, waitMs);
+        boolean strict = options.flag("strict") || options.flag("warningsAsErrors") || StrictTest.isRunning();
+        Json result = server.request("POST", path() + "/" + operation, body, waitMs, strict);
         collectWarnings(result);
         return result;
     }

@@ -1,9 +1,11 @@
 package compat.kafka;
 
 import compat.kafka.internal.JupiterTests;
+import compat.kafka.internal.StrictTest;
 import java.nio.file.Path;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
@@ -11,7 +13,8 @@ import org.junit.jupiter.api.extension.TestInstanceFactoryContext;
 import org.junit.jupiter.api.extension.TestInstancePreConstructCallback;
 
 /** The JUnit extension behind {@link CompatKafka}. */
-final class KafkaExtension implements BeforeAllCallback, TestInstancePreConstructCallback, ParameterResolver, AfterEachCallback {
+final class KafkaExtension
+        implements BeforeEachCallback, BeforeAllCallback, TestInstancePreConstructCallback, ParameterResolver, AfterEachCallback {
     private static final ExtensionContext.Namespace NAMESPACE = ExtensionContext.Namespace.create(KafkaExtension.class);
 
     /** JUnit closes a stored CloseableResource before 5.13, and a stored AutoCloseable since then. */
@@ -55,7 +58,13 @@ final class KafkaExtension implements BeforeAllCallback, TestInstancePreConstruc
     }
 
     @Override
+    public void beforeEach(ExtensionContext context) {
+        JupiterTests.begin(context);
+    }
+
+    @Override
     public void afterEach(ExtensionContext context) {
+        StrictTest.setRunning(false);
         CompatKafka annotation = JupiterTests.compatKafka(context).orElseThrow();
         Owned owned = context.getStore(NAMESPACE).get(annotation, Owned.class);
         if (owned != null) {

@@ -22,8 +22,14 @@ public final class JupiterTests {
                 .or(() -> context.getParent().flatMap(JupiterTests::compatKafka));
     }
 
+    /** Notes whether a warning would fail the test, so that its waits last longer. */
+    public static void begin(ExtensionContext context) {
+        StrictTest.setRunning(isStrict(context) || areWarningsErrors(context));
+    }
+
     /** Reports the test's warnings, and what the brokers saw if it failed. */
     public static void finish(ExtensionContext context, TestKafka kafka) {
+        StrictTest.setRunning(false);
         WarningList warnings = warnings(kafka);
         for (String warning : warnings) {
             context.publishReportEntry("compat.warning", warning);
@@ -32,7 +38,7 @@ public final class JupiterTests {
         }
         if (context.getExecutionException().isPresent()) {
             System.err.println(kafka.report());
-        } else if (fails(context, warnings)) {
+        } else if (warnings.fails(isStrict(context), areWarningsErrors(context))) {
             throw new AssertionError(String.join("\n", warnings));
         }
     }
@@ -45,11 +51,12 @@ public final class JupiterTests {
         }
     }
 
-    private static boolean fails(ExtensionContext context, WarningList warnings) {
-        Optional<CompatKafka> annotation = compatKafka(context);
-        return warnings.fails(
-                isSet(context, STRICT) || annotation.filter(CompatKafka::strict).isPresent(),
-                isSet(context, WARNINGS_AS_ERRORS) || annotation.filter(CompatKafka::warningsAsErrors).isPresent());
+    private static boolean isStrict(ExtensionContext context) {
+        return isSet(context, STRICT) || compatKafka(context).filter(CompatKafka::strict).isPresent();
+    }
+
+    private static boolean areWarningsErrors(ExtensionContext context) {
+        return isSet(context, WARNINGS_AS_ERRORS) || compatKafka(context).filter(CompatKafka::warningsAsErrors).isPresent();
     }
 
     private static boolean isSet(ExtensionContext context, String parameter) {

@@ -52,7 +52,10 @@ final class EmbeddedKafkaExtension
     /** The test may close its context, so the cluster is looked up first. */
     @Override
     public void beforeTestExecution(ExtensionContext context) {
-        cluster(context).ifPresent(cluster -> context.getStore(NAMESPACE).put(EmbeddedCluster.class, cluster));
+        cluster(context).ifPresent(cluster -> {
+            context.getStore(NAMESPACE).put(EmbeddedCluster.class, cluster);
+            JupiterTests.begin(context);
+        });
     }
 
     /** By the time of afterEach, DirtiesContext may have closed the cluster. */
