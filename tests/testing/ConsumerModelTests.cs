@@ -224,6 +224,21 @@ public class ConsumerModelTests
     }
 
     [Fact]
+    public void A_member_that_closes_only_its_connection_to_the_coordinator_is_not_dead()
+    {
+        ClientConnection coordinator = Join(Billing);
+        var fetcher = new ClientConnection(Broker);
+        _model.Apply(fetcher, [new Fetching(Orders, 0)]);
+        _model.Apply(Join(new MemberKey("audit", "b")), [new Fetching(Orders, 0)]);
+
+        _model.Apply(coordinator, [new Closed(IsByClient: true)]);
+        Assert.Equal(Liveness.Missing, _model.LivenessOf(Billing));
+
+        _model.Apply(fetcher, [new Closed(IsByClient: true)]);
+        Assert.Equal(Liveness.Dead, _model.LivenessOf(Billing));
+    }
+
+    [Fact]
     public void A_deleted_commit_is_no_position()
     {
         ClientConnection connection = Join(Billing);

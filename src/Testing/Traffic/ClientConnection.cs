@@ -59,9 +59,6 @@ internal sealed class GroupMember(MemberKey key, ClientConnection connection)
 
     public ClientConnection Connection { get; set; } = connection;
 
-    /// <summary>Whether it has closed a healthy connection without leaving its group.</summary>
-    public bool IsDead => Connection is { IsOpen: false, IsDisturbed: false };
-
     /// <summary>The arrival of its last accepted heartbeat, by the cluster's clock; null before the first one.</summary>
     public long? HeartbeatReceivedAt { get; set; }
 

@@ -8,7 +8,7 @@ internal enum Liveness
     /// <summary>The member is connected, or nothing shows that it has ended.</summary>
     Alive,
 
-    /// <summary>It lost its connection during a fault, and no consumer with its client id is connected.</summary>
+    /// <summary>It lost its connection during a fault, and no consumer with its client id is connected; or it only fetches.</summary>
     Missing,
 
     /// <summary>It closed a healthy connection without leaving its group.</summary>
@@ -46,7 +46,7 @@ internal sealed partial class ConsumerModel
             return _members.GetValueOrDefault(key) switch
             {
                 null or { Connection.IsOpen: true } => Liveness.Alive,
-                { IsDead: true } => Liveness.Dead,
+                { Connection.IsDisturbed: false } member => IsDead(member) ? Liveness.Dead : Liveness.Missing,
                 { Client: var client } when _connections.Any(other => other.IsOpen && other.Client == client) => Liveness.Alive,
                 _ => Liveness.Missing,
             };
@@ -62,8 +62,8 @@ internal sealed partial class ConsumerModel
     {
         lock (_lock)
         {
-            return _members.Values.Any(member => member is { IsDead: false, WaitsForGroup: false, ExpectedSince: { } since }
-                && member.HeartbeatReceivedAt < jumpedAt && time.GetElapsedTime(since) < LongestInterval);
+            return _members.Values.Any(member => member is { WaitsForGroup: false, ExpectedSince: { } since }
+                && member.HeartbeatReceivedAt < jumpedAt && time.GetElapsedTime(since) < LongestInterval && !IsDead(member));
         }
     }
 
@@ -75,7 +75,7 @@ internal sealed partial class ConsumerModel
             return
             [
                 .. from member in _members.Values
-                   where !member.IsDead
+                   where !IsDead(member)
                    from partition in member.Partitions
                    where includes(partition) && !_positions.HasPosition(member.Key, partition)
                    select (member.Client, partition),
@@ -106,6 +106,9 @@ internal sealed partial class ConsumerModel
             }
         }
     }
+
+    // librdkafka closes only the coordinator's connection when a heartbeat times out. A consumer that has ended closes all.
+    private bool IsDead(GroupMember member) => member.Connection is { IsOpen: false, IsDisturbed: false } && !_positions.IsStillFetching(member);
 
     private List<(ClientConnection Connection, TopicPartition Partition)> FindBehind(IReadOnlyDictionary<TopicPartition, long> starts, bool hasGaps) =>
     [

@@ -27,6 +27,11 @@ internal sealed class ReaderPositions(TimeProvider time)
     public bool HasPosition(MemberKey member, TopicPartition partition) =>
         _byGroup.TryGetValue((member.Group, partition), out Assignment? assignment) && assignment.Member.Key == member && HasPosition(assignment);
 
+    /// <summary>Whether a disconnected member's partition has more open fetch connections than connected members explain.</summary>
+    public bool IsStillFetching(GroupMember member) => member.Partitions.Any(partition =>
+        _byGroup[(member.Key.Group, partition)].Readers.Count(reader => reader.IsOpen)
+        > OfClient(partition, member.Client).Count(other => other.IsConnected));
+
     /// <summary>Notes that a member has given up all but some partitions.</summary>
     public void Keep(GroupMember member, HashSet<TopicPartition> kept)
     {
@@ -125,11 +130,11 @@ internal sealed class ReaderPositions(TimeProvider time)
     public void OnReading(ClientConnection connection, TopicPartition partition)
     {
         List<Assignment> all = OfClient(partition, connection.Client);
-        foreach (Assignment assignment in all.Where(each => each is { IsCertain: false, MaySkipLookup: true }))
+        foreach (Assignment assignment in all)
         {
             assignment.Readers.RemoveWhere(reader => !reader.IsOpen || reader.Broker != connection.Broker);
             assignment.Readers.Add(connection);
-            assignment.IsCertain = assignment.Readers.Count >= all.Count;
+            assignment.IsCertain |= assignment.MaySkipLookup && assignment.Readers.Count >= all.Count;
         }
     }
 
@@ -171,6 +176,7 @@ internal sealed class ReaderPositions(TimeProvider time)
         /// <summary>Whether fetches may be the only sign of its position, because the member has kept it or has cached the log's start.</summary>
         public bool MaySkipLookup { get; set; }
 
+        /// <summary>The connections with its client id that have fetched the partition since the assignment.</summary>
         public HashSet<ClientConnection> Readers { get; } = [];
 
         public long? LookedUpAt { get; set; }

@@ -86,10 +86,10 @@ public sealed class LocalClusterTests : IDisposable
             Assert.Equal([1, 2, 3], ReadyLines(process).Select(line => NodeOf(line)).Order());
             Assert.All(ReadyLines(process), line => Assert.Matches(@"as node \d, broker and controller, voters 1, 2, 3, led by \d in epoch \d+", line));
             using SocketClient client = await ConnectAsync(process.Port);
-            await CreateAsync(client);
+            await CreateAsync(client, partitions: 6);
             MetadataResponse metadata = await DescribeAsync(client);
             Assert.Equal([1, 2, 3], metadata.Brokers.Select(broker => broker.NodeId).Order());
-            Assert.Equal([1, 2, 3], metadata.Topics.Single().Partitions.Single().ReplicaNodes.Order());
+            Assert.Equal([1, 2, 3], metadata.Topics.Single().Partitions[0].ReplicaNodes.Order());
             cluster = metadata.ClusterId!;
             await process.SignalAsync("TERM");
             Assert.Equal(0, await process.ExitAsync(StopLimit));
@@ -100,6 +100,7 @@ public sealed class LocalClusterTests : IDisposable
         MetadataResponse after = await DescribeAsync(reader);
         Assert.Equal(cluster, after.ClusterId);
         Assert.Equal("t", Assert.Single(after.Topics).Name);
+        Assert.All(after.Topics[0].Partitions, partition => Assert.Equal(partition.ReplicaNodes[0], partition.LeaderId));
         Assert.Equal(["1", "2", "3"], Directory.GetDirectories(Path.Combine(_directory.Path, "data")).Select(Path.GetFileName).Order());
     }
 
@@ -158,9 +159,9 @@ public sealed class LocalClusterTests : IDisposable
 
     private static int NodeOf(string line) => line[line.IndexOf("as node ", StringComparison.Ordinal) + "as node ".Length] - '0';
 
-    private static async Task CreateAsync(SocketClient client)
+    private static async Task CreateAsync(SocketClient client, int partitions = 1)
     {
-        var request = new CreateTopicsRequest { TimeoutMs = 10_000, Topics = [new() { Name = "t", NumPartitions = 1, ReplicationFactor = 3 }] };
+        var request = new CreateTopicsRequest { TimeoutMs = 10_000, Topics = [new() { Name = "t", NumPartitions = partitions, ReplicationFactor = 3 }] };
         CreateTopicsResponse created = await client.AskAsync<CreateTopicsRequest, CreateTopicsResponse>(request, 7);
         Assert.Equal(ErrorCode.None, created.Topics.Single().ErrorCode);
     }

@@ -1,6 +1,8 @@
 using System.Text.Json.Nodes;
+using Compat.Server.TestClusters.Api;
 using Compat.Server.Tests.Hosting;
 using Compat.Testing;
+using Compat.Web.Control;
 
 namespace Compat.Server.Tests.TestClusters;
 
@@ -23,6 +25,22 @@ public class ClusterLifeTests(ControlApiTests.SharedServer server) : IClassFixtu
         await _client.SendAsync(HttpMethod.Delete, cluster, status: 422);
 
         await _client.SendAsync(HttpMethod.Get, cluster, status: 404);
+    }
+
+    [Theory]
+    [InlineData(false, 2)]
+    [InlineData(true, 1)]
+    public async Task A_strict_fixture_of_0_6_0_does_not_find_a_later_warning_in_its_list(bool isStrict, int listed)
+    {
+        await using TestKafka kafka = await TestKafka.StartAsync();
+        kafka.WarnAllFixtures("known");
+        kafka.Warn("later");
+        var call = new ControlCall(new Dictionary<string, string>(), default) { SendPartAsync = _ => Task.CompletedTask };
+
+        WarningsReply reply = WarningsReply.Take(kafka, call, isStrict);
+
+        Assert.Equal(["known", "later"], reply.Advisory);
+        Assert.Equal(reply.Advisory.Take(listed), reply.Warnings);
     }
 
     [Fact]
