@@ -45,7 +45,7 @@ def main() -> None:
     arguments = parser.parse_args()
     os.environ["COMPAT_BINARY"] = str(arguments.binary.resolve())
     with TestKafka(topics={"orders": 1}, warnings_as_errors=True) as kafka:
-        settings = {"group.id": "billing", "auto.offset.reset": "earliest", "fetch.wait.max.ms": FETCH_WAIT_MS}
+        settings = {"group.id": "billing", "auto.offset.reset": "earliest", "fetch.wait.max.ms": str(FETCH_WAIT_MS)}
         with closing(Consumer({"bootstrap.servers": kafka.bootstrap_servers, **settings})) as consumer:
             consumer.subscribe(["orders"])
             times = [time_reset(kafka, consumer, is_paused=index % 2 == 1) for index in range(2 * arguments.rounds)]

@@ -171,10 +171,12 @@ public class ConsumerModelTests
     {
         ClientConnection coordinator = Join(Billing);
         _model.Apply(new ClientConnection(Broker) { Client = client }, [new Fetching(Orders, 0), new Closed(IsByClient: false)]);
-        _model.Apply(new ClientConnection(Broker) { Client = client }, [new Fetching(Orders, 0), new Fetching(Orders, nextOffset)]);
+        var fetcher = new ClientConnection(Broker) { Client = client };
+        _model.Apply(fetcher, [new Fetching(Orders, 0), new Fetching(Orders, nextOffset)]);
         _time.Advance(TimeSpan.FromSeconds(seconds));
 
         _model.Apply(coordinator, [new Closed(IsByClient: true)]);
+        _model.Apply(fetcher, [new Closed(IsByClient: true)]);
 
         Assert.Equal(Liveness.Dead, _model.LivenessOf(Billing));
     }
@@ -212,6 +214,7 @@ public class ConsumerModelTests
     {
         ClientEvent fetch = hasSession ? new FetchContinued() : new Fetching(Orders, 0);
         ClientConnection connection = Join(Billing);
+        connection.HasFetchSession = hasSession;
         _model.Apply(connection, [new CommitFound("billing", Orders), new Fetching(Orders, 0)]);
         ClientConnection ofOtherGroup = Join(new MemberKey("audit", "b"));
 
@@ -236,6 +239,16 @@ public class ConsumerModelTests
 
         _model.Apply(fetcher, [new Closed(IsByClient: true)]);
         Assert.Equal(Liveness.Dead, _model.LivenessOf(Billing));
+    }
+
+    [Fact]
+    public void The_former_owner_of_a_partition_is_not_behind()
+    {
+        _model.Apply(Join(Billing), [new Fetching(Orders, 0)]);
+
+        _model.Apply(Join(Billing with { Id = "b" }), [new Fetching(Orders, 5)]);
+
+        Assert.Empty(_model.FindOutOfRange(new Dictionary<TopicPartition, long> { [Orders] = 5 }, hasGaps: false));
     }
 
     [Fact]

@@ -37,6 +37,9 @@ internal sealed class ClientConnection(int broker)
     /// <summary>Whether its version of Fetch passes a reset's gap even if no record follows.</summary>
     public bool PassesGaps { get; set; } = true;
 
+    /// <summary>Whether its latest fetch has opened or continued a session.</summary>
+    public bool HasFetchSession { get; set; }
+
     /// <summary>The partitions whose latest fetch was out of range.</summary>
     public HashSet<TopicPartition> LostPositions { get; } = [];
 

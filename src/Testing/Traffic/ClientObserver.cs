@@ -4,6 +4,7 @@ using Compat.Brokers.Fetching;
 using Compat.Brokers.Requests;
 using Compat.Brokers.Transport;
 using Compat.Wire;
+using Compat.Wire.Messages;
 using static Compat.Testing.Traffic.ClientEvent;
 
 namespace Compat.Testing.Traffic;
@@ -103,8 +104,9 @@ internal sealed class ClientObserver(TestKafka kafka, KafkaBroker broker, TopicN
         }
 
         connection.Client = arrival.Header.ClientId ?? "";
-        if (arrival.Header.Key == ApiKey.Fetch)
+        if (arrival.Body is FetchRequest fetch)
         {
+            connection.HasFetchSession = fetch.SessionEpoch >= 0;
             connection.PassesGaps = EmptyBatches.AreSentTo(arrival.Header.Version);
         }
 

@@ -156,6 +156,12 @@ internal sealed class ReaderPositions(TimeProvider time)
             return;
         }
 
+        // A fetch without a session does not say that it has dropped a partition. Other readers name it again in their next fetch.
+        foreach (ClientConnection reader in assignment.Readers.Where(each => each is { IsOpen: true, HasFetchSession: false }))
+        {
+            reader.Offsets.Remove(partition);
+        }
+
         assignment.Member.Partitions.Remove(partition);
         List<Assignment>? readers = _byClient.GetValueOrDefault((assignment.Member.Client, partition));
         readers?.Remove(assignment);
