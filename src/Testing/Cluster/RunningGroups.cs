@@ -5,7 +5,6 @@ using Compat.Operations.Offsets;
 using Compat.Platform.Processes;
 using Compat.Replication.Metadata;
 using Compat.Testing.Traffic;
-using Compat.Wire;
 using Compat.Wire.Messages;
 
 namespace Compat.Testing.Cluster;
