@@ -1,8 +1,10 @@
 using System.Runtime.CompilerServices;
 using Compat.Brokers.Faults;
+using Compat.Brokers.Fetching;
 using Compat.Brokers.Requests;
 using Compat.Brokers.Transport;
 using Compat.Wire;
+using Compat.Wire.Messages;
 using static Compat.Testing.Traffic.ClientEvent;
 
 namespace Compat.Testing.Traffic;
@@ -22,7 +24,8 @@ internal sealed class ClientObserver(TestKafka kafka, KafkaBroker broker, TopicN
 
     public GroupEvents Groups { get; } = new(topics, kafka.TrafficLog.Streams);
 
-    public RecordEvents Records { get; } = new(topics);
+    public RecordEvents Records { get; } =
+        new(topics, (partition, offset) => topics.Find(partition.Topic) is { } topic && kafka.IsDeleted(topic, partition.Partition, offset));
 
     public InterceptedRequest? Intercept(ArrivingRequest arrival)
     {
@@ -101,6 +104,12 @@ internal sealed class ClientObserver(TestKafka kafka, KafkaBroker broker, TopicN
         }
 
         connection.Client = arrival.Header.ClientId ?? "";
+        if (arrival.Body is FetchRequest fetch)
+        {
+            connection.HasFetchSession = fetch.SessionEpoch >= 0;
+            connection.PassesGaps = EmptyBatches.AreSentTo(arrival.Header.Version);
+        }
+
         return connection;
     }
 

@@ -27,6 +27,11 @@ internal sealed class ReaderPositions(TimeProvider time)
     public bool HasPosition(MemberKey member, TopicPartition partition) =>
         _byGroup.TryGetValue((member.Group, partition), out Assignment? assignment) && assignment.Member.Key == member && HasPosition(assignment);
 
+    /// <summary>Whether a disconnected member's partition has more open fetch connections than connected members explain.</summary>
+    public bool IsStillFetching(GroupMember member) => member.Partitions.Any(partition =>
+        _byGroup[(member.Key.Group, partition)].Readers.Count(reader => reader.IsOpen)
+        > OfClient(partition, member.Client).Count(other => other.IsConnected));
+
     /// <summary>Notes that a member has given up all but some partitions.</summary>
     public void Keep(GroupMember member, HashSet<TopicPartition> kept)
     {
@@ -34,6 +39,13 @@ internal sealed class ReaderPositions(TimeProvider time)
         {
             Revoke(member.Key.Group, partition);
         }
+    }
+
+    /// <summary>Notes a join. Some clients give up their partitions in it, but keep the positions of those that they get again.</summary>
+    public void OnJoin(GroupMember member, HashSet<TopicPartition> kept)
+    {
+        member.FormerPartitions.UnionWith(member.Partitions);
+        Keep(member, kept);
     }
 
     /// <summary>Notes a member's whole assignment. It has no position in the partitions that are new to it.</summary>
@@ -45,11 +57,12 @@ internal sealed class ReaderPositions(TimeProvider time)
             Revoke(member.Key.Group, partition);
             if (HasRoomFor(1))
             {
-                _byGroup[(member.Key.Group, partition)] = new Assignment(member);
+                _byGroup[(member.Key.Group, partition)] = new Assignment(member) { MaySkipLookup = member.FormerPartitions.Contains(partition) };
                 member.Partitions.Add(partition);
             }
         }
 
+        member.FormerPartitions.Clear();
         Index(member);
     }
 
@@ -71,7 +84,14 @@ internal sealed class ReaderPositions(TimeProvider time)
     }
 
     /// <summary>Notes that a group has a committed offset to start from.</summary>
-    public void OnCommitFound(string group, TopicPartition partition) => _byGroup.GetValueOrDefault((group, partition))?.IsCertain = true;
+    public void OnCommitFound(string group, TopicPartition partition, bool isDeleted)
+    {
+        if (_byGroup.TryGetValue((group, partition), out Assignment? assignment))
+        {
+            assignment.IsCertain |= !isDeleted;
+            assignment.MaySkipLookup = true;
+        }
+    }
 
     /// <summary>Notes an answer to ListOffsets. Members with one client id are ready when as many connections have had one.</summary>
     public void OnLookup(ClientConnection connection, TopicPartition partition, bool isOfEnd)
@@ -106,6 +126,18 @@ internal sealed class ReaderPositions(TimeProvider time)
         }
     }
 
+    /// <summary>Notes any fetch from a valid offset. Members with one client id are ready when as many connections have sent one.</summary>
+    public void OnReading(ClientConnection connection, TopicPartition partition)
+    {
+        List<Assignment> all = OfClient(partition, connection.Client);
+        foreach (Assignment assignment in all)
+        {
+            assignment.Readers.RemoveWhere(reader => !reader.IsOpen || reader.Broker != connection.Broker);
+            assignment.Readers.Add(connection);
+            assignment.IsCertain |= assignment.MaySkipLookup && assignment.Readers.Count >= all.Count;
+        }
+    }
+
     private bool HasPosition(Assignment assignment) =>
         assignment.IsCertain || (assignment.LookedUpAt is { } lookup && time.GetElapsedTime(lookup) > SecondLookup);
 
@@ -124,6 +156,12 @@ internal sealed class ReaderPositions(TimeProvider time)
             return;
         }
 
+        // A fetch without a session does not say that it has dropped a partition. Other readers name it again in their next fetch.
+        foreach (ClientConnection reader in assignment.Readers.Where(each => each is { IsOpen: true, HasFetchSession: false }))
+        {
+            reader.Offsets.Remove(partition);
+        }
+
         assignment.Member.Partitions.Remove(partition);
         List<Assignment>? readers = _byClient.GetValueOrDefault((assignment.Member.Client, partition));
         readers?.Remove(assignment);
@@ -140,6 +178,12 @@ internal sealed class ReaderPositions(TimeProvider time)
         public bool IsConnected => member.Connection.IsOpen;
 
         public HashSet<ClientConnection> Lookups { get; } = [];
+
+        /// <summary>Whether fetches may be the only sign of its position, because the member has kept it or has cached the log's start.</summary>
+        public bool MaySkipLookup { get; set; }
+
+        /// <summary>The connections with its client id that have fetched the partition since the assignment.</summary>
+        public HashSet<ClientConnection> Readers { get; } = [];
 
         public long? LookedUpAt { get; set; }
 
