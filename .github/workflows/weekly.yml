@@ -25,6 +25,20 @@ jobs:
       - name: Simulate new seeds for an hour
         run: dotnet run -c Release --project tests/simulation -- --seed "$((GITHUB_RUN_NUMBER * 100000))" --seconds 3600 --until-failure
 
+  flakes:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        options: ["--rounds 1200 --parallel 16", "--rounds 240 --parallel 16 --pauses", "--rounds 52 --parallel 26 --twins"]
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-dotnet@v5
+        with: { global-json-file: global.json }
+      - name: Repeat the recipes of the testing guide
+        run: dotnet run -c Release --project tests/testing -- flakes --seed "$GITHUB_RUN_NUMBER" ${{ matrix.options }}
+
   audit:
     runs-on: ubuntu-24.04
     timeout-minutes: 20

@@ -34,6 +34,7 @@ public class SampleTests
         WriteProject(project);
         WriteReadmeTests(project);
         Dictionary<string, string> causes = SampleTwin.All.ToDictionary(twin => WriteTwin(project, twin), twin => twin.Cause);
+        causes[WriteSharedAppTwin(project)] = SampleTwin.OfSharedApp.Cause;
         causes[$"Broken.{ReadmeTest}"] = "without idempotence";
 
         Dictionary<string, XElement> results = await RunAsync(project, [$"Correct.{ReadmeTest}", .. causes.Keys]);
@@ -90,6 +91,41 @@ public class SampleTests
         }
 
         return $"{twin.Test}.Tests.OrdersTests.{twin.Test}";
+    }
+
+    // WebApplicationFactory needs a program for each application, so the printed assertions get another fixture here.
+    private static string WriteSharedAppTwin(string project)
+    {
+        SampleTwin twin = SampleTwin.OfSharedApp;
+        WriteTwin(project, twin);
+        string printed = File.ReadAllText(Path.Combine(Orders, "Orders.Tests", "SharedAppTests.cs"));
+        File.WriteAllText(Path.Combine(project, "SharedAppTests.cs"), $$"""
+            using Compat.Testing;
+
+            namespace {{twin.Test}};
+
+            public sealed record SharedApp(TestKafka Kafka, string Url)
+            {
+                public HttpClient CreateClient() => new() { BaseAddress = new Uri(Url) };
+            }
+
+            public class Host
+            {
+                [Fact]
+                public async Task Run()
+                {
+                    await using TestKafka kafka = await TestKafka.StartAsync();
+                    string journal = Path.Combine(AppContext.BaseDirectory, "shared.journal");
+                    await using WebApplication app = OrdersApp.Create(
+                        ["--Kafka", kafka.BootstrapServers, "--Journal", journal, "--urls", "http://127.0.0.1:0"], TimeProvider.System);
+                    await app.StartAsync();
+                    await new SharedAppTests(new SharedApp(kafka, app.Urls.First())).{{twin.Test}}("tea");
+                }
+            }
+
+            {{printed[printed.IndexOf("public sealed class SharedAppTests", StringComparison.Ordinal)..]}}
+            """);
+        return $"{twin.Test}.Host.Run";
     }
 
     private static async Task<Dictionary<string, XElement>> RunAsync(string project, string[] tests)

@@ -20,6 +20,14 @@ internal sealed record SampleTwin(string Test, string File, string Correct, stri
         new("An_order_that_nobody_pays_expires_after_an_hour", "OutboxPublisher.cs", "time.GetUtcNow()", "DateTimeOffset.UtcNow", "No record.*expired tea"),
     ];
 
+    /// <summary>The defect for the test of the shared application.</summary>
+    public static SampleTwin OfSharedApp { get; } = new(
+        "An_order_is_announced_once",
+        "OutboxPublisher.cs",
+        "store.Sent(next);",
+        """store.Sent(next); await producer.ProduceAsync("orders", new() { Key = next.Key, Value = next.Value }, stoppingToken);""",
+        "should have 2 records");
+
     /// <summary>Replaces the last such expression.</summary>
     public string ApplyTo(string source)
     {

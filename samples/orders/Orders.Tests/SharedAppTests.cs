@@ -40,8 +40,10 @@ public sealed class SharedAppTests(SharedApp app) : IClassFixture<SharedApp>
         using HttpClient http = app.CreateClient();
 
         await http.PostAsJsonAsync("/orders", new { product });
+        await http.PostAsJsonAsync("/orders", new { product = "milk" }); // A duplicate would precede this order.
 
         await app.Kafka.Topic("orders").ShouldReceiveAsync(value: $"placed {product}");
-        await app.Kafka.Topic("orders").ShouldHaveAsync(records: 1);
+        await app.Kafka.Topic("orders").ShouldReceiveAsync(value: "placed milk");
+        await app.Kafka.Topic("orders").ShouldHaveAsync(records: 2);
     }
 }

@@ -12,20 +12,25 @@ public enum Defect
     NoRetries,
     NeedsEveryBroker,
     EmptyTombstone,
+    CancelsTwice,
     BillsEverything,
+    BillsEverythingUnawaited,
+    BillsTwice,
     NeverCommits,
     CommitsFirst,
+    UnawaitedInvoice,
+    DefaultCommits,
     StopsAfterRemoval,
     MisspellsGroup,
 }
 
-/// <summary>
-/// The application of the testing guide. It announces orders in the background, and writes an invoice for each payment. Its clients
-/// keep their default timeouts.
-/// </summary>
+/// <summary>The application of the testing guide. It announces orders in the background, and writes an invoice for each payment.</summary>
 internal sealed class Shop : IAsyncDisposable
 {
+    private static readonly TimeSpan CommitBackoff = TimeSpan.FromMilliseconds(100);
+
     private readonly Defect _defect = Twin.Value;
+    private readonly ShopStyle _style = Style.Value;
     private readonly CancellationTokenSource _stopping = new();
     private readonly string _servers;
     private readonly IProducer<string, string?> _producer;
@@ -34,18 +39,36 @@ internal sealed class Shop : IAsyncDisposable
     public Shop(string servers)
     {
         _servers = servers;
-        var config = new ProducerConfig
+        var producer = new ProducerConfig
         {
             BootstrapServers = servers,
             EnableIdempotence = _defect is not (Defect.NotIdempotent or Defect.NoRetries),
             MessageSendMaxRetries = _defect == Defect.NoRetries ? 0 : null,
         };
-        _producer = new ProducerBuilder<string, string?>(config).SetLogHandler((_, _) => { }).Build();
-        _billing = Task.Run(BillAsync);
+        var consumer = new ConsumerConfig
+        {
+            BootstrapServers = servers,
+            GroupId = _defect == Defect.MisspellsGroup ? "biling" : "billing",
+            GroupProtocol = GroupProtocol,
+            EnableAutoCommit = _style.CommitsAutomatically || _defect == Defect.DefaultCommits,
+            EnableAutoOffsetStore = _defect == Defect.DefaultCommits,
+        };
+        if (_style.IsQuick)
+        {
+            ShopStyle.ShortenTimers(producer, consumer);
+        }
+
+        _producer = new ProducerBuilder<string, string?>(producer).SetLogHandler((_, _) => { }).Build();
+        _billing = Task.Factory.StartNew(() => Bill(consumer), TaskCreationOptions.LongRunning);
     }
 
     /// <summary>The defect of the shops that the current test creates, so that a printed test runs unchanged against both.</summary>
     public static AsyncLocal<Defect> Twin { get; } = new();
+
+    /// <summary>The style of the shops that the current test creates.</summary>
+    public static AsyncLocal<ShopStyle> Style { get; } = new();
+
+    public GroupProtocol GroupProtocol => _style.Protocol;
 
     public void Place(string id)
     {
@@ -55,12 +78,26 @@ internal sealed class Shop : IAsyncDisposable
         }
     }
 
-    public void Cancel(string id) => _producer.Produce("orders", new() { Key = id, Value = _defect == Defect.EmptyTombstone ? "" : null });
+    public void Cancel(string id)
+    {
+        var tombstone = new Message<string, string?> { Key = id, Value = _defect == Defect.EmptyTombstone ? "" : null };
+        _producer.Produce("orders", tombstone);
+        if (_defect == Defect.CancelsTwice)
+        {
+            _producer.Produce("orders", tombstone);
+        }
+    }
 
-    public async ValueTask DisposeAsync()
+    /// <summary>Cancels the current payment and closes the consumer, as a hosted service does.</summary>
+    public async Task StopAsync()
     {
         await _stopping.CancelAsync();
         await _billing;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await StopAsync();
         _producer.Dispose();
         _stopping.Dispose();
     }
@@ -79,22 +116,24 @@ internal sealed class Shop : IAsyncDisposable
         }
     }
 
-    private async Task BillAsync()
+    private static bool IsCoordinatorAway(Error error) => error.Code is ErrorCode.NotCoordinatorForGroup or ErrorCode.GroupLoadInProgress
+        or ErrorCode.GroupCoordinatorNotAvailable or ErrorCode.Local_WaitCoord or ErrorCode.Local_Transport or ErrorCode.RequestTimedOut;
+
+    private void Bill(ConsumerConfig config)
     {
-        var config = new ConsumerConfig
+        ConsumerBuilder<string, string> builder = new ConsumerBuilder<string, string>(config).SetLogHandler((_, _) => { });
+        if (_defect == Defect.StopsAfterRemoval)
         {
-            BootstrapServers = _servers,
-            GroupId = _defect == Defect.MisspellsGroup ? "biling" : "billing",
-            EnableAutoCommit = false,
-        };
-        using IConsumer<string, string> consumer = new ConsumerBuilder<string, string>(config).SetLogHandler((_, _) => { })
-            .SetPartitionsLostHandler(OnRemoved).Build();
+            builder.SetPartitionsLostHandler((removed, _) => removed.Unsubscribe());
+        }
+
+        using IConsumer<string, string> consumer = builder.Build();
         consumer.Subscribe("payments");
         while (!_stopping.IsCancellationRequested)
         {
             try
             {
-                await BillNextAsync(consumer);
+                BillNext(consumer);
             }
             catch (Exception e) when (e is KafkaException or OperationCanceledException)
             {
@@ -105,30 +144,58 @@ internal sealed class Shop : IAsyncDisposable
         consumer.CloseInTime();
     }
 
-    private void OnRemoved(IConsumer<string, string> consumer, List<TopicPartitionOffset> partitions)
-    {
-        if (_defect == Defect.StopsAfterRemoval)
-        {
-            consumer.Unsubscribe();
-        }
-    }
-
-    private async Task BillNextAsync(IConsumer<string, string> consumer)
+    private void BillNext(IConsumer<string, string> consumer)
     {
         ConsumeResult<string, string> payment = consumer.Consume(_stopping.Token);
         if (_defect == Defect.CommitsFirst)
         {
-            consumer.Commit(payment);
+            Commit(consumer, payment);
         }
 
-        if (payment.Message.Value == "paid" || _defect == Defect.BillsEverything)
+        if (payment.Message.Value == "paid" || _defect is Defect.BillsEverything or Defect.BillsEverythingUnawaited)
         {
-            await _producer.ProduceAsync("invoices", new() { Key = payment.Message.Key, Value = "billed" }, _stopping.Token);
+            WriteInvoice(payment.Message.Key);
         }
 
-        if (_defect != Defect.NeverCommits)
+        if (_defect == Defect.BillsTwice)
         {
-            consumer.Commit(payment);
+            WriteInvoice(payment.Message.Key);
+        }
+
+        if (_defect is not (Defect.NeverCommits or Defect.DefaultCommits))
+        {
+            Commit(consumer, payment);
+        }
+    }
+
+    private void WriteInvoice(string id)
+    {
+        Task delivery = _producer.ProduceAsync("invoices", new() { Key = id, Value = "billed" }, _stopping.Token);
+        if (_defect is not (Defect.UnawaitedInvoice or Defect.BillsEverythingUnawaited))
+        {
+            delivery.GetAwaiter().GetResult();
+        }
+    }
+
+    private void Commit(IConsumer<string, string> consumer, ConsumeResult<string, string> payment)
+    {
+        if (_style.CommitsAutomatically)
+        {
+            consumer.StoreOffset(payment);
+            return;
+        }
+
+        while (true)
+        {
+            try
+            {
+                consumer.Commit(payment);
+                return;
+            }
+            catch (KafkaException e) when (IsCoordinatorAway(e.Error) && !_stopping.IsCancellationRequested)
+            {
+                _stopping.Token.WaitHandle.WaitOne(CommitBackoff);
+            }
         }
     }
 }

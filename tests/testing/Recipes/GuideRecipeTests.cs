@@ -6,22 +6,25 @@ namespace Compat.Testing.Tests.Recipes;
 public class GuideRecipeTests
 {
     // The correct applications run apart from the twins, whose polling would take their processor time.
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public Task Each_recipe_passes_for_the_application(bool isQuick) => ExpectRightVerdictsAsync(
+        from recipe in GuideRecipes.All
+        from style in ShopStyle.All
+        select recipe.RunAsync(style with { IsQuick = isQuick }));
+
+    // They run at once, because many wait for the 30 seconds of the printed assertion.
     [Fact]
-    public Task Each_recipe_passes_for_the_application() => Task.WhenAll(GuideRecipes.All.Select(each => PassAsync(each.Key, each.Value)));
+    public Task Each_recipe_fails_for_its_twins() => ExpectRightVerdictsAsync(
+        from recipe in GuideRecipes.All
+        from twin in recipe.Twins
+        from style in ShopStyle.All
+        select recipe.RunAsync(style, twin));
 
-    // They run at once, because most wait for the 30 seconds of the printed assertion.
-    [Fact]
-    public Task Each_recipe_fails_for_its_twin() => Task.WhenAll(GuideRecipes.All.Select(each => FailAsync(each.Key, each.Value)));
-
-    private static async Task PassAsync(string name, Recipe recipe)
+    private static async Task ExpectRightVerdictsAsync(IEnumerable<Task<Verdict>> runs)
     {
-        Exception? failure = await Record.ExceptionAsync(() => GuideRecipes.RunAsync(recipe.Test, Defect.None, recipe.Brokers));
-        Assert.True(failure is null, $"{name}: {failure}");
-    }
-
-    private static async Task FailAsync(string name, Recipe recipe)
-    {
-        Exception? failure = await Record.ExceptionAsync(() => GuideRecipes.RunAsync(recipe.Test, recipe.Defect, recipe.Brokers));
-        Assert.True(failure?.Message.Contains(recipe.Cause, StringComparison.Ordinal), $"{name} should fail with '{recipe.Cause}': {failure}");
+        Verdict[] wrong = Array.FindAll(await Task.WhenAll(runs), verdict => verdict.IsWrong);
+        Assert.True(wrong.Length == 0, string.Join<Verdict>("\n\n", wrong));
     }
 }

@@ -3,28 +3,32 @@ using Confluent.Kafka;
 
 namespace Compat.Testing.Tests.Recipes;
 
-/// <summary>A test, the defect that it must find, and what its failure must say.</summary>
-internal sealed record Recipe(Func<TestKafka, Shop, Task> Test, Defect Defect, string Cause, int Brokers = 1);
-
 /// <summary>The tests that docs/guides/TESTING.md prints. <see cref="PageTests"/> compares the marked lines with the page.</summary>
 internal static class GuideRecipes
 {
-    public static Dictionary<string, Recipe> All { get; } = new Recipe[]
-    {
-        new(PaymentIsBilledAsync, Defect.NeverCommits, "It has committed nothing"),
-        new(NothingIsBilledAsync, Defect.BillsEverything, "key \"42\", value \"billed\""),
-        new(OrderIsDeletedAsync, Defect.EmptyTombstone, "key \"42\", value \"\""),
-        new(ResponseIsLostAsync, Defect.NotIdempotent, "A producer without idempotence"),
-        new(WriteIsRefusedAsync, Defect.NoRetries, "NOT_ENOUGH_REPLICAS"),
-        new(CommitFollowsWorkAsync, Defect.CommitsFirst, "committed before the invoice"),
-        new(BrokerRestartsAsync, Defect.NeedsEveryBroker, "orders has no record"),
-        new(LeaderDiesAsync, Defect.NeedsEveryBroker, "orders has no record", Brokers: 3),
-        new(ConsumerIsRemovedAsync, Defect.StopsAfterRemoval, "UNKNOWN_MEMBER_ID"),
-    }.ToDictionary(recipe => recipe.Test.Method.Name);
+    private const string EarlyCommit = "committed before the invoice";
 
-    public static async Task RunAsync(Func<TestKafka, Shop, Task> test, Defect defect, int brokers = 1)
+    public static Recipe[] All { get; } =
+    [
+        new(ResponseIsLostAsync, [new(Defect.NotIdempotent, "A producer without idempotence")]),
+        new(PaymentIsBilledAsync, [new(Defect.NeverCommits, "It has committed nothing")]),
+        new(PaymentIsBilledOnceAsync, [new(Defect.BillsTwice, "should have 2 records")]),
+        new(NothingIsBilledAsync, [new(Defect.BillsEverything, "should have 1 record"), new(Defect.BillsEverythingUnawaited, "should have 1 record")]),
+        new(OrderIsDeletedAsync, [new(Defect.EmptyTombstone, "key \"42\", value \"\""), new(Defect.CancelsTwice, "should have 2 records")]),
+        new(WriteIsRefusedAsync, [new(Defect.NoRetries, "NOT_ENOUGH_REPLICAS")]),
+        new(
+            CommitFollowsWorkAsync,
+            [new(Defect.CommitsFirst, EarlyCommit), new(Defect.UnawaitedInvoice, EarlyCommit), new(Defect.DefaultCommits, EarlyCommit)],
+            StopsShop: true),
+        new(BrokerRestartsAsync, [new(Defect.NeedsEveryBroker, "orders has no record")]),
+        new(LeaderDiesAsync, [new(Defect.NeedsEveryBroker, "orders has no record")], Brokers: 3),
+        new(ConsumerIsRemovedAsync, [new(Defect.StopsAfterRemoval, "should be balanced among 1 member")]),
+    ];
+
+    public static async Task RunAsync(Func<TestKafka, Shop, Task> test, Defect defect, int brokers = 1, ShopStyle style = default)
     {
         Shop.Twin.Value = defect;
+        Shop.Style.Value = style;
         // recipe
         await using TestKafka kafka = await TestKafka.StartAsync(new TestKafkaOptions { Brokers = brokers, Strict = true });
         await kafka.CreateTopicAsync("orders");
@@ -33,6 +37,16 @@ internal static class GuideRecipes
         await using var shop = new Shop(kafka.BootstrapServers);
         // end
         await test(kafka, shop);
+    }
+
+    // The guide's first test, with the shop as its producer.
+    private static async Task ResponseIsLostAsync(TestKafka kafka, Shop shop)
+    {
+        kafka.Faults.OnProduce().Once().LoseAnswer();
+
+        shop.Place("42");
+
+        await kafka.Topic("orders").ShouldHaveAsync(records: 1);
     }
 
     private static async Task PaymentIsBilledAsync(TestKafka kafka, Shop shop)
@@ -47,15 +61,29 @@ internal static class GuideRecipes
         // end
     }
 
+    private static async Task PaymentIsBilledOnceAsync(TestKafka kafka, Shop shop)
+    {
+        // recipe
+        await kafka.Group("billing").ShouldBeBalancedAsync(members: 1);
+
+        await kafka.Topic("payments").ProduceAsync("42", "paid", partition: 0);
+        await kafka.Topic("payments").ProduceAsync("43", "paid", partition: 0);
+
+        await kafka.Topic("invoices").ShouldReceiveAsync(key: "43");
+        await kafka.Topic("invoices").ShouldHaveAsync(records: 2);
+        // end
+    }
+
     private static async Task NothingIsBilledAsync(TestKafka kafka, Shop shop)
     {
         // recipe
         await kafka.Group("billing").ShouldBeBalancedAsync(members: 1);
 
-        await kafka.Topic("payments").ProduceAsync("42", "declined");
+        await kafka.Topic("payments").ProduceAsync("42", "declined", partition: 0);
+        await kafka.Topic("payments").ProduceAsync("43", "paid", partition: 0);
 
-        await kafka.Group("billing").ShouldCatchUpAsync("payments");
-        await kafka.Topic("invoices").ShouldNotReceiveAsync(TimeSpan.FromMilliseconds(100), key: "42");
+        await kafka.Topic("invoices").ShouldReceiveAsync(key: "43");
+        await kafka.Topic("invoices").ShouldHaveAsync(records: 1);
         // end
     }
 
@@ -66,20 +94,11 @@ internal static class GuideRecipes
         KafkaTopic changes = await kafka.Topic("orders").FromNowAsync();
 
         shop.Cancel("42");
+        shop.Place("43");
 
         await changes.ShouldReceiveTombstoneAsync(key: "42");
-        await changes.ShouldHaveAsync(records: 1);
-        // end
-    }
-
-    private static async Task ResponseIsLostAsync(TestKafka kafka, Shop shop)
-    {
-        // recipe
-        kafka.Faults.OnProduce(topic: "orders").Once().LoseAnswer();
-
-        shop.Place("42");
-
-        await kafka.Topic("orders").ShouldHaveAsync(records: 1);
+        await changes.ShouldReceiveAsync(key: "43");
+        await changes.ShouldHaveAsync(records: 2);
         // end
     }
 
@@ -98,14 +117,14 @@ internal static class GuideRecipes
     {
         // recipe
         await kafka.Group("billing").ShouldBeBalancedAsync(members: 1);
-        KafkaFault held = kafka.Faults.OnProduce(topic: "invoices").Hold();
+        using KafkaFault held = kafka.Faults.OnProduce(topic: "invoices").Hold();
 
-        await kafka.Topic("payments").ProduceAsync("42", "paid");
+        long offset = await kafka.Topic("payments").ProduceAsync("42", "paid", partition: 0);
         await held.HitAsync();
+        await shop.StopAsync();
 
-        Assert.True(await kafka.Group("billing").CommittedAsync("payments") is null, "committed before the invoice was stored");
-        held.Release();
-        await kafka.Group("billing").ShouldCommitAsync("payments", offset: 1);
+        long? committed = await kafka.Group("billing").CommittedAsync("payments", partition: 0);
+        Assert.False(committed > offset, "committed before the invoice was stored");
         // end
     }
 
@@ -136,7 +155,8 @@ internal static class GuideRecipes
         // recipe
         KafkaGroup billing = kafka.Group("billing");
         await billing.ShouldBeBalancedAsync(members: 1);
-        KafkaFault silence = kafka.Faults.OnHeartbeat().Hold();
+        Api heartbeat = shop.GroupProtocol == GroupProtocol.Consumer ? Api.ConsumerGroupHeartbeat : Api.Heartbeat;
+        KafkaFault silence = kafka.Faults.On(heartbeat).Hold();
         await silence.HitAsync();
 
         kafka.Clock.Advance(TimeSpan.FromMinutes(1)); // session.timeout.ms is 45 seconds

@@ -9,16 +9,18 @@ public class PageTests
     [Fact]
     public void The_recipes_of_the_page_are_those_that_run()
     {
-        string[] tests = [.. Blocks(File.ReadAllLines(Path.Combine(Paths.SourceFolder(), "GuideRecipes.cs")), Begin, End)];
+        string[] tests = MarkedIn("GuideRecipes.cs");
         string[] page = CodeOf("docs/guides/TESTING.md");
         string sharedApp = string.Join('\n', File.ReadLines(Path.Combine(Paths.Repository, "samples/orders/Orders.Tests/SharedAppTests.cs")));
 
-        // SampleTests runs the first block and the last. The second is the set-up of the recipes.
-        Assert.Equal(GuideRecipes.All.Count + 1, tests.Length);
-        Assert.Equal([CodeOf("src/Testing/README.md")[0], .. tests, sharedApp], page);
+        // SampleTests runs the first block and the last. The second is the set-up, which is marked instead of the first recipe.
+        Assert.Equal(GuideRecipes.All.Length, tests.Length);
+        Assert.Equal([CodeOf("src/Testing/README.md")[0], .. tests, .. MarkedIn("../Clients/ShopStyle.cs"), sharedApp], page);
     }
 
     internal static string[] CodeOf(string page) => [.. Blocks(File.ReadAllLines(Path.Combine(Paths.Repository, page)), "```csharp", "```")];
+
+    private static string[] MarkedIn(string file) => [.. Blocks(File.ReadAllLines(Path.Combine(Paths.SourceFolder(), file)), Begin, End)];
 
     private static IEnumerable<string> Blocks(IEnumerable<string> lines, string begin, string end)
     {
