@@ -1,6 +1,7 @@
 package orders
 
 import (
+	"context"
 	"testing"
 
 	"compat.example/compattest"
@@ -31,4 +32,34 @@ func TestProducerRetriesAnOrderAfterALeaderChange(t *testing.T) {
 
 	kafka.ExpectHits(fault, 1)
 	kafka.ExpectRecord("orders", compattest.Match{Value: map[string]any{"id": 42}})
+}
+
+// withBilling runs the service during a step of the test, and waits for its end.
+func withBilling(t *testing.T, addresses []string, step func()) {
+	ctx, stop := context.WithCancel(context.Background())
+	ended := make(chan error)
+	go func() { ended <- runBilling(ctx, addresses) }()
+	defer func() {
+		stop()
+		if err := <-ended; err != nil {
+			t.Error(err)
+		}
+	}()
+	step()
+}
+
+func TestCommitFollowsTheInvoice(t *testing.T) {
+	kafka := compattest.Start(t)
+	kafka.CreateTopic(compattest.Topic{Name: "invoices"})
+	refusal := kafka.AddFault(compattest.Fault{API: "Produce", Topic: "invoices", Answer: "TOPIC_AUTHORIZATION_FAILED"})
+	kafka.Send("orders", compattest.Message{Value: "42"})
+
+	withBilling(t, kafka.Addresses, func() { kafka.ExpectHits(refusal, 1) })
+	if offset, _ := kafka.Committed("billing", "orders", 0); offset > 0 {
+		t.Fatal("committed without an invoice")
+	}
+
+	kafka.RemoveFault(refusal)
+	withBilling(t, kafka.Addresses, func() { kafka.ExpectCaughtUp("billing", "orders") })
+	kafka.ExpectRecord("invoices", compattest.Match{Value: "42"})
 }

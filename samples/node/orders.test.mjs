@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { withKafka } from 'compat-kafka';
 import { Kafka, logLevel } from 'kafkajs';
+import { startBilling } from './billing.mjs';
 
 const options = { topics: { orders: 1 } };
 
@@ -22,21 +23,6 @@ async function publishOrder(brokers, id) {
     }
 }
 
-/** @param {string[]} brokers */
-async function startBilling(brokers) {
-    /** @type {unknown[]} */
-    const orders = [];
-    const consumer = client(brokers).consumer({ groupId: 'billing', maxWaitTimeInMs: 100 });
-    await consumer.connect();
-    await consumer.subscribe({ topic: 'orders', fromBeginning: true });
-    await consumer.run({
-        async eachMessage({ message }) {
-            orders.push(JSON.parse(String(message.value)));
-        },
-    });
-    return { orders, stop: () => consumer.disconnect() };
-}
-
 test('the producer retries an order after a leader change', () => withKafka(options, async (kafka) => {
     const fault = await kafka.addFault({ api: 'Produce', answer: 'NOT_LEADER_OR_FOLLOWER', times: 1 });
 
@@ -46,11 +32,16 @@ test('the producer retries an order after a leader change', () => withKafka(opti
     await kafka.expectRecord('orders', { value: { id: 42 } });
 }));
 
-test('the consumer commits the order that it read', () => withKafka(options, async (kafka) => {
+test('the commit follows the invoice', () => withKafka({ topics: { orders: 1, invoices: 1 } }, async (kafka) => {
+    const refusal = await kafka.addFault({ api: 'Produce', topic: 'invoices', answer: 'TOPIC_AUTHORIZATION_FAILED' });
     await kafka.send('orders', { value: { id: 42 } });
 
-    const billing = await startBilling(kafka.addresses);
+    let stop = await startBilling(kafka.addresses);
+    await refusal.expectHits().finally(stop);
+    assert.ok(!await kafka.committed('billing', 'orders'), 'committed without an invoice');
 
-    await kafka.expectCaughtUp('billing', 'orders').finally(billing.stop);
-    assert.deepEqual(billing.orders, [{ id: 42 }]);
+    await refusal.remove();
+    stop = await startBilling(kafka.addresses);
+    await kafka.expectCaughtUp('billing', 'orders').finally(stop);
+    await kafka.expectRecord('invoices', { value: { id: 42 } });
 }));

@@ -3,10 +3,9 @@
 import json
 
 import pytest
+from billing import run_billing
 from compat_kafka import TestKafka
-from confluent_kafka import Consumer, Producer
-
-pytestmark = pytest.mark.kafka(topics={"orders": 1})
+from confluent_kafka import Producer
 
 
 def publish_order(bootstrap_servers: str, order_id: int) -> None:
@@ -15,16 +14,7 @@ def publish_order(bootstrap_servers: str, order_id: int) -> None:
     assert producer.flush(30) == 0
 
 
-def read_order(bootstrap_servers: str) -> object:
-    consumer = Consumer(
-        {"bootstrap.servers": bootstrap_servers, "group.id": "billing", "auto.offset.reset": "earliest"}
-    )
-    consumer.subscribe(["orders"])
-    message = consumer.poll(30)
-    consumer.close()
-    return json.loads(message.value())
-
-
+@pytest.mark.kafka(topics={"orders": 1})
 def test_order_is_stored_once_when_the_response_is_lost(kafka: TestKafka) -> None:
     fault = kafka.add_fault("Produce", topic="orders", lose_answer=True, times=1)
 
@@ -35,9 +25,16 @@ def test_order_is_stored_once_when_the_response_is_lost(kafka: TestKafka) -> Non
     kafka.expect_count("orders", 1)
 
 
-def test_consumer_commits_the_order_that_it_read(kafka: TestKafka) -> None:
+@pytest.mark.kafka(topics={"orders": 1, "invoices": 1})
+def test_commit_follows_the_invoice(kafka: TestKafka) -> None:
+    refusal = kafka.add_fault("Produce", topic="invoices", answer="TOPIC_AUTHORIZATION_FAILED")
     kafka.send("orders", {"id": 42})
 
-    assert read_order(kafka.bootstrap_servers) == {"id": 42}
+    with run_billing(kafka.bootstrap_servers):
+        refusal.expect_hits()
+    assert not kafka.committed("billing", "orders"), "committed without an invoice"
 
-    kafka.expect_caught_up("billing", "orders")
+    refusal.remove()
+    with run_billing(kafka.bootstrap_servers):
+        kafka.expect_caught_up("billing", "orders")
+    kafka.expect_record("invoices", {"id": 42})

@@ -21,7 +21,9 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import shop.SpringBootTest;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static shop.Shop.publishOrder;
+import static shop.Shop.startBilling;
 """
 WITH_SPRING = f"compiled-doubles:{SPRING}"
 ORDER = "--config=junit.jupiter.testclass.order.default="
@@ -48,6 +50,7 @@ CAUSES = {
     "AssertionsTest.balanced": "billing",
     "AssertionsTest.hits": "ordres",
     "OrdersTest.orderIsStoredOnce": "has 2",
+    "CommitTest.commitFollowsTheInvoice": "committed without an invoice",
     "BillingTest.orderIsInvoiced": "invoices",
     "OrdersTest.orderSurvivesAKilledLeader": "expected: <42> but was: <null>",
 }

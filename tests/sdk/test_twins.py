@@ -19,6 +19,7 @@ from projects import Go, Node, Project, Python
 from workspace import HERE, ROOT
 
 GUIDES = {language: ROOT / f"docs/guides/{language.upper()}.md" for language in ("python", "node", "go")}
+SAMPLE_TESTS = {"python": "python/test_orders.py", "js": "node/orders.test.mjs", "go": "go/orders_test.go"}
 
 # A failure's message must match the pattern of its cause.
 ASSERTIONS = {
@@ -40,12 +41,12 @@ ASSERTIONS = {
 }
 PRINTED_TESTS = {
     "python guide": ["1 failed", "should have 1 record and has 2"],
-    "python sample": ["2 failed", "should have 1 record and has 2", "committed nothing"],
+    "python sample": ["2 failed", "should have 1 record and has 2", "AssertionError: committed without an invoice"],
     "node guide": ["fail 1", "No record with value.*NOT_LEADER_OR_FOLLOWER"],
     "node readme": ["fail 1", "No record with value.*orderId"],
-    "node sample": ["fail 2", "not the leader", "committed nothing"],
+    "node sample": ["fail 2", "not the leader", "committed without an invoice"],
     "go guide": ["No record with value.*NOT_LEADER_OR_FOLLOWER"],
-    "go sample": ["not the leader"],
+    "go sample": ["not the leader", "committed without an invoice"],
 }
 
 
@@ -75,18 +76,22 @@ class Runs:
 
 
 def extract(page: Path, language: str, imports: str, target: Path) -> Path:
-    blocks = re.findall(f"(?s)```{language}\n(.*?)```", page.read_text())
+    """Writes the page's test that is not part of the sample."""
+    sample = (ROOT / "samples" / SAMPLE_TESTS[language]).read_text()
+    blocks = [block for block in re.findall(f"(?s)```{language}\n(.*?)```", page.read_text()) if block not in sample]
     assert len(blocks) == 1, f"Each test of {page} needs its own twin"
     target.write_text(imports + blocks[0])
     return target
 
 
-def break_sample(project: Project, file: str, defects: dict[str, str]) -> Path:
+def break_sample(project: Project, defects: dict[str, tuple[str, str]]) -> Path:
+    """Copies the sample with one replacement in each named file, and returns the copy's folder."""
     project.copy(project.folder / "sample", "twin")
-    twin = project.folder / "twin" / file
-    for correct, broken in defects.items():
-        assert twin.read_text().count(correct) == 1
-        twin.write_text(twin.read_text().replace(correct, broken))
+    twin = project.folder / "twin"
+    for file, (correct, broken) in defects.items():
+        text = (twin / file).read_text()
+        assert text.count(correct) == 1
+        (twin / file).write_text(text.replace(correct, broken))
     return twin
 
 
@@ -97,9 +102,12 @@ def start_python(runs: Runs, python: Python) -> None:
     runs.start("python guide", False, python, [*command, guide])
     runs.start("python guide", True, python, [*command, guide], BROKEN="idempotence")
 
-    defects = {'idempotence": True': 'idempotence": False', '"earliest"': '"earliest", "enable.auto.commit": False'}
+    defects = {
+        "test_orders.py": ('idempotence": True', 'idempotence": False'),
+        "billing.py": ('offset.store": False', 'offset.store": True'),
+    }
     runs.start("python sample", False, python, [*command, python.folder / "sample"])
-    runs.start("python sample", True, python, [*command, break_sample(python, "test_orders.py", defects)])
+    runs.start("python sample", True, python, [*command, break_sample(python, defects)])
 
 
 def start_node(runs: Runs, node: Node) -> None:
@@ -109,9 +117,12 @@ def start_node(runs: Runs, node: Node) -> None:
         runs.start(f"node {name}", False, node, ["node", test])
         runs.start(f"node {name}", True, node, ["node", test], BROKEN=defect)
 
-    defects = {".producer()": ".producer({ retry: { retries: 0 } })", ".run({": ".run({ autoCommit: false,"}
+    defects = {
+        "orders.test.mjs": (".producer()", ".producer({ retry: { retries: 0 } })"),
+        "billing.mjs": ("await producer.send(invoice)", "producer.send(invoice).catch(() => {})"),
+    }
     runs.start("node sample", False, node, ["node", node.folder / "sample/orders.test.mjs"])
-    runs.start("node sample", True, node, ["node", break_sample(node, "orders.test.mjs", defects)])
+    runs.start("node sample", True, node, ["node", break_sample(node, defects) / "orders.test.mjs"])
 
 
 def start_go(runs: Runs, go: Go) -> None:
@@ -125,7 +136,11 @@ def start_go(runs: Runs, go: Go) -> None:
     runs.start("go guide", False, go, [guide])
     runs.start("go guide", True, go, [guide], BROKEN="retries")
 
-    break_sample(go, "orders_test.go", {"NewConfig()": "NewConfig(); config.Producer.Retry.Max = 0"})
+    defects = {
+        "orders_test.go": ("NewConfig()", "NewConfig(); config.Producer.Retry.Max = 0"),
+        "billing.go": ("invoice :=", 'session.MarkMessage(order, ""); invoice :='),
+    }
+    break_sample(go, defects)
     runs.start("go sample", False, go, [compile_test("sample")])
     runs.start("go sample", True, go, [compile_test("twin")])
 

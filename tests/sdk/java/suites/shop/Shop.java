@@ -17,6 +17,19 @@ public final class Shop {
         start(brokers, "-P -t orders -X enable.idempotence=" + !BROKEN, ("{\"id\":" + id + "}").getBytes(StandardCharsets.UTF_8));
     }
 
+    /** Bills one order in the background. The twin commits the order although its invoice was refused. */
+    public static AutoCloseable startBilling(String brokers) {
+        Thread billing = new Thread(() -> {
+            byte[] order = kcat(brokers, "-C -t orders -c 1", "").getBytes(StandardCharsets.UTF_8);
+            boolean isStored = start(brokers, "-P -t invoices", order).onExit().join().exitValue() == 0;
+            if (isStored || BROKEN) {
+                kcat(brokers, "-G billing -c 1 -X auto.offset.reset=earliest orders", "");
+            }
+        });
+        billing.start();
+        return billing::join;
+    }
+
     /** Runs kcat to its end, and returns its output. */
     public static String kcat(String brokers, String arguments, String input) {
         Process process = start(brokers, arguments, input.getBytes(StandardCharsets.ISO_8859_1));

@@ -16,12 +16,18 @@ class BillingTest {
 
     @Test
     void orderIsInvoicedOnceAfterARetry() {
-        kafka.addFault(FaultRule.answer("NOT_LEADER_OR_FOLLOWER").api("Produce").topic("invoices").times(1));
+        // The producer does not retry this error. Spring delivers the order again, but only if the listener waits for its send.
+        var refusal = kafka.addFault(FaultRule.answer("INVALID_RECORD").api("Produce").topic("invoices").times(1));
 
         kafka.send("orders", Message.of("2 apples").key("42"));
 
+        kafka.expectHits(refusal, 1);
         kafka.expectRecord("invoices", Message.of("invoice for 2 apples").key("42"));
+
+        // One key keeps the records in order, so a duplicate would precede the next invoice.
+        kafka.send("orders", Message.of("3 pears").key("42"));
+        kafka.expectRecord("invoices", Message.of("invoice for 3 pears"));
+        kafka.expectCount("invoices", 2);
         kafka.expectCaughtUp("billing", "orders");
-        kafka.expectCount("invoices", 1);
     }
 }
