@@ -13,7 +13,7 @@ def write_invoice(producer: Producer, order: bytes) -> bool:
     errors: list[object] = []
     producer.produce("invoices", order, on_delivery=lambda error, _: errors.append(error))
     producer.flush()
-    return errors == [None]
+    return errors[0] is None
 
 
 def bill(bootstrap_servers: str, stopping: Event) -> None:
