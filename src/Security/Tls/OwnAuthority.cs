@@ -9,7 +9,7 @@ namespace Compat.Security.Tls;
 
 /// <summary>
 /// A local certificate authority for brokers without configured certificates. It is created once and kept, so that clients keep trusting
-/// it. The broker's certificate is reissued when it expires soon or the machine's names change.
+/// it. The broker's certificate is reissued when less than eleven months remain or the machine's names change.
 /// </summary>
 /// <param name="files">The file access.</param>
 /// <param name="directory">Their directory.</param>
@@ -25,7 +25,10 @@ public sealed class OwnAuthority(SettingFiles files, string directory, TimeProvi
 
     // Some systems reject certificates with a longer lifetime.
     private static readonly TimeSpan LifeOfServer = TimeSpan.FromDays(397);
-    private static readonly TimeSpan Renewal = TimeSpan.FromDays(30);
+
+    // Only a start renews the certificate, so it must last for as long as a broker may run.
+    private static readonly TimeSpan WantedLife = TimeSpan.FromDays(335);
+    private static readonly TimeSpan RequiredLife = TimeSpan.FromDays(30);
 
     // Five seconds: far longer than another process needs to write the files.
     private const int MaxAttempts = 250;
@@ -54,15 +57,24 @@ public sealed class OwnAuthority(SettingFiles files, string directory, TimeProvi
     public async Task PrepareAsync(IReadOnlyCollection<string> names)
     {
         names = [.. names.Select(Normalize).OfType<string>()];
-        if (!IsComplete(names))
+        if (IsComplete(names, WantedLife))
+        {
+            return;
+        }
+
+        try
         {
             // Several brokers may start at once, and they must share one authority.
             using IDisposable alone = await LockAsync();
-            using X509Certificate2 authority = ReadAuthority() ?? MakeAuthority();
-            if (!IsGood(authority, names))
+            using X509Certificate2 authority = ReadAuthority(WantedLife) ?? MakeAuthority();
+            if (!IsGood(authority, names, WantedLife))
             {
                 MakeServer(authority, names);
             }
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException && IsComplete(names, RequiredLife))
+        {
+            // A read-only directory must not prevent a start with valid certificates.
         }
     }
 
@@ -99,19 +111,19 @@ public sealed class OwnAuthority(SettingFiles files, string directory, TimeProvi
         }
     }
 
-    private bool IsComplete(IReadOnlyCollection<string> names)
+    private bool IsComplete(IReadOnlyCollection<string> names, TimeSpan life)
     {
-        using X509Certificate2? authority = ReadAuthority();
-        return authority is not null && IsGood(authority, names);
+        using X509Certificate2? authority = ReadAuthority(life);
+        return authority is not null && IsGood(authority, names, life);
     }
 
-    private X509Certificate2? ReadAuthority()
+    private X509Certificate2? ReadAuthority(TimeSpan life)
     {
         try
         {
             X509Certificate2? kept = !files.Exists(AuthorityFile) || !files.Exists(KeyFile) ? null
                 : X509Certificate2.CreateFromPem(Read(AuthorityFile), Read(KeyFile));
-            return kept is not null && kept.NotAfter - Renewal > time.GetUtcNow().LocalDateTime ? kept : null;
+            return kept is not null && kept.NotAfter - life > time.GetUtcNow().LocalDateTime ? kept : null;
         }
         catch (CryptographicException)
         {
@@ -135,7 +147,7 @@ public sealed class OwnAuthority(SettingFiles files, string directory, TimeProvi
         return authority;
     }
 
-    private bool IsGood(X509Certificate2 authority, IReadOnlyCollection<string> names)
+    private bool IsGood(X509Certificate2 authority, IReadOnlyCollection<string> names, TimeSpan life)
     {
         if (!files.Exists(ServerFile))
         {
@@ -148,7 +160,7 @@ public sealed class OwnAuthority(SettingFiles files, string directory, TimeProvi
             return kept.IssuerName.RawData.AsSpan().SequenceEqual(authority.SubjectName.RawData)
                 && kept.Extensions.OfType<X509AuthorityKeyIdentifierExtension>().Any(extension =>
                     extension.KeyIdentifier is { } id && id.Span.SequenceEqual(authority.Extensions.OfType<X509SubjectKeyIdentifierExtension>().Single().SubjectKeyIdentifierBytes.Span))
-                && kept.NotAfter - Renewal > time.GetUtcNow().LocalDateTime
+                && kept.NotAfter - life > time.GetUtcNow().LocalDateTime
                 && names.All(name => kept.MatchesHostname(name));
         }
         catch (CryptographicException)
@@ -182,7 +194,11 @@ public sealed class OwnAuthority(SettingFiles files, string directory, TimeProvi
         request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new Oid(TrustAnchors.ServerAuthentication), new Oid(TrustAnchors.ClientAuthentication)], critical: false));
         request.CertificateExtensions.Add(X509AuthorityKeyIdentifierExtension.CreateFromCertificate(authority, includeKeyIdentifier: true, includeIssuerAndSerial: false));
         DateTimeOffset now = time.GetUtcNow();
-        using X509Certificate2 made = request.Create(authority, now - Tolerance, now + LifeOfServer, RandomNumberGenerator.GetBytes(16));
+
+        // A certificate cannot outlive its authority.
+        DateTimeOffset endOfAuthority = authority.NotAfter;
+        DateTimeOffset end = now + LifeOfServer < endOfAuthority ? now + LifeOfServer : endOfAuthority;
+        using X509Certificate2 made = request.Create(authority, now - Tolerance, end, RandomNumberGenerator.GetBytes(16));
         files.Write(
             ServerFile, Encoding.ASCII.GetBytes($"{made.ExportCertificatePem()}\n{authority.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}\n"), isSecret: true);
     }
