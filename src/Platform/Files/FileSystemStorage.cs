@@ -365,7 +365,7 @@ public sealed partial class FileSystemStorage : IStorage
     }
 
     [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int OpenDescriptor(string path, int flags, int permissions);
+    internal static partial int OpenDescriptor(string path, int flags, int permissions);
 
     [LibraryImport("libc", EntryPoint = "fsync", SetLastError = true)]
     private static partial int SynchronizeFile(int descriptor);

@@ -13,6 +13,7 @@ namespace Compat.Platform.Files;
 /// <remarks>
 /// The byte-range lock belongs to the open file, not to the process. NFS and 9p implement <c>flock</c> as such a lock, so it conflicts
 /// with one of the process. A process also loses its locks when it closes any other handle of the file.
+/// The file's directory gets a shared <c>flock</c>, which keeps systemd-tmpfiles from deleting old files in it (tmpfiles.d(5)).
 /// </remarks>
 internal sealed partial class LockFile : IDisposable
 {
@@ -24,8 +25,13 @@ internal sealed partial class LockFile : IDisposable
     private const int ReleaseFlock = 8;
 
     private readonly SafeFileHandle _file;
+    private readonly SafeFileHandle? _directory;
 
-    private LockFile(SafeFileHandle file) => _file = file;
+    private LockFile(SafeFileHandle file, SafeFileHandle? directory = null)
+    {
+        _file = file;
+        _directory = directory;
+    }
 
     /// <summary>Locks a file, which is created if it is missing; null if it is locked already.</summary>
     /// <exception cref="IOException">The file cannot be opened, or its file system has no locks.</exception>
@@ -54,6 +60,7 @@ internal sealed partial class LockFile : IDisposable
         }
 
         _file.Dispose();
+        _directory?.Dispose();
     }
 
     /// <summary>Adds the byte-range lock to a file that has the <c>flock</c>. It closes the file if that fails.</summary>
@@ -69,7 +76,7 @@ internal sealed partial class LockFile : IDisposable
 
         if (error == 0)
         {
-            return new LockFile(file);
+            return new LockFile(file, TryShareDirectoryOf(path));
         }
 
         file.Dispose();
@@ -79,6 +86,22 @@ internal sealed partial class LockFile : IDisposable
         }
 
         throw new IOException($"{path} cannot be locked: {Errno.Describe(error)}. A network file system needs its lock service.");
+    }
+
+    // The file's lock works without this one, so errors are ignored.
+    private static SafeFileHandle? TryShareDirectoryOf(string path)
+    {
+        const int ReadOnlyAndCloseOnExec = 0x80000;
+        const int SharedWithoutWaiting = 1 | 4;
+        int descriptor = FileSystemStorage.OpenDescriptor(Path.GetDirectoryName(Path.GetFullPath(path))!, ReadOnlyAndCloseOnExec, 0);
+        if (descriptor < 0)
+        {
+            return null;
+        }
+
+        var directory = new SafeFileHandle(descriptor, ownsHandle: true);
+        _ = Flock(directory, SharedWithoutWaiting);
+        return directory;
     }
 
     private static bool IsConflict(int error) => error is Errno.WouldBlock or Errno.AccessDenied;

@@ -47,6 +47,21 @@ public sealed class NetworkFileSystemTests : IDisposable
     }
 
     [Fact]
+    public void A_lock_keeps_systemd_from_cleaning_its_directory()
+    {
+        const int ReadOnlyAndCloseOnExec = 0x80000;
+        const int ExclusiveWithoutWaiting = 2 | 4;
+        using var folder = new TemporaryDirectory();
+        using var ofSystemd = new SafeFileHandle(FileSystemStorage.OpenDescriptor(folder.Path, ReadOnlyAndCloseOnExec, 0), ownsHandle: true);
+        using (_storage.TryLock(Path.Combine(folder.Path, ".lock")))
+        {
+            Assert.NotEqual(0, Flock(ofSystemd, ExclusiveWithoutWaiting));
+        }
+
+        Eventually.Holds(() => Flock(ofSystemd, ExclusiveWithoutWaiting) == 0);
+    }
+
+    [Fact]
     public void FlushDirectory_succeeds_on_a_file_system_without_that_call() =>
         Assert.Null(Xunit.Record.Exception(() => _storage.FlushDirectory("/proc/self")));
 
@@ -82,6 +97,9 @@ public sealed class NetworkFileSystemTests : IDisposable
 
     // The array is a struct flock for a write lock on the whole file.
     private static bool TryLock(IStorageFile file, int command) => Control(file.Handle!, command, [1, 0, 0, 0]) == 0;
+
+    [DllImport("libc", EntryPoint = "flock")]
+    private static extern int Flock(SafeFileHandle file, int operation);
 
     [DllImport("libc", EntryPoint = "fcntl")]
     private static extern int Control(SafeFileHandle file, int command, long[] range);
