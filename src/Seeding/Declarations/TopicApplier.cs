@@ -27,7 +27,7 @@ internal sealed class TopicApplier
             var plan = new Plan(topic);
             foreach ((string name, string value) in topic.Configs)
             {
-                if (TopicSettings.CanWork(name, value))
+                if (CanWork(name, value, topic.IsFromState, context))
                 {
                     plan.Configs[name] = value;
                 }
@@ -43,9 +43,9 @@ internal sealed class TopicApplier
     }
 
     /// <summary>Reports the settings that a new topic does not get.</summary>
-    public static void ReportUnusable(string origin, string topic, IReadOnlyDictionary<string, string> settings, SeedContext context)
+    public static void ReportUnusable(string origin, string topic, IReadOnlyDictionary<string, string> settings, bool isFromState, SeedContext context)
     {
-        string names = string.Join(", ", settings.Keys.Where(name => !TopicSettings.CanWork(name, settings[name])));
+        string names = string.Join(", ", settings.Keys.Where(name => !CanWork(name, settings[name], isFromState, context)));
         if (names.Length > 0)
         {
             context.LeaveOut($"{origin}: {topic} is created without settings that cannot work on this broker: {names}");
@@ -88,6 +88,10 @@ internal sealed class TopicApplier
         // Another process may have created some of them, so the last topic does not stand for all.
         await target.WaitUntilAsync(latest => missing.TrueForAll(plan => latest.Topics.ByName.ContainsKey(plan.Topic.Name)), cancellation);
     }
+
+    // A state keeps every setting that these brokers accept. The controller of a larger cluster may be Kafka 4.
+    private static bool CanWork(string name, string value, bool isFromState, SeedContext context) =>
+        TopicSettings.CanWork(name, value, allowsRemoved: isFromState && context.IsWholeCluster && context.Config.Network.ServesLegacyRequests);
 
     private static int ActiveBrokers(MetadataImage image) => image.Cluster.Brokers.Values.Count(broker => broker.IsActive && broker.TakesReplicas);
 
@@ -146,7 +150,7 @@ internal sealed class TopicApplier
     private void Adapt(Plan plan, int brokers)
     {
         DeclaredTopic topic = plan.Topic;
-        ReportUnusable(topic.Origin, topic.Name, topic.Configs, _context);
+        ReportUnusable(topic.Origin, topic.Name, topic.Configs, topic.IsFromState, _context);
 
         List<string> changes = [];
         if (topic.Replicas > brokers)

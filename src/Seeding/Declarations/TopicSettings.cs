@@ -38,10 +38,10 @@ internal static class TopicSettings
             ? ((long)number).ToString(CultureInfo.InvariantCulture)
             : value;
 
-    /// <summary>Whether this broker accepts a setting, whichever controller it has.</summary>
-    public static bool CanWork(string name, string value) =>
+    /// <summary>Whether this broker accepts a setting. Those that Kafka 4 has removed depend on the controller.</summary>
+    public static bool CanWork(string name, string value, bool allowsRemoved = false) =>
         TopicConfigs.Catalog.TryGet(name, out ConfigDefinition? definition) && definition.ProblemWith(value) is null
-        && !TopicConfigs.IsRemoved(name) && !TopicConfigs.WantRemoteStorage(new Dictionary<string, string> { [name] = value });
+        && (allowsRemoved || !TopicConfigs.IsRemoved(name)) && !TopicConfigs.WantRemoteStorage(new Dictionary<string, string> { [name] = value });
 
     /// <summary>Whether two texts are the same value of a setting.</summary>
     public static bool IsSame(string name, string one, string other) => one == other

@@ -35,7 +35,7 @@ internal sealed class RestoreOmissions(SavedState state, string file, SeedContex
     {
         foreach (SavedTopic topic in state.Topics.Where(topic => mode != RestoreMode.Add || !present.HasTopic(topic.Name)))
         {
-            TopicApplier.ReportUnusable(file, topic.Name, topic.Settings, context);
+            TopicApplier.ReportUnusable(file, topic.Name, topic.Settings, isFromState: true, context);
         }
 
         if (mode == RestoreMode.Add)

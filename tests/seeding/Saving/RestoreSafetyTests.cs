@@ -180,6 +180,27 @@ public sealed class RestoreSafetyTests : IDisposable
         Assert.Equal("a/saved b/work", three.Undo?.Text);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_restore_keeps_a_topic_setting_that_only_Kafka_4_refuses(bool isRunning)
+    {
+        var topic = new SavedTopic("old", 1) { Partitions = { new SavedPartition() }, Settings = { ["message.format.version"] = "2.8" } };
+        StateWriter.WriteFile(new SavedState { Topics = { topic } }, State, 0, TestContext.Current.CancellationToken);
+        await using var machine = new SavingMachine(Root);
+        await machine.StartAsync();
+        if (!isRunning)
+        {
+            await machine.EndAsync();
+        }
+
+        Assert.False((await machine.RestoreAsync(RestoreMode.Replace, State)).IsPartial);
+
+        await machine.EndAsync();
+        await machine.StartAsync();
+        Assert.Equal(topic.Settings, new SeedHost(machine.Brokers[0]).Metadata.Image.Configs.Of(ConfigResource.Topic("old")).ToDictionary());
+    }
+
     [Fact]
     public async Task A_marker_of_an_earlier_release_whose_undo_file_was_overwritten_leaves_a_kept_file()
     {
