@@ -66,7 +66,7 @@ public class LogNamesTests
     }
 
     [Fact]
-    public void Files_of_Windows_as_they_are_would_fail_at_both()
+    public void Files_of_Windows_as_they_are_fail_at_a_device_name_but_not_at_a_deletion()
     {
         using LogManager manager = Open(new WindowsRules(_files));
         Append(manager, Lower, "open");
@@ -74,7 +74,7 @@ public class LogNamesTests
         Assert.Throws<IOException>(() => manager.GetOrCreate(Device, default, LogConfig.Default));
         using LogManager again = Open(new WindowsRules(_files.Copy()));
         Append(again, Lower, "open");
-        Assert.Throws<IOException>(() => again.Delete(Lower));
+        Assert.True(again.Delete(Lower));
     }
 
     private static void Append(LogManager manager, TopicPartition partition, string value) => Assert.Equal(

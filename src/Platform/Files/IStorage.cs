@@ -39,13 +39,13 @@ public interface IStorage
     void Rename(string from, string to);
 
     /// <summary>
-    /// Moves a directory aside although its files may be open. If the platform cannot rename such a directory, the files are
-    /// moved one by one, and a crash may leave some in each place.
+    /// Moves a directory aside for its deletion, although its files may be open. That is not atomic on every file system, so a start must
+    /// ask <see cref="DirectoryRemoval.WasInterrupted"/>.
     /// </summary>
     /// <param name="from">The directory.</param>
     /// <param name="to">The target, which must not exist.</param>
-    /// <param name="lastFile">The file that is moved last, because it identifies the others.</param>
-    void MoveAside(string from, string to, string lastFile) => Rename(from, to);
+    /// <param name="lastFile">The file that goes last, because it identifies the others.</param>
+    void MoveAside(string from, string to, string lastFile) => DirectoryRemoval.MoveAside(this, from, to, lastFile, Rename);
 
     /// <summary>Deletes a file; false when there was none. Open handles keep reading it where the platform allows that.</summary>
     bool DeleteFile(string path);

@@ -57,32 +57,10 @@ public sealed class WindowsStorage(IStorage files, Action<TimeSpan> wait) : ISto
     }
 
     /// <inheritdoc/>
-    public void Rename(string from, string to) => RetryWhileInUse(() => files.Rename(WindowsPath.Of(from), WindowsPath.Of(to)));
+    public void Rename(string from, string to) => RetryWhileInUse(() => RenameOnce(from, to));
 
     /// <inheritdoc/>
-    public void MoveAside(string from, string to, string lastFile)
-    {
-        try
-        {
-            files.Rename(WindowsPath.Of(from), WindowsPath.Of(to));
-            return;
-        }
-        catch (Exception exception) when (IsInUse(exception, retriesAccessDenied: true))
-        {
-            // Open files can be moved, but their directory cannot.
-        }
-
-        CreateDirectory(to);
-        foreach (string name in List(from).Select(entry => entry.Name).OrderBy(name => name == lastFile))
-        {
-            if (FileExists(Path.Combine(from, name)))
-            {
-                Rename(Path.Combine(from, name), Path.Combine(to, name));
-            }
-        }
-
-        DeleteDirectory(from);
-    }
+    public void MoveAside(string from, string to, string lastFile) => DirectoryRemoval.MoveAside(this, from, to, lastFile, RenameOnce);
 
     /// <inheritdoc/>
     public bool DeleteFile(string path)
@@ -142,8 +120,10 @@ public sealed class WindowsStorage(IStorage files, Action<TimeSpan> wait) : ISto
         return held;
     }
 
-    private static bool IsInUse(Exception exception, bool retriesAccessDenied) => exception is IOException or UnauthorizedAccessException
+    internal static bool IsInUse(Exception exception, bool retriesAccessDenied) => exception is IOException or UnauthorizedAccessException
         && (exception.HResult is SharingViolation or LockViolation || (retriesAccessDenied && exception.HResult == AccessDenied));
+
+    private void RenameOnce(string from, string to) => files.Rename(WindowsPath.Of(from), WindowsPath.Of(to));
 
     private void RetryWhileInUse(Action action, TimeSpan? timeout = null) => RetryWhileInUse(
         () =>

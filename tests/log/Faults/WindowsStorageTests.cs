@@ -31,7 +31,7 @@ public class WindowsStorageTests
         _storage.MoveAside(At("t-0"), At("t-0.a-delete"), PartitionMetadataFile.FileName);
 
         Assert.False(_storage.DirectoryExists(At("t-0")));
-        Assert.Equal(["0.log", "partition.metadata"], _storage.List(At("t-0.a-delete")).Select(entry => entry.Name).Order());
+        Assert.Equal(["0.log", "remainder"], _storage.List(At("t-0.a-delete")).Select(entry => entry.Name).Order());
         open.Write([3], 2);
         Assert.Equal([1, 2, 3], _storage.ReadAllBytes(At("t-0.a-delete/0.log")));
         Assert.Equal(TimeSpan.Zero, _rules.Waited);

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Compat.Platform.Files;
 
 namespace Compat.Log.Tests.Faults;
@@ -30,6 +31,9 @@ internal sealed class ProcessKilledException() : IOException("The process was ki
 internal sealed class FaultyStorage(IStorage inner) : IStorage
 {
     private readonly Lock _lock = new();
+
+    // The current path of each open file of a Windows folder.
+    private readonly ConcurrentDictionary<FaultyFile, string> _open = new();
     private long _changes;
     private long _fullFlushes;
     private volatile bool _isKilled;
@@ -51,6 +55,9 @@ internal sealed class FaultyStorage(IStorage inner) : IStorage
 
     /// <summary>Whether files report that their file system cannot flush them.</summary>
     public bool IsFlushUnsupported { get; init; }
+
+    /// <summary>Whether a directory with an open file cannot be renamed, as in a folder of Windows that Linux has mounted.</summary>
+    public bool IsWindowsFolder { get; init; }
 
     /// <summary>The parts of files with which the device was told to begin.</summary>
     public List<(long Position, long Length)> StartedFlushes { get; } = [];
@@ -116,7 +123,13 @@ internal sealed class FaultyStorage(IStorage inner) : IStorage
             Count();
         }
 
-        return new FaultyFile(this, inner.Open(path, mode, preallocationBytes), AsUnix(path));
+        var file = new FaultyFile(this, inner.Open(path, mode, preallocationBytes), AsUnix(path));
+        if (IsWindowsFolder)
+        {
+            _open[file] = AsUnix(path);
+        }
+
+        return file;
     }
 
     public bool FileExists(string path) => inner.FileExists(path);
@@ -140,11 +153,26 @@ internal sealed class FaultyStorage(IStorage inner) : IStorage
     public void Rename(string from, string to)
     {
         CheckChange(StorageOperation.Rename, from);
+        if (_open.Values.Any(path => path.StartsWith($"{AsUnix(from)}/", StringComparison.Ordinal)))
+        {
+            throw new IOException($"Access to the path '{from}' is denied.", Errno.AccessDenied);
+        }
+
         inner.Rename(from, to);
+        foreach (FaultyFile file in _open.Keys)
+        {
+            _open.TryUpdate(file, AsUnix(to), AsUnix(from));
+        }
     }
 
     public void MoveAside(string from, string to, string lastFile)
     {
+        if (IsWindowsFolder)
+        {
+            DirectoryRemoval.MoveAside(this, from, to, lastFile, Rename);
+            return;
+        }
+
         CheckChange(StorageOperation.Rename, from);
         inner.MoveAside(from, to, lastFile);
     }
@@ -289,6 +317,10 @@ internal sealed class FaultyStorage(IStorage inner) : IStorage
 
         public void WriteBack() => storage.Flush(StorageOperation.Flush, path, file.WriteBack);
 
-        public void Dispose() => file.Dispose();
+        public void Dispose()
+        {
+            storage._open.TryRemove(this, out _);
+            file.Dispose();
+        }
     }
 }

@@ -115,12 +115,22 @@ internal sealed class SimulatedDisk : IStorage
         DiskNode node = Find(from) ?? throw new FileNotFoundException($"Could not find file '{from}'.", from);
         DiskDirectory source = FindDirectory(Parent(from))!;
         DiskDirectory target = FindDirectory(Parent(to)) ?? throw new DirectoryNotFoundException($"Could not find a part of the path '{to}'.");
-        if (target.Names.GetValueOrDefault(Path.GetFileName(to)) is DiskDirectory || !ReferenceEquals(source, target))
+        if (target.Names.GetValueOrDefault(Path.GetFileName(to)) is DiskDirectory)
         {
             throw new IOException($"Cannot move '{from}' to '{to}'.");
         }
 
-        source.Change((Path.GetFileName(from), null), (Path.GetFileName(to), node));
+        if (ReferenceEquals(source, target))
+        {
+            source.Change((Path.GetFileName(from), null), (Path.GetFileName(to), node));
+        }
+        else
+        {
+            // A loss of power may keep either half.
+            source.Change((Path.GetFileName(from), null));
+            target.Change((Path.GetFileName(to), node));
+        }
+
         return true;
     });
 
