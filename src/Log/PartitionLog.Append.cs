@@ -106,7 +106,7 @@ public sealed partial class PartitionLog
             AssignOffsets(batches.Span, firstOffset, leaderEpoch);
         }
 
-        if (batches.Length > config.SegmentBytes)
+        if (batches.Length > config.SegmentBytes && origin != AppendOrigin.Coordinator)
         {
             return AppendResult.Failed(
                 ErrorCode.RecordListTooLarge, $"{batches.Length} bytes exceed the {config.SegmentBytes} of segment.bytes.", _logStartOffset);

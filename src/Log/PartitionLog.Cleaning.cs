@@ -17,6 +17,12 @@ public sealed partial class PartitionLog
     /// <summary>The number of truncations and moves. When it changes, data read earlier may no longer match the log.</summary>
     internal int Cuts => Volatile.Read(ref _cuts);
 
+    /// <summary>
+    /// Whether compaction waits neither for the cleaner's backoff nor for <c>file.delete.delay.ms</c>. In memory, a coordinator's history
+    /// could otherwise take all the space, including that for cleaning.
+    /// </summary>
+    internal bool IsCompactedAtOnce => _context.FreesAtOnce && Config is { CleanupCompact: true, EarlyRollBytes: not null };
+
     /// <summary>The current segments.</summary>
     internal SegmentList Segments => Volatile.Read(ref _segments);
 
@@ -95,8 +101,22 @@ public sealed partial class PartitionLog
             }
         }
 
-        DeleteFilesLater(old);
+        DeleteReplaced(old);
         return true;
+    }
+
+    private void DeleteReplaced(IReadOnlyList<Segment> old)
+    {
+        if (!IsCompactedAtOnce)
+        {
+            DeleteFilesLater(old);
+            return;
+        }
+
+        foreach (Segment segment in old)
+        {
+            segment.DeleteFiles();
+        }
     }
 
     private void Replace(IReadOnlyList<Segment> old, IReadOnlyList<Segment> cleaned)

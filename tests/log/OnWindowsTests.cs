@@ -24,3 +24,8 @@ public class CrashWhileMovingOnWindowsTests : CrashWhileMovingTests
 {
     protected bool IsWindows { get; } = TestPlatform.Windows();
 }
+
+public class CrashWhileMovingInWindowsFolderTests : CrashWhileMovingTests
+{
+    protected override bool IsWindowsFolder => true;
+}

@@ -17,6 +17,10 @@ public sealed partial class TopicLogConfigs(DynamicBrokerConfig broker, ILogger<
     public LogConfig Of(MetadataImage image, string topic)
     {
         LogConfig config = Configured(image, topic);
+        if (TopicName.IsInternal(topic))
+        {
+            config = InternalLogConfigs.From(config, broker.Current.Storage.Cleaner);
+        }
 
         // A schema id that a power failure has lost would be given to another schema. The internal topics have the offsets and
         // transactions of durable topics, and each of their records may depend on any earlier one.

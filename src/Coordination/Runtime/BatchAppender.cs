@@ -16,7 +16,7 @@ internal sealed class BatchAppender(CompressionType compression)
 
     /// <summary>Appends the records of <paramref name="records"/>.</summary>
     /// <param name="log">The log.</param>
-    /// <param name="records">At least one record. Each must fit into a batch.</param>
+    /// <param name="records">At least one record. One above the log's limit gets its own batch.</param>
     /// <param name="timestampMs">The records' timestamp, milliseconds since 1970.</param>
     /// <param name="producer">The producer in whose transaction the records are written; null outside of one.</param>
     /// <param name="firstOffset">The offset the log gave the first record.</param>

@@ -28,7 +28,7 @@ internal interface ICoordinatorLog
     /// <summary>False while the log refuses records because too few replicas are in sync.</summary>
     bool HasEnoughInSync { get; }
 
-    /// <summary>The largest batch the log takes, in bytes.</summary>
+    /// <summary>The topic's limit for a batch, in bytes. The coordinator applies it, and the log also takes larger batches.</summary>
     int MaxBatchBytes { get; }
 
     /// <summary>Appends one batch. The bytes are patched in place, and the caller may reuse them afterwards.</summary>

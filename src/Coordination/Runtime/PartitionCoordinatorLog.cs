@@ -35,7 +35,7 @@ internal sealed class PartitionCoordinatorLog(Partition partition) : ICoordinato
     public bool HasEnoughInSync => partition.HasEnoughInSync;
 
     /// <inheritdoc/>
-    public int MaxBatchBytes => partition.Log.Config.MaxMessageBytes;
+    public int MaxBatchBytes => Math.Min(partition.Log.Config.MaxMessageBytes, partition.Log.Config.SegmentBytes);
 
     /// <inheritdoc/>
     public (ErrorCode Error, long BaseOffset) Append(Memory<byte> batch)

@@ -152,7 +152,6 @@ internal sealed partial class ShardHost
         }
         catch (Exception failure)
         {
-            // This is not always a bug: the topic's max.message.bytes may have become too small for a record.
             RuntimeLog.DecisionFailed(Logger, failure, _environment.Options.Name, _partition, "resume");
             DropShard(ErrorCode.NotCoordinator);
             return;

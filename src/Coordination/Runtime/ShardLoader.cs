@@ -22,11 +22,12 @@ internal sealed class ShardLoader(ICoordinatorLog log, ICoordinatorShard shard, 
     /// <summary>Applies the log up to an offset, by default to its end.</summary>
     /// <param name="isWanted">Called for every batch; false abandons the load.</param>
     /// <param name="endOffset">The first offset that is not applied.</param>
-    /// <returns>False if the load was abandoned, or failed and was logged.</returns>
+    /// <returns>False if the load was abandoned, has to be repeated, or failed and was logged.</returns>
     public bool TryLoad(Func<bool> isWanted, long endOffset = long.MaxValue)
     {
         try
         {
+            long startOffset = log.StartOffset;
             foreach (RecordBatch batch in log.ReadBatches().TakeWhile(batch => batch.BaseOffset < endOffset))
             {
                 if (!isWanted())
@@ -38,7 +39,10 @@ internal sealed class ShardLoader(ICoordinatorLog log, ICoordinatorShard shard, 
             }
 
             Failures?.End();
-            return true;
+
+            // A deletion during the load may have taken the tombstones of applied records. Compaction may have dropped records in favor of
+            // committed ones after the end offset.
+            return log.StartOffset == startOffset && log.HighWatermark <= endOffset;
         }
         catch (Exception failure)
         {

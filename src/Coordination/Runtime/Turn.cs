@@ -73,27 +73,13 @@ internal sealed class Turn(ICoordinatorShard shard, Random random, Leadership le
     /// <summary>Adds a record and applies it. Returns false and changes nothing if the record is too large for the log.</summary>
     /// <param name="record">The record.</param>
     /// <param name="reservedBytes">Headroom for a later, larger record that must not be rejected.</param>
-    public bool TryAppend(CoordinatorRecord record, int reservedBytes = 0)
-    {
-        if (!Records.TryAdd(record, MaxRecordBytes - reservedBytes))
-        {
-            return false;
-        }
+    public bool TryAppend(CoordinatorRecord record, int reservedBytes = 0) => TryAppendUpTo(record, MaxRecordBytes - reservedBytes);
 
-        // Applied before the append, so that the decision continues from the new state. A failed append drops the shard.
-        long offset = FirstOffset + Records.Count - 1;
-        shard.Apply(record, Producer is { } producer ? new RecordPosition(offset, producer.ProducerId, producer.ProducerEpoch) : RecordPosition.At(offset));
-        return true;
-    }
-
-    /// <summary>Adds and applies a record that is known to fit.</summary>
-    public void Append(CoordinatorRecord record)
-    {
-        if (!TryAppend(record))
-        {
-            throw new InvalidDataException($"A {record.GetType().Name} is larger than the log's {MaxRecordBytes} bytes.");
-        }
-    }
+    /// <summary>
+    /// Adds and applies a record that must not be refused, such as a tombstone or the end of a transaction. It may exceed the log's limit,
+    /// because the user may have lowered that since the state was accepted.
+    /// </summary>
+    public void Append(CoordinatorRecord record) => TryAppendUpTo(record, int.MaxValue);
 
     /// <summary>Decides the response for <paramref name="reply"/>.</summary>
     public void Answer<T>(Reply<T> reply, T response)
@@ -152,5 +138,18 @@ internal sealed class Turn(ICoordinatorShard shard, Random random, Leadership le
         Records.Clear();
         _answered.Clear();
         _work.Clear();
+    }
+
+    private bool TryAppendUpTo(CoordinatorRecord record, int maxBytes)
+    {
+        if (!Records.TryAdd(record, maxBytes))
+        {
+            return false;
+        }
+
+        // Applied before the append, so that the decision continues from the new state. A failed append drops the shard.
+        long offset = FirstOffset + Records.Count - 1;
+        shard.Apply(record, Producer is { } producer ? new RecordPosition(offset, producer.ProducerId, producer.ProducerEpoch) : RecordPosition.At(offset));
+        return true;
     }
 }

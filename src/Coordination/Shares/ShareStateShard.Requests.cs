@@ -113,6 +113,7 @@ internal sealed partial class ShareStateShard
             turn.TryAppend(new ShareStateRecord(call.Id, state.ToSnapshot(turn.NowMs)));
         }
 
+        PruneIfGrown(turn);
         return answer;
     }
 

@@ -24,7 +24,7 @@ internal sealed partial class ShareStateShard(ShareCoordinatorConfig config, Met
                 GetOrAddState(change.Id).Apply(snapshot, position.Offset);
                 break;
             case ShareUpdateValue update:
-                // An update always follows its snapshot, because pruning stops at the oldest current snapshot.
+                // If pruning has deleted this update's snapshot, a newer snapshot or a tombstone follows.
                 GetOrAddState(change.Id).Apply(update);
                 break;
             default:
@@ -49,44 +49,5 @@ internal sealed partial class ShareStateShard(ShareCoordinatorConfig config, Met
     {
         _byTopic.Add(id.TopicId, id);
         return _states.GetOrAdd(id);
-    }
-
-    /// <summary>
-    /// Deletes the records before the oldest current snapshot. An idle share partition would block that, so it gets a new snapshot once the log has grown far enough past
-    /// its old one.
-    /// </summary>
-    private void Prune(Turn turn)
-    {
-        if (_states.Count == 0)
-        {
-            return;
-        }
-
-        long end = turn.FirstOffset + turn.Records.Count;
-        long needed = _states.Values.Min(state => state.SnapshotOffset);
-        if (end - needed <= 2L * _states.Count * (config.UpdatesPerSnapshot + 1))
-        {
-            return;
-        }
-
-        long recent = end - ((long)_states.Count * (config.UpdatesPerSnapshot + 1));
-        foreach ((SharePartitionId id, ShareState state) in _states.Where(each => each.Value.SnapshotOffset < recent).ToArray())
-        {
-            turn.TryAppend(new ShareStateRecord(id, state.ToSnapshot(turn.NowMs)));
-        }
-
-        turn.AfterCommit(new PruneWork(prune, turn.Leadership.Partition, _states.Values.Min(state => state.SnapshotOffset)));
-    }
-
-    /// <summary>Deletes records once the snapshots that replace them are committed.</summary>
-    private sealed class PruneWork(Action<int, long> prune, int partition, long offset) : PostCommitWork
-    {
-        public override string Name => "delete old share state";
-
-        public override Task RunAsync(CancellationToken stopped)
-        {
-            prune(partition, offset);
-            return Task.CompletedTask;
-        }
     }
 }

@@ -6,7 +6,7 @@ public enum AppendOrigin
     /// <summary>A producer. The append is fully validated.</summary>
     Client,
 
-    /// <summary>A coordinator of this broker. Control records are allowed, and sequence numbers are not checked.</summary>
+    /// <summary>A coordinator of this broker. Control records are allowed, and neither sequence numbers nor the batch's size are checked.</summary>
     Coordinator,
 
     /// <summary>The partition leader, which has already validated the batches and assigned their offsets.</summary>

@@ -17,6 +17,9 @@ internal sealed class CleanedTransactions
     // Aborted transactions that have not started yet, by first offset.
     private readonly PriorityQueue<AbortedTransaction, long> _upcoming = new();
 
+    /// <summary>Whether records of a committed transaction were processed, but not its marker.</summary>
+    public bool AwaitsCommitMarker => _committed.Count > 0;
+
     /// <summary>Registers aborted transactions before their first batch is processed. Duplicates are allowed.</summary>
     public void Add(params IEnumerable<AbortedTransaction> aborted)
     {

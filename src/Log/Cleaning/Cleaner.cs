@@ -35,7 +35,14 @@ internal sealed class Cleaner(LogContext context, CleanerLimits limits, CleanerP
         try
         {
             OffsetMap map = NewMap(dirty);
-            new OffsetMapBuilder(map, dirty.Config.MaxDecompressedMessageBytes, Passed).Add(dirty, limits.ReadBufferBytes);
+            OffsetMapBuilder builder = new(map, dirty.Config.MaxDecompressedMessageBytes, Passed);
+            builder.Add(dirty, limits.ReadBufferBytes);
+            if (builder.DependsOnLaterMarker)
+            {
+                // A transaction that loses its marker in a power failure is aborted. Its keys would then have no value at all.
+                dirty.Log.Flush();
+            }
+
             Stats.BufferUtilization = map.Utilization;
             return CleanUpTo(dirty, map);
         }

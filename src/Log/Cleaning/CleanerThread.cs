@@ -11,6 +11,7 @@ internal sealed class CleanerThread : IDisposable
     private readonly Func<Cleaner, bool> _cleanNext;
     private readonly CancellationTokenSource _end = new();
     private readonly Thread _thread;
+    private volatile TaskCompletionSource? _woken;
 
     public CleanerThread(LogContext context, LogCleanerOptions options, int number, CleanerPace pace, Func<Cleaner, bool> cleanNext)
     {
@@ -28,6 +29,9 @@ internal sealed class CleanerThread : IDisposable
     public bool IsDead { get; private set; }
 
     public void Start() => _thread.Start();
+
+    /// <summary>Makes the thread look for a log again without a backoff.</summary>
+    public void Wake() => _woken?.TrySetResult();
 
     /// <summary>Stops the thread. After this returns, it accesses no log.</summary>
     public void Dispose()
@@ -68,15 +72,18 @@ internal sealed class CleanerThread : IDisposable
         {
             while (!_end.IsCancellationRequested)
             {
+                var woken = new TaskCompletionSource();
+                _woken = woken;
                 if (!TryCleanNext())
                 {
-                    Task.Delay(_backoff, _context.Time, _end.Token).GetAwaiter().GetResult();
+                    Task backoff = woken.Task.WaitAsync(_backoff, _context.Time, _end.Token);
+                    backoff.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing).GetAwaiter().GetResult();
                 }
             }
         }
         catch (OperationCanceledException)
         {
-            // Cancellation ends a backoff or a run. A cancelled run has deleted its temporary files.
+            // A cancelled run has deleted its temporary files.
         }
     }
 }

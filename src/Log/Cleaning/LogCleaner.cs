@@ -122,6 +122,15 @@ public sealed class LogCleaner(
         }
     }
 
+    /// <summary>Ends the backoff if a log's closed segment must not wait.</summary>
+    internal void OnRolled(PartitionLog log)
+    {
+        if (log.IsCompactedAtOnce)
+        {
+            Array.ForEach(_threads, thread => thread.Wake());
+        }
+    }
+
     /// <summary>Cleans the log that needs it most, if one does.</summary>
     /// <returns>Whether one was cleaned.</returns>
     /// <exception cref="OperationCanceledException">The cleaner's thread is stopping.</exception>

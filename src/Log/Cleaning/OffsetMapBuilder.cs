@@ -14,6 +14,9 @@ internal sealed class OffsetMapBuilder(OffsetMap map, int maxRecordBytes, Action
 {
     private readonly CleanedTransactions _transactions = new();
 
+    /// <summary>Whether the map has keys of a transaction whose commit marker lies after the part that was read.</summary>
+    public bool DependsOnLaterMarker => _transactions.AwaitsCommitMarker;
+
     /// <summary>
     /// Reads the dirty part. Afterwards the map has every key up to its latest offset, which is below the dirty part's end only
     /// if the keys did not fit.

@@ -132,6 +132,12 @@ public sealed record LogConfig(SettingReader Read = default) : SettingSet
     /// <summary>Whether cleanup.policy contains delete.</summary>
     public bool CleanupDelete { get => _cleanup.Delete; init => _cleanup.Delete = value; }
 
+    /// <summary>A size below <see cref="SegmentBytes"/> at which the active segment is closed. It is no setting, and does not limit batches.</summary>
+    public int? EarlyRollBytes { get; init; }
+
+    /// <summary>The size at which the active segment is closed.</summary>
+    internal int RollBytes => EarlyRollBytes ?? SegmentBytes;
+
     /// <summary>The age at which the active segment is closed, so that compaction reaches its records in time.</summary>
     public long MaxSegmentMs => CleanupCompact && MaxCompactionLagMs > 0 ? Math.Min(MaxCompactionLagMs, SegmentMs) : SegmentMs;
 

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Compat.Log.Checkpoints;
 using Compat.Platform.Files;
 using Compat.Wire;
 
@@ -51,7 +52,7 @@ public sealed partial class LogManager
         string aside = directory.AsidePathOf(partition);
         try
         {
-            _context.Storage.Rename(path, aside);
+            _context.Storage.MoveAside(path, aside, PartitionMetadataFile.FileName);
         }
         catch (Exception exception) when (IsFailure(exception))
         {

@@ -43,7 +43,7 @@ public sealed partial class LogManager
             {
                 found.AddRange(_context.Storage.List(directory.Path)
                     .Where(entry => entry.IsDirectory && !IsOfQuorum(entry.Name))
-                    .Select(entry => (directory, entry.Name)));
+                    .Select(entry => (directory, FinishRemoval(directory, entry.Name))));
             }
         }
 
@@ -78,16 +78,23 @@ public sealed partial class LogManager
         _hasLoaded = true;
         if (found.Count > 0)
         {
-            RollRecoveredSegments();
+            RollLargeSegments();
         }
     }
 
     // Recovery always reads the whole active segment. A rolled one is flushed in the background, so the next recovery skips it.
-    private void RollRecoveredSegments()
+    // Kafka and earlier releases do not roll early, and their last segment would stay until the next append.
+    private static bool NeedsRoll(PartitionLog log, LogDirectory directory)
+    {
+        int size = log.Segments.Active.Size;
+        return size > log.Config.EarlyRollBytes || (!directory.WasCleanlyShutDown && size >= MinRecoveredBytesToRoll);
+    }
+
+    private void RollLargeSegments()
     {
         foreach (PartitionLog log in Logs)
         {
-            if (DirectoryOf(log.TopicPartition) is not { WasCleanlyShutDown: false } directory || log.Segments.Active.Size < MinRecoveredBytesToRoll)
+            if (DirectoryOf(log.TopicPartition) is not { } directory || !NeedsRoll(log, directory))
             {
                 continue;
             }
@@ -109,6 +116,28 @@ public sealed partial class LogManager
                 TakeOffline(directory, exception);
             }
         }
+    }
+
+    // Returns the name that a found directory has afterwards. A partly removed log must not be opened, even if the metadata has its partition.
+    private string FinishRemoval(LogDirectory directory, string name)
+    {
+        string path = Path.Combine(directory.Path, name);
+        if (!IsCurrentLog(name, out TopicPartition partition) || !DirectoryRemoval.WasInterrupted(_context.Storage, path))
+        {
+            return name;
+        }
+
+        string aside = directory.AsidePathOf(partition);
+        try
+        {
+            _context.Storage.MoveAside(path, aside, PartitionMetadataFile.FileName);
+        }
+        catch (Exception exception) when (IsFailure(exception))
+        {
+            TakeOffline(directory, exception);
+        }
+
+        return Path.GetFileName(aside);
     }
 
     // A separate method, so that a start without logs does not load the assembly of Parallel.

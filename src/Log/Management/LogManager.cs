@@ -44,6 +44,7 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
         context.StoreStartOffsets = StoreStartOffsets;
         context.OnFailure = OnLogFailure;
         context.OnSegmentFlushed = Coalesced(RecoveryPointDelay, WriteRecoveryPoints);
+        context.OnSegmentFlushed += Cleaner.OnRolled;
         context.OnTruncatedBelowCheckpoint = _ =>
         {
             WriteRecoveryPoints();

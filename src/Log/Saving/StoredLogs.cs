@@ -26,8 +26,13 @@ public static class StoredLogs
                 continue;
             }
 
-            // This completes a segment swap that a crash interrupted, as the next startup would.
             LogFolder folder = new(Path.Combine(directory, entry.Name));
+            if (DirectoryRemoval.WasInterrupted(storage, folder.Path))
+            {
+                continue;
+            }
+
+            // This completes a segment swap that a crash interrupted, as the next startup would.
             var content = LogDirectoryContent.Read(storage, folder);
             List<long> offsets = content.OffsetsOf(LogFileNames.LogSuffix);
             List<FrozenSegment> segments = [];

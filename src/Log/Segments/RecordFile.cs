@@ -274,7 +274,7 @@ internal sealed partial class RecordFile(LogContext context, SegmentFiles files,
         }
     }
 
-    private SharedFile AcquireToWrite(LogConfig config) => Acquire(config.Preallocate ? config.SegmentBytes : 0);
+    private SharedFile AcquireToWrite(LogConfig config) => Acquire(config.Preallocate ? config.RollBytes : 0);
 
     // Records in a deleted file must not be acknowledged. The check takes a system call, so a busy log makes it only at intervals.
     private void ThrowIfDeleted(SharedFile file)

@@ -121,7 +121,7 @@ internal sealed partial class Segment
 
         EnsureIndexesLoaded();
         long waited = RollingTimestamp >= 0 ? maxTimestamp - RollingTimestamp : _context.NowMs - CreatedMs;
-        return Size > config.SegmentBytes - bytes
+        return Size > config.RollBytes - bytes
             || waited > config.MaxSegmentMs - RollJitterMs
             || OffsetIndex.IsFull(config.SegmentIndexBytes)
             || TimeIndex.IsFull(config.SegmentIndexBytes)

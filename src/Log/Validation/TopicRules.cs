@@ -19,13 +19,13 @@ internal static class TopicRules
         MaxDecompressedMessageBytes = config.MaxDecompressedMessageBytes,
     };
 
-    /// <summary>Coordinators choose their codec and timestamps, and may write control records. Unreadable or uncompactable records are
+    /// <summary>Coordinators choose their codec, timestamps and batch sizes, and may write control records. Unreadable or uncompactable records are
     /// still rejected.</summary>
     public static RecordBatchRules ForCoordinators(LogConfig config) => new()
     {
         IsCompacted = config.CleanupCompact,
         TimestampType = config.MessageTimestampType,
-        MaxMessageBytes = config.MaxMessageBytes,
+        MaxMessageBytes = int.MaxValue,
         MaxDecompressedMessageBytes = config.MaxDecompressedMessageBytes,
     };
 }

@@ -105,11 +105,12 @@ internal sealed class ShardDriver
     }
 
     /// <summary>A shard that knows what the log says, and nothing else.</summary>
-    public GroupShard Reload()
+    /// <param name="compacted">The offsets that compaction has cleaned. A follower may have copied the earlier ones before that.</param>
+    public GroupShard Reload(Range compacted = default)
     {
         var environment = new GroupEnvironment(Metrics, Metadata.Loader, ShareStates, Logger);
         var shard = new GroupShard(Scenario.AssigningAtOnce(Config), Patterns is null ? environment : environment with { Patterns = Patterns });
-        for (int offset = 0; offset < Log.Count; offset++)
+        foreach (int offset in Enumerable.Range(0, Log.Count).Except(DroppedIn(compacted)))
         {
             (byte[] key, byte[]? value) = Log[offset];
             ReadOnlyMemory<byte>? memory = value is null ? default(ReadOnlyMemory<byte>?) : new ReadOnlyMemory<byte>(value);
@@ -144,6 +145,15 @@ internal sealed class ShardDriver
         }
 
         return last;
+    }
+
+    // A tombstone expires only after all earlier records of its key are gone.
+    private IEnumerable<int> DroppedIn(Range compacted)
+    {
+        (int first, int count) = compacted.GetOffsetAndLength(Log.Count);
+        return Enumerable.Range(first, count)
+            .GroupBy(offset => Convert.ToHexString(Log[offset].Key))
+            .SelectMany(ofKey => first == 0 && Log[ofKey.Last()].Value is null ? ofKey : ofKey.SkipLast(1));
     }
 
     private void MoveTo(long uptimeMs)

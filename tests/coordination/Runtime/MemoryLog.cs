@@ -24,7 +24,7 @@ internal sealed class MemoryLog : ICoordinatorLog
     /// <summary>What reading <see cref="Leadership"/> throws.</summary>
     public Exception? LeadershipFailure { get; init; }
 
-    public long StartOffset => 0;
+    public long StartOffset { get; set; }
 
     public long EpochStartOffset { get; set; }
 
@@ -74,6 +74,9 @@ internal sealed class MemoryLog : ICoordinatorLog
 
     /// <summary>What the next reads throw.</summary>
     public IOException? ReadFailure { get; set; }
+
+    /// <summary>Runs in the middle of a read.</summary>
+    public Action AfterBatchRead { get; set; } = () => { };
 
     /// <summary>Reads wait for it.</summary>
     public ManualResetEventSlim Readable { get; } = new(initialState: true);
@@ -134,9 +137,10 @@ internal sealed class MemoryLog : ICoordinatorLog
             throw ReadFailure;
         }
 
-        foreach (byte[] batch in Batches)
+        foreach (RecordBatch batch in Batches.Select(bytes => new RecordBatch(bytes)).Where(batch => batch.LastOffset >= StartOffset))
         {
-            yield return new RecordBatch(batch);
+            yield return batch;
+            AfterBatchRead();
         }
     }
 

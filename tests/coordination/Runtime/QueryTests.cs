@@ -62,6 +62,19 @@ public sealed class QueryTests : IDisposable
     }
 
     [Fact]
+    public async Task A_query_is_retried_if_compaction_may_have_passed_the_end_of_its_snapshot()
+    {
+        await _fixture.Add(1);
+        _fixture.Log.CommitsAtOnce = false;
+        _ = _fixture.Add(10).AsTask();
+        _fixture.Log.Refusal = ErrorCode.NotEnoughReplicas;
+        _fixture.Log.AfterBatchRead = _fixture.Log.Commit;
+
+        Assert.Equal(ErrorCode.CoordinatorLoadInProgress, (await _fixture.Runtime.RunAsync(0, Read, null)).Error);
+        await AssertReadsAsync(11);
+    }
+
+    [Fact]
     public async Task With_enough_replicas_a_query_waits_for_the_commit()
     {
         _fixture.Log.CommitsAtOnce = false;

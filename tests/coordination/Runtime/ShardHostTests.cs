@@ -219,6 +219,21 @@ public class ShardHostTests
     }
 
     [Fact]
+    public async Task A_load_is_repeated_if_records_were_deleted_meanwhile()
+    {
+        using var fixture = new RuntimeFixture();
+        fixture.Log.Add(Batch(100));
+        fixture.Log.Add(Batch(-100));
+        fixture.Log.Add(Batch(4));
+        fixture.Log.AfterBatchRead = () => fixture.Log.StartOffset = 2;
+
+        fixture.Runtime.StartServing(0, fixture.Log);
+
+        await Eventually.True(() => fixture.Runtime.Unavailable(0) == ErrorCode.None, fixture.Time, TimeSpan.FromMilliseconds(100));
+        Assert.Equal(4, (await fixture.Get()).Value);
+    }
+
+    [Fact]
     public async Task A_log_that_cannot_be_read_is_read_again_later()
     {
         using var fixture = new RuntimeFixture();

@@ -17,7 +17,6 @@ public sealed class ShareCoordinatorTests : IDisposable
     private readonly FakeTimeProvider _time = new(new DateTimeOffset(2026, 12, 20, 0, 0, 0, TimeSpan.Zero));
     private readonly TestMetadata _metadata = new();
     private readonly MemoryLog _log = new() { Leadership = new Leadership(StateId, 0, 0) };
-    private readonly List<long> _pruned = [];
     private ShareCoordinator _coordinator;
 
     public ShareCoordinatorTests()
@@ -122,8 +121,8 @@ public sealed class ShareCoordinatorTests : IDisposable
         }
 
         _time.Advance(TimeSpan.FromMinutes(5));
-        await TransactionFixture.UntilAsync(() => _pruned.Count > 0);
-        Assert.InRange(_pruned[0], 20, _log.EndOffset);
+        await TransactionFixture.UntilAsync(() => _log.StartOffset > 0);
+        Assert.InRange(_log.StartOffset, 20, _log.EndOffset);
         Assert.Equal(0, (await _coordinator.ReadAsync(new(resting, 0))).StartOffset);
 
         // Nothing has happened since, so nothing is written.
@@ -131,6 +130,47 @@ public sealed class ShareCoordinatorTests : IDisposable
         _time.Advance(TimeSpan.FromMinutes(5));
         await _coordinator.SummarizeAsync(new(Orders));
         Assert.Equal(end, _log.EndOffset);
+    }
+
+    [Theory]
+    [InlineData(false, 1)]
+    [InlineData(true, 0)]
+    public async Task Only_the_live_state_of_a_single_queue_remains(bool isDeleted, int remaining)
+    {
+        await _coordinator.StartAsync(new(Orders, 0, 0));
+        await AdvanceToAsync(52);
+        if (isDeleted)
+        {
+            await _coordinator.DeleteAsync(new(Orders));
+        }
+
+        _time.Advance(TimeSpan.FromMinutes(5));
+        await TransactionFixture.UntilAsync(() => _log.EndOffset - _log.StartOffset == remaining);
+
+        await RestartAsync();
+        Assert.Equal(isDeleted ? -1 : 52, (await _coordinator.SummarizeAsync(new(Orders))).StartOffset);
+    }
+
+    [Fact]
+    public async Task A_fast_queue_is_pruned_repeatedly_before_the_interval_ends()
+    {
+        await _coordinator.StartAsync(new(Orders, 0, 0));
+
+        await Eventually.True(async () =>
+        {
+            await AdvanceToAsync(2_000);
+            return _log.StartOffset > 20_000;
+        });
+    }
+
+    [Fact]
+    public async Task The_first_pruning_after_a_load_releases_all_loaded_records()
+    {
+        await _coordinator.StartAsync(new(Orders, 0, 0));
+        await _coordinator.StartAsync(new(Orders, 1, 7));
+        await RestartAsync();
+
+        await Eventually.True(() => _log.StartOffset == 2, _time, TimeSpan.FromMinutes(5));
     }
 
     [Theory]
@@ -157,6 +197,14 @@ public sealed class ShareCoordinatorTests : IDisposable
     private ValueTask<ShareStateResult> WriteIn(int leaderEpoch, int stateEpoch = 5) =>
         _coordinator.WriteAsync(new(Orders, stateEpoch, leaderEpoch, 10, 0, []));
 
+    private async Task AdvanceToAsync(long startOffset)
+    {
+        for (long offset = 1; offset <= startOffset; offset++)
+        {
+            await Write(offset, 0);
+        }
+    }
+
     private async Task RestartAsync()
     {
         _coordinator.Dispose();
@@ -168,5 +216,5 @@ public sealed class ShareCoordinatorTests : IDisposable
     }
 
     private ShareCoordinator NewCoordinator() => new(
-        new ShareCoordinatorConfig { UpdatesPerSnapshot = 5 }, _metadata.Loader, (_, offset) => _pruned.Add(offset), _time, new Random(1), new ListLogger());
+        new ShareCoordinatorConfig { UpdatesPerSnapshot = 5 }, _metadata.Loader, (_, offset) => _log.StartOffset = offset, _time, new Random(1), new ListLogger());
 }

@@ -573,6 +573,21 @@ public class CleanerTests
     }
 
     [Fact]
+    public void A_commit_marker_in_the_active_segment_is_durable_before_the_older_value_is_dropped()
+    {
+        CleaningFixture fixture = new();
+        fixture.Append(("key", "old"));
+        fixture.Append(Keyed.FromProducer(7, 0, fixture.NowMs, transactional: true, ("key", "new")));
+        fixture.Roll();
+        fixture.Marker(commit: true, producerId: 7);
+
+        Assert.True(fixture.Clean());
+
+        Assert.DoesNotContain(fixture.Records(), record => record.Value == "old");
+        Assert.Equal(fixture.Log.LogEndOffset, fixture.Log.RecoveryPoint);
+    }
+
+    [Fact]
     public void Everything_is_durable_before_the_first_old_file_goes()
     {
         CleaningFixture fixture = new();

@@ -1,5 +1,6 @@
 using Compat.Log.Configuration;
 using Compat.Log.Tests.Faults;
+using Compat.Platform.Files;
 using Compat.Wire;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
@@ -19,6 +20,9 @@ public class CrashWhileMovingTests
     private static readonly LogConfig Config = LogConfig.Default with { SegmentBytes = 500, FileDeleteDelayMs = 0, FlushMessages = 1 };
 
     private FakeTimeProvider _time = null!;
+
+    /// <summary>Whether the directories are folders of Windows, in which another program has a segment open.</summary>
+    protected virtual bool IsWindowsFolder => false;
 
     [Theory]
     [InlineData(false)]
@@ -41,7 +45,7 @@ public class CrashWhileMovingTests
         // A shared clock would keep running the timers of the managers that earlier runs killed.
         _time = new(DateTimeOffset.FromUnixTimeMilliseconds(1_700_000_000_000));
         SimulatedDisk disk = new(_time);
-        FaultyStorage storage = new(disk);
+        FaultyStorage storage = new(disk) { IsWindowsFolder = IsWindowsFolder };
         QueuedFlushes flushes = new();
         LogManager manager = Open(storage, flushes, seed);
         manager.LoadLogs(_ => Config);
@@ -64,6 +68,7 @@ public class CrashWhileMovingTests
         log.AdvanceHighWatermark(Flushed);
         log.DeleteRecordsBefore(Start);
         manager.WriteLogStartOffsets();
+        using IStorageFile? held = IsWindowsFolder ? storage.Open("/a/t-0/00000000000000000000.log", StorageOpenMode.Existing) : null;
         long before = storage.Changes;
         storage.KilledAtChange = change == long.MaxValue ? change : before + change;
         Move(manager, log, storage);

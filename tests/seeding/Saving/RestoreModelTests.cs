@@ -1,3 +1,4 @@
+using Compat.Log.Tests.Faults;
 using Compat.Seeding.Saving;
 using Xunit.Sdk;
 
@@ -66,6 +67,37 @@ public class RestoreModelTests
         }
 
         Assert.InRange(model.Kills, 8, 100);
+    }
+
+    [Fact]
+    public async Task A_kill_at_each_change_of_a_replaced_log_in_a_Windows_folder_loses_and_revives_no_record()
+    {
+        using var folder = new TemporaryDirectory();
+        await using var machine = new SavingMachine(Path.Combine(folder.Path, "data"), isWindowsFolder: true);
+        var model = new RestoreModel(machine);
+        string file = await PrepareAsync(model, folder);
+        int movedSegments = 0;
+        for (int change = 1; model.Kills == change - 1; change++)
+        {
+            await model.ProduceAsync("a", $"{change}");
+            machine.Disk.Before = CountMovedSegments;
+            machine.KillAtChange(change, path => path.Contains("/data/a-0", StringComparison.Ordinal));
+            await model.RestoreAsync(RestoreMode.Replace, file);
+            if (!machine.IsRunning)
+            {
+                await model.StartAsync();
+            }
+        }
+
+        Assert.NotEqual(0, movedSegments);
+
+        void CountMovedSegments(StorageOperation operation, string path)
+        {
+            if (operation == StorageOperation.Rename && Path.GetExtension(path) == ".log")
+            {
+                Interlocked.Increment(ref movedSegments);
+            }
+        }
     }
 
     [Fact]

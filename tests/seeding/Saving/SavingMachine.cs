@@ -20,7 +20,7 @@ namespace Compat.Seeding.Tests.Saving;
 /// <summary>
 /// Real brokers on real files, with the steps of save, restore and start that the program performs, and a disk that can fail.
 /// </summary>
-internal sealed class SavingMachine(string root, int count = 1) : IRunningBrokers, IAsyncDisposable
+internal sealed class SavingMachine(string root, int count = 1, bool isWindowsFolder = false) : IRunningBrokers, IAsyncDisposable
 {
     /// <summary>The one topic that has a replica on each broker.</summary>
     public const string Replicated = "replicated";
@@ -32,7 +32,7 @@ internal sealed class SavingMachine(string root, int count = 1) : IRunningBroker
     private CancellationTokenSource _alive = new();
     private int _changesUntilKill;
 
-    public FaultyStorage Disk { get; private set; } = NewDisk();
+    public FaultyStorage Disk { get; private set; } = NewDisk(isWindowsFolder);
 
     public IReadOnlyList<Broker> Brokers { get; private set; } = [];
 
@@ -109,17 +109,20 @@ internal sealed class SavingMachine(string root, int count = 1) : IRunningBroker
         await EndAsync();
         _alive.Dispose();
         _alive = new CancellationTokenSource();
-        Disk = NewDisk();
+        Disk = NewDisk(isWindowsFolder);
     }
 
     /// <summary>Kills the process before its n-th change of a file whose name has a text.</summary>
-    public void KillAtChange(int number, string name)
+    public void KillAtChange(int number, string name) => KillAtChange(number, path => Path.GetFileName(path).Contains(name, StringComparison.Ordinal));
+
+    /// <summary>Kills the process before its n-th change of a selected path.</summary>
+    public void KillAtChange(int number, Func<string, bool> isSelected)
     {
         _changesUntilKill = number;
         Disk.Fault = (operation, path) =>
         {
             bool isChange = operation is StorageOperation.Write or StorageOperation.Rename or StorageOperation.Delete;
-            return isChange && Path.GetFileName(path).Contains(name, StringComparison.Ordinal) ? CountChange() : null;
+            return isChange && isSelected(path) ? CountChange() : null;
         };
     }
 
@@ -218,7 +221,7 @@ internal sealed class SavingMachine(string root, int count = 1) : IRunningBroker
     }
 
     // A kill keeps the page cache, so flushes would only cost time.
-    private static FaultyStorage NewDisk() => new(HostMachine.CreateStorage()) { LiesAbout = _ => true };
+    private static FaultyStorage NewDisk(bool isWindowsFolder) => new(HostMachine.CreateStorage()) { LiesAbout = _ => true, IsWindowsFolder = isWindowsFolder };
 
     // A start waits for space for its metadata, and a leader waits a minute for a follower, so their logs are not limited.
     private static bool IsLimited(string path)

@@ -139,9 +139,21 @@ internal sealed class CoordinationModule
 
     private static void PruneShareState(PartitionLookup lookup, int partition, long offset)
     {
-        if (lookup.Find(TopicName.ShareGroupState, partition, out Partition? found) == ErrorCode.None)
+        if (lookup.Find(TopicName.ShareGroupState, partition, out Partition? found) != ErrorCode.None || offset <= found!.Log.LogStartOffset)
         {
-            found!.DeleteRecordsBefore(offset);
+            return;
+        }
+
+        // A power failure must not keep the deletion and lose the snapshots that replace the records.
+        found.Log.Flush();
+        found.DeleteRecordsBefore(offset);
+        try
+        {
+            found.Log.DeleteOldSegments();
+        }
+        catch (ObjectDisposedException)
+        {
+            // The replica has left this broker meanwhile.
         }
     }
 

@@ -189,6 +189,9 @@ internal sealed class ConsumerModel
         if (_random.Next(20) == 0)
         {
             Assert.Equal(Fingerprint.Of(_shard.Shard), Fingerprint.Of(_shard.Reload()));
+            int count = _shard.Log.Count;
+            Range[] compacted = [Range.All, 0..(count * 9 / 10), (count / 2)..];
+            Assert.Equal(Fingerprint.Of(_shard.Shard), Fingerprint.Of(_shard.Reload(compacted[count % compacted.Length])));
         }
     }
 }

@@ -18,7 +18,10 @@ internal static class Fingerprint
             foreach (ConsumerMember member in group.Members.OrderBy(member => member.MemberId, StringComparer.Ordinal))
             {
                 text.AppendLine($"{member.MemberId} {member.InstanceId} {string.Join(',', member.Subscription.Names)} {member.IsClassic} to have {group.TargetOf(member.MemberId)}");
-                text.AppendLine($"  {member.Holding.Epoch} {member.Holding.PreviousEpoch} {member.Holding.State} {member.Holding.Assigned} / {member.Holding.Revoking}");
+
+                // A torn leave keeps a member without an assignment. Its epoch is -1 until compaction has removed that assignment, and then 0.
+                int epoch = member.Holding.Epoch == -1 ? 0 : member.Holding.Epoch;
+                text.AppendLine($"  {epoch} {member.Holding.PreviousEpoch} {member.Holding.State} {member.Holding.Assigned} / {member.Holding.Revoking}");
                 foreach (PartitionSet<Uuid>.Entry topic in member.Holding.All)
                 {
                     text.AppendLine($"  since {string.Join(' ', topic.Partitions.Select(partition => group.Owners.SinceOf(member.MemberId, topic.Key, partition)))}");
