@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Compat.Load.Ageing;
 using Compat.Load.Cluster;
 using Compat.Load.CommandLine;
 using Compat.Load.Failover;
@@ -25,6 +26,7 @@ try
         "catchup" => await new CatchUpRun(options).RunAsync(),
         "idle-cluster" => await new IdleClusterRun(options).RunAsync(),
         "growth" => await new GrowthRun(options).RunAsync(),
+        "ageing" => await new AgeingRun(options).RunAsync(),
         _ => await Comparison.RunAsync(args[0], options),
     };
 }

@@ -21,6 +21,9 @@ internal static class Help
                     [--partitions 30] [--groups 300] [--acls 200] [--factor 100] [--rounds 5] [--seconds 0.2] [--warmup 0.5] [--settle 2]
                                                                         compare the cost of operations beside these unrelated resources
                                                                         and beside --factor times as many; a count of 0 skips its rows
+            compat-load ageing --command "PROGRAM ARGS" [--rounds 20] [--cycles 50] [--partitions 1] [--settle 20]
+                                                                        churn topics, groups, transactions and connections; after each
+                                                                        round: memory, descriptors, files, bytes and a restart's CPU
 
             Three brokers that the tool starts and ends, with --command "PROGRAM ARGS" [--logs]:
               failover [--victim leader|controller] [--signal KILL|TERM] [--rounds 20] [--partitions 6]

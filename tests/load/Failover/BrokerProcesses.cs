@@ -32,6 +32,8 @@ internal sealed class BrokerProcesses : IDisposable
 
     public int ProcessIdOf(int id) => _processes[id - 1]!.Id;
 
+    public string DataDirectoryOf(int id) => Path.Combine(_directory, $"{id}");
+
     public void Start(int id)
     {
         var start = BrokerCommand.StartInfo(_command, Settings(id).SelectMany(setting => new[] { "--override", setting }));
@@ -76,7 +78,7 @@ internal sealed class BrokerProcesses : IDisposable
         $"controller.quorum.voters={string.Join(',', Ids.Select(voter => $"{voter}@127.0.0.1:{_ports[voter - 1].Controller}"))}",
         "controller.listener.names=CONTROLLER",
         $"listeners=PLAINTEXT://{AddressOf(id)},CONTROLLER://127.0.0.1:{_ports[id - 1].Controller}",
-        $"log.dirs={Path.Combine(_directory, $"{id}")}",
+        $"log.dirs={DataDirectoryOf(id)}",
     ];
 
     private static void Write(StreamWriter log, string? line)

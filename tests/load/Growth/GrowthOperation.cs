@@ -47,7 +47,7 @@ internal sealed record GrowthOperation(string Name, Func<Task> RunAsync)
         }
     }
 
-    private static async Task JoinAndLeaveAsync(RoutingClient client, string group, string coordinator)
+    public static async Task JoinAndLeaveAsync(RoutingClient client, string group, string coordinator)
     {
         var join = GroupsScenario.Join(group, "");
         join.SessionTimeoutMs = SessionTimeoutMs;

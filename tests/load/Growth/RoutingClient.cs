@@ -118,7 +118,21 @@ internal sealed class RoutingClient(string bootstrapServers, CancellationToken c
         }
     }
 
-    private async Task RetryAsync(string action, Func<Task<ErrorCode>> attempt)
+    /// <summary>Sends a request to the first bootstrap server until it succeeds.</summary>
+    public async Task<TResponse> RepeatAsync<TResponse>(IRequest<TResponse> request, Func<TResponse, ErrorCode> errorOf, short? version = null)
+        where TResponse : IWireMessage<TResponse>
+    {
+        TResponse? response = default;
+        await RetryAsync($"{request.RequestKey}", async () =>
+        {
+            response = await SendAsync(request, version: version);
+            return errorOf(response);
+        });
+        return response!;
+    }
+
+    /// <summary>Repeats an attempt while its error is retriable.</summary>
+    public async Task RetryAsync(string action, Func<Task<ErrorCode>> attempt)
     {
         var started = Stopwatch.GetTimestamp();
         var code = await attempt();
