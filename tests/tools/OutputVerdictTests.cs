@@ -78,11 +78,11 @@ public sealed class OutputVerdictTests
     {
         var ledger = new OutputLedger(window: 2);
         ledger.AddInput(0);
-        ledger.AddOutput(wasAnswered ? [0] : [], 0);
+        ledger.AddOutput("out", wasAnswered ? [0] : [], 0);
         ledger.AddInput(1);
         ledger.AddInput(2);
 
-        ledger.AddOutput([0], 2);
+        ledger.AddOutput("out", [0], 2);
 
         Assert.Equal(missing, ledger.Missing);
         Assert.Equal(failures, CodesOf(new OutputReport(Plan with { MaxMissing = 99 }, ledger, 3)));
@@ -99,7 +99,7 @@ public sealed class OutputVerdictTests
             ledger.AddInput(scheduledAt);
             if (latencyOf(input) is { } latency)
             {
-                ledger.AddOutput([input], scheduledAt + latency);
+                ledger.AddOutput("out", [input], scheduledAt + latency);
             }
         }
 

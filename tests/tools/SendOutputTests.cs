@@ -43,6 +43,8 @@ public sealed class SendOutputTests(SharedKafka shared) : IAsyncLifetime
         JsonElement outputs = await ExpectAsync("", missing: 0);
         Assert.Equal(1, outputs.GetProperty("repeated").GetInt32());
         Assert.Equal(1, outputs.GetProperty("unmatched").GetInt32());
+        Assert.Equal(3, outputs.GetProperty("byTopic").GetProperty(_output).GetInt32());
+        Assert.Equal(2, outputs.GetProperty("byTopic").GetProperty(other).GetInt32());
     }
 
     [Theory]

@@ -81,7 +81,10 @@ public class ApplicationScenarioTests : LoadTestFixture
         for (int i = 0; i < count; i++)
         {
             string order = consumer.Consume(TimeSpan.FromMinutes(2)).Message.Value.ToUpperInvariant();
-            producer.Produce("invoices", new() { Headers = [new Header("order", Encoding.UTF8.GetBytes(order))] });
+
+            // A CloudEvent may carry the input in base 64.
+            string answer = i % 2 == 0 ? order : Convert.ToBase64String(Encoding.UTF8.GetBytes(order));
+            producer.Produce("invoices", new() { Headers = [new Header("order", Encoding.UTF8.GetBytes(answer))] });
         }
 
         producer.Flush(Eventually.Patience);

@@ -65,11 +65,11 @@ public sealed class ApplicationSamples
         return new() { Key = copy.Key.Bytes?.ToArray(), Value = copy.Value.Bytes?.ToArray(), Headers = headers };
     }
 
-    /// <summary>The numbers of the inputs whose ids are in the key, the value or a header of an output.</summary>
-    public IEnumerable<long> FindIn(Message<byte[]?, byte[]?> output)
+    /// <summary>The numbers of the inputs whose ids are in the key, the value or a header of an output, among those sent.</summary>
+    public IEnumerable<long> FindIn(Message<byte[]?, byte[]?> output, long sent)
     {
         byte[]?[] parts = [output.Key, output.Value, .. (output.Headers ?? []).Select(header => header.GetValueBytes())];
-        return parts.OfType<byte[]>().SelectMany(part => _cycle.FindIn(Encoding.Latin1.GetString(part)));
+        return _cycle.FindSent(string.Join('\n', parts.OfType<byte[]>().Select(Encoding.UTF8.GetString)), sent);
     }
 
     private static bool IsText(LinePart part) => part is { Subject: null, SchemaId: null, Format: PayloadFormat.Auto or PayloadFormat.Text };

@@ -35,7 +35,8 @@ public sealed class ApplicationWorkload(LoadTarget target, LoadOptions options) 
             PartitionOf = id => samples.PartitionOf(long.Parse(id)),
             Configure = producer => producer.SetLogHandler(LoadTarget.IgnoreLog),
         };
-        var output = new OutputTopic<byte[]?, byte[]?>(Options.OutputTopic!, record => samples.FindIn(record).Select(number => $"{number}"))
+        var output = new OutputTopic<byte[]?, byte[]?>(
+            Options.OutputTopic!, record => samples.FindIn(record, sent: Interlocked.Read(ref _lastNumber) + 1).Select(number => $"{number}"))
         {
             Configure = consumer => consumer.SetLogHandler(LoadTarget.IgnoreLog),
         };

@@ -35,6 +35,9 @@ internal sealed class OutputLedger(int window)
     /// <summary>Outputs for inputs that had left the window, if they cannot be told from repeated ones.</summary>
     public long Untracked { get; private set; }
 
+    /// <summary>The records with an id of this load in each topic, including repeated ones.</summary>
+    public Dictionary<string, long> MatchedByTopic { get; } = [];
+
     public double LastAnswerAt { get; private set; }
 
     /// <summary>The longest time that the reader needed to reach an output that it knew of.</summary>
@@ -63,11 +66,12 @@ internal sealed class OutputLedger(int window)
     }
 
     /// <summary>Takes one output, with the numbers of the inputs whose ids it has.</summary>
-    public void AddOutput(HashSet<long> inputs, double now)
+    public void AddOutput(string topic, HashSet<long> inputs, double now)
     {
         lock (_lock)
         {
             Unmatched += inputs.Count == 0 ? 1 : 0;
+            MatchedByTopic[topic] = MatchedByTopic.GetValueOrDefault(topic) + (inputs.Count > 0 ? 1 : 0);
             foreach (long input in inputs)
             {
                 Answer(input, now);

@@ -73,6 +73,11 @@ internal sealed class OutputReport(LoadPlan plan, OutputLedger ledger, double lo
         yield return $"  output rate        {Rate ?? 0} outputs/s";
         yield return $"  outputs            {_total.Answered} received, {_total.Missing} missing, {ledger.Repeated} repeated, "
             + $"{ledger.Unmatched} unmatched";
+        foreach (string topic in plan.Outputs.Where(_ => plan.Outputs.Count > 1))
+        {
+            yield return $"    in {topic,-13} {ledger.MatchedByTopic.GetValueOrDefault(topic)}";
+        }
+
         if (_total.Answered == 0)
         {
             yield break;
@@ -96,6 +101,7 @@ internal sealed class OutputReport(LoadPlan plan, OutputLedger ledger, double lo
         ["repeated"] = ledger.Repeated,
         ["unmatched"] = ledger.Unmatched,
         ["topics"] = plan.Outputs,
+        ["byTopic"] = plan.Outputs.ToDictionary(topic => topic, object? (topic) => ledger.MatchedByTopic.GetValueOrDefault(topic)),
         ["periodMs"] = ledger.PeriodSeconds * 1000,
         ["periods"] = ledger.Periods.ConvertAll(FiguresOf),
     };

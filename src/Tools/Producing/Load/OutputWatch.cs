@@ -148,13 +148,14 @@ internal sealed class OutputWatch(
     private void Search(FetchedRecords fetched)
     {
         double now = clock();
+        string topic = fetched.Partition.Topic;
         long end = _ends?.GetValueOrDefault(fetched.Partition) ?? long.MaxValue;
         foreach (Record record in fetched)
         {
             _stopped.ThrowIfCancellationRequested();
             if (record.Offset < end)
             {
-                Ledger.AddOutput(samples.FindSent(text.Of(record, fetched.Partition.Topic), Ledger.Inputs), now);
+                Ledger.AddOutput(topic, samples.FindSent(text.Of(record, topic), Ledger.Inputs), now);
             }
         }
 
