@@ -290,6 +290,7 @@ public sealed class PullToolTests(SharedKafka shared)
         call.Interrupt();
 
         Assert.Equal(130, (await running).ExitCode);
+        Assert.Contains("no file was written", call.Error);
         Assert.Empty(Directory.GetFileSystemEntries(call.Directory));
     }
 

@@ -140,9 +140,9 @@ public sealed class ReadToolTests(SharedKafka shared)
     [InlineData("", "abc", "an aborted transaction at offset 0")]
     [InlineData("--command-property max.partition.fetch.bytes=1", "abc", "an aborted transaction at offset 0")]
     [InlineData("--offset 2", "bc", "a transaction at offset 4 that may be open")]
-    [InlineData("--isolation-level read_committed", "b", null)]
+    [InlineData("--isolation-level read_committed", "b", "an open transaction begins there")]
     [InlineData("--isolation-level read_uncommitted", "abc", null)]
-    public async Task Uncommitted_records_get_one_warning_unless_a_level_is_chosen(string arguments, string expected, string? warning)
+    public async Task Uncommitted_records_get_one_warning_unless_they_are_asked_for(string arguments, string expected, string? warning)
     {
         string topic = await shared.CreateTopicAsync();
         await using var setup = new GroupSetup(shared.Kafka);

@@ -66,7 +66,7 @@ public class RedriveToolTests(SharedKafka shared)
             }
         });
 
-        Assert.Equal(new ToolResult(130, "", ""), result);
+        Assert.Equal(new ToolResult(130, "", "compat redrive: interrupted, so the result is incomplete.\n"), result);
     }
 
     private Task<ToolResult> RunThroughAliasAsync(ToolCall call, string topic, string settings, Action onRefusal)

@@ -12,6 +12,19 @@ public static class Partitioner
     /// <summary>The partition of a key in librdkafka.</summary>
     public static int Crc32PartitionOf(ReadOnlySpan<byte> key, int partitions) => (int)(Crc32.HashToUInt32(key) % (uint)partitions);
 
+    /// <summary>The partition of a key in sarama. It takes the absolute value of the signed hash, where Java masks the sign.</summary>
+    internal static int Fnv1aPartitionOf(ReadOnlySpan<byte> key, int partitions)
+    {
+        const uint OffsetBasis = 0x811c9dc5, Prime = 0x01000193;
+        uint hash = OffsetBasis;
+        foreach (byte each in key)
+        {
+            hash = (hash ^ each) * Prime;
+        }
+
+        return Math.Abs((int)hash % partitions);
+    }
+
     /// <summary>MurmurHash2 with Kafka's seed.</summary>
     internal static uint Murmur2(ReadOnlySpan<byte> data)
     {

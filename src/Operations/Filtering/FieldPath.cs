@@ -58,6 +58,11 @@ public sealed class FieldPath : IFieldVisitor
     /// <summary>Whether it names a field of the value without <c>value.</c> before it.</summary>
     internal bool IsField { get; }
 
+    internal bool IsHeader => _isHeader;
+
+    /// <summary>Whether it names a key or value itself, and no field of it.</summary>
+    internal bool IsWhole => _path.Length == 0;
+
     /// <summary>The first text that it leads to, cut after some bytes; null if there is none.</summary>
     public string? First(in Record record, RecordText text, int maxBytes)
     {
@@ -83,7 +88,9 @@ public sealed class FieldPath : IFieldVisitor
     }
 
     /// <summary>Whether the part that was visited last also has an underlying form.</summary>
-    internal bool HasLogicalValues(RecordText text) => !_isHeader && (_isInKey ? text.Key : text.Value).Decoder.HasLogicalValues;
+    internal bool HasLogicalValues(RecordText text) => !_isHeader && PayloadOf(text).Decoder.HasLogicalValues;
+
+    internal PayloadText PayloadOf(RecordText text) => _isInKey ? text.Key : text.Value;
 
     /// <summary>Whether a schema describes the part that is being visited.</summary>
     internal bool HasSchema { get; private set; }
@@ -111,7 +118,7 @@ public sealed class FieldPath : IFieldVisitor
             return false;
         }
 
-        PayloadText payload = _isInKey ? text.Key : text.Value;
+        PayloadText payload = PayloadOf(text);
         ReadOnlySpan<byte> json = payload.Of(record);
         if (form == ValueForm.Underlying)
         {

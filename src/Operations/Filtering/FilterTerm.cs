@@ -69,6 +69,8 @@ internal sealed class FilterTerm : IFieldVisitor, ICondition
 
     public string? DateBoundary { get; }
 
+    public bool ExcludesByContent => _path is { IsHeader: false } && !_isOffset && (IsNegated || _sign == "!=");
+
     public bool Matches(in Record record, RecordText text) => _isOffset ? Matches(record.Offset) : IsNegated != Holds(record, text);
 
     public bool Matches(long number)
@@ -76,6 +78,26 @@ internal sealed class FilterTerm : IFieldVisitor, ICondition
         Span<byte> digits = stackalloc byte[20];
         Utf8Formatter.TryFormat(number, digits, out int length);
         return IsNegated != Visit(digits[..length], FieldKind.Json);
+    }
+
+    public bool MatchedUndecoded(in Record record, RecordText text)
+    {
+        if (_path is null)
+        {
+            // A large long begins like a schema id, but hides no word.
+            return IsNegated
+                && (text.Value.IsUndecoded(record) || (text.Key.IsUndecoded(record) && PlainFormats.AsSmallInteger(record.Key) is null));
+        }
+
+        if (!ExcludesByContent)
+        {
+            return false;
+        }
+
+        PayloadText payload = _path.PayloadOf(text);
+        return _path.IsWhole
+            ? !IsKeyword("null"u8) && payload.IsUndecoded(record)
+            : !_hasField && payload.HidesFields(record);
     }
 
     public bool Visit(ReadOnlySpan<byte> text, FieldKind kind)

@@ -16,6 +16,7 @@ internal sealed class PastedJson : ICondition
     private readonly bool _isNegated;
     private readonly TextSearch[] _forms;
     private readonly TextSearch[] _wholeForms;
+    private bool _wasFound;
 
     /// <param name="typed">The piece.</param>
     /// <param name="terms">The same text as terms; empty if it is only JSON.</param>
@@ -33,6 +34,13 @@ internal sealed class PastedJson : ICondition
             ? [.. forms.Distinct().SelectMany(form => AfterNumber.Select(end => new TextSearch(form + end)))]
             : _forms;
     }
+
+    public bool ExcludesByContent => _isNegated;
+
+    /// <summary>The offset of the first record that had the piece's value only inside a longer one, such as 7 in 77.</summary>
+    public long? FirstPartialMatch { get; private set; }
+
+    private bool EndsWithValue => _typed[^1] == '"' || char.IsAsciiDigit(_typed[^1]);
 
     /// <summary>The length of the piece with which a text begins; 0 unless it has a member's name.</summary>
     public static int LengthAt(ReadOnlySpan<char> text)
@@ -70,19 +78,30 @@ internal sealed class PastedJson : ICondition
             fitsTerms = fitsTerms && term.Matches(record, text);
         }
 
-        return _isNegated ? fitsTerms && !IsIn(_forms, record, text) : (fitsTerms && _terms.Count > 0) || IsIn(_forms, record, text);
+        bool isFoundByTerms = _isNegated ? !fitsTerms : fitsTerms && _terms.Count > 0;
+        bool isFound = isFoundByTerms || IsIn(_forms, record, text);
+        _wasFound |= isFound;
+        if (isFound && FirstPartialMatch is null && EndsWithValue && !IsIn(_wholeForms, record, text))
+        {
+            FirstPartialMatch = record.Offset;
+        }
+
+        return isFound != _isNegated;
     }
 
-    /// <summary>Whether a matching record has the piece's value only inside a longer one, such as 7 in 77.</summary>
-    public bool MatchesOnlyPart(in Record record, RecordText text)
+    public bool MatchedUndecoded(in Record record, RecordText text) => _isNegated && text.Value.HidesFields(record);
+
+    public TermFacts Explain()
     {
-        bool endsWithValue = _typed[^1] == '"' || char.IsAsciiDigit(_typed[^1]);
-        return endsWithValue && !_isNegated && !IsIn(_wholeForms, record, text);
-    }
+        if (_terms is not [var only] || only.Explain() is not { Field: not null } facts)
+        {
+            return new TermFacts(_typed, $"is a piece of JSON, which is searched as text{(_isNegated ? " and must not occur" : "")}.");
+        }
 
-    public TermFacts Explain() => _terms is [var only] && only.Explain() is { Field: not null } facts
-        ? facts with { Meaning = $"{facts.Meaning} It is also searched as typed." }
-        : new TermFacts(_typed, "is a piece of JSON, which is searched as text.");
+        // The piece may be a member of an inner object.
+        FieldPresence presence = _wasFound ? FieldPresence.Present : facts.Presence;
+        return facts with { Meaning = $"{facts.Meaning} It is also searched as typed.", Presence = presence };
+    }
 
     private static bool StartsWithValue(ReadOnlySpan<char> text) =>
         text is ['"' or '{' or '[' or (>= '0' and <= '9'), ..] or ['-', >= '0' and <= '9', ..]

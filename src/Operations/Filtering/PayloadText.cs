@@ -72,6 +72,17 @@ public sealed class PayloadText : ISchemaLookup
         return Read(record, (shownBytes * BytesPerEscape) + (payloadBytes * OrdinaryExpansion));
     }
 
+    /// <summary>Whether the payload that was read has stayed undecoded, although it names a schema or has a chosen format.</summary>
+    internal bool IsUndecoded(in Record record) =>
+        _isCurrent && Decoder.Kind == PayloadKind.Stored && (Problem is not null || NamesSchema(record));
+
+    /// <summary>The same, or whether it is binary data of an unknown format.</summary>
+    internal bool HidesFields(in Record record) =>
+        IsUndecoded(record) || (_isCurrent && Decoder.Kind == PayloadKind.Stored && !RecordLineWriter.IsText(Decoder.BytesOf(record)));
+
+    private bool NamesSchema(in Record record) =>
+        WireFormat.Read(Decoder.BytesOf(record), record.Headers, Decoder.IsKey, out _) is { IsPlausible: true };
+
     private ReadOnlySpan<byte> Read(in Record record, int cutAfterBytes)
     {
         if (!_isCurrent || Decoder.IsCut)

@@ -49,6 +49,11 @@ public sealed class RecordFilter
     /// <summary>A line for each term whose result depends on whether a date means its first instant or its whole period.</summary>
     public IEnumerable<string> DateBoundaries => _terms.Select(term => term.DateBoundary).OfType<string>();
 
+    internal bool HasTerms => _ofRecords.Count + _ofPartitions.Count > 0;
+
+    /// <inheritdoc cref="ICondition.ExcludesByContent"/>
+    internal bool ExcludesByContent => _ofRecords.Exists(term => term.ExcludesByContent);
+
     /// <summary>Whether it selects a partition.</summary>
     public bool Matches(int partition) => _ofPartitions.TrueForAll(term => term.Matches(partition));
 
@@ -70,6 +75,20 @@ public sealed class RecordFilter
     public List<TermFacts> Explain() => [.. _ofPartitions.Concat(_ofRecords).Select(term => term.Explain())];
 
     internal IEnumerable<PastedJson> FindPastedPieces() => _ofRecords.OfType<PastedJson>();
+
+    /// <inheritdoc cref="ICondition.MatchedUndecoded"/>
+    internal bool MatchedUndecoded(in Record record, RecordText text)
+    {
+        foreach (ICondition term in _ofRecords)
+        {
+            if (term.MatchedUndecoded(record, text))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
 
     private void Add(FilterTerm term)
     {

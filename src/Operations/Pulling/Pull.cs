@@ -50,7 +50,9 @@ public sealed class Pull
         foreach (IGrouping<string, Slice> topic in source.Slices.GroupBy(slice => slice.Partition.Topic))
         {
             bool isWhole = source.Cluster.IsCopiedWhole(topic.Key);
-            RecordRules? rules = isWhole ? null : new RecordRules(topic.Key, _options.Selection, _masks.For(topic.Key), _schemas);
+            RecordRules? rules = isWhole
+                ? null
+                : new RecordRules(topic.Key, _options.Selection, _masks.For(topic.Key), _schemas, _context.Warn);
             copies.AddRange(topic.Select(slice => new PartitionCopy(slice, rules, _limits, spool)));
         }
 

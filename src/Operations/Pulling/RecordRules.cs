@@ -5,7 +5,7 @@ using Compat.Wire.Records;
 namespace Compat.Operations.Pulling;
 
 /// <summary>What happens to each record of one topic: it is selected, then masked, and its schemas are noted.</summary>
-internal sealed class RecordRules(string topic, Selection selection, RecordMask? mask, PulledSchemas schemas)
+internal sealed class RecordRules(string topic, Selection selection, RecordMask? mask, PulledSchemas schemas, Action<string> warn)
 {
     // A record that stayed undecoded for lack of evidence would pass a filter that excludes it, such as -key.id=7.
     private readonly RecordText _text = new(schemas, topic)
@@ -14,11 +14,23 @@ internal sealed class RecordRules(string topic, Selection selection, RecordMask?
         Value = { Decoder = { TrustsSchemaIds = true } },
     };
 
+    private bool _hasWarned;
+
     public bool Masks => mask is not null;
 
     public bool IsInTime(in Record record) => record.Timestamp < selection.Before;
 
-    public bool Selects(in Record record) => selection.Matches(record, _text);
+    public bool Selects(in Record record)
+    {
+        bool matches = selection.Matches(record, _text);
+        if (matches && !_hasWarned && selection.MatchedUndecoded(record, _text))
+        {
+            _hasWarned = true;
+            warn($"the filter cannot exclude records of {topic} that it cannot decode, so they are copied; a schema needs --registry");
+        }
+
+        return matches;
+    }
 
     public void Append(in Record record, RecordBatchBuilder batch)
     {

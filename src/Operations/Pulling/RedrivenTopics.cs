@@ -1,4 +1,3 @@
-using System.Text;
 using Compat.Client.Cluster;
 using Compat.Client.Reading;
 using Compat.Operations.States;
@@ -45,7 +44,7 @@ internal static class RedrivenTopics
             foreach (Record record in records)
             {
                 bytes += record.SizeInBytes;
-                unseen.Remove(Encoding.UTF8.GetString(record.Key).Split('/')[0]);
+                unseen.Remove(ProgressTopic.TopicOf(record.Key));
             }
         }
     }

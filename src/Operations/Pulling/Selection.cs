@@ -1,5 +1,7 @@
+using System.Buffers.Text;
 using System.Text;
 using Compat.Operations.Filtering;
+using Compat.Operations.Values;
 using Compat.Wire.Records;
 
 namespace Compat.Operations.Pulling;
@@ -7,6 +9,9 @@ namespace Compat.Operations.Pulling;
 /// <summary>The records that a command reads, copies or sends back. A record must meet all conditions.</summary>
 public sealed record Selection
 {
+    // Like the filters, it is shared with the copies of this selection.
+    private readonly HashSet<byte[]> _seenHeaders = [];
+
     /// <summary>How many matching records of each partition are kept, from the end; null for all.</summary>
     public long? Last { get; init; }
 
@@ -74,7 +79,7 @@ public sealed record Selection
         return true;
     }
 
-    /// <summary>For an empty result: a line for each condition of the search, which says how it was understood.</summary>
+    /// <summary>A line for each condition of the search, which says how it was understood.</summary>
     public List<string> Explain()
     {
         List<string> lines = [];
@@ -85,7 +90,9 @@ public sealed record Selection
 
         foreach ((byte[] name, byte[]? value) in Headers)
         {
-            lines.Add(value is null ? $"The header {Quote(name)} must exist." : $"The header {Quote(name)} must equal {Quote(value)}.");
+            string test = value is null ? "exist" : $"equal {Quote(value)}";
+            string absence = _seenHeaders.Contains(name) ? "" : $" No record that was tested had the header {Quote(name)}.";
+            lines.Add($"The header {Quote(name)} must {test}.{absence}");
         }
 
         foreach (TermFacts term in Filters.SelectMany(filter => filter.Explain()))
@@ -96,13 +103,70 @@ public sealed record Selection
         return lines;
     }
 
+    /// <summary>Sentences on the filters that may have selected other records than the user meant.</summary>
+    /// <param name="hasMatch">Without a match, <see cref="Explain"/> names the missing fields.</param>
+    internal IEnumerable<string> Warnings(bool hasMatch)
+    {
+        if (Filters.Exists(filter => !filter.HasTerms))
+        {
+            yield return "A filter is empty, so it excludes no record.";
+        }
+
+        bool isFirst = Keys.Count + Headers.Count == 0;
+        foreach (TermFacts term in Filters.SelectMany(filter => filter.Explain()))
+        {
+            if (hasMatch && term.DescribeAbsence(isFirst) is { } absence)
+            {
+                yield return $"{absence} Check the spelling and case of '{term.Text}'.";
+            }
+
+            isFirst = false;
+        }
+
+        foreach (PastedJson piece in Filters.SelectMany(filter => filter.FindPastedPieces()))
+        {
+            if (piece.FirstPartialMatch is { } offset)
+            {
+                yield return $"'{piece.Explain().Text}' may match only a part of a value at offset {offset}, as 7 matches 77. "
+                    + "For an exact value, write PATH=VALUE, such as customer.id=7.";
+            }
+        }
+    }
+
+    /// <inheritdoc cref="ICondition.MatchedUndecoded"/>
+    internal bool MatchedUndecoded(in Record record, RecordText text)
+    {
+        foreach (RecordFilter filter in Filters)
+        {
+            if (filter.MatchedUndecoded(record, text))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
     private static string Quote(byte[] text) => $"\"{Encoding.UTF8.GetString(text)}\"";
 
-    private static bool HasHeader(in Record record, byte[] name, byte[]? value)
+    private static bool IsNumber(byte[] text, long number) =>
+        Utf8Parser.TryParse(text, out long parsed, out int length) && length == text.Length && parsed == number;
+
+    private bool HasHeader(in Record record, byte[] name, byte[]? value)
     {
         foreach (RecordHeaderView header in record.Headers)
         {
-            if (header.Key.SequenceEqual(name) && (value is null || (!header.IsValueNull && header.Value.SequenceEqual(value))))
+            if (!header.Key.SequenceEqual(name))
+            {
+                continue;
+            }
+
+            if (_seenHeaders.Count < Headers.Count)
+            {
+                _seenHeaders.Add(name);
+            }
+
+            if (value is null || (!header.IsValueNull && header.Value.SequenceEqual(value)))
             {
                 return true;
             }
@@ -119,6 +183,12 @@ public sealed record Selection
         foreach (byte[] wanted in Keys)
         {
             if (!record.IsKeyNull && (text.SequenceEqual(wanted) || content.SequenceEqual(wanted) || underlying.SequenceEqual(wanted)))
+            {
+                return true;
+            }
+
+            // No text has the bytes of a serialized int or long.
+            if (PlainFormats.AsSmallInteger(text) is { } number && IsNumber(wanted, number))
             {
                 return true;
             }

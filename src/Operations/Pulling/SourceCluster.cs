@@ -37,6 +37,12 @@ internal sealed class SourceCluster(PullContext context, KafkaClient client, Log
         await client.DescribeTopicsAsync(names, context.Cancellation);
         foreach (string name in names)
         {
+            if (name == ProgressTopic.Name && await client.FindTopicAsync(name, context.Cancellation) is null)
+            {
+                context.Warn($"there is no redrive progress to copy; the first redrive that sends a record creates {name}");
+                continue;
+            }
+
             string advice = name == SchemasTopic ? "; --schemas URL asks a registry instead" : "";
             TopicMetadata topic = await client.FindTopicAsync(name, context.Cancellation)
                 ?? throw new PullException($"topic {name} does not exist{advice}");

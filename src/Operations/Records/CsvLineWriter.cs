@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Globalization;
 using System.Text;
 using Compat.Text.Times;
 using Compat.Wire.Records;
@@ -78,10 +79,22 @@ public sealed class CsvLineWriter(TimeText times) : RecordLineWriter
         is [(byte)'=' or (byte)'+' or (byte)'-' or (byte)'@' or (byte)'\t' or (byte)'\r' or (byte)'\n', ..]
         or [0xEF, 0xBC, 0x9D or 0x8B or 0x8D or 0xA0, ..]; // The same four signs in full width.
 
+    /// <summary>A spreadsheet reads such a cell as a number, although it begins like a formula.</summary>
+    private static bool IsNegativeNumber(string? cell) =>
+        cell is ['-', >= '0' and <= '9', ..]
+        && char.IsAsciiDigit(cell[^1])
+        && double.TryParse(cell, NumberStyles.Float, CultureInfo.InvariantCulture, out _);
+
     private static void EndRow(IBufferWriter<byte> output, IEnumerable<string?> lastCells)
     {
         foreach (string? cell in lastCells)
         {
+            if (IsNegativeNumber(cell))
+            {
+                WriteText(output, $",\"{cell}\"");
+                continue;
+            }
+
             WriteBytes(output, Encoding.UTF8.GetBytes(cell ?? ""), isNull: cell is null, isText: true);
         }
 

@@ -33,9 +33,9 @@ internal sealed class ChosenRecords(RedriveOptions options)
         }
     }
 
-    /// <summary>Only a share group's dead letter needs its restored record. Any other identifies the record by itself.</summary>
+    /// <summary>Only an empty dead letter or a share group's needs its restored record. Any other identifies the record by itself.</summary>
     public bool MayContain(DeadLetter letter) =>
-        options.IsForShareGroups ? _sources.Contains(letter.Source) : Contains(letter, restored: null);
+        options.IsForShareGroups ? _sources.Contains(letter.Source) : letter.Record.IsEmpty || Contains(letter, restored: null);
 
     public bool Contains(DeadLetter letter, StoredRecord? restored)
     {
@@ -70,12 +70,12 @@ internal sealed class ChosenRecords(RedriveOptions options)
         }
     }
 
-    private static int HashKeyAndValue(DeadLetter letter) => (letter.Record with { Headers = [] }).HashContent();
+    private static int HashKeyAndValue(StoredRecord record) => (record with { Headers = [] }).HashContent();
 
     private static int HashKey(DeadLetter letter) => (letter.Record with { Value = null, Headers = [] }).HashContent();
 
     private FirstLetter Summarize(DeadLetter letter) =>
-        options.SendsCopies ? new FirstLetter(letter.Group.GetHashCode(StringComparison.Ordinal), HashKeyAndValue(letter)) : default;
+        options.SendsCopies ? new FirstLetter(letter.Group.GetHashCode(StringComparison.Ordinal), HashKeyAndValue(letter.Record)) : default;
 
     /// <summary>The location alone is not enough, because a recreated topic reuses offsets, and services forward source headers.</summary>
     private UInt128? IdentityOf(DeadLetter letter, StoredRecord? restored)
@@ -86,7 +86,10 @@ internal sealed class ChosenRecords(RedriveOptions options)
             _ when options.Headers is null || !letter.HasSource => null,
             { SendsCopies: true } when letter.SourceTimestamp is not null => $"{letter.SourceTimestamp} {HashKey(letter)}",
             _ when letter.SourceTimestamp is { } timestamp => $"{timestamp}",
-            _ => $"{letter.Record.Timestamp} {HashKeyAndValue(letter)}",
+
+            // The timestamp of Wolverine's dead letter is the time of one group's failure.
+            _ when letter.MessageId is { Length: > 0 } id => $"{id} {HashKeyAndValue(restored ?? letter.Record)}",
+            _ => $"{letter.Record.Timestamp} {HashKeyAndValue(restored ?? letter.Record)}",
         };
         if (record is null)
         {

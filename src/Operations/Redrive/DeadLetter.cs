@@ -32,6 +32,18 @@ public sealed record DeadLetter(
     /// <summary>The original record's timestamp, if a header has it.</summary>
     internal long? SourceTimestamp { get; init; }
 
+    /// <summary>The topic in which the record first failed, if <see cref="Source"/> is a retry topic. Its place there is unknown.</summary>
+    internal string? FirstTopic { get; init; }
+
+    /// <summary>The topic to which the record belongs.</summary>
+    internal string HomeTopic => FirstTopic ?? Source.Topic;
+
+    /// <summary>The id that Wolverine gave the message.</summary>
+    internal string? MessageId { get; init; }
+
+    /// <summary>The record that a run sends for it; null if it stays.</summary>
+    internal StoredRecord? Outgoing { get; init; }
+
     /// <summary>
     /// The source in the checksum of the progress. Only a share group's headers count, so that runs with any options agree on it.
     /// </summary>
@@ -78,7 +90,8 @@ public sealed record DeadLetter(
     /// <summary>Whether it matches the user's filters.</summary>
     public bool IsChosenBy(RedriveOptions options) =>
         (HasSource || !options.FiltersBySource)
-        && (options.SourceTopic is null || options.SourceTopic == Source.Topic)
+        && (options.SourceTopic is null || options.SourceTopic == HomeTopic)
+        && (FirstTopic is null || !options.FiltersByPlace)
         && (options.SourcePartition is null || options.SourcePartition == Source.Partition)
         && (!HasSource || (options.FirstOffset <= SourceOffset && SourceOffset <= options.LastOffset))
         && (options.Group is null || options.Group == Group)

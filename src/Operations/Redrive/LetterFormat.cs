@@ -9,6 +9,10 @@ namespace Compat.Operations.Redrive;
 /// <summary>The headers in which a framework describes the source of a dead letter and its failure.</summary>
 public sealed class LetterFormat
 {
+    /// <summary>The header by which Wolverine's durable inbox recognizes a message.</summary>
+    internal const string WolverineId = "id";
+
+    private const string WolverineRetrySource = "wolverine-kafka-retry-source";
     private const string SpringGroup = "kafka_dlt-original-consumer-group";
 
     private readonly Layout[] _layouts;
@@ -36,12 +40,26 @@ public sealed class LetterFormat
             "x-original-topic", "x-original-partition", "x-original-offset", "x-original-timestamp", "x-original-timestamp-type",
         ]);
 
+    /// <summary>Kafka Streams.</summary>
+    internal static LetterFormat Streams { get; } =
+        new("streams", [new("__streams.errors.", ["__streams.errors.message"])], ["__streams.errors.*"]);
+
+    /// <summary>WolverineFx.Kafka. Applications may use the prefixes of its headers too, so most names are exact.</summary>
+    internal static LetterFormat Wolverine { get; } = new(
+        "wolverine",
+        [new("original-", ["exception-message"]) { Topic = "original-destination", TopicScheme = "kafka://topic/"u8.ToArray() }],
+        [
+            "attempts", "exception-type", "exception-message", "exception-stack", "failed-at", "failure-group", "failure-title",
+            "original-destination", "original-partition", "original-offset", "wolverine-kafka-retry-*",
+        ]);
+
     /// <summary>All formats.</summary>
     public static IReadOnlyList<LetterFormat> All { get; } =
     [
         Spring,
         new("connect", [new("__connect.errors.", ["__connect.errors.exception.message"])], ["__connect.errors.*"]),
-        new("streams", [new("__streams.errors.", ["__streams.errors.message"])], ["__streams.errors.*"]),
+        Streams,
+        Wolverine,
     ];
 
     /// <summary>The names, for help and errors.</summary>
@@ -72,8 +90,11 @@ public sealed class LetterFormat
             Group = this == Spring ? TextOf(record, SpringGroup) : "",
             Reason = string.Join("; ", layout.Reasons.Select(name => TextOf(record, name)).Where(text => text.Length > 0)),
             SourceTimestamp = this == Spring ? NumberOf(record, $"{layout.Prefix}timestamp", sizeof(long)) : null,
+            MessageId = this == Wolverine ? TextOf(record, WolverineId) : null,
+            FirstTopic = this == Wolverine && TextOf(record, WolverineRetrySource) is { Length: > 0 } first ? first : null,
         };
-        string topic = TextOf(record, layout.Topic);
+        ReadOnlySpan<byte> address = BytesOf(record, layout.Topic);
+        string topic = address.StartsWith(layout.TopicScheme) ? Encoding.UTF8.GetString(address[layout.TopicScheme.Length..]) : "";
         long? index = NumberOf(record, $"{layout.Prefix}partition", sizeof(int));
         long? offset = NumberOf(record, $"{layout.Prefix}offset", sizeof(long));
         if (topic.Length == 0 || index is null or < 0 or > int.MaxValue || offset is null or < 0)
@@ -89,7 +110,18 @@ public sealed class LetterFormat
 
     private static string TextOf(StoredRecord record, string name) => Encoding.UTF8.GetString(BytesOf(record, name));
 
-    private Layout? LayoutOf(RecordHeader header) => Array.Find(_layouts, layout => layout.Topic == header.Key);
+    private Layout? LayoutOf(RecordHeader header)
+    {
+        foreach (Layout layout in _layouts)
+        {
+            if (layout.Topic == header.Key && header.Value.GetValueOrDefault().Span.StartsWith(layout.TopicScheme))
+            {
+                return layout;
+            }
+        }
+
+        return null;
+    }
 
     private long? NumberOf(StoredRecord record, string name, int binarySize)
     {
@@ -110,6 +142,9 @@ public sealed class LetterFormat
     /// <summary>The prefix of the source's topic, partition and offset, and the headers with the reason.</summary>
     private sealed record Layout(string Prefix, string[] Reasons)
     {
-        public string Topic { get; } = $"{Prefix}topic";
+        public string Topic { get; init; } = $"{Prefix}topic";
+
+        /// <summary>What precedes the name of the topic in its header.</summary>
+        public byte[] TopicScheme { get; init; } = [];
     }
 }

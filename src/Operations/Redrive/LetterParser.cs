@@ -3,12 +3,13 @@ using Compat.Operations.Sending;
 namespace Compat.Operations.Redrive;
 
 /// <summary>Reads records as the dead letters that a run's options ask for, and counts those that the options do not fit.</summary>
-internal sealed class LetterParser(RedriveOptions options)
+internal sealed class LetterParser(RedriveOptions options, RecordWarnings warnings)
 {
     private readonly SortedSet<string> _otherFormats = new(StringComparer.Ordinal);
     private long _withoutSource;
     private long _sentBefore;
     private long _excluded;
+    private long _withoutPlace;
 
     /// <summary>The dead letter; null if the record is none, was sent already, or does not match the filters.</summary>
     public DeadLetter? Choose(int partition, StoredRecord record, RedriveProgress progress)
@@ -16,7 +17,7 @@ internal sealed class LetterParser(RedriveOptions options)
         DeadLetter letter = options.Headers?.Read(partition, record)
             ?? DeadLetter.TryRead(partition, record)
             ?? DeadLetter.WithoutSource(partition, record);
-        if (progress.Contains(letter))
+        if (!options.SendsAgain && progress.Contains(letter))
         {
             _sentBefore++;
             return null;
@@ -35,9 +36,11 @@ internal sealed class LetterParser(RedriveOptions options)
         if (!letter.IsChosenBy(options))
         {
             _excluded++;
+            _withoutPlace += letter.FirstTopic is not null && options.FiltersByPlace ? 1 : 0;
             return null;
         }
 
+        warnings.NoteHeaders(record);
         return options is { Headers: null, To: not null } ? letter with { Record = record } : letter;
     }
 
@@ -46,7 +49,7 @@ internal sealed class LetterParser(RedriveOptions options)
     {
         if (_sentBefore > 0)
         {
-            yield return $"Skipped {WritePlan.Counted(_sentBefore, "dead letter")} that an earlier run sent back.";
+            yield return $"Skipped {WritePlan.Counted(_sentBefore, "dead letter")} that an earlier run sent back. --again repeats them.";
         }
 
         if (_excluded > 0)
@@ -66,6 +69,12 @@ internal sealed class LetterParser(RedriveOptions options)
         else if (_withoutSource > 0 && (options.FiltersBySource || options.Group is not null || options.Reason is not null))
         {
             yield return $"Skipped {records} without a known source, group or reason to filter by. --where searches any record.";
+        }
+
+        if (_withoutPlace > 0)
+        {
+            yield return $"Skipped {WritePlan.Counted(_withoutPlace, "dead letter")} from retry topics, "
+                + "whose first partition and offset are unknown.";
         }
 
         foreach (string format in _otherFormats)

@@ -13,7 +13,7 @@ internal sealed record Route(StoredRecord? Record, TopicPartition Destination, s
 }
 
 /// <summary>Decides what is sent for each dead letter of a run, and where.</summary>
-internal sealed class LetterRouter(KafkaClient client, RedriveOptions options, CancellationToken cancellation)
+internal sealed class LetterRouter(KafkaClient client, RedriveOptions options, RecordWarnings warnings, CancellationToken cancellation)
 {
     /// <summary>Headers can name any number of topics. The cache is cleared at this size.</summary>
     private const int MaxTopics = 10_000;
@@ -36,7 +36,7 @@ internal sealed class LetterRouter(KafkaClient client, RedriveOptions options, C
             return Route.Stays($"the headers give no usable source; {needed} sends such dead letters");
         }
 
-        string topic = options.To ?? letter.Source.Topic;
+        string topic = options.To ?? letter.HomeTopic;
         if (await FindRefusalAsync(topic, letter) is { } refusal)
         {
             return Route.Stays(refusal);
@@ -48,6 +48,13 @@ internal sealed class LetterRouter(KafkaClient client, RedriveOptions options, C
             return Route.Stays(problem!);
         }
 
+        // An empty dead letter that is sent as it is hides nothing from the search.
+        if (letter.Record.SearchProblem is { } unsearched && !record.IsEmpty)
+        {
+            return Route.Stays(unsearched);
+        }
+
+        warnings.NoteHeaders(record);
         int partitions = (await FindAsync(topic)).Partitions;
         var destination = new TopicPartition(topic, PartitionOf(letter, record, partitions));
         return new Route(record.WithoutHeaders(options.DroppedHeaders), destination, Problem: null);
@@ -65,16 +72,24 @@ internal sealed class LetterRouter(KafkaClient client, RedriveOptions options, C
         return settings;
     }
 
+    /// <summary>A retry topic may have other partitions than the first topic.</summary>
+    private bool KeepsPartition(DeadLetter letter) => options.To is null && letter.FirstTopic is null;
+
     private int PartitionOf(DeadLetter letter, StoredRecord record, int partitions)
     {
-        if (options.To is null)
+        if (KeepsPartition(letter))
         {
             return letter.Source.Partition;
         }
 
+        if (record.Key is not null && partitions > 1)
+        {
+            warnings.NotePartitioner();
+        }
+
         // Without a key, the place decides. A run then does what its preview showed, and the letters of one record stay together.
         long place = letter.HasSource ? letter.SourceOffset : letter.Offset;
-        return (options.Partitioner ?? KeyPartitioner.Java).PartitionOf(ProducerRecord.BytesOf(record.Key), partitions)
+        return (options.Partitioner ?? options.DefaultPartitioner).PartitionOf(ProducerRecord.BytesOf(record.Key), partitions)
             ?? (int)(place % partitions);
     }
 
@@ -91,7 +106,7 @@ internal sealed class LetterRouter(KafkaClient client, RedriveOptions options, C
             return found.Problem;
         }
 
-        if (options.To is null && letter.Source.Partition >= found.Partitions)
+        if (KeepsPartition(letter) && letter.Source.Partition >= found.Partitions)
         {
             return $"there is no partition {letter.Source}";
         }
@@ -113,7 +128,19 @@ internal sealed class LetterRouter(KafkaClient client, RedriveOptions options, C
     {
         if (NeedsOriginal)
         {
-            return await FetchSpringOriginalAsync(letter);
+            (StoredRecord? found, string? problem) = await FetchOriginalAsync(letter);
+            return (found, found is null ? $"{problem}; {CopiesAdvice}" : null);
+        }
+
+        if (letter is { Record.IsEmpty: true, HasSource: true, FirstTopic: null } && options is { Headers: not null, SendsCopies: false })
+        {
+            (StoredRecord? found, string? problem) = await FetchOriginalAsync(letter);
+            return (found, found is null ? $"the dead letter has neither key nor value, and {problem}" : null);
+        }
+
+        if (options.To is not null && letter.Record.IsEmpty && LetterFormat.Streams.Read(letter.Partition, letter.Record).HasSource)
+        {
+            return (null, "the dead letter has neither key nor value; --headers streams fetches the original");
         }
 
         if (options.To is not null && DeadLetter.TryRead(letter.Partition, letter.Record) is { HasRecord: false })
@@ -140,37 +167,32 @@ internal sealed class LetterRouter(KafkaClient client, RedriveOptions options, C
         return (null, "the dead letter has no copy of the record, and its topic no longer has it");
     }
 
-    private async Task<(StoredRecord? Record, string? Problem)> FetchSpringOriginalAsync(DeadLetter letter)
+    /// <summary>The record that a framework's headers name.</summary>
+    private async Task<(StoredRecord? Record, string? Problem)> FetchOriginalAsync(DeadLetter letter)
     {
         string topic = letter.Source.Topic;
         FoundTopic source = await FindAsync(topic);
         if (letter.Source.Partition >= source.Partitions)
         {
-            return (null, $"the original cannot be read: {source.Problem ?? $"there is no partition {letter.Source}"}; {CopiesAdvice}");
+            return (null, $"the original cannot be read: {source.Problem ?? $"there is no partition {letter.Source}"}");
         }
 
-        StoredRecord? found;
         try
         {
-            found = await _reader.FindAsync(letter.Source, letter.SourceOffset, isOptional: false);
+            StoredRecord? found = await _reader.FindAsync(letter.Source, letter.SourceOffset, isOptional: false);
+            if (found?.Offset != letter.SourceOffset)
+            {
+                return (null, $"topic {topic} no longer has the original");
+            }
+
+            bool isOriginal = NeedsOriginal ? found.Timestamp == letter.SourceTimestamp : await PrecedesAsync(found, letter);
+            return isOriginal ? (found, null) : (null, $"the record at that offset of {topic} does not have the original's timestamp");
         }
         catch (Exception e) when (e is WireFormatException
             or KafkaException { Error: ErrorCode.TopicAuthorizationFailed or ErrorCode.CorruptMessage })
         {
-            return (null, $"the original cannot be read: {e.Message.TrimEnd('.')}; {CopiesAdvice}");
+            return (null, $"the original cannot be read: {e.Message.TrimEnd('.')}");
         }
-
-        if (found?.Offset != letter.SourceOffset)
-        {
-            return (null, $"topic {topic} no longer has the original; {CopiesAdvice}");
-        }
-
-        if (found.Timestamp != letter.SourceTimestamp)
-        {
-            return (null, $"the record at that offset of {topic} does not have the original's timestamp; {CopiesAdvice}");
-        }
-
-        return (found, null);
     }
 
     /// <summary>The record of a dead letter in its topic; null if it is gone, or if the topic was recreated and has another record at that offset.</summary>
@@ -182,21 +204,27 @@ internal sealed class LetterRouter(KafkaClient client, RedriveOptions options, C
             return null;
         }
 
+        return await PrecedesAsync(found, letter) ? found : null;
+    }
+
+    /// <summary>Whether a record of the source was written before the dead letter.</summary>
+    private async ValueTask<bool> PrecedesAsync(StoredRecord found, DeadLetter letter)
+    {
         long deadLetteredMs = letter.Record.Timestamp;
         if (found.Timestamp <= deadLetteredMs)
         {
-            return found;
+            return true;
         }
 
         if (found.Timestamp > deadLetteredMs + DeadLetterTimes.ClockSkewMs)
         {
-            return null;
+            return false;
         }
 
         // Either its producer's clock is ahead or the topic is newer than the dead letter. An older record rules out the second.
         long start = await client.ListOffsetAsync(letter.Source, OffsetRequests.Earliest);
         StoredRecord? first = await _reader.FindAsync(letter.Source, start, isOptional: false);
-        return first?.Timestamp <= deadLetteredMs ? found : null;
+        return first?.Timestamp <= deadLetteredMs;
     }
 
     private async ValueTask<FoundTopic> FindAsync(string topic)

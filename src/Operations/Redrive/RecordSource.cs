@@ -137,7 +137,8 @@ public sealed class RecordSource(KafkaClient client, CancellationToken cancellat
             {
                 if (record.Offset >= offset && Search?.Matches(fetched.Partition.Partition, record) != false)
                 {
-                    records.Add(StoredRecord.Of(record, batch.CompressionType) with { IsFromLocalTransaction = isLocal });
+                    var stored = StoredRecord.Of(record, batch.CompressionType);
+                    records.Add(stored with { IsFromLocalTransaction = isLocal, SearchProblem = Search?.FindProblem(record) });
                 }
             }
         }

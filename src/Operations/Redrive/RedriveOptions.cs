@@ -14,7 +14,7 @@ public sealed record RedriveOptions
     /// <summary>The topic that gets the records instead of their source.</summary>
     public string? To { get; init; }
 
-    /// <summary>How a key chooses its partition in <see cref="To"/>; by default as in Java clients.</summary>
+    /// <summary>How a key chooses its partition in <see cref="To"/>; by default as in Java clients, except for Wolverine.</summary>
     public KeyPartitioner? Partitioner { get; init; }
 
     /// <summary>Whether Spring's dead letters are sent instead of their originals.</summary>
@@ -86,13 +86,22 @@ public sealed record RedriveOptions
     /// <summary>Whether only the dead letters of share groups count.</summary>
     public bool IsForShareGroups => Headers is null && To is null;
 
-    internal bool FiltersBySource => SourceTopic is not null || SourcePartition is not null || FirstOffset > 0 || LastOffset < long.MaxValue;
+    /// <summary>Whether dead letters that an earlier run sent back are selected too.</summary>
+    internal bool SendsAgain { get; init; }
+
+    /// <summary>Wolverine writes with Confluent.Kafka.</summary>
+    internal KeyPartitioner DefaultPartitioner => Headers == LetterFormat.Wolverine ? KeyPartitioner.Librdkafka : KeyPartitioner.Java;
+
+    internal bool FiltersBySource => SourceTopic is not null || FiltersByPlace;
+
+    internal bool FiltersByPlace => SourcePartition is not null || FirstOffset > 0 || LastOffset < long.MaxValue;
 
     /// <summary>Why the options cannot be used together; null if they can.</summary>
     public string? FindConflict() => this switch
     {
         { SendsCopies: true } when Headers != LetterFormat.Spring => "--copies needs --headers spring",
-        { Partitioner: not null, To: null } => "--partitioner needs --to; without it, a record returns to its source partition",
+        { Partitioner: not null, To: null } when Headers != LetterFormat.Wolverine =>
+            "--partitioner needs --to; without it, a record returns to its source partition",
         _ when To == Topic => "--to must differ from the dead-letter topic",
         _ when DroppedHeaders.Any(name => name.Length == 0 || name[..^1].Contains('*')) =>
             "--drop-header needs a name, in which only the last character may be *",

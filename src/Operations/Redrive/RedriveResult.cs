@@ -5,7 +5,7 @@ namespace Compat.Operations.Redrive;
 /// <param name="Left">The number of selected dead letters that were not sent, by reason.</param>
 public sealed record RedriveResult(long Count, IReadOnlyDictionary<string, int> Left)
 {
-    /// <summary>How many of the records got the current time, because retention would soon have deleted them.</summary>
+    /// <summary>How many of the records got the current time, because their destination would refuse or soon delete them.</summary>
     public long Restamped { get; init; }
 
     /// <summary>The number of records by destination topic.</summary>

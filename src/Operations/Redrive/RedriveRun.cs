@@ -1,6 +1,7 @@
 using Compat.Client.Admin;
 using Compat.Client.Cluster;
 using Compat.Client.Producing;
+using Compat.Operations.Records;
 using Compat.Wire;
 using Compat.Wire.Records;
 
@@ -38,12 +39,14 @@ public sealed class RedriveRun
     private readonly LetterParser _parser;
     private readonly LetterRouter _router;
     private readonly ChosenRecords _records;
+    private readonly RecordWarnings _recordWarnings;
     private readonly CancellationToken _cancellation;
     private readonly SortedDictionary<string, long> _destinations = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, int> _left = new(StringComparer.Ordinal);
     private readonly Dictionary<TopicPartition, WaitingBatch> _waiting = [];
     private readonly HashSet<(TopicPartition Source, long Offset)> _refused = [];
     private RedriveProgress _progress = null!;
+    private string? _expiringPolicy;
     private int _waitingRecords;
     private int _waitingBytes;
     private long _chosen;
@@ -55,11 +58,14 @@ public sealed class RedriveRun
         _producer = producer;
         _options = options;
         _reader = new RecordSource(client, cancellation) { Search = options.Search };
-        _parser = new LetterParser(options);
-        _router = new LetterRouter(client, options, cancellation);
+        _recordWarnings = new RecordWarnings(options);
+        _parser = new LetterParser(options, _recordWarnings);
+        _router = new LetterRouter(client, options, _recordWarnings, cancellation);
         _records = new ChosenRecords(options);
         _cancellation = cancellation;
     }
+
+    private long NowMs => _client.Time.GetUtcNow().ToUnixTimeMilliseconds();
 
     private bool IsAtLimit => _chosen >= _options.Limit;
 
@@ -118,20 +124,19 @@ public sealed class RedriveRun
             await CreateProgressTopicAsync((short)topic.Partitions[0].ReplicaNodes.Count);
         }
 
-        Dictionary<int, long> starts = [], ends = [];
-        for (int partition = 0; partition < topic.Partitions.Count; partition++)
-        {
-            // Records that are dead-lettered again land after this end offset, and are left for the next run.
-            TopicPartition place = new(_options.Topic, partition);
-            starts[partition] = await _client.ListOffsetAsync(place, OffsetRequests.Earliest);
-            long end = await _client.ListOffsetAsync(place, OffsetRequests.Latest, readCommitted: true);
-            ends[partition] = Math.Min(end, _options.Ends?.ElementAtOrDefault(partition) ?? end);
-        }
+        // Records that are dead-lettered again land after these end offsets, and are left for the next run.
+        List<TopicPartition> partitions = topic.TopicPartitions().Sorted();
+        var starts = await _client.RequireOffsetsAsync(partitions, OffsetRequests.Earliest);
+        var written = await _client.RequireOffsetsAsync(partitions, OffsetRequests.Latest);
+        var stable = await _client.RequireOffsetsAsync(partitions, OffsetRequests.Latest, readCommitted: true);
+        List<long> ends = partitions.ConvertAll(each => Math.Min(stable[each], _options.Ends?.ElementAtOrDefault(each.Partition) ?? long.MaxValue));
+        partitions.RemoveAll(each => _options.Search?.Includes(each.Partition) == false);
+        string? hidden = OpenTransactions.DescribeHidden(partitions.ToDictionary(each => each, each => written[each]), each => stable[each]);
 
-        await LoadProgressAsync(topic.Id, starts);
-        for (int partition = 0; partition < topic.Partitions.Count && (!IsAtLimit || ReadsPastLimit); partition++)
+        await LoadProgressAsync(topic.Id, starts.ToDictionary(each => each.Key.Partition, each => each.Value));
+        foreach (TopicPartition partition in partitions.TakeWhile(_ => !IsAtLimit || ReadsPastLimit))
         {
-            await RedriveAsync(partition, starts[partition], ends[partition]);
+            await RedriveAsync(partition.Partition, starts[partition], ends[partition.Partition]);
         }
 
         await SendWaitingAsync();
@@ -139,8 +144,8 @@ public sealed class RedriveRun
         {
             Restamped = _restamped,
             Destinations = _destinations,
-            Ends = [.. ends.OrderBy(each => each.Key).Select(each => each.Value)],
-            Warnings = await CollectWarningsAsync(),
+            Ends = ends,
+            Warnings = await CollectWarningsAsync(hidden),
         };
     }
 
@@ -150,9 +155,20 @@ public sealed class RedriveRun
         return new RedriveRun(_client, _producer, first, _cancellation).RunAsync();
     }
 
-    private async Task<List<string>> CollectWarningsAsync()
+    private async Task<List<string>> CollectWarningsAsync(string? hidden)
     {
         List<string> warnings = _chosen == 0 && !IsAtLimit ? [.. _parser.ExplainNothing()] : [];
+        if (hidden is not null)
+        {
+            warnings.Add(hidden);
+        }
+
+        if (_expiringPolicy is not null)
+        {
+            warnings.Add($"The topic {RedriveProgress.TopicName} has cleanup.policy={_expiringPolicy}, so retention can delete the progress. "
+                + "A run then sends every dead letter again. Set cleanup.policy=compact.");
+        }
+
         foreach (string topic in _destinations.Keys)
         {
             if (!_options.AllowsCompacted && (await _router.SettingsOfAsync(topic)).IsCompacted == true)
@@ -164,6 +180,7 @@ public sealed class RedriveRun
         warnings.AddRange(_parser.Warnings());
         warnings.AddRange(_options.Search?.Warnings() ?? []);
         warnings.AddRange(_records.Warnings());
+        warnings.AddRange(_recordWarnings.Warnings());
         return warnings;
     }
 
@@ -202,7 +219,7 @@ public sealed class RedriveRun
             return;
         }
 
-        letter = letter with { Destination = destination };
+        letter = letter with { Destination = destination, Outgoing = record };
         if (_records.Contains(letter, record))
         {
             // It counts as sent with the first one.
@@ -213,9 +230,8 @@ public sealed class RedriveRun
         List(letter, problem: null);
         _records.Add(letter, record);
         _chosen++;
-        long nowMs = _client.Time.GetUtcNow().ToUnixTimeMilliseconds();
-        bool expiresSoon = (await _router.SettingsOfAsync(destination.Topic)).ExpiresSoon(record.Timestamp, nowMs);
-        await AddAsync(new Chosen(letter, destination, expiresSoon ? record with { Timestamp = nowMs } : record, expiresSoon));
+        _recordWarnings.NoteChosen(record, wasSentBefore: _options.SendsAgain && _progress.Contains(letter));
+        await AddAsync(new Chosen(letter, destination, record, IsRestamped: false));
     }
 
     private async Task MarkIfRepeatedAsync(DeadLetter letter)
@@ -249,7 +265,7 @@ public sealed class RedriveRun
     {
         if (_options.IsDryRun)
         {
-            Count(chosen);
+            Count(chosen.FittedTo(await _router.SettingsOfAsync(chosen.Destination.Topic), NowMs));
             return;
         }
 
@@ -306,6 +322,10 @@ public sealed class RedriveRun
             return;
         }
 
+        // Records age while they wait for their transaction.
+        DestinationSettings settings = await _router.SettingsOfAsync(letters[0].Destination.Topic);
+        long nowMs = NowMs;
+        letters = Array.ConvertAll(letters, each => each.FittedTo(settings, nowMs));
         KafkaException? refusal = await TrySendAsync(letters);
         if (refusal is null)
         {
@@ -319,6 +339,13 @@ public sealed class RedriveRun
         }
 
         await _producer.AbortAsync();
+
+        // A user who may not read the topic's settings learns of its limit only from a refusal.
+        if (refusal.Error == ErrorCode.InvalidTimestamp && letters is [{ IsRestamped: false } only] && only.Record?.Timestamp < nowMs)
+        {
+            await SendAsync([only.Restamped(NowMs)]);
+            return;
+        }
 
         // A denial applies to every record, so bisecting would only abort two transactions for each.
         if (letters.Length == 1 || refusal.Error == ErrorCode.TopicAuthorizationFailed)
@@ -414,13 +441,22 @@ public sealed class RedriveRun
             return;
         }
 
+        DestinationSettings settings = await _router.SettingsOfAsync(RedriveProgress.TopicName);
+        _expiringPolicy = settings.Deletes == true ? settings.CleanupPolicy : null;
+
         // Read up to the high watermark, not the last stable offset: our records may follow another dead-letter topic's open transaction.
         long end = await _client.ListOffsetAsync(RedriveProgress.Partition, OffsetRequests.Latest);
         await _progress.LoadAsync(new RecordSource(_client, _cancellation), end);
     }
 
     /// <summary>A dead letter to mark as sent. Its record is null if another dead letter has sent the same one.</summary>
-    private sealed record Chosen(DeadLetter Letter, TopicPartition Destination, StoredRecord? Record, bool IsRestamped);
+    private sealed record Chosen(DeadLetter Letter, TopicPartition Destination, StoredRecord? Record, bool IsRestamped)
+    {
+        public Chosen FittedTo(DestinationSettings settings, long nowMs) =>
+            Record is not null && settings.IsTooOld(Record.Timestamp, nowMs) ? Restamped(nowMs) : this;
+
+        public Chosen Restamped(long nowMs) => this with { Record = Record! with { Timestamp = nowMs }, IsRestamped = true };
+    }
 
     /// <summary>The next transaction of a destination.</summary>
     private sealed class WaitingBatch

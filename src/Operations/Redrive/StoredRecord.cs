@@ -21,6 +21,12 @@ public sealed record StoredRecord(long Offset, long Timestamp, byte[]? Key, byte
     /// <summary>Its approximate size in a batch.</summary>
     public int Size => (Key?.Length ?? 0) + (Value?.Length ?? 0) + Headers.Sum(header => header.Key.Length + (header.Value?.Length ?? 0));
 
+    /// <summary>Whether it has neither key nor value.</summary>
+    internal bool IsEmpty => Key is null && Value is null;
+
+    /// <summary>Why the search that selected it could not test its exclusions; null if it could.</summary>
+    internal string? SearchProblem { get; init; }
+
     /// <summary>A hash of key, value and headers, valid within this process.</summary>
     public int HashContent()
     {
@@ -69,11 +75,12 @@ public sealed record StoredRecord(long Offset, long Timestamp, byte[]? Key, byte
     }
 
     /// <summary>Removes headers by name. A name that ends in * is a prefix.</summary>
-    internal StoredRecord WithoutHeaders(IReadOnlyList<string> names)
-    {
-        return this with { Headers = [.. Headers.Where(header => !names.Any(name => Matches(name, header.Key)))] };
+    internal StoredRecord WithoutHeaders(IReadOnlyList<string> names) =>
+        names.Count == 0 ? this : this with { Headers = [.. Headers.Where(header => !names.Any(name => Matches(name, header.Key)))] };
 
-        static bool Matches(string name, string key) =>
-            name.EndsWith('*') ? key.AsSpan().StartsWith(name.AsSpan(..^1), StringComparison.Ordinal) : key == name;
-    }
+    /// <summary>Whether <see cref="WithoutHeaders"/> would remove a header for this name.</summary>
+    internal bool HasHeader(string name) => Headers.Any(header => Matches(name, header.Key));
+
+    private static bool Matches(string name, string key) =>
+        name.EndsWith('*') ? key.AsSpan().StartsWith(name.AsSpan(..^1), StringComparison.Ordinal) : key == name;
 }

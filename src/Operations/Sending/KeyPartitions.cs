@@ -112,9 +112,9 @@ internal sealed class KeyPartitions
         }
 
         string advice = spell("partition", $"{others[0]}");
-        if (KeyPartitioner.Librdkafka.PartitionOf(key, _partitionCount) == others[0])
+        if (Array.Find(PartitionerChoice.All, each => each.PartitionOf(key, _partitionCount) == others[0]) is { } fitting)
         {
-            advice += $" or {spell("partitioner", KeyPartitioner.Librdkafka.Name)}";
+            advice += $" or {spell("partitioner", fitting.Name)}";
         }
 
         string destination = target is null ? "any partition" : $"partition {target}";
@@ -137,10 +137,9 @@ internal sealed class KeyPartitions
                 + "If another client wrote the key, name the partition.";
     }
 
-    /// <summary>The default partitions of Java and librdkafka are read first, so that the limits seldom hide a key.</summary>
+    /// <summary>The partitions that clients choose by default are read first, so that the limits seldom hide a key.</summary>
     private bool IsLikely(TopicPartition candidate, int count) =>
-        _firstWanted is { } key
-        && (candidate.Partition == Partitioner.PartitionOf(key, count) || candidate.Partition == Partitioner.Crc32PartitionOf(key, count));
+        _firstWanted is { } key && Array.Exists(PartitionerChoice.All, each => each.PartitionOf(key, count) == candidate.Partition);
 
     private async Task ScanAsync(KafkaClient client, List<TopicPartition> partitions, CancellationToken cancellation)
     {

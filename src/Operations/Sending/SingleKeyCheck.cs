@@ -5,21 +5,26 @@ using Compat.Operations.Records;
 namespace Compat.Operations.Sending;
 
 /// <summary>
-/// Warns if a write sets one key of a compacted topic while another partition holds that key. It never changes a record's partition.
+/// Warns if a write sets one key of a compacted topic while another partition holds that key. For several keys, it only names the
+/// assumed partitioner. It never changes a record's partition.
 /// </summary>
 /// <param name="topic">The topic.</param>
 /// <param name="partitioner">The user's partitioner, or null.</param>
-/// <param name="isCompacted">Is asked only if the write has one key and the topic has several partitions.</param>
+/// <param name="isCompacted">Is asked only if the write has keys and the topic has several partitions.</param>
 public sealed class SingleKeyCheck(string topic, KeyPartitioner? partitioner, Func<CancellationToken, Task<bool>> isCompacted)
 {
+    private const int MaxSeconds = 5;
+
     private byte[]? _key;
     private int? _partition;
     private long _line;
     private bool _isRuledOut;
+    private bool _usesPartitioner;
 
     /// <summary>Takes a record of the first pass.</summary>
     public void Add(RecordLine record)
     {
+        _usesPartitioner |= record is { Value.IsNull: false, Key.IsNull: false, Partition: null };
         if (_isRuledOut || record is not { Value.IsNull: false, Key.Bytes: { } key })
         {
             _isRuledOut = true;
@@ -42,6 +47,12 @@ public sealed class SingleKeyCheck(string topic, KeyPartitioner? partitioner, Fu
     {
         if (_isRuledOut || _key is null)
         {
+            if (_usesPartitioner && partitioner is null && await CanSplitKeysAsync(client, time, cancellation))
+            {
+                warnings.Note($"The topic {topic} is compacted, so a key's old value stays if another partition holds it. "
+                    + KeyPartitioner.Java.DescribeAsAssumed(warnings.Spell("partitioner", "NAME")));
+            }
+
             return;
         }
 
@@ -52,6 +63,22 @@ public sealed class SingleKeyCheck(string topic, KeyPartitioner? partitioner, Fu
         if (keys.WarningForValue(record, warnings.Spell) is { } warning)
         {
             warnings.Add(_line, warning);
+        }
+    }
+
+    private async Task<bool> CanSplitKeysAsync(KafkaClient client, TimeProvider time, CancellationToken cancellation)
+    {
+        using var deadline = new CancellationTokenSource(TimeSpan.FromSeconds(MaxSeconds), time);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, deadline.Token);
+        try
+        {
+            return await client.FindTopicAsync(topic, stop.Token) is { Partitions.Count: > 1 } && await isCompacted(stop.Token);
+        }
+        catch (Exception e) when (e is KafkaException or OperationCanceledException)
+        {
+            // The write itself reports a cluster that it cannot use.
+            cancellation.ThrowIfCancellationRequested();
+            return false;
         }
     }
 }

@@ -1,3 +1,4 @@
+using System.Text;
 using Compat.Wire;
 
 namespace Compat.Operations.States;
@@ -8,6 +9,9 @@ internal static class ProgressTopic
     public const string Name = "__redriven_dead_letters";
 
     public static TopicPartition Partition => new(Name, 0);
+
+    /// <summary>The dead-letter topic that a key of the progress names.</summary>
+    public static string TopicOf(ReadOnlySpan<byte> key) => Encoding.UTF8.GetString(key).Split('/')[0];
 
     public static bool IsNeededBy(SavedTopic saved) =>
         bool.TryParse(saved.Settings.GetValueOrDefault("errors.deadletterqueue.group.enable"), out bool isEnabled) && isEnabled;

@@ -4,12 +4,16 @@ using Compat.Operations.States;
 using Compat.Schemas.Registry.Merging;
 using Compat.Seeding.Declarations;
 using Compat.Seeding.Sources;
+using Compat.Wire.Records;
 
 namespace Compat.Seeding.States;
 
 /// <summary>A state file. Its topics, users and settings become declarations. Its records and group positions go only into topics that this start creates.</summary>
 internal sealed class StateSource : ISeedSource
 {
+    private const string ProgressKind = "records of redrive progress";
+    private const string ProgressReason = $"{RedriveProgress.TopicName} exists. A redrive may repeat records";
+
     private readonly SeedFile _file;
     private readonly StateReader _reader;
     private readonly bool _fillsSchemas;
@@ -80,7 +84,7 @@ internal sealed class StateSource : ISeedSource
         }
 
         IEnumerable<string> names = state.Topics.Where(RedriveProgress.IsNeededBy).Select(topic => topic.Name).Where(isNew);
-        context.LeaveOut(file, "records of redrive progress", names, $"{RedriveProgress.TopicName} exists. A redrive may repeat records");
+        context.LeaveOut(file, ProgressKind, names, ProgressReason);
     }
 
     /// <summary>The state's schemas. The first call reads the file again.</summary>
@@ -117,7 +121,16 @@ internal sealed class StateSource : ISeedSource
         }
 
         ReportLostProgress(_reader.State, _file.Path, target.IsNew, target.Context);
+
+        // No setting marks the dead-letter topic of a framework, so only the keys of the progress name it.
+        List<string> unmarked = [.. topics.Where(topic => !RedriveProgress.IsNeededBy(topic)).Select(topic => topic.Name)];
+        HashSet<string> withoutProgress = [.. unmarked];
         Load(Append, target.Context.Time.GetUtcNow().ToUnixTimeMilliseconds(), cancellation);
+        if (unmarked.Except(withoutProgress).ToList() is [_, ..] redriven)
+        {
+            target.Context.Warn($"{_file.Path}: {ProgressKind} are left out ({SeedText.List(redriven, max: 10)}), because {ProgressReason}");
+        }
+
         foreach (SavedTopic topic in topics)
         {
             for (int index = 0; index < topic.Partitions.Count; index++)
@@ -138,11 +151,28 @@ internal sealed class StateSource : ISeedSource
             {
                 target.Fill(topic.Name, partition).Append(batches);
             }
+            else if (topic.Name == RedriveProgress.TopicName)
+            {
+                RemoveRedriven(withoutProgress, batches);
+            }
         }
     }
 
     /// <inheritdoc/>
     public Task FinishAsync(SeedTarget target, CancellationToken cancellation) => GroupPositions.ApplyAsync(_reader.State.Groups, _file.Path, target, cancellation);
+
+    private static void RemoveRedriven(HashSet<string> topics, ReadOnlyMemory<byte> progress)
+    {
+        while (RecordBatch.TryReadSize(progress.Span, out int size) && size <= progress.Length)
+        {
+            foreach (Record record in new RecordBatch(progress).Records())
+            {
+                topics.Remove(ProgressTopic.TopicOf(record.Key));
+            }
+
+            progress = progress[size..];
+        }
+    }
 
     private bool Owns(SavedTopic topic) => _fillsSchemas || topic.Name != SchemasTopic.Name;
 

@@ -8,4 +8,7 @@ internal enum KeyHash
 
     /// <summary>As in Java clients.</summary>
     Murmur2,
+
+    /// <summary>As in sarama. Only <c>init.partitioner</c> selects it.</summary>
+    Fnv1a,
 }

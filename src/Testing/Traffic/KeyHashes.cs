@@ -58,12 +58,21 @@ internal sealed class KeyHashes(Action<string> warn)
     }
 
     /// <summary>The hash for a value of <c>init.partitioner</c>.</summary>
-    public static KeyHash Named(string name) => name == NameOf(KeyHash.Crc32) ? KeyHash.Crc32 : KeyHash.Murmur2;
+    public static KeyHash Named(string name) => Enum.GetValues<KeyHash>().FirstOrDefault(hash => NameOf(hash) == name, KeyHash.Murmur2);
 
-    public static int PartitionOf(ReadOnlySpan<byte> key, KeyHash hash, int partitions) =>
-        hash == KeyHash.Crc32 ? Partitioner.Crc32PartitionOf(key, partitions) : Partitioner.PartitionOf(key, partitions);
+    public static int PartitionOf(ReadOnlySpan<byte> key, KeyHash hash, int partitions) => hash switch
+    {
+        KeyHash.Crc32 => Partitioner.Crc32PartitionOf(key, partitions),
+        KeyHash.Fnv1a => KeyPartitioner.Find(NameOf(hash))!.PartitionOf(key.ToArray(), partitions)!.Value,
+        _ => Partitioner.PartitionOf(key, partitions),
+    };
 
-    private static string NameOf(KeyHash hash) => hash == KeyHash.Crc32 ? "consistent_random" : "murmur2_random";
+    private static string NameOf(KeyHash hash) => hash switch
+    {
+        KeyHash.Crc32 => KeyPartitioner.Librdkafka.Name,
+        KeyHash.Fnv1a => "fnv1a_random",
+        _ => KeyPartitioner.Java.Name,
+    };
 
     private Usage UsageOf(TopicImage topic)
     {

@@ -125,6 +125,12 @@ public sealed class ToolRun
     /// <summary>Writes a line to stderr in the form of Kafka's log: "[time] WARN text".</summary>
     public void Warn(string text) => Log("WARN", text);
 
+    /// <summary>Replaces <see cref="Command.InterruptNotice"/> for a part of the run.</summary>
+    internal string? InterruptNotice { get; set; }
+
+    /// <summary>Whether the user was told which registry is assumed. Keys and values have a client each.</summary>
+    internal bool HasNamedRegistry { get; set; }
+
     /// <summary>Writes "[time] ERROR text" to stderr, and the exception on the next line.</summary>
     public void LogError(string text, ToolException? error = null) => Log("ERROR", error is null ? text : $"{text}\n{error.WithClass}");
 

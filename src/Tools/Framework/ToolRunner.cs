@@ -42,7 +42,7 @@ public static class ToolRunner
             return await running;
         }
 
-        if (tool.InterruptNotice is { } notice)
+        if ((run.InterruptNotice ?? tool.InterruptNotice) is { } notice)
         {
             run.Error.WriteLine(notice);
         }

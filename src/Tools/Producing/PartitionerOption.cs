@@ -1,4 +1,5 @@
 using Compat.Client.Producing;
+using Compat.Operations.Sending;
 using Compat.Tools.Framework;
 
 namespace Compat.Tools.Producing;
@@ -8,8 +9,9 @@ internal static class PartitionerOption
 {
     private const string Name = "partitioner";
 
-    public static Option Declare() => Option.Value(Name, "NAME", $"how a key chooses its partition: by default {KeyPartitioner.Choices}")
-        .Suggests(KeyPartitioner.Java.Name, KeyPartitioner.Librdkafka.Name);
+    public static Option Declare() =>
+        Option.Value(Name, "NAME", $"how a key chooses its partition: {KeyPartitioner.Choices}; by default {KeyPartitioner.Java.Name}")
+            .Suggests([.. PartitionerChoice.All.Select(each => each.Name)]);
 
     public static KeyPartitioner? Read(ParsedArguments arguments)
     {

@@ -54,6 +54,7 @@ internal static class PullTool
         properties["client.id"] = arguments.Properties("command-property").GetValueOrDefault("client.id", "compat-pull");
         PullOptions options = PullArguments.OptionsOf(run, properties);
         var report = new PullReport(run);
+        SearchOptions.WarnOfJoinedWords(arguments, report.Warn);
         foreach (string boundary in options.Selection.Filters.SelectMany(filter => filter.DateBoundaries).Distinct())
         {
             report.Warn(boundary);
@@ -80,12 +81,23 @@ internal static class PullTool
             }
 
             report.PrintSummary(result, path);
-            if (options.Selection.Last != 0 && !result.Partitions.Any(each => each.Records > 0 && options.Topics.Contains(each.Partition.Topic)))
+            bool hasMatch = result.Partitions.Any(each => each.Records > 0 && options.Topics.Contains(each.Partition.Topic));
+            if (options.Selection.Last != 0 && !hasMatch)
             {
                 SearchOptions.ExplainNoMatch(options.Selection, line => run.Out.WriteLine(line));
             }
 
+            foreach (string warning in options.Selection.Warnings(hasMatch))
+            {
+                report.Warn(warning);
+            }
+
             return 0;
+        }
+        catch (OperationCanceledException) when (run.Interrupted.IsCancellationRequested)
+        {
+            report.Warn("interrupted, so no file was written");
+            throw;
         }
         catch (Exception e) when (
             e is PullException or KafkaException or RegistryClientException or RegistryException or SchemaException or WireFormatException)

@@ -3,6 +3,7 @@ using Compat.Client.Cluster;
 using Compat.Client.Consuming;
 using Compat.Client.Reading;
 using Compat.Operations.Pulling;
+using Compat.Operations.Records;
 using Compat.Operations.Values;
 using Compat.Schemas.Formats;
 using Compat.Schemas.Remote;
@@ -65,6 +66,7 @@ internal static class ReadTool
         long? last = CountOf(arguments, "last");
         (int? partition, long? offset) = PlaceOf(arguments);
         Selection selection = SearchOptions.Of(arguments) with { Since = TimeOf(run, "since"), Before = TimeOf(run, end), FirstOffset = offset ?? 0 };
+        SearchOptions.WarnOfJoinedWords(arguments, Warn);
 
         var options = new ConsumerOptions(new ClientSettings(properties), run.Warn);
         bool isIncomplete = false;
@@ -99,6 +101,13 @@ internal static class ReadTool
         Dictionary<string, long> delayed = await DelayedRecords.CountAsync(client, ends.Offsets, run.Interrupted);
         var ranges = new TopicRanges(client, options.Reader, watch, selection, topics, run.Interrupted);
         await ranges.SelectAsync([.. partitions.Except(skipped)]);
+        if (options.Reader.ReadCommitted && OpenTransactions.DescribeHidden(ends.Offsets, ranges.EndOf) is { } blocked && !arguments.Has("follow"))
+        {
+            Warn(blocked);
+        }
+
+        // Ctrl+C is the usual end of --follow.
+        run.InterruptNotice = arguments.Has("follow") ? null : "compat read: interrupted, so the result is incomplete.";
         if (last is { } count)
         {
             await ranges.KeepLastAsync(count);
@@ -111,6 +120,11 @@ internal static class ReadTool
         if (!ranges.HasMatch && last != 0)
         {
             SearchOptions.ExplainNoMatch(selection, line => run.Error.WriteLine(line));
+        }
+
+        foreach (string warning in selection.Warnings(ranges.HasMatch))
+        {
+            Warn(warning);
         }
 
         if (!run.Out.IsClosed && await watch.FindChangeAsync() is { } change)
@@ -136,6 +150,8 @@ internal static class ReadTool
 
         int exitCode = topics.Values.Max(topic => topic.ReportUndecoded());
         return isIncomplete ? 1 : exitCode;
+
+        void Warn(string text) => run.Error.WriteLine($"compat read: {OutputWriter.Escape(text)}");
 
         void ReportGap(string text)
         {

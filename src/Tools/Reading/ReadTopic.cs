@@ -19,6 +19,7 @@ internal sealed class ReadTopic
     private readonly RecordText _text;
     private readonly bool _mayLackRegistry;
     private bool _lacksRegistry;
+    private bool _hasMatchedUndecoded;
     private string? _firstUnsearched;
 
     public ReadTopic(ToolRun run, string name, RemoteSchemas? schemas, FormatOptions formats, bool isOneOfSeveral)
@@ -63,6 +64,12 @@ internal sealed class ReadTopic
         {
             _firstUnsearched = $"{partition}@{record.Offset}";
             Warn($"the search may miss records that cannot be decoded, such as {_firstUnsearched}. {OutputWriter.Escape(problem)}");
+        }
+
+        if (matches && !_hasMatchedUndecoded && selection.MatchedUndecoded(record, _text))
+        {
+            _hasMatchedUndecoded = true;
+            Warn($"the filter cannot exclude records that it cannot decode, such as {partition}@{record.Offset}.");
         }
 
         return matches;

@@ -19,7 +19,7 @@ internal static class SearchOptions
     {
         Keys = [.. arguments.All("key").Select(Encoding.UTF8.GetBytes)],
         Headers = [.. arguments.All("header").Select(HeaderOf)],
-        Filters = [.. arguments.All("where").Select(FilterOf)],
+        Filters = [.. arguments.All("where").Select(text => new RecordFilter(WithQuotes(text)))],
     };
 
     /// <summary>Says how a search without a result was understood.</summary>
@@ -32,6 +32,19 @@ internal static class SearchOptions
         }
     }
 
+    /// <summary>Names each exclusion whose words became one value. It selects more than separate terms, so no empty result shows a mistake.</summary>
+    public static void WarnOfJoinedWords(ParsedArguments arguments, Action<string> warn)
+    {
+        foreach (string text in arguments.All("where"))
+        {
+            bool excludes = text.StartsWith('-') || text.Contains("!=", StringComparison.Ordinal);
+            if (excludes && WithQuotes(text) != text)
+            {
+                warn($"The filter is read as one term, {WithQuotes(text)}. For several terms, repeat --where.");
+            }
+        }
+    }
+
     private static (byte[] Name, byte[]? Value) HeaderOf(string text)
     {
         string[] parts = text.Split('=', 2);
@@ -41,10 +54,10 @@ internal static class SearchOptions
     /// <summary>
     /// The shell has removed the quotes of <c>name="Ann Lee"</c>, so words after a single comparison belong to its value.
     /// </summary>
-    private static RecordFilter FilterOf(string text)
+    private static string WithQuotes(string text)
     {
         bool lacksQuotes = text.Split('=') is [var name, var value]
             && !name.Contains(' ') && value.Trim().Contains(' ') && !value.AsSpan().ContainsAny("\"\\<>:");
-        return new RecordFilter(lacksQuotes ? text.Replace("=", "=\"", StringComparison.Ordinal) + '"' : text);
+        return lacksQuotes ? text.Replace("=", "=\"", StringComparison.Ordinal) + '"' : text;
     }
 }

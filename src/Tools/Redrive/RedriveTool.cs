@@ -26,12 +26,14 @@ internal static class RedriveTool
         Words = "TOPIC",
         RunsWithoutArguments = true,
         FinishesAfterInterrupt = true,
+        InterruptNotice = "compat redrive: interrupted, so the result is incomplete.",
         Options =
         [
             Connection.BootstrapServer().Default(Connection.DefaultServer),
             Connection.CommandConfig(),
             Connection.CommandProperty(),
-            Option.Flag("dry-run", "list the dead letters and send nothing"),
+            Option.Flag("dry-run", "list the dead letters with their keys and values, and send nothing"),
+            Option.Flag("again", "also send the selected dead letters that an earlier run sent back"),
             Option.Value("headers", "FRAMEWORK", $"the writer of the dead letters, {LetterFormat.Choices}; by default a share group")
                 .Suggests([.. LetterFormat.All.Select(format => format.Name)]),
             Option.Value("to", "TOPIC", "send to this topic; without --headers, every record is sent as it is"),
@@ -46,7 +48,7 @@ internal static class RedriveTool
             Option.Value("reason", "TEXT", "only dead letters whose reason contains TEXT, such as \"rejected\""),
             .. TimeOptions.Range("dead letters"),
             .. SearchOptions.Declare("dead letters"),
-            RegistrySetup.RegistryOption("read Avro and Protobuf for --key and --where"),
+            RegistrySetup.RegistryOption("read Avro and Protobuf for --key, --where and --dry-run"),
             .. FormatOptions.Declare(),
             Option.Value("limit", "N", "at most N"),
         ],
@@ -54,10 +56,11 @@ internal static class RedriveTool
 
     /// <summary>Runs the redrive and prints its report. Returns whether every selected dead letter was sent, or could be.</summary>
     internal static async Task<bool> SendAsync(
-        KafkaClient client, RedriveOptions options, Action<string> print, Action<string> note, CancellationToken cancellation)
+        KafkaClient client, RedriveOptions options, Action<string> print, Action<string> note, RecordText? text, CancellationToken cancellation)
     {
+        var content = new LetterPreview(text);
         await client.ConnectAsync(cancellation);
-        RedriveResult result = await RedriveRun.RunAsync(client, options with { OnListed = List }, cancellation);
+        RedriveResult result = await RunCountedAsync(client, options with { OnListed = List }, note, cancellation);
 
         // Scripts for share groups read the count from this line, which has always had the plural.
         string amount = options.IsForShareGroups ? $"{result.Count} dead letters" : WritePlan.Counted(result.Count, "dead letter");
@@ -65,7 +68,8 @@ internal static class RedriveTool
         string summary = options.IsDryRun ? $"{letters} would be sent back" : $"sent back {letters}";
         if (result.Restamped > 0)
         {
-            summary += $"; the timestamp of {result.Restamped} becomes the current time, because retention.ms would soon delete them";
+            summary += $"; the timestamp of {result.Restamped} becomes the current time, "
+                + "because retention.ms would soon delete them or message.timestamp.before.max.ms refuses them";
         }
 
         print(summary);
@@ -81,6 +85,11 @@ internal static class RedriveTool
             preview($"{WritePlan.Counted(count, "record")} would go to {topic}; every group that reads it gets the records again");
         }
 
+        if (options.IsDryRun)
+        {
+            options.Search?.Explain().ForEach(note);
+        }
+
         foreach (string warning in result.Warnings)
         {
             note(warning);
@@ -88,8 +97,31 @@ internal static class RedriveTool
 
         return result.Left.Count == 0;
 
-        void List(DeadLetter letter, string? problem) =>
-            print(OutputWriter.Escape(letter.Describe(options.Topic) + (problem is null ? "" : $" Cannot be sent: {problem}.")));
+        void List(DeadLetter letter, string? problem)
+        {
+            (string? key, string? value) = content.Of(letter.Outgoing ?? letter.Record);
+            string refusal = problem is null ? "" : $" Cannot be sent: {problem}.";
+            print(OutputWriter.Escape($"{letter.Describe(options.Topic)}{refusal} | key {key ?? "(null)"} | value {value ?? "(null)"}"));
+        }
+    }
+
+    /// <summary>Says how far a run has come if it fails or is interrupted.</summary>
+    private static async Task<RedriveResult> RunCountedAsync(
+        KafkaClient client, RedriveOptions options, Action<string> note, CancellationToken cancellation)
+    {
+        long sent = 0;
+        try
+        {
+            return await RedriveRun.RunAsync(client, options with { OnSent = options.OnSent + (_ => sent++) }, cancellation);
+        }
+        catch (Exception e) when (sent > 0 || (cancellation.IsCancellationRequested && !options.IsDryRun))
+        {
+            // A commit that has failed may still have taken effect.
+            string amount = (e is OperationCanceledException ? "" : "at least ") + WritePlan.Counted(sent, "dead letter");
+            string next = options.SendsAgain ? "Another run with --again starts over, and repeats these too." : "The same command sends the rest.";
+            note($"sent back {amount} of {options.Topic} before the run stopped. {next}");
+            throw;
+        }
     }
 
     private static async Task<int> RunAsync(ToolRun run)
@@ -104,10 +136,11 @@ internal static class RedriveTool
         SelectCluster(run, properties);
         PartitionerOption.WarnOfSetting(run, options.To is null ? null : properties.GetValueOrDefault("partitioner"));
         await using KafkaClient client = CreateClient(run, properties, options.Timeout);
-        options = options with { Search = ReadSearch(run, properties, options.Topic) };
+        (LetterSearch? search, RecordText? shown) = ReadSearch(run, properties, options);
+        options = options with { Search = search };
         try
         {
-            return await SendAsync(client, options, run.Out.WriteLine, text => Note(run, text), run.Interrupted) ? 0 : 1;
+            return await SendAsync(client, options, run.Out.WriteLine, text => Note(run, text), shown, run.Interrupted) ? 0 : 1;
         }
         catch (Exception e) when (e is KafkaException or RedriveException or RegistryClientException)
         {
@@ -137,6 +170,7 @@ internal static class RedriveTool
         {
             Topic = topic,
             IsDryRun = arguments.Has("dry-run"),
+            SendsAgain = arguments.Has("again"),
             Headers = arguments.Text("headers") is { } name ? ParseFormat(name) : null,
             To = arguments.Text("to"),
             Partitioner = PartitionerOption.Read(arguments),
@@ -158,20 +192,28 @@ internal static class RedriveTool
     private static LetterFormat ParseFormat(string name) =>
         LetterFormat.Find(name) ?? throw UsageException.BadValue("headers", LetterFormat.Choices, name);
 
-    private static LetterSearch? ReadSearch(ToolRun run, Dictionary<string, string> properties, string topic)
+    /// <summary>Returns the search, if there is one, and the decoder of the preview, if the user has asked for decoding.</summary>
+    private static (LetterSearch? Search, RecordText? Shown) ReadSearch(ToolRun run, Dictionary<string, string> properties, RedriveOptions options)
     {
         Selection selection = SearchOptions.Of(run.Arguments);
         var formats = FormatOptions.Of(run.Arguments);
-        if (!selection.IsSearch)
+        SearchOptions.WarnOfJoinedWords(run.Arguments, text => Note(run, text));
+        if (options.Reason == "")
         {
-            return null;
+            Note(run, "--reason is empty, so it excludes no dead letter.");
+        }
+
+        if (!selection.IsSearch && !options.IsDryRun)
+        {
+            return (null, null);
         }
 
         RemoteSchemas? schemas = run.Arguments.Has("registry") || formats.NeedsSchema ? run.RegistryOfCommand(properties) : null;
-        return new LetterSearch(selection, new RecordText(schemas, topic, formats.Key, formats.Value))
-        {
-            LacksRegistry = schemas is null && !run.Arguments.Has("value-format"),
-        };
+        bool decodesValues = schemas is not null || run.Arguments.Has("value-format");
+        LetterSearch? search = selection.IsSearch ? new LetterSearch(selection, CreateText()) { LacksRegistry = !decodesValues } : null;
+        return (search, decodesValues || run.Arguments.Has("key-format") ? CreateText() : null);
+
+        RecordText CreateText() => new(schemas, options.Topic, formats.Key, formats.Value);
     }
 
     /// <summary>Client settings do not select the cluster, because existing scripts would then write to another one.</summary>

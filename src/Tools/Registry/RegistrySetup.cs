@@ -66,9 +66,17 @@ internal static class RegistrySetup
         return $"http://{(host.Contains(':') ? $"[{host}]" : host)}:{RegistrySettings.DefaultPort}";
     }
 
-    private static void WarnOfAssumed(ToolRun run, Dictionary<string, string> settings, string remedy) => run.Warn(
-        $"The schema registry is assumed to be {settings[RegistrySettings.UrlSetting]}, which may belong to another cluster. "
-        + $"To name it, use {remedy}.");
+    private static void WarnOfAssumed(ToolRun run, Dictionary<string, string> settings, string remedy)
+    {
+        if (run.HasNamedRegistry)
+        {
+            return;
+        }
+
+        run.HasNamedRegistry = true;
+        run.Warn($"The schema registry is assumed to be {settings[RegistrySettings.UrlSetting]}, which may belong to another cluster. "
+            + $"To name it, use {remedy}.");
+    }
 
     private static RemoteSchemas Connect(ToolRun run, Dictionary<string, string> settings)
     {

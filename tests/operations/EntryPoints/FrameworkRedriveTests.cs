@@ -13,7 +13,7 @@ namespace Compat.Operations.Tests.EntryPoints;
 public sealed class FrameworkRedriveTests(SharedKafka shared) : IAsyncLifetime
 {
     private const long Written = 1_700_000_000_000;
-    private const string SentBefore = "that an earlier run sent back.";
+    private const string SentBefore = "that an earlier run sent back. --again repeats them.";
 
     private readonly ConsoleHttp _http = new(shared.Kafka.ConsoleUrl);
     private string _source = "";
@@ -228,7 +228,7 @@ public sealed class FrameworkRedriveTests(SharedKafka shared) : IAsyncLifetime
         ToolResult result = await shared.RunAsync("redrive", _letters, "--to", _source, $"--where={filter}", "--dry-run");
 
         Assert.Contains("1 record would go", result.Out);
-        Assert.Matches(warns ? "only a part of a value in 0@0" : "^$", result.Error);
+        Assert.Equal(warns, result.Error.Contains("only a part of a value at offset 0", StringComparison.Ordinal));
     }
 
     [Fact]

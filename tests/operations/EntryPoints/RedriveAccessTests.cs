@@ -3,6 +3,8 @@ using System.Text.Json;
 using Compat.Operations.Redrive;
 using Compat.Testing;
 using Compat.Tools.Tests;
+using Compat.Web.Tests.Console;
+using Microsoft.Extensions.Logging;
 
 namespace Compat.Operations.Tests.EntryPoints;
 
@@ -62,6 +64,69 @@ public sealed class RedriveAccessTests : IAsyncLifetime
         await RunAsync(Redrive);
 
         Assert.InRange(_kafka.EndOf(RedriveProgress.TopicName), 1, Values.Length - 1);
+    }
+
+    [Fact]
+    public async Task An_old_record_gets_the_current_time_also_if_the_limit_cannot_be_read()
+    {
+        await _kafka.CreateTopicAsync("recent", settings: new Dictionary<string, string> { ["message.timestamp.before.max.ms"] = "3600000" });
+        await _kafka.Topic("target").ProduceAsync("k", "old", timestamp: DateTimeOffset.UtcNow.AddHours(-2));
+        await DenyAsync("DescribeConfigs --topic recent");
+
+        Assert.Matches("^sent back 1 .*timestamp of 1", (await RunAsync("redrive target --to recent --allow-compacted")).Succeeded());
+    }
+
+    [Theory]
+    [InlineData("delete")]
+    [InlineData("compact,delete")]
+    public async Task A_progress_topic_that_can_expire_gets_a_warning(string policy)
+    {
+        await _kafka.CreateTopicAsync(RedriveProgress.TopicName, settings: new Dictionary<string, string> { ["cleanup.policy"] = policy });
+
+        ToolResult result = await RunAsync(Redrive);
+
+        Assert.Equal(0, result.ExitCode);
+        Assert.Contains($"has cleanup.policy={policy}, so retention", result.Error);
+    }
+
+    [Fact]
+    public async Task Missing_optional_topics_fail_no_command_and_leave_no_problem()
+    {
+        using var http = new ConsoleHttp(_kafka.ConsoleUrl);
+        string[] commands =
+        [
+            "redrive target --to source", $"pull target {RedriveProgress.TopicName} --strict --to a.tar.zst",
+            $"pull {RedriveProgress.TopicName} --to a.tar.zst", "pull source --to a.tar.zst", "send planned a --dry-run",
+        ];
+        foreach (string command in commands)
+        {
+            Assert.Equal((command, 0), (command, (await RunAsync(command)).ExitCode));
+        }
+
+        await RunAsync("read misspelled");
+
+        string problems = (await http.JsonAsync("overview")).GetProperty("problems").ToString();
+        Assert.Contains("misspelled", problems);
+        Assert.DoesNotMatch($"{RedriveProgress.TopicName}|planned|_schemas", problems);
+    }
+
+    [Fact]
+    public async Task A_load_beside_other_progress_names_the_letters_that_would_be_repeated()
+    {
+        using var folder = new TemporaryDirectory();
+        string file = Path.Combine(folder.Path, "state.tar.zst");
+        string data = Path.Combine(folder.Path, "data");
+        using var log = new ListLogger(LogLevel.Warning);
+        await RunAsync(Redrive);
+        await _kafka.SaveAsync(file);
+        await using (TestKafka other = await TestKafka.StartAsync(new() { DataDirectory = data }))
+        {
+            await other.CreateTopicAsync(RedriveProgress.TopicName);
+        }
+
+        await using TestKafka loaded = await TestKafka.StartAsync(new() { DataDirectory = data, From = [file], Loggers = log });
+
+        Assert.Contains("redrive progress are left out (dlt)", string.Join(' ', log.Lines));
     }
 
     private static object[][] HeadersOf(long offset) =>

@@ -76,6 +76,55 @@ public class SearchTests(SharedKafka shared)
         Assert.Contains(sentence, (await PulledFile.PullAsync(shared.Address, [topic, "--where", filter])).Result.Out);
     }
 
+    [Theory]
+    [InlineData("--where=-Customer.Country=DE", "No record had the field Customer.Country.", null)]
+    [InlineData("--where=-header.Trace=t1", "No record had the field header.Trace.", null)]
+    [InlineData("--header=Trace=t1", "had the header \"Trace\"", null)]
+    [InlineData("--where= ", "A filter is empty", null)]
+    [InlineData("--where=total!=10 FR", "one term, total!=\"10 FR\"", null)]
+    [InlineData("--where=\"total\":1", "only a part of a value", null)]
+    [InlineData("--where=-\"total\":1", "only a part of a value", null)]
+    [InlineData("--where=-total=10", "cannot decode", Avro)]
+    public async Task Every_command_names_a_search_that_may_not_select_what_was_meant(string search, string warning, string? schema)
+    {
+        string topic = await CreateOrdersAsync(schema);
+
+        ToolResult[] results =
+        [
+            await shared.RunAsync("read", topic, search),
+            await shared.RunAsync("redrive", topic, "--to", await shared.CreateTopicAsync(), "--dry-run", search),
+            (await PulledFile.PullAsync(shared.Address, [topic, search])).Result,
+        ];
+
+        Assert.All(results, result => Assert.Contains(warning, result.Out + result.Error));
+    }
+
+    [Fact]
+    public async Task A_numeric_key_finds_its_int_and_its_long()
+    {
+        string topic = await shared.CreateTopicAsync();
+        byte[][] keys = [[0, 0, 0, 42], [0, 0, 0, 43], [0, 0, 0, 0, 0, 0, 0, 42], "42"u8.ToArray()];
+        foreach (byte[] key in keys)
+        {
+            await shared.Kafka.Topic(topic).ProduceBytesAsync(key, null);
+        }
+
+        Assert.Equal("023", (await shared.RunAsync("read", topic, "--key", "42", "--format", "%o")).Out);
+    }
+
+    [Fact]
+    public async Task An_exported_field_is_guarded_unless_it_is_a_number()
+    {
+        string topic = await shared.CreateTopicAsync();
+        await shared.Kafka.Topic(topic).ProduceAsync(null, """{"a":-25,"b":-1.5e-3,"c":"-2+3","d":"-1+E1","e":"=1"}""");
+        using var http = new HttpClient();
+
+        string csv = await http.GetStringAsync(
+            new Uri(new Uri($"{shared.Kafka.ConsoleUrl}"), $"api/v1/topics/{topic}/records?format=csv&fields=a,b,c,d,e&fieldColumns=true"));
+
+        Assert.EndsWith(",-25,-1.5e-3,'-2+3,'-1+E1,'=1\r\n", csv.Replace("\"", ""));
+    }
+
     [Fact]
     public async Task A_pull_warns_that_it_leaves_out_the_progress_of_any_redriven_topic()
     {

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Compat.Testing;
 using Compat.Tools.Tests;
 using Compat.Web.Tests.Console;
 
@@ -30,6 +31,38 @@ public class WriteDestinationTests(SharedKafka shared)
         Assert.Equal(partitions, string.Concat((await shared.RunAsync("read", topic, "--format", "%p")).Out.Order()));
     }
 
+    [Theory]
+    [InlineData("compact", 3, true)]
+    [InlineData("compact", 1, false)]
+    [InlineData("delete", 3, false)]
+    public async Task Several_keys_of_a_compacted_topic_name_the_assumed_partitioner(string policy, int partitions, bool isNamed)
+    {
+        string topic = Names.Unique("prices");
+        await shared.Kafka.CreateTopicAsync(topic, partitions, settings: new Dictionary<string, string> { ["cleanup.policy"] = policy });
+        using var http = new ConsoleHttp(shared.Kafka.ConsoleUrl);
+        object[] records = [new { key = "a", value = "1" }, new { key = "b", value = "2" }];
+        using var call = new ToolCall { Files = { ["prices.json"] = JsonSerializer.Serialize(records) } };
+
+        ToolResult sent = await call.StartAsync("send", topic, "-b", shared.Address, "--file", "prices.json");
+        JsonElement posted = await http.JsonAsync("POST", $"topics/{topic}/records", records);
+
+        Assert.All([sent.Error, posted.ToString()], report => Assert.Equal(isNamed, report.Contains("assumed to be murmur2_random")));
+    }
+
+    /// <summary>FNV-1a gives 0xE40C292C for this key. Of seven partitions, its absolute value selects 6, and masking its sign 3.</summary>
+    [Fact]
+    public async Task The_command_and_the_test_package_place_a_key_as_sarama_does()
+    {
+        var settings = new Dictionary<string, string> { ["init.partitioner"] = "fnv1a_random" };
+        await using TestKafka kafka = await TestKafka.StartAsync(new() { Settings = settings });
+        await kafka.CreateTopicAsync("orders", 7);
+
+        await kafka.Topic("orders").ProduceAsync("a", "1");
+        await ToolCall.RunAsync("send", "orders", "-b", kafka.BootstrapServers, "--key", "a", "--partitioner", "fnv1a_random", "2");
+
+        Assert.Equal(2, kafka.EndOf("orders", 6));
+    }
+
     [Fact]
     public async Task The_client_setting_of_librdkafka_is_ignored_with_a_warning()
     {
@@ -39,6 +72,18 @@ public class WriteDestinationTests(SharedKafka shared)
 
         Assert.Contains("is ignored. Use --partitioner", sent.Error);
         Assert.Equal("2", (await shared.RunAsync("read", topic, "--format", "%p")).Out);
+    }
+
+    [Fact]
+    public async Task The_Avro_consumer_names_its_assumed_registry_once()
+    {
+        // The topic is empty, so no registry is contacted.
+        string topic = await shared.CreateTopicAsync();
+
+        ToolResult result = await shared.RunAsync(
+            "avro-console-consumer", "--topic", topic, "--partition", "0", "--property", "print.key=true", "--timeout-ms", "1");
+
+        Assert.Single(result.Error.Split('\n'), line => line.Contains("registry is assumed"));
     }
 
     [Theory]

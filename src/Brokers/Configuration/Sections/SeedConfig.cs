@@ -18,6 +18,8 @@ public sealed class SeedConfig(SettingReader read)
     public string Topics { get; } = read.Text(TopicsSetting, "", null,
         "Topics to create before the listeners open, as name:partitions:replicas:cleanup.policy, separated by commas or line breaks. Only the name is required.")!;
 
-    public string Partitioner { get; } = read.Text("init.partitioner", "murmur2_random", OneOf("murmur2_random", "consistent_random"),
-        "How the key of a loaded record selects its partition: murmur2_random as in Java clients, or consistent_random as in librdkafka.")!;
+    public string Partitioner { get; } = read.Text("init.partitioner", "murmur2_random",
+        OneOf("consistent_random", "murmur2_random", "fnv1a_random"),
+        "How the key of a loaded record selects its partition: consistent_random as in Confluent.Kafka and librdkafka, "
+        + "murmur2_random as in Java clients, or fnv1a_random as in sarama and kafka-go's Hash.")!;
 }

@@ -1,5 +1,8 @@
 using System.Text.Json.Serialization;
 using Compat.Brokers.Clients;
+using Compat.Client.Cluster;
+using Compat.Operations.Pulling;
+using Compat.Operations.States;
 using Compat.Replication.Metadata;
 using Compat.Web.Console.Problems;
 using Compat.Wire;
@@ -71,8 +74,9 @@ internal sealed class ClientTroubles(MetadataImage image, List<ConnectionReport>
 
     public Trouble? Find(ClientSummary client)
     {
-        // An open transaction and a delay hide records on purpose.
-        if (client.Wait is { IsRoutine: false, Reason: not (Reasons.Transaction or Reasons.Delay or Reasons.Quota) } wait)
+        // An open transaction and a delay hide records on purpose. A Diagnose request waits for this very search.
+        if (client.Wait is { IsRoutine: false, Reason: not (Reasons.Transaction or Reasons.Delay or Reasons.Quota) } wait
+            && wait.Api != nameof(ApiKey.Diagnose))
         {
             string time = wait.Api is "Fetch" or "ShareFetch" && wait.Fault == 0 ? "" : $" {Wording.Duration(wait.WaitedMs)}";
             string summary = wait.Api is null ? $"is stuck for{time}" : $"waits{time} on {Describe(wait.Api, wait.Topic, wait.Group)}";
@@ -128,6 +132,28 @@ internal sealed class ClientTroubles(MetadataImage image, List<ConnectionReport>
         return $"got {request.Error ?? "no response"} on {Describe(request.Api, request.Topic, request.Group)}{times}";
     }
 
+    /// <summary>Whether one of our commands has asked for something that it can do without. Otherwise it reports the failure itself.</summary>
+    private static bool IsOwnProbe(RequestReport request)
+    {
+        if (!request.Client.Software.StartsWith($"{KafkaClient.SoftwareName} ", StringComparison.Ordinal))
+        {
+            return false;
+        }
+
+        bool isUnknown = request.Reason == Reasons.UnknownTopic;
+        bool isOptional = request.Topic is ProgressTopic.Name or PulledSchemas.Topic || request.Api == nameof(ApiKey.DescribeConfigs);
+        bool isSend = request.ClientId == "compat-send";
+        if (isUnknown)
+        {
+            // The preview of a send asks for a topic that the send would create.
+            return isOptional || (isSend && request.Api == nameof(ApiKey.Metadata));
+        }
+
+        // A send reads its topic only to check formats and keys.
+        bool isDenied = Is(request, ErrorCode.TopicAuthorizationFailed) || Is(request, ErrorCode.ClusterAuthorizationFailed);
+        return isDenied && (isOptional || (isSend && request.Api == nameof(ApiKey.Fetch)));
+    }
+
     /// <summary>Whether a request's failure or throttling still affects the client.</summary>
     private bool Lasts(RequestReport request, ClientSummary client)
     {
@@ -138,6 +164,11 @@ internal sealed class ClientTroubles(MetadataImage image, List<ConnectionReport>
 
         // Applications create their topics at every start, and a member that leaves no longer needs its group.
         if (Is(request, ErrorCode.TopicAlreadyExists) || (request.Api == nameof(ApiKey.LeaveGroup) && request.Fault == 0))
+        {
+            return false;
+        }
+
+        if (IsOwnProbe(request))
         {
             return false;
         }

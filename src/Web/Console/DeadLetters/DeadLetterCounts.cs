@@ -73,6 +73,7 @@ internal sealed class DeadLetterCounts : IDisposable
             await _turn.WaitAsync(deadline.Token);
             hasTurn = true;
             Offsets starts = await call.Client.ListOffsetsAsync(partitions, OffsetRequests.Earliest, cancellation: deadline.Token);
+            Offsets written = await call.Client.ListOffsetsAsync(partitions, OffsetRequests.Latest, cancellation: deadline.Token);
             Offsets ends = await call.Client.ListOffsetsAsync(partitions, OffsetRequests.Latest, readCommitted: true, deadline.Token);
             long progressEnd = progress is null ? 0 : OffsetIn(call, ends, RedriveProgress.Partition);
             if (progressEnd < 0)
@@ -115,8 +116,14 @@ internal sealed class DeadLetterCounts : IDisposable
                         missing.Add($"The dead letters in {topic.Name} {index} are missing, because the partition has no leader.");
                     }
 
+                    bool isBlocked = end >= 0 && end < OffsetIn(call, written, new TopicPartition(topic.Name, index));
+                    if (isBlocked && missing.Count < Problem.Limit)
+                    {
+                        missing.Add($"An open transaction hides the dead letters in {topic.Name} {index} from offset {end} on.");
+                    }
+
                     budget = await count.ReadAsync(reader, index, end, budget);
-                    isComplete &= end >= 0 && budget >= 0;
+                    isComplete &= end >= 0 && budget >= 0 && !isBlocked;
                 }
 
                 count.IsComplete = isComplete;

@@ -47,13 +47,17 @@ internal sealed record RedriveRequest(
     JsonElement AllowCompacted,
     JsonElement DropHeader,
     JsonElement Where,
-    JsonElement Ends);
+    JsonElement Ends,
+    JsonElement Again);
 
 internal sealed record RedrivePlan(
     long Count, IReadOnlyList<RedriveTarget> Partitions, IReadOnlyList<LeftLetters> Left, IReadOnlyList<ListedLetter> Letters) : PlanReply
 {
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Warnings { get; init; }
+
+    /// <summary>A sentence for each term of <c>where</c>, on how it was read.</summary>
+    public IReadOnlyList<string> Terms { get; init; } = [];
 
     /// <summary>The end offsets that were read, separated by commas.</summary>
     public string Ends { get; init; } = "";
@@ -75,4 +79,11 @@ internal sealed record ListedLetter(
     long Timestamp,
     string? Problem,
     string? Destination,
-    int? DestinationPartition);
+    int? DestinationPartition)
+{
+    /// <summary>The start of the key that is sent.</summary>
+    public string? Key { get; init; }
+
+    /// <summary>The start of the value that is sent.</summary>
+    public string? Value { get; init; }
+}

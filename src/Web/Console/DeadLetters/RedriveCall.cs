@@ -3,6 +3,7 @@ using Compat.Brokers.Clients;
 using Compat.Client.Cluster;
 using Compat.Operations.Filtering;
 using Compat.Operations.Pulling;
+using Compat.Operations.Records;
 using Compat.Operations.Redrive;
 using Compat.Schemas.Serdes;
 using Compat.Text.Times;
@@ -22,6 +23,7 @@ internal sealed class RedriveCall(ConsoleCall call)
     private readonly List<string> _command = [];
     private readonly List<ListedLetter> _letters = [];
     private readonly Dictionary<TopicPartition, long> _targets = [];
+    private readonly Dictionary<int, Operations.Redrive.StoredRecord> _toDecode = [];
 
     public async Task RunAsync()
     {
@@ -43,13 +45,19 @@ internal sealed class RedriveCall(ConsoleCall call)
             throw ConsoleException.Conflict($"The dead letters cannot be sent back: {e.Message}.");
         }
 
+        if (_toDecode.Count > 0)
+        {
+            await LineReader.RunOnThread(() => DecodeListed(options.Topic));
+        }
+
         List<RedriveTarget> targets = _targets.Keys.Sorted()
             .ConvertAll(each => new RedriveTarget(each.Topic, each.Partition, _targets[each]));
         List<LeftLetters> left = [.. result.Left.Take(MaxListed).Select(each => new LeftLetters(Words.Clip(each.Key), each.Value))];
         string plan = Describe(options.Topic, result.Count, targets);
         if (result.Restamped > 0)
         {
-            plan += $" The timestamp of {Wording.Count(result.Restamped, "record")} becomes the current time, to outlast retention.ms.";
+            plan += $" The timestamp of {Wording.Count(result.Restamped, "record")} becomes the current time, "
+                + "because of retention.ms or message.timestamp.before.max.ms.";
         }
 
         foreach ((string reason, int count) in left.Take(3))
@@ -59,6 +67,7 @@ internal sealed class RedriveCall(ConsoleCall call)
 
         var details = new RedrivePlan(result.Count, [.. targets.Take(MaxListed)], left, _letters)
         {
+            Terms = options.Search?.Explain() ?? [],
             Ends = string.Join(',', result.Ends),
             Warnings = result.Warnings.Count > 0 ? [.. result.Warnings.Take(MaxListed)] : null,
         };
@@ -101,6 +110,7 @@ internal sealed class RedriveCall(ConsoleCall call)
             To = Option("to", body.To),
             Partitioner = SendRoutes.ParsePartitioner(Option("partitioner", body.Partitioner)),
             SendsCopies = Flag("copies", body.Copies),
+            SendsAgain = Flag("again", body.Again),
             AllowsCompacted = Flag("allowCompacted", body.AllowCompacted),
             DroppedHeaders = Repeated("dropHeader", body.DropHeader),
             Search = Text("where", body.Where) is { } filter ? ReadSearch(topic, filter) : null,
@@ -246,6 +256,25 @@ internal sealed class RedriveCall(ConsoleCall call)
                 problem is null ? null : Words.Clip(problem),
                 letter.Destination?.Topic,
                 letter.Destination?.Partition));
+            Operations.Redrive.StoredRecord record = letter.Outgoing ?? letter.Record;
+            Show(_letters.Count - 1, new LetterPreview(text: null).Of(record));
+            if (call.DryRun && record.Size <= LetterPreview.MaxDecodedBytes)
+            {
+                _toDecode[_letters.Count - 1] = record;
+            }
         }
     }
+
+    /// <summary>It may wait for the registry, which must not hold a thread of the broker's pool.</summary>
+    private void DecodeListed(string topic)
+    {
+        var preview = new LetterPreview(Decoding.Of(call).CreateText(new CallSchemas(call), topic));
+        foreach (int index in _toDecode.Keys)
+        {
+            Show(index, preview.Of(_toDecode[index]));
+        }
+    }
+
+    private void Show(int index, (string? Key, string? Value) content) =>
+        _letters[index] = _letters[index] with { Key = content.Key, Value = content.Value };
 }

@@ -31,7 +31,7 @@ internal sealed record RecordPage(
     IReadOnlyList<PassedRange> Partitions,
     IReadOnlyList<MissingPartitions> Missing)
 {
-    /// <summary>How the search was understood, if the page has no rows.</summary>
+    /// <summary>How the search was understood.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<SearchTerm>? Terms { get; init; }
 }

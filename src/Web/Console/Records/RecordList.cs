@@ -55,7 +55,7 @@ internal static class RecordList
             Partitions: [.. passed],
             Missing: TopicScan.MissingOf(reader.Ranges))
         {
-            Terms = rows.Count == 0 && reader.Terms.Count > 0 ? [.. reader.Terms.Select(Describe)] : null,
+            Terms = reader.Terms.Count > 0 ? [.. reader.Terms.Select(Describe)] : null,
         };
         await call.ReplyAsync(page, RecordJson.Default.RecordPage);
     }
