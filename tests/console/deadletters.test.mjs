@@ -61,6 +61,60 @@ test("a framework's dead letters are found, and those of a search go back", asyn
     await dialog.getByText('2 stay: there is no topic nowhere.').waitFor();
 });
 
+test('the preview shows what a search selects, and a mistake can be repeated', async t => {
+    const broker = await startBroker(t, { settings: { 'num.partitions': 3 } });
+    await broker.api('POST', 'topics', { name: 'orders', partitions: 3 });
+    await broker.api('POST', 'topics/dead/records', {
+        key: '<b>c7</b>', value: String.raw`{"Customer":{"Id":7},"City":"M\u00FCnchen \u0022\\u00FC\u202E","Delay":-25}`, partition: 0,
+        headers: { 'original-destination': 'kafka://topic/orders', 'original-partition': '1', 'original-offset': '0', id: 'a', attempts: '3' },
+    });
+
+    const page = await openPage(t, broker, '#/topics/dead/0/0');
+    await page.getByRole('group', { name: 'Value' }).getByText(String.raw`"München \"\\u00FC\u202E"`).waitFor();
+    await page.goto(`${broker.url}#/topics/dead?q=${encodeURIComponent('"Delay":5 -customer.id=7')}`);
+    await page.getByText('had the field customer.id.').waitFor();
+    await page.getByText('whose field Delay contains "5"').waitFor();
+
+    await page.getByRole('button', { name: 'Send back…' }).click();
+    const dialog = page.getByRole('dialog');
+    await dialog.getByRole('row', { name: '0@0 <b>c7</b> orders 1' }).waitFor();
+    await dialog.getByRole('row', { name: /Value: ?\{"Customer":\{"Id":7\}/ }).waitFor();
+    await dialog.getByText('excludes records whose field customer.id equals "7"').waitFor();
+    await dialog.getByText('durable inbox').waitFor();
+    await dialog.getByLabel('Written by').selectOption('');
+    await dialog.getByLabel('To topic').fill('orders');
+    await dialog.getByText('The partitioner is assumed to be murmur2_random.').waitFor();
+    assert.equal(await dialog.getByText('no reason given').count(), 0);
+    const cutOff = await dialog.locator('select').evaluateAll(lists => lists.filter(list => {
+        const width = list.clientWidth;
+        Object.assign(list.style, { width: 'max-content', maxWidth: 'none' });
+        return list.clientWidth > width;
+    }).map(list => list.textContent));
+    assert.deepEqual(cutOff, []);
+    await dialog.getByRole('button', { name: 'Send back', exact: true }).click();
+    await page.getByText(/Sent 1 record back.*only --headers wolverine/).waitFor();
+
+    await page.getByRole('button', { name: 'Send back…' }).click();
+    await dialog.getByText('Skipped 1 dead letter').waitFor();
+    await dialog.getByLabel('Repeat those already sent').check();
+    await dialog.getByText('This repeats 1 dead letter').waitFor();
+    await dialog.getByRole('button', { name: 'Send back', exact: true }).click();
+    await page.getByText(/Sent 1 record back.*This repeats/).waitFor();
+    assert.match(await broker.tool('read', 'orders', '--format', '[%p %h]'), /\[1 id=a\]/);
+
+    broker.python(t, `
+import signal
+from confluent_kafka import Producer
+producer = Producer({'bootstrap.servers': BOOTSTRAP, 'transactional.id': 'worker'})
+producer.init_transactions()
+producer.begin_transaction()
+producer.produce('dead', 'unfinished')
+producer.flush()
+signal.pause()`);
+    await page.getByLabel('Records shown').selectOption('committed');
+    await page.getByText('An open transaction hides the newest records of 1 partition.').waitFor();
+});
+
 test('a key in two partitions is warned of and marked', async t => {
     const broker = await startBroker(t, { settings: { 'num.partitions': 3, 'log.cleanup.policy': 'compact' } });
     await broker.kcat(['-P', '-t', 'prices', '-k', 'k0'], 'old\n');
@@ -70,7 +124,7 @@ test('a key in two partitions is warned of and marked', async t => {
     await dialog.getByLabel('Key', { exact: true }).fill('k0');
     const warning = dialog.getByText('The key has a value in partition 0, but this record goes to partition 2.');
     await warning.waitFor();
-    await dialog.getByLabel('Partitioner').selectOption('librdkafka');
+    await dialog.getByLabel('Partitioner').selectOption('consistent_random');
     await dialog.getByText('--partitioner consistent_random').waitFor();
     assert.equal(await warning.count(), 0);
     await dialog.getByLabel('Partitioner').selectOption('Default');

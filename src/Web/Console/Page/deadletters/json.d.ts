@@ -47,6 +47,8 @@ export interface ListedLetter {
     problem: string | null;
     destination: string | null;
     destinationPartition: number | null;
+    key: string | null;
+    value: string | null;
 }
 
 export interface RedrivePlan {
@@ -58,6 +60,7 @@ export interface RedrivePlan {
     left: LeftLetters[];
     letters: ListedLetter[];
     warnings?: string[];
+    terms: string[];
     ends: string;
 }
 
@@ -78,6 +81,7 @@ export interface RedriveRequest {
     dropHeader?: unknown;
     where?: unknown;
     ends?: unknown;
+    again?: unknown;
 }
 
 export interface RedriveTarget {

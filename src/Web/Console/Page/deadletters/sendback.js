@@ -1,7 +1,8 @@
 import { PartitionerField } from '../records/partitioner.js';
+import { line, note } from '../records/text.js';
 import { ActionDialog, Field, formatCount, html, Notice, path, plural, Status, usePoll, useState } from '../ui/index.js';
 
-/** @import { DeadLetterCause, DeadLetterList, RedrivePlan } from './json.js' */
+/** @import { DeadLetterCause, DeadLetterList, ListedLetter, RedrivePlan } from './json.js' */
 /** @typedef {{topic: string, onClose: () => void, onDone: (outcome: RedrivePlan) => void}} DialogProps */
 /** @typedef {{q?: string, partition?: string, minTime?: string, maxTime?: string, keyFormat?: string, valueFormat?: string}} Search */
 
@@ -9,6 +10,7 @@ const SHOWN_LETTERS = 8;
 
 export const WRITERS = [
     { value: '', label: 'A share group, or your own code' },
+    { value: 'wolverine', label: 'Wolverine' },
     { value: 'spring', label: 'Spring' },
     { value: 'connect', label: 'Kafka Connect' },
     { value: 'streams', label: 'Kafka Streams' },
@@ -19,10 +21,11 @@ export const describe = ({ reason, deliveries }) => reason === 'Offset rejected 
     : reason === 'Offset delivery count exceeded the threshold.' ? `delivered ${plural(deliveries, 'time')}` : reason || 'no reason given';
 
 /** @param {{outcome: RedrivePlan}} props */
-export const SentBack = ({ outcome: { count, left } }) => html`
-    <${Notice} tone=${left.length > 0 ? 'wait' : 'good'}>
+export const SentBack = ({ outcome: { count, left, warnings = [] } }) => html`
+    <${Notice} tone=${left.length + warnings.length > 0 ? 'wait' : 'good'}>
         Sent ${plural(count, 'record')} back.
         ${left.slice(0, 3).map(each => ` Left ${formatCount(each.count)}: ${each.reason.replace(/\.$/, '')}.`)}
+        ${warnings.map(warning => ` ${warning}`)}
     <//>`;
 
 /** Sends the counted dead letters of share groups. @param {DialogProps & {count: number, cause?: DeadLetterCause}} props */
@@ -48,7 +51,7 @@ export function SendSearched({ search = {}, ...rest }) {
     const [chosenWriter, setWriter] = useState(/** @type {string | undefined} */ (undefined));
     const [form, setForm] = useState({
         where: [search.q, search.partition && `partition:${search.partition}`].filter(Boolean).join(' '),
-        to: '', partitioner: '', reason: '', dropHeader: '', limit: '', copies: false, allowCompacted: false,
+        to: '', partitioner: '', reason: '', dropHeader: '', limit: '', copies: false, allowCompacted: false, again: false,
     });
     const bind = (/** @type {keyof typeof form} */ name) => ({
         value: form[name],
@@ -56,11 +59,12 @@ export function SendSearched({ search = {}, ...rest }) {
     });
     const headers = chosenWriter ?? found.data?.frameworks?.[0]?.headers ?? '';
     const to = form.to.trim();
+    const placesKeys = to !== '' || headers === 'wolverine';
     const dropped = form.dropHeader.split(',').map(name => name.trim()).filter(Boolean);
     const range = rangeOf(search);
     const options = {
         ...form, ...range, headers, to,
-        partitioner: to && form.partitioner,
+        partitioner: placesKeys && form.partitioner,
         copies: headers === 'spring' && form.copies,
         dropHeader: dropped.length > 0 && dropped,
     };
@@ -69,11 +73,11 @@ export function SendSearched({ search = {}, ...rest }) {
     return html`
         <${RedriveDialog} body=${found.data || found.error ? body : null}
             query=${{ keyFormat: search.keyFormat, valueFormat: search.valueFormat }} ...${rest}>
-            <div class="deadletters-fields">
+            <div class="deadletters-fields deadletters-wide">
                 <${Field} label="Written by" options=${WRITERS} value=${headers} onChange=${setWriter} />
                 <${Field} label="To topic" placeholder="the source in the headers" ...${bind('to')} />
-                ${to && html`<${PartitionerField} ...${bind('partitioner')} />`}
             </div>
+            ${placesKeys && html`<${PartitionerField} ...${bind('partitioner')} />`}
             <${Field} mono label="Search" hint=${`It covers ${extent}, not only the rows in view.`} ...${bind('where')} />
             <div class="deadletters-fields">
                 <${Field} label="Reason contains" ...${bind('reason')} />
@@ -81,7 +85,10 @@ export function SendSearched({ search = {}, ...rest }) {
                 <${Field} label="At most" inputmode="numeric" placeholder="all" ...${bind('limit')} />
             </div>
             ${headers === 'spring' && html`<${Field} label="Send copies instead of the originals" ...${bind('copies')} />`}
-            ${(headers || to) && html`<${Field} label="Allow compacted topics" ...${bind('allowCompacted')} />`}
+            <div class="deadletters-fields deadletters-wide">
+                <${Field} label="Repeat those already sent" ...${bind('again')} />
+                ${(headers || to) && html`<${Field} label="Allow compacted topics" ...${bind('allowCompacted')} />`}
+            </div>
         <//>`;
 }
 
@@ -93,23 +100,31 @@ const RedriveDialog = ({ topic, body, query, ...rest }) => html`
         details=${(/** @type {RedrivePlan} */ plan) => html`<${Preview} topic=${topic} plan=${plan} />`} />`;
 
 /** @param {{topic: string, plan: RedrivePlan}} props */
-function Preview({ topic, plan: { letters, count, left, warnings = [] } }) {
+function Preview({ topic, plan: { letters, count, left, terms, warnings = [] } }) {
     const others = left.reduce((sum, each) => sum + each.count, count) - Math.min(letters.length, SHOWN_LETTERS);
     return html`
+        ${terms.length > 0 && html`<${Notice}>${terms.map(term => html`<div>${term}</div>`)}<//>`}
         ${warnings.map(warning => html`<${Notice} tone="wait">${warning}<//>`)}
         ${letters.length > 0 && html`
             <table aria-label="Dead letters" class="deadletters-preview">
-                <thead><tr><th>Dead letter</th><th>Goes to</th><th class="number">Was offset</th><th>Cause</th></tr></thead>
-                <tbody>${letters.slice(0, SHOWN_LETTERS).map(({ partition, offset, problem, ...letter }) => html`
-                    <tr>
-                        <td><a href=${path`#/topics/${topic}/${partition}/${offset}`}>${partition}@${offset}</a></td>
-                        <td>
-                            ${problem ? html`<${Status} tone="bad">${problem}<//>` : `${letter.destination} ${letter.destinationPartition}`}
-                        </td>
-                        <td class="number">${letter.source && formatCount(letter.sourceOffset)}</td>
-                        <td>${describe(letter)}</td>
-                    </tr>`)}
-                </tbody>
+                <thead><tr><th>Dead letter</th><th>Key</th><th>Goes to</th><th class="number">Was offset</th><th>Cause</th></tr></thead>
+                ${letters.slice(0, SHOWN_LETTERS).map(letter => html`<${LetterRows} topic=${topic} letter=${letter} />`)}
             </table>`}
         ${others > 0 && html`<small>and ${formatCount(others)} more</small>`}`;
 }
+
+/** @param {string | null} text */
+const shown = text => text ? line(text) : note(text === null ? 'null' : 'empty');
+
+/** @param {{topic: string, letter: ListedLetter}} props */
+const LetterRows = ({ topic, letter: { partition, offset, problem, ...letter } }) => html`
+    <tbody>
+        <tr>
+            <td><a href=${path`#/topics/${topic}/${partition}/${offset}`}>${partition}@${offset}</a></td>
+            <td class="mono">${shown(letter.key)}</td>
+            <td>${problem ? html`<${Status} tone="bad">${problem}<//>` : `${letter.destination} ${letter.destinationPartition}`}</td>
+            <td class="number">${letter.source && formatCount(letter.sourceOffset)}</td>
+            <td>${(letter.source || letter.reason) && describe(letter)}</td>
+        </tr>
+        <tr><td colspan="5" class="mono quiet"><span class="unseen">Value: </span>${shown(letter.value)}</td></tr>
+    </tbody>`;

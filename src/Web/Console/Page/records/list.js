@@ -11,7 +11,7 @@ import { formatsOf } from './formats.js';
 import { splitKeysOf } from './keys.js';
 import { Pane, useRecord } from './pane.js';
 import { copyPart } from './payload.js';
-import { NoRows, Progress } from './progress.js';
+import { Doubts, NoRows, Progress } from './progress.js';
 import { columnsOf } from './rows.js';
 import { ResendDialog, SendDialog } from './send.js';
 import { Toolbar } from './toolbar.js';
@@ -113,6 +113,7 @@ export function Records({ view, place, maySend }) {
                         onRange=${(/** @type {number} */ first, /** @type {number} */ end) => (feed.want(end + ROWS_AHEAD), setRange([first, end]))}
                         empty=${html`<${NoRows} feed=${feed} view=${view} onNew=${maySend ? () => openDialog('new') : undefined} />`} />
                 </div>
+                <${Doubts} feed=${feed} view=${view} bounds=${bounds} />
                 <div class="toolbar records-small">
                     <${Progress} feed=${feed} view=${view} />
                     <span class="grow" role="status">${outcome.sent && html`<${SentLine} topic=${topic} sent=${outcome.sent} />`}${outcome.error && html`<${Status} tone="bad">${outcome.error.message}<//>`}</span>

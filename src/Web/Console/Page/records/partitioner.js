@@ -2,8 +2,9 @@ import { Field, html } from '../ui/index.js';
 
 const PARTITIONERS = [
     { value: '', label: 'Default' },
-    { value: 'murmur2_random', label: 'Java' },
-    { value: 'consistent_random', label: 'librdkafka' },
+    { value: 'consistent_random', label: 'Confluent.Kafka, librdkafka: consistent_random' },
+    { value: 'murmur2_random', label: 'Java clients: murmur2_random' },
+    { value: 'fnv1a_random', label: "sarama, kafka-go's Hash: fnv1a_random" },
 ];
 
 /** @param {{value: string, onChange: (value: string) => void}} props */

@@ -1,4 +1,4 @@
-import { Button, Empty, formatCount, formatDuration, html, plural, setQuery } from '../ui/index.js';
+import { Button, Empty, formatCount, formatDuration, html, Notice, plural, setQuery } from '../ui/index.js';
 import { MOST_ROWS } from './feed.js';
 import { splitKeysOf } from './keys.js';
 import { NOWHERE } from './view.js';
@@ -49,6 +49,25 @@ function passed(feed) {
     const others = ranges.length - MOST_NAMED_PARTITIONS;
     return ranges.length > 0 && html`
         <span title=${ranges.slice(0, 100).join('\n')}>. Read: ${ranges.slice(0, MOST_NAMED_PARTITIONS).join('; ')}${others > 0 && `; parts of ${formatCount(others)} more`}</span>`;
+}
+
+/**
+ * Says why the list may have other rows than the user expects.
+ * @param {{feed: Feed, view: View, bounds: import('./json.js').Bounds | undefined}} props
+ */
+export function Doubts({ feed, view: { scope }, bounds }) {
+    const isPasted = (/** @type {string} */ text) => /^-?"[^"]*":["\d-]/.test(text);
+    const terms = feed.items.length > 0 ? feed.terms.filter(term => (term.absence && !term.fieldSeen) || isPasted(term.text)) : [];
+    const blocked = (scope.committed || scope.latest ? bounds?.partitions ?? [] : [])
+        .filter(({ partition }) => !scope.partition || scope.partition.split(',').includes(String(partition)))
+        .filter(({ stable, highWatermark }) => stable < highWatermark);
+    return html`
+        ${terms.map(({ text, meaning, absence, fieldSeen }) => html`
+            <${Notice} tone="wait"><code>${text}</code> ${meaning} ${!fieldSeen && absence}<//>`)}
+        ${blocked.length > 0 && html`
+            <${Notice} tone="wait">
+                An <a href="#/transactions">open transaction</a> hides the newest records of ${plural(blocked.length, 'partition')}.
+            <//>`}`;
 }
 
 /**

@@ -171,9 +171,9 @@ export function SendDialog({ topic, original, like, onClose, onDone }) {
             <div class="records-draft">
                 ${original && html`<${Field} label="Topic" value=${target} onChange=${setTarget} />`}
                 <${Field} label="Partition" placeholder=${original && !key.isChanged && !partitioner && target === topic ? original.partition : 'by key'} inputmode="numeric" value=${partition} onChange=${setPartition} />
-                <${PartitionerField} value=${partitioner} onChange=${setPartitioner} disabled=${partition.trim() !== ''} />
                 <${Field} label="Time" placeholder="now" value=${time} onChange=${setTime} />
             </div>
+            <${PartitionerField} value=${partitioner} onChange=${setPartitioner} disabled=${partition.trim() !== ''} />
             <${InlineError} error=${error} />
         <//>`;
 }

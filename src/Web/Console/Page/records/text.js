@@ -125,8 +125,17 @@ const JsonLine = ({ text, length }) =>
 export function blockText(payload, isIndented = false) {
     if (payload.format === 'hex') return payload.brief ?? spaced(payload.text);
     const text = payload.brief ?? payload.text;
-    return isIndented && isJson(payload) ? indent(text) : text;
+    return isIndented && isJson(payload) ? withoutEscapes(indent(text)) : text;
 }
+
+/**
+ * Replaces the escapes of visible characters in JSON. System.Text.Json writes them for all but plain ASCII.
+ * @param {string} text
+ */
+const withoutEscapes = text => text.replace(/\\u[dD][89abAB]\p{AHex}{2}\\u\p{AHex}{4}|\\u\p{AHex}{4}|\\\\/gu, written => {
+    const character = String(JSON.parse(`"${written}"`));
+    return /^[\p{L}\p{M}\p{N}\p{P}\p{S}]$/u.test(character) ? JSON.stringify(character).slice(1, -1) : written;
+});
 
 /**
  * Indents JSON, or the start of it. Only the white space between tokens changes, so digits, escapes and repeated names stay.
