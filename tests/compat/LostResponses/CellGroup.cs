@@ -7,7 +7,7 @@ using Compat.Wire.Messages;
 namespace Compat.Clients.Tests.LostResponses;
 
 /// <summary>The steps of a cell's group, for all three protocols.</summary>
-internal sealed class CellGroup(CellRun run)
+internal sealed class CellGroup(CellRun run, bool usesPattern = false)
 {
     private bool IsShareGroup => run.Cell.Client == TableClient.DotnetShare;
 
@@ -18,7 +18,7 @@ internal sealed class CellGroup(CellRun run)
     public Task JoinAsync(ClientProcess member, string? instanceId = null) => member.CallAsync("subscribe", new JsonObject
     {
         ["group"] = run.Name,
-        ["topics"] = new JsonArray(run.Name),
+        ["topics"] = new JsonArray(usesPattern ? $"^{run.Name}.*" : run.Name),
         ["protocol"] = run.Cell.Client.Protocol,
         ["sessionTimeoutMs"] = run.Timeouts.SessionMs,
         ["instanceId"] = instanceId,

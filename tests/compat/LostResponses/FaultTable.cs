@@ -74,6 +74,7 @@ internal static class FaultTable
         new(Rebalance, Consumers, [ApiKey.OffsetFetch], [MovedCoordinator]) { Brokers = [3] },
         new(ReloadedGroup, [DotnetConsumer], [Target.ConsumerReturn], [None, .. NetworkFaults]) { Brokers = [3] },
         new(DeletedGroup, [DotnetConsumer], [Target.ConsumerReturn], [None, LostResponse]),
+        new(TopicPattern, [DotnetConsumer], [Target.ConsumerJoin]),
         new(StaticMember, [DotnetConsumer], [Target.ConsumerJoin]),
         new(Rebalance, [DotnetShare], [Target.ShareAcceptance], [MovedLeaders]) { Brokers = [3] },
     ];

@@ -20,6 +20,8 @@ internal static class GroupWorkloads
 
     public static Workload StaticMember { get; } = new("static-member", Role.Member, run => RebalanceAsync(run, instanceId: "static"));
 
+    public static Workload TopicPattern { get; } = new("topic-pattern", Role.Member, run => RebalanceAsync(run, usesPattern: true));
+
     /// <summary>The group moves around all brokers, so its coordinator loads it again before the peer joins.</summary>
     public static Workload ReloadedGroup { get; } =
         new("reloaded-group", Role.Member, run => RebalanceAsync(run, () => run.Cluster.MoveCoordinatorsAsync(run.Cell.Brokers))) { NeedsUnstableCluster = true };
@@ -34,9 +36,9 @@ internal static class GroupWorkloads
 
     public static Workload OverlappingAborts { get; } = new("overlapping-aborts", Role.Member, ReadOverlappingAbortsAsync);
 
-    private static async Task RebalanceAsync(CellRun run, Func<Task>? beforePeerJoins = null, string? instanceId = null)
+    private static async Task RebalanceAsync(CellRun run, Func<Task>? beforePeerJoins = null, string? instanceId = null, bool usesPattern = false)
     {
-        CellGroup group = new(run);
+        CellGroup group = new(run, usesPattern);
         ClientProcess peer = await run.StartPeerAsync();
 
         // The first fetch then has records to lose.

@@ -15,6 +15,8 @@ internal enum Separation
 /// <summary>Recipes that run one after another, like the tests of a user's class.</summary>
 internal sealed record Round(Recipe[] Recipes, ShopStyle Style, Separation Separation, int SharedBrokers)
 {
+    private const int ReportedRequests = 200;
+
     // Their number has no factor in common with that of the styles, so the rounds go through all combinations.
     private static readonly (Separation Separation, int SharedBrokers)[] Kinds =
         [(Separation.Reset, 1), (Separation.Reset, 3), (Separation.Restore, 1), (Separation.Reset, 1), (Separation.NewCluster, 0)];
@@ -64,11 +66,13 @@ internal sealed record Round(Recipe[] Recipes, ShopStyle Style, Separation Separ
     {
         Recipe current = remaining.Dequeue();
         List<string> earlier = [];
+        TestKafka? cluster = null;
         var watch = Stopwatch.StartNew();
         Report(await Record.ExceptionAsync(() => GuideRecipes.RunAsync(RunTestsAsync, Defect.None, SharedBrokers, Style)));
 
         async Task RunTestsAsync(TestKafka kafka, Shop shop)
         {
+            cluster = kafka;
             KafkaMoment? snapshot = Separation == Separation.Restore ? await kafka.SnapshotAsync() : null;
             await current.Test(kafka, shop);
             while (remaining.Count > 0 && !current.StopsShop)
@@ -83,7 +87,8 @@ internal sealed record Round(Recipe[] Recipes, ShopStyle Style, Separation Separ
         void Report(Exception? failure)
         {
             string circumstances = $"{Style}, {Separation}, brokers: {SharedBrokers}, after [{string.Join(", ", earlier)}]";
-            report(new Verdict(current.Name, circumstances, watch.Elapsed, failure?.ToString()));
+            string? problem = failure is null ? null : $"{failure}\nThe last requests:\n{string.Join('\n', cluster?.Traffic.TakeLast(ReportedRequests) ?? [])}";
+            report(new Verdict(current.Name, circumstances, watch.Elapsed, problem));
             earlier.Add(current.Name);
             watch.Restart();
         }
