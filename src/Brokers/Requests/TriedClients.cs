@@ -1,3 +1,5 @@
+using Compat.Client.Cluster;
+
 namespace Compat.Brokers.Requests;
 
 /// <summary>
@@ -12,7 +14,7 @@ internal static class TriedClients
     private static Departures DeparturesOf(string software) => software switch
     {
         "apache-kafka-java" => Departures.RefuseUnknownProducer | Departures.ShortHeartbeats | Departures.ShortShareHeartbeats,
-        "kgo" => Departures.ShortHeartbeats | Departures.ShortShareHeartbeats,
+        "kgo" or KafkaClient.SoftwareName => Departures.ShortHeartbeats | Departures.ShortShareHeartbeats,
         _ when IsLibrdkafka(software) => Departures.ShortShareHeartbeats | Departures.DisconnectAtFormerCoordinator,
         _ => Departures.None,
     };

@@ -24,13 +24,20 @@ internal abstract partial class AssignedGroup<TKey, TMember>
     /// <param name="known">The member, or the static member that it replaces; null for a new one.</param>
     protected ApiError Admit(string memberId, string? instanceId, int epoch, int maxSize, in OwnedReport<TKey> report, out TMember? known)
     {
-        if (epoch == Holding<TKey>.JoinEpoch)
+        bool isJoin = epoch == Holding<TKey>.JoinEpoch;
+        ApiError error = isJoin ? CheckJoin(memberId, instanceId, maxSize, out known) : Identify(memberId, instanceId, out known);
+        if (error.IsError || known is null)
         {
-            return CheckJoin(memberId, instanceId, maxSize, out known);
+            return error;
         }
 
-        ApiError error = Identify(memberId, instanceId, out known);
-        return error.IsError ? error : CheckEpoch(known!.Holding, epoch, report);
+        if (!isJoin && epoch != known.Holding.Epoch && !HasMissedEpoch(known, epoch, report))
+        {
+            return Fenced(known.Holding, epoch);
+        }
+
+        known.LastRequestEpoch = epoch;
+        return ApiError.None;
     }
 
     /// <summary>Finds the sender of a request.</summary>
@@ -142,16 +149,27 @@ internal abstract partial class AssignedGroup<TKey, TMember>
         }
     }
 
-    /// <summary>Accepts the current epoch. The previous one is accepted from a member that owns only assigned partitions: it missed a response.</summary>
-    private ApiError CheckEpoch(Holding<TKey> holding, int epoch, in OwnedReport<TKey> report) =>
-        epoch == holding.Epoch || (epoch == holding.PreviousEpoch && OwnsOnlyAssigned(holding, report)) ? ApiError.None : new ApiError(
-            ErrorCode.FencedMemberEpoch,
-            $"The {TypeName} group member has a {(epoch > holding.Epoch ? "greater" : "smaller")} member epoch ({epoch}) than the one known by the group coordinator "
-            + $"({holding.Epoch}). The member must abandon all its partitions and rejoin.");
+    /// <summary>Whether a request has the previous epoch because its sender missed a response, and owns only assigned partitions.</summary>
+    private static bool HasMissedEpoch(TMember member, int epoch, in OwnedReport<TKey> report)
+    {
+        if (epoch != member.Holding.PreviousEpoch)
+        {
+            return false;
+        }
 
-    // A member reaches an epoch only after it has revoked, so a retry that reports no change has nothing that another member may own.
-    private static bool OwnsOnlyAssigned(Holding<TKey> holding, in OwnedReport<TKey> report) =>
-        report.Owned is { } owned ? owned.Except(holding.Assigned).IsEmpty : holding.Epoch > Holding<TKey>.JoinEpoch;
+        if (report.Owned is { } owned)
+        {
+            return owned.Except(member.Holding.Assigned).IsEmpty;
+        }
+
+        // librdkafka repeats its request unchanged. After a request with another epoch, this one is late, or a join has freed its partitions.
+        return epoch == member.LastRequestEpoch && member.Holding.Epoch != Holding<TKey>.AwayEpoch;
+    }
+
+    private ApiError Fenced(Holding<TKey> holding, int epoch) => new(
+        ErrorCode.FencedMemberEpoch,
+        $"The {TypeName} group member has a {(epoch > holding.Epoch ? "greater" : "smaller")} member epoch ({epoch}) than the one known by the group coordinator "
+        + $"({holding.Epoch}). The member must abandon all its partitions and rejoin.");
 
     /// <summary>Deletes the records of a member, in the order that Apache Kafka requires to load them.</summary>
     private void Delete(TMember member, Turn turn)

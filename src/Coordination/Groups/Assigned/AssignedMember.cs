@@ -29,6 +29,9 @@ internal abstract class AssignedMember<TKey>(IWireMessage logged)
     /// <summary>The current assignment.</summary>
     public Holding<TKey> Holding { get; set; } = Holding<TKey>.None;
 
+    /// <summary>The member epoch in its last accepted heartbeat. Not logged.</summary>
+    public int LastRequestEpoch { get; set; }
+
     /// <summary>What the member has confirmed of its assignment.</summary>
     public Confirmations<TKey> Confirmations { get; } = new();
 

@@ -42,6 +42,28 @@ public class LostHeartbeatTests
         Assert.Equal(4, a.Beat().Expect(ErrorCode.None).Assigned.Length);
     }
 
+    [Fact]
+    public void A_heartbeat_of_an_epoch_that_the_member_has_left_is_refused()
+    {
+        ConsumerClient a = Join("a").Confirm();
+        ConsumerClient late = Unheard(a);
+        Join("b");
+        a.Beat().Confirm().Beat();
+
+        late.Beat().Expect(ErrorCode.FencedMemberEpoch);
+        a.Beat().Expect(ErrorCode.None);
+    }
+
+    [Fact]
+    public void A_member_whose_late_join_has_freed_its_partitions_is_fenced()
+    {
+        ConsumerClient a = Join("a").Confirm();
+        Join("b");
+        Unheard(a).Join();
+
+        a.Beat().Expect(ErrorCode.FencedMemberEpoch);
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
