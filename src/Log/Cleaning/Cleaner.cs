@@ -37,9 +37,9 @@ internal sealed class Cleaner(LogContext context, CleanerLimits limits, CleanerP
             OffsetMap map = NewMap(dirty);
             OffsetMapBuilder builder = new(map, dirty.Config.MaxDecompressedMessageBytes, Passed);
             builder.Add(dirty, limits.ReadBufferBytes);
-            if (builder.DependsOnLaterMarker)
+            if (builder.DependsOnLaterMarker || dirty.Log.RecoveryPoint <= map.LatestOffset)
             {
-                // A transaction that loses its marker in a power failure is aborted. Its keys would then have no value at all.
+                // A key would have no value at all if a power failure took its newest record, or the marker that commits it.
                 dirty.Log.Flush();
             }
 

@@ -155,6 +155,9 @@ public sealed partial class LogDirectory : IDisposable
     internal bool MayHaveCheckpointOf(TopicPartition partition) =>
         _forgotten.Contains(partition) || Array.Exists(Checkpoints, checkpoint => checkpoint.Loaded.ContainsKey(partition));
 
+    /// <summary>Whether a partition's offsets were dropped, but may still be in the checkpoint files.</summary>
+    internal bool HasForgotten(TopicPartition partition) => _forgotten.Contains(partition);
+
     /// <summary>Drops a partition's offsets. The checkpoint files lose them at their next write.</summary>
     internal void Forget(TopicPartition partition)
     {

@@ -298,7 +298,8 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
                 directory.ThrowIfGone();
             }
 
-            if (isNew && directory.MayHaveCheckpointOf(partition))
+            // A deleted log's folder can remain, if one of its files was open.
+            if (isNew ? directory.MayHaveCheckpointOf(partition) : !isFound && directory.HasForgotten(partition))
             {
                 // A new log must not inherit the checkpointed offsets of a deleted log with the same name.
                 directory.Forget(partition);

@@ -1,5 +1,6 @@
 using Compat.Log;
 using Compat.Log.Epochs;
+using Compat.Replication.Metadata;
 using Compat.Wire;
 using Compat.Wire.Messages;
 using Compat.Wire.Records;
@@ -148,6 +149,11 @@ public sealed partial class Partition
 
     private ErrorCode AdoptOffsets(int leaderEpoch, long highWatermark, long logStartOffset)
     {
+        if (logStartOffset > Log.LogStartOffset && TopicPartition.Topic == TopicName.ShareGroupState)
+        {
+            // A power failure must not keep the deletion and lose the snapshots that replace the records.
+            Log.TryFlush();
+        }
         using (BeginWork())
         {
             if (!Follows(leaderEpoch))
