@@ -79,7 +79,7 @@ install_node_modules() {
     local folder=$1 log="$output/npm-${1//\//-}.log"
     local manifests=("$folder/package.json" "$folder/package-lock.json") stamp="$folder/node_modules/.installed"
     cat "${manifests[@]}" | cmp --silent - "$stamp" && return 0
-    npm --prefix "$folder" ci --include=dev --no-progress --ignore-scripts >"$log" 2>&1 \
+    npm --prefix "$folder" ci --include=dev --prefer-offline --no-progress --ignore-scripts >"$log" 2>&1 \
         && cat "${manifests[@]}" >"$stamp" && return 0
     tail -n 20 "$log"
     return 1

@@ -29,7 +29,7 @@ jobs:
         run: |
           apt-get update
           apt-get install --yes --no-install-recommends golang-go golang-github-shopify-sarama-dev libzstd-dev
-          npm --prefix tests/compat/clients/js install --ignore-scripts --no-audit
+          npm --prefix tests/compat/clients/js ci --ignore-scripts --no-audit
       - name: Run the whole table of network faults
         run: dotnet test -c Release tests/compat -p:Precompile=true --filter FullyQualifiedName~LostResponseTests
         env:

@@ -22,5 +22,11 @@ public class KafkaSequenceTests(ITestOutputHelper output)
         Assert.True(replay.HasPassed, $"{replay.Report()}\nRepeat one: dotnet run -c Release --project tests/sequences -- replay FAMILY --seeds SEED");
         Assert.Equal(RecordedSteps, replay.ComparedSteps);
         output.WriteLine(replay.Report());
+
+        // The output of a passing test is hidden, but the gate shows the sequences that needed a second attempt.
+        if (Environment.GetEnvironmentVariable("COMPAT_SEQUENCES_LOG") is { Length: > 0 } log)
+        {
+            File.AppendAllText(log, $"{replay.Report()}\n");
+        }
     }
 }

@@ -110,9 +110,19 @@ internal sealed class SequenceCommand
         output.WriteLine($"Recording {plans.Length} sequences from {(_kafka is null ? "Compat" : "Kafka")}.");
         (Sequence[] sequences, string[] failures) = await SequenceRecorder.RecordAsync(_kafka ?? _compat, _compat, plans);
         Array.ForEach(failures, failure => output.WriteLine($"FAILED while recording: {failure}"));
+        if (failures.Length > 0)
+        {
+            return false;
+        }
+
         SequenceFiles.Write(folder, sequences);
+        foreach (IGrouping<string, Sequence> family in sequences.GroupBy(sequence => sequence.Family))
+        {
+            output.WriteLine($"{family.Key}: {family.Sum(sequence => sequence.Steps.Length)} steps");
+        }
+
         output.WriteLine($"Wrote {sequences.Sum(sequence => sequence.Steps.Length)} of {plans.Length * _steps} planned steps to {folder}.");
-        return await ReplayAsync(_compat, folder, output) && failures.Length == 0;
+        return await ReplayAsync(_compat, folder, output);
     }
 
     private Task<bool> ReplayAsync(TextWriter output) => ReplayAsync(_kafka ?? _compat, _folder ?? SequenceFiles.KafkaFolder, output);
