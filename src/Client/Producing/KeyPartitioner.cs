@@ -23,12 +23,14 @@ public sealed class KeyPartitioner
     /// <summary>Its name in options and settings.</summary>
     public string Name { get; }
 
-    private static KeyPartitioner Sarama { get; } = new("fnv1a_random", "sarama, kafka-go's Hash");
+    internal static KeyPartitioner[] All => [Librdkafka, Java, Sarama];
+
+    internal static KeyPartitioner Sarama { get; } = new("fnv1a_random", "sarama, kafka-go's Hash");
 
     private string Description => $"{Name} ({_clients})";
 
     /// <summary>The partitioner of a name; null if there is none.</summary>
-    public static KeyPartitioner? Find(string name) => Array.Find([Librdkafka, Java, Sarama], each => each.Name == name);
+    public static KeyPartitioner? Find(string name) => Array.Find(All, each => each.Name == name);
 
     /// <summary>The partition of a key; null if the client would choose any.</summary>
     public int? PartitionOf(ReadOnlyMemory<byte>? key, int partitions) => key switch

@@ -133,7 +133,7 @@ public sealed record LogConfig(SettingReader Read = default) : SettingSet
     public bool CleanupDelete { get => _cleanup.Delete; init => _cleanup.Delete = value; }
 
     /// <summary>A size below <see cref="SegmentBytes"/> at which the active segment is closed. It is no setting, and does not limit batches.</summary>
-    public int? EarlyRollBytes { get; init; }
+    internal int? EarlyRollBytes { get; init; }
 
     /// <summary>The size at which the active segment is closed.</summary>
     internal int RollBytes => EarlyRollBytes ?? SegmentBytes;

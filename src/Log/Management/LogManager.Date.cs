@@ -9,7 +9,7 @@ public sealed partial class LogManager
     private long _firstCheckDueAt = NeverDue;
 
     /// <summary>Forgets what the logs have concluded from a later date, and schedules a check for expired data as a start does.</summary>
-    public void ResetDate()
+    internal void ResetDate()
     {
         foreach (PartitionLog log in Logs)
         {

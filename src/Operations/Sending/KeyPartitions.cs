@@ -112,7 +112,7 @@ internal sealed class KeyPartitions
         }
 
         string advice = spell("partition", $"{others[0]}");
-        if (Array.Find(PartitionerChoice.All, each => each.PartitionOf(key, _partitionCount) == others[0]) is { } fitting)
+        if (Array.Find(KeyPartitioner.All, each => each.PartitionOf(key, _partitionCount) == others[0]) is { } fitting)
         {
             advice += $" or {spell("partitioner", fitting.Name)}";
         }
@@ -139,7 +139,7 @@ internal sealed class KeyPartitions
 
     /// <summary>The partitions that clients choose by default are read first, so that the limits seldom hide a key.</summary>
     private bool IsLikely(TopicPartition candidate, int count) =>
-        _firstWanted is { } key && Array.Exists(PartitionerChoice.All, each => each.PartitionOf(key, count) == candidate.Partition);
+        _firstWanted is { } key && Array.Exists(KeyPartitioner.All, each => each.PartitionOf(key, count) == candidate.Partition);
 
     private async Task ScanAsync(KafkaClient client, List<TopicPartition> partitions, CancellationToken cancellation)
     {

@@ -5,8 +5,6 @@ namespace Compat.Operations.Sending;
 /// <summary>Offers the partitioners to a user.</summary>
 internal static class PartitionerChoice
 {
-    public static KeyPartitioner[] All => [KeyPartitioner.Librdkafka, KeyPartitioner.Java, KeyPartitioner.Find("fnv1a_random")!];
-
     /// <summary>Sentences for a user who has chosen none with <paramref name="option"/>.</summary>
     public static string DescribeAsAssumed(this KeyPartitioner assumed, string option) =>
         $"The partitioner is assumed to be {assumed.Name}. To place keys as their producer does, use {option} with {KeyPartitioner.Choices}.";

@@ -4,7 +4,7 @@ namespace Compat.Platform.Files;
 /// Moves a directory aside for its deletion. A folder of Windows cannot be renamed while it has an open file, even if Linux has mounted it.
 /// The files then move one by one, and a marker tells the next start that the remaining ones are obsolete.
 /// </summary>
-public static class DirectoryRemoval
+internal static class DirectoryRemoval
 {
     // Every release, and Kafka, deletes files with this suffix when it opens a log. So a log that is in use never has the marker.
     private const string MarkerName = "directory.deleted";

@@ -15,7 +15,7 @@ public static class HostMachine
     public static TimeProvider Time => TimeProvider.System;
 
     /// <summary>The clock for a test's waits. It stops while the process stands still.</summary>
-    public static TimeProvider RunningTime => RunningClock.Shared;
+    internal static TimeProvider RunningTime => RunningClock.Shared;
 
     /// <summary>This machine's file system, with the process's current limit of open files.</summary>
     public static IStorage CreateStorage() => OperatingSystem.IsWindows()

@@ -63,14 +63,14 @@ internal sealed class KeyHashes(Action<string> warn)
     public static int PartitionOf(ReadOnlySpan<byte> key, KeyHash hash, int partitions) => hash switch
     {
         KeyHash.Crc32 => Partitioner.Crc32PartitionOf(key, partitions),
-        KeyHash.Fnv1a => KeyPartitioner.Find(NameOf(hash))!.PartitionOf(key.ToArray(), partitions)!.Value,
+        KeyHash.Fnv1a => Partitioner.Fnv1aPartitionOf(key, partitions),
         _ => Partitioner.PartitionOf(key, partitions),
     };
 
     private static string NameOf(KeyHash hash) => hash switch
     {
         KeyHash.Crc32 => KeyPartitioner.Librdkafka.Name,
-        KeyHash.Fnv1a => "fnv1a_random",
+        KeyHash.Fnv1a => KeyPartitioner.Sarama.Name,
         _ => KeyPartitioner.Java.Name,
     };
 

@@ -1,5 +1,4 @@
 using Compat.Client.Producing;
-using Compat.Operations.Sending;
 using Compat.Tools.Framework;
 
 namespace Compat.Tools.Producing;
@@ -11,7 +10,7 @@ internal static class PartitionerOption
 
     public static Option Declare() =>
         Option.Value(Name, "NAME", $"how a key chooses its partition: {KeyPartitioner.Choices}; by default {KeyPartitioner.Java.Name}")
-            .Suggests([.. PartitionerChoice.All.Select(each => each.Name)]);
+            .Suggests([.. KeyPartitioner.All.Select(each => each.Name)]);
 
     public static KeyPartitioner? Read(ParsedArguments arguments)
     {

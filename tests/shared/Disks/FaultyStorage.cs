@@ -30,6 +30,9 @@ internal sealed class ProcessKilledException() : IOException("The process was ki
 /// </summary>
 internal sealed class FaultyStorage(IStorage inner) : IStorage
 {
+    // EACCES.
+    private const int AccessDenied = 13;
+
     private readonly Lock _lock = new();
 
     // The current path of each open file of a Windows folder.
@@ -155,7 +158,7 @@ internal sealed class FaultyStorage(IStorage inner) : IStorage
         CheckChange(StorageOperation.Rename, from);
         if (_open.Values.Any(path => path.StartsWith($"{AsUnix(from)}/", StringComparison.Ordinal)))
         {
-            throw new IOException($"Access to the path '{from}' is denied.", Errno.AccessDenied);
+            throw new IOException($"Access to the path '{from}' is denied.", AccessDenied);
         }
 
         inner.Rename(from, to);
@@ -163,18 +166,6 @@ internal sealed class FaultyStorage(IStorage inner) : IStorage
         {
             _open.TryUpdate(file, AsUnix(to), AsUnix(from));
         }
-    }
-
-    public void MoveAside(string from, string to, string lastFile)
-    {
-        if (IsWindowsFolder)
-        {
-            DirectoryRemoval.MoveAside(this, from, to, lastFile, Rename);
-            return;
-        }
-
-        CheckChange(StorageOperation.Rename, from);
-        inner.MoveAside(from, to, lastFile);
     }
 
     public bool DeleteFile(string path)
