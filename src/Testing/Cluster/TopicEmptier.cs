@@ -68,7 +68,7 @@ internal sealed class TopicEmptier(TestKafka kafka, IReadOnlyList<TopicImage> to
         kafka.Consumers.ForgetOutOfRange(_ends, hasGaps: isReset);
         foreach ((string client, TopicPartition partition) in awaited.DistinctBy(each => (each.Client, each.Partition.Topic)))
         {
-            kafka.Warn($"Client {KafkaRecord.Show(client)} had no valid position in {partition} {limit.TotalSeconds} s after the topic was emptied, "
+            kafka.Warn($"Client \"{client}\" had no valid position in {partition} {limit.TotalSeconds} s after the topic was emptied, "
                 + "so it may miss the next records. Keep it polling, or close it first.");
         }
     }

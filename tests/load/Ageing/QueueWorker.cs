@@ -1,3 +1,4 @@
+using System.Buffers.Text;
 using Compat.Load.Growth;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -11,7 +12,7 @@ internal sealed class QueueWorker(RoutingClient client, string group, MetadataRe
     private const sbyte Accept = 1;
     private const int FinalEpoch = -1;
 
-    private readonly string _member = Uuid.Create(Random.Shared).ToString();
+    private readonly string _member = Base64Url.EncodeToString(Guid.NewGuid().ToByteArray());
     private int _sessionEpoch;
 
     /// <summary>Joins, writes some jobs, accepts them one by one, and leaves.</summary>
