@@ -52,6 +52,32 @@ public sealed class RecreatedLogTests
         Assert.All(Enumerable.Range(0, 20), seed => Assert.False(disk.AfterPowerLoss(new Random(seed)).DirectoryExists("/a/orders-0")));
     }
 
+    [Fact]
+    public void A_log_in_the_folder_that_a_deletion_has_left_inherits_no_start_offset()
+    {
+        var storage = new MemoryStorage(_time);
+        storage.CreateDirectory("/a/__cluster_metadata-0");
+        using (LogManager first = Open(storage))
+        {
+            first.LoadLogs(_ => LogConfig.Default);
+            PartitionLog old = first.GetOrCreate(Partition, TopicId, LogConfig.Default, first.Directories[0].DirectoryId);
+            old.AppendAsLeader(Batches.Of(0, "a", "b", "c"), 0);
+            old.AdvanceHighWatermark(3);
+            old.DeleteRecordsBefore(2);
+        }
+
+        using LogManager second = Open(storage);
+        second.LoadLogs(_ => LogConfig.Default);
+        second.Delete(Partition);
+        storage.CreateDirectory("/a/orders-0");
+        second.GetOrCreate(Partition, new Uuid(0, 8), LogConfig.Default, second.Directories[0].DirectoryId).AppendAsLeader(Batches.Of(0, "new"), 0);
+
+        using LogManager afterKill = Open(storage.Copy());
+        afterKill.LoadLogs(_ => LogConfig.Default);
+
+        Assert.Equal([(0, "new")], Batches.Values(Assert.Single(afterKill.Logs).ReadBatches(0)));
+    }
+
     private LogManager Open(IStorage storage) => LogManager.Open(
         new LogContext(storage, _time, new Random(++_processes), NullLogger.Instance),
         new LogManagerOptions { LogDirs = ["/a", "/b"], ClusterId = "cluster", NodeId = 1 });

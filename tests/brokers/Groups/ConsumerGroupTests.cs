@@ -22,8 +22,14 @@ public class ConsumerGroupTests
         Assert.Equal((broker.TopicId, 2), (topic.TopicId, topic.Partitions.Count));
         Assert.Equal(version >= 1, joined.MemberId == "m");
 
-        ConsumerGroupHeartbeatResponse beat = await AskAsync(
-            client, version, new() { GroupId = "g", MemberId = joined.MemberId!, MemberEpoch = 2, RebalanceTimeoutMs = -1 });
+        ConsumerGroupHeartbeatResponse beat = await AskAsync(client, version, new()
+        {
+            GroupId = "g",
+            MemberId = joined.MemberId!,
+            MemberEpoch = 2,
+            RebalanceTimeoutMs = -1,
+            TopicPartitions = [new() { TopicId = topic.TopicId, Partitions = topic.Partitions }],
+        });
         Assert.Equal((ErrorCode.None, true), (beat.ErrorCode, beat.Assignment is null));
         Assert.Equal([ErrorCode.None, ErrorCode.StaleMemberEpoch], [await CommitAsync(client, broker, joined.MemberId!, 2), await CommitAsync(client, broker, joined.MemberId!, 3)]);
 

@@ -562,6 +562,7 @@ public class CleanerTests
         CleaningFixture fixture = new();
         fixture.Append(("a", "1"), ("a", "2"));
         fixture.Roll();
+        fixture.Log.Flush();
         List<string> before = fixture.FileNames();
         fixture.Storage.Fault = (operation, path) => operation == StorageOperation.Write && path.EndsWith(".cleaned", StringComparison.Ordinal) ? new StorageFullException("full") : null;
 
@@ -573,12 +574,28 @@ public class CleanerTests
     }
 
     [Fact]
+    public void A_newer_value_is_durable_before_the_older_one_is_dropped()
+    {
+        CleaningFixture fixture = new();
+        fixture.Append(("key", "old"));
+        fixture.Roll();
+        fixture.Append(("key", "new"));
+        fixture.Roll();
+        Assert.Equal(0, fixture.Log.RecoveryPoint);
+
+        Assert.True(fixture.Clean());
+
+        Assert.Equal(2, fixture.Log.RecoveryPoint);
+    }
+
+    [Fact]
     public void A_commit_marker_in_the_active_segment_is_durable_before_the_older_value_is_dropped()
     {
         CleaningFixture fixture = new();
         fixture.Append(("key", "old"));
         fixture.Append(Keyed.FromProducer(7, 0, fixture.NowMs, transactional: true, ("key", "new")));
         fixture.Roll();
+        fixture.Log.Flush();
         fixture.Marker(commit: true, producerId: 7);
 
         Assert.True(fixture.Clean());
@@ -595,6 +612,7 @@ public class CleanerTests
         fixture.Append(Keyed.FromProducer(7, 0, fixture.NowMs, transactional: true, ("a", "aborted")));
         fixture.Marker(commit: false, producerId: 7);
         fixture.Roll();
+        fixture.Log.Flush();
         List<string> steps = [];
         fixture.Storage.Fault = (operation, path) =>
         {
