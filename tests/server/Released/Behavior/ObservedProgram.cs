@@ -84,7 +84,9 @@ internal sealed class ObservedProgram : IDisposable
     {
         using var request = new HttpRequestMessage(method, path);
         request.Content = new StringContent(body as string ?? JsonSerializer.Serialize(body));
-        using HttpResponseMessage response = await _http.SendAsync(request).WaitAsync(Eventually.Patience);
+
+        // A strict cluster itself waits 30 s before it gives up.
+        using HttpResponseMessage response = await _http.SendAsync(request).WaitAsync(Wait.Limit);
         return ((int)response.StatusCode, JsonNode.Parse(await response.Content.ReadAsStringAsync())!);
     }
 
