@@ -99,6 +99,8 @@ test('the preview shows what a search selects, and a mistake can be repeated', a
     await dialog.getByLabel('Repeat those already sent').check();
     await dialog.getByText('This repeats 1 dead letter').waitFor();
     await dialog.getByRole('button', { name: 'Send back', exact: true }).click();
+    // The earlier notice and the open dialog together would also match.
+    await dialog.waitFor({ state: 'hidden' });
     await page.getByText(/Sent 1 record back.*This repeats/).waitFor();
     assert.match(await broker.tool('read', 'orders', '--format', '[%p %h]'), /\[1 id=a\]/);
 
