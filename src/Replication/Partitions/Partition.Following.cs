@@ -149,10 +149,12 @@ public sealed partial class Partition
 
     private ErrorCode AdoptOffsets(int leaderEpoch, long highWatermark, long logStartOffset)
     {
-        if (logStartOffset > Log.LogStartOffset && TopicPartition.Topic == TopicName.ShareGroupState)
+        bool mayDelete = logStartOffset > Log.LogStartOffset;
+        if (mayDelete && TopicPartition.Topic == TopicName.ShareGroupState)
         {
             // A power failure must not keep the deletion and lose the snapshots that replace the records.
             Log.TryFlush();
+            mayDelete = Log.RecoveryPoint >= Log.LogEndOffset;
         }
         using (BeginWork())
         {
@@ -161,7 +163,7 @@ public sealed partial class Partition
                 return ErrorCode.NotLeaderOrFollower;
             }
             Log.AdvanceHighWatermark(Math.Min(highWatermark, Log.AcknowledgeableOffset));
-            if (logStartOffset > Log.LogStartOffset)
+            if (mayDelete)
             {
                 Log.DeleteRecordsBefore(Math.Min(logStartOffset, Log.HighWatermark));
                 Log.FreeDeletedRecords();

@@ -1,5 +1,7 @@
 using System.Buffers;
 using Compat.Log;
+using Compat.Log.Tests.Faults;
+using Compat.Platform.Files;
 using Compat.Replication.Metadata;
 using Compat.Replication.Partitions;
 using Compat.Wire;
@@ -490,6 +492,23 @@ public sealed class LeadingTests : IDisposable
         Assert.Equal(ErrorCode.OffsetOutOfRange, partition.AppendAsFollower(0, data));
         Assert.Equal(ErrorCode.NotLeaderOrFollower, partition.TruncateToDivergence(1, new(0, 0)));
         Assert.Equal(ErrorCode.NotLeaderOrFollower, partition.ResetToLeader(1, 0, 0));
+    }
+
+    [Fact]
+    public void A_follower_deletes_share_state_only_after_a_successful_flush()
+    {
+        _fixture.Apply([Broker(1), Broker(2), .. TopicOf(TopicName.ShareGroupState, Id(1), 1, 2, 1)]);
+        Partition partition = _fixture[TopicName.ShareGroupState, 0];
+        partition.AppendAsFollower(0, new FetchResponse.PartitionData { Records = PartitionFixture.Batch("old", "snapshot"), LogStartOffset = 0 });
+        var pruned = new FetchResponse.PartitionData { HighWatermark = 2, LogStartOffset = 1 };
+
+        _fixture.Disk.Fault = (operation, _) => operation == StorageOperation.Flush ? new StorageFullException("full") : null;
+        partition.AppendAsFollower(0, pruned);
+        Assert.Equal((0L, 0L), (partition.Log.RecoveryPoint, partition.Log.LogStartOffset));
+
+        _fixture.Disk.Heal();
+        partition.AppendAsFollower(0, pruned);
+        Assert.Equal((2L, 1L), (partition.Log.RecoveryPoint, partition.Log.LogStartOffset));
     }
 
     [Fact]
