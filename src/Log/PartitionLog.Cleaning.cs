@@ -101,22 +101,8 @@ public sealed partial class PartitionLog
             }
         }
 
-        DeleteReplaced(old);
+        DeleteFiles(old, IsCompactedAtOnce);
         return true;
-    }
-
-    private void DeleteReplaced(IReadOnlyList<Segment> old)
-    {
-        if (!IsCompactedAtOnce)
-        {
-            DeleteFilesLater(old);
-            return;
-        }
-
-        foreach (Segment segment in old)
-        {
-            segment.DeleteFiles();
-        }
     }
 
     private void Replace(IReadOnlyList<Segment> old, IReadOnlyList<Segment> cleaned)

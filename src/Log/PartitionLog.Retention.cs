@@ -206,22 +206,26 @@ public sealed partial class PartitionLog
             segment.RenameFiles(LogFileNames.DeletedSuffix);
         }
 
-        if (_context.FreesAtOnce)
+        DeleteFiles(removed, _context.FreesAtOnce);
+    }
+
+    private void DeleteFiles(IReadOnlyList<Segment> removed, bool atOnce)
+    {
+        if (atOnce)
         {
             // Each response keeps its file open.
-            Array.ForEach(removed, segment => segment.DeleteFiles());
+            Delete();
             return;
         }
 
-        DeleteFilesLater(removed);
-    }
+        _context.Later.AddDeletion(TimeSpan.FromMilliseconds(Math.Min(Config.FileDeleteDelayMs, int.MaxValue)), Delete);
 
-    private void DeleteFilesLater(IReadOnlyList<Segment> removed) =>
-        _context.Later.AddDeletion(TimeSpan.FromMilliseconds(Math.Min(Config.FileDeleteDelayMs, int.MaxValue)), () =>
+        void Delete()
         {
             foreach (Segment segment in removed)
             {
                 segment.DeleteFiles();
             }
-        });
+        }
+    }
 }

@@ -40,4 +40,8 @@ public sealed class KeyPartitioner
         { IsEmpty: false } bytes => Partitioner.Crc32PartitionOf(bytes.Span, partitions),
         _ => null,
     };
+
+    /// <summary>Sentences for a user who has chosen no partitioner with <paramref name="option"/>.</summary>
+    internal string DescribeAsAssumed(string option) =>
+        $"The partitioner is assumed to be {Name}. To place keys as their producer does, use {option} with {Choices}.";
 }

@@ -53,8 +53,12 @@ internal sealed class LetterPreview(RecordText? text)
         return shown;
     }
 
-    private static (string? Key, string? Value) Show(StoredRecord stored, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) =>
-        (stored.Key is null ? null : StartOf(key, KeyBytes), stored.Value is null ? null : StartOf(value, ValueBytes));
+    private static (string? Key, string? Value) Show(StoredRecord stored, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    {
+        string? shownKey = stored.Key is null ? null : StartOf(key, KeyBytes);
+        string? shownValue = stored.Value is null ? null : StartOf(value, ValueBytes);
+        return (shownKey, shownValue);
+    }
 
     private static string StartOf(ReadOnlySpan<byte> bytes, int maxBytes)
     {

@@ -14,7 +14,7 @@ public static class HostMachine
     /// <summary>The real clock.</summary>
     public static TimeProvider Time => TimeProvider.System;
 
-    /// <summary>The clock for a test's waits. It stops while the process stands still.</summary>
+    /// <summary>The clock for a test's waits. It stops while the process is suspended.</summary>
     internal static TimeProvider RunningTime => RunningClock.Shared;
 
     /// <summary>This machine's file system, with the process's current limit of open files.</summary>

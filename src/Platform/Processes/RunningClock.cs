@@ -1,7 +1,7 @@
 namespace Compat.Platform.Processes;
 
 /// <summary>
-/// A clock whose timestamps and timers stop while the process or its thread pool stands still, as at a breakpoint or on a frozen host.
+/// A clock whose timestamps and timers stop while the process or its thread pool is suspended, as at a breakpoint or on a frozen host.
 /// The date stays real, because records and certificates come from outside.
 /// </summary>
 internal sealed class RunningClock : TimeProvider

@@ -4,7 +4,7 @@ using Compat.Web.Control;
 namespace Compat.Server.TestClusters.Api;
 
 /// <summary>
-/// Tells whether a waiting fixture stands still. A breakpoint stops the test and its application, but not this process. So a fixture
+/// Tells whether a waiting fixture is suspended. A breakpoint stops the test and its application, but not this process. So a fixture
 /// names itself in a header, and sends pulses while it waits. Each of its requests counts as one. This class is thread-safe.
 /// </summary>
 /// <param name="time">The machine's clock.</param>
