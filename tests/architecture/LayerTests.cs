@@ -87,7 +87,7 @@ public partial class LayerTests
     }
 
     [Fact]
-    public void Internals_are_visible_only_within_the_solution()
+    public void Internals_are_visible_only_to_tests_and_listed_projects()
     {
         List<string> offences = [];
         foreach (string path in Repository.Files.Where(path => path.EndsWith(".cs", StringComparison.Ordinal)
@@ -101,12 +101,25 @@ public partial class LayerTests
 
             offences.AddRange(Repository.LinesOf(path)
                 .Where(line => line.Text.Contains("InternalsVisibleTo", StringComparison.Ordinal))
-                .Where(line => !OwnFriend().IsMatch(line.Text))
+                .Where(line => !TestFriend().IsMatch(line.Text))
+                .Where(line => !ListedFriendsOf(path).Any(friend => line.Text.Contains($"\"Compat.{friend}\"", StringComparison.Ordinal)))
                 .Select(line => $"{path}:{line.Line}: {line.Text.Trim()}"));
         }
 
-        Rule.Holds(offences, "Only an assembly of this solution may be named a friend.");
+        Rule.Holds(offences, "Only a test assembly may be named a friend. The exceptions are Testing for faults, Operations for masks, the users of test clusters, "
+            + $"and {nameof(ListedFriendsOf)}.");
     }
+
+    // A released public member must stay for ever, so these projects share their implementation as internals.
+    private static string[] ListedFriendsOf(string path) => Path.GetFileName(path) switch
+    {
+        "Client.csproj" => ["Tools"],
+        "Coordination.csproj" or "Replication.csproj" => ["Brokers"],
+        "Log.csproj" => ["Brokers", "Replication"],
+        "Operations.csproj" => ["Seeding", "Tools", "Web"],
+        "Platform.csproj" => ["Log"],
+        _ => [],
+    };
 
     private static bool IsOrIsIn(string used, string project) =>
         used == project || used.StartsWith(project + ".", StringComparison.Ordinal);
@@ -127,6 +140,6 @@ public partial class LayerTests
     [GeneratedRegex(@"^\s*namespace\s+([\w.]+)")]
     private static partial Regex NamespaceDeclaration();
 
-    [GeneratedRegex("""InternalsVisibleTo(\(|\s+Include=)"(Compat\.|compat|DynamicProxyGenAssembly2)""")]
-    private static partial Regex OwnFriend();
+    [GeneratedRegex("""InternalsVisibleTo(\(|\s+Include=)"(Compat\.[\w.]*Tests|Compat\.Fixtures|Compat\.Shared|Compat\.Simulation|Compat\.Testing|Compat\.Operations|Compat\.Checking|compat|DynamicProxyGenAssembly2)""")]
+    private static partial Regex TestFriend();
 }

@@ -29,7 +29,7 @@ def megabytes(process: int, name: str) -> int:
     return int(Path(f"/proc/{process}/status").read_text().split(f"{name}:")[1].split()[0]) // 1024
 
 
-def measure(binary: Path, is_lazy: bool) -> int:
+def measure(binary: Path, is_lazy: bool) -> bool:
     with subprocess.Popen([binary, "test-server"], stdin=subprocess.PIPE, stdout=subprocess.PIPE) as server:
         assert server.stdout
         greeting = json.loads(server.stdout.readline())
@@ -42,21 +42,18 @@ def measure(binary: Path, is_lazy: bool) -> int:
         response = post(greeting, path, {"topic": "large", "count": RECORDS, "lazy": is_lazy})
         size = sum(len(part) for part in iter(lambda: response.read(1 << 20), b""))
         added = megabytes(server.pid, "VmHWM") - before
-    print(f"lazy={is_lazy}: the count added {added} MB, and returned {size >> 20} MB")
+    print(f"lazy={is_lazy}: the count added {added} MB of at most {MAX_MEGABYTES} MB, and returned {size >> 20} MB")
     left = max(0, before - empty - (len(lines) >> 20))
-    print(f"  It may also have used the {left} MB that the loading left")
-    return added + left
+    print(f"  It may also have used the {left} MB that the loading left, so they count towards the limit")
+    return added + left <= MAX_MEGABYTES
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("binary", type=Path, help="the program compat")
     binary = parser.parse_args().binary.resolve()
-    used = measure(binary, is_lazy=True)
-    # The limit is for counting. A response with all records is measured for comparison.
-    measure(binary, is_lazy=False)
-    if used > MAX_MEGABYTES:
-        sys.exit(f"The lazy count may have used {used} MB, which is more than {MAX_MEGABYTES} MB")
+    results = [measure(binary, is_lazy) for is_lazy in (True, False)]
+    sys.exit(0 if all(results) else 1)
 
 
 if __name__ == "__main__":

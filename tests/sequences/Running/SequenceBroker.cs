@@ -57,7 +57,11 @@ internal sealed class SequenceBroker(BrokerProgram program, bool cleans) : IDisp
         if (!program.IsKilled)
         {
             _process!.Child.Terminate();
-            await _process.ExitAsync(Wait.Limit);
+            int exitCode = await _process.ExitAsync(Wait.Limit);
+
+            // Kafka's JVM reports the signal in its exit code.
+            bool isKafka = program.Format is not null;
+            Assert.True(isKafka || exitCode == 0, $"The broker exited with {exitCode} after SIGTERM.");
         }
 
         _process!.Dispose();

@@ -12,8 +12,11 @@ internal sealed class ObservedCluster(ObservedProgram program, JsonNode descript
 
     public string Address => (string)description["bootstrapServers"]!;
 
+    /// <summary>How long the cluster itself may wait in an operation. It is added to the time limit of a call.</summary>
+    public TimeSpan OwnWait { get; set; }
+
     public Task<(int Status, JsonNode Body)> CallAsync(string operation, object body) =>
-        program.CallAsync(HttpMethod.Post, $"{_path}/{operation}", body);
+        program.CallAsync(HttpMethod.Post, $"{_path}/{operation}", body, OwnWait);
 
     /// <summary>Calls an operation that must succeed in every release.</summary>
     public async Task<JsonNode> RequireAsync(string operation, object body)

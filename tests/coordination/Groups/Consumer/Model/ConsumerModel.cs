@@ -191,7 +191,9 @@ internal sealed class ConsumerModel
             Assert.Equal(Fingerprint.Of(_shard.Shard), Fingerprint.Of(_shard.Reload()));
             int count = _shard.Log.Count;
             Range[] compacted = [Range.All, 0..(count * 9 / 10), (count / 2)..];
-            Assert.Equal(Fingerprint.Of(_shard.Shard), Fingerprint.Of(_shard.Reload(compacted[count % compacted.Length])));
+            Assert.Equal(
+                Fingerprint.Of(_shard.Shard, acrossCompaction: true),
+                Fingerprint.Of(_shard.Reload(compacted[count % compacted.Length]), acrossCompaction: true));
         }
     }
 }

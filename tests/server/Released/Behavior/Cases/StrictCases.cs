@@ -16,6 +16,8 @@ internal static class StrictCases
           {"name":"at","type":{"type":"long","logicalType":"timestamp-millis"}}]}}
         """;
 
+    private static readonly TimeSpan StrictWait = TimeSpan.FromSeconds(30);
+
     // A step is an operation with its body, or "client" with the arguments of the command send.
     private static readonly Dictionary<string, string[]> Steps = new()
     {
@@ -59,6 +61,7 @@ internal static class StrictCases
         }
 
         await using ObservedCluster cluster = await program.CreateClusterAsync(options);
+        cluster.OwnWait = StrictWait;
         foreach (string[] step in Steps[name].Select(line => line.Split(' ', 2)))
         {
             await RunStepAsync(cluster, step[0], step[1]);
