@@ -30,7 +30,7 @@ public sealed partial class TestKafka
     /// <summary>
     /// Kills all brokers and restarts them from a snapshot. Full or broken disks are repaired, and isolation ends. Addresses and
     /// faults are unchanged, and later jumps of the clock are undone. Running consumers rejoin their groups at the snapshot's
-    /// positions, and the call waits up to 15 seconds for that. A transactional producer has to abort its open transaction.
+    /// positions, and the call waits up to 20 seconds for that. A transactional producer has to abort its open transaction.
     /// Recreate it only if the snapshot was taken during one. Producer ids and schema ids are not given out again.
     /// After an error or a cancellation, the brokers run with their former data.
     /// </summary>

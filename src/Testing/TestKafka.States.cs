@@ -42,7 +42,7 @@ public sealed partial class TestKafka
     /// <summary>
     /// Replaces topics, records, groups, ACLs and quotas with those of a state file. All brokers restart on their addresses, and running clients
     /// continue: consumers join their groups again at the file's positions, and an open transaction has to be aborted.
-    /// The call waits up to 15 seconds for those consumers. Jumps of the clock since the file was saved are undone.
+    /// The call waits up to 20 seconds for those consumers. Jumps of the clock since the file was saved are undone.
     /// After an error or a cancellation, the brokers run with their former data.
     /// </summary>
     /// <exception cref="BrokerStartException">The file is damaged, and nothing has changed; or it cannot be applied.</exception>

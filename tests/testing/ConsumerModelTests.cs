@@ -226,6 +226,54 @@ public class ConsumerModelTests
         Assert.True(_model.HasPosition(Billing, Orders));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_fetch_from_before_the_assignment_is_no_position_of_a_member_that_starts_at_the_end(bool hasSession)
+    {
+        List<ClientEvent> fetch = hasSession ? [new Fetching(Orders, 0) { ContinuesSession = true }, new FetchContinued()] : [new Fetching(Orders, 0)];
+        _model.Apply(Join(Billing), [new OffsetListed(Orders, IsOfEnd: true), new Left(Billing)]);
+        Join(Billing);
+        var reconnected = new ClientConnection(Broker);
+
+        _model.Apply(reconnected, fetch);
+        Assert.False(_model.HasPosition(Billing, Orders));
+
+        _model.Apply(reconnected, fetch);
+        Assert.True(_model.HasPosition(Billing, Orders));
+    }
+
+    [Fact]
+    public void A_member_has_its_position_if_the_other_one_with_its_client_id_needs_no_lookup()
+    {
+        var audit = new MemberKey("audit", "b");
+        ClientConnection ofBilling = Join(Billing);
+        ClientConnection ofAudit = Join(audit);
+        _model.Apply(ofAudit, [new OffsetListed(Orders, IsOfEnd: true)]);
+        _model.Apply(ofBilling, [new CommitFound("billing", Orders), new Fetching(Orders, 0), new Fetching(Orders, 0)]);
+        Assert.False(_model.HasPosition(audit, Orders));
+
+        _model.Apply(ofAudit, [new Fetching(Orders, 0)]);
+
+        Assert.True(_model.HasPosition(audit, Orders));
+    }
+
+    [Fact]
+    public void A_member_has_the_position_that_it_looked_up_while_its_coordinator_was_disconnected()
+    {
+        var audit = new MemberKey("audit", "b");
+        _model.Apply(Join(Billing), [new CommitFound("billing", Orders), new Fetching(Orders, 0)]);
+        _model.Apply(Join(audit), [new Closed(IsByClient: false)]);
+        var fetcher = new ClientConnection(Broker);
+        _model.Apply(fetcher, [new OffsetListed(Orders, IsOfEnd: true), new Fetching(Orders, 0)]);
+        _model.Apply(new ClientConnection(Broker), [new Heartbeat(audit)]);
+        _model.Apply(new ClientConnection(Broker), [new Fetching(Orders, 0)]);
+
+        _model.Apply(fetcher, [new Fetching(Orders, 0)]);
+
+        Assert.True(_model.HasPosition(audit, Orders));
+    }
+
     [Fact]
     public void A_member_that_closes_only_its_connection_to_the_coordinator_is_not_dead()
     {

@@ -12,8 +12,8 @@ namespace Compat.Testing.Cluster;
 /// <summary>The consumer groups of an application that keeps running through a restore or a reset.</summary>
 internal sealed class RunningGroups(TestKafka kafka, List<GroupSummary> groups)
 {
-    // A member learns of a change at its next heartbeat, by default within 5 s. A partition that moves needs one heartbeat of each owner.
-    private static readonly TimeSpan RejoinTimeout = TimeSpan.FromSeconds(15);
+    // A member learns of a change at its next heartbeat, by default within 5 s. Two members need up to three: to join, to revoke and to receive.
+    private static readonly TimeSpan RejoinTimeout = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan ReconnectTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan CoordinatorTimeout = TimeSpan.FromSeconds(2);
 

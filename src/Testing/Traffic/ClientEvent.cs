@@ -47,6 +47,9 @@ internal abstract record ClientEvent
     {
         /// <summary>Whether the offset is deleted, so that the client has to look up another one.</summary>
         public bool IsDeleted { get; init; }
+
+        /// <summary>Whether the same request also gives <see cref="FetchContinued"/>.</summary>
+        public bool ContinuesSession { get; init; }
     }
 
     /// <summary>A fetch repeats the partitions of its session without naming them.</summary>

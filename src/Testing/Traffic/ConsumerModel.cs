@@ -226,7 +226,10 @@ internal sealed partial class ConsumerModel(TimeProvider time)
             connection.LostPositions.Remove(fetch.Partition);
             bool isFirst = connection.FetchedPartitions.Add(fetch.Partition);
             _positions.OnFetch(connection.Client, fetch.Partition, isFirst);
-            _positions.OnReading(connection, fetch.Partition);
+            if (!fetch.ContinuesSession)
+            {
+                _positions.OnReading(connection, fetch.Partition);
+            }
         }
 
         // The client may have reconnected, or followed the leader.

@@ -22,6 +22,9 @@ internal sealed class ReaderPositions(TimeProvider time)
     // Clients that have started without asking for the end. After a rebalance they may ask nothing: librdkafka caches the log's start.
     private readonly HashSet<(string Group, string Client)> _selfStarters = [];
 
+    // Clients that have asked for the end. They would skip a record if an outdated fetch passed for their position.
+    private readonly HashSet<(string Group, string Client)> _endStarters = [];
+
     public bool HasRoomFor(int partitions) => _byGroup.Count + partitions <= Limit;
 
     public bool HasPosition(MemberKey member, TopicPartition partition) =>
@@ -57,7 +60,11 @@ internal sealed class ReaderPositions(TimeProvider time)
             Revoke(member.Key.Group, partition);
             if (HasRoomFor(1))
             {
-                _byGroup[(member.Key.Group, partition)] = new Assignment(member) { MaySkipLookup = member.FormerPartitions.Contains(partition) };
+                _byGroup[(member.Key.Group, partition)] = new Assignment(member)
+                {
+                    AcceptsFetches = member.FormerPartitions.Contains(partition),
+                    MayStartAtEnd = _endStarters.Contains((member.Key.Group, member.Client)),
+                };
                 member.Partitions.Add(partition);
             }
         }
@@ -89,13 +96,23 @@ internal sealed class ReaderPositions(TimeProvider time)
         if (_byGroup.TryGetValue((group, partition), out Assignment? assignment))
         {
             assignment.IsCertain |= !isDeleted;
-            assignment.MaySkipLookup = true;
+            assignment.AcceptsFetches = true;
         }
     }
 
     /// <summary>Notes an answer to ListOffsets. Members with one client id are ready when as many connections have had one.</summary>
     public void OnLookup(ClientConnection connection, TopicPartition partition, bool isOfEnd)
     {
+        // The count below stays short if another member turns out to need no lookup, and it omits a member that is reconnecting.
+        foreach (Assignment assignment in AllOfClient(partition, connection.Client).Where(each => !each.IsCertain))
+        {
+            assignment.AcceptsFetches = true;
+            if (isOfEnd && _endStarters.Count < Limit)
+            {
+                _endStarters.Add((assignment.Member.Key.Group, connection.Client));
+            }
+        }
+
         List<Assignment> waiting = OfClient(partition, connection.Client).FindAll(each => each is { IsCertain: false, LookedUpAt: null });
         waiting.ForEach(each => each.Lookups.Add(connection));
         if (!waiting.Exists(each => each.Lookups.Count >= waiting.Count))
@@ -118,7 +135,9 @@ internal sealed class ReaderPositions(TimeProvider time)
         foreach (Assignment assignment in all.Where(each => !each.IsCertain))
         {
             (string, string) reader = (assignment.Member.Key.Group, client);
-            assignment.IsCertain = (isFirst && all.Count == 1) || HasPosition(assignment) || _selfStarters.Contains(reader);
+            bool isSign = (isFirst && all.Count == 1) || _selfStarters.Contains(reader);
+            assignment.AcceptsFetches |= isSign;
+            assignment.IsCertain = (isSign && !assignment.MayStartAtEnd) || HasPosition(assignment);
             if ((assignment.IsCertain || (isFirst && assignment.LookedUpAt is not null)) && _selfStarters.Count < Limit)
             {
                 _selfStarters.Add(reader);
@@ -126,15 +145,24 @@ internal sealed class ReaderPositions(TimeProvider time)
         }
     }
 
-    /// <summary>Notes any fetch from a valid offset. Members with one client id are ready when as many connections have sent one.</summary>
+    /// <summary>
+    /// Notes any fetch from a valid offset, once. Members with one client id are ready when as many connections have sent one.
+    /// A client may have built a connection's first fetch before it lost its former position. It builds the second after that one's response.
+    /// </summary>
     public void OnReading(ClientConnection connection, TopicPartition partition)
     {
         List<Assignment> all = OfClient(partition, connection.Client);
         foreach (Assignment assignment in all)
         {
             assignment.Readers.RemoveWhere(reader => !reader.IsOpen || reader.Broker != connection.Broker);
-            assignment.Readers.Add(connection);
-            assignment.IsCertain |= assignment.MaySkipLookup && assignment.Readers.Count >= all.Count;
+            assignment.CurrentReaders.IntersectWith(assignment.Readers);
+            bool isRepeated = !assignment.Readers.Add(connection);
+            if (isRepeated || !assignment.MayStartAtEnd)
+            {
+                assignment.CurrentReaders.Add(connection);
+            }
+
+            assignment.IsCertain |= assignment.AcceptsFetches && assignment.CurrentReaders.Count >= all.Count;
         }
     }
 
@@ -144,10 +172,12 @@ internal sealed class ReaderPositions(TimeProvider time)
     /// <summary>A member with a closed connection is probably gone, so it counts only if there is no other.</summary>
     private List<Assignment> OfClient(TopicPartition partition, string client)
     {
-        List<Assignment> all = _byClient.GetValueOrDefault((client, partition)) ?? [];
+        List<Assignment> all = AllOfClient(partition, client);
         List<Assignment> connected = all.FindAll(each => each.IsConnected);
         return connected.Count > 0 ? connected : all;
     }
+
+    private List<Assignment> AllOfClient(TopicPartition partition, string client) => _byClient.GetValueOrDefault((client, partition)) ?? [];
 
     private void Revoke(string group, TopicPartition partition)
     {
@@ -179,11 +209,17 @@ internal sealed class ReaderPositions(TimeProvider time)
 
         public HashSet<ClientConnection> Lookups { get; } = [];
 
-        /// <summary>Whether fetches may be the only sign of its position, because the member has kept it or has cached the log's start.</summary>
-        public bool MaySkipLookup { get; set; }
+        /// <summary>Whether fetches may be the only sign of its position, as when the member has kept it or has cached the log's start.</summary>
+        public bool AcceptsFetches { get; set; }
+
+        /// <summary>Whether its client has asked for the end after an earlier assignment.</summary>
+        public bool MayStartAtEnd { get; init; }
 
         /// <summary>The connections with its client id that have fetched the partition since the assignment.</summary>
         public HashSet<ClientConnection> Readers { get; } = [];
+
+        /// <summary>The readers whose fetches count as a position.</summary>
+        public HashSet<ClientConnection> CurrentReaders { get; } = [];
 
         public long? LookedUpAt { get; set; }
 

@@ -49,6 +49,7 @@ internal sealed class RecordEvents(TopicNames names, Func<TopicPartition, long, 
 
     private IEnumerable<ClientEvent> OfFetch(FetchRequest fetch)
     {
+        bool continuesSession = fetch.SessionEpoch > 0;
         IEnumerable<ClientEvent> stopped =
             from topic in fetch.ForgottenTopicsData
             from index in topic.Partitions
@@ -58,9 +59,13 @@ internal sealed class RecordEvents(TopicNames names, Func<TopicPartition, long, 
             from part in topic.Partitions
             let partition = names.PartitionOf(topic.Topic, topic.TopicId, part.Partition)
             where names.Exists(partition)
-            select new Fetching(partition, part.FetchOffset) { IsDeleted = isDeleted(partition, part.FetchOffset) };
+            select new Fetching(partition, part.FetchOffset)
+            {
+                IsDeleted = isDeleted(partition, part.FetchOffset),
+                ContinuesSession = continuesSession,
+            };
         IEnumerable<ClientEvent> events = stopped.Concat(named);
-        return fetch.SessionEpoch > 0 ? events.Append(new FetchContinued()) : events;
+        return continuesSession ? events.Append(new FetchContinued()) : events;
     }
 
     private IEnumerable<ClientEvent> OfFetched(FetchResponse response) =>
