@@ -21,8 +21,6 @@ internal sealed class FixturePulses(TimeProvider time)
     private readonly Lock _lock = new();
     private readonly Dictionary<string, Fixture> _waiting = [];
 
-    public static string? IdOf(ControlCall call) => call.FindHeader(AttachedKafka.FixtureHeader);
-
     public bool IsAnyStopped()
     {
         lock (_lock)
@@ -67,7 +65,7 @@ internal sealed class FixturePulses(TimeProvider time)
 
     private Fixture Begin(ControlCall call)
     {
-        string? id = IdOf(call);
+        string? id = call.FindHeader(AttachedKafka.FixtureHeader);
         lock (_lock)
         {
             Fixture fixture = (id is null ? null : _waiting.GetValueOrDefault(id)) ?? new Fixture();
