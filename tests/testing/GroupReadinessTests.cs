@@ -1,4 +1,5 @@
 using Compat.Clients.Tests.Drivers;
+using Compat.Testing.Cluster;
 using Compat.Testing.Tests.Clients;
 using Compat.Testing.Tests.Recipes;
 using Confluent.Kafka;
@@ -159,6 +160,25 @@ public class GroupReadinessTests
 
         await kafka.Topic("orders").ProduceAsync(null, "first");
         await FailsAsync("There is no group app", () => kafka.Group("app").ShouldCatchUpAsync("orders", TimeSpan.Zero));
+    }
+
+    [Fact]
+    public async Task A_group_that_has_vanished_with_its_silenced_member_is_not_unknown()
+    {
+        await using TestKafka kafka = await StartAsync();
+        await using BackgroundReader consumer = Subscribe(kafka, "app", config => config.HeartbeatIntervalMs = 100);
+        await kafka.Group("app").ShouldBeBalancedAsync(1);
+        using KafkaFault silence = kafka.Faults.On(Api.Heartbeat).Hold();
+        await silence.HitAsync();
+        kafka.Clock.Advance(TimeSpan.FromMinutes(1));
+        await kafka.Group("app").ShouldHaveMembersAsync(0);
+
+        // A reset clears the traffic, and a jump can delete an empty group.
+        await RunningGroups.DeleteEmptyAsync(kafka, keptTopics: []);
+        kafka.TrafficLog.Clear();
+        await kafka.Group("app").ShouldHaveMembersAsync(0);
+
+        Assert.Empty(kafka.Warnings);
     }
 
     private static async Task FailsAsync(string cause, Func<Task> assertion)

@@ -48,8 +48,10 @@ public sealed class KafkaGroup
     /// <exception cref="KafkaAssertionException">The group has another number of members.</exception>
     public async Task ShouldHaveMembersAsync(int members, TimeSpan? within = null)
     {
+        // A held heartbeat is not yet in the traffic, and a jump of the clock can delete the group together with its member.
+        bool hadMember = _kafka.Consumers.ListMembers().Exists(member => member.Group == Name);
         await WaitAsync(state => state.Members == members, () => $"Group {Name} should have {Report.Count(members, "member")}", within);
-        if (members == 0 && await TryReadAsync() is { Exists: false } && !_kafka.Traffic.Any(request => request.Group == Name))
+        if (members == 0 && !hadMember && await TryReadAsync() is { Exists: false } && !_kafka.Traffic.Any(request => request.Group == Name))
         {
             _kafka.WarnStrictly($"The check that group {Name} has no members may prove nothing, because there is no such group.");
         }
