@@ -15,10 +15,10 @@ internal sealed class CellGroup(CellRun run, bool usesPattern = false)
 
     public Task JoinSubjectAsync(string? instanceId = null) => run.RepeatAfterFailureAsync(() => JoinAsync(run.Subject, instanceId), "the subscription");
 
-    public Task JoinAsync(ClientProcess member, string? instanceId = null) => member.CallAsync("subscribe", new JsonObject
+    public Task JoinAsync(ClientProcess member, string? instanceId = null, string? otherTopic = null) => member.CallAsync("subscribe", new JsonObject
     {
         ["group"] = run.Name,
-        ["topics"] = new JsonArray(usesPattern ? $"^{run.Name}.*" : run.Name),
+        ["topics"] = new JsonArray(otherTopic ?? (usesPattern ? $"^{run.Name}.*" : run.Name)),
         ["protocol"] = run.Cell.Client.Protocol,
         ["sessionTimeoutMs"] = run.Timeouts.SessionMs,
         ["instanceId"] = instanceId,
@@ -34,23 +34,28 @@ internal sealed class CellGroup(CellRun run, bool usesPattern = false)
     /// <summary>Waits until these members have divided the partitions, and have read and committed new records of each.</summary>
     public async Task ProcessRoundAsync(params ClientProcess[] members)
     {
-        await CellRun.UntilAsync(() => AreBalancedAsync(members), $"{members.Length} members divide the partitions");
+        await UntilBalancedAsync(members);
         string[] values = await run.Records.WriteRoundAsync();
         await UntilReadAsync(values);
         await CellRun.UntilAsync(() => IsShareGroup ? AreAcknowledgedAsync() : TryCommitAsync(members), "the group commits every record");
         await run.CompleteFaultAsync();
     }
 
+    public Task UntilBalancedAsync(params ClientProcess[] members) =>
+        CellRun.UntilAsync(() => AreBalancedAsync(members), $"{members.Length} members divide the partitions");
+
     public Task UntilReadAsync(string[] values) =>
         CellRun.UntilAsync(() => !values.Except(run.Consumed.Select(record => record.Text)).Any(), "the group reads every partition");
 
     private async Task<bool> AreBalancedAsync(ClientProcess[] members)
     {
-        int[][] owned = IsShareGroup ? await DescribeSharesAsync() : [.. members.Select(member => member.Owned.Select(each => each.Partition).ToArray())];
+        int[][] owned = IsShareGroup ? await DescribeSharesAsync() : [.. members.Select(PartitionsOf)];
         return owned.Length == members.Length
             && owned.All(partitions => partitions.Length > 0)
             && owned.SelectMany(partitions => partitions).Order().SequenceEqual(Enumerable.Range(0, TableCluster.Partitions));
     }
+
+    private int[] PartitionsOf(ClientProcess member) => [.. member.Owned.Where(each => each.Topic == run.Name).Select(each => each.Partition)];
 
     // A share consumer does not tell its application what it is assigned.
     private async Task<int[][]> DescribeSharesAsync()

@@ -17,6 +17,9 @@ internal sealed class CellRecords
     private const short LastLeaderOnlyFetch = 10;
     private const sbyte ReadCommitted = 1;
 
+    // The values of the history start at 1.
+    private const string Filler = "0";
+
     private readonly TransactionHistory _history = new();
     private readonly ObservedWriter _writer;
     private readonly TableCluster _cluster;
@@ -49,17 +52,22 @@ internal sealed class CellRecords
     /// <summary>A producer of the test, which meets no faults.</summary>
     public Producer CreateProducer(string? transactionalId = null)
     {
-        Dictionary<string, string> settings = transactionalId is null ? [] : new() { ["transactional.id"] = transactionalId };
+        Dictionary<string, string> settings = transactionalId is null ? [] : new()
+        {
+            ["transactional.id"] = transactionalId,
+            ["transaction.timeout.ms"] = $"{CellTimeouts.LongTransactionMs}",
+        };
         return new Producer(_cluster.Admin, ProducerOptions.From(new ClientSettings(settings)));
     }
 
-    /// <summary>Writes a round of records, each padded to a size, and returns their values.</summary>
+    /// <summary>Writes a round of records, each padded to a size, and returns their values. Each has its own key, so compaction keeps it.</summary>
     public async Task<string[]> WriteRoundAsync(Producer producer, ObservedTransaction transaction, int size = 0)
     {
         string[] values = [.. Round.Select(partition => Add(transaction, partition))];
         foreach ((int partition, string value) in Round.Zip(values))
         {
-            await producer.SendAsync(new ProducerRecord(_topic, null, Encoding.ASCII.GetBytes(value.PadRight(size, '.'))) { Partition = partition });
+            byte[] key = Encoding.ASCII.GetBytes(value);
+            await producer.SendAsync(new ProducerRecord(_topic, key, Encoding.ASCII.GetBytes(value.PadRight(size, '.'))) { Partition = partition });
         }
 
         await producer.FlushAsync();
@@ -76,6 +84,22 @@ internal sealed class CellRecords
         writes.Committed();
         return values;
     }
+
+    /// <summary>Writes one record to each partition, outside the history. It has no key, so compaction removes it.</summary>
+    public async Task WriteFillersAsync(TimeSpan age = default)
+    {
+        long timestamp = (TimeProvider.System.GetUtcNow() - age).ToUnixTimeMilliseconds();
+        await using Producer producer = CreateProducer();
+        for (int partition = 0; partition < TableCluster.Partitions; partition++)
+        {
+            await producer.SendAsync(new ProducerRecord(_topic, null, Encoding.ASCII.GetBytes(Filler)) { Partition = partition, Timestamp = timestamp });
+        }
+
+        await producer.FlushAsync();
+    }
+
+    /// <summary>Whether an empty batch is all that a reader of committed records finds in each partition.</summary>
+    public async Task<bool> AreEmptiedAsync() => (await FetchAllAsync()).All(fetched => fetched.Batches is [{ RecordCount: 0 }]);
 
     /// <summary>Whether no partition has an open transaction.</summary>
     public async Task<bool> AreDecidedAsync() => (await FetchAllAsync()).All(fetched => fetched.LastStableOffset == fetched.HighWatermark);

@@ -19,6 +19,7 @@ internal sealed class CellRun
 
     private readonly List<ClientProcess> _clients = [];
     private readonly List<string> _findings = [];
+    private readonly HashSet<ConsumedRecord> _ofDeletedTopic = new(ReferenceEqualityComparer.Instance);
 
     public CellRun(TableCell cell, TableCluster cluster)
     {
@@ -45,8 +46,8 @@ internal sealed class CellRun
     /// <summary>The client that meets the fault.</summary>
     public ClientProcess Subject { get; private set; } = null!;
 
-    /// <summary>The records that any client of the cell has received.</summary>
-    public IEnumerable<ConsumedRecord> Consumed => _clients.SelectMany(client => client.Records);
+    /// <summary>The records that any client of the cell has received from its current topic.</summary>
+    public IEnumerable<ConsumedRecord> Consumed => _clients.SelectMany(client => client.Records).Where(record => !_ofDeletedTopic.Contains(record));
 
     public static Task UntilAsync(Func<bool> condition, string what) => UntilAsync(() => Task.FromResult(condition()), what);
 
@@ -86,7 +87,7 @@ internal sealed class CellRun
             await Cluster.ShareFromEarliestAsync(Name);
         }
 
-        await Cluster.CreateTopicAsync(Name);
+        await Cluster.CreateTopicAsync(Name, Cell.Workload.TopicSettings);
         Cluster.Injectors[Name] = Injector;
         try
         {
@@ -117,6 +118,14 @@ internal sealed class CellRun
     {
         Subject.Crash();
         Subject = await StartAsync(Cluster.Nodes.Bootstrap, Name);
+    }
+
+    /// <summary>Replaces the topic by an empty one of the same name. The clients must have received all of its records.</summary>
+    public async Task RecreateTopicAsync()
+    {
+        _ofDeletedTopic.UnionWith([.. Consumed]);
+        await Cluster.DeleteTopicAsync(Name);
+        await Cluster.CreateTopicAsync(Name, Cell.Workload.TopicSettings);
     }
 
     /// <summary>Runs a step of the subject. A failure is a finding, after which the application restarts and repeats the step.</summary>

@@ -7,6 +7,9 @@ internal sealed class CellTimeouts(TableCell cell)
 {
     public const int FetchWaitMs = 1_000;
 
+    /// <summary>A transaction timeout that is longer than a step, so that it hides no hanging transaction.</summary>
+    public const int LongTransactionMs = 300_000;
+
     /// <summary>The limit of each step. It is far below the rebalance timeout, which would end a stall.</summary>
     public static readonly TimeSpan Step = TimeSpan.FromSeconds(90);
 

@@ -2,6 +2,7 @@ using Compat.Wire;
 using static Compat.Clients.Tests.LostResponses.Fault;
 using static Compat.Clients.Tests.LostResponses.GroupWorkloads;
 using static Compat.Clients.Tests.LostResponses.ProducerWorkloads;
+using static Compat.Clients.Tests.LostResponses.StorageWorkloads;
 using static Compat.Clients.Tests.LostResponses.TableClient;
 using static Compat.Clients.Tests.LostResponses.TransactionWorkloads;
 
@@ -76,6 +77,10 @@ internal static class FaultTable
         new(DeletedGroup, [DotnetConsumer], [Target.ConsumerReturn], [None, LostResponse]),
         new(TopicPattern, [DotnetConsumer], [Target.ConsumerJoin]),
         new(StaticMember, [DotnetConsumer], [Target.ConsumerJoin]),
+        new(ChangedTopics, [Dotnet], [Target.RestartJoin, Target.RestartSync], [None, .. NetworkFaults]),
+        new(EmptyBatchAtEnd, Libraries, [Target.EmptyFetch], [None, LostResponse]),
+        new(EmptyBatchBeforeRecords, Libraries, [ApiKey.Fetch], [None, LostResponse]),
+        new(RecreatedTopic, [Dotnet, DotnetConsumer], [Target.LaterFetch], [None, LostResponse]),
         new(Rebalance, [DotnetShare], [Target.ShareAcceptance], [MovedLeaders]) { Brokers = [3] },
     ];
 

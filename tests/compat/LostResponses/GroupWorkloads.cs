@@ -10,6 +10,7 @@ namespace Compat.Clients.Tests.LostResponses;
 /// <summary>Workloads of a group's member. The group must read and commit every partition after each change of its members.</summary>
 internal static class GroupWorkloads
 {
+    private const string InstanceId = "static";
     private const int QuotaBytesPerSecond = 10_000;
 
     // Four such records on one broker exceed the quota's window of ten seconds by a fifth.
@@ -18,7 +19,10 @@ internal static class GroupWorkloads
     /// <summary>The subject joins, a peer joins and leaves, and the peer then replaces the subject.</summary>
     public static Workload Rebalance { get; } = new("rebalance", Role.Member, run => RebalanceAsync(run));
 
-    public static Workload StaticMember { get; } = new("static-member", Role.Member, run => RebalanceAsync(run, instanceId: "static"));
+    public static Workload StaticMember { get; } = new("static-member", Role.Member, run => RebalanceAsync(run, instanceId: InstanceId));
+
+    /// <summary>A static member of a classic group reads another topic, and restarts with the topic of its peer.</summary>
+    public static Workload ChangedTopics { get; } = new("changed-topics", Role.Member, RestartWithOtherTopicsAsync);
 
     public static Workload TopicPattern { get; } = new("topic-pattern", Role.Member, run => RebalanceAsync(run, usesPattern: true));
 
@@ -67,6 +71,34 @@ internal static class GroupWorkloads
         {
             run.Report($"LostCommit: the peer received {repeated.Text}, which was committed before it joined");
         }
+    }
+
+    private static async Task RestartWithOtherTopicsAsync(CellRun run)
+    {
+        CellGroup group = new(run);
+        ClientProcess peer = await run.StartPeerAsync();
+        string formerTopic = $"{run.Name}-former";
+        await run.Cluster.CreateTopicAsync(formerTopic, run.Cell.Workload.TopicSettings);
+        await group.JoinAsync(peer);
+        await group.ProcessRoundAsync(peer);
+        await group.JoinAsync(run.Subject, InstanceId, formerTopic);
+        await CellRun.UntilAsync(() => run.Subject.Owned.Count == TableCluster.Partitions, "the member gets its former topic");
+
+        // A static member sends no LeaveGroup. It returns in the same process, because its session could expire while another one starts.
+        await CellRun.ErrorOfAsync(run.Subject.LeaveAsync(), "closing the consumer");
+        run.Injector.Enter(Stage.Running);
+        await group.JoinSubjectAsync(InstanceId);
+        await group.ProcessRoundAsync(run.Subject, peer);
+
+        // A late request has arrived by now. If it has fenced the member, the peer finishes the round alone.
+        await group.ProcessRoundAsync(run.Subject, peer);
+        if (run.Subject.Troubles.FirstOrDefault(trouble => trouble.Contains("fenced", StringComparison.Ordinal)) is { } error)
+        {
+            run.Report($"FailedCall: {error}");
+            return;
+        }
+
+        await group.UntilBalancedAsync(run.Subject, peer);
     }
 
     private static async Task FollowLeadersAsync(CellRun run)

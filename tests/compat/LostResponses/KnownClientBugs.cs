@@ -63,6 +63,11 @@ internal static class KnownClientBugs
             "The first InitProducerId names no epoch, so a late copy fences its own producer.",
             Manual),
         new(
+            "dotnet/changed-topics/JoinGroup.restart/LateRequest",
+            "FailedCall: .*Static consumer fenced",
+            "The first JoinGroup of a static member names no member id, so a late copy replaces its own member.",
+            "KIP-345"),
+        new(
             "dotnet/transactions/EndTxn.abort/LateRequest",
             "LostWrite",
             "In the older transaction protocol, a late EndTxn ends the next transaction.",

@@ -1,7 +1,7 @@
 namespace Compat.Clients.Tests.LostResponses;
 
 /// <summary>Real clients meet a fault at each of their requests. <see cref="FaultTable"/> has the rows.</summary>
-public class LostResponseTests(TableRunner runner, ITestOutputHelper output) : IClassFixture<TableRunner>
+public partial class LostResponseTests(TableRunner runner, ITestOutputHelper output) : IClassFixture<TableRunner>
 {
     public static TheoryData<string> Cells => [.. TableRunner.Selected.Select(cell => cell.Name)];
 

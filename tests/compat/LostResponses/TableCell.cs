@@ -57,6 +57,8 @@ internal sealed record Workload(string Name, Role Role, Func<CellRun, Task> RunA
 {
     /// <summary>Whether it needs the cluster in which producer ids expire and coordinators move.</summary>
     public bool NeedsUnstableCluster { get; init; }
+
+    public IReadOnlyDictionary<string, string> TopicSettings { get; init; } = new Dictionary<string, string>();
 }
 
 /// <summary>One run of a workload with one fault.</summary>

@@ -15,6 +15,7 @@ internal sealed class TableCluster : IAsyncDisposable
     public const int Partitions = 3;
 
     private const string OffsetsTopic = "__consumer_offsets";
+    private const sbyte TopicResource = 2;
     private const sbyte GroupResource = 32;
 
     private readonly SocketChannelDialer _dialer = new(new SocketOptions(-1, -1, 0));
@@ -43,9 +44,14 @@ internal sealed class TableCluster : IAsyncDisposable
     public Task ReadyAsync() => _started.Value;
 
     /// <summary>Creates a topic, and waits until every broker knows it and its leaders serve it.</summary>
-    public async Task CreateTopicAsync(string name)
+    public async Task CreateTopicAsync(string name, IReadOnlyDictionary<string, string> settings)
     {
         CreateTopicsRequest.CreatableTopic topic = new() { Name = name, NumPartitions = -1, ReplicationFactor = -1 };
+        foreach ((string setting, string value) in settings)
+        {
+            topic.Configs.Add(new() { Name = setting, Value = value });
+        }
+
         for (int partition = 0; partition < Partitions; partition++)
         {
             topic.Assignments.Add(new() { PartitionIndex = partition, BrokerIds = ReplicasAfter(partition / 2) });
@@ -57,15 +63,17 @@ internal sealed class TableCluster : IAsyncDisposable
         await Admin.RequireOffsetsAsync([.. Enumerable.Range(0, Partitions).Select(partition => new TopicPartition(name, partition))], OffsetRequests.Latest);
     }
 
-    /// <summary>Makes a share group start at the first record. A topic that is created afterwards proves that every broker has the setting.</summary>
-    public async Task ShareFromEarliestAsync(string group)
+    /// <summary>Deletes a topic, and waits until no broker knows it.</summary>
+    public async Task DeleteTopicAsync(string name)
     {
-        IncrementalAlterConfigsResponse response = await Admin.SendAsync(Destination.Controller, new IncrementalAlterConfigsRequest
-        {
-            Resources = [new() { ResourceType = GroupResource, ResourceName = group, Configs = [new() { Name = "share.auto.offset.reset", Value = "earliest" }] }],
-        });
-        Assert.Equal(ErrorCode.None, response.Responses.Single().ErrorCode);
+        await Admin.DeleteTopicsAsync([name]);
+        await UntilAllBrokersAsync(name, partitions => partitions.Count == 0);
     }
+
+    /// <summary>Makes a share group start at the first record. A topic that is created afterwards proves that every broker has the setting.</summary>
+    public Task ShareFromEarliestAsync(string group) => SetAsync(GroupResource, group, "share.auto.offset.reset", "earliest");
+
+    public Task StartCompactionAsync(string topic) => SetAsync(TopicResource, topic, "cleanup.policy", "compact");
 
     /// <summary>Gives each partition of a topic to the next broker.</summary>
     public async Task MoveLeadersAsync(string topic)
@@ -112,6 +120,7 @@ internal sealed class TableCluster : IAsyncDisposable
             ["auto.create.topics.enable"] = "false",
             ["group.initial.rebalance.delay.ms"] = "0",
             ["group.share.record.lock.duration.ms"] = "15000",
+            ["log.cleaner.backoff.ms"] = "2000",
 
             // Only the cells change leaders, however busy the machine is.
             ["auto.leader.rebalance.enable"] = "false",
@@ -149,6 +158,15 @@ internal sealed class TableCluster : IAsyncDisposable
         // The first lookups create the internal topics. A fault would otherwise hit a request that fails anyway.
         await Admin.LocateAsync(Destination.Group("first"));
         await Admin.LocateAsync(Destination.Transaction("first"));
+    }
+
+    private async Task SetAsync(sbyte resourceType, string resource, string setting, string value)
+    {
+        IncrementalAlterConfigsResponse response = await Admin.SendAsync(Destination.Controller, new IncrementalAlterConfigsRequest
+        {
+            Resources = [new() { ResourceType = resourceType, ResourceName = resource, Configs = [new() { Name = setting, Value = value }] }],
+        });
+        Assert.Equal(ErrorCode.None, response.Responses.Single().ErrorCode);
     }
 
     private List<int> ReplicasAfter(int brokerId) => [.. Enumerable.Range(brokerId, _brokers).Select(index => (index % _brokers) + 1)];

@@ -15,12 +15,14 @@ public sealed class TableRunner : IAsyncDisposable
 
     public TableRunner() => _results = new(StartOutsideTheTest);
 
-    /// <summary>The cells that COMPAT_FAULT_CELLS selects: "all", a regular expression for their names, or by default those of the gate.</summary>
-    internal static IEnumerable<TableCell> Selected => Environment.GetEnvironmentVariable("COMPAT_FAULT_CELLS") switch
+    internal static IEnumerable<TableCell> Selected => FaultTable.Cells.Where(cell => Selects(cell.Name, cell.IsInGate));
+
+    /// <summary>Whether COMPAT_FAULT_CELLS selects a cell: "all", a regular expression for the names, or by default the cells of the gate.</summary>
+    internal static bool Selects(string name, bool isInGate) => Environment.GetEnvironmentVariable("COMPAT_FAULT_CELLS") switch
     {
-        null or "" => FaultTable.Cells.Where(cell => cell.IsInGate),
-        "all" => FaultTable.Cells,
-        string pattern => FaultTable.Cells.Where(cell => Regex.IsMatch(cell.Name, pattern)),
+        null or "" => isInGate,
+        "all" => true,
+        string pattern => Regex.IsMatch(name, pattern),
     };
 
     public async ValueTask DisposeAsync()

@@ -1,5 +1,6 @@
 using Compat.Wire;
 using Compat.Wire.Messages;
+using Compat.Wire.Records;
 
 namespace Compat.Clients.Tests.LostResponses;
 
@@ -38,6 +39,17 @@ internal sealed record Target(ApiKey Api, string? Label = null, Stage From = Sta
 
     public static Target FetchWithAborts { get; } = new Target(ApiKey.Fetch, "aborts")
         .WithResponse<FetchResponse>(response => response.Responses.SelectMany(topic => topic.Partitions).Any(each => each.AbortedTransactions?.Count > 1));
+
+    /// <summary>A partition has committed offsets, but returns no record. Version 4 does not get the empty batch either.</summary>
+    public static Target EmptyFetch { get; } = new Target(ApiKey.Fetch, "empty")
+        .WithResponse<FetchResponse>(response => response.Responses.SelectMany(topic => topic.Partitions)
+            .Any(each => each.LastStableOffset > 0 && each.Records.Size <= RecordBatch.HeaderSize));
+
+    public static Target LaterFetch { get; } = new(ApiKey.Fetch, "later", Stage.Running);
+
+    public static Target RestartJoin { get; } = new(ApiKey.JoinGroup, "restart", Stage.Running);
+
+    public static Target RestartSync { get; } = new(ApiKey.SyncGroup, "restart", Stage.Running);
 
     public static Target RebalanceNotice { get; } = new Target(ApiKey.Heartbeat, "rebalance", Stage.PeerJoins)
         .WithResponse<HeartbeatResponse>(response => response.ErrorCode == ErrorCode.RebalanceInProgress);

@@ -7,8 +7,6 @@ namespace Compat.Clients.Tests.LostResponses;
 /// <summary>Workloads of a transactional producer. A committed transaction must be stored once and whole, and any other must stay invisible.</summary>
 internal static class TransactionWorkloads
 {
-    // Longer than a step, so that the timeout hides no hanging transaction.
-    private const int LongTimeoutMs = 300_000;
     private const int ShortTimeoutMs = 15_000;
 
     /// <summary>One producer commits twice, aborts, and commits again. A late request arrives within the transaction after its own.</summary>
@@ -42,9 +40,9 @@ internal static class TransactionWorkloads
 
     private static async Task ReplaceAsync(CellRun run)
     {
-        await BeginAsync(run, run.Subject, LongTimeoutMs);
+        await BeginAsync(run, run.Subject, CellTimeouts.LongTransactionMs);
         ClientProcess successor = await run.StartPeerAsync();
-        ObservedTransaction transaction = await BeginAsync(run, successor, LongTimeoutMs);
+        ObservedTransaction transaction = await BeginAsync(run, successor, CellTimeouts.LongTransactionMs);
         await ExpectRefusedCommitAsync(run);
         run.Injector.Enter(Stage.End);
         await run.CompleteFaultAsync();
@@ -56,7 +54,7 @@ internal static class TransactionWorkloads
     private static Task RunOneAsync(CellRun run, bool commits, long offset, bool completesFault = false) => run.RepeatAfterFailureAsync(
         async () =>
         {
-            ObservedTransaction transaction = await BeginAsync(run, run.Subject, LongTimeoutMs);
+            ObservedTransaction transaction = await BeginAsync(run, run.Subject, CellTimeouts.LongTransactionMs);
             if (completesFault)
             {
                 await run.CompleteFaultAsync();
