@@ -89,6 +89,9 @@ internal sealed record ProduceSettings(int Acks = -1, string Codec = "none", boo
     /// <summary>Makes kafkajs start concurrent sends of this many records. Other clients always send concurrently.</summary>
     public int? RecordsPerSend { get; init; }
 
+    /// <summary>How often sarama repeats a batch. Other clients ignore it.</summary>
+    public int? Retries { get; init; }
+
     public JsonObject ToJson(string topic) => new()
     {
         ["topic"] = topic,
@@ -99,6 +102,7 @@ internal sealed record ProduceSettings(int Acks = -1, string Codec = "none", boo
         ["maxRequestBytes"] = MaxRequestBytes,
         ["batchRecords"] = BatchRecords,
         ["recordsPerSend"] = RecordsPerSend,
+        ["retries"] = Retries,
     };
 }
 

@@ -12,8 +12,11 @@ public partial class LostResponseTests
     private const string Topic = "orders";
     private const int RecordsPerStep = 5;
 
+    // An idempotent sarama 1.22 retries without a pause, so its usual retries can end before the disk is repaired.
+    private const int SaramaRetries = 100_000;
+
     // Batches of one record make a client pipeline its requests.
-    private static readonly ProduceSettings Settings = new(Idempotent: true, BatchRecords: 1);
+    private static readonly ProduceSettings Settings = new(Idempotent: true, BatchRecords: 1) { Retries = SaramaRetries };
 
     public static MatrixTheoryData<string, int> FullDiskCells => new([ClientKinds.Dotnet.Name, ClientKinds.KafkaJs.Name, ClientKinds.Sarama.Name], [1, 3]);
 

@@ -118,7 +118,7 @@ var codecs = map[string]sarama.CompressionCodec{
 }
 
 func (d *driver) producer(c *command) (sarama.AsyncProducer, error) {
-	key := fmt.Sprint(c.Acks != nil, acksOf(c), c.Codec, c.Idempotent, c.TimeoutMs, c.MaxRequestBytes, c.BatchRecords)
+	key := fmt.Sprint(c.Acks != nil, acksOf(c), c.Codec, c.Idempotent, c.TimeoutMs, c.MaxRequestBytes, c.BatchRecords, c.Retries)
 	if made, ok := d.producers[key]; ok {
 		return made, nil
 	}
@@ -132,6 +132,9 @@ func (d *driver) producer(c *command) (sarama.AsyncProducer, error) {
 	config.Producer.Return.Successes = true
 	config.Producer.Partitioner = partitionerFor
 	config.Producer.Retry.Max = 20
+	if c.Retries > 0 {
+		config.Producer.Retry.Max = c.Retries
+	}
 	config.Producer.Retry.Backoff = 50 * time.Millisecond
 	config.Producer.Flush.Frequency = 2 * time.Millisecond
 	config.Producer.Flush.MaxMessages = 200

@@ -36,6 +36,7 @@ type command struct {
 	Prefix           string            `json:"prefix"`
 	Size             int               `json:"size"`
 	BatchRecords     int               `json:"batchRecords"`
+	Retries          int               `json:"retries"`
 	Partition        *int32            `json:"partition"`
 	Group            string            `json:"group"`
 	Strategy         string            `json:"strategy"`
