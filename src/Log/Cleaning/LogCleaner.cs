@@ -19,6 +19,7 @@ public sealed class LogCleaner(
     private readonly HashSet<PartitionLog> _inProgress = [];
     private readonly HashSet<PartitionLog> _uncleanable = [];
     private readonly HashSet<PartitionLog> _postponed = [];
+    private readonly StaleLogs _stale = new(context);
     private Queue<PartitionLog> _due = [];
     private long _scannedAt;
     private volatile LogCleanerOptions _options = options;
@@ -161,6 +162,11 @@ public sealed class LogCleaner(
                 return false;
             }
 
+            lock (_lock)
+            {
+                _stale.OnCleaned(dirty);
+            }
+
             onCleaned(log);
             Report(dirty, cleaner.Stats);
             return true;
@@ -220,10 +226,12 @@ public sealed class LogCleaner(
     {
         _scannedAt = context.Time.GetTimestamp();
         _uncleanable.RemoveWhere(log => log.IsClosed);
-        List<LogToClean> dirty = [.. logs().Where(IsCandidate).Select(TryInspect).OfType<LogToClean>()];
+        List<PartitionLog> candidates = [.. logs().Where(IsCandidate)];
+        _stale.Find(candidates);
+        List<LogToClean> dirty = [.. candidates.Select(TryInspect).OfType<LogToClean>()];
         MaxDirtyPercent = dirty.Count == 0 ? 0 : (int)(100 * dirty.Max(each => each.DirtyRatio));
         MaxCompactionDelaySeconds = dirty.Count == 0 ? 0 : (int)(dirty.Max(each => each.MaxDelayMs) / 1000);
-        List<PartitionLog> due = [.. dirty.Where(each => each.IsDue).OrderByDescending(each => each.DirtyRatio).Select(each => each.Log)];
+        List<PartitionLog> due = [.. dirty.Where(IsDue).OrderByDescending(each => each.DirtyRatio).Select(each => each.Log)];
         if (due.TrueForAll(_postponed.Contains))
         {
             _postponed.Clear();
@@ -236,7 +244,7 @@ public sealed class LogCleaner(
     {
         while (_due.TryDequeue(out PartitionLog? log))
         {
-            if (!log.IsClosed && IsCandidate(log) && TryInspect(log) is { IsDue: true } dirty)
+            if (!log.IsClosed && IsCandidate(log) && TryInspect(log) is { } dirty && IsDue(dirty))
             {
                 _inProgress.Add(log);
                 return dirty;
@@ -245,6 +253,8 @@ public sealed class LogCleaner(
 
         return null;
     }
+
+    private bool IsDue(LogToClean dirty) => dirty.IsDue || _stale.IsDue(dirty);
 
     private bool IsCandidate(PartitionLog log) => log.Config.CleanupCompact && !log.IsFailed && !_inProgress.Contains(log) && !_uncleanable.Contains(log);
 
