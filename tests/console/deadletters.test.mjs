@@ -115,6 +115,8 @@ producer.flush()
 signal.pause()`);
     await page.getByLabel('Records shown').selectOption('committed');
     await page.getByText('An open transaction hides the newest records of 1 partition.').waitFor();
+    await page.getByRole('button', { name: 'Export…' }).click();
+    await dialog.getByText(/of dead-\d are left out, because an open transaction begins there/).waitFor();
 });
 
 test('a key in two partitions is warned of and marked', async t => {

@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using Compat.Operations.Filtering;
 using Compat.Replication.Metadata;
 using Compat.Web.Console.Api;
@@ -22,6 +23,12 @@ internal sealed class LeaderScan(int brokerId) : RowSource(brokerId)
 
     /// <summary>An older release cannot read that row, so a request asks for it.</summary>
     private const string PresenceParameter = "presence";
+
+    /// <summary>A row with this partition has a <see cref="ScanRange.Blocked"/> as its offset and rank, and the range's index as its text.</summary>
+    private const int BlockedRow = -2;
+
+    /// <summary>A request asks for these rows too.</summary>
+    private const string BlockedParameter = "blocked";
 
     public List<ScanRange> Ranges { get; } = [];
 
@@ -50,6 +57,11 @@ internal sealed class LeaderScan(int brokerId) : RowSource(brokerId)
         if (hasWork)
         {
             frontier = await Worker.Compute(() => Read(call, shared, topic, logs, query, ranges, rows, terms));
+        }
+
+        if (call.Flag(BlockedParameter))
+        {
+            rows.AddRange(BlockedRowsOf(ranges));
         }
 
         if (call.Flag(PresenceParameter))
@@ -88,7 +100,7 @@ internal sealed class LeaderScan(int brokerId) : RowSource(brokerId)
         }
 
         int timeoutMs = query.MaxMs + (query.IsLatest ? LatestGraceMs : GraceMs);
-        string path = $"topics/{query.Topic}/{Route}?{query.Decoding.Query}{query.Times.Query}&{PresenceParameter}=true";
+        string path = $"topics/{query.Topic}/{Route}?{query.Decoding.Query}{query.Times.Query}&{PresenceParameter}=true&{BlockedParameter}=true";
         BrokerReply reply = await LeaderLogs.AskAsync(call, Id, path, request.ToArray(), timeoutMs);
         if (!reply.IsSuccess)
         {
@@ -114,6 +126,12 @@ internal sealed class LeaderScan(int brokerId) : RowSource(brokerId)
                 return;
             }
 
+            if (partition == BlockedRow)
+            {
+                Ranges[input.ReadInt32()].Blocked = (offset, rank);
+                continue;
+            }
+
             Rows.Enqueue(new Row(partition, offset, rank, bytes.AsMemory((int)response.Position, length)));
             response.Position += length;
         }
@@ -121,6 +139,19 @@ internal sealed class LeaderScan(int brokerId) : RowSource(brokerId)
         if (query.Times.IsLimited || query.Decoding.HasFieldColumns)
         {
             throw ConsoleException.BadRequest($"Broker {Id} runs an earlier release, which lacks minTime, maxTime and fieldColumns. Upgrade it.");
+        }
+    }
+
+    private static IEnumerable<Row> BlockedRowsOf(ScanRange[] ranges)
+    {
+        for (int index = 0; index < ranges.Length; index++)
+        {
+            if (ranges[index].Blocked is var (from, to))
+            {
+                byte[] text = new byte[sizeof(int)];
+                BinaryPrimitives.WriteInt32LittleEndian(text, index);
+                yield return new Row(BlockedRow, from, to, text);
+            }
         }
     }
 

@@ -34,6 +34,10 @@ internal sealed record RecordPage(
     /// <summary>How the search was understood.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<SearchTerm>? Terms { get; init; }
+
+    /// <summary>What the search leaves out although it is complete, if anything.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Warnings { get; init; }
 }
 
 /// <summary><c>Absence</c> is a sentence if no record of this page had the term's field. <c>FieldSeen</c> on another page refutes it.</summary>

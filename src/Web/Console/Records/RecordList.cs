@@ -56,6 +56,7 @@ internal static class RecordList
             Missing: TopicScan.MissingOf(reader.Ranges))
         {
             Terms = reader.Terms.Count > 0 ? [.. reader.Terms.Select(Describe)] : null,
+            Warnings = reader.DescribeBlocked() is { } warning ? [warning] : null,
         };
         await call.ReplyAsync(page, RecordJson.Default.RecordPage);
     }

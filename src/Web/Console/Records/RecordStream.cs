@@ -20,6 +20,9 @@ internal sealed class RecordStream(ConsoleCall call, ListRequest request, TopicS
     private const int FlushBytes = 64 << 10;
     private const int PollMs = 100;
 
+    /// <summary>The files have only records, so that an import can read them.</summary>
+    private const string WarningHeader = "Compat-Warning";
+
     private readonly PipeWriter _body = call.Http.Response.BodyWriter;
     private readonly Dictionary<int, long> _moved = [];
     private readonly ScanQuery _query = request.Query;
@@ -99,6 +102,12 @@ internal sealed class RecordStream(ConsoleCall call, ListRequest request, TopicS
 
     private void Start()
     {
+        // A stream that follows the topic gets the records when the transaction has ended.
+        if (!request.Follows && reader.DescribeBlocked() is { } warning)
+        {
+            call.Http.Response.Headers[WarningHeader] = warning;
+        }
+
         bool isCsv = _query.Format == RowFormat.Csv;
         _rows = isCsv ? null : call.StartRows(Demand);
         if (!request.IsEvents)

@@ -1,4 +1,5 @@
 using Compat.Operations.Filtering;
+using Compat.Operations.Records;
 using Compat.Replication.Metadata;
 using Compat.Web.Console.Api;
 using Compat.Web.Console.Records.Scanning;
@@ -36,6 +37,15 @@ internal sealed class TopicScan(ConsoleCall call, ListRequest request, TopicImag
             .GroupBy(range => range.Problem!, range => range.Partition)
             .Select(alike => new MissingPartitions([.. alike], alike.Key)),
     ];
+
+    /// <summary>A warning if an open transaction ends a partition's range early, or else null. It is known after the first round.</summary>
+    public string? DescribeBlocked()
+    {
+        var blocked = Ranges
+            .Where(range => range.Blocked is not null)
+            .ToDictionary(range => new TopicPartition(_query.Topic, range.Partition), range => range.Blocked!.Value);
+        return OpenTransactions.DescribeHidden(blocked.ToDictionary(each => each.Key, each => each.Value.To), partition => blocked[partition].From);
+    }
 
     /// <summary>Reads one round. It may find no rows although offsets are left.</summary>
     public async Task<List<Row>> NextAsync(int maxRows, int maxBytes, long maxMs = RoundMs)

@@ -195,6 +195,51 @@ public class RecordListTests
         Assert.Equal((7, 1), (copied.Number("count"), copied.Number("skipped")));
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public async Task A_page_or_export_that_an_open_transaction_ends_early_says_so(int brokers)
+    {
+        const string Warning = "The offsets 2-3 of t-0 are left out, because an open transaction begins there.";
+        await using ConsoleFixture kafka = await ConsoleFixture.StartAsync(brokers, "transaction.state.log.num.partitions=1");
+        await kafka.CreateTopicAsync("t", 2);
+        ConsoleHttp http = kafka.HttpOf(broker: kafka.Brokers.FindLastIndex(broker => brokers == 1 || !broker.Parts.Partitions.All.Any(each => each.IsLeader && each.TopicPartition == new TopicPartition("t", 0))));
+        await kafka.WriteAsync([Make("a", "1", 0, Start), Make("b", "2", 0, Start + 1)]);
+        await using var producer = new Producer(kafka.Client, new ProducerOptions { TransactionalId = "x" });
+        await producer.ProduceAsync(Make("c", "open"));
+        await kafka.ProduceAsync("t", 0, "behind");
+        string top = (await http.PageAsync("committed=true")).Text("before")!;
+
+        foreach (string query in new[] { "committed=true", "committed=true&order=newest", "committed=true&from=oldest&q=behind", "latest=true", $"committed=true&from=oldest&until={top}" })
+        {
+            Assert.All(await WarningsAsync(query), warning => Assert.StartsWith(Warning, warning, StringComparison.Ordinal));
+        }
+
+        foreach (string query in new[] { "from=oldest", "committed=true&partition=1", "committed=true&from=0:0&order=newest" })
+        {
+            Assert.All(await WarningsAsync(query), Assert.Null);
+        }
+
+        Assert.True((await http.PageAsync("committed=true")).GetProperty("complete").GetBoolean());
+        Assert.Equal(2, (await http.GetStringAsync("topics/t/records?committed=true&format=ndjson")).Count('\n'));
+        await producer.CommitAsync();
+        await Eventually.True(async () => (await http.PageAsync("committed=true")).Rows().Length == 4);
+        Assert.All(await WarningsAsync("committed=true"), Assert.Null);
+
+        async Task<string?[]> WarningsAsync(string query)
+        {
+            JsonElement page = await http.PageAsync(query);
+            string? ofPage = page.TryGetProperty("warnings", out JsonElement warnings) ? Assert.Single(warnings.EnumerateArray()).GetString() : null;
+            return [ofPage, await ExportWarningAsync($"{query}&format=ndjson"), await ExportWarningAsync($"{query}&format=csv")];
+        }
+
+        async Task<string?> ExportWarningAsync(string query)
+        {
+            using HttpResponseMessage response = await http.GetAsync($"topics/t/records?{query}");
+            return response.EnsureSuccessStatusCode().Headers.TryGetValues("Compat-Warning", out IEnumerable<string>? values) ? values.Single() : null;
+        }
+    }
+
     [Fact]
     public async Task A_partition_without_a_leader_is_named_and_the_others_are_listed()
     {

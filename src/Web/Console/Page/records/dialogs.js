@@ -148,6 +148,10 @@ export function ExportDialog({ view: { topic, scope, begin, isPast, isOldest, si
     const trial = usePoll(recordsPath(topic), { limit: 1, maxMs: 1, zone: zone() }, { every: 0, quiet: true });
     const exportZone = trial.error?.code === 'UNKNOWN_TIME_ZONE' ? formatOffset(time ?? Date.now()) : zone();
     const query = { ...scope, fields: fieldColumns && scope.fields, fieldColumns, decoded: format === 'csv', ...start, format, zone: exportZone };
+    // A browser does not show the warning in a download's header. A page of the same offsets has it too.
+    const offsets = { from: 'oldest', ...start, partition: scope.partition, committed: true, limit: 1, maxMs: 1 };
+    /** @type {ReturnType<typeof usePoll<import('./json.js').RecordPage>>} */
+    const first = usePoll(isReady && (scope.committed || scope.latest) ? recordsPath(topic) : null, offsets, { quiet: true });
     const which = [
         scope.latest ? 'the latest value of each key' : scope.committed ? 'all committed records' : 'all records',
         scope.partition && `of partition ${scope.partition}`,
@@ -164,6 +168,7 @@ export function ExportDialog({ view: { topic, scope, begin, isPast, isOldest, si
                 ${offersColumns && html`<${Field} label="Append the chosen columns" value=${hasColumns} onChange=${setHasColumns} />`}
                 <${InlineError} error=${problem && new Error(problem)} />
                 <${Notice}>The file has ${which.filter(Boolean).join(' ')}, oldest first. Times are in ${exportZone}.<//>
+                ${first.data?.warnings?.map(warning => html`<${Notice} tone="wait">${warning}<//>`)}
                 ${isReady && html`
                     <div class="commands"><small>The same from a shell</small><${Code} label="curl" text=${curlLine({ path: recordsPath(topic), query })} /></div>`}
                 <div class="dialog-buttons">

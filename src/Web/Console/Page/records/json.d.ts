@@ -63,6 +63,7 @@ export interface RecordPage {
     partitions: PassedRange[];
     missing: MissingPartitions[];
     terms?: SearchTerm[];
+    warnings?: string[];
 }
 
 export interface RecordPlace {

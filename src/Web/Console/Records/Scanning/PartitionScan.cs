@@ -29,8 +29,11 @@ internal sealed class PartitionScan(Scan scan, IRecordLog log, ScanRange range, 
     /// <summary>Fits a range to the log, and fills in what is unknown.</summary>
     public static void Resolve(ScanQuery query, IRecordLog log, ScanRange range)
     {
+        // The limits come first, because a transaction that ends in between must not leave the range short without a warning.
+        bool readsCommitted = query.IsCommitted || query.IsLatest;
+        LogLimits? limits = readsCommitted && !range.IsResolved ? log.Limits : null;
         long start = log.LogStartOffset;
-        long end = Math.Max(start, query.IsCommitted || query.IsLatest ? log.CommittedEndOffset : log.LogEndOffset);
+        long end = Math.Max(start, readsCommitted ? log.CommittedEndOffset : log.LogEndOffset);
         if (query.Times.MinMs is { } minMs and > 0)
         {
             start = Math.Clamp(log.OffsetForTimestamp(minMs) ?? end, start, end);
@@ -60,6 +63,11 @@ internal sealed class PartitionScan(Scan scan, IRecordLog log, ScanRange range, 
 
         range.IsResolved = true;
         range.Start = range.Position;
+        if (limits?.StableOffset == end && end < limits.HighWatermark && Math.Max(range.Position, range.Bound) >= end)
+        {
+            range.Blocked = (end, limits.HighWatermark);
+        }
+
         if (query.IsLatest && range.Top == ScanRange.Unknown)
         {
             range.Top = Math.Max(range.Position, range.Bound);

@@ -122,6 +122,9 @@ internal sealed class ScanRange(int partition)
     /// <summary>Why the partition cannot be read.</summary>
     public string? Problem { get; set; }
 
+    /// <summary>The offsets after the range that an open transaction hid when the scan began. They travel in a row of their own.</summary>
+    public (long From, long To)? Blocked { get; set; }
+
     public long Left => IsResolved && Problem is null ? Math.Abs(Bound - Position) : 0;
 
     public void Read(BinaryReader input)
