@@ -38,12 +38,32 @@ public class LatencyScenarioTests
         Assert.InRange(scenario.Steps[1].Count, Records, acknowledged);
     }
 
-    private static async Task RunAsync(Scenario scenario, TestKafka kafka, double rate)
+    [Theory]
+    [InlineData("false", Api.OffsetCommit)]
+    [InlineData("true", Api.TxnOffsetCommit)]
+    public async Task Offsets_are_committed_beside_idle_groups_that_are_created_once(string transactional, Api api)
+    {
+        await using TestKafka kafka = await TestKafka.StartAsync();
+        var context = new LoadContext(
+            kafka.BootstrapServers, Options.Parse(["--groups", "5"]), LoadSimulation.Inject(1, 0, TimeSpan.Zero, TimeSpan.Zero), CancellationToken.None);
+        var scenario = new OffsetsScenario();
+        await scenario.PrepareAsync(context);
+        int commits = kafka.Traffic.Count(request => request.Api == Api.OffsetCommit);
+        await scenario.PrepareAsync(context);
+        Assert.InRange(commits, 5, int.MaxValue);
+        Assert.Equal(commits, kafka.Traffic.Count(request => request.Api == Api.OffsetCommit));
+
+        await RunAsync(scenario, kafka, rate: 0, "--transactional", transactional);
+
+        Assert.InRange(kafka.Traffic.Count(request => request.Api == api), Records, int.MaxValue);
+    }
+
+    private static async Task RunAsync(Scenario scenario, TestKafka kafka, double rate, params string[] options)
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "the packaged librdkafka is looked up for Linux only");
         using var stop = new CancellationTokenSource();
         var simulation = LoadSimulation.Inject(Copies, rate, TimeSpan.Zero, TimeSpan.Zero);
-        var context = new LoadContext(kafka.BootstrapServers, Options.Parse([]), simulation, stop.Token);
+        var context = new LoadContext(kafka.BootstrapServers, Options.Parse(options), simulation, stop.Token);
         await scenario.PrepareAsync(context);
         Task[] copies = [.. Enumerable.Range(0, Copies).Select(copy => Task.Run(() => scenario.RunAsync(context, copy)))];
         try

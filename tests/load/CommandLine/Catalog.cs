@@ -14,6 +14,7 @@ internal static class Catalog
         () => new FetchScenario(),
         () => new RoundTripScenario(),
         () => new CommitScenario(),
+        () => new OffsetsScenario(),
         () => new EndToEndScenario(),
         () => new ShareScenario(),
         () => new ShareEndToEndScenario(),
