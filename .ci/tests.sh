@@ -59,15 +59,40 @@ await_tests() {
     runs=()
 }
 
-# run_sdk_tests NAME runs tests/sdk/test_NAME.py with Debian's Python, and adds its last line to the totals:
-# `1 failed, 2 passed, 1 error in 3.00s`.
+# run_pytest NAME... runs each tests/sdk/test_NAME.py with Debian's Python.
+run_pytest() {
+    local name log result=0
+    for name in "$@"; do
+        log="$output/sdk-$name.log"
+        if ! /usr/bin/python3 -B -m pytest --quiet --color=no "tests/sdk/test_$name.py" >"$log" 2>&1; then
+            tail -n 200 "$log"
+            result=1
+        fi
+    done
+    return "$result"
+}
+
+# run_sdk_tests LIST... runs the lists concurrently, and the names within a list one after another.
 run_sdk_tests() {
-    local log="$output/sdk-$1.log" summary count outcome
-    if ! /usr/bin/python3 -B -m pytest --quiet --color=no "tests/sdk/test_$1.py" >"$log" 2>&1; then
-        tail -n 200 "$log"
-        fail
-    fi
-    summary=$(tail -n 1 "$log")
+    local list name job started=()
+    for list in "$@"; do
+        # shellcheck disable=SC2086 # The list has several names.
+        in_background run_pytest $list
+        started+=($!)
+    done
+    for job in "${started[@]}"; do
+        wait "$job" || fail
+    done
+    # shellcheck disable=SC2048 # The lists have several names.
+    for name in $*; do
+        count_sdk_tests "$name"
+    done
+}
+
+# count_sdk_tests NAME adds the last line of its log to the totals: `1 failed, 2 passed, 1 error in 3.00s`.
+count_sdk_tests() {
+    local summary count outcome
+    summary=$(tail -n 1 "$output/sdk-$1.log")
     printf 'tests/sdk, %s: %s\n' "$1" "$summary"
     while read -r count outcome _; do
         case $outcome in
