@@ -47,7 +47,7 @@ internal sealed class StaleLogs(LogContext context)
         var dirty = LogToClean.Of(log, now);
         if (!_tallies.TryGetValue(log, out Tally? tally) || tally.Cuts != dirty.Cuts)
         {
-            // Each compaction writes the first segment anew.
+            // Each compaction rewrites the first segment.
             tally = _tallies[log] = new Tally(dirty.Cuts, dirty.Segments.First.LastModifiedMs);
         }
 
