@@ -15,8 +15,9 @@ declare -rA debian_packages=(
     [portable]=$clients
     [native]="$linker $clients $sarama chromium-headless-shell g++ librdkafka++1 valgrind"
     [image]="$linker kcat buildah debootstrap dnsmasq-base iproute2 iptables"
-    [packages]="$linker $clients $sarama $java $python python3-pip python3-pytest-xdist gcc-aarch64-linux-gnu libc6-dev-arm64-cross qemu-user wine
+    [packages]="$linker $clients $sarama $java $python python3-pip python3-pytest-xdist
         maven libmaven-compiler-plugin-java libmaven-resources-plugin-java libsurefire-java"
+    [platforms]="$linker $clients $java $python python3-pip gcc-aarch64-linux-gnu libc6-dev-arm64-cross qemu-user wine"
 )
 # shellcheck disable=SC2034 # `needed` reads it by name.
 declare -rA npm_folders=(

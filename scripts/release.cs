@@ -36,7 +36,7 @@ if (unknown.Length > 0)
     return 2;
 }
 
-// This machine's platform and the packages come first, so that their tests can run beside the rest. .ci/run waits for the lines with "finished".
+// This machine's binary comes first, so that its tests can run beside the rest. .ci/run waits for its line with "finished".
 string[] platforms = wanted.Length > 0 ? wanted : packed;
 string own = Property("NETCoreSdkPortableRuntimeIdentifier");
 string first = platforms.Contains(own) ? own : platforms[0];
@@ -75,7 +75,6 @@ Build("Server", ["pack", "--no-build", "--property:PackForPlatforms=true", .. to
 Build("Testing", ["pack", "--output", output]);
 Build("Aspire", ["pack", "--output", output]);
 Build("LoadTesting", ["pack", "--output", output]);
-Console.WriteLine("finished the packages");
 
 foreach (string platform in platforms.Except([first]))
 {

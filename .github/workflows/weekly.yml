@@ -1,4 +1,4 @@
-# These checks can fail without a change to the code, so they do not block a merge.
+# These checks take long, or can fail without a change to the code, so they do not block a merge.
 name: weekly
 
 on:
@@ -13,6 +13,10 @@ jobs:
   tests:
     uses: ./.github/workflows/gate.yml
     with: { stage: tests, seeds: new }
+
+  platforms:
+    uses: ./.github/workflows/gate.yml
+    with: { stage: platforms }
 
   network-faults:
     runs-on: ubuntu-24.04

@@ -7,7 +7,7 @@ public sealed class ProcessSetupTests
 {
     // The runtime of the other builds raises the limit by itself.
     [Fact]
-    [Trait("Needs", "Release")]
+    [Trait("Needs", "NativeBinary")]
     public async Task Run_raises_the_limit_of_open_files()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "The test reads /proc.");

@@ -4,7 +4,7 @@ using Compat.Clients.Tests.Drivers;
 namespace Compat.Clients.Tests;
 
 /// <summary>The tool as somebody gets it who has the SDK, a folder with the packages, and nothing of ours before.</summary>
-[Trait("Needs", "Release")]
+[Trait("Needs", "Packages")]
 public sealed class ToolPackageTests : IDisposable
 {
     private readonly TemporaryDirectory _home = new();

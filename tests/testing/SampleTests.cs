@@ -8,7 +8,7 @@ namespace Compat.Testing.Tests;
 /// The samples run by the command of their README. In the configuration of these tests, the broker is built already.
 /// A sample restores the broker's projects, so the gate does not run it while the release is being built.
 /// </summary>
-[Trait("Needs", "Release")]
+[Trait("Needs", "Packages")]
 public class SampleTests
 {
     private const string ReadmeTest = "OrderTests.An_order_is_stored_once";
