@@ -83,12 +83,31 @@ public sealed class BrokerSettingsTests : IAsyncDisposable
         }
     }
 
-    /// <summary>Whatever time the other logs take to load: until a broker is let in it leads nothing.</summary>
+    /// <summary>Whatever time the start takes: until a broker is let in it leads nothing.</summary>
+    [Fact]
+    public async Task A_starting_broker_has_no_deadline_to_report_a_failed_directory()
+    {
+        var deadlines = new DeadlineClock(TimeSpan.FromMilliseconds(12_300));
+        _cluster.Time = deadlines;
+        _cluster.Add(2, "process.roles=broker", "listeners=PLAINTEXT://localhost:0", "log.dirs=/data,/broken", "log.dir.failure.timeout.ms=12300");
+        Broker broker = _cluster.Create(2);
+        Task start = _cluster.StartAsync(2, broker);
+
+        // The log manager calls this from a timer, which could also fire after the start.
+        LogManager logs = broker.Parts.Logs;
+        logs.OnDirectoryOffline!(logs.Directories[1]);
+        deadlines.ExpirePending();
+        await _cluster.StartAsync(1);
+        await start;
+
+        Assert.False(broker.Fatal.IsCompleted);
+    }
+
     [Fact]
     public async Task A_directory_that_fails_while_the_broker_starts_does_not_stop_it()
     {
         FaultyStorage storage = new(new MemoryStorage(TimeProvider.System));
-        _cluster.Add(2, storage, "process.roles=broker", "listeners=PLAINTEXT://localhost:0", "log.dirs=/data,/broken", "log.dir.failure.timeout.ms=1");
+        _cluster.Add(2, storage, "process.roles=broker", "listeners=PLAINTEXT://localhost:0", "log.dirs=/data,/broken");
         await StartAllAsync();
         await CreateTopicAsync([2], [2]);
         await Eventually.True(() => _cluster.Running[2].Parts.Partitions.All.Count(partition => partition.IsLeader) == 2, () => "the broker leads");

@@ -28,6 +28,12 @@ internal sealed class DeadlineClock(TimeSpan duration) : TimeProvider
     public async Task ExpireAsync()
     {
         await Eventually.True(() => Volatile.Read(ref _pending) > 0, () => $"a timer of {duration} is set");
+        ExpirePending();
+    }
+
+    /// <summary>Fires the timers that are set, if there are any.</summary>
+    public void ExpirePending()
+    {
         Volatile.Write(ref _pending, 0);
         _deadlines.Advance(duration);
     }

@@ -49,11 +49,18 @@ internal sealed class QuorumCluster : IAsyncDisposable
         _nodes[id] = (_nodes[id].Storage, [.. settings, $"process.roles={role}", $"listeners={controller}"]);
     }
 
-    public async Task<Broker> StartAsync(int id)
+    public Task<Broker> StartAsync(int id) => StartAsync(id, Create(id));
+
+    /// <summary>Creates a node without starting it, for a test that acts during the start.</summary>
+    public Broker Create(int id)
     {
         (IStorage storage, string[] settings) = _nodes[id];
         BrokerOptions options = BrokerFixture.Options(storage, new LevelLoggers(), settings);
-        var broker = new Broker(options with { Time = Time, CreateRandom = () => new Random(Interlocked.Increment(ref _seed)) });
+        return new Broker(options with { Time = Time, CreateRandom = () => new Random(Interlocked.Increment(ref _seed)) });
+    }
+
+    public async Task<Broker> StartAsync(int id, Broker broker)
+    {
         await broker.StartAsync();
         _running[id] = broker;
         return broker;
