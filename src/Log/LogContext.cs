@@ -137,15 +137,7 @@ public sealed class LogContext(IStorage storage, TimeProvider time, Random rando
     /// </summary>
     internal void DeleteLater(TimeSpan delay, string path, Action? delete = null, Action? whenGone = null) => Later.AddDeletion(delay, () =>
     {
-        try
-        {
-            (delete ?? (() => Storage.DeleteDirectory(path)))();
-        }
-        catch (IOException exception) when (Errno.IsDirectoryInUse(exception.HResult))
-        {
-            // NFS keeps an open file under another name, and the cleaner may have just created one.
-        }
-
+        DeleteUnlessInUse(delete ?? (() => Storage.DeleteDirectory(path)));
         if (Storage.DirectoryExists(path))
         {
             DeleteLater(DeletionPause, path, delete, whenGone);
@@ -155,6 +147,19 @@ public sealed class LogContext(IStorage storage, TimeProvider time, Random rando
             whenGone?.Invoke();
         }
     });
+
+    /// <summary>Runs the deletion of a directory. The directory stays if it is in use, which is no failure of the device.</summary>
+    internal static void DeleteUnlessInUse(Action delete)
+    {
+        try
+        {
+            delete();
+        }
+        catch (IOException exception) when (Errno.IsDirectoryInUse(exception.HResult))
+        {
+            // NFS keeps an open file under another name, and the cleaner or a background flush may have just created one.
+        }
+    }
 
     /// <summary>Runs a background task of a log; false if the device fails, which is logged.</summary>
     internal bool Try(PartitionLog log, Action action)

@@ -24,7 +24,8 @@ public sealed partial class LogManager
         {
             foreach (PartitionLog log in _deleted.Keys)
             {
-                log.Delete();
+                // The delayed deletion removes what stays.
+                LogContext.DeleteUnlessInUse(log.Delete);
             }
         }
     }

@@ -87,6 +87,28 @@ public class CrashWhileDeletingTests
         AssertWhole(manager, Other);
     }
 
+    [Fact]
+    public void A_purge_leaves_a_directory_that_has_just_got_a_file_to_the_delayed_deletion()
+    {
+        int notEmpty = OperatingSystem.IsMacOS() ? 66 : 39;
+        FaultyStorage storage = new(new MemoryStorage(_time));
+        using LogManager manager = Fill(storage);
+        manager.Delete(Deleted);
+        storage.Fault = (operation, _) => operation == StorageOperation.Delete ? new IOException("Directory not empty", notEmpty) : null;
+
+        manager.PurgeDeleted();
+
+        Assert.True(HasDeletedDirectory());
+        storage.Fault = (operation, _) => operation == StorageOperation.Delete ? new IOException("EIO") : null;
+        Assert.Throws<IOException>(manager.PurgeDeleted);
+
+        storage.Heal();
+        _time.Advance(TimeSpan.FromMilliseconds(Config.FileDeleteDelayMs));
+        Assert.False(HasDeletedDirectory());
+
+        bool HasDeletedDirectory() => storage.List(Root).Any(entry => entry.Name.EndsWith("-delete", StringComparison.Ordinal));
+    }
+
     private static void AssertWhole(LogManager manager, TopicPartition partition)
     {
         Assert.True(manager.TryGet(partition, out PartitionLog? log));
