@@ -6,6 +6,8 @@ passed=0 failed=0 skipped=0
 test_wrapper=()
 # The process ids of the suites that run in the background, by the name of their log.
 declare -A runs=()
+# The logs that this run has counted. The folder can also have those of earlier runs.
+counted_logs=()
 # tests/Directory.Build.props ends a project that hangs. The gate also keeps a dump of its threads beside the logs.
 readonly hang_dump=(-p:VSTestBlameHangDumpType=mini --results-directory "$PWD/$output/dumps")
 
@@ -23,6 +25,7 @@ run_tests() {
 # `Passed!  - Failed: 0, Passed: 1, Skipped: 0, Total: 1, Duration: ... - Name.dll (net10.0)`.
 count_tests() {
     local counts
+    counted_logs+=("$output/$1.log")
     read -r -a counts < <(sed --quiet --regexp-extended \
         's/^(Passed|Failed|Skipped)! +- Failed: *([0-9]+), Passed: *([0-9]+), Skipped: *([0-9]+),.*/\2 \3 \4/p' "$output/$1.log" \
         | awk '{ failed += $1; passed += $2; skipped += $3 } END { print failed + 0, passed + 0, skipped + 0, NR }')
@@ -92,6 +95,7 @@ run_sdk_tests() {
 # count_sdk_tests NAME adds the last line of its log to the totals: `1 failed, 2 passed, 1 error in 3.00s`.
 count_sdk_tests() {
     local summary count outcome
+    counted_logs+=("$output/sdk-$1.log")
     summary=$(tail -n 1 "$output/sdk-$1.log")
     printf 'tests/sdk, %s: %s\n' "$1" "$summary"
     while read -r count outcome _; do
@@ -101,4 +105,10 @@ count_sdk_tests() {
             failed | error | errors) failed=$((failed + count)) ;;
         esac
     done < <(grep --only-matching --extended-regexp '[0-9]+ [a-z]+' <<<"$summary")
+}
+
+# A CI service may keep only the end of the output, so the summary repeats the failures.
+print_failures() {
+    [ "$failed" -gt 0 ] || return 0
+    awk -f .ci/failures.awk "${counted_logs[@]}"
 }
