@@ -51,6 +51,19 @@ jobs:
       - name: Simulate new seeds for an hour
         run: dotnet run -c Release --project tests/simulation -- --seed "$((GITHUB_RUN_NUMBER * 100000))" --seconds 3600 --until-failure
 
+  power-cuts:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-dotnet@v5
+        with: { global-json-file: global.json }
+      - name: Simulate power cuts with more fixed seeds than the gate
+        run: dotnet test -c Release tests/cluster -p:Precompile=true --filter FullyQualifiedName~PowerCutTests
+        env:
+          COMPAT_SEEDS: all
+          COMPAT_FAULT_SCALE: "5"
+
   flakes:
     runs-on: ubuntu-24.04
     timeout-minutes: 90

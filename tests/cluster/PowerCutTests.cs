@@ -4,6 +4,8 @@ namespace Compat.Cluster.Tests;
 [Trait("Needs", "Time")]
 public class PowerCutTests
 {
+    private const int SeedsPerQuickSeed = 4;
+
     [Theory]
     [InlineData("1", "--flush")]
     [InlineData("3", "--flush")]
@@ -48,7 +50,7 @@ public class PowerCutTests
 
     private static async Task PassAsync(int quick, params string[] arguments)
     {
-        int[] seeds = TestSeeds.Select(quick, all: 10 * quick, first: 1);
+        int[] seeds = TestSeeds.Select(quick, all: FaultScale.Rounds(SeedsPerQuickSeed * quick), first: 1);
 
         (int exitCode, string text) = await SimulationTests.RunAsync([.. arguments, "--seed", $"{seeds[0]}", "--seeds", $"{seeds.Length}"]);
 
