@@ -9,10 +9,35 @@ public sealed partial class PartitionLog
 {
     private const long NeverCleaned = -1;
 
+    private TombstoneHold? _tombstones;
+    private volatile bool _hasOtherReplicas;
+
     /// <summary>
     /// The offset below which the log is compacted, as stored in <c>cleaner-offset-checkpoint</c>; null if the log was never cleaned.
     /// </summary>
     public long? CleanedOffset => Volatile.Read(ref _cleanedOffset) is var offset and not NeverCleaned ? offset : null;
+
+    /// <summary>The first offset whose key compaction has not seen.</summary>
+    internal long FirstDirtyOffset
+    {
+        get
+        {
+            // A truncation or DeleteRecords may have invalidated the cleaned offset.
+            long start = LogStartOffset;
+            return CleanedOffset is { } cleaned && cleaned >= start && cleaned <= LogEndOffset ? cleaned : start;
+        }
+    }
+
+    /// <summary>Whether the partition has, or may have, a replica on another broker.</summary>
+    internal bool HasOtherReplicas
+    {
+        get => _hasOtherReplicas;
+        set => _hasOtherReplicas = value;
+    }
+
+    /// <summary>Decides when the other replicas no longer need this log's tombstones and markers.</summary>
+    internal TombstoneHold Tombstones =>
+        Volatile.Read(ref _tombstones) ?? Interlocked.CompareExchange(ref _tombstones, new TombstoneHold(this, _context, _folder), null) ?? _tombstones;
 
     /// <summary>The number of truncations and moves. When it changes, data read earlier may no longer match the log.</summary>
     internal int Cuts => Volatile.Read(ref _cuts);

@@ -26,10 +26,12 @@ public class CompactionTests
         Assert.Equal(["last", "19"], await ValuesAsync(kafka));
     }
 
-    [Fact]
-    public async Task A_deleted_key_goes_after_its_time()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public async Task A_deleted_key_goes_after_its_time(int brokers)
     {
-        await using TestKafka kafka = await TestKafka.StartAsync();
+        await using TestKafka kafka = await TestKafka.StartAsync(brokers);
         await kafka.CreateTopicAsync("prices", settings: Compacted);
         await kafka.Topic("prices").ProduceAsync("1", "one");
         await kafka.Topic("prices").ProduceAsync("1", null);

@@ -100,7 +100,8 @@ internal static class ApiHandlerList
             () => PeerApis.DescribeClients(parts.Views.Clients.Connections),
             parts.Groups.ReportAsync,
             parts.Views.View.CountLocalBacklogsAsync,
-            parts.Sharing.Leaders.ConfirmLocalAsync);
+            parts.Sharing.Leaders.ConfirmLocalAsync,
+            parts.Compaction.Report);
         var former = new FormerRequests(parts.Peers, services, HasClusterAction);
         return handlers.Select(former.Wrap)
             .Concat(PeerApis.Create(parts.Peers, services))

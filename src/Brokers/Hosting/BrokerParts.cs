@@ -53,6 +53,8 @@ internal sealed class BrokerParts : IAsyncDisposable
         {
             Version = StartLine.Version,
         };
+        Compaction = new ReplicaCompaction(NodeId, Partitions, Logs.Cleaner, Peers, options.Time, _node.Logger<ReplicaCompaction>());
+        Logs.Cleaner.OnAwaitingReplicas = Compaction.StartAsking;
         Sharing = new SharingModule(_node, Metadata, Requests, Coordination, Peers);
         Views = new ViewModule(_node, Peers, Metadata, Replication, Requests, Coordination, Sharing);
         Registry = new RegistryHost(_node, this);
@@ -93,6 +95,8 @@ internal sealed class BrokerParts : IAsyncDisposable
     public CoordinationModule Coordination { get; }
 
     public PeerDirectory Peers { get; }
+
+    public ReplicaCompaction Compaction { get; }
 
     public ViewModule Views { get; }
 
@@ -156,6 +160,7 @@ internal sealed class BrokerParts : IAsyncDisposable
             Replication.Isolation.Dispose();
             await Registry.StopAsync();
             await Views.StopAsync();
+            await Compaction.DisposeAsync();
             await Peers.DisposeAsync();
             await Sharing.StopAsync();
             await Coordination.StopAsync();

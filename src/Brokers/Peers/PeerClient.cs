@@ -40,6 +40,9 @@ internal sealed class PeerClient(PeerDirectory directory) : IAsyncDisposable
     public Task<PeerResult<ConfirmShareStateResponse>> ConfirmShareStateAsync(int brokerId, ConfirmShareStateRequest request, TimeSpan timeout) =>
         SendAsync(brokerId, request, sendToFormer: null, timeout, CancellationToken.None);
 
+    public Task<PeerResult<ReportCompactionResponse>> ReportCompactionAsync(int brokerId, ReportCompactionRequest request, TimeSpan timeout) =>
+        SendAsync(brokerId, request, sendToFormer: null, timeout, CancellationToken.None);
+
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => Channels.DisposeAsync();
 

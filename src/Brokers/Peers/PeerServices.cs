@@ -19,7 +19,8 @@ internal sealed record PeerServices(
     Func<DescribeClientsResponse> DescribeClients,
     Func<List<string>, Task<ReportGroupsResponse>> ReportGroups,
     Func<List<CountBacklogsRequest.BacklogPosition>, Task<List<CountBacklogsResponse.Backlog>>> CountBacklogs,
-    Func<ConfirmShareStateRequest, Task<ErrorCode>> ConfirmShareState)
+    Func<ConfirmShareStateRequest, Task<ErrorCode>> ConfirmShareState,
+    Func<ReportCompactionRequest, ReportCompactionResponse> ReportCompaction)
 {
     public async Task<ForwardHttpResponse> RunHttpAsync(ForwardHttpRequest request, RequestContext context)
     {

@@ -18,6 +18,9 @@ internal sealed class BatchFilter(CleanerFilter filter, int maxRecordBytes, long
     /// <summary>The number of records dropped because they have no key.</summary>
     public long KeylessRecords { get; private set; }
 
+    /// <summary>The retained tombstones and markers that have a delete horizon; null if there are none.</summary>
+    public TombstoneHold.Remainder? Remainder { get; private set; }
+
     /// <summary>Appends the retained part of a batch to a buffer.</summary>
     /// <returns>The number of retained records. The batch may be retained without any.</returns>
     public int Copy(in RecordBatch batch, in RetentionDecision decision, IBufferWriter<byte> output)
@@ -28,7 +31,14 @@ internal sealed class BatchFilter(CleanerFilter filter, int maxRecordBytes, long
         }
 
         (int kept, bool hasTombstones) = decision.DropsRecords ? (0, false) : MarkKept(batch);
-        bool needsHorizon = (hasTombstones || decision.IsObsoleteMarker) && filter.MayGetHorizon(batch);
+        bool canExpire = hasTombstones || decision.IsObsoleteMarker;
+        bool needsHorizon = canExpire && filter.MayGetHorizon(batch);
+        long? horizonMs = needsHorizon ? newHorizonMs : batch.DeleteHorizonMs;
+        if (kept > 0 && canExpire && horizonMs is not null)
+        {
+            AddToRemainder(horizonMs.Value, filter.IsPastHorizon(batch));
+        }
+
         if (kept == 0)
         {
             if (decision.KeepsEmpty)
@@ -42,10 +52,16 @@ internal sealed class BatchFilter(CleanerFilter filter, int maxRecordBytes, long
         }
         else
         {
-            Rebuild(batch, needsHorizon ? newHorizonMs : batch.DeleteHorizonMs, output);
+            Rebuild(batch, horizonMs, output);
         }
 
         return kept;
+    }
+
+    private void AddToRemainder(long horizonMs, bool hasExpired)
+    {
+        TombstoneHold.Remainder before = Remainder ?? new(horizonMs, hasExpired);
+        Remainder = new(Math.Max(before.HorizonMs, horizonMs), before.HasExpired || hasExpired);
     }
 
     private (int Kept, bool HasTombstones) MarkKept(in RecordBatch batch)

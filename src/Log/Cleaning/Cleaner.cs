@@ -44,7 +44,7 @@ internal sealed class Cleaner(LogContext context, CleanerLimits limits, CleanerP
             }
 
             Stats.BufferUtilization = map.Utilization;
-            return CleanUpTo(dirty, map);
+            return CleanUpTo(dirty, map, start);
         }
         finally
         {
@@ -66,12 +66,16 @@ internal sealed class Cleaner(LogContext context, CleanerLimits limits, CleanerP
         return new OffsetMap(Math.Min(limits.DedupeBufferBytes, spareBytes), limits.LoadFactor, maxKeys, context.NextRandom(long.MaxValue));
     }
 
-    private bool CleanUpTo(LogToClean dirty, OffsetMap map)
+    private bool CleanUpTo(LogToClean dirty, OffsetMap map, long startedAt)
     {
         long end = map.LatestOffset + 1;
         RetentionTime now = context.RetentionClock.Read();
         CleanedTransactions transactions = new();
-        CleanerFilter filter = new(map, transactions, now) { DeleteRetentionMs = dirty.Config.DeleteRetentionMs };
+        CleanerFilter filter = new(map, transactions, now)
+        {
+            DeleteRetentionMs = dirty.Config.DeleteRetentionMs,
+            Removable = dirty.Log.Tombstones.FindRemovable(dirty.FirstDirtyOffset),
+        };
         BatchFilter copier = new(filter, dirty.Config.MaxDecompressedMessageBytes, Horizon(now.WallMs, dirty.Config.DeleteRetentionMs));
         foreach (Range group in SegmentGroups.Of(dirty, end))
         {
@@ -84,7 +88,13 @@ internal sealed class Cleaner(LogContext context, CleanerLimits limits, CleanerP
         }
 
         Stats.KeylessRecords = copier.KeylessRecords;
-        return dirty.Log.TryMarkCleaned(end, dirty.Cuts);
+        if (!dirty.Log.TryMarkCleaned(end, dirty.Cuts))
+        {
+            return false;
+        }
+
+        dirty.Log.Tombstones.OnCleaned(end, copier.Remainder, context.Time.GetElapsedTime(startedAt));
+        return true;
     }
 
     private static long Horizon(long now, long deleteRetentionMs) => deleteRetentionMs > long.MaxValue - now ? long.MaxValue : now + deleteRetentionMs;

@@ -12,11 +12,17 @@ internal sealed class CleanerFilter(OffsetMap map, CleanedTransactions transacti
     /// <summary>delete.retention.ms, which tells when a delete horizon was set.</summary>
     public long DeleteRetentionMs { get; init; }
 
+    /// <summary>The tombstones and markers that no other replica needs.</summary>
+    public CleaningMark Removable { get; init; } = CleaningMark.All;
+
     /// <summary>The last records of the producers that are still active, by producer id.</summary>
     public IReadOnlyDictionary<long, LastRecord> LastRecords { get; set; } = new Dictionary<long, LastRecord>();
 
     /// <summary>The log's high watermark. The batch that ends there is retained, because it may be the log's last.</summary>
     public long HighWatermark { get; set; } = -1;
+
+    /// <summary>Whether a delete horizon has passed.</summary>
+    public static bool IsPast(long horizonMs, long deleteRetentionMs, RetentionTime now) => horizonMs <= now.NowFor(horizonMs - deleteRetentionMs);
 
     /// <summary>Decides how to treat a batch. Call it once per batch, in offset order.</summary>
     public RetentionDecision Decide(in RecordBatch batch)
@@ -25,7 +31,7 @@ internal sealed class CleanerFilter(OffsetMap map, CleanedTransactions transacti
         bool isDiscardable = batch.IsControl ? transactions.PassControl(batch, out aborted) : transactions.Pass(batch);
 
         // A consumer that has read a transaction's records must also see its marker, so the marker is retained as long as a tombstone.
-        bool dropsRecords = isDiscardable && (!batch.IsControl || IsPastHorizon(batch));
+        bool dropsRecords = isDiscardable && (!batch.IsControl || MayRemove(batch, batch.LastOffset));
         bool keepsEmpty = IsLastOfProducer(batch) || batch.NextOffset == HighWatermark;
         return new RetentionDecision(dropsRecords, keepsEmpty, isDiscardable && batch.IsControl, aborted);
     }
@@ -43,7 +49,7 @@ internal sealed class CleanerFilter(OffsetMap map, CleanedTransactions transacti
             return false;
         }
 
-        bool isExpiredTombstone = record.IsValueNull && IsPastHorizon(batch);
+        bool isExpiredTombstone = record.IsValueNull && MayRemove(batch, record.Offset);
         return !isExpiredTombstone;
     }
 
@@ -56,8 +62,10 @@ internal sealed class CleanerFilter(OffsetMap map, CleanedTransactions transacti
     /// </summary>
     public bool MayGetHorizon(in RecordBatch batch) => !batch.HasDeleteHorizon && now.NowFor(batch.MaxTimestamp) == now.WallMs;
 
-    private bool IsPastHorizon(in RecordBatch batch) =>
-        batch.DeleteHorizonMs is { } horizonMs && horizonMs <= now.NowFor(horizonMs - DeleteRetentionMs);
+    /// <summary>Whether a batch has a delete horizon that has passed.</summary>
+    public bool IsPastHorizon(in RecordBatch batch) => batch.DeleteHorizonMs is { } horizonMs && IsPast(horizonMs, DeleteRetentionMs, now);
+
+    private bool MayRemove(in RecordBatch batch, long offset) => IsPastHorizon(batch) && Removable.Covers(offset, batch.DeleteHorizonMs!.Value);
 
     // The batch header holds the producer's last sequence number. If the producer has no data batch, its last marker holds the epoch.
     private bool IsLastOfProducer(in RecordBatch batch)

@@ -64,6 +64,12 @@ public sealed class LogCleaner(
         }
     }
 
+    /// <summary>Called at each check that finds a log whose tombstones wait for other replicas. It must not block. Set once, before the start.</summary>
+    internal Action? OnAwaitingReplicas { get; set; }
+
+    /// <summary>The time between two checks that find no work.</summary>
+    internal TimeSpan Backoff => TimeSpan.FromMilliseconds(Math.Min(_options.BackoffMs, int.MaxValue));
+
     /// <summary>The dirty bytes of a log that could be cleaned.</summary>
     public long CleanableBytes(PartitionLog log) => LogToClean.Of(log, context.RetentionClock.Read()).CleanableBytes;
 
@@ -82,7 +88,7 @@ public sealed class LogCleaner(
             }
 
             dirty = LogToClean.Of(log, context.RetentionClock.Read());
-            if (dirty.CleanableBytes == 0)
+            if (dirty.CleanableBytes == 0 && !(log.Tombstones.IsReleased && dirty.CoversCleanPart))
             {
                 return true;
             }
@@ -128,9 +134,12 @@ public sealed class LogCleaner(
     {
         if (log.IsCompactedAtOnce)
         {
-            Array.ForEach(_threads, thread => thread.Wake());
+            Wake();
         }
     }
+
+    /// <summary>Ends the backoff.</summary>
+    internal void Wake() => Array.ForEach(_threads, thread => thread.Wake());
 
     /// <summary>Cleans the log that needs it most, if one does.</summary>
     /// <returns>Whether one was cleaned.</returns>
@@ -228,6 +237,7 @@ public sealed class LogCleaner(
         _uncleanable.RemoveWhere(log => log.IsClosed);
         List<PartitionLog> candidates = [.. logs().Where(IsCandidate)];
         _stale.Find(candidates);
+        CheckHolds(candidates);
         List<LogToClean> dirty = [.. candidates.Select(TryInspect).OfType<LogToClean>()];
         MaxDirtyPercent = dirty.Count == 0 ? 0 : (int)(100 * dirty.Max(each => each.DirtyRatio));
         MaxCompactionDelaySeconds = dirty.Count == 0 ? 0 : (int)(dirty.Max(each => each.MaxDelayMs) / 1000);
@@ -238,6 +248,20 @@ public sealed class LogCleaner(
         }
 
         _due = new Queue<PartitionLog>(due.Except(_postponed));
+    }
+
+    private void CheckHolds(List<PartitionLog> candidates)
+    {
+        foreach (PartitionLog log in candidates)
+        {
+            context.Try(log, log.Tombstones.Load);
+            context.Try(log, log.Tombstones.RollIfRequested);
+        }
+
+        if (candidates.Exists(log => log.Tombstones.AwaitedOffset is not null))
+        {
+            OnAwaitingReplicas?.Invoke();
+        }
     }
 
     private LogToClean? TakeDue()
@@ -254,9 +278,13 @@ public sealed class LogCleaner(
         return null;
     }
 
-    private bool IsDue(LogToClean dirty) => dirty.IsDue || _stale.IsDue(dirty);
+    private bool IsDue(LogToClean dirty) => dirty.IsDue || _stale.IsDue(dirty) || dirty.IsRequested || HasRemovableTombstones(dirty);
 
-    private bool IsCandidate(PartitionLog log) => log.Config.CleanupCompact && !log.IsFailed && !_inProgress.Contains(log) && !_uncleanable.Contains(log);
+    private bool HasRemovableTombstones(LogToClean dirty) =>
+        dirty.Log.Tombstones is { AwaitedOffset: null } hold && hold.IsOverdue(Backoff) && dirty.CoversCleanPart;
+
+    private bool IsCandidate(PartitionLog log) =>
+        log.Config is { CleanupCompact: true, KeepsAllRecords: false } && !log.IsFailed && !_inProgress.Contains(log) && !_uncleanable.Contains(log);
 
     private LogToClean? TryInspect(PartitionLog log)
     {

@@ -9,16 +9,18 @@ namespace Compat.Log.Cleaning;
 /// </summary>
 internal sealed class LogToClean
 {
-    private LogToClean(PartitionLog log, RetentionTime now)
+    private LogToClean(PartitionLog log, RetentionTime now, Func<long> readStableEnd)
     {
-        // Read the segments last, so that any later truncation is detected.
+        // Read the segments last, so that any later truncation is detected. They then also have the marker of every transaction below the
+        // stable end. A missed abort would make its records replace committed ones.
         Log = log;
         Cuts = log.Cuts;
         LogStartOffset = log.LogStartOffset;
+        long stableEnd = readStableEnd();
         LogConfig config = Config = log.Config;
         SegmentList segments = Segments = log.Segments;
-        FirstDirtyOffset = FirstDirtyOf(log);
-        CleanableCount = CountCleanable(log, segments, config, FirstDirtyOffset, now);
+        FirstDirtyOffset = log.FirstDirtyOffset;
+        CleanableCount = CountCleanable(segments, stableEnd, config, FirstDirtyOffset, now);
         long dirtySinceMs = long.MaxValue;
         for (int index = 0; index < CleanableCount; index++)
         {
@@ -75,21 +77,23 @@ internal sealed class LogToClean
     /// <summary>Whether the log needs cleaning, because of its dirty ratio or the maximum compaction lag.</summary>
     public bool IsDue => CleanableBytes > 0 && (MaxDelayMs > 0 || DirtyRatio > Config.MinCleanableDirtyRatio);
 
+    /// <summary>Whether another replica waits for a compaction that is possible now.</summary>
+    public bool IsRequested => Log.Tombstones.RequestedOffset is var requested && requested > FirstDirtyOffset && requested <= FirstUncleanableOffset;
+
+    /// <summary>Whether a compaction would pass all tombstones that earlier ones have kept.</summary>
+    public bool CoversCleanPart => FirstUncleanableOffset >= FirstDirtyOffset;
+
     /// <summary>Captures the state of a log.</summary>
     /// <exception cref="IOException">The device fails.</exception>
-    public static LogToClean Of(PartitionLog log, RetentionTime now) => new(log, now);
+    public static LogToClean Of(PartitionLog log, RetentionTime now) => Of(log, now, () => log.EndFor(FetchIsolation.TransactionCommitted));
 
-    // A truncation or DeleteRecords may have invalidated the cleaned offset.
-    private static long FirstDirtyOf(PartitionLog log)
-    {
-        long start = log.LogStartOffset;
-        return log.CleanedOffset is { } cleaned && cleaned >= start && cleaned <= log.LogEndOffset ? cleaned : start;
-    }
+    /// <summary>Lets a test change the log while its last stable offset is read.</summary>
+    internal static LogToClean Of(PartitionLog log, RetentionTime now, Func<long> readStableEnd) => new(log, now, readStableEnd);
 
-    private static int CountCleanable(PartitionLog log, SegmentList segments, LogConfig config, long firstDirtyOffset, RetentionTime now)
+    private static int CountCleanable(SegmentList segments, long stableEnd, LogConfig config, long firstDirtyOffset, RetentionTime now)
     {
         // Only stable records that consumers can already see may be cleaned.
-        int count = Math.Min(segments.Count - 1, Math.Max(0, segments.FloorIndex(log.EndFor(FetchIsolation.TransactionCommitted))));
+        int count = Math.Min(segments.Count - 1, Math.Max(0, segments.FloorIndex(stableEnd)));
         for (int index = Math.Max(0, segments.FloorIndex(firstDirtyOffset)); config.MinCompactionLagMs > 0 && index < count; index++)
         {
             if (now.AgeOf(segments[index].RetentionTimestamp) < config.MinCompactionLagMs)

@@ -44,16 +44,16 @@ public sealed record LogConfig(SettingReader Read = default) : SettingSet
     public bool Preallocate { get; init; } = Read.Topic("log.preallocate").Bool("preallocate", false,
         "Whether a new segment file is allocated at its full size instead of growing with each write.");
 
-    public long RetentionMs { get; init; } = Read.Topic("log.retention.ms",
+    public long RetentionMs { get; init; } = Read.Removal.Topic("log.retention.ms",
             Fallback("log.retention.minutes", ConfigType.Int, MinuteMs, null, null, "Age in minutes after which closed segments are deleted. log.retention.ms takes precedence."),
             Fallback("log.retention.hours", ConfigType.Int, HourMs, WeekHours, null, "Age in hours after which closed segments are deleted. log.retention.ms and log.retention.minutes take precedence."))
         .Long("retention.ms", WeekHours * HourMs, AtLeast(-1),
             "Age in milliseconds after which the delete policy removes a closed segment; -1 means no limit.");
 
-    public long RetentionBytes { get; init; } = Read.Topic("log.retention.bytes").Long("retention.bytes", -1, null,
+    public long RetentionBytes { get; init; } = Read.Removal.Topic("log.retention.bytes").Long("retention.bytes", -1, null,
         "Partition size in bytes above which the delete policy removes the oldest closed segments; -1 means no limit.");
 
-    private readonly (bool Compact, bool Delete) _cleanup = CleanupOf(Read.Topic("log.cleanup.policy").List("cleanup.policy", "delete", ListOf(true, false, "compact", "delete"),
+    private readonly (bool Compact, bool Delete) _cleanup = CleanupOf(Read.Removal.Topic("log.cleanup.policy").List("cleanup.policy", "delete", ListOf(true, false, "compact", "delete"),
         "Cleanup of old records: delete removes segments past the retention limits, and compact keeps the latest record of each key. The two can be combined. An empty list keeps all records."));
 
     public long FlushMessages { get; init; } = Read.Topic("log.flush.interval.messages").Long("flush.messages", long.MaxValue, AtLeast(1),
@@ -70,7 +70,7 @@ public sealed record LogConfig(SettingReader Read = default) : SettingSet
     public int MinInsyncReplicas { get; init; } = Read.Topic("min.insync.replicas").Int("min.insync.replicas", 1, AtLeast(1),
         "Minimum number of in-sync replicas, including the leader, required to accept a write with acks=all.");
 
-    public TimestampType MessageTimestampType { get; init; } = TimestampTypeOf(Read.Topic("log.message.timestamp.type").Text("message.timestamp.type", "CreateTime", OneOf("CreateTime", "LogAppendTime"),
+    public TimestampType MessageTimestampType { get; init; } = TimestampTypeOf(Read.Removal.Topic("log.message.timestamp.type").Text("message.timestamp.type", "CreateTime", OneOf("CreateTime", "LogAppendTime"),
         "Source of record timestamps. CreateTime keeps the producer's timestamp. LogAppendTime replaces it with the broker's time."));
 
     public long MessageTimestampBeforeMaxMs { get; init; } = Read.Topic("log.message.timestamp.before.max.ms").Long("message.timestamp.before.max.ms", long.MaxValue, AtLeast(0),
@@ -98,23 +98,23 @@ public sealed record LogConfig(SettingReader Read = default) : SettingSet
     public int CompressionZstdLevel { get; init; } = Read.Topic("compression.zstd.level").Int("compression.zstd.level", 3, Between(-131072, 22),
         "Level used when compression.type is zstd.");
 
-    public double MinCleanableDirtyRatio { get; init; } = Read.Topic("log.cleaner.min.cleanable.ratio").Number("min.cleanable.dirty.ratio", 0.5, Between(0, 1),
+    public double MinCleanableDirtyRatio { get; init; } = Read.Removal.Topic("log.cleaner.min.cleanable.ratio").Number("min.cleanable.dirty.ratio", 0.5, Between(0, 1),
         "Fraction of uncompacted data in a log at which compaction starts. A lower value saves disk space but compacts more often.");
 
-    public long DeleteRetentionMs { get; init; } = Read.Topic("log.cleaner.delete.retention.ms").Long("delete.retention.ms", 86_400_000, AtLeast(0),
+    public long DeleteRetentionMs { get; init; } = Read.Removal.Topic("log.cleaner.delete.retention.ms").Long("delete.retention.ms", 86_400_000, AtLeast(0),
         "Time in milliseconds that a compacted topic keeps tombstones. A consumer that reads the whole log within this time sees every deletion.");
 
-    public long MinCompactionLagMs { get; init; } = Read.Topic("log.cleaner.min.compaction.lag.ms").Long("min.compaction.lag.ms", 0, AtLeast(0),
+    public long MinCompactionLagMs { get; init; } = Read.Removal.Topic("log.cleaner.min.compaction.lag.ms").Long("min.compaction.lag.ms", 0, AtLeast(0),
         "Minimum age in milliseconds before a record can be compacted.");
 
-    public long MaxCompactionLagMs { get; init; } = Read.Topic("log.cleaner.max.compaction.lag.ms").Long("max.compaction.lag.ms", long.MaxValue, AtLeast(1),
+    public long MaxCompactionLagMs { get; init; } = Read.Removal.Topic("log.cleaner.max.compaction.lag.ms").Long("max.compaction.lag.ms", long.MaxValue, AtLeast(1),
         "Age in milliseconds at which a record becomes eligible for compaction, even if the dirty ratio is low.");
 
-    public long DeliveryDelayMs { get; init; } = Read.Topic().Long("delivery.delay.ms", -1, Between(-1, CenturyMs),
+    public long DeliveryDelayMs { get; init; } = Read.Removal.Topic().Long("delivery.delay.ms", -1, Between(-1, CenturyMs),
         "Time in milliseconds after its timestamp until a record is visible to consumers; -1 disables the delay. A delayed record also holds back the records after it. Not in Apache Kafka.");
 
     /// <summary>Dead letters keep the timestamps of their records, so retention counts from the time of the write.</summary>
-    public bool TakesDeadLetters { get; init; } = Read.Topic().Bool(DeadLettersSetting, false,
+    public bool TakesDeadLetters { get; init; } = Read.Removal.Topic().Bool(DeadLettersSetting, false,
         "Whether share groups can use this topic as a dead-letter topic (KIP-1191).");
 
     public bool UncleanLeaderElectionEnable { get; init; } = Read.Topic("unclean.leader.election.enable").Bool("unclean.leader.election.enable", false,
@@ -131,6 +131,9 @@ public sealed record LogConfig(SettingReader Read = default) : SettingSet
 
     /// <summary>Whether cleanup.policy contains delete.</summary>
     public bool CleanupDelete { get => _cleanup.Delete; init => _cleanup.Delete = value; }
+
+    /// <summary>Suspends retention and compaction, because a stored setting that decides them cannot be read.</summary>
+    internal bool KeepsAllRecords { get; init; }
 
     /// <summary>A size below <see cref="SegmentBytes"/> at which the active segment is closed. It is no setting, and does not limit batches.</summary>
     internal int? EarlyRollBytes { get; init; }

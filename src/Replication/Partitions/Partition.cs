@@ -26,6 +26,9 @@ public sealed partial class Partition
         TopicId = topicId;
         _environment = environment;
         _role = new FollowerRole(registration);
+
+        // This registration may be from before the restart. ApplyRegistration gets a current one.
+        log.HasOtherReplicas = true;
         log.OnFlushed = AdvanceHighWatermark;
         log.OnSegmentsDeleted = NotifyWaiters;
     }
@@ -104,10 +107,15 @@ public sealed partial class Partition
     public ErrorCode CheckLeaderEpoch(int epoch)
     {
         int current = LeaderEpoch;
-        return epoch == NoLeaderEpoch || epoch == current ? ErrorCode.None
-            : epoch < current ? ErrorCode.FencedLeaderEpoch
-            : IsLeader && _environment.Cluster.Brokers.Count == 1 ? ErrorCode.None
-            : ErrorCode.UnknownLeaderEpoch;
+        if (epoch == NoLeaderEpoch || epoch == current)
+        {
+            return ErrorCode.None;
+        }
+        if (epoch < current)
+        {
+            return ErrorCode.FencedLeaderEpoch;
+        }
+        return IsLeader && _environment.Cluster.Brokers.Count == 1 ? ErrorCode.None : ErrorCode.UnknownLeaderEpoch;
     }
 
     /// <summary>
@@ -195,7 +203,8 @@ public sealed partial class Partition
     /// <summary>Applies the partition's registration; true if this broker leads in a new epoch.</summary>
     internal bool ApplyRegistration(PartitionRegistration registration)
     {
-        if (registration.Replicas.Length > 1)
+        Log.HasOtherReplicas = registration.Replicas.Length > 1;
+        if (Log.HasOtherReplicas)
         {
             // A failover truncates the newest records. A pin that a running fetch adds later is found when the new replica joins the ISR.
             Log.RollIfPinned();

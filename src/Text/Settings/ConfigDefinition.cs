@@ -44,12 +44,19 @@ public sealed record ConfigDefinition(string Name, ConfigType Type, object? Defa
     /// <summary>The value counts threads, so a change at run time can at most double or halve it.</summary>
     public bool IsThreadCount { get; init; }
 
+    /// <summary>The value decides which records are removed, so no default may replace a stored value that cannot be read.</summary>
+    public bool DecidesRemoval { get; init; }
+
     /// <summary>True if the value must never be shown.</summary>
     public bool IsSensitive => Type == ConfigType.Password;
 
     /// <summary>The problem with a value given as text, or null if the value is valid.</summary>
     public string? ProblemWith(string? text) =>
-        ConfigText.TryParse(Type, text, out object? value, out string? problem) ? ProblemWithParsed(value) : problem;
+        ConfigText.TryParse(Type, text, out object? value, out string? problem) ? ProblemWithParsed(WithoutRepetitions(value)) : problem;
+
+    /// <summary>Whether a text repeats an entry of a list that counts each entry once.</summary>
+    public bool HasRepetitions(string text) =>
+        Rule is { DropsRepetitions: true } && ConfigText.SplitList(text) is var entries && entries.Distinct().Count() < entries.Length;
 
     /// <summary>The typed value of a text.</summary>
     /// <param name="text">The value as text, or null.</param>
@@ -57,7 +64,13 @@ public sealed record ConfigDefinition(string Name, ConfigType Type, object? Defa
     /// <exception cref="ConfigException">The value is invalid.</exception>
     public object? Parse(string? text, string? source = null)
     {
-        if (!ConfigText.TryParse(Type, text, out object? value, out string? problem) || (problem = ProblemWithParsed(value)) is not null)
+        if (ConfigText.TryParse(Type, text, out object? value, out string? problem))
+        {
+            value = WithoutRepetitions(value);
+            problem = ProblemWithParsed(value);
+        }
+
+        if (problem is not null)
         {
             throw new ConfigException(Name, IsSensitive ? "[hidden]" : text, problem, source);
         }
@@ -114,6 +127,9 @@ public sealed record ConfigDefinition(string Name, ConfigType Type, object? Defa
 
     /// <inheritdoc/>
     public override string ToString() => Name;
+
+    private object? WithoutRepetitions(object? value) =>
+        value is string[] { Length: > 1 } entries && Rule is { DropsRepetitions: true } ? entries.Distinct().ToArray() : value;
 
     private string? ProblemWithParsed(object? value) => Rule?.ProblemWith(value)
         ?? (Effect.IsOnlyDefault && !IsDefault(value) ? $"it is not supported, because {Effect.Reason}" : null);

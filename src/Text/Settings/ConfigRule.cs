@@ -21,13 +21,29 @@ public sealed class ConfigRule
     /// <summary>The valid values, as Kafka's documentation writes them.</summary>
     public string Description => _description ?? (double.IsPositiveInfinity(_maximum) ? $"[{Text(_minimum)},...]" : $"[{Text(_minimum)},...,{Text(_maximum)}]");
 
+    /// <summary>Whether the value is a list whose repeated entries count once, as in Kafka.</summary>
+    internal bool DropsRepetitions { get; private init; }
+
     /// <summary>The problem with a parsed value, or null if there is none.</summary>
-    public string? ProblemWith(object? value) =>
-        _check is not null ? _check(value)
-        : value is null ? "Value must be non-null"
-        : Number(value) < _minimum ? $"Value must be at least {Text(_minimum)}"
-        : Number(value) > _maximum ? $"Value must be no more than {Text(_maximum)}"
-        : null;
+    public string? ProblemWith(object? value)
+    {
+        if (_check is not null)
+        {
+            return _check(value);
+        }
+
+        if (value is null)
+        {
+            return "Value must be non-null";
+        }
+
+        if (Number(value) < _minimum)
+        {
+            return $"Value must be at least {Text(_minimum)}";
+        }
+
+        return Number(value) > _maximum ? $"Value must be no more than {Text(_maximum)}" : null;
+    }
 
     /// <summary>A number of at least <paramref name="minimum"/>; null is refused.</summary>
     public static ConfigRule AtLeast(double minimum) => new(minimum, double.PositiveInfinity);
@@ -54,9 +70,12 @@ public sealed class ConfigRule
     /// <summary>Null, or a text with at least one character.</summary>
     public static ConfigRule NotEmpty() => new("non-empty string", value => value is "" ? "String must be non-empty" : null);
 
-    /// <summary>A list without duplicates or empty elements, each one of <paramref name="allowed"/> unless that is empty.</summary>
+    /// <summary>A list without empty elements, each one of <paramref name="allowed"/> unless that is empty.</summary>
     public static ConfigRule ListOf(bool mayBeEmpty, bool mayBeNull, params string[] allowed) =>
-        new(allowed.Length == 0 ? string.Empty : $"[{string.Join(", ", allowed)}]", value => ProblemWithList(value, mayBeEmpty, mayBeNull, allowed));
+        new(allowed.Length == 0 ? string.Empty : $"[{string.Join(", ", allowed)}]", value => ProblemWithList(value, mayBeEmpty, mayBeNull, allowed))
+        {
+            DropsRepetitions = true,
+        };
 
     internal ConfigRule WithoutMaximum() => _check is null ? AtLeast(_minimum) : this;
 
@@ -75,11 +94,6 @@ public sealed class ConfigRule
         if (list.Length == 0 && !mayBeEmpty)
         {
             return $"must not be empty. Valid values include: {(allowed.Length == 0 ? "any non-empty value" : string.Join(", ", allowed))}";
-        }
-
-        if (list.Distinct(StringComparer.Ordinal).Count() != list.Length)
-        {
-            return "values must not be duplicated";
         }
 
         if (list.Contains(string.Empty))

@@ -50,6 +50,9 @@ public readonly struct SettingReader
     /// <inheritdoc cref="ConfigDefinition.IsThreadCount"/>
     public SettingReader ThreadCount => new(_find, Template with { IsThreadCount = true });
 
+    /// <inheritdoc cref="ConfigDefinition.DecidesRemoval"/>
+    public SettingReader Removal => new(_find, Template with { DecidesRemoval = true });
+
     private ConfigDefinition Template => _template ?? Plain;
 
     /// <summary>A reader over values by name. It throws <see cref="ConfigException"/> for an invalid value.</summary>

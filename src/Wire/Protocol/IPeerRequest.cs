@@ -21,3 +21,5 @@ public partial class ReportGroupsRequest : IPeerRequest;
 public partial class CountBacklogsRequest : IPeerRequest;
 
 public partial class ConfirmShareStateRequest : IPeerRequest;
+
+public partial class ReportCompactionRequest : IPeerRequest;

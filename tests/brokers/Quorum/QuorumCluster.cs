@@ -37,6 +37,9 @@ internal sealed class QuorumCluster : IAsyncDisposable
     /// <summary>The clock of the nodes that start from now on.</summary>
     public TimeProvider Time { get; set; } = SteadyClock.Shared;
 
+    /// <summary>The log lines of all nodes.</summary>
+    public LevelLoggers Loggers { get; } = new();
+
     public void Add(int id, params string[] settings) => Add(id, new MemoryStorage(TimeProvider.System), settings);
 
     public void Add(int id, IStorage storage, params string[] settings) => _nodes[id] = (storage,
@@ -55,7 +58,7 @@ internal sealed class QuorumCluster : IAsyncDisposable
     public Broker Create(int id)
     {
         (IStorage storage, string[] settings) = _nodes[id];
-        BrokerOptions options = BrokerFixture.Options(storage, new LevelLoggers(), settings);
+        BrokerOptions options = BrokerFixture.Options(storage, Loggers, settings);
         return new Broker(options with { Time = Time, CreateRandom = () => new Random(Interlocked.Increment(ref _seed)) });
     }
 

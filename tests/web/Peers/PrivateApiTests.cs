@@ -50,6 +50,7 @@ public sealed class PrivateApiTests
             Assert.Equal(Denied, (await SendAsync(channels, new ReportGroupsRequest { SenderId = id, Token = token })).ErrorCode);
             Assert.Equal(Denied, (await SendAsync(channels, new CountBacklogsRequest { SenderId = id, Token = token })).ErrorCode);
             Assert.Equal(Denied, (await SendAsync(channels, new ConfirmShareStateRequest { SenderId = id, Token = token })).ErrorCode);
+            Assert.Equal(Denied, (await SendAsync(channels, new ReportCompactionRequest { SenderId = id, Token = token })).ErrorCode);
         }
     }
 

@@ -1,4 +1,5 @@
 using Compat.Brokers.Clients;
+using Compat.Log.Configuration;
 using Compat.Replication.Metadata;
 using Compat.Web.Console.Api;
 using Compat.Web.Console.Broker;
@@ -10,6 +11,9 @@ namespace Compat.Web.Console.Topics;
 /// <summary>The overview's problems of disks and partitions. Each kind of a broker's effects on topics is one line.</summary>
 internal sealed class TopicProblems
 {
+    private const string KeptTombstones = "Compacted topics keep their tombstones and transaction markers until all replicas are in sync. "
+        + "If a broker is gone for good, move its replicas with kafka-reassign-partitions.";
+
     private readonly Troubles _troubles = new();
 
     public async Task<List<Problem>> FindAsync(ConsoleCall call)
@@ -21,7 +25,7 @@ internal sealed class TopicProblems
             problems.AddRange(all
                 .Where(trouble => VisibleDamage(call.Caller, trouble) == damage)
                 .GroupBy(trouble => BrokerProblems.LinkTo(trouble.Absent.FirstOrDefault()))
-                .Select(found => Describe([.. found], damage, cause: found.Key)));
+                .Select(found => Describe(call.Caller, [.. found], damage, cause: found.Key)));
         }
 
         return problems;
@@ -43,7 +47,7 @@ internal sealed class TopicProblems
         return trouble.Damage;
     }
 
-    private static Problem Describe(List<Trouble> found, Damage damage, string cause)
+    private static Problem Describe(Caller caller, List<Trouble> found, Damage damage, string cause)
     {
         Trouble first = found.Find(trouble => !trouble.IsInternal) ?? found[0];
         int partitions = found.Sum(trouble => trouble.Partitions);
@@ -69,8 +73,11 @@ internal sealed class TopicProblems
                 Code = "under-replicated",
             },
         };
+        bool keepsTombstones = damage != Damage.Offline
+            && found.Exists(trouble => trouble.IsCompacted && caller.MayTopic(AclOperation.DescribeConfigs, trouble.Topic));
         return problem with
         {
+            Remedy = keepsTombstones ? $"{problem.Remedy} {KeptTombstones}" : problem.Remedy,
             Severity = damage == Damage.UnderReplicated ? Severity.Warning : Severity.Outage,
             Id = $"{cause}/{problem.Code}",
             Aliases = found.Select(trouble => Problem.LinkTo("topics", trouble.Topic)),
@@ -88,7 +95,7 @@ internal sealed class TopicProblems
     }
 
     /// <summary>The partitions of a topic that have one kind of problem, and that lack the same brokers.</summary>
-    private sealed class Trouble(TopicImage topic, Damage damage, int minimum, int[] absent)
+    private sealed class Trouble(TopicImage topic, Damage damage, LogConfig config, int[] absent)
     {
         public string Topic => topic.Name;
 
@@ -96,7 +103,9 @@ internal sealed class TopicProblems
 
         public Damage Damage => damage;
 
-        public int Minimum => minimum;
+        public int Minimum => config.MinInsyncReplicas;
+
+        public bool IsCompacted => config.CleanupCompact;
 
         public int[] Absent => absent;
 
@@ -128,7 +137,7 @@ internal sealed class TopicProblems
         private static List<Trouble> Find(ConsoleCall call, TopicImage topic)
         {
             List<Trouble> found = [];
-            int? minimum = null;
+            LogConfig? config = null;
             foreach (PartitionRegistration partition in topic.Partitions)
             {
                 // A replica that a reassignment adds is expected to be behind.
@@ -137,18 +146,18 @@ internal sealed class TopicProblems
                     continue;
                 }
 
-                minimum ??= call.Host.LogConfigOf(topic.Name).MinInsyncReplicas;
+                config ??= call.Host.LogConfigOf(topic.Name);
                 Damage damage = partition switch
                 {
                     { Leader: < 0 } => Damage.Offline,
-                    _ when partition.Isr.Length < minimum => Damage.BelowMinimum,
+                    _ when partition.Isr.Length < config.MinInsyncReplicas => Damage.BelowMinimum,
                     _ => Damage.UnderReplicated,
                 };
                 int[] absent = [.. partition.Replicas.Where(id => partition.Leader < 0 || !partition.Isr.Contains(id)).Order()];
                 Trouble? trouble = found.Find(each => each.Damage == damage && each.Absent.AsSpan().SequenceEqual(absent));
                 if (trouble is null)
                 {
-                    trouble = new Trouble(topic, damage, minimum.Value, absent);
+                    trouble = new Trouble(topic, damage, config, absent);
                     found.Add(trouble);
                 }
 
