@@ -17,8 +17,8 @@ public sealed class ConfigValidator(DynamicBrokerConfig broker) : IConfigValidat
         BrokerConfig current = broker.Current;
         ConfigProblem? problem = resource.Type switch
         {
-            ConfigResourceType.Topic => CheckRemoved(values, existing, current) ?? ResourceConfigChange.CheckTopic(values, current),
-            ConfigResourceType.Broker => BrokerConfigChange.Check(resource.Name.Length == 0, values, current),
+            ConfigResourceType.Topic => CheckRemoved(values, existing, current) ?? CheckTopic(values, existing, current),
+            ConfigResourceType.Broker => CheckBroker(resource.Name.Length == 0, values, existing, current),
             ConfigResourceType.ClientMetrics => ResourceConfigChange.CheckClientMetrics(resource.Name, values),
             ConfigResourceType.Group => ResourceConfigChange.CheckGroup(resource.Name, values, current),
             _ => ConfigProblem.Request($"Unknown resource type {(sbyte)resource.Type}"),
@@ -42,6 +42,29 @@ public sealed class ConfigValidator(DynamicBrokerConfig broker) : IConfigValidat
     /// <summary>Checks the name of a broker resource, which must be empty or this broker's id.</summary>
     internal static ConfigProblem? CheckBrokerName(string name, int nodeId) =>
         name.Length == 0 ? null : ConfigProblem.OfNodeId(name, nodeId, _ => $"Unexpected broker id, expected {nodeId}, but received {name}");
+
+    private static ConfigProblem? CheckTopic(IReadOnlyDictionary<string, string> values, IReadOnlyDictionary<string, string> existing, BrokerConfig config)
+    {
+        return ResourceConfigChange.CheckTopic(UnreadSettings.WithoutUnchanged(values, existing, IsInvalid), config);
+
+        static bool IsInvalid(string name, string value) =>
+            DefinitionOf(ConfigResourceType.Topic, name) is not { } definition || definition.ProblemWith(value) is not null;
+    }
+
+    private static ConfigProblem? CheckBroker(
+        bool isDefault, IReadOnlyDictionary<string, string> values, IReadOnlyDictionary<string, string> existing, BrokerConfig config)
+    {
+        // This is the only list in which Kafka refuses a repeated entry.
+        const string Policy = "log.cleanup.policy";
+        if (values.TryGetValue(Policy, out string? policy) && policy != existing.GetValueOrDefault(Policy) && BrokerConfigs.Catalog[Policy].HasRepetitions(policy))
+        {
+            return ConfigProblem.Request(new ConfigException(Policy, policy, "values must not be duplicated").Message);
+        }
+
+        return BrokerConfigChange.Check(isDefault, UnreadSettings.WithoutUnchanged(values, existing, IsInvalid), config);
+
+        bool IsInvalid(string name, string value) => BrokerConfigChange.CheckAlone(isDefault, name, value) is not null;
+    }
 
     // A topic that already has such a setting must stay changeable.
     private static ConfigProblem? CheckRemoved(IReadOnlyDictionary<string, string> values, IReadOnlyDictionary<string, string> existing, BrokerConfig config) =>

@@ -14,6 +14,7 @@ namespace Compat.Brokers.Configuration;
 public sealed partial class DynamicBrokerConfig(BrokerConfig initial, ILogger<DynamicBrokerConfig> logger) : IMetadataPublisher
 {
     private volatile BrokerConfig _current = initial;
+    private volatile string[] _unreadDefaults = [];
 
     /// <summary>
     /// Raised after a change, with the configuration before and after it, in the order of the metadata log. A handler must neither block nor throw.
@@ -23,6 +24,9 @@ public sealed partial class DynamicBrokerConfig(BrokerConfig initial, ILogger<Dy
     /// <summary>The current configuration.</summary>
     public BrokerConfig Current => _current;
 
+    /// <summary>The topic settings that decide which records are removed, and whose stored default this broker could not apply.</summary>
+    internal IReadOnlyList<string> UnreadDefaults => _unreadDefaults;
+
     /// <inheritdoc/>
     public void OnMetadataUpdate(MetadataDelta delta, MetadataImage image)
     {
@@ -31,8 +35,29 @@ public sealed partial class DynamicBrokerConfig(BrokerConfig initial, ILogger<Dy
         if (delta.Configs is { } changes && (changes.Changed.Contains(own) || changes.Changed.Contains(ConfigResource.BrokerDefault)))
         {
             _current = With(before, image.Configs.Of(ConfigResource.BrokerDefault), image.Configs.Of(own));
+            _unreadDefaults =
+            [
+                .. FindUnread(image.Configs.Of(ConfigResource.BrokerDefault), _current.DynamicDefaults, "--entity-default"),
+                .. FindUnread(image.Configs.Of(own), _current.DynamicOwn, $"--entity-name {own.Name}"),
+            ];
             Changed?.Invoke(before, _current);
         }
+    }
+
+    // A valid value is not applied either if another one contradicts the rest.
+    private List<string> FindUnread(IReadOnlyDictionary<string, string> stored, IReadOnlyDictionary<string, string> applied, string entity)
+    {
+        List<string> topicSettings = [];
+        foreach ((string name, string value) in stored)
+        {
+            if (applied.GetValueOrDefault(name) != value && UnreadSettings.TopicSettingOf(name) is { } topicSetting)
+            {
+                LogCleanupSuspended(name, topicSetting, UnreadSettings.Correction($"--entity-type brokers {entity}", name));
+                topicSettings.Add(topicSetting);
+            }
+        }
+
+        return topicSettings;
     }
 
     private BrokerConfig With(BrokerConfig before, IReadOnlyDictionary<string, string> defaults, IReadOnlyDictionary<string, string> own)
@@ -90,6 +115,10 @@ public sealed partial class DynamicBrokerConfig(BrokerConfig initial, ILogger<Dy
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Dynamic configuration {Name} is ignored: {Problem}")]
     private partial void LogUnusable(string name, string problem);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Dynamic configuration {Name} cannot be applied. Retention and compaction remove no record of "
+        + "a topic without its own {TopicSetting} until you correct the ignored values: {Command}")]
+    private partial void LogCleanupSuspended(string name, string topicSetting, string command);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "{Name} has a cluster-wide dynamic value, which overrides this broker's startup value")]
     private partial void LogOverridden(string name);

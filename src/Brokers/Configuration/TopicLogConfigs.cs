@@ -11,7 +11,7 @@ namespace Compat.Brokers.Configuration;
 /// <param name="logger">Reports invalid values in the metadata log.</param>
 public sealed partial class TopicLogConfigs(DynamicBrokerConfig broker, ILogger<TopicLogConfigs> logger)
 {
-    private readonly FirstOccurrences _removed = new();
+    private readonly FirstOccurrences _reported = new();
 
     /// <summary>The settings of a topic.</summary>
     public LogConfig Of(MetadataImage image, string topic)
@@ -20,6 +20,11 @@ public sealed partial class TopicLogConfigs(DynamicBrokerConfig broker, ILogger<
         if (TopicName.IsInternal(topic))
         {
             config = InternalLogConfigs.From(config, broker.Current.Storage.Cleaner);
+        }
+
+        if (UnreadSettings.Affect(image.Configs.Of(ConfigResource.Topic(topic)), broker.UnreadDefaults))
+        {
+            config = config with { KeepsAllRecords = true };
         }
 
         // A schema id that a power failure has lost would be given to another schema. The internal topics have the offsets and
@@ -39,19 +44,47 @@ public sealed partial class TopicLogConfigs(DynamicBrokerConfig broker, ILogger<
         // A value that another version accepted must not keep a log from opening.
         foreach ((string name, string value) in own)
         {
-            if ((TopicConfigs.Catalog.TryGet(name, out ConfigDefinition? definition) ? definition.ProblemWith(value) : "there is no such setting") is { } problem)
-            {
-                LogUnusable(name, topic, problem);
-            }
-            else if (TopicConfigs.IsRemoved(name))
-            {
-                LogLevel level = _removed.LevelOf($"{topic} {name}");
-                LogRemoved(level, name, topic);
-            }
+            Check(topic, name, value);
         }
 
         return broker.Current.OfTopic(own);
     }
+
+    private void Check(string topic, string name, string value)
+    {
+        if (!TopicConfigs.Catalog.TryGet(name, out ConfigDefinition? definition))
+        {
+            LogUnusable(name, topic, "there is no such setting");
+            return;
+        }
+
+        string? problem = definition.ProblemWith(value);
+        if (problem is not null && definition.DecidesRemoval)
+        {
+            LogCleanupSuspended(name, topic, problem, UnreadSettings.Correction($"--entity-type topics --entity-name {topic}", name));
+        }
+        else if (problem is not null)
+        {
+            LogUnusable(name, topic, problem);
+        }
+        else if (TopicConfigs.IsRemoved(name))
+        {
+            LogLevel level = _reported.LevelOf($"{topic} {name}");
+            LogRemoved(level, name, topic);
+        }
+        else if (definition.HasRepetitions(value))
+        {
+            LogLevel level = _reported.LevelOf($"{topic} {name}");
+            LogRepeated(level, name, topic);
+        }
+    }
+
+    [LoggerMessage(Message = "Configuration {Name} of topic {Topic} repeats an entry, which counts once")]
+    private partial void LogRepeated(LogLevel level, string name, string topic);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Configuration {Name} of topic {Topic} cannot be read: {Problem}. "
+        + "Retention and compaction remove none of its records until you correct the value: {Command}")]
+    private partial void LogCleanupSuspended(string name, string topic, string problem, string command);
 
     [LoggerMessage(Message = "Configuration {Name} of topic {Topic} has no effect, and Kafka 4 refuses it. Remove it from the topic")]
     private partial void LogRemoved(LogLevel level, string name, string topic);

@@ -39,12 +39,17 @@ internal sealed class LogRetention(LogContext context, LogFolder folder)
         }
 
         int count = Math.Min(limit, CountClosedBelow(segments, start));
-        if (config.CleanupDelete && config.RetentionBytes >= 0)
+        if (!config.CleanupDelete || config.KeepsAllRecords)
+        {
+            return count;
+        }
+
+        if (config.RetentionBytes >= 0)
         {
             count = ExtendBySize(segments, count, limit, config.RetentionBytes);
         }
 
-        if (config.CleanupDelete && config.RetentionMs >= 0)
+        if (config.RetentionMs >= 0)
         {
             count = ExtendByAge(segments, count, limit, config);
         }

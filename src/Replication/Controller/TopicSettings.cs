@@ -20,21 +20,22 @@ internal static class TopicSettings
     /// </summary>
     public static int MinInsyncReplicas(this ControllerTurn turn, string topic, int replicaCount)
     {
-        int configured = Find(turn, topic, MinInsyncReplicasName, ConfigType.Int) as int? ?? turn.Options.Log.MinInsyncReplicas;
+        int configured = Parse(Find(turn, topic, MinInsyncReplicasName), ConfigType.Int) as int? ?? turn.Options.Log.MinInsyncReplicas;
         return Math.Min(configured, replicaCount);
     }
 
-    /// <summary>unclean.leader.election.enable of a topic.</summary>
+    /// <summary>unclean.leader.election.enable of a topic. A stored value that cannot be read forbids it, because it can lose records.</summary>
     public static bool AllowsUncleanElection(this ControllerTurn turn, string topic) =>
-        Find(turn, topic, UncleanElectionName, ConfigType.Boolean) as bool? ?? turn.Options.Log.UncleanLeaderElectionEnable;
+        Find(turn, topic, UncleanElectionName) is { } text ? Parse(text, ConfigType.Boolean) is true : turn.Options.Log.UncleanLeaderElectionEnable;
 
     // Parses the value in the same way as its validation did.
-    private static object? Find(ControllerTurn turn, string topic, string name, ConfigType type)
+    private static object? Parse(string? text, ConfigType type) => ConfigText.TryParse(type, text, out object? value, out _) ? value : null;
+
+    private static string? Find(ControllerTurn turn, string topic, string name)
     {
         ConfigurationsImage configs = turn.Image.Configs;
-        string? text = configs.Of(ConfigResource.Topic(topic)).GetValueOrDefault(name)
+        return configs.Of(ConfigResource.Topic(topic)).GetValueOrDefault(name)
             ?? configs.Of(ConfigResource.Broker(turn.Options.NodeId)).GetValueOrDefault(name)
             ?? configs.Of(ConfigResource.BrokerDefault).GetValueOrDefault(name);
-        return ConfigText.TryParse(type, text, out object? value, out _) ? value : null;
     }
 }

@@ -33,7 +33,7 @@ public class ListenerConfigTests
     [InlineData("://host:1")]
     [InlineData("PLAINTEXT://ho st:1")]
     [InlineData("OTHER://:9092")]
-    [InlineData("PLAINTEXT://:9092,PLAINTEXT://:9092")]
+    [InlineData("PLAINTEXT://:9092,PLAINTEXT://localhost:9092")]
     [InlineData("PLAINTEXT://:9092,plaintext://:9093")]
     [InlineData("PLAINTEXT://:9092,INTERNAL://:9092")]
     [InlineData("PLAINTEXT://127.0.0.1:9092,INTERNAL://10.0.0.1:9092")]

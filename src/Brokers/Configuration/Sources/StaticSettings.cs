@@ -8,7 +8,7 @@ namespace Compat.Brokers.Configuration.Sources;
 /// <param name="Values">The configured values over this broker's own defaults.</param>
 /// <param name="Profile">The names that only have this broker's own default.</param>
 /// <param name="Origins">The origin of each value.</param>
-/// <param name="Warnings">One line for each unknown name, and for each path that is taken literally.</param>
+/// <param name="Warnings">One line for each unknown name, each repeated entry of a list, and each path that is taken literally.</param>
 internal sealed record StaticSettings(
     IReadOnlyDictionary<string, string> Values, IReadOnlySet<string> Profile, SettingOrigins Origins, IReadOnlyList<string> Warnings)
 {
@@ -50,7 +50,7 @@ internal sealed record StaticSettings(
         foreach (ConfigAssignment assignment in given.Values)
         {
             Check(assignment, warnings);
-            values[assignment.Name] = assignment.Value;
+            values[assignment.Name] = WithoutRepetitions(assignment, warnings);
         }
 
         AddNodeId(given, values, profile);
@@ -116,6 +116,17 @@ internal sealed record StaticSettings(
         {
             throw new ConfigException(assignment.Name, assignment.Value, "it can only be set while the broker runs", assignment.Origin);
         }
+    }
+
+    private static string WithoutRepetitions(ConfigAssignment assignment, List<string> warnings)
+    {
+        if (SettingNames.Find(assignment.Name) is not { } definition || !definition.HasRepetitions(assignment.Value))
+        {
+            return assignment.Value;
+        }
+
+        warnings.Add($"{assignment.Name} ({assignment.Origin}) repeats an entry, which counts once");
+        return ConfigText.Format(definition.Parse(assignment.Value))!;
     }
 
     private static string HintFor(string unknown) => unknown switch
