@@ -1,5 +1,7 @@
+using Compat.Log.Segments;
 using Compat.Platform.Background;
 using Compat.Platform.Network;
+using Microsoft.Extensions.Logging;
 
 namespace Compat.Brokers.Transport;
 
@@ -243,13 +245,25 @@ internal sealed partial class Connection
             // A response could not be encoded or read from disk. After the abort, the receive loop ends the connection.
             try
             {
-                TransportLog.ConnectionFailed(logger, Info.RemoteEndPoint, e);
+                LogFailure(e);
             }
             finally
             {
                 Abort();
             }
         }
+    }
+
+    private void LogFailure(Exception exception)
+    {
+        if (exception is RecordsGoneException)
+        {
+            // An ordinary failover causes this.
+            TransportLog.ConnectionClosed(logger, LogLevel.Information, Info.RemoteEndPoint, Info.ListenerName, exception.Message);
+            return;
+        }
+
+        TransportLog.ConnectionFailed(logger, Info.RemoteEndPoint, exception);
     }
 
     private async ValueTask DrainAsync()

@@ -73,7 +73,7 @@ internal sealed partial class Connection(
         catch (Exception e)
         {
             // A failing request must not stop the broker. The client can reconnect.
-            TransportLog.ConnectionFailed(logger, Info.RemoteEndPoint, e);
+            LogFailure(e);
         }
         finally
         {

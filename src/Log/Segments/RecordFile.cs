@@ -269,7 +269,7 @@ internal sealed partial class RecordFile(LogContext context, SegmentFiles files,
         {
             lock (files.Lock)
             {
-                return _kept?.TryAcquire() == true ? _kept : throw new IOException($"{files} was deleted while a part of it was being sent.");
+                return _kept?.TryAcquire() == true ? _kept : throw new RecordsGoneException($"{files} was deleted while a part of it was being sent");
             }
         }
     }

@@ -58,7 +58,7 @@ internal sealed class SegmentSlice(RecordFile file, int cuts, int position, int 
     {
         if (isShort || file.IsTruncatedBelow(position + size, cuts))
         {
-            throw new IOException("A segment was truncated while a part of it was being sent.");
+            throw new RecordsGoneException("a segment was truncated while a part of it was being sent");
         }
     }
 }
