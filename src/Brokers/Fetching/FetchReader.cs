@@ -46,9 +46,12 @@ internal sealed class FetchReader(PartitionLookup partitions, PreferredReplicas?
     {
         FetchKey key = target.Key;
         bool isById = plan.ApiVersion >= FirstWithTopicIds;
-        return plan.MayReadFollowers
-            ? isById ? partitions.FindReplica(key.TopicId, key.Partition, out partition) : partitions.FindReplica(key.Topic, key.Partition, out partition)
-            : isById ? partitions.Find(key.TopicId, key.Partition, out partition) : partitions.Find(key.Topic, key.Partition, out partition);
+        if (plan.MayReadFollowers)
+        {
+            return isById ? partitions.FindReplica(key.TopicId, key.Partition, out partition) : partitions.FindReplica(key.Topic, key.Partition, out partition);
+        }
+
+        return isById ? partitions.Find(key.TopicId, key.Partition, out partition) : partitions.Find(key.Topic, key.Partition, out partition);
     }
 
     /// <summary>
@@ -60,6 +63,7 @@ internal sealed class FetchReader(PartitionLookup partitions, PreferredReplicas?
         PartitionLog log = partition.Log;
         return target.FetchOffset < log.EndFor(plan.Isolation)
             || target.FetchOffset < log.LogStartOffset
+            || log.IsFailed
             || (partition.IsSuspended && plan.Replica is null)
             || partition.CheckLeaderEpoch(target.CurrentLeaderEpoch) != ErrorCode.None;
     }

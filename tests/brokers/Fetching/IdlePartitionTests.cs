@@ -24,6 +24,17 @@ public sealed class IdlePartitionTests
             Assert.True(difference is null, difference);
         });
 
+    // In these seeds, a log without new records fails while a fetch waits for its minimum.
+    [Theory]
+    [InlineData(41876125)]
+    [InlineData(698241614)]
+    [InlineData(233546671)]
+    [InlineData(733345384)]
+    [InlineData(239442484)]
+    [InlineData(499548287)]
+    public async Task A_failed_log_ends_the_wait_of_a_session_as_that_of_a_full_scan(int seed) =>
+        Assert.Null(await FindDifferenceAsync(seed, LostNotification.None));
+
     [Theory]
     [InlineData(LostNotification.Append)]
     [InlineData(LostNotification.DeleteRecords)]
