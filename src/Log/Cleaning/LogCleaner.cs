@@ -235,7 +235,9 @@ public sealed class LogCleaner(
     {
         _scannedAt = context.Time.GetTimestamp();
         _uncleanable.RemoveWhere(log => log.IsClosed);
-        List<PartitionLog> candidates = [.. logs().Where(IsCandidate)];
+
+        // The order of the logs differs between processes, and a seed of the simulation must always give the same run.
+        List<PartitionLog> candidates = [.. logs().Where(IsCandidate).OrderBy(log => log.DirectoryPath, StringComparer.Ordinal)];
         _stale.Find(candidates);
         CheckHolds(candidates);
         List<LogToClean> dirty = [.. candidates.Select(TryInspect).OfType<LogToClean>()];

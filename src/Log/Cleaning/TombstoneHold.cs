@@ -10,7 +10,7 @@ namespace Compat.Log.Cleaning;
 /// </summary>
 internal sealed class TombstoneHold(PartitionLog log, LogContext context, LogFolder folder)
 {
-    // Without the file, an idle log would keep its tombstones after a restart. Its loss has no other effect.
+    // Without the file, an idle log would keep its tombstones after a restart.
     private const string FileName = "delete-horizon";
 
     // Above this number, a new mark replaces the newest one.
@@ -167,6 +167,13 @@ internal sealed class TombstoneHold(PartitionLog log, LogContext context, LogFol
         Load();
         lock (_lock)
         {
+            if (log.HasOtherReplicas && _remainder is null)
+            {
+                // A crash can follow the first delete horizon at once. The swap flushes the directory, and so this name.
+                context.Storage.WriteAllBytes(folder.File(FileName), [], flush: false);
+                _remainder = Remainder.Unknown;
+            }
+
             // After a truncation, other records have these offsets.
             _unconfirmed.RemoveAll(mark => mark.Offset > firstDirtyOffset);
             if (_confirmed.Offset > firstDirtyOffset)
@@ -236,10 +243,18 @@ internal sealed class TombstoneHold(PartitionLog log, LogContext context, LogFol
     {
         private const string Expired = "expired";
 
+        /// <summary>What a crash leaves. It causes a compaction, which finds the real state.</summary>
+        public static Remainder Unknown { get; } = new(0, HasExpired: true);
+
         public static Remainder? Parse(string? text)
         {
-            string[] words = (text ?? "").Split(' ');
-            return long.TryParse(words[0], CultureInfo.InvariantCulture, out long horizonMs) ? new Remainder(horizonMs, words is [_, Expired]) : null;
+            if (text is null)
+            {
+                return null;
+            }
+
+            string[] words = text.Split(' ');
+            return long.TryParse(words[0], CultureInfo.InvariantCulture, out long horizonMs) ? new Remainder(horizonMs, words is [_, Expired]) : Unknown;
         }
 
         public string Format()

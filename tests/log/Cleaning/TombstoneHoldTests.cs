@@ -1,4 +1,5 @@
 using Compat.Log.Cleaning;
+using Compat.Platform.Files;
 
 namespace Compat.Log.Tests.Cleaning;
 
@@ -87,12 +88,18 @@ public sealed class TombstoneHoldTests : IDisposable
     }
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void An_idle_log_drops_them_after_the_other_replicas_were_removed(bool restarts)
+    [InlineData(false, false)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public void An_idle_log_drops_them_after_the_other_replicas_were_removed(bool restarts, bool losesPower)
     {
         WriteTombstoneAndAbort();
         Write("other", "v");
+        if (losesPower)
+        {
+            _fixture.Storage.ReplaceAllText(Path.Combine(_fixture.Log.DirectoryPath, "delete-horizon"), "", flush: false);
+        }
+
         if (restarts)
         {
             long cleaned = _fixture.Log.CleanedOffset!.Value;
