@@ -40,6 +40,25 @@ public class IndexFileTests
         Assert.DoesNotContain(fixture.Logger.Lines, line => line.Contains("Rebuilding", StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(2, true)]
+    public void An_empty_offset_index_is_rebuilt_only_if_a_batch_follows_the_large_one(int batches, bool isRebuilt)
+    {
+        LogFixture fixture = new(config: new LogFixture().Config with { MaxMessageBytes = 4 << 20, SegmentBytes = 8 << 20 });
+        for (int batch = 0; batch < batches; batch++)
+        {
+            fixture.AppendValues(new string('v', 2 << 20));
+        }
+
+        fixture.Log.Roll();
+        fixture.Storage.ReplaceAllText(Path.Combine(fixture.Directory, $"{First}.index"), "", flush: false);
+
+        Assert.NotNull(fixture.Log.OffsetForTimestamp(0));
+        fixture.Log.Segments.First.EnsureIndexesLoaded();
+        Assert.Equal(isRebuilt, fixture.Logger.Lines.Any(line => line.Contains("Rebuilding", StringComparison.Ordinal)));
+    }
+
     /// <summary>After a loss of power the file may be as empty as it was created.</summary>
     [Fact]
     public void An_empty_time_index_beside_timestamps_is_rebuilt_before_an_append()

@@ -78,7 +78,8 @@ internal sealed class LogFixture
 
     public List<(long Offset, string Value)> ReadAll(long from = 0) => Batches.Values(Log.ReadBatches(from));
 
-    private void Reopen(bool isClean, long recoveryPoint, long logStartOffset)
+    /// <summary>Opens the log again on the same storage, without closing it.</summary>
+    public void Reopen(bool isClean, long recoveryPoint, long logStartOffset)
     {
         Flushes = new QueuedFlushes();
         Logger = new ListLogger(LogLevel.Warning);

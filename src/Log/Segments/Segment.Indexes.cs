@@ -9,7 +9,7 @@ internal sealed partial class Segment
     // The interval for an index that is rebuilt outside recovery: Kafka's default for index.interval.bytes.
     private const int RebuildIntervalBytes = 4096;
 
-    // Above this segment size, an empty index file must have lost its entries.
+    // If a batch begins after this position, an empty index file must have lost its entries.
     private const int MaxBytesWithoutEntry = 1 << 20;
 
     private readonly Lock _indexLock = new();
@@ -53,7 +53,7 @@ internal sealed partial class Segment
             }
 
             IndexEntry? last = OffsetIndex.Last();
-            if (last is { } entry ? !MatchesRecords(entry) : Size > MaxBytesWithoutEntry)
+            if (last is { } entry ? !MatchesRecords(entry) : IsOffsetIndexLost())
             {
                 RebuildIndexes();
                 return;
@@ -158,6 +158,10 @@ internal sealed partial class Segment
         TruncateIndexes(offset);
         _files.EmptyIndexFiles();
     }
+
+    // An entry points to the start of a batch, so a large last batch needs none.
+    private bool IsOffsetIndexLost() =>
+        Size > MaxBytesWithoutEntry && OffsetIndex.Last() is null && ScanHeaders(0, (_, _) => { }, startsBefore: MaxBytesWithoutEntry) < Size;
 
     // A time index ends with the greatest timestamp. An empty one is correct only if no batch has a timestamp.
     private bool IsTimeIndexLost()

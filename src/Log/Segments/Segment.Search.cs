@@ -85,8 +85,7 @@ internal sealed partial class Segment
     {
         IndexEntry entry = OffsetIndex.Lookup(offset);
         int position = entry.Position < end ? entry.Position : 0;
-        if (!OffsetIndex.IsInMemory
-            && (entry.IsEntry ? !MatchesRecords(entry) : !OffsetIndex.FileExists || (Size > MaxBytesWithoutEntry && OffsetIndex.Last() is null)))
+        if (!OffsetIndex.IsInMemory && (entry.IsEntry ? !MatchesRecords(entry) : !OffsetIndex.FileExists || IsOffsetIndexLost()))
         {
             // The index file contradicts the records.
             Repair();
