@@ -109,6 +109,8 @@ count_sdk_tests() {
 
 # A CI service may keep only the end of the output, so the summary repeats the failures.
 print_failures() {
-    [ "$failed" -gt 0 ] || return 0
+    if [ "$failed" -eq 0 ] || [ ${#counted_logs[@]} -eq 0 ]; then
+        return 0
+    fi
     awk -f .ci/failures.awk "${counted_logs[@]}"
 }

@@ -40,29 +40,21 @@ jobs:
           COMPAT_FAULT_CELLS: all
           COMPAT_REQUIRE_CLIENTS: "1"
 
-  simulation:
+  explore:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 120
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-dotnet@v5
         with: { global-json-file: global.json }
-      # Each run has its own range of seeds, and a repeated job has the same one.
-      - name: Simulate new seeds for an hour
-        run: dotnet run -c Release --project tests/simulation -- --seed "$((GITHUB_RUN_NUMBER * 100000))" --seconds 3600 --until-failure
-
-  power-cuts:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 90
-    steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-dotnet@v5
-        with: { global-json-file: global.json }
-      - name: Simulate power cuts with more fixed seeds than the gate
-        run: dotnet test -c Release tests/cluster -p:Precompile=true --filter FullyQualifiedName~PowerCutTests
-        env:
-          COMPAT_SEEDS: all
-          COMPAT_FAULT_SCALE: "5"
+      - name: Run the seeded tests, the simulation and the power cuts with new seeds for an hour
+        run: .ci/run explore 60
+      - uses: actions/upload-artifact@v7
+        if: failure()
+        with:
+          name: logs-explore
+          path: artifacts/ci
+          overwrite: true
 
   flakes:
     runs-on: ubuntu-24.04
