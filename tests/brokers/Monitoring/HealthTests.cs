@@ -44,9 +44,9 @@ public class HealthTests
     }
 
     [Theory]
-    [InlineData("log.flush.interval.messages=1", "an acknowledged record outlives the process, and a loss of power (log.flush.interval.messages=1)")]
-    [InlineData("log.flush.interval.ms=1000", "but a loss of power only once flushed (log.flush.interval.ms=1000)")]
-    [InlineData("log.retention.hours=1", "only as far as the operating system has written it")]
+    [InlineData("log.flush.interval.messages=1", "an acknowledged record survives crashes, and power failures (log.flush.interval.messages=1)")]
+    [InlineData("log.flush.interval.ms=1000", "but power failures only once it is flushed (log.flush.interval.ms=1000)")]
+    [InlineData("log.retention.hours=1", "but only --durable protects it from power failures")]
     public async Task The_page_and_the_start_line_say_what_an_acknowledgement_promises(string setting, string promise)
     {
         await using MonitoredBroker broker = await MonitoredBroker.StartAsync(setting);

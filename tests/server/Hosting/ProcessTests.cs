@@ -72,7 +72,7 @@ public sealed partial class ProcessTests : IDisposable
         string line = Assert.Single(broker.Output);
         Assert.Matches(
             @"compat [0-9.]+ is ready on PLAINTEXT://127\.0\.0\.1:[1-9][0-9]* after [0-9]+ ms; metrics and health on port [1-9][0-9]*; cluster [\w-]{22}, data in "
-                + Regex.Escape(Data) + "; an acknowledged record outlives the process, ",
+                + Regex.Escape(Data) + "; an acknowledged record survives crashes, ",
             line);
         await broker.SignalAsync("TERM");
         Assert.Equal(0, await broker.ExitAsync(StopLimit));

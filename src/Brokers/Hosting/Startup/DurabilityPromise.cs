@@ -16,11 +16,11 @@ internal static class DurabilityPromise
 
         string power = (topicDefaults.FlushMessages, topicDefaults.FlushMs) switch
         {
-            (1, _) => "and a loss of power (log.flush.interval.messages=1)",
-            (long.MaxValue, long.MaxValue) => "but a loss of power only as far as the operating system has written it (--durable flushes it first)",
-            var (messages, ms) => $"but a loss of power only once flushed ({Settings(messages, ms)})",
+            (1, _) => "and power failures (log.flush.interval.messages=1)",
+            (long.MaxValue, long.MaxValue) => "but only --durable protects it from power failures",
+            var (messages, ms) => $"but power failures only once it is flushed ({Settings(messages, ms)})",
         };
-        return $"an acknowledged record outlives the process, {power}";
+        return $"an acknowledged record survives crashes, {power}";
     }
 
     /// <summary>The same promise in a few words, for a terminal.</summary>
