@@ -102,24 +102,26 @@ public partial class LayerTests
             offences.AddRange(Repository.LinesOf(path)
                 .Where(line => line.Text.Contains("InternalsVisibleTo", StringComparison.Ordinal))
                 .Where(line => !TestFriend().IsMatch(line.Text))
-                .Where(line => !ListedFriendsOf(path).Any(friend => line.Text.Contains($"\"Compat.{friend}\"", StringComparison.Ordinal)))
+                .Where(line => !ListedFriendsOf(path).Any(friend => line.Text.Contains($"\"{Layers.AssemblyNameOf(friend)}\"", StringComparison.Ordinal)))
                 .Select(line => $"{path}:{line.Line}: {line.Text.Trim()}"));
         }
 
-        Rule.Holds(offences, "Only a test assembly may be named a friend. The exceptions are Testing for faults, Operations for masks, the users of test clusters, "
-            + $"and {nameof(ListedFriendsOf)}.");
+        Rule.Holds(offences, $"Only a test assembly or a project in {nameof(Layers)}.{nameof(Layers.Friends)} may be named a friend.");
     }
 
-    // A released public member must stay for ever, so these projects share their implementation as internals.
-    private static string[] ListedFriendsOf(string path) => Path.GetFileName(path) switch
+    [Fact]
+    public void A_friend_is_a_project_that_may_use_the_other()
     {
-        "Client.csproj" => ["Tools"],
-        "Coordination.csproj" or "Replication.csproj" => ["Brokers"],
-        "Log.csproj" => ["Brokers", "Replication"],
-        "Operations.csproj" => ["Seeding", "Tools", "Web"],
-        "Platform.csproj" => ["Log"],
-        _ => [],
-    };
+        IEnumerable<string> offences =
+            from entry in Layers.Friends
+            from friend in entry.Value
+            where !Layers.MayUse[friend].Contains(entry.Key)
+            select $"{friend} is a friend of {entry.Key}";
+
+        Rule.Holds([.. offences], $"Remove the pair from {nameof(Layers)}.{nameof(Layers.Friends)}.");
+    }
+
+    private static string[] ListedFriendsOf(string path) => Layers.Friends.GetValueOrDefault(Path.GetFileNameWithoutExtension(path)) ?? [];
 
     private static bool IsOrIsIn(string used, string project) =>
         used == project || used.StartsWith(project + ".", StringComparison.Ordinal);
@@ -140,6 +142,6 @@ public partial class LayerTests
     [GeneratedRegex(@"^\s*namespace\s+([\w.]+)")]
     private static partial Regex NamespaceDeclaration();
 
-    [GeneratedRegex("""InternalsVisibleTo(\(|\s+Include=)"(Compat\.[\w.]*Tests|Compat\.Fixtures|Compat\.Shared|Compat\.Simulation|Compat\.Testing|Compat\.Operations|Compat\.Checking|compat|DynamicProxyGenAssembly2)""")]
+    [GeneratedRegex("""InternalsVisibleTo(\(|\s+Include=)"(Compat\.[\w.]*Tests|Compat\.Fixtures|Compat\.Shared|Compat\.Simulation|DynamicProxyGenAssembly2)["]""")]
     private static partial Regex TestFriend();
 }

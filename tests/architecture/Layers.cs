@@ -33,6 +33,21 @@ internal static class Layers
         ["Testing"] = ["Wire", "Text", "Platform", "Security", "Client", "Schemas", "Operations", "Log", "Replication", "Coordination", "Brokers", "Seeding", "Web"],
     };
 
+    /// <summary>The projects that may use a project's internals. A released public member must stay for ever, so they share those instead.</summary>
+    public static IReadOnlyDictionary<string, string[]> Friends { get; } = new Dictionary<string, string[]>
+    {
+        ["Platform"] = ["Log", "Testing", "Server"],
+        ["Client"] = ["Operations", "Tools", "Testing"],
+        ["Schemas"] = ["Operations"],
+        ["Operations"] = ["Seeding", "Tools", "Web"],
+        ["Log"] = ["Replication", "Brokers", "Testing"],
+        ["Replication"] = ["Brokers"],
+        ["Coordination"] = ["Brokers"],
+        ["Brokers"] = ["Testing", "Server"],
+        ["Web"] = ["Server"],
+        ["Testing"] = ["Checking", "Server"],
+    };
+
     public static string AssemblyNameOf(string project) => project == "Server" ? "compat" : "Compat." + project;
 
     public static TheoryData<string> Projects => [.. Repository.SourceProjects];
