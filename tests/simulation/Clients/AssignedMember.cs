@@ -120,7 +120,9 @@ internal sealed class AssignedMember
         }
 
         int[]? assigned = response.Assignment?.TopicPartitions.SelectMany(topic => topic.Partitions).ToArray();
-        if (assigned is null)
+
+        // A coordinator that has loaded a member repeats its assignment until the next rebalance. Real clients ignore an unchanged one.
+        if (assigned is null || _next.Keys.ToHashSet().SetEquals(assigned))
         {
             _work.Confirm(this, _epoch);
             return;
