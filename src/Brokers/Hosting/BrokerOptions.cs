@@ -7,6 +7,7 @@ using Compat.Brokers.Logging;
 using Compat.Brokers.Metrics;
 using Compat.Brokers.Requests;
 using Compat.Brokers.Transport;
+using Compat.Log.Configuration;
 using Compat.Log.Flushing;
 using Compat.Platform.Files;
 using Compat.Platform.Network;
@@ -106,6 +107,9 @@ public sealed record BrokerOptions
 
     /// <summary>Starts the scheduler of background flushes.</summary>
     internal Func<TimeProvider, IFlushScheduler> StartFlushes { get; init; } = static time => new FlushThreads { Time = time };
+
+    /// <summary>Changes a topic's log configuration where no setting can, so that the simulation's small logs roll.</summary>
+    internal Func<string, LogConfig, LogConfig> AdaptLog { get; init; } = static (_, config) => config;
 
     /// <summary>Receives the failures of background work; null until a node uses these options.</summary>
     internal NodeSupervisor? Supervisor { get; init; }

@@ -23,6 +23,9 @@ internal sealed class Cleaner(LogContext context, CleanerLimits limits, CleanerP
     /// <summary>The statistics of the last run.</summary>
     public CleanerStats Stats { get; private set; } = new();
 
+    /// <summary>Called with the finished key map of a run. The simulation falsifies it to show that it detects the damage.</summary>
+    public Action<LogToClean, OffsetMap>? OnMapped { get; init; }
+
     /// <summary>Cleans a log once.</summary>
     /// <returns>False if the log was closed or lost segments meanwhile. Completed work is valid, and a later run does the rest.</returns>
     /// <exception cref="LogCleaningException">Records cannot be read.</exception>
@@ -37,6 +40,7 @@ internal sealed class Cleaner(LogContext context, CleanerLimits limits, CleanerP
             OffsetMap map = NewMap(dirty);
             OffsetMapBuilder builder = new(map, dirty.Config.MaxDecompressedMessageBytes, Passed);
             builder.Add(dirty, limits.ReadBufferBytes);
+            OnMapped?.Invoke(dirty, map);
             if (builder.DependsOnLaterMarker || dirty.Log.RecoveryPoint <= map.LatestOffset)
             {
                 // A key would have no value at all if a power failure took its newest record, or the marker that commits it.

@@ -20,6 +20,7 @@ internal sealed class ReplicationModule
         _isrKeeper = new IsrKeeper(node.NodeId, () => lifecycle.BrokerEpoch, () => metadata.Channel, node.Time, node.Logger<IsrKeeper>());
         var handovers = new Lazy<LeaderHandovers>(
             () => new LeaderHandovers(node.NodeId, () => lifecycle.BrokerEpoch, metadata.Channel, node.Time, node.Logger<LeaderHandovers>()));
+        var logConfigs = new TopicLogConfigs(node.Settings, node.Logger<TopicLogConfigs>());
         Partitions = new PartitionRegistry(
             new PartitionRegistryOptions(node.NodeId, node.IncarnationId, config.LagTimeMaxMs, fetches.MaxWaitMs)
             {
@@ -28,7 +29,7 @@ internal sealed class ReplicationModule
                 HandOver = handover => handovers.Value.Request(handover),
             },
             storage.Logs,
-            new TopicLogConfigs(node.Settings, node.Logger<TopicLogConfigs>()).Of,
+            (image, topic) => node.Options.AdaptLog(topic, logConfigs.Of(image, topic)),
             _isrKeeper,
             node.Time,
             node.Logger<PartitionRegistry>());
