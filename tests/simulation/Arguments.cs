@@ -47,6 +47,12 @@ internal enum Mutant
     /// <summary>Records are done that nobody has worked on.</summary>
     SwallowedRecords,
 
+    /// <summary>The cleaner drops tombstones and markers that another replica still lacks.</summary>
+    HastyCleaner,
+
+    /// <summary>The cleaner drops the latest record of a key.</summary>
+    DroppedLatest,
+
     /// <summary>Groups are not moved back.</summary>
     NoOffsetRepair,
 
@@ -106,6 +112,8 @@ internal static class Mutants
         ["silent-acknowledgements"] = Mutant.SilentAcknowledgements,
         ["uncounted-deliveries"] = Mutant.UncountedDeliveries,
         ["swallowed-records"] = Mutant.SwallowedRecords,
+        ["hasty-cleaner"] = Mutant.HastyCleaner,
+        ["dropped-latest"] = Mutant.DroppedLatest,
         ["no-offset-repair"] = Mutant.NoOffsetRepair,
         ["no-transaction-repair"] = Mutant.NoTransactionRepair,
         ["no-epoch-repair"] = Mutant.NoEpochRepair,
@@ -130,9 +138,10 @@ internal static class Mutants
 /// <summary>What the command line asks for.</summary>
 internal sealed record Arguments
 {
-    public int Seed { get; private init; } = 1;
+    /// <summary>The first seeds. Further ones follow the last of them.</summary>
+    public IReadOnlyList<int> FirstSeeds { get; private init; } = [1];
 
-    /// <summary>How many seeds, from the first on.</summary>
+    /// <summary>How many seeds run at least.</summary>
     public int Seeds { get; private init; } = 1;
 
     /// <summary>How long to go on, instead of a number of seeds; null for none.</summary>
@@ -163,7 +172,7 @@ internal sealed record Arguments
     public bool IsTwice { get; private init; }
 
     public static string Usage =>
-        $"compat-simulation [--seed N] [--seeds N | --seconds N] [--brokers N] [--power-cuts [--flush-topic | --flush-all-topics] | --false-alarms | --lossless | --torn-transactions] [--flush] [--mutant {string.Join('|', Mutants.All)}] [--until-failure] [--twice] [--verbose]";
+        $"compat-simulation [--seed N[,N...]] [--seeds N | --seconds N] [--brokers N] [--power-cuts [--flush-topic | --flush-all-topics] | --false-alarms | --lossless | --torn-transactions] [--flush] [--mutant {string.Join('|', Mutants.All)}] [--until-failure] [--twice] [--verbose]";
 
     /// <exception cref="FormatException">They are not understood.</exception>
     public static Arguments Parse(string[] args)
@@ -172,10 +181,10 @@ internal sealed record Arguments
         for (int index = 0; index < args.Length; index++)
         {
             string name = args[index];
-            int Number() => int.Parse(args[++index], CultureInfo.InvariantCulture);
+            int Number() => ParseNumber(args[++index]);
             arguments = name switch
             {
-                "--seed" => arguments with { Seed = Number() },
+                "--seed" => arguments with { FirstSeeds = [.. args[++index].Split(',').Select(ParseNumber)] },
                 "--seeds" => arguments with { Seeds = Number() },
                 "--seconds" => arguments with { Duration = TimeSpan.FromSeconds(Number()) },
                 "--brokers" => arguments with { Brokers = Number() },
@@ -196,4 +205,9 @@ internal sealed record Arguments
 
         return arguments;
     }
+
+    /// <summary>The seed that runs after a number of others.</summary>
+    public int SeedAt(int index) => index < FirstSeeds.Count ? FirstSeeds[index] : FirstSeeds[^1] + 1 + index - FirstSeeds.Count;
+
+    private static int ParseNumber(string text) => int.Parse(text, CultureInfo.InvariantCulture);
 }

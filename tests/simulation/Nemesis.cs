@@ -1,7 +1,9 @@
+using Compat.Replication.Partitions;
 using Compat.Simulation.Clients;
 using Compat.Simulation.Invariants.Outages;
 using Compat.Simulation.Nodes;
 using Compat.Simulation.Time;
+using Compat.Wire;
 
 namespace Compat.Simulation;
 
@@ -9,9 +11,14 @@ namespace Compat.Simulation;
 internal sealed class Nemesis
 {
     private const int AmbushOneOf = 40;
+    private const int LoneAbsenceOneOf = 3;
 
     // From the request to the record that says that all partitions know it.
     private static readonly TimeSpan LongestEnd = TimeSpan.FromMilliseconds(15);
+
+    // A small log is copied in a few round trips.
+    private static readonly TimeSpan BetweenLooksAtCopy = TimeSpan.FromMilliseconds(1);
+    private static readonly TimeSpan LongestWaitForCopy = TimeSpan.FromMilliseconds(700);
 
     private readonly SimulationContext _context;
     private readonly Random _random;
@@ -30,6 +37,7 @@ internal sealed class Nemesis
         _isFlushed = isFlushed;
         _survivors = new Survivors(context.Brokers);
         context.OnEnding = Ambush;
+        context.OnCopying = partition => AmbushCopy(partition, context.Timeline.Elapsed + LongestWaitForCopy);
         foreach (SimulatedBroker broker in context.Brokers)
         {
             broker.OnExit = (exited, reason) =>
@@ -51,6 +59,9 @@ internal sealed class Nemesis
 
     /// <summary>How many transactions lost their coordinator between the decision on their end and the last marker.</summary>
     public int InterruptedEnds { get; private set; }
+
+    /// <summary>How many new replicas of compacted partitions were struck while they copied.</summary>
+    public int InterruptedCopies { get; private set; }
 
     /// <summary>Takes one broker down until <see cref="EndOutage"/>.</summary>
     public void BeginOutage(SimulatedBroker broker, Outage outage)
@@ -81,21 +92,27 @@ internal sealed class Nemesis
         Start(broker);
     }
 
-    /// <summary>Strikes from now on, until it is told to heal.</summary>
-    public void Begin() => _recoveries.Add(_context.Timeline.After(TimeSpan.FromSeconds(0.1 + (_random.NextDouble() * 3)), null, () =>
+    /// <summary>
+    /// Strikes from now on, until it is told to heal. Dense faults let few records through, so some seeds begin with the absence of one broker alone.
+    /// </summary>
+    /// <param name="copyAgain">Gives a compacted partition a new replica.</param>
+    public void Begin(Action copyAgain)
     {
-        if (!_isHealing)
+        if (_random.Next(LoneAbsenceOneOf) > 0)
         {
-            Strikes++;
-            Strike();
-            Begin();
+            KeepStriking();
+            return;
         }
-    }));
+
+        Later(1, 2, _random.Next(2) == 0 ? copyAgain : () => KeepAway(Pick(_context.Brokers)));
+        Later(7, 11, KeepStriking);
+    }
 
     /// <summary>Mends everything and lets it be.</summary>
     public void Heal()
     {
         _isHealing = true;
+        _keptDown = null;
         Tell("everything heals");
         _recoveries.ForEach(recovery => recovery.Cancel());
         _context.Network.MendAll();
@@ -122,10 +139,17 @@ internal sealed class Nemesis
         }
     }
 
+    private void KeepStriking() => Later(0.1, 3.1, () =>
+    {
+        Strikes++;
+        Strike();
+        KeepStriking();
+    });
+
     private void Strike()
     {
         SimulatedBroker broker = Pick(_context.Brokers);
-        switch (_random.Next(17))
+        switch (_random.Next(18))
         {
             case 0 or 1 or 2:
                 Kill(broker);
@@ -168,6 +192,9 @@ internal sealed class Nemesis
                 // In the other half of the seeds no transaction may time out early.
                 MoveClock(broker);
                 break;
+            case 17:
+                StopForLong(broker);
+                break;
         }
     }
 
@@ -186,6 +213,53 @@ internal sealed class Nemesis
             Action<SimulatedBroker> strike = _random.Next(5) switch { 0 => Pause, 1 => CutOff, 2 => LosePower, _ => Kill };
             strike(broker);
         }));
+    }
+
+    /// <summary>Strikes a new replica when it has the oldest records of a compacted partition, and is not in sync yet.</summary>
+    private void AmbushCopy(TopicPartition partition, TimeSpan deadline)
+    {
+        if (!_context.IsTroubled || _isHealing || _context.Timeline.Elapsed > deadline)
+        {
+            return;
+        }
+
+        if (_context.Brokers.FirstOrDefault(IsCopying) is not { } broker)
+        {
+            _context.Timeline.After(BetweenLooksAtCopy, null, () => AmbushCopy(partition, deadline));
+            return;
+        }
+
+        InterruptedCopies++;
+        KeepAway(broker);
+
+        bool IsCopying(SimulatedBroker each) =>
+            each.Ready?.Parts.Partitions.All.FirstOrDefault(replica => replica.TopicPartition == partition) is Partition { IsDeleted: false } copy
+            && copy.Registration.AddingReplicas.Contains(each.Id) && !copy.Registration.Isr.Contains(each.Id) && copy.Log.LogEndOffset > 0;
+    }
+
+    private void KeepAway(SimulatedBroker broker)
+    {
+        Strikes++;
+        Action<SimulatedBroker> strike = _random.Next(4) switch { 0 => Pause, 1 => CutOff, 2 => StopForLong, _ => Kill };
+        strike(broker);
+    }
+
+    /// <summary>Keeps a broker away until the others could have compacted the tombstones and markers that it misses.</summary>
+    private void StopForLong(SimulatedBroker broker)
+    {
+        if (_keptDown is not null || broker.Ready is null || !MayEnd(broker))
+        {
+            return;
+        }
+
+        Tell($"stop {broker.Id} for long");
+        _keptDown = broker;
+        broker.Stop();
+        Later(5, 15, () =>
+        {
+            _keptDown = null;
+            Start(broker);
+        });
     }
 
     private void Kill(SimulatedBroker broker)

@@ -16,14 +16,15 @@ internal static class SeedRunner
         var stopwatch = Stopwatch.StartNew();
         int failed = 0;
         int seeds = 0;
-        for (int seed = arguments.Seed; IsWanted(seed); seed++, seeds++)
+        for (; IsWanted(); seeds++)
         {
+            int seed = arguments.SeedAt(seeds);
             ISeedRun run = NewRun(seed);
             string? failure = await RunSeedAsync(run);
             if (failure is null && arguments.IsTwice)
             {
                 ISeedRun again = NewRun(seed);
-                await again.RunAsync();
+                await RunSeedAsync(again);
                 failure = run.Summary == again.Summary ? null : $"the second time it was different: {again.Summary}";
             }
 
@@ -53,8 +54,8 @@ internal static class SeedRunner
             _ => new SimulationRun(seed, arguments),
         };
 
-        bool IsWanted(int seed) => (failed == 0 || !arguments.IsUntilFailure)
-            && (arguments.Duration is { } duration ? stopwatch.Elapsed < duration : seed < arguments.Seed + arguments.Seeds);
+        bool IsWanted() => (failed == 0 || !arguments.IsUntilFailure)
+            && (arguments.Duration is { } duration ? stopwatch.Elapsed < duration : seeds < Math.Max(arguments.Seeds, arguments.FirstSeeds.Count));
 
         string Replay(int seed) => $"--seed {seed} --brokers {arguments.Brokers}{(arguments.IsFlushed ? " --flush" : "")}"
             + (arguments.Scenario == Scenario.PowerCuts ? " --power-cuts" : "")
@@ -63,6 +64,7 @@ internal static class SeedRunner
             + (arguments.Scenario == Scenario.TornTransactions ? " --torn-transactions" : "")
             + (arguments.IsTopicFlushed ? " --flush-topic" : "")
             + (arguments.AreAllTopicsFlushed ? " --flush-all-topics" : "")
+            + (arguments.IsTwice ? " --twice" : "")
             + (arguments.Mutant == Mutant.None ? "" : $" --mutant {Mutants.NameOf(arguments.Mutant)}");
     }
 
@@ -70,7 +72,16 @@ internal static class SeedRunner
     private static async Task<string?> RunSeedAsync(ISeedRun run)
     {
         TaskScheduler.UnobservedTaskException += OnUnobserved;
-        string? failure = await run.RunAsync();
+        string? failure;
+        try
+        {
+            failure = await run.RunAsync();
+        }
+        catch (Exception exception)
+        {
+            // The next seeds must still run.
+            failure = $"the run threw {exception}";
+        }
 
         // The runtime reports an unobserved exception only when it finalizes the task.
         GC.Collect();

@@ -1,8 +1,10 @@
 using Compat.Cluster.Tests.Histories.Transactions;
 using Compat.Cluster.Tests.Workloads;
+using Compat.Simulation.Compaction;
 using Compat.Simulation.Network;
 using Compat.Simulation.Nodes;
 using Compat.Simulation.Time;
+using Compat.Wire;
 
 namespace Compat.Simulation;
 
@@ -51,7 +53,7 @@ internal sealed class SimulationContext
     /// <summary>Whether producers have ids and sequence numbers.</summary>
     public bool IsIdempotent => Mutant != Mutant.NoIdempotence;
 
-    /// <summary>All topics with their partitions.</summary>
+    /// <summary>The partitions whose records stay for ever, and that the readers read.</summary>
     public static IReadOnlyList<(string Topic, int Partition)> AllPartitions { get; } =
     [
         .. Enumerable.Range(0, Partitions).Select(partition => (Topic, partition)),
@@ -61,6 +63,11 @@ internal sealed class SimulationContext
     public HistoryRecorder Recorder { get; } = new();
 
     public TransactionHistory Transactions { get; } = new();
+
+    public TableWrites Table { get; } = new();
+
+    /// <summary>Told a compacted partition that is about to get a new replica.</summary>
+    public Action<TopicPartition> OnCopying { get; set; } = _ => { };
 
     /// <summary>Told the node that is about to decide the end of a transaction.</summary>
     public Action<int> OnEnding { get; set; } = _ => { };

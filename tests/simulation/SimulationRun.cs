@@ -7,6 +7,7 @@ using Compat.Replication.Partitions;
 using Compat.Simulation.Clients;
 using Compat.Simulation.Clients.Shares;
 using Compat.Simulation.Clients.Transactions;
+using Compat.Simulation.Compaction;
 using Compat.Simulation.Invariants;
 using Compat.Simulation.Invariants.Outages;
 using Compat.Simulation.Network;
@@ -35,10 +36,12 @@ internal sealed class SimulationRun : ISeedRun
     private static readonly TimeSpan BetweenChecks = TimeSpan.FromMilliseconds(10);
 
     private readonly Timeline _timeline = new();
-    private readonly Invariant[] _invariants = Invariant.All();
+    private readonly CommittedRecordsNeverChange _committed = new();
+    private readonly Invariant[] _invariants;
     private readonly List<Task> _clients = [];
     private readonly SimulationContext _context;
     private readonly Nemesis _nemesis;
+    private readonly SimulatedCleaners _cleaners;
     private readonly Producer[] _producers;
     private readonly Consumer[] _consumers;
     private readonly Committer _committer;
@@ -74,12 +77,14 @@ internal sealed class SimulationRun : ISeedRun
                 .. Enumerable.Range(1, arguments.Brokers).Select(id =>
                     new SimulatedBroker(id, _timeline, network, new Random(random.Next()), Story, Settings(id, seed, arguments), Lies, arguments.Mutant == Mutant.ForgottenMarkers ? UnfinishedEnds.Forget : null)
                     {
-                        // A repair would hide the damage that a mutant does.
-                        Repairs = arguments.Mutant == Mutant.None ? Repairs.All : Repairs.None,
+                        // A repair would hide the damage that a mutant does. The hasty cleaner was released together with the repairs.
+                        Repairs = arguments.Mutant is Mutant.None or Mutant.HastyCleaner ? Repairs.All : Repairs.None,
                         Planted = PlantedException.Of(arguments.Mutant),
                     }),
             ],
         };
+        _invariants = Invariant.All(_committed);
+        _cleaners = new SimulatedCleaners(_context) { BeforeRun = CheckInvariants };
         _nemesis = new Nemesis(_context, arguments.IsFlushed);
         _administrator = new Administrator(_context, 1);
         _producers = [.. Enumerable.Range(2, 3).Select(number => new Producer(_context, number))];
@@ -103,7 +108,8 @@ internal sealed class SimulationRun : ISeedRun
         $"{_timeline.Count} occurrences in {_timeline.Elapsed.TotalSeconds:F0} s, {_nemesis.Strikes} strikes, {_context.Brokers.Sum(broker => broker.Starts)} starts, "
         + $"{_producers.Sum(producer => producer.Acknowledged)} records acknowledged, {_consumers.Sum(consumer => consumer.Read)} read, "
         + $"{_committer.Commits + _work.Offsets.Concat(_assigned.Offsets).Sum(offset => offset.Commits)} commits, {_work.Generations} generations, {_assigned.HandOvers} hand-overs, {_queue.Worked} shared and {_queue.Rejected} rejected, {_administrator.Changes} changes, "
-        + $"{_writers.Sum(writer => writer.Commits)} transactions, {_transformers.Sum(transformer => transformer.Commits)} of transformers, {_nemesis.InterruptedEnds} ends interrupted, digest {_timeline.Digest:x16}";
+        + $"{_writers.Sum(writer => writer.Commits)} transactions, {_transformers.Sum(transformer => transformer.Commits)} of transformers, {_nemesis.InterruptedEnds} ends interrupted, "
+        + $"{_context.Table.Count} table writes, {_cleaners.Runs} compactions, {_nemesis.InterruptedCopies} copies interrupted, digest {_timeline.Digest:x16}";
 
     /// <summary>Runs to the end; what was wrong, or null.</summary>
     public async Task<string?> RunAsync()
@@ -128,7 +134,7 @@ internal sealed class SimulationRun : ISeedRun
             await UntilAsync(() => _producers.All(producer => producer.Acknowledged > 0), StartPatience, "the first records were acknowledged");
             await UntilAsync(() => _queue.HasBegun, StartPatience, () => $"a share group had read every partition: {_queue}");
             _context.IsTroubled = true;
-            _nemesis.Begin();
+            _nemesis.Begin(copyAgain: () => _clients.Add(_administrator.CopyAgainAsync()));
             await PassAsync(Troubled);
             _nemesis.Heal();
             _context.IsEnding = true;
@@ -149,6 +155,7 @@ internal sealed class SimulationRun : ISeedRun
                 new Consumer(_context, 8).ReadToEndAsync(), _committer.CheckAsync(), new TransactionReader(_context, 14, _context.Transactions.Last).ReadToEndAsync());
             await UntilAsync(() => reading.IsCompleted, Patience, "everything was read");
             await reading;
+            await CheckTablesAsync();
         }
         catch (SimulationException e)
         {
@@ -202,6 +209,16 @@ internal sealed class SimulationRun : ISeedRun
         await checking;
     }
 
+    private async Task CheckTablesAsync()
+    {
+        await UntilAsync(() => Unstable() is null, Patience, () => $"the coordinators' last records were committed: {Unstable()}");
+        _committed.LookAgain();
+        CheckInvariants();
+        new ReplicaTables(_context, _committed).Check();
+    }
+
+    private void CheckInvariants() => Invariant.CheckAll(_invariants, _context.Brokers);
+
     /// <summary>All at once, or the last one later, so that clients are there before it.</summary>
     private void StartBrokers()
     {
@@ -239,6 +256,7 @@ internal sealed class SimulationRun : ISeedRun
         $"group.share.record.lock.duration.ms={(int)SharedQueue.Lock.TotalMilliseconds}",
         "group.share.max.delivery.count.limit=25",
         "errors.deadletterqueue.auto.create.topics.enable=true",
+        $"log.cleaner.delete.retention.ms={SimulatedCleaners.DeleteRetentionMs(seed)}",
         // Snapshots of the metadata all the time, and no log behind most of them: who was away begins with a snapshot.
         "metadata.log.max.record.bytes.between.snapshots=3000",
         "metadata.max.retention.bytes=10000",
@@ -278,7 +296,7 @@ internal sealed class SimulationRun : ISeedRun
                     throw new SimulationException(unexpected);
                 }
 
-                Invariant.CheckAll(_invariants, _context.Brokers);
+                CheckInvariants();
                 if (_context.Mutant == Mutant.None)
                 {
                     NoRepairWithoutLoss.Check(Story);

@@ -1,5 +1,6 @@
 using Compat.Client.Peers;
 using Compat.Replication.Metadata;
+using Compat.Simulation.Compaction;
 using Compat.Wire;
 using Compat.Wire.Messages;
 using Compat.Wire.Records;
@@ -12,6 +13,12 @@ internal sealed class Administrator(SimulationContext context, int number)
     private static readonly (string Topic, int Partition)[] Moved =
         [.. SimulationContext.AllPartitions, (TopicName.TransactionState, 0), (TopicName.TransactionState, 1), (TopicName.ConsumerOffsets, 0)];
 
+    private static readonly TopicPartition[] Compacted =
+        [new(TableWrites.Topic, 0), new(TableWrites.Topic, 1), new(TopicName.ConsumerOffsets, 0), new(TopicName.ConsumerOffsets, 1)];
+
+    private static readonly (string Name, string Value)[] TableConfigs =
+        [("cleanup.policy", "compact"), ("segment.ms", "1000"), ("min.cleanable.dirty.ratio", "0.01")];
+
     private readonly ClusterClient _client = new(context, number, "admin");
     private int _topics;
 
@@ -23,24 +30,46 @@ internal sealed class Administrator(SimulationContext context, int number)
         await CreateAsync(SimulationContext.Topic, SimulationContext.Partitions, untilItIs: true);
         await CreateAsync(SimulationContext.Payments, SimulationContext.PaymentPartitions, untilItIs: true);
         await CreateAsync(SimulationContext.Results, SimulationContext.PaymentPartitions, untilItIs: true);
+        await CreateAsync(TableWrites.Topic, TableWrites.Partitions, untilItIs: true, TableConfigs);
         while (!context.IsEnding)
         {
             await _client.PauseAsync(200, 4_000);
-            await (_client.Random.Next(4) switch
+            await (_client.Random.Next(5) switch
             {
                 0 => ElectAsync(),
                 1 => LiveAndDieAsync(),
+                2 => CopyAgainAsync(),
                 _ => ReassignAsync(),
             });
         }
     }
 
-    private async Task CreateAsync(string topic, int partitions, bool untilItIs)
+    /// <summary>Removes a replica of a compacted partition and adds one, which has to copy the compacted log.</summary>
+    public async Task CopyAgainAsync()
+    {
+        int[] brokers = ShuffleBrokers();
+        TopicPartition copied = Compacted[_client.Random.Next(Compacted.Length)];
+        await AssignAsync(copied.Topic, copied.Partition, [.. brokers.Take(2)]);
+        await _client.PauseAsync(50, 300);
+        context.OnCopying(copied);
+        await AssignAsync(copied.Topic, copied.Partition, [.. brokers.Take(3)]);
+    }
+
+    private async Task CreateAsync(string topic, int partitions, bool untilItIs, params (string Name, string Value)[] configs)
     {
         var request = new CreateTopicsRequest
         {
             TimeoutMs = 3_000,
-            Topics = [new CreateTopicsRequest.CreatableTopic { Name = topic, NumPartitions = partitions, ReplicationFactor = (short)Math.Min(3, context.Brokers.Count) }],
+            Topics =
+            [
+                new CreateTopicsRequest.CreatableTopic
+                {
+                    Name = topic,
+                    NumPartitions = partitions,
+                    ReplicationFactor = (short)Math.Min(3, context.Brokers.Count),
+                    Configs = [.. configs.Select(config => new CreateTopicsRequest.CreatableTopicConfig { Name = config.Name, Value = config.Value })],
+                },
+            ],
         };
         do
         {
@@ -104,11 +133,23 @@ internal sealed class Administrator(SimulationContext context, int number)
         Changes++;
     }
 
-    private async Task ReassignAsync()
+    private Task ReassignAsync()
     {
-        int[] replicas = [.. Enumerable.Range(1, context.Brokers.Count)];
-        _client.Random.Shuffle(replicas);
+        int[] brokers = ShuffleBrokers();
         (string topic, int partition) = Moved[_client.Random.Next(Moved.Length)];
+        return AssignAsync(topic, partition, _client.Random.Next(5) == 0 ? null : [.. brokers.Take(_client.Random.Next(2, 4))]);
+    }
+
+    private int[] ShuffleBrokers()
+    {
+        int[] brokers = [.. Enumerable.Range(1, context.Brokers.Count)];
+        _client.Random.Shuffle(brokers);
+        return brokers;
+    }
+
+    /// <summary>Starts a reassignment, or cancels one if there are no replicas.</summary>
+    private async Task AssignAsync(string topic, int partition, int[]? replicas)
+    {
         var request = new AlterPartitionReassignmentsRequest
         {
             TimeoutMs = 3_000,
@@ -122,7 +163,7 @@ internal sealed class Administrator(SimulationContext context, int number)
                         new AlterPartitionReassignmentsRequest.ReassignablePartition
                         {
                             PartitionIndex = partition,
-                            Replicas = _client.Random.Next(5) == 0 ? null : [.. replicas.Take(_client.Random.Next(2, 4))],
+                            Replicas = replicas is null ? null : [.. replicas],
                         },
                     ],
                 },

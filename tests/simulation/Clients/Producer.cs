@@ -1,5 +1,6 @@
 using Compat.Client.Peers;
 using Compat.Cluster.Tests.Histories;
+using Compat.Simulation.Compaction;
 using Compat.Wire;
 using Compat.Wire.Messages;
 using Compat.Wire.Records;
@@ -14,9 +15,10 @@ internal sealed class Producer(SimulationContext context, int number)
 {
     private const long ValuesPerProducer = 1_000_000;
     private const int MostRecords = 4;
+    private const int TableOneOf = 4;
 
     private readonly ClusterClient _client = new(context, number, $"producer {number}");
-    private readonly int[] _sequences = new int[SimulationContext.Partitions];
+    private readonly Dictionary<(string Topic, int Partition), int> _sequences = [];
     private long _producerId = RecordBatch.NoProducerId;
     private short _producerEpoch = RecordBatch.NoProducerEpoch;
     private int _process;
@@ -35,9 +37,7 @@ internal sealed class Producer(SimulationContext context, int number)
 
         while (!context.IsEnding)
         {
-            int partition = _client.Random.Next(SimulationContext.Partitions);
-            long[] values = [.. Enumerable.Range(0, 1 + _client.Random.Next(MostRecords)).Select(_ => _next++)];
-            await SendAsync(partition, values);
+            await (_client.Random.Next(TableOneOf) == 0 ? WriteTableAsync() : SendAsync());
             await _client.PauseAsync(1, 200);
         }
     }
@@ -57,32 +57,53 @@ internal sealed class Producer(SimulationContext context, int number)
         }
     }
 
-    private async Task SendAsync(int partition, long[] values)
+    private async Task SendAsync()
     {
+        int partition = _client.Random.Next(SimulationContext.Partitions);
+        long[] values = [.. Enumerable.Range(0, 1 + _client.Random.Next(MostRecords)).Select(_ => _next++)];
         string name = SimulationContext.NameOf(partition);
         int[] places = [.. values.Select(value => context.Recorder.Begin(Operation.Of(_process, Outcome.Unknown, new Send(name, value, null))))];
-        byte[] batch = Encode(partition, values);
-        int leader = await _client.FindLeaderAsync(SimulationContext.Topic, partition);
+        long? offset = await DeliverAsync(SimulationContext.Topic, partition, [.. values.Select(value => ((byte[]?)null, (byte[]?)BitConverter.GetBytes(value)))]);
+        for (int index = 0; index < values.Length; index++)
+        {
+            context.Recorder.End(places[index], Operation.Of(_process, Outcome.Acknowledged, new Send(name, values[index], offset + index)));
+        }
+
+        Acknowledged += values.Length;
+    }
+
+    private async Task WriteTableAsync()
+    {
+        int partition = _client.Random.Next(TableWrites.Partitions);
+        await DeliverAsync(TableWrites.Topic, partition, context.Table.Next($"producer-{number}", partition, _client.Random, transaction: null));
+    }
+
+    /// <summary>Sends a batch until it is acknowledged, and returns its offset if the broker names one.</summary>
+    private async Task<long?> DeliverAsync(string topic, int partition, (byte[]? Key, byte[]? Value)[] records)
+    {
+        int sequence = _sequences.GetValueOrDefault((topic, partition));
+        byte[] batch = Encode(sequence, records);
+        int leader = await _client.FindLeaderAsync(topic, partition);
         while (true)
         {
-            (ErrorCode error, long offset) = await AskAsync(leader, partition, batch);
+            (ErrorCode error, long offset) = await AskAsync(leader, topic, partition, batch);
             if (error is ErrorCode.None or ErrorCode.DuplicateSequenceNumber)
             {
-                Note(partition, name, values, places, error == ErrorCode.None && offset >= 0 ? offset : null);
-                return;
+                _sequences[(topic, partition)] = RecordBatch.IncrementSequence(sequence, records.Length);
+                return error == ErrorCode.None && offset >= 0 ? offset : null;
             }
 
             if (!IsTransient(error))
             {
-                throw new Time.SimulationException($"producer {number} was answered {error} for {name}, sequence {_sequences[partition]}, value {values[0]}");
+                throw new Time.SimulationException($"producer {number} was answered {error} for {SimulationContext.NameOf(topic, partition)}, sequence {sequence}");
             }
 
             await _client.PauseAsync(10, 100);
-            leader = await _client.FindLeaderAsync(SimulationContext.Topic, partition, again: true);
+            leader = await _client.FindLeaderAsync(topic, partition, again: true);
         }
     }
 
-    private async Task<(ErrorCode Error, long Offset)> AskAsync(int leader, int partition, byte[] batch)
+    private async Task<(ErrorCode Error, long Offset)> AskAsync(int leader, string topic, int partition, byte[] batch)
     {
         // A copy for each attempt, because a broker of this process patches what it receives.
         var request = new ProduceRequest
@@ -93,8 +114,8 @@ internal sealed class Producer(SimulationContext context, int number)
             [
                 new ProduceRequest.TopicProduceData
                 {
-                    Name = SimulationContext.Topic,
-                    TopicId = _client.TopicId(SimulationContext.Topic),
+                    Name = topic,
+                    TopicId = _client.TopicId(topic),
                     PartitionData = [new ProduceRequest.PartitionProduceData { Index = partition, Records = batch.ToArray() }],
                 },
             ],
@@ -109,28 +130,17 @@ internal sealed class Producer(SimulationContext context, int number)
         return (produced.ErrorCode, produced.BaseOffset);
     }
 
-    private void Note(int partition, string name, long[] values, int[] places, long? offset)
-    {
-        for (int index = 0; index < values.Length; index++)
-        {
-            context.Recorder.End(places[index], Operation.Of(_process, Outcome.Acknowledged, new Send(name, values[index], offset + index)));
-        }
-
-        _sequences[partition] = RecordBatch.IncrementSequence(_sequences[partition], values.Length);
-        Acknowledged += values.Length;
-    }
-
-    private byte[] Encode(int partition, long[] values)
+    private byte[] Encode(int sequence, (byte[]? Key, byte[]? Value)[] records)
     {
         using var builder = new RecordBatchBuilder
         {
             ProducerId = _producerId,
             ProducerEpoch = _producerEpoch,
-            BaseSequence = context.IsIdempotent ? _sequences[partition] : RecordBatch.NoSequence,
+            BaseSequence = context.IsIdempotent ? sequence : RecordBatch.NoSequence,
         };
-        foreach (long value in values)
+        foreach ((byte[]? key, byte[]? value) in records)
         {
-            builder.Append(_client.Clock.GetUtcNow().ToUnixTimeMilliseconds(), null, BitConverter.GetBytes(value));
+            builder.Append(_client.Clock.GetUtcNow().ToUnixTimeMilliseconds(), key, value);
         }
 
         return builder.Build();

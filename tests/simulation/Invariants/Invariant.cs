@@ -7,16 +7,26 @@ namespace Compat.Simulation.Invariants;
 /// <summary>Something that holds at every moment, whatever has happened.</summary>
 internal abstract class Invariant
 {
-    /// <summary>Every invariant, new.</summary>
-    public static Invariant[] All() =>
+    /// <summary>Every invariant. The caller keeps the one that knows the committed records.</summary>
+    public static Invariant[] All(CommittedRecordsNeverChange committed) =>
     [
-        new OffsetsAreOrdered(), new OneLeaderAnEpoch(), new OneControllerAnEpoch(), new VisibleEndIsMonotonic(), new CommittedRecordsNeverChange(),
+        new OffsetsAreOrdered(), new OneLeaderAnEpoch(), new OneControllerAnEpoch(), new VisibleEndIsMonotonic(), committed,
         new InSyncReplicasAreComplete(), new MetadataAgrees(), new NoProcessGivesUp(),
     ];
 
     /// <summary>Checks invariants against the brokers as they are now.</summary>
     /// <exception cref="SimulationException">One is broken.</exception>
     public static void CheckAll(Invariant[] invariants, IReadOnlyList<SimulatedBroker> brokers)
+    {
+        List<(SimulatedBroker, Partition)> replicas = ReplicasOf(brokers);
+        foreach (Invariant invariant in invariants)
+        {
+            invariant.Check(brokers, replicas);
+        }
+    }
+
+    /// <summary>The replicas that can be read now.</summary>
+    public static List<(SimulatedBroker Broker, Partition Partition)> ReplicasOf(IReadOnlyList<SimulatedBroker> brokers)
     {
         List<(SimulatedBroker, Partition)> replicas = [];
         foreach (SimulatedBroker broker in brokers)
@@ -30,10 +40,7 @@ internal abstract class Invariant
             }
         }
 
-        foreach (Invariant invariant in invariants)
-        {
-            invariant.Check(brokers, replicas);
-        }
+        return replicas;
     }
 
     /// <summary>Looks at all brokers and their readable replicas.</summary>

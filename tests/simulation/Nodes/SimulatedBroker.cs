@@ -3,6 +3,7 @@ using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Sources;
 using Compat.Brokers.Faults;
 using Compat.Brokers.Hosting;
+using Compat.Log.Configuration;
 using Compat.Log.Tests.Faults;
 using Compat.Platform.Background;
 using Compat.Platform.Files;
@@ -73,6 +74,12 @@ internal sealed class SimulatedBroker
     /// <summary>Called when the process ends by itself, with the reason.</summary>
     public Action<SimulatedBroker, string> OnExit { get; set; } = (_, _) => { };
 
+    /// <summary>Called when a process is ready, with its clock.</summary>
+    public Action<Broker, NodeClock> OnReady { get; set; } = (_, _) => { };
+
+    /// <summary>Changes the log configuration of a topic.</summary>
+    public Func<string, LogConfig, LogConfig> AdaptLog { get; set; } = (_, config) => config;
+
     /// <summary>Why a process has ended by itself after it was ready.</summary>
     public Exception? Fatal { get; private set; }
 
@@ -98,8 +105,8 @@ internal sealed class SimulatedBroker
         "broker.heartbeat.interval.ms=500",
         "auto.create.topics.enable=false",
         "num.recovery.threads.per.data.dir=1",
-        // Its own thread would wait for virtual time.
-        "log.cleaner.enable=false",
+        // A thread would run outside the timeline, so SimulatedCleaners does its work.
+        "log.cleaner.threads=0",
     ];
 
     public static IPAddress AddressOf(int id) => new([10, 0, 0, (byte)id]);
@@ -123,6 +130,7 @@ internal sealed class SimulatedBroker
             Storage = _storage,
             Time = clock,
             Repairs = Repairs,
+            AdaptLog = AdaptLog,
             CreateRegistry = RegistrySite.Create,
             CreateRandom = () => new Random(seed++),
             Loggers = new StoryLoggers(_story, $"node {Id}", exception => clock.IsStopped || IsExplained(exception)),
@@ -243,6 +251,7 @@ internal sealed class SimulatedBroker
 
         Ready = broker;
         Planted?.OnReady(broker);
+        OnReady(broker, clock);
         _story.Tell($"node {Id}", "is ready");
         Exception fatal = await broker.Fatal;
         if (!clock.IsStopped)

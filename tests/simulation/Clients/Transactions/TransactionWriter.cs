@@ -29,6 +29,12 @@ internal sealed class TransactionWriter(SimulationContext context, int number) :
     {
         Random random = process.Client.Random;
         ObservedTransaction transaction = process.Begin();
+        if (random.Next(2) == 0 && !await process.WriteTableAsync(transaction, Name))
+        {
+            await process.AbortAsync();
+            return;
+        }
+
         for (int writes = 1 + random.Next(MostWrites); writes > 0; writes--)
         {
             (string topic, int partition) = Partitions[random.Next(Partitions.Length)];

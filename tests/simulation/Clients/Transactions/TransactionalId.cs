@@ -1,4 +1,5 @@
 using Compat.Cluster.Tests.Histories.Transactions;
+using Compat.Simulation.Compaction;
 using Compat.Simulation.Time;
 using Compat.Wire;
 
@@ -17,14 +18,13 @@ internal abstract class TransactionalId
 
     private readonly List<Task> _processes = [];
     private readonly ProducerIdentity _shared = new();
-    private readonly string _name;
     private int _newest;
     private int _beginning;
 
     protected TransactionalId(SimulationContext context, string name, int number)
     {
         Context = context;
-        _name = $"{name}-{number}";
+        Name = $"{name}-{number}";
         Random = new Random((context.Seed * 6007) + name.Length + number);
         IsNew = Random.Next(2) == 0;
     }
@@ -33,6 +33,8 @@ internal abstract class TransactionalId
     public int Commits { get; private set; }
 
     protected SimulationContext Context { get; }
+
+    protected string Name { get; }
 
     protected Random Random { get; }
 
@@ -66,15 +68,15 @@ internal abstract class TransactionalId
     /// <summary>What a process does once it has the transactional id; it ends when this returns.</summary>
     protected abstract Task WorkAsync(TransactionalProcess process);
 
-    private NodeClock Clock => field ??= new NodeClock(Context.Timeline, _name);
+    private NodeClock Clock => field ??= new NodeClock(Context.Timeline, Name);
 
     private TimeSpan Seconds(double min, double max) => TimeSpan.FromSeconds(min + (Random.NextDouble() * (max - min)));
 
     private async Task RunAsync(int number)
     {
-        var client = new ClusterClient(Context, Context.NextClient(), $"{_name}.{number}");
+        var client = new ClusterClient(Context, Context.NextClient(), $"{Name}.{number}");
         ProducerIdentity identity = Context.Mutant == Mutant.OldEpoch ? _shared : new ProducerIdentity();
-        var producer = new TransactionalProducer(Context, client, _name, IsNew, Random.Next(MinTimeoutMs, MaxTimeoutMs), identity);
+        var producer = new TransactionalProducer(Context, client, Name, IsNew, Random.Next(MinTimeoutMs, MaxTimeoutMs), identity);
 
         // Whoever asks last for the transactional id has it, and nobody knows which of two requests that is.
         bool hasRival = _beginning > 0;
@@ -115,10 +117,14 @@ internal sealed class TransactionalProcess(
             transaction.Write(SimulationContext.NameOf(topic, partition), value);
         }
 
-        // An application that does not wait for long leaves requests behind that arrive when the transaction is over.
-        TimeSpan patience = TimeSpan.FromMilliseconds(client.Random.Next(3) == 0 ? 50 : 4_000);
-        ErrorCode error = await producer.WriteAsync(topic, partition, [.. records.Select(record => PartitionReader.Encode(record.Value, record.Source))], patience);
-        return error == ErrorCode.None || (error != ErrorCode.RequestTimedOut && Judge(error));
+        return IsWritten(await producer.WriteAsync(topic, partition, [.. records.Select(record => PartitionReader.Encode(record.Value, record.Source))], NextPatience()));
+    }
+
+    /// <summary>Writes keys of an owner to the compacted topic; false if the transaction has to be aborted.</summary>
+    public async Task<bool> WriteTableAsync(ObservedTransaction transaction, string owner)
+    {
+        int partition = client.Random.Next(TableWrites.Partitions);
+        return IsWritten(await producer.WriteKeyedAsync(TableWrites.Topic, partition, context.Table.Next(owner, partition, client.Random, transaction), NextPatience()));
     }
 
     /// <summary>Commits. What cannot be known is left open in the history, and the process ends.</summary>
@@ -190,4 +196,9 @@ internal sealed class TransactionalProcess(
             ? false
             : throw new SimulationException($"{client.Clock} was answered {error}, and nobody has taken its place");
     }
+
+    // An application that does not wait for long leaves requests behind that arrive when the transaction is over.
+    private TimeSpan NextPatience() => TimeSpan.FromMilliseconds(client.Random.Next(3) == 0 ? 50 : 4_000);
+
+    private bool IsWritten(ErrorCode error) => error == ErrorCode.None || (error != ErrorCode.RequestTimedOut && Judge(error));
 }

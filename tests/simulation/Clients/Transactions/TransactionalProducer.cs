@@ -62,8 +62,12 @@ internal sealed class TransactionalProducer(
         }
     }
 
+    /// <summary>Writes records without keys.</summary>
+    public Task<ErrorCode> WriteAsync(string topic, int partition, IReadOnlyList<byte[]> values, TimeSpan patience) =>
+        WriteKeyedAsync(topic, partition, [.. values.Select(value => ((byte[]?)null, (byte[]?)value))], patience);
+
     /// <summary>Writes records of the transaction; REQUEST_TIMED_OUT if that takes longer than the application waits.</summary>
-    public async Task<ErrorCode> WriteAsync(string topic, int partition, IReadOnlyList<byte[]> values, TimeSpan patience)
+    public async Task<ErrorCode> WriteKeyedAsync(string topic, int partition, (byte[]? Key, byte[]? Value)[] records, TimeSpan patience)
     {
         _openSince ??= context.Timeline.Elapsed;
         if (!isNew && !_added.Contains((topic, partition)) && await AddAsync(topic, partition) is not ErrorCode.None and var refused)
@@ -72,14 +76,14 @@ internal sealed class TransactionalProducer(
         }
 
         TimeSpan end = context.Timeline.Elapsed + patience;
-        byte[] batch = Encode(topic, partition, values);
+        byte[] batch = Encode(topic, partition, records);
         int leader = await client.FindLeaderAsync(topic, partition);
         while (true)
         {
             ErrorCode error = await ProduceAsync(leader, topic, partition, batch);
             if (error is ErrorCode.None or ErrorCode.DuplicateSequenceNumber)
             {
-                identity.Advance(topic, partition, values.Count);
+                identity.Advance(topic, partition, records.Length);
                 return ErrorCode.None;
             }
 
@@ -241,7 +245,7 @@ internal sealed class TransactionalProducer(
         return answer.IsAnswered ? answer.Response.Responses[0].PartitionResponses[0].ErrorCode : ErrorCode.NetworkException;
     }
 
-    private byte[] Encode(string topic, int partition, IReadOnlyList<byte[]> values)
+    private byte[] Encode(string topic, int partition, (byte[]? Key, byte[]? Value)[] records)
     {
         using var builder = new RecordBatchBuilder
         {
@@ -250,9 +254,9 @@ internal sealed class TransactionalProducer(
             BaseSequence = identity.SequenceOf(topic, partition),
             IsTransactional = true,
         };
-        foreach (byte[] value in values)
+        foreach ((byte[]? key, byte[]? value) in records)
         {
-            builder.Append(client.Clock.GetUtcNow().ToUnixTimeMilliseconds(), null, value);
+            builder.Append(client.Clock.GetUtcNow().ToUnixTimeMilliseconds(), key, value);
         }
 
         return builder.Build();

@@ -1,0 +1,94 @@
+using Compat.Brokers.Hosting;
+using Compat.Log.Cleaning;
+using Compat.Log.Configuration;
+using Compat.Replication.Metadata;
+using Compat.Simulation.Nodes;
+using Compat.Simulation.Time;
+using Compat.Wire.Records;
+
+namespace Compat.Simulation.Compaction;
+
+/// <summary>Takes the place of each broker's cleaner thread. The broker still chooses the logs and compacts them.</summary>
+internal sealed class SimulatedCleaners
+{
+    // A few seconds of a coordinator's records.
+    private const int CoordinatorRollBytes = 2048;
+    private const int BufferBytes = 4096;
+    private const double LoadFactor = 0.9;
+
+    private static readonly TimeSpan LongestRun = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan LongestBackoff = TimeSpan.FromSeconds(1);
+
+    // The small key map needs several runs for one log.
+    private static readonly long[] MapBytes = [512, 1 << 16, 1 << 16];
+
+    private readonly SimulationContext _context;
+    private readonly Random _random;
+
+    /// <summary>Must be created before the brokers start.</summary>
+    public SimulatedCleaners(SimulationContext context)
+    {
+        _context = context;
+        _random = new Random(context.Seed * 15_487);
+        foreach (SimulatedBroker broker in context.Brokers)
+        {
+            broker.AdaptLog = RollEarly;
+            broker.OnReady = (ready, clock) => Start(broker, ready, clock);
+        }
+    }
+
+    /// <summary>Called before a cleaner may change a log.</summary>
+    public Action BeforeRun { get; init; } = () => { };
+
+    /// <summary>How many compactions were completed.</summary>
+    public int Runs { get; private set; }
+
+    /// <summary>The seed's <c>delete.retention.ms</c>, which is shorter than most absences of a broker.</summary>
+    public static int DeleteRetentionMs(int seed) => seed % 3 * 1_000;
+
+    private static LogConfig RollEarly(string topic, LogConfig config) =>
+        TopicName.IsInternal(topic) ? config with { EarlyRollBytes = CoordinatorRollBytes } : config;
+
+    /// <summary>Claims that the first dirty key of the clients' topic has a later record.</summary>
+    private static void InventLaterRecord(LogToClean dirty, OffsetMap map)
+    {
+        if (dirty.Log.TopicPartition.Topic != TableWrites.Topic)
+        {
+            return;
+        }
+
+        foreach (RecordBatch batch in dirty.Log.ReadBatches(dirty.FirstDirtyOffset).Where(batch => !batch.IsControl).Take(1))
+        {
+            foreach (Record record in batch.Records())
+            {
+                map.TryPut(record.Key, map.LatestOffset + 1);
+                return;
+            }
+        }
+    }
+
+    private void Start(SimulatedBroker broker, Broker ready, NodeClock clock)
+    {
+        var limits = new CleanerLimits(MapBytes[_random.Next(MapBytes.Length)], LoadFactor, BufferBytes, BufferBytes);
+        var cleaner = new Cleaner(ready.Parts.Storage.Context, limits, new CleanerPace(clock), CancellationToken.None)
+        {
+            OnMapped = _context.Mutant == Mutant.DroppedLatest ? InventLaterRecord : null,
+        };
+        RunWithin(LongestBackoff);
+
+        void RunWithin(TimeSpan longest) => _context.Timeline.After(longest * _random.NextDouble(), clock, Run);
+
+        void Run()
+        {
+            if (broker.Ready != ready)
+            {
+                return;
+            }
+
+            BeforeRun();
+            bool hasCleaned = ready.Parts.Logs.Cleaner.CleanNext(cleaner);
+            Runs += hasCleaned ? 1 : 0;
+            RunWithin(hasCleaned ? LongestRun : LongestBackoff);
+        }
+    }
+}
