@@ -12,6 +12,10 @@ internal sealed class Nemesis
 {
     private const int AmbushOneOf = 40;
     private const int LoneAbsenceOneOf = 3;
+    private const int CompactionAmbushOneOf = 150;
+
+    // From the first cleaned file to the checkpoint.
+    private const int MostChangesOfCompaction = 40;
 
     // From the request to the record that says that all partitions know it.
     private static readonly TimeSpan LongestEnd = TimeSpan.FromMilliseconds(15);
@@ -37,6 +41,7 @@ internal sealed class Nemesis
         _isFlushed = isFlushed;
         _survivors = new Survivors(context.Brokers);
         context.OnEnding = Ambush;
+        context.OnCompacting = AmbushCompaction;
         context.OnCopying = partition => AmbushCopy(partition, context.Timeline.Elapsed + LongestWaitForCopy);
         foreach (SimulatedBroker broker in context.Brokers)
         {
@@ -213,6 +218,27 @@ internal sealed class Nemesis
             Action<SimulatedBroker> strike = _random.Next(5) switch { 0 => Pause, 1 => CutOff, 2 => LosePower, _ => Kill };
             strike(broker);
         }));
+    }
+
+    /// <summary>Stops a broker's disks in the middle of a compaction. The result ends the process before anything else happens.</summary>
+    private Action? AmbushCompaction(SimulatedBroker broker)
+    {
+        if (!_context.IsTroubled || _isHealing || _random.Next(CompactionAmbushOneOf) > 0)
+        {
+            return null;
+        }
+
+        bool losesPower = _random.Next(2) == 0;
+        if (!MayEnd(broker, losesPower))
+        {
+            return null;
+        }
+
+        Strikes++;
+        Tell($"{(losesPower ? "power loss of" : "kill")} {broker.Id} during a compaction");
+        broker.StopDisksAfter(_random.Next(MostChangesOfCompaction));
+        Later(0.02, LongestDowntime.TotalSeconds, () => Start(broker));
+        return losesPower ? broker.LosePower : broker.Kill;
     }
 
     /// <summary>Strikes a new replica when it has the oldest records of a compacted partition, and is not in sync yet.</summary>

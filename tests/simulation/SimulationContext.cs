@@ -69,6 +69,9 @@ internal sealed class SimulationContext
     /// <summary>Told a compacted partition that is about to get a new replica.</summary>
     public Action<TopicPartition> OnCopying { get; set; } = _ => { };
 
+    /// <summary>Told a broker that is about to rewrite a log. It may return an action that must run directly after the compaction.</summary>
+    public Func<SimulatedBroker, Action?> OnCompacting { get; set; } = _ => null;
+
     /// <summary>Told the node that is about to decide the end of a transaction.</summary>
     public Action<int> OnEnding { get; set; } = _ => { };
 

@@ -33,6 +33,10 @@ internal sealed class SimulationRun : ISeedRun
 
     // Each record may be with a worker that is slow, and wait for another one.
     private static readonly TimeSpan QueuePatience = TimeSpan.FromSeconds(30);
+
+    // A marker needs several compactions on each replica: after its records are removed, for its horizon, and for itself.
+    private static readonly TimeSpan ShrinkPatience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan BetweenLooksAtLeftovers = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan BetweenChecks = TimeSpan.FromMilliseconds(10);
 
     private readonly Timeline _timeline = new();
@@ -155,7 +159,7 @@ internal sealed class SimulationRun : ISeedRun
                 new Consumer(_context, 8).ReadToEndAsync(), _committer.CheckAsync(), new TransactionReader(_context, 14, _context.Transactions.Last).ReadToEndAsync());
             await UntilAsync(() => reading.IsCompleted, Patience, "everything was read");
             await reading;
-            await CheckTablesAsync();
+            await CheckCompactionAsync();
         }
         catch (SimulationException e)
         {
@@ -209,12 +213,37 @@ internal sealed class SimulationRun : ISeedRun
         await checking;
     }
 
-    private async Task CheckTablesAsync()
+    private async Task CheckCompactionAsync()
+    {
+        var tables = new ReplicaTables(_context, _committed);
+        await CheckTablesAsync(tables);
+
+        // A clock that was ahead has left horizons in the future, and a broker distrusts its clock for an hour after a jump.
+        if (_context.HasMovedClocks)
+        {
+            return;
+        }
+
+        TimeSpan end = _timeline.Elapsed + ShrinkPatience;
+        while (tables.FindLeftover() is { } leftover)
+        {
+            if (_timeline.Elapsed >= end)
+            {
+                throw new SimulationException($"{ShrinkPatience.TotalSeconds} s passed before the expired tombstones and markers were removed: {leftover}");
+            }
+
+            await PassAsync(BetweenLooksAtLeftovers);
+        }
+
+        await CheckTablesAsync(tables);
+    }
+
+    private async Task CheckTablesAsync(ReplicaTables tables)
     {
         await UntilAsync(() => Unstable() is null, Patience, () => $"the coordinators' last records were committed: {Unstable()}");
         _committed.LookAgain();
         CheckInvariants();
-        new ReplicaTables(_context, _committed).Check();
+        tables.Check();
     }
 
     private void CheckInvariants() => Invariant.CheckAll(_invariants, _context.Brokers);
@@ -257,6 +286,7 @@ internal sealed class SimulationRun : ISeedRun
         "group.share.max.delivery.count.limit=25",
         "errors.deadletterqueue.auto.create.topics.enable=true",
         $"log.cleaner.delete.retention.ms={SimulatedCleaners.DeleteRetentionMs(seed)}",
+        $"log.cleaner.backoff.ms={SimulatedCleaners.BackoffMs}",
         // Snapshots of the metadata all the time, and no log behind most of them: who was away begins with a snapshot.
         "metadata.log.max.record.bytes.between.snapshots=3000",
         "metadata.max.retention.bytes=10000",

@@ -1,4 +1,5 @@
 using Compat.Brokers.Hosting;
+using Compat.Log;
 using Compat.Log.Cleaning;
 using Compat.Log.Configuration;
 using Compat.Replication.Metadata;
@@ -11,13 +12,16 @@ namespace Compat.Simulation.Compaction;
 /// <summary>Takes the place of each broker's cleaner thread. The broker still chooses the logs and compacts them.</summary>
 internal sealed class SimulatedCleaners
 {
+    /// <summary>The average pause of a cleaner that has found no work.</summary>
+    public const int BackoffMs = 500;
+
     // A few seconds of a coordinator's records.
     private const int CoordinatorRollBytes = 2048;
     private const int BufferBytes = 4096;
     private const double LoadFactor = 0.9;
 
     private static readonly TimeSpan LongestRun = TimeSpan.FromMilliseconds(20);
-    private static readonly TimeSpan LongestBackoff = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan LongestBackoff = TimeSpan.FromMilliseconds(2 * BackoffMs);
 
     // The small key map needs several runs for one log.
     private static readonly long[] MapBytes = [512, 1 << 16, 1 << 16];
@@ -49,6 +53,14 @@ internal sealed class SimulatedCleaners
     private static LogConfig RollEarly(string topic, LogConfig config) =>
         TopicName.IsInternal(topic) ? config with { EarlyRollBytes = CoordinatorRollBytes } : config;
 
+    private static void ForgetOtherReplicas(Broker broker)
+    {
+        foreach (PartitionLog log in broker.Parts.Logs.Logs)
+        {
+            log.HasOtherReplicas = false;
+        }
+    }
+
     /// <summary>Claims that the first dirty key of the clients' topic has a later record.</summary>
     private static void InventLaterRecord(LogToClean dirty, OffsetMap map)
     {
@@ -70,11 +82,19 @@ internal sealed class SimulatedCleaners
     private void Start(SimulatedBroker broker, Broker ready, NodeClock clock)
     {
         var limits = new CleanerLimits(MapBytes[_random.Next(MapBytes.Length)], LoadFactor, BufferBytes, BufferBytes);
-        var cleaner = new Cleaner(ready.Parts.Storage.Context, limits, new CleanerPace(clock), CancellationToken.None)
-        {
-            OnMapped = _context.Mutant == Mutant.DroppedLatest ? InventLaterRecord : null,
-        };
+        Action? afterRun = null;
+        var cleaner = new Cleaner(ready.Parts.Storage.Context, limits, new CleanerPace(clock), CancellationToken.None) { OnMapped = OnMapped };
         RunWithin(LongestBackoff);
+
+        void OnMapped(LogToClean dirty, OffsetMap map)
+        {
+            if (_context.Mutant == Mutant.DroppedLatest)
+            {
+                InventLaterRecord(dirty, map);
+            }
+
+            afterRun = _context.OnCompacting(broker);
+        }
 
         void RunWithin(TimeSpan longest) => _context.Timeline.After(longest * _random.NextDouble(), clock, Run);
 
@@ -86,7 +106,13 @@ internal sealed class SimulatedCleaners
             }
 
             BeforeRun();
+            if (_context.Mutant == Mutant.HastyCleaner)
+            {
+                ForgetOtherReplicas(ready);
+            }
+
             bool hasCleaned = ready.Parts.Logs.Cleaner.CleanNext(cleaner);
+            afterRun?.Invoke();
             Runs += hasCleaned ? 1 : 0;
             RunWithin(hasCleaned ? LongestRun : LongestBackoff);
         }

@@ -133,7 +133,7 @@ internal sealed class SimulatedBroker
             AdaptLog = AdaptLog,
             CreateRegistry = RegistrySite.Create,
             CreateRandom = () => new Random(seed++),
-            Loggers = new StoryLoggers(_story, $"node {Id}", exception => clock.IsStopped || IsExplained(exception)),
+            Loggers = new StoryLoggers(_story, $"node {Id}", exception => clock.IsStopped || _storage.IsKilled || IsExplained(exception)),
             Faults = Planted is null ? null : new FaultList(),
             Intercept = faults => Planted ?? faults,
             OpenNetwork = _ => network,
@@ -148,6 +148,9 @@ internal sealed class SimulatedBroker
 
     /// <summary>The machine loses its power: what was not flushed may be gone, and nobody is told.</summary>
     public void LosePower() => End(isSilent: true, () => _disk.AfterPowerLoss(_random));
+
+    /// <summary>The disks keep the state that they have after some more changes. The caller must end the process before the next event.</summary>
+    public void StopDisksAfter(int changes) => _storage.KilledAtChange = _storage.Changes + changes + 1;
 
     /// <summary>The operating system writes some files to the device on its own, with the directories that lead to them.</summary>
     /// <returns>Whether it has written any.</returns>

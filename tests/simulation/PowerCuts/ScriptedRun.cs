@@ -1,4 +1,5 @@
 using Compat.Brokers.Hosting;
+using Compat.Simulation.Compaction;
 using Compat.Simulation.Network;
 using Compat.Simulation.Nodes;
 using Compat.Simulation.Time;
@@ -11,6 +12,7 @@ internal abstract class ScriptedRun : ISeedRun
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(40);
 
     private readonly Timeline _timeline = new();
+    private readonly SimulatedCleaners _cleaners;
 
     protected ScriptedRun(int seed, Arguments arguments, params string[] settings)
     {
@@ -26,6 +28,7 @@ internal abstract class ScriptedRun : ISeedRun
             Mutant = arguments.Mutant,
             Brokers = [.. Enumerable.Range(1, arguments.Brokers).Select(NewBroker)],
         };
+        _cleaners = new SimulatedCleaners(Context);
 
         SimulatedBroker NewBroker(int id) =>
             new(id, _timeline, network, new Random(Random.Next()), Story, [.. Settings(id, arguments), .. settings], IsNeverFlushed, distort: null)
@@ -39,7 +42,7 @@ internal abstract class ScriptedRun : ISeedRun
 
     public Story Story { get; }
 
-    public string Summary => $"{_timeline.Count} occurrences in {_timeline.Elapsed.TotalSeconds:F0} s, {Story.Repairs} repairs, digest {_timeline.Digest:x16}";
+    public string Summary => $"{_timeline.Count} occurrences in {_timeline.Elapsed.TotalSeconds:F0} s, {Story.Repairs} repairs, {_cleaners.Runs} compactions, digest {_timeline.Digest:x16}";
 
     protected SimulationContext Context { get; }
 
