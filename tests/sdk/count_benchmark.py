@@ -9,7 +9,9 @@ from pathlib import Path
 
 RECORDS = 300_000
 RECORD_BYTES = 1000
-MAX_MEGABYTES = 100
+MAX_LAZY_MEGABYTES = 100
+# A full response holds every record for a moment.
+MAX_FULL_MEGABYTES = 250
 
 # Each batch fills a segment. A growing segment would leave free memory, in which the count could hide.
 TOPIC = {"topic": "large", "settings": {"segment.bytes": str(1 << 20)}}
@@ -42,10 +44,11 @@ def measure(binary: Path, is_lazy: bool) -> bool:
         response = post(greeting, path, {"topic": "large", "count": RECORDS, "lazy": is_lazy})
         size = sum(len(part) for part in iter(lambda: response.read(1 << 20), b""))
         added = megabytes(server.pid, "VmHWM") - before
-    print(f"lazy={is_lazy}: the count added {added} MB of at most {MAX_MEGABYTES} MB, and returned {size >> 20} MB")
+    limit = MAX_LAZY_MEGABYTES if is_lazy else MAX_FULL_MEGABYTES
+    print(f"lazy={is_lazy}: the count added {added} MB of at most {limit} MB, and returned {size >> 20} MB")
     left = max(0, before - empty - (len(lines) >> 20))
     print(f"  It may also have used the {left} MB that the loading left, so they count towards the limit")
-    return added + left <= MAX_MEGABYTES
+    return added + left <= limit
 
 
 def main() -> None:
