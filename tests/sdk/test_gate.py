@@ -46,3 +46,42 @@ def test_many_long_failures_are_cut(tmp_path: Path) -> None:
     assert len(lines) < 150
     assert max(map(len, lines)) == 300
     assert lines[-1] == "The logs have 15 more."
+
+
+def explore(folder: Path, dotnet: str, command: str) -> str:
+    """Runs one lane of `explore` with a script in place of dotnet, and returns the summary."""
+    program = folder / "dotnet"
+    program.write_text(f"#!/bin/bash\n{dotnet}\n")
+    program.chmod(0o755)
+    script = f"""set -uo pipefail; output=$0; PATH=$0:$PATH; source .ci/tests.sh; source .ci/explore.sh
+        declare -A outcomes=([explore]=ok); fail() {{ status=1; }}
+        mkdir "$explore_logs"; touch "$explore_logs"/{{simulation,tests}}.{{counts,replays}}
+        {command} >/dev/null; print_exploration"""
+    return subprocess.check_output(["bash", "-c", script, folder], cwd=ROOT, stdin=subprocess.DEVNULL, text=True)
+
+
+def test_exploration_repeats_each_failed_test_with_its_own_seed(tmp_path: Path) -> None:
+    other = "  Failed A.B.Other [2 s]\n   To repeat it, run this test with COMPAT_SEEDS=18.\n"
+    (tmp_path / "printed").write_text(FAILURE + other + FAILED)
+    summary = explore(tmp_path, f"cat {tmp_path}/printed; exit 1", "run_seeded_project log explore/log A/BTests.cs")
+    assert summary.splitlines()[-2:] == [
+        "dotnet test -c Release tests/log --filter FullyQualifiedName~LogTests.Appends",
+        "COMPAT_SEEDS=18 dotnet test -c Release tests/log --filter FullyQualifiedName~A.B.Other",
+    ]
+
+
+def test_exploration_counts_a_project_without_results_as_a_failure(tmp_path: Path) -> None:
+    summary = explore(tmp_path, "echo No test matches", "run_seeded_project log explore/log A/BTests.cs")
+    assert "failures: 1" in summary
+    assert "It was aborted" in summary
+
+
+def test_exploration_continues_after_a_seed_has_crashed_the_simulation(tmp_path: Path) -> None:
+    dotnet = f"""echo $4 >>{tmp_path}/seeds; echo "seed $4: ok; fine"
+        [ $(wc -l <{tmp_path}/seeds) -gt 1 ] || exit 134
+        echo "replay: again"; echo "2 seeds, 1 failed, 1 s"; exit 1"""
+    summary = explore(tmp_path, dotnet, 'simulate_mode "$explore_logs/mode" 600 --flush')
+    first, second = map(int, (tmp_path / "seeds").read_text().split())
+    assert second == first + 2
+    assert "4 seeds of the simulation with --flush; failures: 2" in summary
+    assert summary.endswith(f"-- --flush --seed {first + 1}\nagain\n")
