@@ -14,6 +14,8 @@ public sealed class PartitionRegistration
     /// <summary>In a change record: the leader stays and its epoch does not rise.</summary>
     public const int NoLeaderChange = -2;
 
+    private const int UnknownEpoch = -1;
+
     /// <summary>Brokers that hold a copy, the preferred leader first.</summary>
     public required ImmutableArray<int> Replicas { get; init; }
 
@@ -53,6 +55,16 @@ public sealed class PartitionRegistration
     /// <summary>True while a reassignment is in progress.</summary>
     public bool IsReassigning => !RemovingReplicas.IsEmpty || !AddingReplicas.IsEmpty;
 
+    /// <summary>For each of <see cref="AddingReplicas"/> the partition epoch in which it was added. Other releases' snapshots have none.</summary>
+    internal ImmutableArray<int> AddingEpochs { get; init; } = [];
+
+    /// <summary>The partition epoch in which a reassignment began to add a broker; null if none adds it, or if the epoch is unknown.</summary>
+    internal int? AddedInEpoch(int brokerId)
+    {
+        int index = AddingReplicas.IndexOf(brokerId);
+        return index >= 0 && index < AddingEpochs.Length && AddingEpochs[index] != UnknownEpoch ? AddingEpochs[index] : null;
+    }
+
     /// <summary>The directory of a replica; <see cref="DirectoryIds.Unassigned"/> if the broker is not a replica.</summary>
     public Uuid DirectoryOf(int brokerId)
     {
@@ -71,6 +83,7 @@ public sealed class PartitionRegistration
             Isr = ToArray(record.Isr, replicas),
             RemovingReplicas = ToArray(record.RemovingReplicas),
             AddingReplicas = ToArray(record.AddingReplicas),
+            AddingEpochs = ToArray(record.AddingEpochs),
             EligibleLeaderReplicas = ToArray(record.EligibleLeaderReplicas),
             LastKnownElr = ToArray(record.LastKnownElr),
             Leader = record.Leader,
@@ -97,6 +110,7 @@ public sealed class PartitionRegistration
             Isr = change.Isr is null ? Isr : ToArray(change.Isr, replicas),
             RemovingReplicas = change.RemovingReplicas is null ? RemovingReplicas : ToArray(change.RemovingReplicas),
             AddingReplicas = change.AddingReplicas is null ? AddingReplicas : ToArray(change.AddingReplicas),
+            AddingEpochs = change.AddingReplicas is null ? AddingEpochs : [.. change.AddingReplicas.Select(AddingEpochAfterChange)],
             EligibleLeaderReplicas = change.EligibleLeaderReplicas is null
                 ? EligibleLeaderReplicas
                 : ToArray(change.EligibleLeaderReplicas),
@@ -121,6 +135,7 @@ public sealed class PartitionRegistration
             Isr = [.. Isr],
             RemovingReplicas = [.. RemovingReplicas],
             AddingReplicas = [.. AddingReplicas],
+            AddingEpochs = AddingEpochs.IsEmpty ? null : [.. AddingEpochs],
             Leader = Leader,
             LeaderEpoch = LeaderEpoch,
             PartitionEpoch = PartitionEpoch,
@@ -139,6 +154,8 @@ public sealed class PartitionRegistration
         }
         return new MetadataRecord(record, version);
     }
+
+    private int AddingEpochAfterChange(int brokerId) => Replicas.Contains(brokerId) ? AddedInEpoch(brokerId) ?? UnknownEpoch : PartitionEpoch + 1;
 
     private static ImmutableArray<int> ToArray(List<int>? values, ImmutableArray<int> sharedIfEqual = default)
     {

@@ -280,8 +280,12 @@ public sealed partial class PartitionRegistry(
         }
     }
 
-    private void ApplyRegistration(Partition partition, PartitionRegistration registration)
+    private void ApplyRegistration(Partition found, PartitionRegistration registration)
     {
+        if (ReplaceIfLeftOver(found, registration) is not { } partition)
+        {
+            return;
+        }
         bool wasLeading = partition.IsLeader;
         if (partition.ApplyRegistration(registration))
         {

@@ -40,15 +40,22 @@ public sealed class AbsentReplicaTests : IAsyncDisposable
             line.Text.Contains("markers of prices-0, because broker 3 is not in sync", StringComparison.Ordinal)
             && line.Text.Contains("kafka-reassign-partitions", StringComparison.Ordinal)));
 
-        using SocketClient client = await _cluster.ConnectAsync(1);
-        var request = new AlterPartitionReassignmentsRequest
-        {
-            TimeoutMs = 30_000,
-            Topics = [new() { Name = Topic, Partitions = [new() { PartitionIndex = 0, Replicas = [1, 2] }] }],
-        };
-        await client.AskAsync<AlterPartitionReassignmentsRequest, AlterPartitionReassignmentsResponse>(request, 0);
+        await ReassignAsync(1, 2);
 
         await AllHaveAsync([1, 2], "filler=last");
+    }
+
+    [Fact]
+    public async Task A_stopped_broker_that_was_removed_and_added_again_does_not_continue_its_old_log()
+    {
+        await DeleteDuringAbsenceAsync();
+        await ReassignAsync(1, 2);
+        await AllHaveAsync([1, 2], "filler=last");
+        await ReassignAsync(1, 2, Absent);
+
+        await _cluster.StartAsync(Absent);
+
+        await AllHaveAsync([1, 2, Absent], "filler=last");
     }
 
     // A new replica could copy the deleted record from this one, and the rest from a leader without the tombstone.
@@ -113,6 +120,21 @@ public sealed class AbsentReplicaTests : IAsyncDisposable
         await Eventually.True(() => ReplicaOn(1) is { IsLeader: true });
         await WriteAsync("deleted", "old");
         await AllHaveAsync([1, 2, Absent], "deleted=old");
+    }
+
+    private async Task ReassignAsync(params int[] replicas)
+    {
+        using SocketClient client = await _cluster.ConnectAsync(1);
+        var request = new AlterPartitionReassignmentsRequest
+        {
+            TimeoutMs = 30_000,
+            Topics = [new() { Name = Topic, Partitions = [new() { PartitionIndex = 0, Replicas = [.. replicas] }] }],
+        };
+        await Eventually.True(async () =>
+        {
+            await client.AskAsync<AlterPartitionReassignmentsRequest, AlterPartitionReassignmentsResponse>(request, 0);
+            return ReplicaOn(1)!.Registration.Replicas.SequenceEqual(replicas);
+        });
     }
 
     private async Task DeleteAndCompactAsync()
