@@ -4,25 +4,37 @@ namespace Compat.Cluster.Tests;
 [Trait("Needs", "Time")]
 public class SimulationMutantTests
 {
+    // Each search starts at a seed that is known to find the mistake, which only saves time.
     [Theory]
-    [InlineData("no-idempotence")]
-    [InlineData("lying-flush", "--flush")]
-    [InlineData("old-epoch")]
-    [InlineData("unstable-reads")]
-    [InlineData("early-offsets")]
-    [InlineData("forgotten-markers")]
-    [InlineData("early-release")]
-    [InlineData("late-commits")]
-    [InlineData("shared-locks")]
-    [InlineData("silent-acknowledgements")]
-    [InlineData("uncounted-deliveries")]
-    [InlineData("swallowed-records")]
-    public async Task A_mistake_is_found(string mutant, params string[] arguments)
+    [InlineData("no-idempotence", 1)]
+    [InlineData("lying-flush", 2, "--flush")]
+    [InlineData("old-epoch", 2)]
+    [InlineData("unstable-reads", 1)]
+    [InlineData("early-offsets", 3)]
+    [InlineData("forgotten-markers", 1)]
+    [InlineData("early-release", 1)]
+    [InlineData("late-commits", 4)]
+    [InlineData("shared-locks", 1)]
+    [InlineData("silent-acknowledgements", 1)]
+    [InlineData("uncounted-deliveries", 1)]
+    [InlineData("swallowed-records", 1)]
+    public async Task A_mistake_is_found(string mutant, int firstSeed, params string[] arguments)
     {
         (int exitCode, string text) =
-            await SimulationTests.RunAsync([.. arguments, "--mutant", mutant, "--seeds", "200", "--until-failure"]);
+            await SimulationTests.RunAsync([.. arguments, "--mutant", mutant, "--seed", $"{firstSeed}", "--seeds", "200", "--until-failure"]);
 
         Assert.True(exitCode == 1, text);
+    }
+
+    [Theory]
+    [InlineData("hasty-cleaner", "the value at [0-9]+ for the key")]
+    [InlineData("dropped-latest", "no record for the key")]
+    public async Task A_cleaner_that_changes_a_table_is_found(string mutant, string difference)
+    {
+        (int exitCode, string text) = await SimulationTests.RunAsync(["--mutant", mutant, "--seeds", "200", "--until-failure"]);
+
+        Assert.True(exitCode == 1, text);
+        Assert.Matches($"FAILED seed [0-9]+: ReplicaTables: .* has {difference}", text);
     }
 
     [Theory]

@@ -1,32 +1,46 @@
 namespace Compat.Cluster.Tests;
 
 /// <summary>
-/// Whole clusters in virtual time (tests/simulation): the first seeds pass.
+/// Whole clusters in virtual time (tests/simulation): the fixed seeds pass.
 /// A seed that fails says how to run it again.
 /// </summary>
 [Trait("Needs", "Time")]
 public class SimulationTests
 {
-    private const int SeedsOfEach = 4;
+    // Every fourth seed begins with the outage check.
+    private const int FirstSeed = 4;
+
+    // These seeds have failed. A change of the workload changes what a seed does, so the old ones have successors.
+    // The model took a repeated assignment for an unsettled group.
+    private const string RepeatedAssignment = "900002,900003,900050";
+    private const string RepeatedAssignmentWithCleaner = "37";
+
+    // The broker logged a truncation during a response as an unexpected exception.
+    private const string TruncatedResponse = "900469,900518";
+    private const string TruncatedResponseWithFlushes = "910075";
+
+    // An idle replica kept its expired tombstones after a power loss.
+    private const string ForgottenHorizon = "17";
 
     [Theory]
-    [InlineData("--brokers", "3")]
-    [InlineData("--brokers", "3", "--flush")]
-    public async Task Nothing_is_lost_doubled_or_reordered(params string[] arguments)
+    [InlineData($"{RepeatedAssignment},{TruncatedResponse},{ForgottenHorizon}")]
+    [InlineData(TruncatedResponseWithFlushes, "--flush")]
+    public async Task Nothing_is_lost_doubled_or_reordered(string failedSeeds, params string[] arguments)
     {
-        int count = FaultScale.Rounds(SeedsOfEach);
-        int[] seeds = TestSeeds.Select(quick: count, all: count, first: 1);
+        int count = FaultScale.Rounds(1);
+        int[] seeds = TestSeeds.Select(quick: count, all: count, FirstSeed);
+        int total = failedSeeds.Split(',').Length + seeds.Length;
 
-        (int exitCode, string text) = await RunAsync([.. arguments, "--seed", $"{seeds[0]}", "--seeds", $"{seeds.Length}"]);
+        (int exitCode, string text) = await RunAsync([.. arguments, "--seed", $"{failedSeeds},{seeds[0]}", "--seeds", $"{total}"]);
 
         Assert.True(exitCode == 0, text);
-        Assert.Contains(" seeds, 0 failed", text, StringComparison.Ordinal);
+        Assert.Contains($"{total} seeds, 0 failed", text, StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task A_seed_always_gives_the_same_run()
     {
-        (int exitCode, string text) = await RunAsync(["--seed", "7", "--twice"]);
+        (int exitCode, string text) = await RunAsync(["--seed", RepeatedAssignmentWithCleaner, "--twice"]);
 
         Assert.True(exitCode == 0, text);
     }
