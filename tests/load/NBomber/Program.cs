@@ -33,7 +33,7 @@ static ScenarioSummary Measure(ScenarioRun run)
         .WithReportFileName("report")
         .Run();
 
-    ScenarioStats result = stats.GetScenarioStats(run.Scenario.Name);
+    ScenarioStats result = stats.ScenarioStats[0];
     return new ScenarioSummary(
         result.Ok.Request.Count,
         result.Fail.Request.Count,
