@@ -83,7 +83,12 @@ internal sealed class ChosenRecords(RedriveOptions options)
         string? record = options switch
         {
             { IsForShareGroups: true } when restored is not null => $"{restored.Timestamp} {restored.HashContent()} {letter.Group}",
-            _ when options.Headers is null || !letter.HasSource => null,
+            { Headers: null } => null,
+
+            // Without a place, only the id tells the letters of one record from those of equal records.
+            _ when letter is { HasSource: false, HasTopic: true, MessageId: { Length: > 0 } id } =>
+                $"{letter.HomeTopic} {id} {HashKeyAndValue(letter.Record)}",
+            _ when !letter.HasSource => null,
             { SendsCopies: true } when letter.SourceTimestamp is not null => $"{letter.SourceTimestamp} {HashKey(letter)}",
             _ when letter.SourceTimestamp is { } timestamp => $"{timestamp}",
 

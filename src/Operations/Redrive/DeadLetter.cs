@@ -32,8 +32,13 @@ public sealed record DeadLetter(
     /// <summary>The original record's timestamp, if a header has it.</summary>
     internal long? SourceTimestamp { get; init; }
 
-    /// <summary>The topic in which the record first failed, if <see cref="Source"/> is a retry topic. Its place there is unknown.</summary>
+    /// <summary>
+    /// The topic in which the record first failed, if its place there is unknown. <see cref="Source"/> is then a retry topic, or missing.
+    /// </summary>
     internal string? FirstTopic { get; init; }
+
+    /// <summary>Whether its headers name the <see cref="HomeTopic"/>.</summary>
+    internal bool HasTopic => HasSource || FirstTopic is not null;
 
     /// <summary>The topic to which the record belongs.</summary>
     internal string HomeTopic => FirstTopic ?? Source.Topic;
@@ -89,7 +94,7 @@ public sealed record DeadLetter(
 
     /// <summary>Whether it matches the user's filters.</summary>
     public bool IsChosenBy(RedriveOptions options) =>
-        (HasSource || !options.FiltersBySource)
+        (HasTopic || !options.FiltersBySource)
         && (options.SourceTopic is null || options.SourceTopic == HomeTopic)
         && (FirstTopic is null || !options.FiltersByPlace)
         && (options.SourcePartition is null || options.SourcePartition == Source.Partition)
@@ -108,7 +113,12 @@ public sealed record DeadLetter(
             return $"{place}: {Source} offset {SourceOffset}, group {Group}, {Time}, {Deliveries} deliveries: {Reason}";
         }
 
-        string source = HasSource ? $"{Source} offset {SourceOffset}, " : "";
+        string source = this switch
+        {
+            { HasSource: true } => $"{Source} offset {SourceOffset}, ",
+            { HasTopic: true } => $"{HomeTopic}, ",
+            _ => "",
+        };
         string group = Group.Length > 0 ? $"group {Group}, " : "";
         string destination = Destination is { } target && target != Source ? $", to {target}" : "";
         string reason = Reason.Length > 0 ? $": {Reason}" : "";

@@ -12,8 +12,14 @@ public sealed class LetterFormat
     /// <summary>The header by which Wolverine's durable inbox recognizes a message.</summary>
     internal const string WolverineId = "id";
 
+    /// <summary>The header with the time after which Wolverine discards a message.</summary>
+    internal const string WolverineDeadline = "deliver-by";
+
     private const string WolverineRetrySource = "wolverine-kafka-retry-source";
     private const string SpringGroup = "kafka_dlt-original-consumer-group";
+
+    // Wolverine writes the time separator of the sender's culture.
+    private static readonly string[] DeadlineFormats = ["yyyy-MM-dd HH:mm:ss:ffffff 'Z'", "yyyy-MM-dd HH.mm.ss.ffffff 'Z'", "o"];
 
     private readonly Layout[] _layouts;
     private readonly string[] _ownHeaders;
@@ -47,7 +53,7 @@ public sealed class LetterFormat
     /// <summary>WolverineFx.Kafka. Applications may use the prefixes of its headers too, so most names are exact.</summary>
     internal static LetterFormat Wolverine { get; } = new(
         "wolverine",
-        [new("original-", ["exception-message"]) { Topic = "original-destination", TopicScheme = "kafka://topic/"u8.ToArray() }],
+        [new("original-", ["exception-message"]) { Topic = "original-destination", HasAddress = true }],
         [
             "attempts", "exception-type", "exception-message", "exception-stack", "failed-at", "failure-group", "failure-title",
             "original-destination", "original-partition", "original-offset", "wolverine-kafka-retry-*",
@@ -76,6 +82,14 @@ public sealed class LetterFormat
         .Select(header => All.FirstOrDefault(format => format.LayoutOf(header) is not null))
         .LastOrDefault(format => format is not null);
 
+    /// <summary>The time in <see cref="WolverineDeadline"/>; null if the record has none.</summary>
+    internal static DateTimeOffset? DeadlineOf(StoredRecord record)
+    {
+        string text = TextOf(record, WolverineDeadline);
+        CultureInfo culture = CultureInfo.InvariantCulture;
+        return DateTimeOffset.TryParseExact(text, DeadlineFormats, culture, DateTimeStyles.AssumeUniversal, out DateTimeOffset time) ? time : null;
+    }
+
     /// <summary>Reads any record as a dead letter. A record that failed again has several sets of headers, and the last counts.</summary>
     internal DeadLetter Read(int partition, StoredRecord record)
     {
@@ -93,13 +107,18 @@ public sealed class LetterFormat
             MessageId = this == Wolverine ? TextOf(record, WolverineId) : null,
             FirstTopic = this == Wolverine && TextOf(record, WolverineRetrySource) is { Length: > 0 } first ? first : null,
         };
-        ReadOnlySpan<byte> address = BytesOf(record, layout.Topic);
-        string topic = address.StartsWith(layout.TopicScheme) ? Encoding.UTF8.GetString(address[layout.TopicScheme.Length..]) : "";
-        long? index = NumberOf(record, $"{layout.Prefix}partition", sizeof(int));
-        long? offset = NumberOf(record, $"{layout.Prefix}offset", sizeof(long));
-        if (topic.Length == 0 || index is null or < 0 or > int.MaxValue || offset is null or < 0)
+        string topic = layout.TopicIn(BytesOf(record, layout.Topic)) ?? "";
+        if (topic.Length == 0)
         {
             return letter;
+        }
+
+        long? index = NumberOf(record, $"{layout.Prefix}partition", sizeof(int));
+        long? offset = NumberOf(record, $"{layout.Prefix}offset", sizeof(long));
+        if (index is null or < 0 or > int.MaxValue || offset is null or < 0)
+        {
+            // Wolverine's durable inbox stores neither partition nor offset for a scheduled retry.
+            return this == Wolverine ? letter with { FirstTopic = letter.FirstTopic ?? topic } : letter;
         }
 
         return letter with { Source = new TopicPartition(topic, (int)index.Value), SourceOffset = offset.Value };
@@ -114,7 +133,7 @@ public sealed class LetterFormat
     {
         foreach (Layout layout in _layouts)
         {
-            if (layout.Topic == header.Key && header.Value.GetValueOrDefault().Span.StartsWith(layout.TopicScheme))
+            if (layout.Topic == header.Key && layout.TopicIn(header.Value.GetValueOrDefault().Span) is not null)
             {
                 return layout;
             }
@@ -144,7 +163,20 @@ public sealed class LetterFormat
     {
         public string Topic { get; init; } = $"{Prefix}topic";
 
-        /// <summary>What precedes the name of the topic in its header.</summary>
-        public byte[] TopicScheme { get; init; } = [];
+        /// <summary>Whether the topic's header is an address such as <c>kafka://topic/orders</c>. A named broker has its own scheme.</summary>
+        public bool HasAddress { get; init; }
+
+        /// <summary>Null for an address of something else than a topic.</summary>
+        public string? TopicIn(ReadOnlySpan<byte> header)
+        {
+            if (!HasAddress)
+            {
+                return Encoding.UTF8.GetString(header);
+            }
+
+            ReadOnlySpan<byte> beforeName = "://topic/"u8;
+            ReadOnlySpan<byte> afterScheme = header[Math.Max(0, header.IndexOf((byte)':'))..];
+            return afterScheme.StartsWith(beforeName) ? Encoding.UTF8.GetString(afterScheme[beforeName.Length..]) : null;
+        }
     }
 }

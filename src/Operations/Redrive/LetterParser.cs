@@ -23,7 +23,7 @@ internal sealed class LetterParser(RedriveOptions options, RecordWarnings warnin
             return null;
         }
 
-        if (!letter.HasSource)
+        if (!letter.HasTopic)
         {
             NoteMissingSource(letter, record);
         }
@@ -64,7 +64,7 @@ internal sealed class LetterParser(RedriveOptions options, RecordWarnings warnin
         if (_withoutSource > 0 && options.IsForShareGroups)
         {
             yield return $"Skipped {records} without the headers of a share group. "
-                + $"To send them, use --to TOPIC, or --headers with {LetterFormat.Choices}.";
+                + $"To send them, use --headers with {LetterFormat.Choices}. --to TOPIC sends them too, {LetterRouter.MixesTopics}.";
         }
         else if (_withoutSource > 0 && (options.FiltersBySource || options.Group is not null || options.Reason is not null))
         {
@@ -73,7 +73,7 @@ internal sealed class LetterParser(RedriveOptions options, RecordWarnings warnin
 
         if (_withoutPlace > 0)
         {
-            yield return $"Skipped {WritePlan.Counted(_withoutPlace, "dead letter")} from retry topics, "
+            yield return $"Skipped {WritePlan.Counted(_withoutPlace, "dead letter")} from retry topics or scheduled retries, "
                 + "whose first partition and offset are unknown.";
         }
 

@@ -15,6 +15,9 @@ internal sealed record Route(StoredRecord? Record, TopicPartition Destination, s
 /// <summary>Decides what is sent for each dead letter of a run, and where.</summary>
 internal sealed class LetterRouter(KafkaClient client, RedriveOptions options, RecordWarnings warnings, CancellationToken cancellation)
 {
+    /// <summary>Follows each advice to use <c>--to</c>.</summary>
+    public const string MixesTopics = "but mixes the records of different source topics";
+
     /// <summary>Headers can name any number of topics. The cache is cleared at this size.</summary>
     private const int MaxTopics = 10_000;
 
@@ -28,12 +31,15 @@ internal sealed class LetterRouter(KafkaClient client, RedriveOptions options, R
     /// <summary>Spring serializes a record again for its dead letter, which can lose fields and change bytes.</summary>
     private bool NeedsOriginal => options.Headers == LetterFormat.Spring && !options.SendsCopies;
 
+    /// <summary>A topic's name for a message. A header can have any length.</summary>
+    public static string Shorten(string name) => name.Length <= MaxShownName ? name : $"{name[..MaxShownName]}...";
+
     public async Task<Route> RouteAsync(DeadLetter letter)
     {
-        if (!letter.HasSource && (options.To is null || NeedsOriginal))
+        if (!letter.HasTopic && (options.To is null || NeedsOriginal))
         {
             string needed = NeedsOriginal ? "--copies --to TOPIC" : "--to TOPIC";
-            return Route.Stays($"the headers give no usable source; {needed} sends such dead letters");
+            return Route.Stays($"the headers give no usable source; {needed} sends such dead letters, {MixesTopics}");
         }
 
         string topic = options.To ?? letter.HomeTopic;
@@ -276,8 +282,6 @@ internal sealed class LetterRouter(KafkaClient client, RedriveOptions options, R
     }
 
     private static FoundTopic Invalid(string topic) => new(0, $"the topic name \"{Shorten(topic)}\" is invalid");
-
-    private static string Shorten(string name) => name.Length <= MaxShownName ? name : $"{name[..MaxShownName]}...";
 
     private sealed record FoundTopic(int Partitions, string? Problem);
 }

@@ -3,13 +3,17 @@ using Compat.Operations.Sending;
 namespace Compat.Operations.Redrive;
 
 /// <summary>Collects what a user may not expect of the records that a run sends.</summary>
-internal sealed class RecordWarnings(RedriveOptions options)
+internal sealed class RecordWarnings(RedriveOptions options, TimeProvider time)
 {
     private readonly List<string> _unseenHeaders = [.. options.DroppedHeaders.Distinct()];
-    private bool _hasRecords;
+
+    // Two are enough for the warning.
+    private readonly SortedSet<string> _mixedTopics = new(StringComparer.Ordinal);
     private bool _usesPartitioner;
     private bool _keepsMessageId;
+    private long _records;
     private long _empty;
+    private long _expired;
     private long _repeated;
 
     /// <summary>Takes a dead letter or its original, before any header is removed.</summary>
@@ -24,18 +28,23 @@ internal sealed class RecordWarnings(RedriveOptions options)
     /// <summary>Notes that a key has chosen among several partitions.</summary>
     public void NotePartitioner() => _usesPartitioner = true;
 
-    /// <summary>Takes a record as it is sent.</summary>
-    public void NoteChosen(StoredRecord record, bool wasSentBefore)
+    /// <summary>Takes a dead letter, and its record as it is sent.</summary>
+    public void NoteChosen(DeadLetter letter, StoredRecord record, bool wasSentBefore)
     {
-        _hasRecords = true;
+        _records++;
         _keepsMessageId = _keepsMessageId || (options.Headers == LetterFormat.Wolverine && record.HasHeader(LetterFormat.WolverineId));
         _empty += record.IsEmpty ? 1 : 0;
         _repeated += wasSentBefore ? 1 : 0;
+        _expired += HasExpired(letter, record) ? 1 : 0;
+        if (options.To is not null && _mixedTopics.Count < 2 && TopicOf(letter) is { } topic)
+        {
+            _mixedTopics.Add(topic);
+        }
     }
 
     public IEnumerable<string> Warnings()
     {
-        if (!_hasRecords)
+        if (_records == 0)
         {
             yield break;
         }
@@ -48,6 +57,17 @@ internal sealed class RecordWarnings(RedriveOptions options)
         if (_empty > 0)
         {
             yield return $"This includes {WritePlan.Counted(_empty, "record")} with neither key nor value.";
+        }
+
+        if (_mixedTopics.Count > 1)
+        {
+            string topics = string.Join(" and ", _mixedTopics.Select(LetterRouter.Shorten));
+            yield return $"--to mixes the records of several source topics in {options.To}, such as {topics}.";
+        }
+
+        if (_expired > 0)
+        {
+            yield return DescribeExpired();
         }
 
         if (_usesPartitioner && options.Partitioner is null)
@@ -64,7 +84,27 @@ internal sealed class RecordWarnings(RedriveOptions options)
         if (_keepsMessageId)
         {
             yield return "Wolverine's durable inbox silently discards a record whose id it still holds. "
-                + $"If the application has one, use {(options.IsDryRun ? "" : "--again ")}--drop-header {LetterFormat.WolverineId}.";
+                + $"If the application has one, use {SpellDrop(LetterFormat.WolverineId)}.";
         }
     }
+
+    /// <summary>Without <c>--headers</c>, a run has not read a framework's headers.</summary>
+    private static string? TopicOf(DeadLetter letter)
+    {
+        DeadLetter? read = letter.HasTopic ? letter : LetterFormat.Of(letter.Record)?.Read(letter.Partition, letter.Record);
+        return read is { HasTopic: true } ? read.HomeTopic : null;
+    }
+
+    private bool HasExpired(DeadLetter letter, StoredRecord record) =>
+        LetterFormat.DeadlineOf(record) < time.GetUtcNow() && (options.Headers ?? LetterFormat.Of(letter.Record)) == LetterFormat.Wolverine;
+
+    private string DescribeExpired()
+    {
+        string others = options.IsDryRun || _expired == _records ? "" : " That also repeats the other records, unless a filter excludes them.";
+        return $"This includes {WritePlan.Counted(_expired, "record")} whose deadline in the header {LetterFormat.WolverineDeadline} has passed. "
+            + "Wolverine discards such a record unhandled. "
+            + $"To have it handled anyway, use {SpellDrop(LetterFormat.WolverineDeadline)}.{others}";
+    }
+
+    private string SpellDrop(string header) => $"{(options.IsDryRun ? "" : "--again ")}--drop-header {header}";
 }

@@ -44,7 +44,7 @@ public sealed class RedriveRun
     private readonly SortedDictionary<string, long> _destinations = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, int> _left = new(StringComparer.Ordinal);
     private readonly Dictionary<TopicPartition, WaitingBatch> _waiting = [];
-    private readonly HashSet<(TopicPartition Source, long Offset)> _refused = [];
+    private readonly HashSet<(TopicPartition Source, long Offset, string? MessageId)> _refused = [];
     private RedriveProgress _progress = null!;
     private string? _expiringPolicy;
     private int _waitingRecords;
@@ -58,7 +58,7 @@ public sealed class RedriveRun
         _producer = producer;
         _options = options;
         _reader = new RecordSource(client, cancellation) { Search = options.Search };
-        _recordWarnings = new RecordWarnings(options);
+        _recordWarnings = new RecordWarnings(options, client.Time);
         _parser = new LetterParser(options, _recordWarnings);
         _router = new LetterRouter(client, options, _recordWarnings, cancellation);
         _records = new ChosenRecords(options);
@@ -230,7 +230,7 @@ public sealed class RedriveRun
         List(letter, problem: null);
         _records.Add(letter, record);
         _chosen++;
-        _recordWarnings.NoteChosen(record, wasSentBefore: _options.SendsAgain && _progress.Contains(letter));
+        _recordWarnings.NoteChosen(letter, record, wasSentBefore: _options.SendsAgain && _progress.Contains(letter));
         await AddAsync(new Chosen(letter, destination, record, IsRestamped: false));
     }
 
@@ -363,12 +363,14 @@ public sealed class RedriveRun
         Leave($"{refusal.Partition}: {refusal.Error.Message()}");
         if (_refused.Count < MaxRefused)
         {
-            _refused.Add((letter.Source, letter.SourceOffset));
+            _refused.Add(OriginOf(letter));
         }
     }
 
     private bool RepeatsRefused(Chosen chosen) =>
-        chosen.Record is null && (_refused.Count == MaxRefused || _refused.Contains((chosen.Letter.Source, chosen.Letter.SourceOffset)));
+        chosen.Record is null && (_refused.Count == MaxRefused || _refused.Contains(OriginOf(chosen.Letter)));
+
+    private static (TopicPartition, long, string?) OriginOf(DeadLetter letter) => (letter.Source, letter.SourceOffset, letter.MessageId);
 
     private async Task<KafkaException?> TrySendAsync(Chosen[] letters)
     {
