@@ -50,6 +50,18 @@ public sealed class RedriveContentTests(SharedKafka shared) : IAsyncLifetime
         Assert.Equal("""{"id":7}""", plan.GetProperty("letters")[0].GetProperty("value").GetString());
     }
 
+    [Fact]
+    public async Task An_unknown_format_fails_no_preview_without_a_search()
+    {
+        using var http = new ConsoleHttp(shared.Kafka.ConsoleUrl);
+        await WriteAsync(null, "order", "");
+
+        JsonElement plan = await http.JsonAsync("POST", $"dead-letters/{_letters}/redrive?dryRun=true&valueFormat=avro", new { to = _source });
+
+        Assert.Equal("order", plan.GetProperty("letters")[0].GetProperty("value").GetString());
+        Assert.StartsWith("valueFormat must be", plan.GetProperty("warnings")[0].GetString());
+    }
+
     [Theory]
     [InlineData("-id=7", "k", "\0\0\0\0\u0001\u000e", true)]
     [InlineData("-\"id\":7", "k", "\0\0\0\0\u0001\u000e", true)]

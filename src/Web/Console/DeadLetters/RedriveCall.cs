@@ -45,9 +45,11 @@ internal sealed class RedriveCall(ConsoleCall call)
             throw ConsoleException.Conflict($"The dead letters cannot be sent back: {e.Message}.");
         }
 
+        List<string> warnings = [.. result.Warnings.Take(MaxListed)];
         if (_toDecode.Count > 0)
         {
-            await LineReader.RunOnThread(() => DecodeListed(options.Topic));
+            Decoding decoding = DecodingOfPreview(warnings);
+            await LineReader.RunOnThread(() => DecodeListed(options.Topic, decoding));
         }
 
         List<RedriveTarget> targets = _targets.Keys.Sorted()
@@ -69,7 +71,7 @@ internal sealed class RedriveCall(ConsoleCall call)
         {
             Terms = options.Search?.Explain() ?? [],
             Ends = string.Join(',', result.Ends),
-            Warnings = result.Warnings.Count > 0 ? [.. result.Warnings.Take(MaxListed)] : null,
+            Warnings = warnings.Count > 0 ? warnings : null,
         };
         await call.ReplyPlanAsync(plan, _command, details, DeadLetterJson.Default.RedrivePlan);
     }
@@ -265,10 +267,24 @@ internal sealed class RedriveCall(ConsoleCall call)
         }
     }
 
-    /// <summary>It may wait for the registry, which must not hold a thread of the broker's pool.</summary>
-    private void DecodeListed(string topic)
+    /// <summary>Without a search, the formats select nothing. So an invalid one must not fail a preview whose run would succeed.</summary>
+    private Decoding DecodingOfPreview(List<string> warnings)
     {
-        var preview = new LetterPreview(Decoding.Of(call).CreateText(new CallSchemas(call), topic));
+        try
+        {
+            return Decoding.Of(call);
+        }
+        catch (ConsoleException e)
+        {
+            warnings.Add($"{e.Message} The preview uses the format auto.");
+            return new Decoding(PayloadFormat.Auto, PayloadFormat.Auto, InCsv: false);
+        }
+    }
+
+    /// <summary>It may wait for the registry, which must not hold a thread of the broker's pool.</summary>
+    private void DecodeListed(string topic, Decoding decoding)
+    {
+        var preview = new LetterPreview(decoding.CreateText(new CallSchemas(call), topic));
         foreach (int index in _toDecode.Keys)
         {
             Show(index, preview.Of(_toDecode[index]));
