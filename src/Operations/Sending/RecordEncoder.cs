@@ -42,7 +42,7 @@ internal sealed class RecordEncoder
 
     private string Topic => _target.Topic;
 
-    private PayloadEncoder Validating => field ??= new() { Doubts = _doubts };
+    private PayloadEncoder Validating => field ??= new() { Doubts = _doubts, WarnOfJson = (cause, text) => _warnings.Add(_line, cause, text) };
 
     private PayloadEncoder Unchecked => field ??= new() { ValidatesJson = false };
 

@@ -60,6 +60,25 @@ public sealed class JsonSchema : ParsedSchema
     {
         JsonValue value = JsonValue.From(json);
         Validator.Validate(_root, value);
-        payload.Write(Encoding.UTF8.GetBytes(value.ToJson(JsonStyle.AsWritten)));
+        Write(value, payload);
     }
+
+    /// <summary>Like <see cref="Encode"/>, but also takes what Confluent's serializer for .NET writes against its schema.</summary>
+    /// <param name="json">The value.</param>
+    /// <param name="payload">Receives the bytes after the schema id.</param>
+    /// <param name="warn">Receives a cause, which is the same for all values that break one rule, and its message.</param>
+    internal void EncodeLeniently(JsonElement json, IBufferWriter<byte> payload, Action<string, string> warn)
+    {
+        JsonValue value = JsonValue.From(json);
+        foreach (Failure excused in Validator.ValidateLeniently(_root, value).DistinctBy(failure => failure.RulePath))
+        {
+            warn($"lenient {excused.RulePath}", $"{excused.Message} It is encoded, because Confluent's serializer for .NET writes such values. "
+                + "A consumer that validates strictly refuses it.");
+        }
+
+        Write(value, payload);
+    }
+
+    private static void Write(JsonValue value, IBufferWriter<byte> payload) =>
+        payload.Write(Encoding.UTF8.GetBytes(value.ToJson(JsonStyle.AsWritten)));
 }

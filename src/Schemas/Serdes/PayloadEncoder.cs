@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using Compat.Schemas.Avro;
 using Compat.Schemas.Formats;
+using Compat.Schemas.Json;
 using Compat.Schemas.Values;
 
 namespace Compat.Schemas.Serdes;
@@ -27,6 +28,9 @@ public sealed class PayloadEncoder
 
     /// <summary>Judges the Avro values of a whole input. Without it, each value is judged alone and nothing is reported.</summary>
     internal AvroDoubts? Doubts { get; init; }
+
+    /// <summary>Receives the warnings of <see cref="JsonSchema.EncodeLeniently"/>. Without it, a JSON Schema is applied strictly.</summary>
+    internal Action<string, string>? WarnOfJson { get; init; }
 
     /// <summary>
     /// The bytes after the schema id; null for Avro's null, as in Confluent's serializer. They are valid until the next call.
@@ -82,6 +86,10 @@ public sealed class PayloadEncoder
         if (schema.Type == SchemaType.Json && !ValidatesJson)
         {
             _payload.Write(json);
+        }
+        else if (schema is JsonSchema lenient && WarnOfJson is not null)
+        {
+            lenient.EncodeLeniently(value, _payload, WarnOfJson);
         }
         else if (schema is AvroSchema avro)
         {

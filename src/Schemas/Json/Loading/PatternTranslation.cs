@@ -17,14 +17,17 @@ internal sealed class PatternTranslation
     private readonly StringBuilder _result = new();
     private readonly string _text;
     private readonly bool _isForSyntax;
+    private readonly bool _hasUnicodeWords;
     private int _position;
 
     /// <param name="text">The pattern.</param>
     /// <param name="isForSyntax">True if the result only serves to check the syntax. It then stays short, because it does not spell out classes.</param>
-    public PatternTranslation(string text, bool isForSyntax)
+    /// <param name="hasUnicodeWords">Whether <c>\w</c> keeps its meaning in .NET.</param>
+    public PatternTranslation(string text, bool isForSyntax, bool hasUnicodeWords = false)
     {
         _text = text;
         _isForSyntax = isForSyntax;
+        _hasUnicodeWords = hasUnicodeWords;
         bool hasLineFlags = text.Contains("(?s", StringComparison.Ordinal) || text.Contains("(?m", StringComparison.Ordinal);
         while (_position < text.Length)
         {
@@ -180,14 +183,19 @@ internal sealed class PatternTranslation
             return ranges;
         }
 
-        return Skip(@"\d") ? "0-9"
-            : Skip(@"\D") ? @"\0-/:-\uFFFF"
-            : Skip(@"\w") ? "0-9A-Z_a-z"
-            : Skip(@"\W") ? @"\0-/:-@\[-\^`{-\uFFFF"
-            : Skip(@"\s") ? Space
-            : Skip(@"\S") ? (_isForSyntax ? @"\S" : NotSpace)
-            : Skip(@"\h") ? @"\t\p{Zs}"
-            : null;
+        string? named = Rest switch
+        {
+            ['\\', 'd', ..] => "0-9",
+            ['\\', 'D', ..] => @"\0-/:-\uFFFF",
+            ['\\', 'w', ..] => _hasUnicodeWords ? @"\w" : "0-9A-Z_a-z",
+            ['\\', 'W', ..] => @"\0-/:-@\[-\^`{-\uFFFF",
+            ['\\', 's', ..] => Space,
+            ['\\', 'S', ..] => _isForSyntax ? @"\S" : NotSpace,
+            ['\\', 'h', ..] => @"\t\p{Zs}",
+            _ => null,
+        };
+        _position += named is null ? 0 : 2;
+        return named;
     }
 
     private string Property(string name, char letter)

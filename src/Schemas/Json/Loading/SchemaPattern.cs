@@ -9,7 +9,7 @@ namespace Compat.Schemas.Json.Loading;
 /// a pause of the process only costs a retry. The backtracking engine comes first, because it compiles quickly. The NonBacktracking engine takes over for patterns
 /// such as <c>(a+)+</c>: its time is linear in the input, but it lacks lookarounds and back references.
 /// </remarks>
-internal sealed class SchemaPattern(string text)
+internal sealed class SchemaPattern(string text, bool hasUnicodeWords = false)
 {
     public const int MaxLength = 50_000;
 
@@ -30,6 +30,9 @@ internal sealed class SchemaPattern(string text)
 
     // The attempt after LinearAttempt continues with the states that this one has built.
     private static ReadOnlySpan<int> TimeoutsMs => [1, 4, 16, 250, 250, 64, 250, 250];
+
+    /// <summary>The same pattern with the <c>\w</c> of .NET and Python, which includes all letters.</summary>
+    public SchemaPattern WithUnicodeWords => field ??= new SchemaPattern(text, hasUnicodeWords: true);
 
     /// <summary>Why the pattern is invalid; null if it is valid.</summary>
     public string? SyntaxError()
@@ -138,7 +141,7 @@ internal sealed class SchemaPattern(string text)
             throw CannotEvaluate(error);
         }
 
-        var translation = new PatternTranslation(text, isForSyntax: false);
+        var translation = new PatternTranslation(text, isForSyntax: false, hasUnicodeWords);
         if (translation.Unsupported is { } unsupported)
         {
             throw CannotEvaluate(unsupported);

@@ -19,6 +19,25 @@ internal static class StringFormats
         _ => true,
     };
 
+    /// <summary>
+    /// How a text that does not fit departs from the format, if serializers write it so. The result continues a sentence about the value.
+    /// </summary>
+    public static string? FindExcuse(string format, string text) => format switch
+    {
+        "time" when IsTime($"{text}Z") => "has no time zone",
+        "date-time" when Fits(format, $"{text}Z") => "has no time zone",
+        "date-time" when IsTimestamp(text) => "has a blank instead of T",
+        "date" or "time" when IsTimestamp(text) => $"has both date and time, but must be only a {format}",
+        "email" when Fits(format, WithAsciiLetters(text)) => "is an address with letters outside ASCII",
+        "uri" when text.Contains('/') || Fits(format, WithAsciiLetters(text)) => "is a relative URI, or has characters that a URI must escape",
+        _ => null,
+    };
+
+    private static bool IsTimestamp(string text) =>
+        text.Length > 11 && text[10] is 'T' or 't' or ' ' && IsDate(text.AsSpan(0, 10)) && (IsTime(text.AsSpan(11)) || IsTime($"{text[11..]}Z"));
+
+    private static string WithAsciiLetters(string text) => string.Concat(text.Select(next => char.IsLetter(next) ? 'a' : next));
+
     private static bool IsDate(ReadOnlySpan<char> text) =>
         text is [_, _, _, _, '-', _, _, '-', _, _] && Digits(text[..4]) is >= 0 and var year && Digits(text[5..7]) is >= 1 and <= 12 and var month
         && Digits(text[8..]) is >= 1 and var day && day <= DateTime.DaysInMonth(2000 + (year % 400), month);
@@ -31,7 +50,12 @@ internal static class StringFormats
         }
 
         ReadOnlySpan<char> zone = text[8..] is ['.', >= '0' and <= '9', ..] ? text[9..].TrimStart("0123456789") : text[8..];
-        int offset = zone is "Z" or "z" ? 0 : zone is ['+' or '-', ..] ? Minutes(zone[1..]) : -1;
+        int offset = zone switch
+        {
+            "Z" or "z" => 0,
+            ['+' or '-', ..] => Minutes(zone[1..]),
+            _ => -1,
+        };
 
         // A leap second ends a day in UTC.
         return offset >= 0 && (second < 60 || (Minutes(text[..5]) + (zone[0] == '-' ? offset : 1440 - offset)) % 1440 == 1439);

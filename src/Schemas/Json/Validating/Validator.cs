@@ -45,7 +45,12 @@ internal sealed partial class Validator
         _nesting++;
         Scope? outer = _scope;
         _scope = schema.Resource.DynamicAnchors.Count > 0 ? Enter(schema.Resource) : outer;
-        Keyword? unevaluated = value.IsObject ? schema["unevaluatedProperties"] : value.IsArray ? schema["unevaluatedItems"] : null;
+        Keyword? unevaluated = value.Kind switch
+        {
+            JsonValueKind.Object => schema["unevaluatedProperties"],
+            JsonValueKind.Array => schema["unevaluatedItems"],
+            _ => null,
+        };
         HashSet<JsonValue>? own = unevaluated is null ? evaluated : [];
         Failure? failure = null;
         foreach (Keyword keyword in schema.Keywords.Values)
@@ -79,7 +84,7 @@ internal sealed partial class Validator
         {
             JsonValueKind.Object => CheckObject(schema, keyword, value, evaluated),
             JsonValueKind.Array => CheckArray(schema, keyword, value, evaluated),
-            JsonValueKind.String => CheckString(schema, keyword, value),
+            JsonValueKind.String => Excuse(CheckString(schema, keyword, value), keyword, value),
             JsonValueKind.Number => CheckNumber(schema, keyword, value),
             _ => null,
         },
@@ -89,9 +94,15 @@ internal sealed partial class Validator
     private Failure? Try(Subschema schema, JsonValue value, HashSet<JsonValue>? evaluated)
     {
         HashSet<JsonValue>? own = evaluated is null ? null : [];
-        Failure? failure = Check(schema, value, own);
-        AddAll(failure is null ? evaluated : null, own);
-        return failure;
+        int excusedBefore = Excused?.Count ?? 0;
+        if (Check(schema, value, own) is { } failure)
+        {
+            Excused?.RemoveRange(excusedBefore, Excused.Count - excusedBefore);
+            return failure;
+        }
+
+        AddAll(evaluated, own);
+        return null;
     }
 
     private void AddAll(HashSet<JsonValue>? evaluated, HashSet<JsonValue>? more)
@@ -130,7 +141,7 @@ internal sealed partial class Validator
             }
             else if (keyword.Name == "oneOf" && fitting is not null)
             {
-                return new Failure(value, keyword.Value, "fits more than one branch, but must fit exactly one");
+                return Excuse(new Failure(value, keyword.Value, "fits more than one branch, but must fit exactly one"), keyword, value);
             }
             else
             {
