@@ -23,5 +23,24 @@ public class ClientSettingsTests
         Assert.Throws<ConfigException>(() => OAuthConfig.From(Client("sasl.oauthbearer.token.endpoint.url", "file:///token"), isServed: false)).Message,
         StringComparison.Ordinal);
 
+    [Theory]
+    [InlineData("file:/run/my%20token")]
+    [InlineData("file:///run/my%20token")]
+    public void A_file_URL_needs_no_host(string url)
+    {
+        Dictionary<string, string> settings = new()
+        {
+            [OAuthConfig.AllowedUrls] = url,
+            [OAuthConfig.KeysSetting] = url,
+            ["sasl.oauthbearer.token.endpoint.url"] = url,
+            ["sasl.oauthbearer.expected.audience"] = "kafka",
+            ["sasl.oauthbearer.expected.issuer"] = "provider",
+        };
+
+        var config = OAuthConfig.From(SettingReader.Of(settings), isServed: true);
+
+        Assert.Equal(("/run/my token", "/run/my token"), (config.Keys!.Url.LocalPath, config.Request!.Url.LocalPath));
+    }
+
     private static SettingReader Client(string name, string value) => SettingReader.Of(new Dictionary<string, string> { [name] = value });
 }

@@ -15,7 +15,7 @@ internal sealed class AllowedSources(SettingReader read)
     /// <exception cref="ConfigException">It is malformed or not allowed.</exception>
     public Uri Url(string name, string text)
     {
-        if (!Uri.TryCreate(text, UriKind.Absolute, out Uri? url) || url.Scheme is not ("http" or "https" or "file") || url.UserInfo.Length > 0
+        if (!Uri.TryCreate(WithAuthority(text), UriKind.Absolute, out Uri? url) || url.Scheme is not ("http" or "https" or "file") || url.UserInfo.Length > 0
             || !text.StartsWith($"{url.Scheme}:", StringComparison.OrdinalIgnoreCase))
         {
             throw new ConfigException(name, url?.UserInfo.Length > 0 ? "[hidden]" : text, "it must be a URL with http, https or file, and without a user");
@@ -28,6 +28,14 @@ internal sealed class AllowedSources(SettingReader read)
     /// <summary>Checks the path in a setting, if it is set.</summary>
     /// <exception cref="ConfigException">It is not allowed.</exception>
     public void CheckFile(string name, string? path) => Check(OAuthConfig.AllowedFiles, _files, name, path);
+
+    /// <summary>Java writes <c>file:/keys.json</c> (RFC 8089), which .NET parses only with an empty host.</summary>
+    private static string WithAuthority(string url)
+    {
+        const string Scheme = "file:";
+        bool hasOneSlash = url.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase) && url.AsSpan(Scheme.Length) is ['/', not '/', ..];
+        return hasOneSlash ? url.Insert(Scheme.Length, "//") : url;
+    }
 
     private static void Check(string listName, string? list, string name, string? value)
     {

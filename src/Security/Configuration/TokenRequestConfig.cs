@@ -43,6 +43,9 @@ public sealed class TokenRequestConfig(SettingReader read)
     public string? ClientSecret { get; } = read.Password("sasl.oauthbearer.client.credentials.client.secret",
         "Client secret sent to the identity provider.").OrNull();
 
+    public bool EncodesCredentials { get; } = read.Bool("sasl.oauthbearer.header.urlencode", false,
+        "Whether the client id and secret are form-encoded in the Authorization header, as RFC 6749 demands.");
+
     /// <summary>The assertion that identifies the node; null if it uses a password.</summary>
     public AssertionConfig? Assertion { get; private set; } = new(read);
 
@@ -50,7 +53,7 @@ public sealed class TokenRequestConfig(SettingReader read)
         "URL of the identity provider's token endpoint.").OrNull();
 
     /// <summary>The identity provider, or a file with a token.</summary>
-    public Uri Url => field ??= new Uri(_url!);
+    public Uri Url { get; private set; } = null!;
 
     /// <summary>Whether the node sends an assertion instead of a password, with the grant type jwt-bearer.</summary>
     public bool IsJwtBearer => _retriever == BearerRetriever;
@@ -69,6 +72,7 @@ public sealed class TokenRequestConfig(SettingReader read)
             throw new ConfigException(Endpoint, _url, $"{_retriever} does not support this kind of URL");
         }
 
+        Url = url;
         Assertion = url.IsFile ? null : Assertion!.Resolve(allowed, IsJwtBearer);
         return this;
     }

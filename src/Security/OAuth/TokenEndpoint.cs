@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Http.Headers;
 using System.Text;
 using System.Text.Json;
@@ -19,8 +20,7 @@ internal sealed class TokenEndpoint(TokenRequestConfig config, IReadOnlyDictiona
     private const string AssertionType = "urn:ietf:params:oauth:client-assertion-type:jwt-bearer";
     private const string JwtBearer = "urn:ietf:params:oauth:grant-type:jwt-bearer";
 
-    private readonly AuthenticationHeaderValue? _basic = assertion is not null ? null
-        : BasicOf(config.ClientId ?? options.GetValueOrDefault("clientId"), config.ClientSecret ?? options.GetValueOrDefault("clientSecret"));
+    private readonly AuthenticationHeaderValue? _basic = assertion is null ? BasicOf(config, options) : null;
 
     public async ValueTask<(string? Token, string? Problem)> AskAsync()
     {
@@ -55,9 +55,19 @@ internal sealed class TokenEndpoint(TokenRequestConfig config, IReadOnlyDictiona
         }
     }
 
-    private static AuthenticationHeaderValue BasicOf(string? id, string? secret) => string.IsNullOrWhiteSpace(id) || string.IsNullOrWhiteSpace(secret)
-        ? throw new FormatException("sasl.oauthbearer.token.endpoint.url needs sasl.oauthbearer.client.credentials.client.id and sasl.oauthbearer.client.credentials.client.secret")
-        : new("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"{id.Trim()}:{secret.Trim()}")));
+    private static AuthenticationHeaderValue BasicOf(TokenRequestConfig config, IReadOnlyDictionary<string, string> options)
+    {
+        string? id = (config.ClientId ?? options.GetValueOrDefault("clientId"))?.Trim();
+        string? secret = (config.ClientSecret ?? options.GetValueOrDefault("clientSecret"))?.Trim();
+        if (string.IsNullOrEmpty(id) || string.IsNullOrEmpty(secret))
+        {
+            throw new FormatException("sasl.oauthbearer.token.endpoint.url needs sasl.oauthbearer.client.credentials.client.id "
+                + "and sasl.oauthbearer.client.credentials.client.secret");
+        }
+
+        string credentials = config.EncodesCredentials ? $"{WebUtility.UrlEncode(id)}:{WebUtility.UrlEncode(secret)}" : $"{id}:{secret}";
+        return new AuthenticationHeaderValue("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes(credentials)));
+    }
 
     private HttpRequestMessage CreateRequest()
     {

@@ -206,6 +206,19 @@ public sealed class FetchTests : IDisposable
         Assert.Equal("this node has no token: it answers with 400", problem);
     }
 
+    [Fact]
+    public async Task Id_and_secret_are_form_encoded_on_request()
+    {
+        const string Prefix = "sasl.oauthbearer.client.credentials.client";
+        await using IdentityProvider provider = new();
+        string[] settings = [$"{Prefix}.id=urn:node", $"{Prefix}.secret=a+b/c d=", "sasl.oauthbearer.header.urlencode=true"];
+
+        await SourceOf(provider, TimeProvider.System, settings).ShowAsync();
+
+        string credentials = Convert.ToBase64String("urn%3Anode:a%2Bb%2Fc+d%3D"u8);
+        Assert.Contains($"Authorization: Basic {credentials}\r\n", Assert.Single(provider.Requests), StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("ES256", false)]
     [InlineData("RS256", true)]
