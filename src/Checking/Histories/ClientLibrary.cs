@@ -1,9 +1,12 @@
+using Compat.Client.Peers;
+
 namespace Compat.Checking.Histories;
 
 /// <summary>A client library or framework. Its marks appear in its software name, its default client id or its assignor's name.</summary>
 internal sealed record ClientLibrary(string Name, params string[] Marks)
 {
-    public static readonly ClientLibrary Librdkafka = new("librdkafka", "rdkafka", "confluent-kafka");
+    // Versions that announce no software still have this default client id.
+    public static readonly ClientLibrary Librdkafka = new("librdkafka", "rdkafka");
     public static readonly ClientLibrary Dotnet = new("Confluent.Kafka", "confluent-kafka-dotnet");
     public static readonly ClientLibrary Java = new("Java", "apache-kafka-java");
     public static readonly ClientLibrary KafkaJs = new("KafkaJS", "kafkajs", "RoundRobinAssigner");
@@ -75,13 +78,15 @@ internal sealed record ClientLibrary(string Name, params string[] Marks)
     /// <summary>Its NuGet package.</summary>
     private string? Package { get; init; }
 
-    public static ClientLibrary? Recognize(string software, string? clientId, string? assignor)
+    public static ClientLibrary? Recognize(string software, string version, string? clientId, string? assignor)
     {
         string names = $"[{software}] [{clientId}] [{assignor}]";
-        return Array.Find(Recognized, library => (library.Software ?? software) == software && HasAny(names, library.Marks));
-    }
+        return Array.Find(Recognized, library => IsAnnounced(library) || HasMarks(library));
 
-    public static bool IsBuiltOnLibrdkafka(string software) => HasAny(software, Librdkafka.Marks);
+        bool IsAnnounced(ClientLibrary library) => library == Librdkafka && ClientSoftware.IsLibrdkafka(software, version);
+
+        bool HasMarks(ClientLibrary library) => (library.Software ?? software) == software && HasAny(names, library.Marks);
+    }
 
     /// <summary>Many frameworks send the same requests as their library, so only the log or a package reveals them.</summary>
     public ClientLibrary Refine(string log, Func<string, bool>? hasPackage = null)

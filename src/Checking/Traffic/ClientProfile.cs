@@ -1,6 +1,8 @@
 using Compat.Brokers.Requests;
+using Compat.Brokers.Transport;
 using Compat.Checking.Histories;
 using Compat.Checking.Setup;
+using Compat.Client.Peers;
 using Compat.Testing.Traffic;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -130,7 +132,8 @@ internal sealed class ClientProfile(string inputTopic)
     // One call of librdkafka sends both AddOffsetsToTxn and TxnOffsetCommit, so the application cannot cause a stall between them.
     private void TrackUnsentOffsets(HookedRequest request, List<string> transactionalIds)
     {
-        if (request.Body is AddOffsetsToTxnRequest && ClientLibrary.IsBuiltOnLibrdkafka(request.Context.Connection.SoftwareName))
+        ConnectionInfo connection = request.Context.Connection;
+        if (request.Body is AddOffsetsToTxnRequest && ClientSoftware.IsLibrdkafka(connection.SoftwareName, connection.SoftwareVersion))
         {
             _withUnsentOffsets.UnionWith(transactionalIds);
         }
@@ -155,8 +158,10 @@ internal sealed class ClientProfile(string inputTopic)
     private static ClientLibrary? LibraryOf(HookedRequest request)
     {
         string? assignor = (request.Body as JoinGroupRequest)?.Protocols.FirstOrDefault()?.Name;
-        string software = (request.Body as ApiVersionsRequest)?.ClientSoftwareName ?? request.Context.Connection.SoftwareName;
-        return ClientLibrary.Recognize(software, request.Context.ClientId, assignor);
+        var announced = request.Body as ApiVersionsRequest;
+        string software = announced?.ClientSoftwareName ?? request.Context.Connection.SoftwareName;
+        string version = announced?.ClientSoftwareVersion ?? request.Context.Connection.SoftwareVersion;
+        return ClientLibrary.Recognize(software, version, request.Context.ClientId, assignor);
     }
 
     // The metadata is a slice of the connection's buffer.

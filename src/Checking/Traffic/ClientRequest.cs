@@ -1,5 +1,7 @@
 using Compat.Brokers.Requests;
+using Compat.Brokers.Transport;
 using Compat.Checking.Histories;
+using Compat.Client.Peers;
 using Compat.Testing.Traffic;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -94,7 +96,8 @@ internal sealed class ClientRequest(HookedRequest hooked, ObservedRequest observ
     private ErrorCode FinalError()
     {
         bool isIdempotent = Batches.Exists(batch => batch.Sequence is not null);
-        return isIdempotent && ClientLibrary.IsBuiltOnLibrdkafka(hooked.Context.Connection.SoftwareName)
+        ConnectionInfo connection = hooked.Context.Connection;
+        return isIdempotent && ClientSoftware.IsLibrdkafka(connection.SoftwareName, connection.SoftwareVersion)
             ? ErrorCode.PolicyViolation
             : ErrorCode.TopicAuthorizationFailed;
     }

@@ -21,7 +21,11 @@ public sealed class ClientLibraryTests
     [InlineData("@platformatic/kafka", "platformatic-kafka", "billing", "roundrobin", "")]
     [InlineData(null, "", "billing", "range", "")]
     public void Requests_and_log_reveal_the_framework(string? name, string software, string clientId, string assignor, string log) =>
-        Assert.Equal(name, ClientLibrary.Recognize(software, clientId, assignor)?.Refine(log).Name);
+        Assert.Equal(name, ClientLibrary.Recognize(software, version: "1", clientId, assignor)?.Refine(log).Name);
+
+    [Fact]
+    public void The_version_reveals_librdkafka_under_another_name() => Assert.Same(
+        ClientLibrary.Librdkafka, ClientLibrary.Recognize("karafka", "v2.5.0-rdkafka-ruby-v0.21.0-librdkafka-v2.16.0", "billing", "range"));
 
     [Theory]
     [InlineData("Wolverine", "App.dll", "App.deps.json", "WolverineFx.Kafka")]
