@@ -201,6 +201,12 @@ public sealed class CsvLineReader(Stream input, TimeText times) : RecordLineRead
             return;
         }
 
+        if (IsTypeLine(names))
+        {
+            _separator = 0;
+            return;
+        }
+
         names = Options.Columns?.ToList() ?? names;
         _isExport = StatedItems != ItemKind.Events && names.Contains("value_encoding");
         _items = StatedItems ?? ItemNames.KindOf(names.ConvertAll(name => NewNameOf(name).ToLowerInvariant()), IsRecordColumn);
@@ -238,6 +244,10 @@ public sealed class CsvLineReader(Stream input, TimeText times) : RecordLineRead
             _separator = LineEnd;
         }
     }
+
+    /// <summary>Windows PowerShell begins an export with the type of its objects. Only the name of a generic type has commas.</summary>
+    private bool IsTypeLine(List<string> names) =>
+        Line == 1 && Rest.StartsWith("#TYPE "u8) && (names.Count == 1 || names[0].Contains("[[", StringComparison.Ordinal));
 
     private string NewNameOf(string column)
     {

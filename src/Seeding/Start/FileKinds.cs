@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.Json;
 using Compat.Operations.Records;
 using Compat.Operations.States;
 using Compat.Seeding.Declarations;
@@ -12,6 +13,9 @@ namespace Compat.Seeding.Start;
 internal static class FileKinds
 {
     private const int MaxEdits = 2;
+
+    /// <summary>How much of an invalid file is searched for the members of a schema.</summary>
+    private const int MaxSearchedBytes = 64 << 10;
 
     /// <summary>Null for a file that is not loaded.</summary>
     public static SeedKind? Of(string path, Func<Stream> open)
@@ -39,10 +43,16 @@ internal static class FileKinds
         _ => false,
     };
 
-    /// <summary>Text that is no JSON counts as declarations, because their reader also takes YAML and reports the errors.</summary>
+    /// <summary>Invalid JSON counts as declarations unless it resembles a schema, because their reader also takes YAML and reports the errors.</summary>
     private static SeedKind OfJson(string path, Func<Stream> open)
     {
         List<RecordLine> items = FirstItems(open);
+        bool beginsWithObject = items is [{ Key.Bytes: null }, ..];
+        if (!beginsWithObject && IsSchema(path, MembersBeforeError(open)))
+        {
+            return SeedKind.Schema;
+        }
+
         if (items is not [var first, ..])
         {
             return SeedKind.Declarations;
@@ -93,6 +103,36 @@ internal static class FileKinds
         }
 
         return items;
+    }
+
+    /// <summary>The names of the outermost object up to a syntax error. Only a string has its value.</summary>
+    private static Dictionary<string, ReadOnlyMemory<byte>> MembersBeforeError(Func<Stream> open)
+    {
+        Dictionary<string, ReadOnlyMemory<byte>> members = [];
+        try
+        {
+            using Stream file = Unpacked.Open(open());
+            using var text = new MarkedTextStream(file, InputKind.Text);
+            byte[] start = new byte[MaxSearchedBytes];
+            int length = text.ReadAtLeast(start, start.Length, throwOnEndOfStream: false);
+            var options = new JsonReaderOptions { AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip };
+            var reader = new Utf8JsonReader(start.AsSpan(0, length), options);
+            while (reader.Read())
+            {
+                if (reader is { TokenType: JsonTokenType.PropertyName, CurrentDepth: 1 })
+                {
+                    string name = Encoding.UTF8.GetString(reader.ValueSpan);
+                    bool isString = reader.Read() && reader.TokenType == JsonTokenType.String;
+                    members[name] = isString ? reader.ValueSpan.ToArray() : [];
+                }
+            }
+        }
+        catch (Exception e) when (e is JsonException or InvalidDataException or IOException or SeedException)
+        {
+            // The reader of the file's kind reports it.
+        }
+
+        return members;
     }
 
     /// <summary>Events often have a kind too.</summary>
