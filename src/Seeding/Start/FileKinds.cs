@@ -43,7 +43,7 @@ internal static class FileKinds
         _ => false,
     };
 
-    /// <summary>Invalid JSON counts as declarations unless it resembles a schema, because their reader also takes YAML and reports the errors.</summary>
+    /// <summary>Invalid JSON that resembles no schema counts as declarations, because their reader also takes YAML.</summary>
     private static SeedKind OfJson(string path, Func<Stream> open)
     {
         List<RecordLine> items = FirstItems(open);
