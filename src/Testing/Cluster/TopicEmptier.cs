@@ -41,10 +41,13 @@ internal sealed class TopicEmptier(TestKafka kafka, IReadOnlyList<TopicImage> to
         await ForEachLeaderAsync("has an open transaction or too few replicas", IsStable);
         await ForEachLeaderAsync("has no running leader", leader =>
         {
-            _ends[leader.TopicPartition] = leader.HighWatermark;
-            return discarder.DeleteBefore(leader, _ends[leader.TopicPartition]) == ErrorCode.None;
+            // A new leader's high watermark can be below records that its predecessor has acknowledged.
+            _ends[leader.TopicPartition] = Math.Max(_ends[leader.TopicPartition], leader.HighWatermark);
+            return TryDelete(leader);
         });
-        await ForEachLeaderAsync("has a replica that does not follow", leader => leader.LowWatermark >= _ends[leader.TopicPartition]);
+
+        // A new leader may not have got the start offset from its predecessor, so each poll deletes again.
+        await ForEachLeaderAsync("has a replica that does not follow", leader => TryDelete(leader) && IsDeletedEverywhere(leader));
         foreach (KafkaBroker broker in kafka.Brokers.Where(broker => broker.Awake is not null))
         {
             Seal(broker);
@@ -78,11 +81,32 @@ internal sealed class TopicEmptier(TestKafka kafka, IReadOnlyList<TopicImage> to
 
     private bool IsStable(Partition leader)
     {
-        long end = _ends[leader.TopicPartition];
+        long end = LimitEnd(leader);
 
         // The last stable offset is never below the start, so it hides a transaction whose records were discarded.
         bool hidesTransaction = discarder.Discarded.Contains(leader.TopicPartition) && leader.Log.HasTransactionBelow(end);
         return leader.Log.LastStableOffset >= end && !hidesTransaction;
+    }
+
+    // A change of leader loses the records that were not replicated.
+    private long LimitEnd(Partition leader)
+    {
+        _ends[leader.TopicPartition] = Math.Min(_ends[leader.TopicPartition], leader.Log.LogEndOffset);
+        return _ends[leader.TopicPartition];
+    }
+
+    private bool TryDelete(Partition leader) => discarder.DeleteBefore(leader, LimitEnd(leader)) == ErrorCode.None;
+
+    // The low watermark leaves out a fenced broker, which may become the leader as soon as it is back.
+    private bool IsDeletedEverywhere(Partition leader)
+    {
+        long end = _ends[leader.TopicPartition];
+        return leader.LowWatermark >= end && !kafka.Brokers.Any(KeepsRecords);
+
+        bool KeepsRecords(KafkaBroker broker) =>
+            broker is { Awake: { } awake, IsIsolated: false, Machine.Disk: { IsBroken: false, IsFull: false }, HasOfflineDisk: false }
+            && awake.Parts.Partitions.TryGet(leader.TopicId, leader.TopicPartition.Partition, out Partition? replica)
+            && replica.Log.LogStartOffset < end;
     }
 
     private Func<Task<T>> WithSpace<T>(Func<T> poll) => () =>
