@@ -18,6 +18,8 @@ internal sealed class Patience
     private readonly TimeProvider _time;
     private readonly TimeProvider _pollTime;
     private readonly long _start;
+    private readonly PredicateBreaks? _breaks = PredicateBreaks.Current;
+    private readonly TimeSpan _earlierBreaks;
 
     /// <summary>Starts the timeout.</summary>
     /// <param name="within">The timeout; <see cref="Timeout.InfiniteTimeSpan"/> for none, and null for <see cref="Default"/>.</param>
@@ -29,6 +31,7 @@ internal sealed class Patience
         // Polls continue while another fixture's breakpoint holds the running time.
         _pollTime = time ?? HostMachine.Time;
         _start = _time.GetTimestamp();
+        _earlierBreaks = _breaks?.Total ?? TimeSpan.Zero;
         _within = within ?? Default;
         if (_within != Timeout.InfiniteTimeSpan)
         {
@@ -36,7 +39,9 @@ internal sealed class Patience
         }
     }
 
-    private bool IsOver => _within != Timeout.InfiniteTimeSpan && _time.GetElapsedTime(_start) >= _within;
+    private TimeSpan Breaks => (_breaks?.Total ?? TimeSpan.Zero) - _earlierBreaks;
+
+    private bool IsOver => _within != Timeout.InfiniteTimeSpan && _time.GetElapsedTime(_start) - Breaks >= _within;
 
     /// <summary>Retries an attempt until it succeeds, for example after an election.</summary>
     /// <param name="attempt">Returns null on success, and otherwise the problem.</param>
@@ -76,9 +81,10 @@ internal sealed class Patience
         while (!poll.IsCompleted)
         {
             bool isLast = IsOver;
+            TimeSpan breaks = Breaks;
             await ((Task)poll).WaitAsync(isLast ? PollLimit : Default, _time)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
-            if (isLast && !poll.IsCompleted)
+            if (isLast && !poll.IsCompleted && Breaks == breaks)
             {
                 throw new TimeoutException($"A check did not return {this}, nor {PollLimit.TotalSeconds:0} s later: {what}");
             }

@@ -5,7 +5,9 @@ namespace Compat.Server.TestClusters.Api;
 
 /// <summary>
 /// Tells whether a waiting fixture is suspended. A breakpoint stops the test and its application, but not this process. So a fixture
-/// names itself in a header, and sends pulses while it waits. Each of its requests counts as one. This class is thread-safe.
+/// names itself in a header, and sends pulses while it waits. Each of its requests counts as one. A fixture that runs a predicate
+/// has no open request, whose end would show that it has died. So <see cref="PredicateScans"/> stops only that expectation's waits.
+/// This class is thread-safe.
 /// </summary>
 /// <param name="time">The machine's clock.</param>
 internal sealed class FixturePulses(TimeProvider time)
@@ -14,9 +16,6 @@ internal sealed class FixturePulses(TimeProvider time)
     private const int Limit = 1000;
 
     private static readonly TimeSpan MaxSilence = 2 * AttachedKafka.PulseInterval;
-
-    // A fixture that was killed in a predicate has no connection whose end would show that.
-    private static readonly TimeSpan MaxPredicateStop = TimeSpan.FromMinutes(10);
 
     private readonly Lock _lock = new();
     private readonly Dictionary<string, Fixture> _waiting = [];
@@ -28,10 +27,9 @@ internal sealed class FixturePulses(TimeProvider time)
             bool isAnyStopped = false;
             foreach ((string id, Fixture fixture) in _waiting)
             {
-                TimeSpan silence = time.GetElapsedTime(fixture.HeardAt);
-                if (fixture.Connections.Exists(closed => !closed.IsCancellationRequested) || (fixture.RunsPredicate && silence < MaxPredicateStop))
+                if (fixture.Connections.Exists(closed => !closed.IsCancellationRequested))
                 {
-                    isAnyStopped |= silence > MaxSilence;
+                    isAnyStopped |= time.GetElapsedTime(fixture.HeardAt) > MaxSilence;
                 }
                 else
                 {
@@ -47,18 +45,15 @@ internal sealed class FixturePulses(TimeProvider time)
     public async Task<Reply> FollowAsync(ControlCall call, Func<ControlCall, Task<Reply>> answer)
     {
         Fixture fixture = Begin(call);
-        Reply? reply = null;
         try
         {
-            reply = await answer(call);
-            return reply;
+            return await answer(call);
         }
         finally
         {
             lock (_lock)
             {
                 fixture.Connections.Remove(call.ConnectionClosed);
-                fixture.RunsPredicate = reply is ScanReply && !call.ConnectionClosed.IsCancellationRequested;
             }
         }
     }
@@ -70,7 +65,6 @@ internal sealed class FixturePulses(TimeProvider time)
         {
             Fixture fixture = (id is null ? null : _waiting.GetValueOrDefault(id)) ?? new Fixture();
             fixture.HeardAt = time.GetTimestamp();
-            fixture.RunsPredicate = false;
             fixture.Connections.Add(call.ConnectionClosed);
             if (id is not null && _waiting.Count < Limit)
             {
@@ -87,8 +81,5 @@ internal sealed class FixturePulses(TimeProvider time)
 
         /// <summary>The connections of its unanswered requests.</summary>
         public List<CancellationToken> Connections { get; } = [];
-
-        /// <summary>Whether an expectation continues after the fixture has judged some records.</summary>
-        public bool RunsPredicate { get; set; }
     }
 }

@@ -1,5 +1,7 @@
 using System.Threading.Channels;
+using Compat.Platform.Processes;
 using Compat.Testing;
+using Compat.Testing.Cluster;
 using Compat.Testing.Records;
 using Compat.Web.Control;
 
@@ -20,13 +22,15 @@ internal sealed class PredicateScans
     public Task<Reply> StartAsync(string description, Func<RecordCondition, Task<Reply>> expect)
     {
         var questions = Channel.CreateBounded<Question>(1);
-        return AdvanceAsync(new Scan(expect(new RecordCondition(AskAsync, description)), questions.Reader));
+        var breaks = new PredicateBreaks(HostMachine.RunningTime);
+        Task<Reply> result = breaks.RunAsync(() => expect(new RecordCondition(AskAsync, description)));
+        return AdvanceAsync(new Scan(result, questions.Reader));
 
         async Task<KafkaRecord?> AskAsync(List<KafkaRecord> candidates)
         {
             var question = new Question(candidates, new(TaskCreationOptions.RunContinuationsAsynchronously));
             await questions.Writer.WriteAsync(question);
-            return await question.Answer.Task;
+            return await breaks.AwaitAnswerAsync(question.Answer.Task);
         }
     }
 
