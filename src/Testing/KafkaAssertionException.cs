@@ -8,4 +8,9 @@ public sealed class KafkaAssertionException : Exception
         : base(message)
     {
     }
+
+    internal KafkaAssertionException(string message, Exception? inner)
+        : base(message, inner)
+    {
+    }
 }

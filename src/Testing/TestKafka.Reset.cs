@@ -37,8 +37,9 @@ public sealed partial class TestKafka
     /// <exception cref="KafkaAssertionException">The reset is complete, but a strict cluster has warnings.</exception>
     public async Task ResetAsync(params string[] keep)
     {
+        string? earlier = await DescribeLastFailureAsync();
         await CleanUpAsync(keep);
-        ReportWarnings();
+        ReportWarningsAfter(earlier);
     }
 
     /// <summary>
@@ -114,7 +115,7 @@ public sealed partial class TestKafka
         Uuid id = topics.First(topic => topic.Name == partition.Topic).Id;
         if (Client.LatestImage?.Topics.TryGet(id, out _) != false)
         {
-            throw new KafkaAssertionException($"A commit of offset {offset} proves nothing, because {partition} starts at {start} since the reset. "
+            throw Fail($"A commit of offset {offset} proves nothing, because {partition} starts at {start} since the reset. "
                 + "Wait until the group has caught up, or add 1 to the offset of a new record.");
         }
     }

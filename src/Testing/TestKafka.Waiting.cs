@@ -24,7 +24,7 @@ public sealed partial class TestKafka
         var patience = new Patience(within);
         if (!await patience.UntilAsync(condition, what))
         {
-            throw new KafkaAssertionException($"Not true {patience}: {what}\n{Report.Requests(Traffic)}");
+            throw Fail($"Not true {patience}: {what}\n{await ClusterReport.CreateAsync(this)}", hasReport: true);
         }
     }
 }

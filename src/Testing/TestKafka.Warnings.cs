@@ -38,7 +38,7 @@ public sealed partial class TestKafka
     /// <see cref="TestKafkaOptions.Strict"/> or <see cref="TestKafkaOptions.WarningsAsErrors"/> applies to a warning;
     /// or an unwanted record has arrived late, and was never expected.
     /// </exception>
-    public void ReportWarnings() => TakeWarnings().ForEach(_options.OnWarning ?? TestWarnings.Show);
+    public void ReportWarnings() => ReportWarningsAfter(Interlocked.Exchange(ref _lastFailure, null)?.Message);
 
     internal List<string> TakeWarnings() => TakeWarnings(isStrict: null, areErrors: null).ConvertAll(warning => warning.Text);
 

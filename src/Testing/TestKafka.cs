@@ -176,10 +176,15 @@ public sealed partial class TestKafka : IAsyncDisposable
     /// <exception cref="KafkaAssertionException">A warning fails the test, as in <see cref="ReportWarnings"/>.</exception>
     public async ValueTask DisposeAsync()
     {
+        string? earlier = await DescribeLastFailureAsync();
         await LargeCounts.LoadAsync();
         await StopAsync();
-        Faults.Unfinished.ThrowIfAny();
-        ReportWarnings();
+        if (Faults.Unfinished.TakeProblem() is { } problem)
+        {
+            throw new InvalidOperationException(Combine(earlier, problem));
+        }
+
+        ReportWarningsAfter(earlier);
     }
 
     /// <summary><see cref="DisposeAsync"/> without the report of mistakes and warnings.</summary>

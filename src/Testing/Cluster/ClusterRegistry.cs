@@ -15,6 +15,9 @@ internal sealed class ClusterRegistry(TestKafka kafka) : IRegistryConnection
     /// <summary>A new cache for one operation, because a restore can change the schemas.</summary>
     public static RemoteSchemas OpenSchemas(TestKafka kafka) => new(new RegistryClient(new ClusterRegistry(kafka)), HostMachine.RunningTime);
 
+    /// <summary>Whether a lookup could last until its timeout, because a part of the cluster is unavailable.</summary>
+    public static bool MayStall(TestKafka kafka) => kafka.Brokers.Any(broker => broker.Awake is null || broker.IsIsolated || broker.HasOfflineDisk);
+
     public JsonDocument Send(string path, byte[]? body = null)
     {
         var request = new ForwardHttpRequest

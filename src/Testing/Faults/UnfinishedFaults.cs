@@ -29,9 +29,8 @@ internal sealed class UnfinishedFaults
         }
     }
 
-    /// <summary>Reports the targets without an action, once.</summary>
-    /// <exception cref="InvalidOperationException">There is one.</exception>
-    public void ThrowIfAny()
+    /// <summary>Describes the targets without an action, once; null if there is none.</summary>
+    public string? TakeProblem()
     {
         string calls;
         lock (_lock)
@@ -40,10 +39,7 @@ internal sealed class UnfinishedFaults
             _targets.Clear();
         }
 
-        if (calls.Length > 0)
-        {
-            throw new InvalidOperationException(
-                $"{calls} had no effect, because no action follows it. Add one: Answer(error), Delay(time), Drop(), Close(), LoseAnswer(), CutAnswer(bytes) or Hold().");
-        }
+        return calls.Length == 0 ? null
+            : $"{calls} had no effect, because no action follows it. Add one: Answer(error), Delay(time), Drop(), Close(), LoseAnswer(), CutAnswer(bytes) or Hold().";
     }
 }

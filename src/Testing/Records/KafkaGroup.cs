@@ -165,7 +165,7 @@ public sealed class KafkaGroup
         if (!await patience.UntilAsync(async () => (state = await TryReadAsync(ofTopic)) is not null && await isOver(state)))
         {
             string headline = $"{wish()} {patience}. {cause?.Invoke()}".TrimEnd();
-            throw new KafkaAssertionException(
+            throw _kafka.Fail(
                 $"{headline}\n{Describe(state)}{OtherGroups(state)}{Report.Requests(_kafka.Traffic, request => request.Group == Name)}");
         }
     }

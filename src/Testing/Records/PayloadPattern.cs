@@ -41,6 +41,9 @@ internal sealed class PayloadPattern(byte[] bytes, PatternKind kind, PayloadForm
     /// <inheritdoc cref="ValuePattern.ComparesInstants"/>
     public bool ComparesInstants { get; init; }
 
+    /// <summary>Further encodings that match exactly.</summary>
+    public byte[][] OtherBytes { get; init; } = [];
+
     /// <summary>Why the comparisons so far may have missed a record. A topic may have several types, so one fitting schema is enough.</summary>
     public string? Doubt => _undecoded ?? (_hasFitted ? null : _misfit);
 
@@ -61,7 +64,7 @@ internal sealed class PayloadPattern(byte[] bytes, PatternKind kind, PayloadForm
             return false;
         }
 
-        bool isEqual = actual.Span.SequenceEqual(bytes);
+        bool isEqual = actual.Span.SequenceEqual(bytes) || HasOtherBytes(actual.Span);
         if (isEqual || kind == PatternKind.Bytes)
         {
             return isEqual;
@@ -71,6 +74,19 @@ internal sealed class PayloadPattern(byte[] bytes, PatternKind kind, PayloadForm
     }
 
     public override string ToString() => kind == PatternKind.Json ? KafkaRecord.Shorten(_text) : KafkaRecord.Show(bytes);
+
+    private bool HasOtherBytes(ReadOnlySpan<byte> actual)
+    {
+        foreach (byte[] other in OtherBytes)
+        {
+            if (actual.SequenceEqual(other))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
 
     // A test may pass the text of a record that is not UTF-8.
     private bool MatchesLossyText(ReadOnlySpan<byte> actual) => _text.Contains('\uFFFD', StringComparison.Ordinal) && Encoding.UTF8.GetString(actual) == _text;

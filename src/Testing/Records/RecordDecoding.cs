@@ -9,10 +9,12 @@ namespace Compat.Testing.Records;
 /// <summary>Creates the records of one read, and decodes their keys and values with the registry.</summary>
 /// <param name="kafka">The cluster.</param>
 /// <param name="topic">The topic.</param>
-/// <param name="keys">The format of the keys; null leaves them undecoded.</param>
+/// <param name="keys">The format of the keys; null leaves them undecoded until their text is needed.</param>
 /// <param name="values">The same for the values.</param>
 internal sealed class RecordDecoding(TestKafka kafka, string topic, PayloadFormat? keys, PayloadFormat? values)
 {
+    private readonly DeferredDecoder? _deferredKeys = keys is null ? new(kafka, topic, isKey: true) : null;
+    private readonly DeferredDecoder? _deferredValues = values is null ? new(kafka, topic, isKey: false) : null;
     private PayloadDecoder? _keys;
     private PayloadDecoder? _values;
 
@@ -22,12 +24,18 @@ internal sealed class RecordDecoding(TestKafka kafka, string topic, PayloadForma
     /// <exception cref="RegistryClientException">The registry does not answer.</exception>
     public KafkaRecord Decode(int partition, in Record record)
     {
-        _keys ??= TryOpen(keys, isKey: true);
-        _values ??= TryOpen(values, isKey: false);
-        return new KafkaRecord(topic, partition, record) { DecodedKey = TryDecode(_keys, record), DecodedValue = TryDecode(_values, record) };
+        _keys ??= TryOpen(kafka, topic, keys, isKey: true);
+        _values ??= TryOpen(kafka, topic, values, isKey: false);
+        return new KafkaRecord(topic, partition, record)
+        {
+            DecodedKey = TryDecode(_keys, record),
+            DecodedValue = TryDecode(_values, record),
+            KeyDecoder = _deferredKeys,
+            ValueDecoder = _deferredValues,
+        };
     }
 
-    private PayloadDecoder? TryOpen(PayloadFormat? format, bool isKey)
+    public static PayloadDecoder? TryOpen(TestKafka kafka, string topic, PayloadFormat? format, bool isKey)
     {
         if (format is null || !HasSchemas(kafka))
         {
@@ -38,7 +46,7 @@ internal sealed class RecordDecoding(TestKafka kafka, string topic, PayloadForma
         return new PayloadDecoder(ClusterRegistry.OpenSchemas(kafka), topic, isKey, framing) { TrustsSchemaIds = true };
     }
 
-    private static SchemaValue? TryDecode(PayloadDecoder? decoder, in Record record)
+    public static SchemaValue? TryDecode(PayloadDecoder? decoder, in Record record)
     {
         decoder?.Decode(record);
         return decoder is { Kind: PayloadKind.Schema, Schema: { } schema }

@@ -29,11 +29,26 @@ internal static class Report
         ? $"There is no partition {topic}-{partition}: {topic} has {Count(image.Partitions.Length, "partition")}, and the first is 0."
         : $"There is no topic {topic}{Others(topics)}.";
 
-    /// <summary>The last matching requests, or the last requests of all clients if none matches.</summary>
+    /// <summary>The last matching requests, or those of all clients if none matches. Other failed requests come before them.</summary>
     public static string Requests(IReadOnlyList<KafkaRequest> traffic, Func<KafkaRequest, bool> isOfInterest)
     {
         KafkaRequest[] found = [.. traffic.Where(isOfInterest)];
-        return found.Length > 0 ? Requests(found, "about it") : Requests(traffic, "of clients, none of them about it");
+        IReadOnlyList<KafkaRequest> listed = found.Length > 0 ? found : traffic;
+        string whose = found.Length > 0 ? "about it" : "of clients, none of them about it";
+        return FailedRequests(traffic.Except(listed.TakeLast(MaxLines))) + Requests(listed, whose);
+    }
+
+    /// <summary>The last request of each kind of error or fault. Fetches, heartbeats and retries would soon push it out of a list.</summary>
+    public static string FailedRequests(IEnumerable<KafkaRequest> traffic)
+    {
+        KafkaRequest[] failed =
+        [
+            .. traffic.Where(request => request.Errors.Count > 0 || request.Fault is not null)
+                .Reverse()
+                .DistinctBy(request => (request.Api, string.Join(',', request.Topics), request.Group, string.Join(',', request.Errors), request.Fault))
+                .Reverse(),
+        ];
+        return failed.Length == 0 ? "" : Requests(failed, "with an error or a fault");
     }
 
     /// <summary>The last requests of all clients.</summary>

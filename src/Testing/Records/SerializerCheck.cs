@@ -18,8 +18,7 @@ internal sealed class SerializerCheck(TestKafka kafka, TopicRange range, WantedR
 
     public async Task RunAsync()
     {
-        // During an outage, a lookup could delay the test until its timeout.
-        if (!RecordDecoding.HasSchemas(kafka) || kafka.Brokers.Any(broker => broker.Awake is null || broker.IsIsolated || broker.HasOfflineDisk))
+        if (!RecordDecoding.HasSchemas(kafka) || ClusterRegistry.MayStall(kafka))
         {
             return;
         }

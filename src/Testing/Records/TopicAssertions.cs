@@ -102,7 +102,7 @@ internal sealed class TopicAssertions(TestKafka kafka, TopicRange range, bool de
         {
             if (await search.FindAsync(reader.ReadAsync()))
             {
-                throw new KafkaAssertionException(
+                throw kafka.Fail(
                     $"A record{unwanted} has come to {range}, which it should not:\n  {search.Found}\n{OpenTransactions}".TrimEnd());
             }
         }
@@ -228,7 +228,7 @@ internal sealed class TopicAssertions(TestKafka kafka, TopicRange range, bool de
         return new RecordDecoding(kafka, range.Topic, wanted?.Key?.Format ?? usual, wanted?.Value?.Format ?? usual);
     }
 
-    private KafkaAssertionException Failure(string problem, TopicReader reader, IEnumerable<KafkaRecord> nearest, int count) => new(
+    private KafkaAssertionException Failure(string problem, TopicReader reader, IEnumerable<KafkaRecord> nearest, int count) => kafka.Fail(
         $"{problem}\n"
         + (reader.Problem is null ? "" : $"{reader.Problem}.\n")
         + Report.Topic(kafka.Client.LatestImage?.Topics, range, nearest, count)

@@ -23,6 +23,9 @@ internal sealed record WantedRecord
 
     public bool? IsTombstone { get; init; }
 
+    /// <summary>Whether only records with a value match, although the test has not asked for that.</summary>
+    public bool SkipsTombstones { get; init; }
+
     public IReadOnlyList<WantedHeader> Headers { get; init; } = [];
 
     public RecordCondition? Condition { get; init; }
@@ -55,7 +58,8 @@ internal sealed record WantedRecord
     }
 
     /// <summary>Whether the record matches, apart from the condition.</summary>
-    public bool HasAllParts(KafkaRecord record) => HasKey(record) && HasHeaders(record) && HasValue(record);
+    public bool HasAllParts(KafkaRecord record) =>
+        HasKey(record) && HasHeaders(record) && HasValue(record) && !(SkipsTombstones && record.ValueBytes is null);
 
     /// <summary>The records ordered by similarity: first those with the key, the value or the headers, then the newest.</summary>
     public IEnumerable<KafkaRecord> Nearest(IEnumerable<KafkaRecord> records) =>

@@ -4,7 +4,6 @@ using Compat.Operations.Records;
 using Compat.Operations.Sending;
 using Compat.Operations.Values;
 using Compat.Platform.Processes;
-using Compat.Schemas.Formats;
 using Compat.Schemas.Remote;
 using Compat.Schemas.Serdes;
 using Compat.Testing;
@@ -47,12 +46,7 @@ internal sealed class SentRecord(TestKafka kafka, SendRequest request)
             plan.Prepare(line);
         }
 
-        if (request is { Value: { ValueKind: JsonValueKind.Object } json, ValueSubject: null, ValueFormat: null }
-            && !json.TryGetProperty("base64", out _))
-        {
-            WarnIfTopicHasSchema();
-        }
-
+        WarnOfMissedSchemas();
         return line.ToRecord(request.Topic);
     }
 
@@ -62,25 +56,21 @@ internal sealed class SentRecord(TestKafka kafka, SendRequest request)
     private static string Spell(string option, string value) =>
         option == WriteOptions.MatchStoredName ? "a subject without a format" : $"{option}={value}";
 
-    // The value is not serialized unasked, because a test may send an unreadable record on purpose.
-    private void WarnIfTopicHasSchema()
+    private static bool IsPlainObject(JsonElement? member, string? subject, string? format) =>
+        member is { ValueKind: JsonValueKind.Object } json && subject is null && format is null && !json.TryGetProperty("base64", out _);
+
+    private void WarnOfMissedSchemas()
     {
-        if (!RecordDecoding.HasSchemas(kafka) || kafka.Brokers.Any(broker => broker.Awake is null || broker.IsIsolated))
+        if (IsPlainObject(request.Value, request.ValueSubject, request.ValueFormat)
+            && InputCheck.FindMissedSchema(kafka, Topic, isKey: false) is { } plainValue)
         {
-            return;
+            kafka.WarnStrictly($"{plainValue} Name the value's subject, or send a string if that is intended.");
         }
 
-        try
+        if (IsPlainObject(request.Key, request.KeySubject, request.KeyFormat)
+            && InputCheck.FindMissedSchema(kafka, Topic, isKey: true) is { } plainKey)
         {
-            if (TopicFormat.Decide(Registry, request.Topic, isKey: false) is { Schema: not null } format)
-            {
-                kafka.WarnStrictly($"The test has sent plain JSON to {request.Topic}, whose values are {format.Description}. "
-                    + "Name the value's subject, or send a string if that is intended.");
-            }
-        }
-        catch (Exception e) when (e is RegistryClientException or SchemaException)
-        {
-            // Plain JSON can be sent without the registry.
+            kafka.Warn($"{plainKey} Name the key's subject, or send a string if that is intended.");
         }
     }
 }

@@ -1,0 +1,31 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Compat.Wire.Records;
+
+namespace Compat.Testing.Typed;
+
+/// <summary>Reads the value of a record that has one.</summary>
+internal delegate Task<T> ValueReader<T>(byte[] value, IReadOnlyList<RecordHeader> headers);
+
+/// <summary>Writes a value. It may change the record's headers.</summary>
+internal delegate Task<byte[]?> ValueWriter<T>(T value, List<RecordHeader> headers);
+
+/// <summary>How a typed view converts values. A direction that the test has not supplied is null.</summary>
+internal sealed record ValueFormat<T>(ValueReader<T>? Read, ValueWriter<T>? Write)
+{
+    /// <summary>The type's name in messages.</summary>
+    public static string TypeName => TypeNames.Of(typeof(T));
+
+    public static ValueFormat<T> OfFunctions(Func<byte[], T>? read, Func<T, byte[]>? write) => new(
+        read is null ? null : (bytes, _) => Task.FromResult(read(bytes)),
+        write is null ? null : (value, _) => Task.FromResult<byte[]?>(write(value)));
+
+    [RequiresUnreferencedCode(KafkaTopic.UsesReflection)]
+    [RequiresDynamicCode(KafkaTopic.UsesReflection)]
+    public static ValueFormat<T> OfJson(JsonSerializerOptions options)
+    {
+        var strict = new JsonSerializerOptions(options) { UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow };
+        return OfFunctions(bytes => JsonSerializer.Deserialize<T>(bytes, strict)!, value => JsonSerializer.SerializeToUtf8Bytes(value, strict));
+    }
+}
