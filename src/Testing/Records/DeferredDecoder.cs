@@ -49,7 +49,8 @@ internal sealed class DeferredDecoder(TestKafka kafka, string topic, bool isKey)
     private static bool IsOutage(Exception e) =>
         e is RegistryClientException or InvalidOperationException or TimeoutException or OperationCanceledException or BrokerStartException;
 
-    private bool TryOpen()
+    /// <summary>Whether the registry is in use, or was at an earlier call. It asks the registry nothing.</summary>
+    public bool TryOpen()
     {
         lock (_lock)
         {

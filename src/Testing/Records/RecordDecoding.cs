@@ -21,6 +21,13 @@ internal sealed class RecordDecoding(TestKafka kafka, string topic, PayloadForma
     /// <summary>Whether the registry is in use. A lookup would otherwise start it and create its topic.</summary>
     public static bool HasSchemas(TestKafka kafka) => kafka.Brokers.Any(broker => broker.Awake is { Parts.Console.HasSchemas: true });
 
+    /// <summary>Notes whether the registry is in use. Stopped brokers could not tell that later.</summary>
+    public void BeginBatch()
+    {
+        _deferredKeys?.TryOpen();
+        _deferredValues?.TryOpen();
+    }
+
     /// <exception cref="RegistryClientException">The registry does not answer.</exception>
     public KafkaRecord Decode(int partition, in Record record)
     {
