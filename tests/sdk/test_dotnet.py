@@ -93,7 +93,7 @@ def test_lowest_libraries_on_net_8_with_xunit_v3(tmp_path: Path) -> None:
     of_net_8 = {"System.IO.Pipelines": "8.0.0", "System.Formats.Asn1": "8.0.1", "Microsoft.Bcl.Cryptography": "8.0.0"}
     write_project(tmp_path, NET_8, LOWEST | of_net_8 | pinned("xunit.v3"))
     output = dotnet(tmp_path, "run")
-    assert "Total: 6, Errors: 0, Failed: 0" in output
+    assert "Total: 7, Errors: 0, Failed: 0" in output
     assert re.search(WARNING, output), output
 
 
@@ -101,7 +101,7 @@ def test_lowest_libraries_on_net_10_with_xunit_v2(tmp_path: Path) -> None:
     runner = pinned("Microsoft.NET.Test.Sdk", "xunit.runner.visualstudio")
     write_project(tmp_path, NET_10, LOWEST | runner | {"xunit": "2.9.3"})
     output = dotnet(tmp_path, "test", "--logger", "console;verbosity=normal")
-    assert re.search(r"Passed: +7", output), output
+    assert re.search(r"Passed: +8", output), output
     assert re.search(WARNING, output), output
 
 
@@ -109,7 +109,7 @@ def test_newest_libraries_with_nunit(tmp_path: Path) -> None:
     runner = pinned("Microsoft.NET.Test.Sdk") | {"NUnit3TestAdapter": "5.2.0"}
     write_project(tmp_path, NET_10, NEWEST | runner | {"NUnit": "4.4.0"})
     output = dotnet(tmp_path, "test", "--logger", "console;verbosity=normal")
-    assert re.search(r"Passed: +7", output), output
+    assert re.search(r"Passed: +8", output), output
     assert re.search(WARNING, output), output
 
 

@@ -94,6 +94,40 @@ public class ResetTests
     }
 
     [Fact]
+    public async Task A_reset_empties_a_topic_whose_leader_changes_meanwhile()
+    {
+        await using TestKafka kafka = await TestKafka.StartAsync(brokers: 3);
+        await kafka.CreateTopicAsync("orders", partitions: 3);
+        for (int test = 0; test < 5; test++)
+        {
+            await Task.WhenAll(Enumerable.Range(0, 3).Select(partition => kafka.Topic("orders").ProduceAsync("1", "old", partition)));
+
+            // The others fence this broker only after the reset has begun.
+            kafka.Controller.Isolate();
+            await kafka.Topic("orders").ShouldHaveAsync(3);
+            await kafka.ResetAsync();
+
+            Assert.Empty(await kafka.Topic("orders").ReadAsync());
+        }
+    }
+
+    [Fact]
+    public async Task Emptying_deletes_again_at_a_leader_that_never_got_the_start_offset()
+    {
+        await using TestKafka kafka = await TestKafka.StartAsync(brokers: 3);
+        await kafka.CreateTopicAsync("orders");
+        KafkaBroker leader = kafka.Brokers.First(broker => broker != kafka.Controller);
+        await kafka.MoveLeaderAsync("orders", 0, leader);
+        await kafka.Topic("orders").ProduceAsync("1", "old");
+        leader.Isolate();
+
+        await kafka.EmptyTopicAsync("orders");
+
+        Assert.NotSame(leader, kafka.LeaderOf("orders"));
+        Assert.Empty(await kafka.Topic("orders").ReadAsync());
+    }
+
+    [Fact]
     public async Task Each_short_jump_applies_retention_without_a_restart()
     {
         await using TestKafka kafka = await TestKafka.StartAsync();

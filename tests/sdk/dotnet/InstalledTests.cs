@@ -2,6 +2,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using System.Text.Json;
 using Compat.Testing;
 using Confluent.Kafka;
 
@@ -21,6 +22,17 @@ public class InstalledTests
 
         await restored.Topic("prices").ShouldReceiveAsync(key: "tea");
         await restored.Topic("prices").ShouldHaveAsync(records: 2);
+    }
+
+    [Fact]
+    public async Task Typed_views_use_JSON_and_the_serializers_of_the_application()
+    {
+        await using TestKafka kafka = await TestKafka.StartAsync();
+
+        await kafka.Topic("orders").Of<string>(Serializers.Utf8).ProduceAsync(42L, "[7]");
+
+        await kafka.Topic("orders").Of<int[]>(JsonSerializerOptions.Default).ShouldReceiveAsync(42L, items => items is [7]);
+        await kafka.Topic("orders").Of<string>(Deserializers.Utf8).ShouldReceiveAsync(42L, text => text == "[7]");
     }
 
     [Fact]

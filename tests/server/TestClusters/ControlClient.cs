@@ -10,6 +10,14 @@ internal sealed class ControlClient(string url, string token) : IDisposable
 
     public string Url => url;
 
+    /// <summary>Another process's client, which names itself in each request.</summary>
+    public ControlClient AsFixture(string id)
+    {
+        var fixture = new ControlClient(url, token);
+        fixture._http.DefaultRequestHeaders.Add("Compat-Fixture", id);
+        return fixture;
+    }
+
     public int Port => _http.BaseAddress!.Port;
 
     /// <summary>Waits for the first line of a test server.</summary>

@@ -1,0 +1,99 @@
+using System.Text.Json;
+using Compat.Testing.Tests.Typed;
+
+namespace Compat.Testing.Tests.Registry;
+
+/// <summary>Untyped reads and sends on a topic whose keys and values have a schema.</summary>
+public sealed class DecodedTextTests : IAsyncLifetime
+{
+    private const string Schema = """
+        {"type":"record","name":"Order","fields":[
+          {"name":"id","type":"int"},{"name":"status","type":{"type":"enum","name":"Status","symbols":["PAID","FAILED"]}}]}
+        """;
+
+    private const string Json = """{"id":7,"status":"FAILED"}""";
+
+    private static readonly byte[] Key = [0, 0, 0, 0, 2, 14];
+    private static readonly byte[] Value = [0, 0, 0, 0, 1, 14, 2];
+
+    private readonly List<string> _warnings = [];
+    private TestKafka _kafka = null!;
+
+    private KafkaTopic Orders => _kafka.Topic("orders");
+
+    public async ValueTask InitializeAsync()
+    {
+        _kafka = await TestKafka.StartAsync(new() { Strict = true, OnWarning = _warnings.Add });
+        using var registry = new RegistryHttp(_kafka.SchemaRegistryUrl);
+        await registry.RegisterAsync("orders-value", Schema);
+        await registry.RegisterAsync("orders-key", "\"int\"");
+        await Orders.ProduceBytesAsync(Key, Value);
+    }
+
+    public ValueTask DisposeAsync() => _kafka.DisposeAsync();
+
+    [Fact]
+    public async Task Predicates_and_failures_get_the_JSON_and_Value_keeps_the_bytes()
+    {
+        KafkaRecord record = await Orders.ShouldReceiveAsync(where: each => each.KeyText == "7");
+        var absence = await Assert.ThrowsAsync<KafkaAssertionException>(
+            () => Orders.ShouldNotReceiveAsync(TimeSpan.Zero, where: each => each.ValueText!.Contains("FAILED")));
+        var count = await Assert.ThrowsAsync<KafkaAssertionException>(() => Orders.ShouldHaveAsync(0));
+
+        Assert.Equal(Json, record.ValueText);
+        Assert.Equal("\0\0\0\0\u0001\u000e\u0002", record.Value);
+        Assert.Contains($"key 7, value {Json}", absence.Message);
+        Assert.Contains($"key 7, value {Json}", count.Message);
+    }
+
+    [Fact]
+    public async Task Results_keep_their_JSON_after_the_cluster_has_stopped()
+    {
+        await Orders.ProduceAsync(null, "plain");
+        IReadOnlyList<KafkaRecord>[] results = [await Orders.ReadAsync(), await Orders.ShouldHaveAsync(2)];
+        KafkaRecord found = await Orders.ShouldReceiveAsync();
+
+        await _kafka.Brokers[0].StopAsync();
+
+        Assert.Equal(Json, found.ValueText);
+        Assert.All(results, records => Assert.Equal([Json, "plain"], records.Select(record => record.ValueText)));
+    }
+
+    [Fact]
+    public async Task A_schema_that_cannot_be_fetched_is_an_error_and_not_garbled_text()
+    {
+        KafkaRecord? seen = null;
+        await Orders.ShouldNotReceiveAsync(TimeSpan.Zero, where: record =>
+        {
+            seen = record;
+            return false;
+        });
+
+        await _kafka.Brokers[0].StopAsync();
+
+        Assert.Contains("without the schema registry", Assert.Throws<InvalidOperationException>(() => seen!.ValueText).Message);
+        Assert.Contains("7 bytes 00000000010e02", seen!.ToString());
+    }
+
+    [Fact]
+    public async Task Plain_data_gets_an_advisory_warning_unless_it_is_sent_as_bytes()
+    {
+        await Orders.ProduceBytesAsync("{}"u8.ToArray(), "{}"u8.ToArray());
+        await Orders.ProduceAsync("7", "{unreadable");
+        await _kafka.Topic("other").ProduceAsync(Json, Json);
+        Assert.Empty(_kafka.Warnings);
+
+        await AssertWarningAsync("plain JSON to orders, whose values are Avro with schema 1", () => Orders.ProduceAsync(null, Json));
+        await AssertWarningAsync("plain JSON to orders, whose keys are Avro with schema 2", () => Orders.ProduceAsync(Json, null));
+        await AssertWarningAsync("whose values are Avro", () => Orders.Of<Entry>(JsonSerializerOptions.Default).ProduceAsync(Key, new("PAID", 1)));
+        await AssertWarningAsync("a plain key to orders", () => Orders.Of<byte[]>(write: bytes => bytes).ProduceAsync(7, Value));
+    }
+
+    private async Task AssertWarningAsync(string text, Func<Task> send)
+    {
+        _warnings.Clear();
+        await send();
+        _kafka.ReportWarnings();
+        Assert.Contains(text, Assert.Single(_warnings));
+    }
+}
