@@ -4,7 +4,10 @@ using Confluent.Kafka;
 
 namespace Compat.Tests;
 
-/// <summary>With a rebalance handler, librdkafka's <c>Close</c> can wait forever for a pending assignment (its issue 4884).</summary>
+/// <summary>
+/// librdkafka's <c>Close</c> can wait forever for a pending assignment: with a rebalance handler (its issue 4884), and for the first one
+/// with group.protocol=consumer. So a test first waits for the assignment.
+/// </summary>
 internal static class ConsumerClosing
 {
     /// <summary>Closes a consumer, and fails the test if that takes longer than the limit.</summary>

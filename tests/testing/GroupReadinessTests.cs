@@ -116,23 +116,25 @@ public class GroupReadinessTests
     [Theory]
     [InlineData(Defect.None)]
     [InlineData(Defect.MisspellsGroup)]
-    public Task Only_the_right_group_has_members_and_commits(Defect defect) => GuideRecipes.RunAsync(
-        async (kafka, _) =>
-        {
-            KafkaGroup billing = kafka.Group("billing");
-            await kafka.Group(defect == Defect.None ? "billing" : "biling").ShouldBeBalancedAsync(1);
-            await kafka.Topic("payments").ProduceAsync("42", "paid");
-            Func<TimeSpan?, Task>[] assertions =
-            [
-                within => billing.ShouldHaveMembersAsync(1, within),
-                within => billing.ShouldBeBalancedAsync(1, within),
-                within => billing.ShouldCommitAsync("payments", offset: 1, within: within),
-                within => billing.ShouldCatchUpAsync("payments", within),
-            ];
+    public async Task Only_the_right_group_has_members_and_commits(Defect defect)
+    {
+        await using TestKafka kafka = await StartAsync();
+        await kafka.CreateTopicAsync("payments");
+        Shop.Twin.Value = defect;
+        await using var shop = new Shop(kafka.BootstrapServers);
+        KafkaGroup billing = kafka.Group("billing");
+        await kafka.Group(defect == Defect.None ? "billing" : "biling").ShouldBeBalancedAsync(1);
+        await kafka.Topic("payments").ProduceAsync("42", "paid");
+        Func<TimeSpan?, Task>[] assertions =
+        [
+            within => billing.ShouldHaveMembersAsync(1, within),
+            within => billing.ShouldBeBalancedAsync(1, within),
+            within => billing.ShouldCommitAsync("payments", offset: 1, within: within),
+            within => billing.ShouldCatchUpAsync("payments", within),
+        ];
 
-            await Task.WhenAll(assertions.Select(assertion => defect == Defect.None ? assertion(null) : FailsAsync("biling", () => assertion(Soon))));
-        },
-        defect);
+        await Task.WhenAll(assertions.Select(assertion => defect == Defect.None ? assertion(null) : FailsAsync("biling", () => assertion(Soon))));
+    }
 
     [Fact]
     public async Task A_condition_on_the_traffic_finds_an_application_that_never_commits()

@@ -34,7 +34,11 @@ public class SampleTests
         WriteProject(project);
         WriteReadmeTests(project);
         Dictionary<string, string> causes = SampleTwin.All.ToDictionary(twin => WriteTwin(project, twin), twin => twin.Cause);
-        causes[WriteSharedAppTwin(project)] = SampleTwin.OfSharedApp.Cause;
+        foreach (SampleTwin twin in SampleTwin.OfSharedApp)
+        {
+            causes[WriteSharedAppTwin(project, twin)] = twin.Cause;
+        }
+
         causes[$"Broken.{ReadmeTest}"] = "without idempotence";
 
         Dictionary<string, XElement> results = await RunAsync(project, [$"Correct.{ReadmeTest}", .. causes.Keys]);
@@ -94,19 +98,20 @@ public class SampleTests
     }
 
     // WebApplicationFactory needs a program for each application, so the printed assertions get another fixture here.
-    private static string WriteSharedAppTwin(string project)
+    private static string WriteSharedAppTwin(string project, SampleTwin twin)
     {
-        SampleTwin twin = SampleTwin.OfSharedApp;
         WriteTwin(project, twin);
         string printed = File.ReadAllText(Path.Combine(Orders, "Orders.Tests", "SharedAppTests.cs"));
-        File.WriteAllText(Path.Combine(project, "SharedAppTests.cs"), $$"""
+        File.WriteAllText(Path.Combine(project, $"{twin.Test}.SharedAppTests.cs"), $$"""
             using Compat.Testing;
 
             namespace {{twin.Test}};
 
-            public sealed record SharedApp(TestKafka Kafka, string Url)
+            public sealed record SharedApp(TestKafka Kafka, WebApplication App)
             {
-                public HttpClient CreateClient() => new() { BaseAddress = new Uri(Url) };
+                public IServiceProvider Services => App.Services;
+
+                public HttpClient CreateClient() => new() { BaseAddress = new Uri(App.Urls.First()) };
             }
 
             public class Host
@@ -115,11 +120,11 @@ public class SampleTests
                 public async Task Run()
                 {
                     await using TestKafka kafka = await TestKafka.StartAsync();
-                    string journal = Path.Combine(AppContext.BaseDirectory, "shared.journal");
+                    string journal = Path.Combine(AppContext.BaseDirectory, "{{twin.Test}}.journal");
                     await using WebApplication app = OrdersApp.Create(
                         ["--Kafka", kafka.BootstrapServers, "--Journal", journal, "--urls", "http://127.0.0.1:0"], TimeProvider.System);
                     await app.StartAsync();
-                    await new SharedAppTests(new SharedApp(kafka, app.Urls.First())).{{twin.Test}}("tea");
+                    await new SharedAppTests(new SharedApp(kafka, app)).{{twin.Test}}({{twin.Arguments}});
                 }
             }
 

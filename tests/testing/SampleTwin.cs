@@ -16,17 +16,27 @@ internal sealed record SampleTwin(string Test, string File, string Correct, stri
         new("A_new_process_announces_what_the_one_before_could_not", "OrderStore.cs", "File.Exists(journal)", "false", "orders has no record"),
 
         // The failed commit may deliver a payment a third time.
-        new("A_payment_that_comes_twice_is_taken_once", "OrderStore.cs", "order.State == \"placed\"", "true", "(?s)have 3 records.*paid tea.*paid tea"),
-        new("An_order_that_nobody_pays_expires_after_an_hour", "OutboxPublisher.cs", "time.GetUtcNow()", "DateTimeOffset.UtcNow", "No record.*expired tea"),
+        new("A_payment_that_comes_twice_is_taken_once", "OrderStore.cs", "order.State == \"placed\"", "true", "(?s)have 3 records.*\"paid\",.*\"paid\","),
+        new("An_order_that_nobody_pays_expires_after_an_hour", "OutboxPublisher.cs", "time.GetUtcNow()", "DateTimeOffset.UtcNow", "No record.*expired"),
     ];
 
-    /// <summary>The defect for the test of the shared application.</summary>
-    public static SampleTwin OfSharedApp { get; } = new(
-        "An_order_is_announced_once",
-        "OutboxPublisher.cs",
-        "store.Sent(next);",
-        """store.Sent(next); await producer.ProduceAsync("orders", new() { Key = next.Key, Value = next.Value }, stoppingToken);""",
-        "should have 2 records");
+    /// <summary>The defects for the tests of the shared application.</summary>
+    public static SampleTwin[] OfSharedApp { get; } =
+    [
+        new(
+            "An_order_is_announced_once",
+            "OutboxPublisher.cs",
+            "store.Sent(next);",
+            """store.Sent(next); await producer.ProduceAsync("orders", new() { Key = next.Key, Value = value }, stoppingToken);""",
+            "should have 2 records")
+        {
+            Arguments = "\"tea\"",
+        },
+        new("A_worker_refunds_a_payment_without_an_order", "OrderStore.cs", "_orders.ContainsKey(id)", "true", "No record with key \"42\""),
+    ];
+
+    /// <summary>The arguments of a theory, as source text.</summary>
+    public string Arguments { get; init; } = "";
 
     /// <summary>Replaces the last such expression.</summary>
     public string ApplyTo(string source)

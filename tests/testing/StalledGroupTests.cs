@@ -25,6 +25,9 @@ public class StalledGroupTests
         kafka.Clock.Advance(TimeSpan.FromMinutes(1));
         await Eventually.True(() => HasLine($"removed {dead}, because it sent no heartbeat"));
 
+        // librdkafka can hang if it is disposed of while its first assignment arrives.
+        next.Take();
+
         bool HasLine(string text) => lines.Any(line => line.Contains($"Group billing: {text}", StringComparison.Ordinal));
     }
 

@@ -8,6 +8,10 @@ public sealed class OrdersTests : IAsyncLifetime
     private readonly string _journal = Path.GetTempFileName();
     private TestKafka _kafka = null!;
 
+    private KafkaTopic<OrderEvent> OrderEvents => _kafka.Topic("orders").Of<OrderEvent>(Events.Json);
+
+    private KafkaTopic<Payment> Payments => _kafka.Topic("payments").Of<Payment>(Events.Json);
+
     public async ValueTask InitializeAsync() => _kafka = await TestKafka.StartAsync();
 
     public async ValueTask DisposeAsync()
@@ -23,7 +27,7 @@ public sealed class OrdersTests : IAsyncLifetime
 
         string id = await app.OrderAsync("tea");
 
-        await _kafka.Topic("orders").ShouldReceiveAsync(key: id, value: "placed tea");
+        Assert.Equal(new OrderEvent("placed", "tea"), await OrderEvents.ShouldReceiveAsync(key: id));
     }
 
     [Fact]
@@ -36,8 +40,8 @@ public sealed class OrdersTests : IAsyncLifetime
         await app.OrderAsync("cake");
 
         await fault.HitAsync();
-        await _kafka.Topic("orders").ShouldReceiveAsync(value: "placed cake");
-        await _kafka.Topic("orders").ShouldHaveAsync(records: 2);
+        await OrderEvents.ShouldReceiveAsync(where: order => order.Product == "cake");
+        await OrderEvents.ShouldHaveAsync(records: 2);
     }
 
     [Fact]
@@ -49,7 +53,7 @@ public sealed class OrdersTests : IAsyncLifetime
         string id = await app.OrderAsync("tea");
         await _kafka.Brokers[0].StartAsync();
 
-        await _kafka.Topic("orders").ShouldReceiveAsync(key: id);
+        await OrderEvents.ShouldReceiveAsync(key: id);
     }
 
     [Fact]
@@ -66,7 +70,7 @@ public sealed class OrdersTests : IAsyncLifetime
         _kafka.Faults.Clear();
         await using RunningApp next = await StartAsync();
 
-        await _kafka.Topic("orders").ShouldReceiveAsync(key: id);
+        await OrderEvents.ShouldReceiveAsync(key: id);
     }
 
     [Fact]
@@ -76,16 +80,16 @@ public sealed class OrdersTests : IAsyncLifetime
         string id = await app.OrderAsync("tea");
         _kafka.Faults.OnOffsetCommit().Once().Answer(ErrorCode.IllegalGeneration);
 
-        await _kafka.Topic("payments").ProduceAsync(id, "first");
-        await _kafka.Topic("payments").ProduceAsync(id, "again");
+        await Payments.ProduceAsync(id, new Payment(3.50m));
+        await Payments.ProduceAsync(id, new Payment(3.50m));
 
         await _kafka.Group("orders").ShouldCatchUpAsync("payments");
         Assert.Equal("paid", await app.StateOfAsync(id));
-        await _kafka.Topic("orders").ShouldReceiveAsync(key: id, value: "paid tea");
+        await OrderEvents.ShouldReceiveAsync(key: id, where: order => order is { State: "paid", Paid: 3.50m });
 
         // The outbox is sent in order, so a second event of the payment would come before this one.
-        await _kafka.Topic("orders").ShouldReceiveAsync(key: await app.OrderAsync("cake"));
-        await _kafka.Topic("orders").ShouldHaveAsync(records: 3);
+        await OrderEvents.ShouldReceiveAsync(key: await app.OrderAsync("cake"));
+        await OrderEvents.ShouldHaveAsync(records: 3);
     }
 
     [Fact]
@@ -93,11 +97,11 @@ public sealed class OrdersTests : IAsyncLifetime
     {
         await using RunningApp app = await StartAsync(_kafka.Clock);
         string id = await app.OrderAsync("tea");
-        await _kafka.Topic("orders").ShouldReceiveAsync(key: id, value: "placed tea");
+        await OrderEvents.ShouldReceiveAsync(key: id);
 
         _kafka.Clock.Advance(TimeSpan.FromHours(1));
 
-        await _kafka.Topic("orders").ShouldReceiveAsync(key: id, value: "expired tea");
+        await OrderEvents.ShouldReceiveAsync(key: id, where: order => order.State == "expired");
     }
 
     private Task<RunningApp> StartAsync(TimeProvider? time = null) => RunningApp.StartAsync(_kafka.BootstrapServers, _journal, time);

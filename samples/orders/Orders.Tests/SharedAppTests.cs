@@ -31,6 +31,8 @@ public sealed class SharedApp : WebApplicationFactory<Program>, IAsyncLifetime
 
 public sealed class SharedAppTests(SharedApp app) : IClassFixture<SharedApp>
 {
+    private readonly KafkaTopic<OrderEvent> _orders = app.Kafka.Topic("orders").Of<OrderEvent>(Events.Json);
+
     [Theory]
     [InlineData("tea")]
     [InlineData("cake")]
@@ -42,8 +44,19 @@ public sealed class SharedAppTests(SharedApp app) : IClassFixture<SharedApp>
         await http.PostAsJsonAsync("/orders", new { product });
         await http.PostAsJsonAsync("/orders", new { product = "milk" }); // A duplicate would precede this order.
 
-        await app.Kafka.Topic("orders").ShouldReceiveAsync(value: $"placed {product}");
-        await app.Kafka.Topic("orders").ShouldReceiveAsync(value: "placed milk");
-        await app.Kafka.Topic("orders").ShouldHaveAsync(records: 2);
+        await _orders.ShouldReceiveAsync(where: order => order.Product == product);
+        await _orders.ShouldReceiveAsync(where: order => order.Product == "milk");
+        await _orders.ShouldHaveAsync(records: 2);
+    }
+
+    [Fact]
+    public async Task A_worker_refunds_a_payment_without_an_order()
+    {
+        await app.Kafka.ResetAsync();
+        _ = app.Services; // Starts the workers.
+
+        await app.Kafka.Topic("payments").Of<Payment>(Events.Json).ProduceAsync("42", new Payment(5));
+
+        Assert.Equal("refunded", (await _orders.ShouldReceiveAsync(key: "42")).State);
     }
 }

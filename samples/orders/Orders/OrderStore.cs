@@ -3,10 +3,10 @@ using System.Text.Json;
 namespace Orders;
 
 /// <summary>An order and how far it is.</summary>
-public sealed record Order(string Id, string Product, DateTimeOffset PlacedAt, string State = "placed");
+public sealed record Order(string Id, string? Product, DateTimeOffset PlacedAt, string State = "placed", decimal Paid = 0);
 
 /// <summary>An event that has to reach Kafka.</summary>
-public sealed record OutboxEvent(int Number, string Key, string Value);
+public sealed record OutboxEvent(int Number, string Key, OrderEvent Value);
 
 /// <summary>
 /// The orders and the outbox, in one file: a change and its event are one line, so that there is never one without the other. In an application this
@@ -68,14 +68,30 @@ public sealed class OrderStore
         return id;
     }
 
+    /// <summary>Pays an order, or refunds the payment if there is no such order.</summary>
+    public void Pay(string id, Payment payment)
+    {
+        lock (_lock)
+        {
+            if (_orders.ContainsKey(id))
+            {
+                Finish(id, "paid", payment.Amount);
+            }
+            else
+            {
+                Write(new Order(id, Product: null, PlacedAt: default, "refunded", payment.Amount));
+            }
+        }
+    }
+
     /// <summary>Moves an order from <c>placed</c> to another state. A second time changes nothing, so that a message may come twice.</summary>
-    public void Finish(string id, string state)
+    public void Finish(string id, string state, decimal paid = 0)
     {
         lock (_lock)
         {
             if (_orders.TryGetValue(id, out Order? order) && order.State == "placed")
             {
-                Write(order with { State = state });
+                Write(order with { State = state, Paid = paid });
             }
         }
     }
@@ -99,7 +115,7 @@ public sealed class OrderStore
         if (change.Order is { } order)
         {
             _orders[order.Id] = order;
-            _outbox[++_lastEvent] = new OutboxEvent(_lastEvent, order.Id, $"{order.State} {order.Product}");
+            _outbox[++_lastEvent] = new OutboxEvent(_lastEvent, order.Id, new OrderEvent(order.State, order.Product, order.Paid));
         }
 
         if (change.Sent is { } sent)

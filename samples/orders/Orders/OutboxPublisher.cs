@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Confluent.Kafka;
 
 namespace Orders;
@@ -26,7 +27,8 @@ public sealed class OutboxPublisher(OrderStore store, IConfiguration configurati
 
             foreach (OutboxEvent next in store.Outbox)
             {
-                await producer.ProduceAsync("orders", new() { Key = next.Key, Value = next.Value }, stoppingToken);
+                string value = JsonSerializer.Serialize(next.Value, Events.Json);
+                await producer.ProduceAsync("orders", new() { Key = next.Key, Value = value }, stoppingToken);
                 store.Sent(next);
             }
 

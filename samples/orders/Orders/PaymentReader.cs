@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Confluent.Kafka;
 
 namespace Orders;
@@ -37,13 +38,17 @@ public sealed class PaymentReader(OrderStore store, IConfiguration configuration
         try
         {
             ConsumeResult<string, string> payment = consumer.Consume(stopping);
-            store.Finish(payment.Message.Key, "paid");
+            store.Pay(payment.Message.Key, JsonSerializer.Deserialize<Payment>(payment.Message.Value, Events.Json)!);
             consumer.Commit(payment);
         }
         catch (KafkaException e)
         {
             // The payment comes again, to this process or to another one.
             logger.LogWarning("Reading payments failed: {Reason}", e.Error.Reason);
+        }
+        catch (JsonException e)
+        {
+            logger.LogError(e, "A payment cannot be read, and is skipped");
         }
     }
 }

@@ -9,6 +9,7 @@ internal sealed class AssignedMember
 {
     private static readonly TimeSpan PollTimeout = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan CommitInterval = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan AssignmentTimeout = TimeSpan.FromSeconds(10);
 
     private readonly CancellationTokenSource _ending = new();
     private readonly string _name;
@@ -75,7 +76,10 @@ internal sealed class AssignedMember
         using FreedLater end = new(consumer);
         consumer.Subscribe(_topic);
         long committedAt = TimeProvider.System.GetTimestamp();
-        while (!_ending.IsCancellationRequested)
+        long startedAt = committedAt;
+
+        // librdkafka can hang if it closes while its first assignment arrives.
+        while (!_ending.IsCancellationRequested || (_mayBeginAt.Count == 0 && TimeProvider.System.GetElapsedTime(startedAt) < AssignmentTimeout))
         {
             try
             {

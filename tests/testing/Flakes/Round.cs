@@ -78,6 +78,7 @@ internal sealed record Round(Recipe[] Recipes, ShopStyle Style, Separation Separ
             while (remaining.Count > 0 && !current.StopsShop)
             {
                 await (snapshot is null ? kafka.ResetAsync() : kafka.RestoreAsync(snapshot));
+                await kafka.Group("billing").ShouldBeBalancedAsync(members: 1);
                 Report(failure: null);
                 current = remaining.Dequeue();
                 await current.Test(kafka, shop);

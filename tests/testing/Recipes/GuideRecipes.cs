@@ -35,6 +35,7 @@ internal static class GuideRecipes
         await kafka.CreateTopicAsync("payments");
         await kafka.CreateTopicAsync("invoices");
         await using var shop = new Shop(kafka.BootstrapServers);
+        await kafka.Group("billing").ShouldBeBalancedAsync(members: 1);
         // end
         await test(kafka, shop);
     }
@@ -52,8 +53,6 @@ internal static class GuideRecipes
     private static async Task PaymentIsBilledAsync(TestKafka kafka, Shop shop)
     {
         // recipe
-        await kafka.Group("billing").ShouldBeBalancedAsync(members: 1);
-
         await kafka.Topic("payments").ProduceAsync("42", "paid");
 
         await kafka.Topic("invoices").ShouldReceiveAsync(key: "42", value: "billed");
@@ -64,8 +63,6 @@ internal static class GuideRecipes
     private static async Task PaymentIsBilledOnceAsync(TestKafka kafka, Shop shop)
     {
         // recipe
-        await kafka.Group("billing").ShouldBeBalancedAsync(members: 1);
-
         await kafka.Topic("payments").ProduceAsync("42", "paid", partition: 0);
         await kafka.Topic("payments").ProduceAsync("43", "paid", partition: 0);
 
@@ -77,8 +74,6 @@ internal static class GuideRecipes
     private static async Task NothingIsBilledAsync(TestKafka kafka, Shop shop)
     {
         // recipe
-        await kafka.Group("billing").ShouldBeBalancedAsync(members: 1);
-
         await kafka.Topic("payments").ProduceAsync("42", "declined", partition: 0);
         await kafka.Topic("payments").ProduceAsync("43", "paid", partition: 0);
 
@@ -116,7 +111,6 @@ internal static class GuideRecipes
     private static async Task CommitFollowsWorkAsync(TestKafka kafka, Shop shop)
     {
         // recipe
-        await kafka.Group("billing").ShouldBeBalancedAsync(members: 1);
         using KafkaFault held = kafka.Faults.OnProduce(topic: "invoices").Hold();
 
         long offset = await kafka.Topic("payments").ProduceAsync("42", "paid", partition: 0);
@@ -154,7 +148,6 @@ internal static class GuideRecipes
     {
         // recipe
         KafkaGroup billing = kafka.Group("billing");
-        await billing.ShouldBeBalancedAsync(members: 1);
         Api heartbeat = shop.GroupProtocol == GroupProtocol.Consumer ? Api.ConsumerGroupHeartbeat : Api.Heartbeat;
         KafkaFault silence = kafka.Faults.On(heartbeat).Hold();
         await silence.HitAsync();

@@ -12,10 +12,13 @@ public class PageTests
         string[] tests = MarkedIn("GuideRecipes.cs");
         string[] page = CodeOf("docs/guides/TESTING.md");
         string sharedApp = string.Join('\n', File.ReadLines(Path.Combine(Paths.Repository, "samples/orders/Orders.Tests/SharedAppTests.cs")));
+        string[] aspire = [.. MarkedIn("../../aspire/host/Program.cs"), .. MarkedIn("../../aspire/RecipeTests.cs")];
 
-        // SampleTests runs the first block and the last. The second is the set-up, which is marked instead of the first recipe.
+        // SampleTests runs the first block and the shared application. The second is the set-up, which is marked instead of the first recipe.
         Assert.Equal(GuideRecipes.All.Length, tests.Length);
-        Assert.Equal([CodeOf("src/Testing/README.md")[0], .. tests, .. MarkedIn("../Clients/ShopStyle.cs"), sharedApp], page);
+        Assert.Equal(
+            [CodeOf("src/Testing/README.md")[0], .. tests, .. MarkedIn("TypedRecipeTests.cs"), .. MarkedIn("../Clients/ShopStyle.cs"), sharedApp, .. aspire],
+            page);
     }
 
     internal static string[] CodeOf(string page) => [.. Blocks(File.ReadAllLines(Path.Combine(Paths.Repository, page)), "```csharp", "```")];
