@@ -71,8 +71,8 @@ public class AssertionTests
         await kafka.Topic("orders").ShouldNotReceiveAsync(Soon, headers: [new("trace", "2")]);
         string failure = (await Assert.ThrowsAsync<KafkaAssertionException>(
             () => kafka.Topic("orders").ShouldReceiveAsync(key: "1", within: Soon, headers: [new("trace", "2")]))).Message;
-        Assert.StartsWith("No record with key \"1\" and with header trace=2 has come to orders within 0.05 s.\n", failure, StringComparison.Ordinal);
-        Assert.Contains("headers trace=1, type=placed", failure, StringComparison.Ordinal);
+        Assert.StartsWith("No record with key \"1\" and with header trace=\"2\" has come to orders within 0.05 s.\n", failure, StringComparison.Ordinal);
+        Assert.Contains("headers trace=\"1\", type=\"placed\"", failure, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -319,7 +319,8 @@ public class AssertionTests
         await coming;
 
         string failure = (await Assert.ThrowsAsync<KafkaAssertionException>(() => kafka.WaitUntilAsync(() => kafka.Traffic.Count < 0, Soon))).Message;
-        Assert.StartsWith("Not true within 0.05 s: () => kafka.Traffic.Count < 0\nThe last requests of clients:\n", failure, StringComparison.Ordinal);
+        Assert.StartsWith("Not true within 0.05 s: () => kafka.Traffic.Count < 0\nBroker 1 at ", failure, StringComparison.Ordinal);
+        Assert.Contains("\nThe last requests of clients:\n", failure, StringComparison.Ordinal);
         await Assert.ThrowsAsync<ArgumentOutOfRangeException>(() => kafka.WaitUntilAsync(() => true, TimeSpan.FromSeconds(-5)));
     }
 

@@ -1,3 +1,4 @@
+using System.Text;
 using Compat.Schemas.Formats;
 using Compat.Schemas.Remote;
 using Compat.Testing.Cluster;
@@ -79,7 +80,7 @@ public sealed class DoubtfulAssertionTests : IAsyncLifetime
         registry.Register("orders-value", new RemoteSchema(SchemaType.Avro, Avro), normalize: false);
         registry.Register("other-value", new RemoteSchema(SchemaType.Json, "{}"), normalize: false);
         await _kafka.ProduceAsync("orders", "correct", "\0\0\0\0\u0001T");
-        await Orders.ProduceAsync("on purpose", value);
+        await Orders.ProduceBytesAsync("on purpose"u8.ToArray(), Encoding.UTF8.GetBytes(value));
         await Orders.ShouldHaveAsync(2);
         await _kafka.ProduceAsync("orders", "broken", value);
         await Orders.ShouldReceiveAsync(key: "correct");

@@ -29,13 +29,13 @@ internal static class Report
         ? $"There is no partition {topic}-{partition}: {topic} has {Count(image.Partitions.Length, "partition")}, and the first is 0."
         : $"There is no topic {topic}{Others(topics)}.";
 
-    /// <summary>The last matching requests, or those of all clients if none matches. Other failed requests come before them.</summary>
+    /// <summary>The last matching requests, or those of all clients if none matches. Other failed requests follow them.</summary>
     public static string Requests(IReadOnlyList<KafkaRequest> traffic, Func<KafkaRequest, bool> isOfInterest)
     {
         KafkaRequest[] found = [.. traffic.Where(isOfInterest)];
         IReadOnlyList<KafkaRequest> listed = found.Length > 0 ? found : traffic;
         string whose = found.Length > 0 ? "about it" : "of clients, none of them about it";
-        return FailedRequests(traffic.Except(listed.TakeLast(MaxLines))) + Requests(listed, whose);
+        return Requests(listed, whose) + FailedRequests(traffic.Except(listed.TakeLast(MaxLines)));
     }
 
     /// <summary>The last request of each kind of error or fault. Fetches, heartbeats and retries would soon push it out of a list.</summary>
