@@ -16,7 +16,7 @@ internal sealed record SampleTwin(string Test, string File, string Correct, stri
         new("A_new_process_announces_what_the_one_before_could_not", "OrderStore.cs", "File.Exists(journal)", "false", "orders has no record"),
 
         // The failed commit may deliver a payment a third time.
-        new("A_payment_that_comes_twice_is_taken_once", "OrderStore.cs", "order.State == \"placed\"", "true", "(?s)have 3 records.*\"paid\",.*\"paid\","),
+        new("A_payment_that_comes_twice_is_taken_once", "OrderStore.cs", "order.State == \"placed\"", "true", @"(?s)have 3 records.*state\W+paid.*state\W+paid"),
         new("An_order_that_nobody_pays_expires_after_an_hour", "OutboxPublisher.cs", "time.GetUtcNow()", "DateTimeOffset.UtcNow", "No record.*expired"),
     ];
 
@@ -32,7 +32,7 @@ internal sealed record SampleTwin(string Test, string File, string Correct, stri
         {
             Arguments = "\"tea\"",
         },
-        new("A_worker_refunds_a_payment_without_an_order", "OrderStore.cs", "_orders.ContainsKey(id)", "true", "No record with key \"42\""),
+        new("A_worker_refunds_a_payment_without_an_order", "OrderStore.cs", "_orders.ContainsKey(id)", "true", @"No record with key \W+42"),
     ];
 
     /// <summary>The arguments of a theory, as source text.</summary>

@@ -8,6 +8,8 @@ internal static class Report
 {
     public const int MaxLines = 10;
 
+    private const string StepOfEveryJoin = "MEMBER_ID_REQUIRED";
+
     /// <summary>A number of things, in words.</summary>
     public static string Count(int count, string what) => count == 1 ? $"1 {what}" : $"{count} {what}s";
 
@@ -43,7 +45,7 @@ internal static class Report
     {
         KafkaRequest[] failed =
         [
-            .. traffic.Where(request => request.Errors.Count > 0 || request.Fault is not null)
+            .. traffic.Where(request => request.Errors.Any(error => error != StepOfEveryJoin) || request.Fault is not null)
                 .Reverse()
                 .DistinctBy(request => (request.Api, string.Join(',', request.Topics), request.Group, string.Join(',', request.Errors), request.Fault))
                 .Reverse(),
