@@ -8,6 +8,8 @@ internal static class Report
 {
     public const int MaxLines = 10;
 
+    private const string StepOfEveryJoin = "MEMBER_ID_REQUIRED";
+
     /// <summary>A number of things, in words.</summary>
     public static string Count(int count, string what) => count == 1 ? $"1 {what}" : $"{count} {what}s";
 
@@ -29,11 +31,26 @@ internal static class Report
         ? $"There is no partition {topic}-{partition}: {topic} has {Count(image.Partitions.Length, "partition")}, and the first is 0."
         : $"There is no topic {topic}{Others(topics)}.";
 
-    /// <summary>The last matching requests, or the last requests of all clients if none matches.</summary>
+    /// <summary>The last matching requests, or those of all clients if none matches. Other failed requests follow them.</summary>
     public static string Requests(IReadOnlyList<KafkaRequest> traffic, Func<KafkaRequest, bool> isOfInterest)
     {
         KafkaRequest[] found = [.. traffic.Where(isOfInterest)];
-        return found.Length > 0 ? Requests(found, "about it") : Requests(traffic, "of clients, none of them about it");
+        IReadOnlyList<KafkaRequest> listed = found.Length > 0 ? found : traffic;
+        string whose = found.Length > 0 ? "about it" : "of clients, none of them about it";
+        return Requests(listed, whose) + FailedRequests(traffic.Except(listed.TakeLast(MaxLines)));
+    }
+
+    /// <summary>The last request of each kind of error or fault. Fetches, heartbeats and retries would soon push it out of a list.</summary>
+    public static string FailedRequests(IEnumerable<KafkaRequest> traffic)
+    {
+        KafkaRequest[] failed =
+        [
+            .. traffic.Where(request => request.Errors.Any(error => error != StepOfEveryJoin) || request.Fault is not null)
+                .Reverse()
+                .DistinctBy(request => (request.Api, string.Join(',', request.Topics), request.Group, string.Join(',', request.Errors), request.Fault))
+                .Reverse(),
+        ];
+        return failed.Length == 0 ? "" : Requests(failed, "with an error or a fault");
     }
 
     /// <summary>The last requests of all clients.</summary>
