@@ -45,7 +45,7 @@ type Message struct {
 	KeySubject, ValueSubject string
 	// A message selects a type of a Protobuf schema.
 	KeyMessage, ValueMessage string
-	// A format, such as "int" or "uuid", stands for the bytes of that Java serializer.
+	// A format, such as "int" or "long", stands for the bytes of that Java serializer.
 	KeyFormat, ValueFormat string
 }
 
@@ -59,7 +59,7 @@ type Match struct {
 	Where func(Record) bool
 	// Tombstone requires a null value, and NoKey a null key.
 	Tombstone, NoKey bool
-	// A format, such as "int" or "uuid", stands for the bytes of that Java serializer.
+	// A format, such as "int" or "long", stands for the bytes of that Java serializer.
 	KeyFormat, ValueFormat string
 }
 

@@ -144,7 +144,7 @@ export interface Range {
     from?: number[];
 }
 
-/** A format, such as 'int' or 'uuid', stands for the bytes of that Java serializer. */
+/** A format, such as 'int' or 'long', stands for the bytes of that Java serializer. */
 export interface Formats {
     keyFormat?: string;
     valueFormat?: string;

@@ -20,6 +20,7 @@ public sealed class KafkaScope : IAsyncDisposable
 
         // Only letters and digits, which are valid in every kind of name.
         _suffix = "." + string.Concat(id.ToString().Where(char.IsAsciiLetterOrDigit).Take(IdLength));
+        kafka.Consumers.Inputs.AddScope(_suffix);
     }
 
     /// <summary>The addresses for a client's <c>bootstrap.servers</c>: those of the shared Kafka.</summary>

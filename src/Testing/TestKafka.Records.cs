@@ -20,6 +20,7 @@ public sealed partial class TestKafka
     private void NoteRestore()
     {
         StoredKeys.Clear();
+        Consumers.Inputs.Clear();
         StartOffsets.NoteRestore(this);
     }
 }

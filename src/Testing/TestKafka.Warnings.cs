@@ -49,6 +49,7 @@ public sealed partial class TestKafka
     {
         CollectWarnings();
         RequestWarnings.Forget();
+        Consumers.Inputs.Clear();
         List<TestWarning> taken = _warnings.Take();
         List<string> failures = LateRecords.TakeFailures();
         if (failures.Count > 0 || taken.Exists(Fails))

@@ -84,7 +84,7 @@ def test_wrong_binary_is_reported_with_the_remedy(
 
 
 def test_python_sample_passes_with_confluent_kafka_on_two_workers(python: Python) -> None:
-    assert "2 passed" in python.run(*python.pytest, "-n", "2", "sample")
+    assert "3 passed" in python.run(*python.pytest, "-n", "2", "sample")
 
 
 def test_python_features_pass_and_show_a_warning(python: Python) -> None:
@@ -119,11 +119,11 @@ def test_uvx_runs_a_broker_and_a_tool(python: Python) -> None:
 
 
 def test_node_sample_passes_with_kafkajs(node: Node) -> None:
-    assert "pass 2" in node.run("npm", "--prefix", "sample", "test")
+    assert "pass 3" in node.run("npm", "--prefix", "sample", "test")
 
 
 def test_node_features_pass(node: Node) -> None:
-    assert "pass 13" in node.run("node", "features.mjs")
+    assert "pass 14" in node.run("node", "features.mjs")
 
 
 @pytest.mark.parametrize("library", ["msw", "nock"])

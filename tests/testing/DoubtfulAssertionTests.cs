@@ -38,7 +38,6 @@ public sealed class DoubtfulAssertionTests : IAsyncLifetime
     {
         await Orders.ProduceAsync("42", """{"id":42,"status":"failed"}""");
         await Orders.ShouldNotReceiveAsync(TimeSpan.Zero, value: """{"status":"paid"}""");
-        await Orders.ShouldNotReceiveAsync(TimeSpan.Zero, value: "[not JSON");
         await Orders.ShouldNotReceiveAsync(TimeSpan.Zero, key: "43", value: """{"status":"failed"}""");
         Assert.Empty(_kafka.Warnings);
 

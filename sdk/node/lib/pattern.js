@@ -19,6 +19,8 @@ class Pattern {
     #lossyMembers = [];
     /** @type {Set<'key' | 'value'>} */
     #comparedParts = new Set();
+    /** @type {('key' | 'value')[]} */
+    #textParts = [];
     #hasDate = false;
     #match;
 
@@ -51,6 +53,7 @@ class Pattern {
             tombstone: match.tombstone ?? (wantsTombstone || undefined),
             instants: this.#hasDate || undefined,
             where: this.#conditions.map((condition) => condition.text).join(' and ') || undefined,
+            whereReads: this.#textParts.length > 0 ? this.#textParts : undefined,
         };
     }
 
@@ -161,6 +164,7 @@ class Pattern {
         const test = testOf(pattern, part === 'value' ? jsonOrText : String);
         if (test) {
             this.#addForText(part, `${part}: ${pattern}`, test);
+            this.#textParts.push(part);
             return undefined;
         }
 

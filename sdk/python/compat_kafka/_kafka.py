@@ -149,7 +149,8 @@ class TestKafka:
         return self._call(f"expect-{subject}", withinMs=milliseconds(within), **body)
 
     def _search(self, subject: str, within: Duration | None, conditions: Conditions, body: dict[str, object]) -> Any:
-        reply = self._expect(subject, within, where=" and ".join(conditions.descriptions) or None, **body)
+        where = " and ".join(conditions.descriptions) or None
+        reply = self._expect(subject, within, where=where, whereReads=conditions.text_parts or None, **body)
         while "scan" in reply:
             candidates = enumerate(map(decode_record, reply["candidates"]))
             match = next((index for index, record in candidates if conditions.accept(record)), None)
@@ -204,7 +205,7 @@ class TestKafka:
     ) -> Position:
         """Writes a record. A subject serializes it with the latest schema, and a message selects a Protobuf type.
 
-        A format, such as "int" or "uuid", stores the bytes of that Java serializer.
+        A format, such as "int" or "long", stores the bytes of that Java serializer.
         """
         position = self._call(
             "send",

@@ -30,6 +30,7 @@ class Conditions:
     def __init__(self, where: Predicate | None) -> None:
         self._predicates: list[Predicate] = []
         self.descriptions: list[str] = []
+        self.text_parts: list[str] = []
         if where is not None:
             self._add(where, _describe(where))
 
@@ -66,6 +67,7 @@ class Conditions:
             return text is not None and test(text)
 
         self._add(predicate, f"{part}: {description}")
+        self.text_parts.append(part)
 
 
 def _describe(predicate: object) -> str:

@@ -6,12 +6,13 @@ import atexit
 import json
 import os
 import selectors
+import socket
 import subprocess
 import sys
 import threading
 from collections.abc import Mapping
-from contextlib import closing, suppress
-from http.client import HTTPConnection, HTTPException
+from contextlib import suppress
+from http.client import HTTPException, HTTPResponse
 from pathlib import Path
 from typing import Any
 from urllib.parse import urlsplit
@@ -51,7 +52,7 @@ class Client:
     """A client of the HTTP API."""
 
     def __init__(self, url: str, token: str) -> None:
-        self._address = urlsplit(url).netloc
+        self._url = urlsplit(url)
         self._headers = {"Authorization": f"Bearer {token}", "Content-Type": "application/json"}
 
     def make_strict(self) -> None:
@@ -61,15 +62,13 @@ class Client:
     def request(self, method: str, path: str, body: Mapping[str, Any] | None = None, within_ms: int = 0) -> Any:
         members = {name: value for name, value in (body or {}).items() if value is not None}
         text = json.dumps(members, separators=(",", ":"), ensure_ascii=False, allow_nan=False, default=_to_json)
-        content = text.encode()
+        content = text.encode() if members else b""
         timeout = RESPONSE_SECONDS + max(members.get("withinMs", within_ms), 0) / 1000
-        headers = {**self._headers, "Compat-Fixture": str(os.getpid())}
         try:
-            # Unlike urllib, http.client ignores HTTP_PROXY.
-            with closing(HTTPConnection(self._address, timeout=timeout)) as connection:
-                connection.request(method, path, content if members else None, headers)
-                self._await_response(connection, headers, timeout)
-                response = connection.getresponse()
+            with self._connect(timeout) as connection, HTTPResponse(connection) as response:
+                connection.sendall(self._encode(method, path, content))
+                self._await_response(connection, timeout)
+                response.begin()
                 result = json.load(response)
         except (OSError, HTTPException, ValueError) as error:
             raise CompatError(f"The test server did not answer {method} {path}: {error}") from None
@@ -79,19 +78,34 @@ class Client:
             raise AssertionError(result["message"])
         raise CompatError(result["message"])
 
-    def _await_response(self, connection: HTTPConnection, headers: Mapping[str, str], timeout: float) -> None:
+    def _connect(self, timeout: float) -> socket.socket:
+        """A plain socket bypasses HTTP_PROXY, and recorders such as vcrpy, which replace HTTPConnection."""
+        connection = socket.create_connection((self._url.hostname, self._url.port or 80), timeout)
+        connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        return connection
+
+    def _encode(self, method: str, path: str, content: bytes = b"") -> bytes:
+        headers = {"Host": self._url.netloc, "Content-Length": len(content), "Compat-Fixture": os.getpid()}
+        lines = "".join(f"{name}: {value}\r\n" for name, value in {**headers, **self._headers}.items())
+        return f"{method} {path} HTTP/1.1\r\n{lines}\r\n".encode() + content
+
+    def _await_response(self, connection: socket.socket, timeout: float) -> None:
         """Sends pulses meanwhile. The server's waits stop while these are missing, as at a breakpoint."""
         with selectors.DefaultSelector() as selector:
-            selector.register(connection.sock, selectors.EVENT_READ)
+            selector.register(connection, selectors.EVENT_READ)
             for _ in range(round(timeout / STEP_SECONDS)):
                 if selector.select(STEP_SECONDS):
                     return
                 # The waiting request reports a server that is gone.
-                pulse = HTTPConnection(self._address, timeout=STEP_SECONDS)
-                with suppress(OSError, HTTPException), closing(pulse):
-                    pulse.request("POST", "/pulse", headers=headers)
-                    pulse.getresponse().read()
+                with suppress(OSError, HTTPException):
+                    self._send_pulse()
         raise TimeoutError("timed out")
+
+    def _send_pulse(self) -> None:
+        with self._connect(STEP_SECONDS) as connection, HTTPResponse(connection) as response:
+            connection.sendall(self._encode("POST", "/pulse"))
+            response.begin()
+            response.read()
 
 
 def find_attached() -> tuple[Client, str]:

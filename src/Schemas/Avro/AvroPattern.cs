@@ -22,6 +22,51 @@ internal sealed class AvroPattern(ValueForm form)
         _ => Normalize(type, actual, ValueForm.Underlying).IsSameAs(Normalize(type, pattern, form)),
     };
 
+    /// <summary>Why no value of the type can match; null if one can. Unlike a comparison, this also checks the parts below a null.</summary>
+    public string? FindMisfit(AvroType type, JsonValue pattern) => type.Kind switch
+    {
+        AvroKind.Union => FindMisfitOfUnion(type, pattern),
+        AvroKind.Record when pattern.IsObject => FirstOf(pattern.Children.Select(member => FindMisfitOfField(type, member))),
+        AvroKind.Map when pattern.IsObject => FirstOf(pattern.Children.Select(entry => FindMisfit(type.Element, entry))),
+        AvroKind.Array when pattern.IsArray => FirstOf(pattern.Children.Select(item => FindMisfit(type.Element, item))),
+        _ => FindRefusal(type, pattern),
+    };
+
+    private static string? FirstOf(IEnumerable<string?> problems) => problems.FirstOrDefault(problem => problem is not null);
+
+    private static string NoField(AvroType record, JsonValue member) => $"The {record} has no field {SchemaJson.Quote(member.Name)}.";
+
+    private string? FindMisfitOfField(AvroType record, JsonValue member) =>
+        record.PositionOf(member.Name) is >= 0 and int position ? FindMisfit(record.Fields[position].Type, member) : NoField(record, member);
+
+    private string? FindMisfitOfUnion(AvroType union, JsonValue pattern)
+    {
+        if (pattern is { IsObject: true, Children: [var named] } && union.PositionOf(named.Name) is >= 0 and int position)
+        {
+            return FindMisfit(union.Branches[position], named);
+        }
+
+        // The branch with the pattern's form has the most useful message.
+        List<string?> problems = [.. union.Branches
+            .OrderByDescending(branch => branch.HasFormOf(pattern))
+            .ThenBy(branch => branch.Kind == AvroKind.Null)
+            .Select(branch => FindMisfit(branch, pattern))];
+        return problems.Contains(null) ? null : problems.FirstOrDefault();
+    }
+
+    private string? FindRefusal(AvroType type, JsonValue pattern)
+    {
+        try
+        {
+            Normalize(type, pattern, form);
+            return null;
+        }
+        catch (SchemaException e)
+        {
+            return e.Message;
+        }
+    }
+
     private bool MatchesFields(AvroType record, JsonValue pattern, JsonValue actual)
     {
         // Every member is compared, so that a difference does not hide a misspelt name.
@@ -31,7 +76,7 @@ internal sealed class AvroPattern(ValueForm form)
             int position = record.PositionOf(member.Name);
             if (position < 0)
             {
-                throw new SchemaException($"The {record} has no field {SchemaJson.Quote(member.Name)}.");
+                throw new SchemaException(NoField(record, member));
             }
 
             isMatch &= Matches(record.Fields[position].Type, member, actual[member.Name]!);

@@ -16,14 +16,45 @@ internal sealed class ProtobufPattern(ProtobufSchema schema, string? messageName
 {
     private bool _hasOtherShape;
 
+    private Message Root => MessageIndexes.Write(new ProtoWriter(), schema.Files.Effective, messageName);
+
+    /// <summary>Why the message cannot have the pattern's fields; null if it can. Unlike a comparison, this also checks unset fields.</summary>
+    public string? FindMisfit(JsonValue pattern) => FindMisfit(Root, pattern);
+
     /// <exception cref="SchemaException">The pattern does not fit the message.</exception>
     public bool Matches(JsonValue pattern, JsonValue actual)
     {
-        Message type = MessageIndexes.Write(new ProtoWriter(), schema.Files.Effective, messageName);
-        JsonValue merged = JsonValue.WrittenBy(json => Merge(json, type, pattern, actual));
+        JsonValue merged = JsonValue.WrittenBy(json => Merge(json, Root, pattern, actual));
         var payload = new ArrayBufferWriter<byte>();
         schema.EncodeAs(ValueForm.Either, SchemaJson.Parse(merged.ToJson(JsonStyle.AsWritten), "The value"), payload, messageName);
         return !_hasOtherShape && JsonValue.WrittenBy(json => schema.DecodeAs(ValueForm.Logical, payload.WrittenSpan, json)).IsSameAs(actual);
+    }
+
+    private static string NoField(Message type, JsonValue member) => $"The message {type.FullName} has no field {SchemaJson.Quote(member.Name)}.";
+
+    private string? FindMisfit(Message? type, JsonValue pattern)
+    {
+        if (type is null || WellKnown.Of(type) is not null || pattern.Kind == JsonValueKind.Null)
+        {
+            return null;
+        }
+
+        return pattern.IsObject
+            ? pattern.Children.Select(member => FindMisfitOfField(type, member)).FirstOrDefault(problem => problem is not null)
+            : $"The message {type.FullName} needs an object.";
+    }
+
+    private string? FindMisfitOfField(Message type, JsonValue member)
+    {
+        if (schema.Files.FieldsOf(type, ValueForm.Either).Find(member.Name) is not { } field)
+        {
+            return NoField(type, member);
+        }
+
+        var content = (field.MapEntry?.Value ?? field).Type as Message;
+        bool isCollection = field.MapEntry is null ? field.IsRepeated && member.IsArray : member.IsObject;
+        JsonValue[] values = isCollection ? member.Children : [member];
+        return values.Select(value => FindMisfit(content, value)).FirstOrDefault(problem => problem is not null);
     }
 
     private void Merge(Utf8JsonWriter json, Message? type, JsonValue pattern, JsonValue actual)
@@ -48,8 +79,7 @@ internal sealed class ProtobufPattern(ProtobufSchema schema, string? messageName
         Dictionary<Field, JsonValue> wanted = [];
         foreach (JsonValue member in pattern.Children)
         {
-            Field field = fields.Find(member.Name)
-                ?? throw new SchemaException($"The message {type.FullName} has no field {SchemaJson.Quote(member.Name)}.");
+            Field field = fields.Find(member.Name) ?? throw new SchemaException(NoField(type, member));
             wanted[field] = member;
         }
 

@@ -19,7 +19,7 @@ public sealed record SchemaValue(ParsedSchema Schema, string? MessageName, byte[
 }
 
 /// <summary>An expected value in any form that <see cref="PayloadEncoder"/> takes. Its objects may leave out members.</summary>
-public sealed class ValuePattern
+internal sealed class ValuePattern
 {
     private static readonly string[] InstantFormats = ["yyyy-MM-dd'T'HH:mm:sszzz", "yyyy-MM-dd'T'HH:mm:ss'Z'"];
 
@@ -49,13 +49,42 @@ public sealed class ValuePattern
     /// <summary>Whether an ISO instant also matches its other spellings, and the seconds or milliseconds since 1970.</summary>
     public bool ComparesInstants { get; init; }
 
-    /// <summary>Compares data without a schema. Data that is not JSON does not match.</summary>
-    public bool MatchesJson(ReadOnlySpan<byte> data) => TryParse(data) is { } json && json.Contains(_readings[0], IsSameInstant);
+    /// <summary>Null for data that is not JSON.</summary>
+    public static JsonValue? TryParse(ReadOnlySpan<byte> json)
+    {
+        try
+        {
+            return Parse(json);
+        }
+        catch (SchemaException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Whether the text is an instant that <see cref="ComparesInstants"/> applies to.</summary>
+    public static bool IsInstant(string text) => SecondsOf(text) is not null;
+
+    /// <summary>Compares data without a schema. Null stands for data that is not JSON.</summary>
+    public bool MatchesJson(JsonValue? json) => json?.Contains(_readings[0], IsSameInstant) == true;
+
+    /// <summary>Why the pattern fits no value of this value's schema, whatever the value holds; null if nothing shows that.</summary>
+    public string? FindMisfit(SchemaValue value)
+    {
+        List<string?> problems = _readings.ConvertAll(reading => value.Schema switch
+        {
+            AvroSchema avro => new AvroPattern(_form).FindMisfit(avro.Root, reading),
+            ProtobufSchema protobuf => new ProtobufPattern(protobuf, value.MessageName).FindMisfit(reading),
+            _ => null,
+        });
+        return problems.Contains(null) ? null : problems[0];
+    }
 
     /// <summary>Compares a value through its schema.</summary>
     /// <param name="value">The value.</param>
-    /// <param name="misfit">Why the pattern does not fit the schema; null if nothing shows that.</param>
-    public bool Matches(SchemaValue value, out string? misfit)
+    /// <param name="logical">Its parsed JSON; null if that cannot be parsed.</param>
+    /// <param name="misfit">Why the pattern does not fit the schema; null if this value does not show that.</param>
+    public bool Matches(SchemaValue value, JsonValue? logical, out string? misfit)
     {
         misfit = null;
         List<string> problems = [];
@@ -63,7 +92,7 @@ public sealed class ValuePattern
         {
             try
             {
-                if (Matches(value, reading))
+                if (Matches(value, logical ?? Parse(value.Logical), reading))
                 {
                     return true;
                 }
@@ -78,16 +107,12 @@ public sealed class ValuePattern
         return false;
     }
 
-    private bool Matches(SchemaValue value, JsonValue pattern)
+    private bool Matches(SchemaValue value, JsonValue logical, JsonValue pattern) => logical.Contains(pattern, IsSameInstant) || value.Schema switch
     {
-        JsonValue logical = Parse(value.Logical);
-        return logical.Contains(pattern, IsSameInstant) || value.Schema switch
-        {
-            AvroSchema avro => new AvroPattern(_form).Matches(avro.Root, pattern, Parse(value.Underlying)),
-            ProtobufSchema protobuf => new ProtobufPattern(protobuf, value.MessageName).Matches(pattern, logical),
-            _ => false,
-        };
-    }
+        AvroSchema avro => new AvroPattern(_form).Matches(avro.Root, pattern, Parse(value.Underlying)),
+        ProtobufSchema protobuf => new ProtobufPattern(protobuf, value.MessageName).Matches(pattern, logical),
+        _ => false,
+    };
 
     private bool IsSameInstant(JsonValue actual, JsonValue wanted)
     {
@@ -113,16 +138,4 @@ public sealed class ValuePattern
     }
 
     private static JsonValue Parse(ReadOnlySpan<byte> json) => JsonValue.From(SchemaJson.Parse(json, "The value"));
-
-    private static JsonValue? TryParse(ReadOnlySpan<byte> json)
-    {
-        try
-        {
-            return Parse(json);
-        }
-        catch (SchemaException)
-        {
-            return null;
-        }
-    }
 }

@@ -71,8 +71,10 @@ public sealed partial class KafkaTopic
         long timestamp = record.Timestamp ?? _kafka.Clock.GetUtcNow().ToUnixTimeMilliseconds();
         try
         {
+            TestInput input = _kafka.BeginInput(new TopicPartition(Name, partition), record.Value);
             Delivery delivery = await producer.ProduceAsync(record with { Partition = partition, Timestamp = timestamp });
             _kafka.OwnRecords.Add(delivery.Partition, delivery.Offset, timestamp);
+            input.NoteStored(delivery.Offset);
             return delivery;
         }
         catch (KafkaException e) when (e.Error.IsRetriable())

@@ -29,9 +29,10 @@ internal sealed class PayloadPattern(byte[] bytes, PatternKind kind, PayloadForm
     private readonly string _text = Encoding.UTF8.GetString(bytes);
     private ValuePattern? _value;
     private byte[][]? _numbers;
-    private string? _misfit;
-    private string? _undecoded;
-    private bool _hasFitted;
+
+    public ReadOnlySpan<byte> Bytes => bytes;
+
+    public PatternKind Kind => kind;
 
     public PayloadFormat Format => format;
 
@@ -44,11 +45,16 @@ internal sealed class PayloadPattern(byte[] bytes, PatternKind kind, PayloadForm
     /// <summary>Further encodings that match exactly.</summary>
     public byte[][] OtherBytes { get; init; } = [];
 
-    /// <summary>Why the comparisons so far may have missed a record. A topic may have several types, so one fitting schema is enough.</summary>
-    public string? Doubt => _undecoded ?? (_hasFitted ? null : _misfit);
+    /// <summary>The forms that the records so far have had.</summary>
+    public FormCheck Check => field ??= new FormCheck(this);
 
-    /// <summary>Names a record that the text would match as JSON. A test may compare the text on purpose.</summary>
-    public string? JsonDoubt { get; private set; }
+    /// <summary>What the comparisons so far have shown of the warnings that earlier releases had.</summary>
+    public ReleasedDoubts Released { get; } = new();
+
+    /// <summary>Whether it stands for binary data. A test may pass the text of a record that is not UTF-8.</summary>
+    public bool IsBinary => !RecordLineWriter.IsText(bytes) || (kind == PatternKind.Text && IsLossy);
+
+    private bool IsLossy { get; } = bytes.AsSpan().IndexOf("\uFFFD"u8) >= 0;
 
     private ValuePattern Value => _value ??= new(bytes, kind == PatternKind.Json ? ValueSyntax.Json : ValueSyntax.JsonOrString, format.Form())
     {
@@ -57,29 +63,40 @@ internal sealed class PayloadPattern(byte[] bytes, PatternKind kind, PayloadForm
 
     public static PayloadPattern? OfText(string? text) => text is null ? null : new(Encoding.UTF8.GetBytes(text), PatternKind.Text);
 
-    public bool Matches(ReadOnlyMemory<byte>? stored, SchemaValue? decoded)
+    public bool Matches(StoredPart? stored)
     {
-        if (stored is not { } actual)
+        if (stored is null)
         {
             return false;
         }
 
-        bool isEqual = actual.Span.SequenceEqual(bytes) || HasOtherBytes(actual.Span);
+        bool isEqual = stored.Bytes.SequenceEqual(bytes) || IsAmong(OtherBytes, stored.Bytes);
         if (isEqual || kind == PatternKind.Bytes)
         {
             return isEqual;
         }
 
-        return MatchesNumber(actual) || MatchesLossyText(actual.Span) || (decoded is null ? MatchesPlain(actual.Span) : MatchesDecoded(decoded));
+        if (MatchesNumber(stored) || (IsLossy && Encoding.UTF8.GetString(stored.Bytes) == _text))
+        {
+            return true;
+        }
+
+        return stored.Decoded is { } decoded ? MatchesDecoded(stored, decoded) : MatchesPlain(stored);
     }
+
+    /// <summary>Whether it is a JSON number, and the data has the size of one of Java's numbers.</summary>
+    public bool MayBeNumberIn(ReadOnlySpan<byte> actual) => kind == PatternKind.Json && HasShapeOfNumber(actual);
+
+    /// <inheritdoc cref="ValuePattern.FindMisfit"/>
+    public string? FindMisfit(SchemaValue decoded) => Value.FindMisfit(decoded);
 
     public override string ToString() => kind == PatternKind.Json ? KafkaRecord.Shorten(_text) : KafkaRecord.Show(bytes);
 
-    private bool HasOtherBytes(ReadOnlySpan<byte> actual)
+    private static bool IsAmong(byte[][] encodings, ReadOnlySpan<byte> actual)
     {
-        foreach (byte[] other in OtherBytes)
+        foreach (byte[] encoding in encodings)
         {
-            if (actual.SequenceEqual(other))
+            if (actual.SequenceEqual(encoding))
             {
                 return true;
             }
@@ -88,62 +105,56 @@ internal sealed class PayloadPattern(byte[] bytes, PatternKind kind, PayloadForm
         return false;
     }
 
-    // A test may pass the text of a record that is not UTF-8.
-    private bool MatchesLossyText(ReadOnlySpan<byte> actual) => _text.Contains('\uFFFD', StringComparison.Ordinal) && Encoding.UTF8.GetString(actual) == _text;
-
-    private bool MatchesDecoded(SchemaValue decoded)
+    private bool MatchesDecoded(StoredPart stored, SchemaValue decoded)
     {
-        bool isMatch = Value.Matches(decoded, out string? misfit);
-        _hasFitted |= misfit is null;
-        if (misfit is not null)
-        {
-            _misfit ??= $"The pattern {this} fits the schema of no record. {misfit}";
-        }
-
+        bool isMatch = Value.Matches(decoded, stored.Json, out string? misfit);
+        Released.NoteSchema(stored, this, misfit);
         return isMatch;
     }
 
-    private bool MatchesPlain(ReadOnlySpan<byte> actual)
+    private bool MatchesPlain(StoredPart stored)
     {
-        if (kind == PatternKind.Json && Value.MatchesJson(actual))
+        if (kind == PatternKind.Json && Value.MatchesJson(stored.Json))
         {
             return true;
         }
 
-        if (kind == PatternKind.Text && JsonDoubt is null && _text.AsSpan().TrimStart() is ['{' or '[', ..] && Value.MatchesJson(actual))
+        if (kind == PatternKind.Text && Released.AsJson is null && _text.AsSpan().TrimStart() is ['{' or '[', ..] && Value.MatchesJson(stored.Json))
         {
-            JsonDoubt = $"The pattern {this} was compared as text, but as JSON it matches {KafkaRecord.Show(actual.ToArray())}. "
-                + "Use a predicate in where. Outside .NET, you can also pass an object instead of a string.";
+            Released.NoteMatchAsJson(stored, this);
         }
 
-        if (bytes is [(byte)'{' or (byte)'[', ..] && !RecordLineWriter.IsText(actual))
+        if (bytes is [(byte)'{' or (byte)'[', ..] && !RecordLineWriter.IsText(stored.Bytes) && !stored.IsCopy)
         {
-            _undecoded ??= $"The pattern {this} cannot be compared with binary data that the cluster's schema registry does not decode.";
+            Released.NoteBinary(stored, Check.Form);
         }
 
         return false;
     }
 
-    private bool MatchesNumber(ReadOnlyMemory<byte> actual)
+    private bool HasShapeOfNumber(ReadOnlySpan<byte> actual) =>
+        actual.Length is sizeof(short) or sizeof(int) or sizeof(long) && bytes is [(byte)'-' or (>= (byte)'0' and <= (byte)'9'), ..];
+
+    private bool MatchesNumber(StoredPart stored)
     {
-        if (actual.Length is not (sizeof(short) or sizeof(int) or sizeof(long)) || bytes is not [(byte)'-' or (>= (byte)'0' and <= (byte)'9'), ..])
+        if (!HasShapeOfNumber(stored.Bytes))
         {
             return false;
         }
 
         _numbers ??= [.. NumberFormats.Select(TryEncode).OfType<byte[]>()];
-        if (!Array.Exists(_numbers, number => actual.Span.SequenceEqual(number)))
+        if (!IsAmong(_numbers, stored.Bytes))
         {
             return false;
         }
 
-        if (kind == PatternKind.Json && !RecordLineWriter.IsText(actual.Span))
+        if (kind == PatternKind.Json && !RecordLineWriter.IsText(stored.Bytes))
         {
             return true;
         }
 
         // The text "1234" is also the integer 825373492.
-        _undecoded ??= $"The pattern {this} was compared as text, but a record has the bytes of that number in binary form.";
+        Released.NoteBinary(stored, Form.Text);
         return false;
     }
 

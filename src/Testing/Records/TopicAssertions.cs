@@ -1,6 +1,7 @@
 using Compat.Replication.Metadata;
 using Compat.Schemas.Serdes;
 using Compat.Testing.Cluster;
+using Compat.Testing.Traffic;
 
 namespace Compat.Testing.Records;
 
@@ -55,6 +56,7 @@ internal sealed class TopicAssertions(TestKafka kafka, TopicRange range, bool de
 
     public async Task<KafkaRecord> ExpectAsync(WantedRecord wanted, TimeSpan? within)
     {
+        wanted = wanted with { Sent = kafka.SentValues };
         var reader = new TopicReader(kafka, range);
         var search = new RecordSearch(wanted, CreateDecoding(wanted), keepsNearest: true);
         var patience = new Patience(within);
@@ -66,12 +68,14 @@ internal sealed class TopicAssertions(TestKafka kafka, TopicRange range, bool de
             return found;
         }
 
-        string doubt = (wanted.JsonDoubt ?? wanted.Doubt) is { } cause ? $"\n{cause}" : "";
+        string doubt = (wanted.JsonDoubt ?? wanted.StrictDoubt ?? wanted.Doubt) is { } cause ? $"\n{cause}" : "";
         throw Failure($"No record{wanted} has come to {range} {patience}.{doubt}", reader, search.Nearest, search.Count);
     }
 
     public async Task ExpectNoneAsync(WantedRecord unwanted, TimeSpan during)
     {
+        unwanted = unwanted with { Sent = kafka.SentValues };
+        TestInput? input = kafka.Consumers.Inputs.FindLastBeside(range.Topic);
         var reader = new TopicReader(kafka, range);
         RecordSearch search = CreateAbsenceSearch(unwanted);
         await new Patience(during).UntilAsync(async () =>
@@ -87,16 +91,8 @@ internal sealed class TopicAssertions(TestKafka kafka, TopicRange range, bool de
         }
 
         string assertion = $"The check that {range} has no record{unwanted}";
-        await FinishAbsenceAsync(reader, unwanted, assertion);
-        if (unwanted.Doubt is { } doubt)
-        {
-            kafka.WarnStrictly($"{assertion} may prove nothing. {doubt}");
-        }
-
-        if (unwanted.JsonDoubt is { } jsonDoubt)
-        {
-            kafka.WarnAllFixtures($"{assertion} may prove nothing. {jsonDoubt}");
-        }
+        await FinishAbsenceAsync(reader, unwanted, input, assertion);
+        WarnOfPattern(unwanted, assertion);
 
         async Task CheckAsync()
         {
@@ -110,6 +106,7 @@ internal sealed class TopicAssertions(TestKafka kafka, TopicRange range, bool de
 
     public async Task<CountedRecords> ExpectCountAsync(int count, TimeSpan? within)
     {
+        TestInput? input = kafka.Consumers.Inputs.FindLastBeside(range.Topic);
         var records = new CountedRecords(kafka, range, CreateDecoding());
         TopicReader reader = records.Reader;
         string wish = $"{range} should have {Report.Count(count, "record")}";
@@ -124,7 +121,7 @@ internal sealed class TopicAssertions(TestKafka kafka, TopicRange range, bool de
         string assertion = $"The check that {range} has {Report.Count(count, "record")}";
         if (count == 0)
         {
-            await FinishAbsenceAsync(reader, new WantedRecord(), assertion);
+            await FinishAbsenceAsync(reader, new WantedRecord(), input, assertion);
             return records;
         }
 
@@ -176,7 +173,7 @@ internal sealed class TopicAssertions(TestKafka kafka, TopicRange range, bool de
         new(unwanted, CreateDecoding(unwanted), keepsNearest: false) { Skips = kafka.LateRecords.Contains };
 
     /// <summary>Waits for the writes that are in flight at the end of an absence, and notes an unwanted record among them.</summary>
-    private async Task FinishAbsenceAsync(TopicReader reader, WantedRecord unwanted, string assertion)
+    private async Task FinishAbsenceAsync(TopicReader reader, WantedRecord unwanted, TestInput? input, string assertion)
     {
         RecordSearch search = CreateAbsenceSearch(unwanted);
         var finality = new Finality(kafka, range, isAbsence: true);
@@ -192,12 +189,40 @@ internal sealed class TopicAssertions(TestKafka kafka, TopicRange range, bool de
         }
 
         WarnOfDoubts(finality, assertion);
+        WarnOfUnreadInput(input, assertion);
 
         async Task<bool> IsDecidedAsync()
         {
             bool isFinal = finality.IsReached();
             bool isFound = await search.FindAsync(reader.ReadAsync()) || (isFinal && await search.FindAsync(reader.ReadHiddenAsync()));
             return isFound || isFinal;
+        }
+    }
+
+    private void WarnOfUnreadInput(TestInput? input, string assertion)
+    {
+        // A missing topic has its own warning.
+        if (input?.UnreadOffset is { } offset && kafka.Client.LatestImage?.Topics.TryGet(range.Topic, out TopicImage? _) == true)
+        {
+            kafka.Warn($"{assertion} may prove nothing. No client has fetched the test's input at {input.Partition} offset {offset}. "
+                + "Check that the application runs, uses this cluster, and does not start at the topic's end. Then wait until its group has caught up.");
+        }
+    }
+
+    private void WarnOfPattern(WantedRecord unwanted, string assertion)
+    {
+        if (unwanted.StrictDoubt is { } strict)
+        {
+            kafka.WarnStrictly($"{assertion} may prove nothing. {strict}");
+        }
+        else if (unwanted.Doubt is { } advisory)
+        {
+            kafka.Warn($"{assertion} may prove nothing. {advisory}");
+        }
+
+        if (unwanted.JsonDoubt is { } asJson)
+        {
+            kafka.WarnAllFixtures($"{assertion} may prove nothing. {asJson}");
         }
     }
 

@@ -1,12 +1,5 @@
 namespace Compat.Testing.Records;
 
-/// <summary>An expected header. A null value stands for a header without one.</summary>
-internal sealed record WantedHeader(string Key, PayloadPattern? Value, string Description)
-{
-    public bool IsIn(KafkaRecord record) =>
-        record.HeaderBytes.Any(header => header.Key == Key && (Value?.Matches(header.Value, decoded: null) ?? header.Value is null));
-}
-
 /// <summary>A test's predicate. It gets many records at once, because it may run in another process.</summary>
 /// <param name="FindAsync">Returns the first record that meets it, or null.</param>
 /// <param name="Description">Its text in messages; it may be empty.</param>
@@ -30,11 +23,21 @@ internal sealed record WantedRecord
 
     public RecordCondition? Condition { get; init; }
 
-    /// <summary>Why the comparisons so far may have missed a record.</summary>
-    public string? Doubt => Key?.Doubt ?? Value?.Doubt;
+    /// <summary>What a condition has read as text; null if the test reads the bytes itself, or has no condition.</summary>
+    public PredicateCheck? Reads { get; init; }
 
-    /// <inheritdoc cref="PayloadPattern.JsonDoubt"/>
-    public string? JsonDoubt => Key?.JsonDoubt ?? Value?.JsonDoubt;
+    /// <summary>The values that the test has sent.</summary>
+    public SentValues? Sent { get; init; }
+
+    /// <summary>The first part that the records so far have only in another form.</summary>
+    public Mismatch? Doubt =>
+        Key?.Check.Doubt ?? Value?.Check.Doubt ?? Headers.Select(header => header.Doubt).FirstOrDefault(doubt => doubt is not null) ?? Reads?.Doubt;
+
+    /// <inheritdoc cref="ReleasedDoubts.Strict"/>
+    public Mismatch? StrictDoubt => Key?.Released.Strict ?? Value?.Released.Strict;
+
+    /// <inheritdoc cref="ReleasedDoubts.AsJson"/>
+    public Mismatch? JsonDoubt => Key?.Released.AsJson ?? Value?.Released.AsJson;
 
     public bool MatchesAll => this is { Key: null, Value: null, LacksKey: null, IsTombstone: null, Headers.Count: 0, Condition: null };
 
@@ -44,6 +47,7 @@ internal sealed record WantedRecord
         Value = PayloadPattern.OfText(value),
         Headers = [.. (headers ?? []).Select(header => new WantedHeader(header.Key, PayloadPattern.OfText(header.Value), KafkaRecord.Show(header)))],
         Condition = where is null ? null : new(records => Task.FromResult(records.FirstOrDefault(where)), ""),
+        Reads = where is null ? null : PredicateCheck.OfDotNet(),
     };
 
     /// <summary>The first matching record, or null.</summary>
@@ -51,19 +55,28 @@ internal sealed record WantedRecord
     {
         if (Condition is null)
         {
-            return records.Find(HasAllParts);
+            return records.Find(Examine);
         }
 
-        return records.FindAll(HasAllParts) is { Count: > 0 } candidates ? await Condition.FindAsync(candidates) : null;
+        if (records.FindAll(Examine) is not { Count: > 0 } candidates)
+        {
+            return null;
+        }
+
+        KafkaRecord? found = await Condition.FindAsync(candidates);
+        Reads?.Note(candidates, Sent);
+        return found;
     }
 
     /// <summary>Whether the record matches, apart from the condition.</summary>
-    public bool HasAllParts(KafkaRecord record) =>
-        HasKey(record) && HasHeaders(record) && HasValue(record) && !(SkipsTombstones && record.ValueBytes is null);
+    public bool HasAllParts(KafkaRecord record) => HasAllParts(record, KeyOf(record), ValueOf(record));
 
     /// <summary>The records ordered by similarity: first those with the key, the value or the headers, then the newest.</summary>
-    public IEnumerable<KafkaRecord> Nearest(IEnumerable<KafkaRecord> records) =>
-        records.OrderByDescending(HasKey).ThenByDescending(HasValue).ThenByDescending(HasHeaders).ThenByDescending(record => record.Timestamp);
+    public IEnumerable<KafkaRecord> Nearest(IEnumerable<KafkaRecord> records) => records
+        .OrderByDescending(record => HasKey(record, KeyOf(record)))
+        .ThenByDescending(record => HasValue(record, ValueOf(record)))
+        .ThenByDescending(HasHeaders)
+        .ThenByDescending(record => record.Timestamp);
 
     /// <summary>The conditions as they follow the word "record" in a message; empty if any record matches.</summary>
     public override string ToString()
@@ -85,9 +98,32 @@ internal sealed record WantedRecord
         null => null,
     };
 
-    private bool HasKey(KafkaRecord record) => Key?.Matches(record.KeyBytes, record.DecodedKey) ?? LacksKey != record.KeyBytes.HasValue;
+    /// <summary>Compares a record, and notes the forms of its parts.</summary>
+    private bool Examine(KafkaRecord record)
+    {
+        StoredPart? key = KeyOf(record);
+        StoredPart? value = ValueOf(record);
+        bool isMatch = HasAllParts(record, key, value);
+        Key?.Check.Note(key);
+        Value?.Check.Note(value);
+        for (int index = 0; index < Headers.Count; index++)
+        {
+            Headers[index].Note(record);
+        }
 
-    private bool HasValue(KafkaRecord record) => Value?.Matches(record.ValueBytes, record.DecodedValue) ?? IsTombstone != record.ValueBytes.HasValue;
+        return isMatch;
+    }
 
-    private bool HasHeaders(KafkaRecord record) => Headers.All(header => header.IsIn(record));
+    private StoredPart? KeyOf(KafkaRecord record) => Key is null ? null : StoredPart.KeyOf(record, record.DecodedKey);
+
+    private StoredPart? ValueOf(KafkaRecord record) => Value is null ? null : StoredPart.ValueOf(record, record.DecodedValue, Sent);
+
+    private bool HasAllParts(KafkaRecord record, StoredPart? key, StoredPart? value) =>
+        HasKey(record, key) && HasHeaders(record) && HasValue(record, value) && !(SkipsTombstones && record.ValueBytes is null);
+
+    private bool HasKey(KafkaRecord record, StoredPart? key) => Key?.Matches(key) ?? LacksKey != record.KeyBytes.HasValue;
+
+    private bool HasValue(KafkaRecord record, StoredPart? value) => Value?.Matches(value) ?? IsTombstone != record.ValueBytes.HasValue;
+
+    private bool HasHeaders(KafkaRecord record) => Headers.Count == 0 || Headers.All(header => header.IsIn(record));
 }

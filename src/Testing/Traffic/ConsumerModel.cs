@@ -22,6 +22,9 @@ internal sealed partial class ConsumerModel(TimeProvider time)
     // The open and the interrupted connections that have fetched or sent heartbeats.
     private readonly HashSet<ClientConnection> _connections = [];
 
+    /// <summary>The records that the test has sent, and whether consumers have got them.</summary>
+    public TestInputs Inputs { get; } = new();
+
     public void Apply(ClientConnection connection, List<ClientEvent> events)
     {
         lock (_lock)
@@ -108,6 +111,13 @@ internal sealed partial class ConsumerModel(TimeProvider time)
                 break;
             case FetchContinued:
                 OnFetchContinued(connection);
+                break;
+            case Fetched fetched:
+                // A revocation may have removed the offset. Starting at 0 then errs towards no warning.
+                Inputs.NoteFetch(fetched.Partition, connection.Offsets.GetValueOrDefault(fetched.Partition), fetched.HighWatermark);
+                break;
+            case Acquired acquired:
+                Inputs.NoteFetch(acquired.Partition, acquired.From, acquired.To);
                 break;
             case OutOfRange refused:
                 connection.LostPositions.Add(refused.Partition);

@@ -126,6 +126,16 @@ test('an absence warns of a predicate that returns nothing', () => withKafka({ s
     await assert.rejects(kafka.expectNoRecord('orders', { value: (order) => { order.id === 1; }, withinMs: 0 }), /returns nothing/);
 }));
 
+test('an absence warns of a predicate on binary data', (t) => withKafka({ strict: true }, async (kafka) => {
+    const warn = t.mock.method(console, 'warn', () => {});
+    await kafka.send('orders', { key: '1', value: Buffer.from([0x1f, 0x8b]) });
+    await kafka.expectNoRecord('orders', { key: /2/, where: (record) => record.valueBytes?.length === 0, withinMs: 0 });
+    await kafka.expectNoRecord('orders', { value: (order) => order.status === 'failed', withinMs: 0 });
+    await kafka.checkWarnings();
+    assert.equal(warn.mock.calls.length, 1);
+    assert.match(warn.mock.calls[0].arguments[0], /has read the value as text/);
+}));
+
 test('a missed fault warns, or fails a strict test', async (t) => {
     const warn = t.mock.method(console, 'warn', () => {});
     await withKafka((kafka) => kafka.addFault(missed));

@@ -2,6 +2,9 @@
 
 import copy
 import re
+import subprocess
+import sys
+import warnings
 from datetime import datetime
 from types import MappingProxyType
 from typing import Any
@@ -67,6 +70,24 @@ def test_absence_warns_of_a_predicate_that_returns_nothing(kafka: TestKafka) -> 
     kafka.expect_no_record("orders", lambda order: order.get("error") or None, within=0)
     with pytest.raises(AssertionError, match="is_failed returns nothing"):
         kafka.expect_no_record("orders", is_failed, within=0)
+
+
+@pytest.mark.kafka(strict=True)
+def test_absence_warns_of_a_predicate_on_binary_data(kafka: TestKafka) -> None:
+    kafka.send("orders", b"\x1f\x8b", key="1")
+    kafka.expect_no_record("orders", key=re.compile("2"), where=lambda record: record.value_bytes == b"", within=0)
+    with warnings.catch_warnings():
+        warnings.simplefilter("error", CompatWarning)
+        kafka.check_warnings()
+    kafka.expect_no_record("orders", re.compile("failed"), within=0)
+    with pytest.warns(CompatWarning, match="has read the value as text"):
+        kafka.check_warnings()
+
+
+def test_fixture_bypasses_a_recorder_of_http() -> None:
+    # vcrpy replaces this class inside a cassette, which may be where the package is first imported.
+    program = "import http.client; http.client.HTTPConnection = None; import compat_kafka as k; k.TestKafka().close()"
+    subprocess.run([sys.executable, "-c", program], check=True)
 
 
 def test_none_without_a_key_matches_any_value(kafka: TestKafka) -> None:

@@ -62,12 +62,12 @@ public sealed class ExpectationTests(ControlApiTests.SharedServer server) : ICla
     [InlineData("'key':42,'keyFormat':'long'", "'key':42", "'key':43")]
     [InlineData("'key':-1,'keyFormat':'int'", "'key':-1", "'key':-1,'keyFormat':'long'")]
     [InlineData("'value':1.5,'valueFormat':'double'", "'value':1.5", "'value':1")]
-    [InlineData("'headers':{'n':{'base64':'AAAAKg=='}}", "'headers':[['n',42]]", "'headers':{'n':'42'}")]
+    [InlineData("'headers':{'n':{'base64':'AAAAKg=='}}", "'headers':[['n',42]]", "'headers':{'n':43}")]
     [InlineData("'key':'1'", "'tombstone':true", "'noKey':true")]
     [InlineData("'value':''", "'value':null,'tombstone':false", "'tombstone':true")]
     [InlineData("'partition':1", "'partition':1", "'partition':0")]
     [InlineData("'partition':1", "'from':[0,0]", "'from':[0,1]")]
-    [InlineData("'value':[1767225600.123456789]", "'value':['2026-01-01T00:00:00.123456789Z'],'instants':true", "'value':['2026-01-01T00:00:00.123456789Z']")]
+    [InlineData("'value':[1767225600.123456789]", "'value':['2026-01-01T00:00:00.123456789Z'],'instants':true", "'value':['2026-01-01T00:00:00.123456788Z'],'instants':true")]
     [InlineData("'value':[1767225600000]", "'value':['2026-01-01T01:00:00+01:00'],'instants':true", "'value':['2026-01-01T01:00:00Z'],'instants':true")]
     public async Task A_pattern_matches_only_its_record(string sent, string same, string other)
     {
@@ -114,6 +114,7 @@ public sealed class ExpectationTests(ControlApiTests.SharedServer server) : ICla
 
     [Theory]
     [InlineData("'tombstone':true,'value':1", 400, "tombstone excludes")]
+    [InlineData("'where':'','whereReads':['header']", 400, "only key and value")]
     [InlineData("'partition':2", 400, "no partition t-2")]
     [InlineData("'from':[-1]", 400, "from must be")]
     [InlineData("'from':[5]", 409, "ends before offset 5")]

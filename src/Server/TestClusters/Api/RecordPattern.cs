@@ -20,6 +20,12 @@ internal static class RecordPattern
             throw ControlException.Invalid("No record can match: tombstone excludes value, and noKey excludes key.");
         }
 
+        IReadOnlyList<string> reads = request.WhereReads ?? [];
+        if (reads.Any(part => part is not ("key" or "value")) || (reads.Count > 0 && request.Where is null))
+        {
+            throw ControlException.Invalid("whereReads needs where, and may list only key and value.");
+        }
+
         RecordLine line = RecordJson.Parse(request.Key, request.Value, request.Headers);
         return new WantedRecord
         {
@@ -28,6 +34,7 @@ internal static class RecordPattern
             LacksKey = request.NoKey,
             IsTombstone = request.Tombstone,
             Headers = [.. (line.Headers ?? []).Select(header => ReadHeader(header, request.Headers!.Value))],
+            Reads = PredicateCheck.OfWrapper(reads.Contains("key"), reads.Contains("value")),
         };
     }
 

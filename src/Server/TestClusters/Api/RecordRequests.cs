@@ -31,6 +31,7 @@ internal sealed record RecordExpectation(
     int? Partition,
     IReadOnlyList<long>? From,
     string? Where,
+    IReadOnlyList<string>? WhereReads,
     long? WithinMs);
 
 internal sealed record CountExpectation(string Topic, int Count, int? Partition, IReadOnlyList<long>? From, bool? Lazy, long? WithinMs);

@@ -1,0 +1,83 @@
+using System.Text.Json;
+using Compat.Schemas.Values;
+
+namespace Compat.Testing.Records;
+
+/// <summary>The type of a key, value, header or JSON member. Data of two forms is never equal.</summary>
+internal enum Form
+{
+    Binary,
+    Text,
+    QuotedText,
+    Object,
+    List,
+
+    // These occur only inside JSON. A whole number or boolean is text.
+    String,
+    Number,
+    Boolean,
+}
+
+/// <summary>Tells forms and spellings apart.</summary>
+internal static class Forms
+{
+    /// <summary>Whether the data begins and ends like a JSON object, list or string.</summary>
+    public static bool LooksLikeJson(ReadOnlySpan<byte> data)
+    {
+        ReadOnlySpan<byte> content = data.StartsWith("\uFEFF"u8) ? data[3..] : data;
+        return content.Trim(" \t\r\n"u8) is [(byte)'{', .., (byte)'}'] or [(byte)'[', .., (byte)']'] or [(byte)'"', .., (byte)'"'];
+    }
+
+    /// <summary>The form of a whole key, value or header. Null stands for text that is not JSON.</summary>
+    public static Form OfWhole(JsonValue? json) => json?.Kind switch
+    {
+        JsonValueKind.Object => Form.Object,
+        JsonValueKind.Array => Form.List,
+        JsonValueKind.String => Form.QuotedText,
+        _ => Form.Text,
+    };
+
+    /// <summary>The form of a member or an item that is not null.</summary>
+    public static Form OfMember(JsonValue json) => json.Kind switch
+    {
+        JsonValueKind.Object => Form.Object,
+        JsonValueKind.Array => Form.List,
+        JsonValueKind.String => Form.String,
+        JsonValueKind.Number => Form.Number,
+        _ => Form.Boolean,
+    };
+
+    /// <summary>Whether two names differ at most in case, underscores and hyphens.</summary>
+    public static bool AreAlike(ReadOnlySpan<char> first, ReadOnlySpan<char> second)
+    {
+        while (true)
+        {
+            first = first.TrimStart("_-");
+            second = second.TrimStart("_-");
+            if (first.IsEmpty || second.IsEmpty)
+            {
+                return first.IsEmpty && second.IsEmpty;
+            }
+
+            if (char.ToUpperInvariant(first[0]) != char.ToUpperInvariant(second[0]))
+            {
+                return false;
+            }
+
+            first = first[1..];
+            second = second[1..];
+        }
+    }
+
+    public static string Describe(Form form) => form switch
+    {
+        Form.Binary => "binary data",
+        Form.Text => "text",
+        Form.QuotedText => "text in quotes",
+        Form.Object => "a JSON object",
+        Form.List => "a JSON list",
+        Form.String => "a string",
+        Form.Number => "a number",
+        _ => "a boolean",
+    };
+}
