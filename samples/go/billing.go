@@ -7,7 +7,7 @@ import (
 	"github.com/Shopify/sarama"
 )
 
-// billing writes an invoice for each order.
+// billing writes an invoice for each order, unless it is cancelled.
 type billing struct{ producer sarama.SyncProducer }
 
 func (billing) Setup(sarama.ConsumerGroupSession) error   { return nil }
@@ -15,6 +15,10 @@ func (billing) Cleanup(sarama.ConsumerGroupSession) error { return nil }
 
 func (b billing) ConsumeClaim(session sarama.ConsumerGroupSession, claim sarama.ConsumerGroupClaim) error {
 	for order := range claim.Messages() {
+		if string(order.Value) == "cancelled" {
+			session.MarkMessage(order, "")
+			continue
+		}
 		invoice := &sarama.ProducerMessage{Topic: "invoices", Value: sarama.ByteEncoder(order.Value)}
 		if _, _, err := b.producer.SendMessage(invoice); err != nil {
 			return err // The next session reads this order again.

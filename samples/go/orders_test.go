@@ -63,3 +63,12 @@ func TestCommitFollowsTheInvoice(t *testing.T) {
 	withBilling(t, kafka.Addresses, func() { kafka.ExpectCaughtUp("billing", "orders") })
 	kafka.ExpectRecord("invoices", compattest.Match{Value: "42"})
 }
+
+func TestCancelledOrderGetsNoInvoice(t *testing.T) {
+	kafka := compattest.Start(t)
+	kafka.Send("orders", compattest.Message{Value: "cancelled"})
+	kafka.Send("orders", compattest.Message{Value: "paid"})
+
+	withBilling(t, kafka.Addresses, func() { kafka.ExpectRecord("invoices", compattest.Match{Value: "paid"}) })
+	kafka.ExpectCount("invoices", 1)
+}

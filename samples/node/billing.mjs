@@ -1,7 +1,7 @@
 import { Kafka, logLevel } from 'kafkajs';
 
 /**
- * Starts a service that writes an invoice for each order, and returns the function that stops it.
+ * Starts a service that writes an invoice for each order that is not cancelled, and returns the function that stops it.
  * @param {string[]} brokers
  */
 export async function startBilling(brokers) {
@@ -14,6 +14,10 @@ export async function startBilling(brokers) {
     await consumer.run({
         async eachMessage({ message }) {
             const invoice = { topic: 'invoices', messages: [{ value: message.value }] };
+            if (String(message.value) === 'cancelled') {
+                return;
+            }
+
             // KafkaJS commits the order after this function returns, so the invoice must be stored first.
             await producer.send(invoice);
         },

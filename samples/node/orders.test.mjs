@@ -45,3 +45,12 @@ test('the commit follows the invoice', () => withKafka({ topics: { orders: 1, in
     await kafka.expectCaughtUp('billing', 'orders').finally(stop);
     await kafka.expectRecord('invoices', { value: { id: 42 } });
 }));
+
+test('a cancelled order gets no invoice', () => withKafka({ topics: { orders: 1, invoices: 1 } }, async (kafka) => {
+    await kafka.send('orders', { value: 'cancelled' });
+    await kafka.send('orders', { value: 'paid' });
+
+    const stop = await startBilling(kafka.addresses);
+    await kafka.expectRecord('invoices', { value: 'paid' }).finally(stop);
+    await kafka.expectCount('invoices', 1);
+}));

@@ -1,4 +1,4 @@
-"""A service that writes an invoice for each order."""
+"""A service that writes an invoice for each order, unless it is cancelled."""
 
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
@@ -32,7 +32,7 @@ def bill(bootstrap_servers: str, stopping: Event) -> None:
             order = consumer.poll(0.1)
             if order is None or order.error():
                 continue
-            if not write_invoice(producer, order.value()):
+            if order.value() != b"cancelled" and not write_invoice(producer, order.value()):
                 return  # The next start reads this order again.
             consumer.store_offsets(order)
 

@@ -38,3 +38,13 @@ def test_commit_follows_the_invoice(kafka: TestKafka) -> None:
     with run_billing(kafka.bootstrap_servers):
         kafka.expect_caught_up("billing", "orders")
     kafka.expect_record("invoices", {"id": 42})
+
+
+@pytest.mark.kafka(topics={"orders": 1, "invoices": 1})
+def test_cancelled_order_gets_no_invoice(kafka: TestKafka) -> None:
+    kafka.send("orders", "cancelled")
+    kafka.send("orders", "paid")
+
+    with run_billing(kafka.bootstrap_servers):
+        kafka.expect_record("invoices", "paid")
+    kafka.expect_count("invoices", 1)

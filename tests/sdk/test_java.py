@@ -51,6 +51,7 @@ CAUSES = {
     "AssertionsTest.hits": "ordres",
     "OrdersTest.orderIsStoredOnce": "has 2",
     "CommitTest.commitFollowsTheInvoice": "committed without an invoice",
+    "CancelTest.cancelledOrderGetsNoInvoice": "should have 1 record and has 2",
     "BillingTest.orderIsInvoiced": "invoices",
     "OrdersTest.orderSurvivesAKilledLeader": "expected: <42> but was: <null>",
 }

@@ -39,14 +39,20 @@ ASSERTIONS = {
     "balanced": "no group shipping.*shiping",
     "hits": "Produce for prices has hit 0",
 }
+EXTRA_INVOICE = "invoices should have 1 record and has 2"
 PRINTED_TESTS = {
     "python guide": ["1 failed", "should have 1 record and has 2"],
-    "python sample": ["2 failed", "should have 1 record and has 2", "AssertionError: committed without an invoice"],
+    "python sample": [
+        "3 failed",
+        "orders should have 1 record and has 2",
+        "AssertionError: committed without an invoice",
+        EXTRA_INVOICE,
+    ],
     "node guide": ["fail 1", "No record with value.*NOT_LEADER_OR_FOLLOWER"],
     "node readme": ["fail 1", "No record with value.*orderId"],
-    "node sample": ["fail 2", "not the leader", "committed without an invoice"],
+    "node sample": ["fail 3", "not the leader", "committed without an invoice", EXTRA_INVOICE],
     "go guide": ["No record with value.*NOT_LEADER_OR_FOLLOWER"],
-    "go sample": ["not the leader", "committed without an invoice"],
+    "go sample": ["not the leader", "committed without an invoice", EXTRA_INVOICE],
 }
 
 
@@ -84,11 +90,11 @@ def extract(page: Path, language: str, imports: str, target: Path) -> Path:
     return target
 
 
-def break_sample(project: Project, defects: dict[str, tuple[str, str]]) -> Path:
-    """Copies the sample with one replacement in each named file, and returns the copy's folder."""
+def break_sample(project: Project, defects: list[tuple[str, str, str]]) -> Path:
+    """Copies the sample with the replacements in the named files, and returns the copy's folder."""
     project.copy(project.folder / "sample", "twin")
     twin = project.folder / "twin"
-    for file, (correct, broken) in defects.items():
+    for file, correct, broken in defects:
         text = (twin / file).read_text()
         assert text.count(correct) == 1
         (twin / file).write_text(text.replace(correct, broken))
@@ -102,10 +108,11 @@ def start_python(runs: Runs, python: Python) -> None:
     runs.start("python guide", False, python, [*command, guide])
     runs.start("python guide", True, python, [*command, guide], BROKEN="idempotence")
 
-    defects = {
-        "test_orders.py": ('idempotence": True', 'idempotence": False'),
-        "billing.py": ('offset.store": False', 'offset.store": True'),
-    }
+    defects = [
+        ("test_orders.py", 'idempotence": True', 'idempotence": False'),
+        ("billing.py", 'offset.store": False', 'offset.store": True'),
+        ("billing.py", 'b"cancelled"', 'b"canceled"'),
+    ]
     runs.start("python sample", False, python, [*command, python.folder / "sample"])
     runs.start("python sample", True, python, [*command, break_sample(python, defects)])
 
@@ -117,10 +124,11 @@ def start_node(runs: Runs, node: Node) -> None:
         runs.start(f"node {name}", False, node, ["node", test])
         runs.start(f"node {name}", True, node, ["node", test], BROKEN=defect)
 
-    defects = {
-        "orders.test.mjs": (".producer()", ".producer({ retry: { retries: 0 } })"),
-        "billing.mjs": ("await producer.send(invoice)", "producer.send(invoice).catch(() => {})"),
-    }
+    defects = [
+        ("orders.test.mjs", ".producer()", ".producer({ retry: { retries: 0 } })"),
+        ("billing.mjs", "await producer.send(invoice)", "producer.send(invoice).catch(() => {})"),
+        ("billing.mjs", "return;", "return producer.send(invoice);"),
+    ]
     runs.start("node sample", False, node, ["node", node.folder / "sample/orders.test.mjs"])
     runs.start("node sample", True, node, ["node", break_sample(node, defects) / "orders.test.mjs"])
 
@@ -136,10 +144,11 @@ def start_go(runs: Runs, go: Go) -> None:
     runs.start("go guide", False, go, [guide])
     runs.start("go guide", True, go, [guide], BROKEN="retries")
 
-    defects = {
-        "orders_test.go": ("NewConfig()", "NewConfig(); config.Producer.Retry.Max = 0"),
-        "billing.go": ("invoice :=", 'session.MarkMessage(order, ""); invoice :='),
-    }
+    defects = [
+        ("orders_test.go", "NewConfig()", "NewConfig(); config.Producer.Retry.Max = 0"),
+        ("billing.go", "invoice :=", 'session.MarkMessage(order, ""); invoice :='),
+        ("billing.go", '"cancelled"', '"canceled"'),
+    ]
     break_sample(go, defects)
     runs.start("go sample", False, go, [compile_test("sample")])
     runs.start("go sample", True, go, [compile_test("twin")])

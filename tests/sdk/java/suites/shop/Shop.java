@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 
 /** The application under test. Its Kafka client is kcat. With the variable BROKEN, it is the broken twin. */
 public final class Shop {
@@ -17,13 +18,15 @@ public final class Shop {
         start(brokers, "-P -t orders -X enable.idempotence=" + !BROKEN, ("{\"id\":" + id + "}").getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Bills one order in the background. The twin commits the order although its invoice was refused. */
+    /** Bills the stored orders in the background. The twin also bills cancelled ones, and commits although an invoice was refused. */
     public static AutoCloseable startBilling(String brokers) {
         Thread billing = new Thread(() -> {
-            byte[] order = kcat(brokers, "-C -t orders -c 1", "").getBytes(StandardCharsets.UTF_8);
-            boolean isStored = start(brokers, "-P -t invoices", order).onExit().join().exitValue() == 0;
+            List<String> orders = kcat(brokers, "-C -t orders -e -X fetch.wait.max.ms=10", "").lines().toList();
+            List<String> billed = orders.stream().filter(order -> BROKEN || !order.equals("cancelled")).toList();
+            byte[] invoices = String.join("\n", billed).getBytes(StandardCharsets.UTF_8);
+            boolean isStored = start(brokers, "-P -t invoices", invoices).onExit().join().exitValue() == 0;
             if (isStored || BROKEN) {
-                kcat(brokers, "-G billing -c 1 -X auto.offset.reset=earliest orders", "");
+                kcat(brokers, "-G billing -c " + orders.size() + " -X auto.offset.reset=earliest orders", "");
             }
         });
         billing.start();
