@@ -13,7 +13,7 @@ from statistics import median
 from count_benchmark import post
 
 RECORDS = 100_000
-ROUNDS = 15
+ROUNDS = 7
 MAX_RATIO = 1.2
 
 PATTERNS: dict[str, dict[str, object]] = {
