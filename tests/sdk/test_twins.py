@@ -111,6 +111,7 @@ def start_python(runs: Runs, python: Python) -> None:
     defects = [
         ("test_orders.py", 'idempotence": True', 'idempotence": False'),
         ("billing.py", 'offset.store": False', 'offset.store": True'),
+        ("billing.py", "consumer.store_offsets(order)", ""),
         ("billing.py", 'b"cancelled"', 'b"canceled"'),
     ]
     runs.start("python sample", False, python, [*command, python.folder / "sample"])
