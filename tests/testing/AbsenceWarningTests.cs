@@ -1,5 +1,6 @@
 using Compat.Clients.Tests.Drivers;
 using Compat.Testing.Tests.Clients;
+using Compat.Testing.Traffic;
 using Confluent.Kafka;
 
 namespace Compat.Testing.Tests;
@@ -74,7 +75,9 @@ public sealed class AbsenceWarningTests : IAsyncLifetime
     public async Task An_absence_and_a_count_of_0_warn_until_a_client_has_fetched_the_last_input()
     {
         await Orders.ProduceAsync("41", "declined", partition: 1);
-        _kafka.Consume("orders", "billing");
+        using IConsumer<string, string> consumer = _kafka.CreateConsumer("billing");
+        consumer.Assign(new TopicPartitionOffset("orders", 1, 0));
+        consumer.Take();
         await Invoices.ShouldHaveAsync(0);
         Assert.Empty(_kafka.Warnings);
 
@@ -99,6 +102,18 @@ public sealed class AbsenceWarningTests : IAsyncLifetime
         consumer.Assign(new TopicPartitionOffset("orders", 0, 1));
         consumer.Take();
         await Orders.ReadAsync();
+
+        await Invoices.ShouldNotReceiveAsync(TimeSpan.Zero);
+
+        AssertWarning(Unread);
+    }
+
+    [Fact]
+    public async Task A_response_to_a_closed_consumer_does_not_count()
+    {
+        await Orders.ProduceAsync("42", "declined", partition: 0);
+        var fetched = new ClientEvent.Fetched(new("orders", 0), HighWatermark: 1);
+        _kafka.Consumers.Apply(new ClientConnection(broker: 1), [new ClientEvent.Closed(IsByClient: true), fetched]);
 
         await Invoices.ShouldNotReceiveAsync(TimeSpan.Zero);
 

@@ -112,8 +112,8 @@ internal sealed partial class ConsumerModel(TimeProvider time)
             case FetchContinued:
                 OnFetchContinued(connection);
                 break;
-            case Fetched fetched:
-                // A revocation may have removed the offset. Starting at 0 then errs towards no warning.
+            case Fetched fetched when connection.IsOpen:
+                // A closed consumer's last fetch may still be answered. If a revocation has removed the offset, 0 errs towards no warning.
                 Inputs.NoteFetch(fetched.Partition, connection.Offsets.GetValueOrDefault(fetched.Partition), fetched.HighWatermark);
                 break;
             case Acquired acquired:
