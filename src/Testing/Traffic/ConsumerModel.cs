@@ -22,6 +22,9 @@ internal sealed partial class ConsumerModel(TimeProvider time)
     // The open and the interrupted connections that have fetched or sent heartbeats.
     private readonly HashSet<ClientConnection> _connections = [];
 
+    /// <summary>The records that the test has sent, and whether consumers have got them.</summary>
+    public TestInputs Inputs { get; } = new();
+
     public void Apply(ClientConnection connection, List<ClientEvent> events)
     {
         lock (_lock)
@@ -108,6 +111,13 @@ internal sealed partial class ConsumerModel(TimeProvider time)
                 break;
             case FetchContinued:
                 OnFetchContinued(connection);
+                break;
+            case Fetched fetched when connection.IsOpen:
+                // A closed consumer's last fetch may still be answered. If a revocation has removed the offset, 0 errs towards no warning.
+                Inputs.NoteFetch(fetched.Partition, connection.Offsets.GetValueOrDefault(fetched.Partition), fetched.HighWatermark);
+                break;
+            case Acquired acquired:
+                Inputs.NoteFetch(acquired.Partition, acquired.From, acquired.To);
                 break;
             case OutOfRange refused:
                 connection.LostPositions.Add(refused.Partition);
