@@ -38,7 +38,7 @@ internal static class Layers
     {
         ["Platform"] = ["Log", "Testing", "Server"],
         ["Client"] = ["Operations", "Tools", "Testing"],
-        ["Schemas"] = ["Operations"],
+        ["Schemas"] = ["Operations", "Testing"],
         ["Operations"] = ["Seeding", "Tools", "Web"],
         ["Log"] = ["Replication", "Brokers", "Testing"],
         ["Replication"] = ["Brokers"],

@@ -3,6 +3,7 @@ using Compat.Brokers.Tests.Transport;
 using Compat.Log.Configuration;
 using Compat.Wire;
 using Compat.Wire.Messages;
+using Microsoft.Extensions.Logging;
 
 namespace Compat.Brokers.Tests.Hostile;
 
@@ -66,6 +67,8 @@ public class SlowConsumerTests
         Fill(fixture, 5);
 
         await client.AssertClosedAsync();
+        await Eventually.True(() => fixture.Log.Lines.Any(line => line.Contains("a segment was truncated", StringComparison.Ordinal)));
+        Assert.DoesNotContain(fixture.Log.Messages, each => each.Level >= LogLevel.Warning);
         using TestClient next = await StartFetchAsync(fixture);
         Assert.Equal(7, (await ReadValuesAsync(next)).Count);
     }

@@ -96,7 +96,7 @@ public class TopicListTests
         ConsoleHttp http = fixture.Http;
         await http.JsonAsync("POST", "topics", new { name = "single", partitions = 3, replicationFactor = 1 });
         await http.JsonAsync("POST", "topics", """{"name":"strict","partitions":1,"replicationFactor":3,"settings":{"min.insync.replicas":3}}""");
-        await http.JsonAsync("POST", "topics", """{"name":"safe","partitions":2,"replicationFactor":3,"settings":{"min.insync.replicas":2}}""");
+        await http.JsonAsync("POST", "topics", """{"name":"safe","partitions":2,"replicationFactor":3,"settings":{"min.insync.replicas":2,"cleanup.policy":"compact"}}""");
         await fixture.WaitForTopicAsync("single");
         for (int partition = 0; partition < 3; partition++)
         {
@@ -127,6 +127,8 @@ public class TopicListTests
         Assert.Contains("1 partition of strict has fewer in-sync replicas than min.insync.replicas", problems, StringComparison.Ordinal);
         Assert.Contains("2 partitions of safe are under-replicated", problems, StringComparison.Ordinal);
         Assert.Contains($"Start or check broker {lost}", problems, StringComparison.Ordinal);
+        Assert.Contains("by themselves. Compacted topics keep their tombstones", problems, StringComparison.Ordinal);
+        Assert.DoesNotContain("from 3. Compacted", problems, StringComparison.Ordinal);
     }
 
     [Fact]
