@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.Json;
 using Compat.Testing.Tests.Typed;
 
@@ -44,6 +45,22 @@ public sealed class DecodedTextTests : IAsyncLifetime
         Assert.Equal("\0\0\0\0\u0001\u000e\u0002", record.Value);
         Assert.Contains($"key 7, value {Json}", absence.Message);
         Assert.Contains($"key 7, value {Json}", count.Message);
+    }
+
+    [Fact]
+    public async Task Decoding_uses_up_no_fault_and_is_no_traffic()
+    {
+        KafkaFault fault = _kafka.Faults.OnSchemaRegistry().Once().Answer(HttpStatusCode.ServiceUnavailable);
+        int requests = _kafka.Traffic.Count;
+
+        KafkaRecord[] records = [await Orders.ShouldReceiveAsync(), .. await Orders.ReadAsync(), .. await Orders.ShouldHaveAsync(1)];
+        await Orders.ProduceAsync(null, Json);
+
+        Assert.All(records, record => Assert.Equal(Json, record.ValueText));
+        Assert.Equal(requests, _kafka.Traffic.Count);
+        using var application = new RegistryHttp(_kafka.SchemaRegistryUrl);
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, await application.StatusOfAsync("/subjects"));
+        await fault.HitAsync();
     }
 
     [Fact]
