@@ -21,6 +21,7 @@ internal sealed class AssignedMember
     private readonly Dictionary<int, long> _read = [];
     private readonly Task _running;
     private volatile bool _crashes;
+    private bool _wasAssigned;
 
     // A closing librdkafka leaves the group after the first rebalance callback that it serves, even if that one is an assignment or a partial revocation
     // from before the close. The callback that revokes the rest comes after the leave, or never.
@@ -79,7 +80,7 @@ internal sealed class AssignedMember
         long startedAt = committedAt;
 
         // librdkafka can hang if it closes while its first assignment arrives.
-        while (!_ending.IsCancellationRequested || (_mayBeginAt.Count == 0 && TimeProvider.System.GetElapsedTime(startedAt) < AssignmentTimeout))
+        while (!_ending.IsCancellationRequested || (!_wasAssigned && TimeProvider.System.GetElapsedTime(startedAt) < AssignmentTimeout))
         {
             try
             {
@@ -114,6 +115,7 @@ internal sealed class AssignedMember
             return;
         }
 
+        _wasAssigned |= partitions.Count > 0;
         _claims.Claim(_name, partitions.Select(partition => partition.Partition.Value));
         foreach (TopicPartition partition in partitions)
         {
