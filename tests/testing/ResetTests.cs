@@ -116,7 +116,9 @@ public class ResetTests
     {
         await using TestKafka kafka = await TestKafka.StartAsync(brokers: 3);
         await kafka.CreateTopicAsync("orders");
-        KafkaBroker leader = kafka.Brokers.First(broker => broker != kafka.Controller);
+
+        // The others need an election before they fence the controller, so the first deletion goes to it.
+        KafkaBroker leader = kafka.Controller;
         await kafka.MoveLeaderAsync("orders", 0, leader);
         await kafka.Topic("orders").ProduceAsync("1", "old");
         leader.Isolate();
