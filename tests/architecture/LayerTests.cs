@@ -93,8 +93,8 @@ public partial class LayerTests
         foreach (string path in Repository.Files.Where(path => path.EndsWith(".cs", StringComparison.Ordinal)
             || path.EndsWith(".csproj", StringComparison.Ordinal) || path.EndsWith(".props", StringComparison.Ordinal)))
         {
-            // The script opens only the private copies of third-party libraries.
-            if (path.StartsWith("tests/architecture/", StringComparison.Ordinal) || path == "scripts/isolate.cs")
+            // The libraries of the tests are not released. The script opens only the private copies of third-party libraries.
+            if (path.StartsWith("tests/", StringComparison.Ordinal) || path == "scripts/isolate.cs")
             {
                 continue;
             }

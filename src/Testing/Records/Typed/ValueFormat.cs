@@ -3,7 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Compat.Wire.Records;
 
-namespace Compat.Testing.Typed;
+namespace Compat.Testing.Records.Typed;
 
 /// <summary>Reads the value of a record that has one.</summary>
 internal delegate Task<T> ValueReader<T>(byte[] value, IReadOnlyList<RecordHeader> headers);

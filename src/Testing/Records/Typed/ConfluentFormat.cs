@@ -4,7 +4,7 @@ using System.Reflection;
 using Compat.Client.Producing;
 using Compat.Wire.Records;
 
-namespace Compat.Testing.Typed;
+namespace Compat.Testing.Records.Typed;
 
 /// <summary>Calls Confluent's serializers. It finds their interfaces by name, because the package must not depend on Confluent.Kafka.</summary>
 [RequiresUnreferencedCode(KafkaTopic.UsesReflection)]

@@ -1,4 +1,4 @@
-namespace Compat.Testing.Typed;
+namespace Compat.Testing.Records.Typed;
 
 /// <summary>Names types in messages.</summary>
 internal static class TypeNames

@@ -1,9 +1,8 @@
 using System.Buffers.Binary;
 using System.Globalization;
 using System.Text;
-using Compat.Testing.Records;
 
-namespace Compat.Testing.Typed;
+namespace Compat.Testing.Records.Typed;
 
 /// <summary>The keys of a typed view, in the bytes of Confluent's default serializers.</summary>
 internal static class TypedKey

@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
-using Compat.Testing.Typed;
+using Compat.Testing.Records.Typed;
 
 namespace Compat.Testing;
 

@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using Compat.Client.Producing;
 using Compat.Testing.Records;
-using Compat.Testing.Typed;
+using Compat.Testing.Records.Typed;
 using Compat.Wire.Records;
 
 namespace Compat.Testing;
