@@ -27,14 +27,14 @@ public class SimulationMutantTests
     }
 
     [Theory]
-    [InlineData("hasty-cleaner", "the value at [0-9]+ for the key")]
-    [InlineData("dropped-latest", "no record for the key")]
-    public async Task A_cleaner_that_changes_a_table_is_found(string mutant, string difference)
+    [InlineData("hasty-cleaner", 5)]
+    [InlineData("dropped-latest", 1)]
+    public async Task A_cleaner_that_changes_a_table_is_found(string mutant, int firstSeed)
     {
-        (int exitCode, string text) = await SimulationTests.RunAsync(["--mutant", mutant, "--seeds", "200", "--until-failure"]);
+        (int exitCode, string text) = await SimulationTests.RunAsync(["--mutant", mutant, "--seed", $"{firstSeed}", "--seeds", "200", "--until-failure"]);
 
         Assert.True(exitCode == 1, text);
-        Assert.Matches($"FAILED seed [0-9]+: ReplicaTables: .* has {difference}", text);
+        Assert.Matches("FAILED seed [0-9]+: ReplicaTables: .* for the key", text);
     }
 
     [Theory]

@@ -224,6 +224,12 @@ internal sealed class SimulationRun : ISeedRun
             return;
         }
 
+        // A log without other replicas is compacted only after writes, as in Kafka. The hasty cleaner treats every log so.
+        if (_context.Brokers.Count == 1 || _context.Mutant == Mutant.HastyCleaner)
+        {
+            return;
+        }
+
         TimeSpan end = _timeline.Elapsed + ShrinkPatience;
         while (tables.FindLeftover() is { } leftover)
         {

@@ -79,6 +79,7 @@ internal sealed class Cleaner(LogContext context, CleanerLimits limits, CleanerP
         {
             DeleteRetentionMs = dirty.Config.DeleteRetentionMs,
             Removable = dirty.Log.Tombstones.FindRemovable(dirty.FirstDirtyOffset),
+            EpochStarts = [.. dirty.Log.Epochs.Where(entry => entry.Epoch > 0).Select(entry => entry.StartOffset)],
         };
         BatchFilter copier = new(filter, dirty.Config.MaxDecompressedMessageBytes, Horizon(now.WallMs, dirty.Config.DeleteRetentionMs));
         foreach (Range group in SegmentGroups.Of(dirty, end))
