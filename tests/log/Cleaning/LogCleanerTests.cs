@@ -125,7 +125,8 @@ public sealed class LogCleanerTests : IDisposable
     [Fact]
     public void One_scan_serves_all_due_logs_and_skips_those_that_were_deleted_since()
     {
-        PartitionLog[] logs = [.. Enumerable.Range(0, 20).Select(partition => Dirty(new TopicPartition("t", partition)))];
+        // Equally dirty logs are cleaned in the order of their names.
+        PartitionLog[] logs = [.. Enumerable.Range(10, 20).Select(partition => Dirty(new TopicPartition("t", partition)))];
         var context = new LogContext(_storage, _time, new Random(3), NullLogger.Instance);
         var options = new LogCleanerOptions();
         int scans = 0;

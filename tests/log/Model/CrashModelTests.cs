@@ -30,6 +30,20 @@ public class CrashModelTests
     [Fact]
     public void A_flush_after_a_deletion_keeps_the_producers_of_the_deleted_records() => Assert.Null(Failure(518, Ending.PowerLoss, LogMutant.None));
 
+    // In these seeds, a deleted batch survives that might have been lost, and so an older one leaves the producer's state.
+    [Theory]
+    [InlineData(631011184, false)]
+    [InlineData(205021658, true)]
+    public void A_deleted_batch_still_counts_among_the_last_batches(int seed, bool isOnWindows)
+    {
+        if (isOnWindows)
+        {
+            TestPlatform.Windows();
+        }
+
+        Assert.Null(Failure(seed, Ending.PowerLoss, LogMutant.None));
+    }
+
     [Theory]
     [InlineData(Ending.PowerLoss, LogMutant.LyingFlush)]
     [InlineData(Ending.Kill, LogMutant.RecoveryKeepsTooMuch)]

@@ -70,6 +70,7 @@ internal sealed class CrashRun
 
     // The last batches of the producer, the oldest first, as far as it may repeat them; and the one that it is sending.
     private readonly List<ProducedBatch> _produced = [];
+    private readonly HashSet<ProducedBatch> _mayBeLost = [];
     private ProducedBatch _sending;
     private int _sequence;
 
@@ -177,6 +178,7 @@ internal sealed class CrashRun
     private void Remember(ProducedBatch batch)
     {
         _produced.Add(batch);
+        _mayBeLost.Remove(batch);
         _produced.RemoveRange(0, Math.Max(0, _produced.Count - ProducerState.BatchesRetained));
         _sequence = batch.Sequence + batch.Count;
     }
@@ -204,7 +206,7 @@ internal sealed class CrashRun
     private void Retry()
     {
         // Whether its records are still there or were deleted.
-        foreach (ProducedBatch sent in _produced)
+        foreach (ProducedBatch sent in _produced.Except(_mayBeLost))
         {
             byte[] batch = Keyed.FromProducer(7, sent.Sequence, NowMs, transactional: false, WithKeys(ProducedValues(sent.Sequence, sent.Count)));
             AppendResult result = _log.AppendAsLeader(batch, _epoch);
@@ -306,13 +308,16 @@ internal sealed class CrashRun
 
     private void RecoverProducer(long certain)
     {
-        // Deleted records that were never flushed may be lost with what was known of them.
-        _produced.RemoveAll(batch => batch.Offset >= _end || (batch.Offset < _start && batch.Offset + batch.Count > certain));
+        _produced.RemoveAll(batch => batch.Offset >= _end);
+
+        // Deleted records that were never flushed may be lost with what was known of them. If not, they still count among the last batches.
+        _mayBeLost.UnionWith(_produced.Where(batch => batch.Offset < _start && batch.Offset + batch.Count > certain));
         ProducerDescription known = _log.ActiveProducers().Find(producer => producer.ProducerId == 7);
 
         // It may be in the log without an answer.
-        if (known.ProducerId == 7 && known.LastSequence == _sending.Sequence + _sending.Count - 1 && !_produced.Contains(_sending))
+        if (known.ProducerId == 7 && known.LastSequence == _sending.Sequence + _sending.Count - 1)
         {
+            _produced.Remove(_sending);
             Remember(_sending);
         }
 

@@ -190,7 +190,9 @@ internal sealed class PowerCutRun : ScriptedRun
 
         await StartAsync();
         List<long> after = await ReadAllAsync();
-        Require(before.SequenceEqual(after), $"consumers read other records or offsets without the {string.Join(", ", extensions)} files");
+        int equal = before.Zip(after).TakeWhile(pair => pair.First == pair.Second).Count();
+        string difference = $"{string.Join(' ', after.Skip(equal).Take(5))} instead of {string.Join(' ', before.Skip(equal).Take(5))}";
+        Require(before.SequenceEqual(after), $"consumers read other records or offsets without the {string.Join(", ", extensions)} files: {difference}");
     }
 
     // The visible values and the transactional group's offset of each partition.
