@@ -63,6 +63,7 @@ internal sealed class FetchReader(PartitionLookup partitions, PreferredReplicas?
         PartitionLog log = partition.Log;
         return target.FetchOffset < log.EndFor(plan.Isolation)
             || target.FetchOffset < log.LogStartOffset
+            || target.FetchOffset > log.LogEndOffset
             || log.IsFailed
             || (partition.IsSuspended && plan.Replica is null)
             || partition.CheckLeaderEpoch(target.CurrentLeaderEpoch) != ErrorCode.None;

@@ -35,6 +35,10 @@ public sealed class IdlePartitionTests
     public async Task A_failed_log_ends_the_wait_of_a_session_as_that_of_a_full_scan(int seed) =>
         Assert.Null(await FindDifferenceAsync(seed, LostNotification.None));
 
+    [Fact]
+    public async Task A_position_beyond_the_log_end_ends_the_wait_of_a_session_as_that_of_a_full_scan() =>
+        Assert.Null(await FindDifferenceAsync(seed: 688271414, LostNotification.None));
+
     [Theory]
     [InlineData(LostNotification.Append)]
     [InlineData(LostNotification.DeleteRecords)]
