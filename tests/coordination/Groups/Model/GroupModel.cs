@@ -26,6 +26,7 @@ internal sealed class GroupModel
     private readonly OffsetsGoForward _offsets = new();
     private readonly Queue<string> _history = new();
     private int _born;
+    private int _generationAtStaticStart = -1;
 
     public GroupModel(int seed, bool isCooperative)
     {
@@ -87,18 +88,13 @@ internal sealed class GroupModel
             Start();
         }
 
-        // Ghosts are found out after a session, stragglers after a rebalance; five seconds are for the conversation itself.
-        for (int elapsed = 0; elapsed < SessionTimeoutMs + RebalanceTimeoutMs + 5000; elapsed += HeartbeatIntervalMs)
-        {
-            for (int turn = 0; turn < 4; turn++)
-            {
-                foreach (ModelClient client in _clients.ToArray())
-                {
-                    client.Step();
-                }
-            }
+        RunUndisturbed();
 
-            _shard.Advance(HeartbeatIntervalMs);
+        // As in Kafka, a static member's successor causes no rebalance. Partitions that its predecessor gave up wait for the next one.
+        if (_isCooperative && _generationAtStaticStart == Generations)
+        {
+            _clients.Add(new ModelClient(this, "newcomer", _isCooperative, instanceId: null));
+            RunUndisturbed();
         }
 
         ClassicGroup group = _shard.Group(GroupId);
@@ -183,6 +179,9 @@ internal sealed class GroupModel
         Members = [new LeaveGroupRequest.MemberIdentity { MemberId = memberId, GroupInstanceId = instanceId }],
     });
 
+    /// <summary>A static member joins without a member id.</summary>
+    public void NoteStaticStart() => _generationAtStaticStart = Generations;
+
     public void Note(string happening)
     {
         _history.Enqueue($"{_shard.UptimeMs,8} {happening}");
@@ -197,6 +196,23 @@ internal sealed class GroupModel
     {
         Note($"{client.Name} is fenced");
         _clients.Remove(client);
+    }
+
+    private void RunUndisturbed()
+    {
+        // Ghosts are found out after a session, stragglers after a rebalance; five seconds are for the conversation itself.
+        for (int elapsed = 0; elapsed < SessionTimeoutMs + RebalanceTimeoutMs + 5000; elapsed += HeartbeatIntervalMs)
+        {
+            for (int turn = 0; turn < 4; turn++)
+            {
+                foreach (ModelClient client in _clients.ToArray())
+                {
+                    client.Step();
+                }
+            }
+
+            _shard.Advance(HeartbeatIntervalMs);
+        }
     }
 
     private ModelClient Any() => _clients[_random.Next(_clients.Count)];

@@ -15,6 +15,15 @@ public class GroupModelTests
     public void Cooperative_groups_hold_through_joins_leaves_crashes_and_restarts() => RunAll(isCooperative: true);
 
     [Fact]
+    public void Partitions_that_a_replaced_static_member_gave_up_are_assigned_at_the_next_rebalance()
+    {
+        var model = new GroupModel(seed: 897871108, isCooperative: true);
+        model.Run(Steps);
+
+        model.Settle();
+    }
+
+    [Fact]
     public void The_checks_can_fail()
     {
         var owners = new OneOwnerAPartition();

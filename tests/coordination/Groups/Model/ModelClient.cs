@@ -92,6 +92,11 @@ internal sealed class ModelClient(GroupModel model, string name, bool isCooperat
             _positions.Clear();
         }
 
+        if (instanceId is not null && _memberId.Length == 0)
+        {
+            model.NoteStaticStart();
+        }
+
         _mustJoin = false;
         _claimed = [.. _positions.Keys];
         model.Note($"{name} joins, owning {string.Join(' ', _positions.Keys)}");
