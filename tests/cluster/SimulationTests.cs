@@ -22,9 +22,17 @@ public class SimulationTests
     // An idle replica kept its expired tombstones after a power loss.
     private const string ForgottenHorizon = "17";
 
+    // A copy of a compacted log began a leader epoch too late, so a follower kept uncommitted records.
+    private const string LateEpoch = "485874123";
+
+    // The model expected a single broker to compact without writes.
+    private const string IdleSingleBroker = "919794569";
+
     [Theory]
     [InlineData($"{RepeatedAssignment},{TruncatedResponse},{ForgottenHorizon}")]
     [InlineData(TruncatedResponseWithFlushes, "--flush")]
+    [InlineData(LateEpoch, "--brokers", "5")]
+    [InlineData(IdleSingleBroker, "--brokers", "1", "--flush")]
     public async Task Nothing_is_lost_doubled_or_reordered(string failedSeeds, params string[] arguments)
     {
         int count = FaultScale.Rounds(1);
