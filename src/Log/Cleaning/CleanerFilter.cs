@@ -16,7 +16,7 @@ internal sealed class CleanerFilter(OffsetMap map, CleanedTransactions transacti
     public CleaningMark Removable { get; init; } = CleaningMark.All;
 
     /// <summary>
-    /// The first offsets of the leader epochs after epoch 0. Their batches are retained, because a replica that copies the log takes its epochs
+    /// The first offsets of a replicated log's leader epochs after epoch 0. Their batches are retained, because a replica that copies the log takes its epochs
     /// from the batches. As a leader with a later start, it would let a follower keep uncommitted records of the earlier epoch.
     /// </summary>
     public HashSet<long> EpochStarts { get; init; } = [];

@@ -7,6 +7,7 @@ public sealed class EpochStartTests
     public void The_batches_of_a_compacted_log_show_where_its_epochs_begin()
     {
         var original = new CleaningFixture();
+        original.Log.HasOtherReplicas = true;
         int[] epochs = [0, 0, 1, 1, 1, 2, 2, 3, 3];
         foreach (int epoch in epochs)
         {
