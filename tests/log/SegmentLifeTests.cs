@@ -1,5 +1,6 @@
 using Compat.Log.Configuration;
 using Compat.Log.Loading;
+using Compat.Log.Segments;
 using Compat.Log.Tests.Faults;
 using Compat.Platform.Files;
 using Compat.Wire;
@@ -56,7 +57,7 @@ public class SegmentLifeTests
 
         Assert.Equal(4, fixture.Context.OpenSegments.Count);
         Assert.All(answers[..4].Index(), answer => Assert.Equal([(0L, $"{answer.Index}")], Batches.Values(answer.Item.Records)));
-        Assert.All(answers[4..], answer => Assert.Throws<IOException>(() => Batches.Values(answer.Records)));
+        Assert.All(answers[4..], answer => Assert.Throws<RecordsGoneException>(() => Batches.Values(answer.Records)));
         answers.ForEach(answer => answer.Dispose());
         Assert.Equal(0, fixture.Context.OpenSegments.Count);
     }

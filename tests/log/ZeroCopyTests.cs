@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Compat.Log.Segments;
 using Compat.Platform.Files;
 using Compat.Platform.Network;
 using Compat.Wire;
@@ -90,7 +91,7 @@ public sealed class ZeroCopyTests : IDisposable
 
         _leader.Log.TruncateTo(1);
 
-        Assert.Throws<IOException>(() => ((IFileRecords)read.Records.Source!).TrySend(sender, 0));
+        Assert.Throws<RecordsGoneException>(() => ((IFileRecords)read.Records.Source!).TrySend(sender, 0));
     }
 
     /// <summary>The socket still refers to the file's pages when the deposed leader replaces its last batch with its successor's.</summary>

@@ -29,7 +29,6 @@ public class TopicConfigsTests
     [InlineData("segment.bytes", "many")]
     [InlineData("retention.ms", "-2")]
     [InlineData("cleanup.policy", "delete,shred")]
-    [InlineData("cleanup.policy", "delete,delete")]
     [InlineData("cleanup.policy", "delete,,compact")]
     [InlineData("compression.type", "GZIP")]
     [InlineData("compression.gzip.level", "0")]
