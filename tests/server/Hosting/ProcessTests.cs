@@ -83,7 +83,7 @@ public sealed partial class ProcessTests : IDisposable
     {
         using ServerProcess broker = await ServerProcess.StartReadyAsync([.. AnyPort, "--durable", "--override", $"log.dirs={Data}"]);
 
-        Assert.Contains("and a loss of power (log.flush.interval.messages=1)", broker.ReadyLine, StringComparison.Ordinal);
+        Assert.Contains("and power failures (log.flush.interval.messages=1)", broker.ReadyLine, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -91,7 +91,7 @@ public sealed partial class ProcessTests : IDisposable
     {
         using ServerProcess broker = await ServerProcess.StartReadyAsync([.. AnyPort, "--ephemeral"]);
         Assert.Contains("; all data is deleted at exit", broker.ReadyLine, StringComparison.Ordinal);
-        Assert.DoesNotContain("outlives", broker.ReadyLine, StringComparison.Ordinal);
+        Assert.DoesNotContain("survives", broker.ReadyLine, StringComparison.Ordinal);
         string directory = DataDirectory().Match(broker.ReadyLine).Groups[1].Value;
         Assert.True(Directory.Exists(directory), broker.ReadyLine);
         await broker.SignalAsync("TERM");
