@@ -213,6 +213,28 @@ public sealed class FinalityTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_read_has_the_records_of_a_commit_whose_markers_are_still_on_their_way()
+    {
+        // The coordinator answers a commit before it writes the markers, and many partitions make that take long.
+        const int Partitions = 300;
+        await _kafka.CreateTopicAsync("wide", Partitions);
+        using IProducer<string, string> producer = _kafka.CreateProducer(config => config.TransactionalId = "app");
+        producer.InitTransactions(Eventually.Patience);
+        for (int round = 1; round <= 10; round++)
+        {
+            producer.BeginTransaction();
+            for (int partition = 0; partition < Partitions; partition++)
+            {
+                producer.Produce(new TopicPartition("wide", partition), new() { Value = "committed" });
+            }
+
+            producer.CommitTransaction(Eventually.Patience);
+
+            Assert.Equal(round, (await _kafka.Topic("wide").InPartition(Partitions - 1).ReadAsync()).Count);
+        }
+    }
+
+    [Fact]
     public async Task Behind_an_open_transaction_only_committed_records_count()
     {
         using IProducer<string, string> open = _kafka.CreateProducer(config => config.TransactionalId = "open");

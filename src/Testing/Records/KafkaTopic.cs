@@ -40,6 +40,7 @@ public sealed partial class KafkaTopic
     }
 
     /// <summary>All records that a consumer with <c>isolation.level=read_committed</c> can read now, each partition from its beginning.</summary>
+    /// <remarks>It first waits up to 3 seconds for the markers of transactions that have just ended.</remarks>
     /// <exception cref="InvalidOperationException">No broker is running.</exception>
     /// <exception cref="TimeoutException">A partition is still unreadable after a wait of 30 seconds for its leader.</exception>
     public async Task<IReadOnlyList<KafkaRecord>> ReadAsync()

@@ -29,6 +29,7 @@ internal sealed class TopicAssertions(TestKafka kafka, TopicRange range, bool de
 
     public async Task<CountedRecords> ReadAsync(long maxKeptBytes = CountedRecords.MaxBytes)
     {
+        await PendingMarkers.WaitAsync(kafka, range.Topic);
         var records = new CountedRecords(kafka, range, CreateDecoding(), maxKeptBytes);
         await records.AddAllAsync();
         if (maxKeptBytes > 0 && records.Count > 0)

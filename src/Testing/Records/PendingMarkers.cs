@@ -1,0 +1,50 @@
+using Compat.Platform.Processes;
+using Compat.Testing.Cluster;
+using Compat.Wire.Messages;
+
+namespace Compat.Testing.Records;
+
+/// <summary>A coordinator answers a commit or an abort before it writes the markers. A read directly afterwards would miss records by chance.</summary>
+internal static class PendingMarkers
+{
+    // A test may have stopped the leader that needs a marker.
+    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(3);
+
+    /// <summary>Waits for the markers of the transactions that have ended by now. It does not wait for open ones.</summary>
+    public static async Task WaitAsync(TestKafka kafka, string topic)
+    {
+        HashSet<long>? awaited = null;
+        await new Patience(Limit).UntilAsync(async () =>
+        {
+            if (kafka.LogsOf(topic)?.Any(log => log.LastStableOffset < log.HighWatermark) != true)
+            {
+                return true;
+            }
+
+            // The set only shrinks, because a busy application is always ending some transaction.
+            HashSet<long> ending = await FindEndingProducersAsync(kafka);
+            awaited ??= ending;
+            awaited.IntersectWith(ending);
+            return awaited.Count == 0;
+        });
+    }
+
+    private static async Task<HashSet<long>> FindEndingProducersAsync(TestKafka kafka)
+    {
+        var request = new ListTransactionsRequest { StateFilters = ["PrepareCommit", "PrepareAbort"] };
+        HashSet<long> producers = [];
+        foreach (KafkaBroker broker in kafka.Brokers.Where(broker => broker is { Awake: not null, IsIsolated: false }))
+        {
+            Task<ListTransactionsResponse> listing = ListAsync(broker).WaitAsync(Limit, HostMachine.RunningTime);
+            await ((Task)listing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (listing.IsCompletedSuccessfully)
+            {
+                producers.UnionWith((await listing).TransactionStates.Select(state => state.ProducerId));
+            }
+        }
+
+        return producers;
+
+        async Task<ListTransactionsResponse> ListAsync(KafkaBroker broker) => await broker.Broker.Parts.Transactions.ListAsync(request);
+    }
+}
