@@ -10,7 +10,9 @@ public sealed partial class PartitionLog
     private const long NeverCleaned = -1;
 
     private TombstoneHold? _tombstones;
+    private FlushHold? _replicaFlushes;
     private volatile bool _hasOtherReplicas;
+    private bool _isCleaningLimitChecked;
 
     /// <summary>
     /// The offset below which the log is compacted, as stored in <c>cleaner-offset-checkpoint</c>; null if the log was never cleaned.
@@ -39,6 +41,10 @@ public sealed partial class PartitionLog
     internal TombstoneHold Tombstones =>
         Volatile.Read(ref _tombstones) ?? Interlocked.CompareExchange(ref _tombstones, new TombstoneHold(this, _context, _folder), null) ?? _tombstones;
 
+    /// <summary>Decides how far the other replicas have made this log's records durable.</summary>
+    internal FlushHold ReplicaFlushes =>
+        Volatile.Read(ref _replicaFlushes) ?? Interlocked.CompareExchange(ref _replicaFlushes, new FlushHold(this, _context.Time), null) ?? _replicaFlushes;
+
     /// <summary>The number of truncations and moves. When it changes, data read earlier may no longer match the log.</summary>
     internal int Cuts => Volatile.Read(ref _cuts);
 
@@ -65,6 +71,38 @@ public sealed partial class PartitionLog
             }
 
             return cuts == _cuts;
+        }
+    }
+
+    /// <summary>Gives a replicated log its <see cref="CleaningLimitFile"/> in the background. Only the first call of a process has an effect.</summary>
+    internal void CheckCleaningLimit()
+    {
+        if (!HasOtherReplicas || LogEndOffset == 0 || Interlocked.Exchange(ref _isCleaningLimitChecked, true))
+        {
+            return;
+        }
+
+        // Apache Kafka or an earlier release may have compacted beyond the stored limit.
+        _context.Flushes.ScheduleInBackground(_flusher.DeviceDirectory, () => _context.Try(this, () => RaiseCleaningLimit(CleanedOffset ?? 0)));
+    }
+
+    /// <summary>Makes the <see cref="CleaningLimitFile"/> cover an offset. A compaction must call this before it replaces a segment.</summary>
+    /// <exception cref="IOException">The device fails.</exception>
+    internal void RaiseCleaningLimit(long offset)
+    {
+        lock (_maintenanceLock)
+        {
+            if (IsClosed || IsFailed)
+            {
+                return;
+            }
+
+            long? limit = CleaningLimitFile.Read(_context.Storage, _folder);
+            if (limit is null ? HasOtherReplicas : limit < offset)
+            {
+                // No compaction has reached the active segment, whoever ran it.
+                CleaningLimitFile.Write(_context.Storage, _folder, Math.Max(offset, Segments.Active.BaseOffset));
+            }
         }
     }
 

@@ -6,6 +6,8 @@ namespace Compat.Log;
 /// <summary>The limit that <c>flush.messages</c> puts on acknowledgements. LogFlusher.cs performs the flushes.</summary>
 public sealed partial class PartitionLog
 {
+    private volatile bool _isOutOfSync;
+
     /// <summary>
     /// Called when a flush succeeds or fails and when the log fails, because the acknowledgeable offset may have changed. It runs on a
     /// flush thread without locks. Set once, before the first append.
@@ -20,7 +22,8 @@ public sealed partial class PartitionLog
     {
         get
         {
-            long messages = Config.FlushMessages;
+            // The replicas in sync may have compacted without this one's flush (FlushHold.cs), so it flushes before it joins them.
+            long messages = _isOutOfSync && Config.CleanupCompact ? 1 : Config.FlushMessages;
             return messages > long.MaxValue / 2 ? long.MaxValue : RecoveryPoint + messages - 1;
         }
     }
@@ -30,11 +33,21 @@ public sealed partial class PartitionLog
     /// </summary>
     public bool IsFlushRefused => _flusher.IsRefused;
 
+    /// <summary>Whether this replica is not in the ISR.</summary>
+    internal bool IsOutOfSync
+    {
+        get => _isOutOfSync;
+        set => _isOutOfSync = value;
+    }
+
     /// <summary>Whether requests may be waiting for this log's flushes.</summary>
     internal bool MayAwaitFlushes => AcknowledgeableOffset != long.MaxValue;
 
     /// <summary>Flushes on this thread. <see cref="MayAcknowledgeAll"/> shows whether the flush has failed.</summary>
     public void TryFlush() => _flusher.TryFlushAll();
+
+    /// <summary>Starts a background flush of everything appended so far.</summary>
+    internal void RequestFlush() => _flusher.RequestFlush();
 
     /// <summary>Schedules work that waits for this log's device. It must not throw, and may never run if the broker stops.</summary>
     public void RunOnFlushThread(Action work) => _context.Flushes.Schedule(_flusher.DeviceDirectory, work);

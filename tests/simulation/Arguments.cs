@@ -50,6 +50,9 @@ internal enum Mutant
     /// <summary>The cleaner drops tombstones and markers that another replica still lacks.</summary>
     HastyCleaner,
 
+    /// <summary>The cleaner replaces records whose replacements the other replicas have not flushed.</summary>
+    UnflushedReplacements,
+
     /// <summary>The cleaner drops the latest record of a key.</summary>
     DroppedLatest,
 
@@ -113,6 +116,7 @@ internal static class Mutants
         ["uncounted-deliveries"] = Mutant.UncountedDeliveries,
         ["swallowed-records"] = Mutant.SwallowedRecords,
         ["hasty-cleaner"] = Mutant.HastyCleaner,
+        ["unflushed-replacements"] = Mutant.UnflushedReplacements,
         ["dropped-latest"] = Mutant.DroppedLatest,
         ["no-offset-repair"] = Mutant.NoOffsetRepair,
         ["no-transaction-repair"] = Mutant.NoTransactionRepair,

@@ -28,7 +28,7 @@ internal static class PeerApis
             new CountBacklogsResponse { Backlogs = await services.CountBacklogs(request.Positions) }),
         ConfirmShareStateRequest.UpToV0.ServeTo(
             peers, async (request, _) => new ConfirmShareStateResponse { ErrorCode = await services.ConfirmShareState(request) }),
-        ReportCompactionRequest.UpToV0.ServeTo(peers, (request, _) => Task.FromResult(services.ReportCompaction(request))),
+        ReportCompactionRequest.UpToV0.ServeTo(peers, (request, _) => services.ReportCompaction(request)),
     ];
 
     /// <summary>The most recently active connections. Clients choose their ids and software names, so those are cut.</summary>

@@ -101,7 +101,7 @@ internal static class ApiHandlerList
             parts.Groups.ReportAsync,
             parts.Views.View.CountLocalBacklogsAsync,
             parts.Sharing.Leaders.ConfirmLocalAsync,
-            parts.Compaction.Report);
+            parts.Compaction.ReportAsync);
         var former = new FormerRequests(parts.Peers, services, HasClusterAction);
         return handlers.Select(former.Wrap)
             .Concat(PeerApis.Create(parts.Peers, services))

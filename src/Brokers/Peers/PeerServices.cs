@@ -20,7 +20,7 @@ internal sealed record PeerServices(
     Func<List<string>, Task<ReportGroupsResponse>> ReportGroups,
     Func<List<CountBacklogsRequest.BacklogPosition>, Task<List<CountBacklogsResponse.Backlog>>> CountBacklogs,
     Func<ConfirmShareStateRequest, Task<ErrorCode>> ConfirmShareState,
-    Func<ReportCompactionRequest, ReportCompactionResponse> ReportCompaction)
+    Func<ReportCompactionRequest, Task<ReportCompactionResponse>> ReportCompaction)
 {
     public async Task<ForwardHttpResponse> RunHttpAsync(ForwardHttpRequest request, RequestContext context)
     {

@@ -11,7 +11,7 @@ using CompactedReplica = Compat.Wire.Messages.ReportCompactionResponse.Compacted
 
 namespace Compat.Brokers.Peers;
 
-/// <summary>Exchanges the progress of compaction with the other replicas, so that each <see cref="TombstoneHold"/> can end.</summary>
+/// <summary>Exchanges the progress of compaction with the other replicas, so that each <see cref="TombstoneHold"/> can end. It also runs <see cref="ReplicaFlushes"/>.</summary>
 internal sealed class ReplicaCompaction(
     int nodeId, PartitionRegistry partitions, LogCleaner cleaner, PeerDirectory peers, TimeProvider time, ILogger<ReplicaCompaction> logger)
     : IAsyncDisposable
@@ -21,17 +21,20 @@ internal sealed class ReplicaCompaction(
     private readonly PeerClient _brokers = new(peers);
     private readonly HeldTombstoneWarnings _warnings = new(time, logger);
     private readonly CancellationTokenSource _stopping = new();
-    private int _isAsking;
+    private int _requests;
 
-    private static TimeSpan RequestTimeout => TimeSpan.FromSeconds(5);
+    /// <summary>How long another replica may take to respond.</summary>
+    public static TimeSpan RequestTimeout => TimeSpan.FromSeconds(5);
 
     // The cleaner may look for work every millisecond.
     private static TimeSpan MinInterval => TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Starts to ask the other replicas, unless that is in progress. It returns at once.</summary>
+    private ReplicaFlushes Flushes => new(nodeId, partitions, cleaner, _brokers, time);
+
+    /// <summary>Starts to ask the other replicas, or repeats that after the round in progress. It returns at once.</summary>
     public void StartAsking()
     {
-        if (Interlocked.Exchange(ref _isAsking, 1) == 0)
+        if (Interlocked.Increment(ref _requests) == 1)
         {
             time.StartWork("compaction of other replicas", OnFailure.Continue, AskAndPauseAsync);
         }
@@ -64,7 +67,11 @@ internal sealed class ReplicaCompaction(
     }
 
     /// <summary>Responds to another replica.</summary>
-    public ReportCompactionResponse Report(ReportCompactionRequest request) => new() { Replicas = request.Partitions.ConvertAll(Report) };
+    public async Task<ReportCompactionResponse> ReportAsync(ReportCompactionRequest request)
+    {
+        await Flushes.FlushAsync(request);
+        return new ReportCompactionResponse { Replicas = request.Partitions.ConvertAll(Report) };
+    }
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
@@ -85,13 +92,20 @@ internal sealed class ReplicaCompaction(
         {
             // The cleaner calls with its lock held.
             await Task.Yield();
-            _stopping.Token.ThrowIfCancellationRequested();
-            await AskAsync();
-            await Task.Delay(MinInterval, time, _stopping.Token);
+            int served;
+            do
+            {
+                _stopping.Token.ThrowIfCancellationRequested();
+                served = Volatile.Read(ref _requests);
+                await Task.WhenAll(Flushes.AskAsync(), AskAsync());
+                await Task.Delay(MinInterval, time, _stopping.Token);
+            }
+            while (Interlocked.Add(ref _requests, -served) > 0);
         }
-        finally
+        catch
         {
-            Volatile.Write(ref _isAsking, 0);
+            Volatile.Write(ref _requests, 0);
+            throw;
         }
     }
 
@@ -157,7 +171,12 @@ internal sealed class ReplicaCompaction(
             cleaner.Wake();
         }
 
-        return new CompactedReplica { CompactedOffset = compacted, PartitionEpoch = partition.Registration.PartitionEpoch };
+        return new CompactedReplica
+        {
+            CompactedOffset = compacted,
+            IsFlushed = ReplicaFlushes.IsFlushed(partition.Log, asked),
+            PartitionEpoch = partition.Registration.PartitionEpoch,
+        };
     }
 
     /// <summary>A log that waits until the other replicas have compacted up to an offset.</summary>

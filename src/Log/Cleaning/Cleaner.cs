@@ -47,6 +47,7 @@ internal sealed class Cleaner(LogContext context, CleanerLimits limits, CleanerP
                 dirty.Log.Flush();
             }
 
+            dirty.Log.RaiseCleaningLimit(dirty.FirstUncleanableOffset);
             Stats.BufferUtilization = map.Utilization;
             return CleanUpTo(dirty, map, start);
         }

@@ -64,7 +64,7 @@ public sealed class LogCleaner(
         }
     }
 
-    /// <summary>Called at each check that finds a log whose tombstones wait for other replicas. It must not block. Set once, before the start.</summary>
+    /// <summary>Called at each check that finds a log that waits for other replicas. It must not block. Set once, before the start.</summary>
     internal Action? OnAwaitingReplicas { get; set; }
 
     /// <summary>The time between two checks that find no work.</summary>
@@ -240,7 +240,7 @@ public sealed class LogCleaner(
         List<PartitionLog> candidates = [.. logs().Where(IsCandidate).OrderBy(log => log.DirectoryPath, StringComparer.Ordinal)];
         _stale.Find(candidates);
         CheckHolds(candidates);
-        List<LogToClean> dirty = [.. candidates.Select(TryInspect).OfType<LogToClean>()];
+        List<LogToClean> dirty = [.. candidates.Select(log => TryInspect(log, LogToClean.Of)).OfType<LogToClean>()];
         MaxDirtyPercent = dirty.Count == 0 ? 0 : (int)(100 * dirty.Max(each => each.DirtyRatio));
         MaxCompactionDelaySeconds = dirty.Count == 0 ? 0 : (int)(dirty.Max(each => each.MaxDelayMs) / 1000);
         List<PartitionLog> due = [.. dirty.Where(IsDue).OrderByDescending(each => each.DirtyRatio).Select(each => each.Log)];
@@ -256,6 +256,7 @@ public sealed class LogCleaner(
     {
         foreach (PartitionLog log in candidates)
         {
+            log.CheckCleaningLimit();
             context.Try(log, log.Tombstones.Load);
             context.Try(log, log.Tombstones.RollIfRequested);
         }
@@ -270,10 +271,21 @@ public sealed class LogCleaner(
     {
         while (_due.TryDequeue(out PartitionLog? log))
         {
-            if (!log.IsClosed && IsCandidate(log) && TryInspect(log) is { } dirty && IsDue(dirty))
+            if (log.IsClosed || !IsCandidate(log))
+            {
+                continue;
+            }
+
+            if (TryInspect(log, LogToClean.OfFlushed) is { } flushed && IsDue(flushed))
             {
                 _inProgress.Add(log);
-                return dirty;
+                return flushed;
+            }
+
+            if (log.HasOtherReplicas && TryInspect(log, LogToClean.Of) is { } dirty && IsDue(dirty))
+            {
+                log.ReplicaFlushes.Request();
+                OnAwaitingReplicas?.Invoke();
             }
         }
 
@@ -288,11 +300,11 @@ public sealed class LogCleaner(
     private bool IsCandidate(PartitionLog log) =>
         log.Config is { CleanupCompact: true, KeepsAllRecords: false } && !log.IsFailed && !_inProgress.Contains(log) && !_uncleanable.Contains(log);
 
-    private LogToClean? TryInspect(PartitionLog log)
+    private LogToClean? TryInspect(PartitionLog log, Func<PartitionLog, RetentionTime, LogToClean> inspect)
     {
         try
         {
-            return LogToClean.Of(log, context.RetentionClock.Read());
+            return inspect(log, context.RetentionClock.Read());
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or ObjectDisposedException)
         {

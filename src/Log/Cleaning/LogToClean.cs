@@ -87,6 +87,11 @@ internal sealed class LogToClean
     /// <exception cref="IOException">The device fails.</exception>
     public static LogToClean Of(PartitionLog log, RetentionTime now) => Of(log, now, () => log.EndFor(FetchIsolation.TransactionCommitted));
 
+    /// <summary>Captures the state of a log, and counts only what the other replicas have flushed as cleanable.</summary>
+    /// <exception cref="IOException">The device fails.</exception>
+    public static LogToClean OfFlushed(PartitionLog log, RetentionTime now) =>
+        Of(log, now, () => Math.Min(log.EndFor(FetchIsolation.TransactionCommitted), log.ReplicaFlushes.CleanableEnd));
+
     /// <summary>Lets a test change the log while its last stable offset is read.</summary>
     internal static LogToClean Of(PartitionLog log, RetentionTime now, Func<long> readStableEnd) => new(log, now, readStableEnd);
 

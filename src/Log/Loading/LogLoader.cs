@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Compat.Log.Checkpoints;
+using Compat.Log.Cleaning;
 using Compat.Log.Configuration;
 using Compat.Log.Epochs;
 using Compat.Log.Producers;
@@ -221,6 +222,7 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
 
             if (index > first)
             {
+                _recoveredTo = segment.BaseOffset;
                 Producers.EndOffset = Math.Max(Producers.EndOffset, segment.BaseOffset);
                 WriteUnlessFull(() => Snapshots.Take(Producers, flush: false));
             }
@@ -338,7 +340,8 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
     // A log whose settings cannot be read may have been compacted.
     private bool IsHole(long nextBase) =>
         nextBase > _recoveredTo && nextBase - _recoveredTo <= int.MaxValue
-        && !Config.CleanupCompact && !Config.KeepsAllRecords && _recoveredTo >= (options.CleanedOffset ?? 0);
+        && !Config.KeepsAllRecords && _recoveredTo >= (options.CleanedOffset ?? 0)
+        && (!Config.CleanupCompact || _recoveredTo >= CleaningLimitFile.Read(context.Storage, folder));
 
     private void Recovered(in RecordBatch batch, Segment segment, long writtenMs)
     {

@@ -204,6 +204,7 @@ public sealed partial class Partition
     internal bool ApplyRegistration(PartitionRegistration registration)
     {
         Log.HasOtherReplicas = registration.Replicas.Length > 1;
+        Log.IsOutOfSync = Log.HasOtherReplicas && !registration.Isr.Contains(_environment.BrokerId);
         if (Log.HasOtherReplicas)
         {
             // A failover truncates the newest records. A pin that a running fetch adds later is found when the new replica joins the ISR.

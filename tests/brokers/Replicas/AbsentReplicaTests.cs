@@ -73,6 +73,33 @@ public sealed class AbsentReplicaTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task The_other_replicas_flush_a_replacement_before_the_old_record_goes()
+    {
+        await CreateAsync();
+
+        await WriteAndCompactAsync("deleted", "new");
+
+        Assert.Equal("deleted=new", ContentOf(1));
+        Assert.Equal((2, 2), (ReplicaOn(2)!.Log.RecoveryPoint, ReplicaOn(Absent)!.Log.RecoveryPoint));
+    }
+
+    [Theory]
+    [InlineData(1, 0, true)]
+    [InlineData(1, 1, false)]
+    [InlineData(2, 0, false)]
+    public async Task A_replica_confirms_a_flush_only_of_the_same_records(long offset, int laterEpochs, bool isFlushed)
+    {
+        await CreateAsync();
+        Partition leader = ReplicaOn(1)!;
+        int epoch = leader.Registration.LeaderEpoch + laterEpochs;
+        var request = new ReportCompactionRequest { Partitions = [new() { Topic = leader.TopicId, FlushOffset = offset, FlushEpoch = epoch }] };
+
+        ReportCompactionResponse response = await _cluster.Running[2].Parts.Compaction.ReportAsync(request);
+
+        Assert.Equal(isFlushed, response.Replicas[0].IsFlushed);
+    }
+
+    [Fact]
     public void A_replica_in_sync_is_reported_after_ten_minutes_without_progress_and_then_hourly()
     {
         var time = new FakeTimeProvider();

@@ -183,11 +183,19 @@ public sealed class TombstoneHoldTests : IDisposable
     private int CleanWhileDue()
     {
         int runs = 0;
-        while (_cleaner.CleanNext(_fixture.Cleaner))
+        while (CleanNextAfterFlushes())
         {
             Assert.True(++runs < MaxRuns, "The log stays due.");
         }
 
         return runs;
+    }
+
+    private bool CleanNextAfterFlushes()
+    {
+        FlushHold flushes = _fixture.Log.ReplicaFlushes;
+        flushes.Request();
+        flushes.Confirm(flushes.Awaited!);
+        return _cleaner.CleanNext(_fixture.Cleaner);
     }
 }

@@ -61,6 +61,15 @@ internal sealed class SimulatedCleaners
         }
     }
 
+    private static void ConfirmAllFlushes(Broker broker)
+    {
+        foreach (FlushHold hold in broker.Parts.Logs.Logs.Select(log => log.ReplicaFlushes))
+        {
+            hold.Request();
+            hold.Confirm(hold.Awaited!);
+        }
+    }
+
     /// <summary>Claims that the first dirty key of the clients' topic has a later record.</summary>
     private static void InventLaterRecord(LogToClean dirty, OffsetMap map)
     {
@@ -109,6 +118,11 @@ internal sealed class SimulatedCleaners
             if (_context.Mutant == Mutant.HastyCleaner)
             {
                 ForgetOtherReplicas(ready);
+            }
+
+            if (_context.Mutant == Mutant.UnflushedReplacements)
+            {
+                ConfirmAllFlushes(ready);
             }
 
             bool hasCleaned = ready.Parts.Logs.Cleaner.CleanNext(cleaner);
