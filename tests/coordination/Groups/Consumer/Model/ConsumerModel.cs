@@ -2,6 +2,7 @@ using Compat.Coordination.Groups;
 using Compat.Coordination.Groups.Common;
 using Compat.Coordination.Groups.Consumer;
 using Compat.Coordination.Runtime;
+using Compat.Wire;
 
 namespace Compat.Coordination.Tests.Groups.Consumer.Model;
 
@@ -177,6 +178,7 @@ internal sealed class ConsumerModel
         var known = group is ConsumerGroup consumers ? consumers.Members.Select(member => member.MemberId).ToHashSet()
             : group is Coordination.Groups.Classic.ClassicGroup classic ? classic.Members.All.Select(member => member.MemberId).ToHashSet()
             : [];
+        known.ExceptWith(FindFenced(group));
         var owners = new Dictionary<string, string>();
         foreach (IModelMember member in _members.Where(member => known.Contains(member.MemberId)))
         {
@@ -196,6 +198,28 @@ internal sealed class ConsumerModel
                 Fingerprint.Of(_shard.Reload(compacted[count % compacted.Length]), acrossCompaction: true));
         }
     }
+
+    // A lost coordinator may have logged half a conversion of the group. A member whose assignment is missing then counts as thrown out,
+    // provided that the coordinator refuses its commits.
+    private List<string> FindFenced(Group? group)
+    {
+        if (group is not ConsumerGroup consumers)
+        {
+            return [];
+        }
+
+        List<string> fenced = [.. consumers.Members.Where(member => member.Holding.Epoch <= 0).Select(member => member.MemberId)];
+        foreach (IModelMember member in _members.Where(member => fenced.Contains(member.MemberId)))
+        {
+            foreach (string partition in member.Reading)
+            {
+                ErrorCode? error = ModelOffsets.Commit(this, member.MemberId, member.Epoch, partition, offset: 0);
+                Assert.True(error != ErrorCode.None, $"{member.Name} has no assignment, but can commit {partition}");
+            }
+        }
+
+        return fenced;
+    }
 }
 
 /// <summary>A member of the model.</summary>
@@ -204,6 +228,9 @@ internal interface IModelMember
     string Name { get; }
 
     string MemberId { get; }
+
+    /// <summary>The epoch or generation of its requests.</summary>
+    int Epoch { get; }
 
     /// <summary>The partitions that it reads now.</summary>
     IReadOnlyCollection<string> Reading { get; }

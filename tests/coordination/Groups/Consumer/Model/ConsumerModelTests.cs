@@ -11,6 +11,9 @@ public class ConsumerModelTests
     public void Whatever_happens_to_its_members_and_coordinator_each_partition_has_one_owner_and_gets_one(bool mixesProtocols) =>
         TestSeeds.Run(quick: 3, all: 20, seed => Run(seed, mixesProtocols), first: 1);
 
+    [Fact]
+    public void A_member_whose_assignment_is_lost_in_half_a_downgrade_cannot_commit() => Run(seed: 729164389, mixesProtocols: true);
+
     private static void Run(int seed, bool mixesProtocols)
     {
         var model = new ConsumerModel(seed, mixesProtocols);

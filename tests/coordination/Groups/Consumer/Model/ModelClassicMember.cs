@@ -20,6 +20,8 @@ internal sealed class ModelClassicMember(ConsumerModel model, string name) : IMo
 
     public string MemberId { get; private set; } = "";
 
+    public int Epoch => _generation;
+
     public IReadOnlyCollection<string> Reading => _reading;
 
     public void Step()

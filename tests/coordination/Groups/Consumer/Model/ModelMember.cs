@@ -25,6 +25,8 @@ internal sealed class ModelMember(ConsumerModel model, string name) : IModelMemb
 
     public string MemberId => name;
 
+    public int Epoch => _epoch;
+
     public IReadOnlyCollection<string> Reading => _reading;
 
     public void Step()
