@@ -100,7 +100,7 @@ public sealed partial class PartitionLog
             long? limit = CleaningLimitFile.Read(_context.Storage, _folder);
             if (limit is null ? HasOtherReplicas : limit < offset)
             {
-                // No compaction has reached the active segment, whoever ran it.
+                // Compaction never changes the active segment, in Apache Kafka or in any release.
                 CleaningLimitFile.Write(_context.Storage, _folder, Math.Max(offset, Segments.Active.BaseOffset));
             }
         }
