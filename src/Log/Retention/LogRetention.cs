@@ -51,7 +51,7 @@ internal sealed class LogRetention(LogContext context, LogFolder folder)
 
         if (config.RetentionMs >= 0)
         {
-            count = ExtendByAge(segments, count, limit, config);
+            count = ExtendByAge(segments, count, limit, config, start);
         }
 
         return count;
@@ -76,7 +76,9 @@ internal sealed class LogRetention(LogContext context, LogFolder folder)
         return count;
     }
 
-    private int ExtendByAge(SegmentList segments, int count, int limit, LogConfig config)
+    private static bool EndsBelow(Segment segment, long start) => segment.BaseOffset < start && segment.TryReadNextOffset(out long next) && next <= start;
+
+    private int ExtendByAge(SegmentList segments, int count, int limit, LogConfig config, long start)
     {
         RetentionTime now = context.RetentionClock.Read();
         for (int index = count; index < limit; index++)
@@ -90,6 +92,12 @@ internal sealed class LogRetention(LogContext context, LogFolder folder)
             if (!HasExpired(segments[index], config, now))
             {
                 break;
+            }
+
+            // The same holds for a closed segment that compaction has emptied from the log start offset on.
+            if (index < segments.Count - 1 && EndsBelow(segments[index], start))
+            {
+                continue;
             }
 
             count = index + 1;

@@ -383,6 +383,57 @@ public class CleanerTests
         Assert.Equal(1, fixture.Log.LogStartOffset);
     }
 
+    [Fact]
+    public void A_segment_that_compaction_has_emptied_above_the_start_offset_stays_until_a_later_one_expires()
+    {
+        CleaningFixture fixture = new(Compacted with { CleanupDelete = true, RetentionMs = 10_000 });
+        fixture.Append(("old", "1"));
+        fixture.Advance(10_001);
+        fixture.Append(("a", "1"));
+        fixture.Roll();
+        fixture.Append(("a", "2"));
+        fixture.Roll();
+        fixture.Log.Config = fixture.Log.Config with { SegmentBytes = 100 };
+        fixture.Clean();
+        Assert.Equal([(0, "old", "1"), (2, "a", "2")], fixture.Records());
+        fixture.Log.DeleteRecordsBefore(1);
+
+        Assert.Equal(0, fixture.Log.DeleteOldSegments());
+        Assert.Equal(1, fixture.Log.LogStartOffset);
+
+        fixture.Advance(10_001);
+
+        Assert.Equal(2, fixture.Log.DeleteOldSegments());
+        Assert.Equal(3, fixture.Log.LogStartOffset);
+    }
+
+    [Fact]
+    public void An_expired_segment_with_a_record_at_the_start_offset_is_deleted()
+    {
+        CleaningFixture fixture = new(Compacted with { CleanupDelete = true, RetentionMs = 10_000 });
+        fixture.Append(("a", "1"), ("b", "1"));
+        fixture.Roll();
+        fixture.Advance(10_001);
+        fixture.Append(("c", "1"));
+        fixture.Log.DeleteRecordsBefore(1);
+
+        Assert.Equal(1, fixture.Log.DeleteOldSegments());
+        Assert.Equal(2, fixture.Log.LogStartOffset);
+    }
+
+    [Fact]
+    public void An_expired_active_segment_is_deleted_if_the_log_starts_at_its_end()
+    {
+        CleaningFixture fixture = new(Compacted with { CleanupDelete = true, RetentionMs = 10_000 });
+        fixture.Append(("a", "1"));
+        fixture.Log.DeleteRecordsBefore(1);
+        fixture.Advance(10_001);
+
+        fixture.Log.DeleteOldSegments();
+
+        Assert.Equal((1, 0), (fixture.Log.LogStartOffset, fixture.Log.Segments.Size));
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

@@ -1,5 +1,6 @@
 using Compat.Log.Cleaning;
 using Compat.Log.Configuration;
+using Compat.Log.Segments;
 using Compat.Log.Tests.Cleaning;
 using Compat.Wire;
 using Compat.Wire.Records;
@@ -14,6 +15,9 @@ public class LaggingConsumerModelTests
 {
     [Fact]
     public void A_consumer_that_is_behind_gets_every_live_record() => TestSeeds.Run(quick: 40, all: 400, seed => new Run(seed).Play());
+
+    [Fact]
+    public void An_expired_batch_below_the_start_offset_does_not_reset_a_consumer() => new Run(seed: 191637724).Play();
 
     private sealed class Consumer
     {
@@ -158,8 +162,10 @@ public class LaggingConsumerModelTests
 
             log.DeleteOldSegments();
 
-            // Expired records may only stay in a segment that also has a live one.
-            Assert.DoesNotContain(log.Segments.AsSpan().ToArray(), segment => segment.Size > 0 && HasExpired(segment.Maximum.Timestamp));
+            // Expired records may only stay in a segment that also has a live one, or below the log start offset.
+            long firstBatch = log.ReadBatches(log.LogStartOffset).Select(batch => batch.BaseOffset).FirstOrDefault(log.LogEndOffset);
+            Segment[] readable = log.Segments.AsSpan()[log.Segments.FloorIndex(firstBatch)..].ToArray();
+            Assert.DoesNotContain(readable, segment => segment.Size > 0 && HasExpired(segment.Maximum.Timestamp));
         }
 
         private void Restart(LogFixture replica)
