@@ -12,7 +12,6 @@ public sealed partial class PartitionLog
     private TombstoneHold? _tombstones;
     private FlushHold? _replicaFlushes;
     private volatile bool _hasOtherReplicas;
-    private bool _isCleaningLimitChecked;
 
     /// <summary>
     /// The offset below which the log is compacted, as stored in <c>cleaner-offset-checkpoint</c>; null if the log was never cleaned.
@@ -71,38 +70,6 @@ public sealed partial class PartitionLog
             }
 
             return cuts == _cuts;
-        }
-    }
-
-    /// <summary>Gives a replicated log its <see cref="CleaningLimitFile"/> in the background. Only the first call of a process has an effect.</summary>
-    internal void CheckCleaningLimit()
-    {
-        if (!HasOtherReplicas || LogEndOffset == 0 || Interlocked.Exchange(ref _isCleaningLimitChecked, true))
-        {
-            return;
-        }
-
-        // Apache Kafka or an earlier release may have compacted beyond the stored limit.
-        _context.Flushes.ScheduleInBackground(_flusher.DeviceDirectory, () => _context.Try(this, () => RaiseCleaningLimit(CleanedOffset ?? 0)));
-    }
-
-    /// <summary>Makes the <see cref="CleaningLimitFile"/> cover an offset. A compaction must call this before it replaces a segment.</summary>
-    /// <exception cref="IOException">The device fails.</exception>
-    internal void RaiseCleaningLimit(long offset)
-    {
-        lock (_maintenanceLock)
-        {
-            if (IsClosed || IsFailed)
-            {
-                return;
-            }
-
-            long? limit = CleaningLimitFile.Read(_context.Storage, _folder);
-            if (limit is null ? HasOtherReplicas : limit < offset)
-            {
-                // Compaction never changes the active segment, in Apache Kafka or in any release.
-                CleaningLimitFile.Write(_context.Storage, _folder, Math.Max(offset, Segments.Active.BaseOffset));
-            }
         }
     }
 

@@ -81,7 +81,9 @@ public sealed partial class PartitionLog
         }
     }
 
-    private void DeleteSegmentsBelowStart()
+    /// <summary>Deletes the segments that have only deleted records.</summary>
+    /// <exception cref="IOException">The device fails.</exception>
+    internal void DeleteSegmentsBelowStart()
     {
         using Lock.Scope maintenance = _maintenanceLock.EnterScope();
         int count;

@@ -59,6 +59,7 @@ public sealed partial class PartitionLog
 
     private Segment RollLocked(long baseOffset, bool createFile)
     {
+        LowerCleaningLimitBeforeRoll();
         Segment previous = _segments.Active;
         Segment next = NewSegment(baseOffset);
         previous.OnBecomeInactive();

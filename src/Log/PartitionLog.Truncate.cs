@@ -146,6 +146,12 @@ public sealed partial class PartitionLog
         Volatile.Write(ref _segments, _segments.Without(removed));
         Volatile.Write(ref _logStartOffset, Math.Min(_logStartOffset, end));
         DeleteFromTheEnd(removed);
+        if (removed.Length > 0 && Config.CleanupCompact)
+        {
+            // A power failure could otherwise keep them after a shortened segment, and recovery would take that for a gap of compaction.
+            _context.Storage.FlushDirectory(_folder.Path);
+        }
+
         last.TruncateAt(end, position, isUncommitted);
         _epochs.TruncateFromEnd(end);
         ReloadProducers();

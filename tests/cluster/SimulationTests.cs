@@ -25,11 +25,14 @@ public class SimulationTests
     // A copy of a compacted log began a leader epoch too late, so a follower kept uncommitted records.
     private const string LateEpoch = "485874123";
 
+    // The cleaning limit covered an unflushed segment, so recovery took its loss for a gap of compaction.
+    private const string LostSegment = "849180647,849180758";
+
     // The model expected a single broker to compact without writes.
     private const string IdleSingleBroker = "919794569";
 
     [Theory]
-    [InlineData($"{RepeatedAssignment},{TruncatedResponse},{ForgottenHorizon}")]
+    [InlineData($"{RepeatedAssignment},{TruncatedResponse},{ForgottenHorizon},{LostSegment}")]
     [InlineData(TruncatedResponseWithFlushes, "--flush")]
     [InlineData(LateEpoch, "--brokers", "5")]
     [InlineData(IdleSingleBroker, "--brokers", "1", "--flush")]

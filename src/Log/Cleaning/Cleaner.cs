@@ -51,6 +51,12 @@ internal sealed class Cleaner(LogContext context, CleanerLimits limits, CleanerP
             Stats.BufferUtilization = map.Utilization;
             return CleanUpTo(dirty, map, start);
         }
+        catch (LogCleaningException) when (dirty.Segments.FloorIndex(dirty.LogStartOffset) > 0)
+        {
+            // Segments below the log start offset are neither flushed nor recovered, so a power failure may have damaged them.
+            dirty.Log.DeleteSegmentsBelowStart();
+            return false;
+        }
         finally
         {
             Stats.Elapsed = context.Time.GetElapsedTime(start);

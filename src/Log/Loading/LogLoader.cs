@@ -341,7 +341,7 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
     private bool IsHole(long nextBase) =>
         nextBase > _recoveredTo && nextBase - _recoveredTo <= int.MaxValue
         && !Config.KeepsAllRecords && _recoveredTo >= (options.CleanedOffset ?? 0)
-        && (!Config.CleanupCompact || _recoveredTo >= CleaningLimitFile.Read(context.Storage, folder));
+        && (!Config.CleanupCompact || nextBase > CleaningLimitFile.Read(context.Storage, folder));
 
     private void Recovered(in RecordBatch batch, Segment segment, long writtenMs)
     {

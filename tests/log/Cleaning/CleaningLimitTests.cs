@@ -31,11 +31,69 @@ public sealed class CleaningLimitTests
             _cleaning.Append(("c", "later"));
         }
 
-        _cleaning.Storage.WriteAllBytes(Path.Combine(_fixture.Directory, LogFileNames.Name(1, LogFileNames.LogSuffix)), [], flush: false);
+        LoseSegment(1);
         Recover();
 
         Assert.Equal([(0, "a", "kept")], _cleaning.Records());
         Assert.Equal(1, _cleaning.Log.LogEndOffset);
+    }
+
+    [Fact]
+    public void A_new_log_recognizes_a_lost_segment_before_the_cleaner_has_seen_it()
+    {
+        WriteSegment("a", "kept");
+        WriteSegment("b", "lost");
+
+        LoseSegment(1);
+        Recover();
+
+        Assert.Equal(1, _cleaning.Log.LogEndOffset);
+    }
+
+    [Fact]
+    public void The_limit_covers_only_flushed_segments()
+    {
+        WriteSegment("a", "compacted");
+        WriteSegment("b", "unflushed");
+
+        _cleaning.Log.RaiseCleaningLimit(1);
+
+        Assert.Equal(2, CleaningLimitFile.Read(_cleaning.Storage, new LogFolder(_fixture.Directory)));
+        Assert.Equal(2, _cleaning.Log.RecoveryPoint);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_log_that_was_truncated_below_its_limit_recognizes_a_lost_segment(bool restarts)
+    {
+        WriteSegment("a", "kept");
+        WriteSegment("b", "truncated");
+        WriteSegment("c", "truncated");
+        _cleaning.Log.RaiseCleaningLimit(1);
+        _cleaning.Log.TruncateTo(1);
+        if (restarts)
+        {
+            Recover();
+            _cleaning.Log.HasOtherReplicas = true;
+        }
+
+        WriteSegment("b", "lost");
+        LoseSegment(1);
+        Recover();
+
+        Assert.Equal(1, _cleaning.Log.LogEndOffset);
+    }
+
+    [Fact]
+    public void A_full_disk_does_not_keep_a_new_log_from_rolling()
+    {
+        _cleaning.Append(("a", "kept"));
+        _cleaning.Storage.Fault = (_, path) => path.Contains(CleaningLimitFile.FileName + ".tmp", StringComparison.Ordinal) ? new StorageFullException("full") : null;
+
+        _cleaning.Roll();
+
+        Assert.Equal(2, _cleaning.Log.SegmentCount);
     }
 
     [Theory]
@@ -70,6 +128,9 @@ public sealed class CleaningLimitTests
 
         Assert.Equal(before, _cleaning.Records());
     }
+
+    private void LoseSegment(long baseOffset) =>
+        _cleaning.Storage.WriteAllBytes(Path.Combine(_fixture.Directory, LogFileNames.Name(baseOffset, LogFileNames.LogSuffix)), [], flush: false);
 
     private void Recover() => _fixture.Reopen(isClean: false, recoveryPoint: 0, logStartOffset: 0);
 

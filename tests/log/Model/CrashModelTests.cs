@@ -26,6 +26,25 @@ public class CrashModelTests
         });
     }
 
+    [Theory]
+    [InlineData(Ending.Kill)]
+    [InlineData(Ending.PowerLoss)]
+    internal void A_compacted_replica_keeps_a_prefix_without_holes(Ending ending) => TestSeeds.Run(quick: 40, all: 500, seed =>
+    {
+        if (Failure(seed, ending, LogMutant.None, isCompactedReplica: true) is { } failure)
+        {
+            Assert.Fail(failure);
+        }
+    });
+
+    [Theory]
+    [InlineData(13)] // A lost segment was taken for a gap of compaction.
+    [InlineData(319)] // The cleaner read a torn segment below the log start offset.
+    [InlineData(815)] // An interrupted truncation left a gap.
+    [InlineData(1133)] // A gap began among deleted records and ended above the cleaning limit.
+    public void A_compacted_replica_survives_the_power_failures_of_a_seed(int seed) =>
+        Assert.Null(Failure(seed, Ending.PowerLoss, LogMutant.None, isCompactedReplica: true));
+
     // This seed deletes the records of an unflushed segment, flushes the next segment and loses power.
     [Fact]
     public void A_flush_after_a_deletion_keeps_the_producers_of_the_deleted_records() => Assert.Null(Failure(518, Ending.PowerLoss, LogMutant.None));
@@ -51,9 +70,9 @@ public class CrashModelTests
     internal void The_model_finds_a_mutant(Ending ending, LogMutant mutant) =>
         Assert.Contains(Enumerable.Range(1, SeedsUntilMutantIsFound), seed => Failure(seed, ending, mutant) is not null);
 
-    private static string? Failure(int seed, Ending ending, LogMutant mutant)
+    private static string? Failure(int seed, Ending ending, LogMutant mutant, bool isCompactedReplica = false)
     {
-        CrashRun run = new(seed, ending, mutant);
+        CrashRun run = new(seed, ending, mutant, isCompactedReplica);
         try
         {
             run.Run();

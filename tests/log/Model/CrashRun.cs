@@ -50,6 +50,7 @@ internal sealed class CrashRun
     private readonly Random _random;
     private readonly Ending _ending;
     private readonly LogMutant _mutant;
+    private readonly bool _isCompactedReplica;
     private readonly LogConfig _config;
     private readonly List<(long Offset, string Value)> _model = [];
     private readonly List<string> _done = [];
@@ -74,14 +75,15 @@ internal sealed class CrashRun
     private ProducedBatch _sending;
     private int _sequence;
 
-    public CrashRun(int seed, Ending ending, LogMutant mutant)
+    public CrashRun(int seed, Ending ending, LogMutant mutant, bool isCompactedReplica = false)
     {
         _random = new Random(seed);
         _ending = ending;
         _mutant = mutant;
+        _isCompactedReplica = isCompactedReplica;
 
-        // A compacted log has gaps, so that one that a loss of power leaves there is not recognised.
-        bool isCompacted = ending == Ending.Kill && _random.Next(3) == 0;
+        // Only a replicated log can tell the gaps of compaction from those of a power failure.
+        bool isCompacted = isCompactedReplica || (ending == Ending.Kill && _random.Next(3) == 0);
         _config = LogConfig.Default with
         {
             CleanupCompact = isCompacted,
@@ -238,6 +240,9 @@ internal sealed class CrashRun
         if (_config.CleanupCompact)
         {
             AdvanceHighWatermark();
+            _log.CheckCleaningLimit();
+            _log.ReplicaFlushes.Request();
+            _log.ReplicaFlushes.Confirm(_log.ReplicaFlushes.Awaited!);
             if (LogToClean.Of(_log, new RetentionTime(NowMs)) is { IsDue: true } dirty)
             {
                 _cleaner.Clean(dirty);
@@ -384,6 +389,7 @@ internal sealed class CrashRun
             RecoveryPoint = recoveryPoint,
             LogStartOffset = _start,
         });
+        _log.HasOtherReplicas = _isCompactedReplica;
     }
 }
 
