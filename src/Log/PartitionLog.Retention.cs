@@ -163,10 +163,12 @@ public sealed partial class PartitionLog
             Segment[] removed = [.. _segments.AsSpan()[..count]];
             MoveStartTo(_segments[count].BaseOffset);
             Volatile.Write(ref _segments, _segments.Without(removed));
-            HashSet<long> bases = [.. removed.Select(segment => segment.BaseOffset)];
-            _snapshots.DeleteWhere(bases.Contains);
             LogMessages.SegmentsDeleted(_context.Logger, count, TopicPartition, _logStartOffset);
             DeleteLater(removed);
+
+            // The snapshots go last. After a crash, any of these segments may be the first, and only its snapshot knows the earlier producers.
+            HashSet<long> bases = [.. removed.Select(segment => segment.BaseOffset)];
+            _snapshots.DeleteWhere(bases.Contains);
         }
     }
 

@@ -45,6 +45,13 @@ public class CrashModelTests
     public void A_compacted_replica_survives_the_power_failures_of_a_seed(int seed) =>
         Assert.Null(Failure(seed, Ending.PowerLoss, LogMutant.None, isCompactedReplica: true));
 
+    // These seeds kill the process after the first of several segments that retention deletes.
+    [Theory]
+    [InlineData(709237780, false)]
+    [InlineData(96743313, true)]
+    public void An_interrupted_retention_keeps_the_producers_of_the_deleted_records(int seed, bool isCompactedReplica) =>
+        Assert.Null(Failure(seed, Ending.Kill, LogMutant.None, isCompactedReplica));
+
     // This seed deletes the records of an unflushed segment, flushes the next segment and loses power.
     [Fact]
     public void A_flush_after_a_deletion_keeps_the_producers_of_the_deleted_records() => Assert.Null(Failure(518, Ending.PowerLoss, LogMutant.None));
