@@ -355,10 +355,10 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
         }
     }
 
-    // The epoch file may predate a truncation and the appends that followed it.
+    // The epoch file may predate a truncation and the appends that followed it, or end within a number. An entry may then lie inside a batch.
     private void RecoverEpoch(in RecordBatch batch)
     {
-        if (batch.PartitionLeaderEpoch >= 0 && batch.PartitionLeaderEpoch < Epochs.EpochFor(batch.BaseOffset))
+        if (batch.PartitionLeaderEpoch >= 0 && batch.PartitionLeaderEpoch < Epochs.EpochFor(batch.LastOffset))
         {
             Epochs.TruncateFromEnd(_recoveredTo);
         }

@@ -52,6 +52,10 @@ public class CrashModelTests
     public void An_interrupted_retention_keeps_the_producers_of_the_deleted_records(int seed, bool isCompactedReplica) =>
         Assert.Null(Failure(seed, Ending.Kill, LogMutant.None, isCompactedReplica));
 
+    // This seed kills the process while it writes its first epoch file, which then has "1 1" instead of "1 10".
+    [Fact]
+    public void A_torn_epoch_file_costs_no_epoch() => Assert.Null(Failure(246207222, Ending.Kill, LogMutant.None, isCompactedReplica: true));
+
     // This seed deletes the records of an unflushed segment, flushes the next segment and loses power.
     [Fact]
     public void A_flush_after_a_deletion_keeps_the_producers_of_the_deleted_records() => Assert.Null(Failure(518, Ending.PowerLoss, LogMutant.None));
