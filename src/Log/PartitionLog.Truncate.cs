@@ -81,6 +81,17 @@ public sealed partial class PartitionLog
         }
     }
 
+    /// <summary>Truncates the log until it ends outside every transaction.</summary>
+    /// <exception cref="IOException">The device fails; the log is offline from then on.</exception>
+    internal void TruncateOpenTransactions()
+    {
+        // Each cut can remove the marker of a transaction that began earlier.
+        while (Volatile.Read(ref _firstUnstable) is { } open && open.Offset < LogEndOffset)
+        {
+            TruncateTo(open.Offset);
+        }
+    }
+
     // The maintenance lock is held.
     private void Truncate(long offset, Action truncate)
     {

@@ -99,7 +99,13 @@ public sealed partial class Partition
                 end = diverging.EndOffset;
             }
 
+            bool cutsCompactedPart = end < Log.CleanedOffset;
             Log.TruncateTo(Math.Min(end, Log.LogEndOffset));
+            if (cutsCompactedPart)
+            {
+                // The leader may have removed the markers that this log had compacted past. Their transactions would stay open here for good.
+                Log.TruncateOpenTransactions();
+            }
         }
         _waiters.Notify(this);
         return ErrorCode.None;

@@ -42,7 +42,7 @@ public sealed class DivergenceTests : IDisposable
     [InlineData(3, 1, ErrorCode.None)]
     [InlineData(3, 4, ErrorCode.OffsetOutOfRange)]
     public void A_fetch_position_is_checked_against_the_epochs(long offset, int lastEpoch, ErrorCode? expected) =>
-        Assert.Equal(expected, _partition.FindDivergence(offset, lastEpoch)?.ErrorCode);
+        Assert.Equal(expected, _partition.FindDivergence(offset, lastEpoch, isFollower: true)?.ErrorCode);
 
     [Fact]
     public void A_flush_that_outlasts_its_leader_commits_and_deletes_nothing()

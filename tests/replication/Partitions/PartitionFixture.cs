@@ -110,6 +110,10 @@ internal sealed class PartitionFixture : IDisposable
         LogConfig config = values.TryGetValue("min.insync.replicas", out string? minIsr)
             ? LogConfig.Default with { MinInsyncReplicas = int.Parse(minIsr) }
             : LogConfig.Default;
+        if (values.GetValueOrDefault("cleanup.policy") == "compact")
+        {
+            config = config with { CleanupCompact = true, CleanupDelete = false };
+        }
         return brokerDefault is null ? config : config with { RetentionMs = long.Parse(brokerDefault) };
     }
 }
