@@ -8,23 +8,43 @@ public sealed partial class PartitionLog
 {
     private const string AssignmentFile = "added-in-epoch";
 
-    /// <summary>Whether the log has records from before the reassignment that adds it. An empty log is marked as that reassignment's copy.</summary>
+    // The copy must stay although a full disk has refused the file.
+    private int? _assignedInEpoch;
+
+    /// <summary>Whether the log has records from before the reassignment that adds it.</summary>
     /// <param name="partitionEpoch">The partition epoch in which the replica was added.</param>
     internal bool PredatesAssignment(int partitionEpoch)
     {
-        string path = _folder.File(AssignmentFile);
-        bool predates = false;
-        _context.Try(this, () =>
+        if (LogEndOffset == 0 || _assignedInEpoch >= partitionEpoch)
         {
-            if (LogEndOffset == 0)
-            {
-                // If a power failure takes the file, the copy only starts again.
-                _context.Storage.ReplaceAllText(path, partitionEpoch.ToString(CultureInfo.InvariantCulture), flush: false);
-                return;
-            }
+            return false;
+        }
 
-            predates = !int.TryParse(_context.Storage.ReadAllText(path), CultureInfo.InvariantCulture, out int marked) || marked < partitionEpoch;
-        });
+        bool predates = false;
+        _context.Try(this, () => predates = !HasAssignmentFile(partitionEpoch));
         return predates;
     }
+
+    /// <summary>Marks the log as the copy of a reassignment.</summary>
+    /// <param name="partitionEpoch">The partition epoch in which the replica was added.</param>
+    internal void MarkAssignment(int partitionEpoch)
+    {
+        if (_assignedInEpoch >= partitionEpoch)
+        {
+            return;
+        }
+
+        _assignedInEpoch = partitionEpoch;
+        _context.Try(this, () =>
+        {
+            if (!HasAssignmentFile(partitionEpoch))
+            {
+                // If a power failure takes the file, the copy only starts again.
+                _context.Storage.ReplaceAllText(_folder.File(AssignmentFile), partitionEpoch.ToString(CultureInfo.InvariantCulture), flush: false);
+            }
+        });
+    }
+
+    private bool HasAssignmentFile(int partitionEpoch) =>
+        int.TryParse(_context.Storage.ReadAllText(_folder.File(AssignmentFile)), CultureInfo.InvariantCulture, out int marked) && marked >= partitionEpoch;
 }
