@@ -18,8 +18,8 @@ public sealed partial class PartitionLog
             return;
         }
 
-        // Apache Kafka or an earlier release may have compacted beyond the stored limit.
-        _context.Flushes.ScheduleInBackground(_flusher.DeviceDirectory, () => _context.Try(this, () => RaiseCleaningLimit(CleanedOffset ?? 0)));
+        // Otherwise the first roll would write it, while appends wait.
+        _context.Flushes.ScheduleInBackground(_flusher.DeviceDirectory, () => _context.Try(this, () => RaiseCleaningLimit(0)));
     }
 
     /// <summary>Makes the limit cover the closed segments below an offset. A compaction must call this before it replaces a segment.</summary>

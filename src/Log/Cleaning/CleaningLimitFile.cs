@@ -10,7 +10,14 @@ namespace Compat.Log.Cleaning;
 /// </summary>
 internal static class CleaningLimitFile
 {
-    public const string FileName = "cleaning-limit";
+    /// <summary>
+    /// Apache Kafka and earlier releases compact without raising the limit. They delete every file with this suffix when they open a log,
+    /// so the file exists only while it is true.
+    /// </summary>
+    public const string FileName = "cleaning-limit" + LogFileNames.DeletedSuffix;
+
+    /// <summary>The file of version 0.9.0. Another program may have compacted the log since it was written.</summary>
+    public const string UntrustedFileName = "cleaning-limit";
 
     /// <summary>Null if the file is missing or incomplete. Any gap may then come from compaction.</summary>
     /// <exception cref="IOException">The device fails.</exception>

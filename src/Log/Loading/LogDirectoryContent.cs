@@ -1,3 +1,4 @@
+using Compat.Log.Cleaning;
 using Compat.Log.Segments;
 using Compat.Platform.Files;
 
@@ -79,9 +80,15 @@ internal sealed class LogDirectoryContent(IStorage storage, LogFolder folder)
             }
         }
 
-        foreach (string name in (string[])[.. NamesWith(LogFileNames.CleanedSuffix), .. NamesWith(LogFileNames.DeletedSuffix), .. NamesWith(".tmp")])
+        IEnumerable<string> deleted = NamesWith(LogFileNames.DeletedSuffix).Where(name => name != CleaningLimitFile.FileName);
+        foreach (string name in (string[])[.. NamesWith(LogFileNames.CleanedSuffix), .. deleted, .. NamesWith(".tmp")])
         {
             Delete(name);
+        }
+
+        if (Has(CleaningLimitFile.UntrustedFileName))
+        {
+            Delete(CleaningLimitFile.UntrustedFileName);
         }
     }
 

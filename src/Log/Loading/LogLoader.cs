@@ -337,11 +337,21 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
     }
 
     // A segment that lost its last whole batches looks intact. A gap is legitimate only after compaction, or if no segment could span it.
-    // A log whose settings cannot be read may have been compacted.
-    private bool IsHole(long nextBase) =>
-        nextBase > _recoveredTo && nextBase - _recoveredTo <= int.MaxValue
-        && !Config.KeepsAllRecords && _recoveredTo >= (options.CleanedOffset ?? 0)
-        && (!Config.CleanupCompact || nextBase > CleaningLimitFile.Read(context.Storage, folder));
+    private bool IsHole(long nextBase)
+    {
+        if (nextBase <= _recoveredTo || nextBase - _recoveredTo > int.MaxValue)
+        {
+            return false;
+        }
+
+        // A log whose settings cannot be read may have been compacted.
+        if (Config.KeepsAllRecords || _recoveredTo < options.CleanedOffset)
+        {
+            return false;
+        }
+
+        return !Config.CleanupCompact || nextBase > CleaningLimitFile.Read(context.Storage, folder);
+    }
 
     private void Recovered(in RecordBatch batch, Segment segment, long writtenMs)
     {

@@ -101,6 +101,8 @@ public sealed class CleaningLimitTests
     [InlineData("single replica")]
     [InlineData("missing")]
     [InlineData("torn")]
+    [InlineData("passed by another program")]
+    [InlineData("left by 0.9.0")]
     public void A_gap_of_compaction_costs_no_record(string limit)
     {
         _cleaning.Log.RaiseCleaningLimit(0);
@@ -123,10 +125,29 @@ public sealed class CleaningLimitTests
         {
             _cleaning.Storage.ReplaceAllText(LimitPath, "0", flush: false);
         }
+        else if (limit == "passed by another program")
+        {
+            _cleaning.Storage.ReplaceAllText(LimitPath, "0\n", flush: false);
+            DeleteWhatKafkaDeletesAtItsStart();
+        }
+        else if (limit == "left by 0.9.0")
+        {
+            _cleaning.Storage.DeleteFile(LimitPath);
+            _cleaning.Storage.ReplaceAllText(Path.Combine(_fixture.Directory, "cleaning-limit"), "0\n", flush: false);
+        }
 
         Recover();
 
         Assert.Equal(before, _cleaning.Records());
+        Assert.DoesNotContain("cleaning-limit", _cleaning.FileNames());
+    }
+
+    private void DeleteWhatKafkaDeletesAtItsStart()
+    {
+        foreach (string name in _cleaning.FileNames().Where(name => name.EndsWith(".deleted", StringComparison.Ordinal)))
+        {
+            _cleaning.Storage.DeleteFile(Path.Combine(_fixture.Directory, name));
+        }
     }
 
     private void LoseSegment(long baseOffset) =>
