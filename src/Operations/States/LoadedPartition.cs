@@ -6,7 +6,7 @@ namespace Compat.Operations.States;
 /// <summary>
 /// Checks one partition's batches in a state, and adapts them to a new cluster. Offsets, timestamps and records stay as they are.
 /// <list type="bullet">
-/// <item>Batches below the start are dropped, and an empty batch keeps the end.</item>
+/// <item>Batches below the start or without records are dropped, and an empty batch keeps the end.</item>
 /// <item>A transaction keeps a producer id, from a range that no cluster assigns. Other batches lose theirs.</item>
 /// <item>An open transaction gets its marker after the end.</item>
 /// </list>
@@ -54,29 +54,38 @@ internal sealed class LoadedPartition(SavedTopic topic, int index)
     /// <summary>Adapts checked batches in place and passes them on.</summary>
     public void Pass(Memory<byte> batches, BatchSink sink)
     {
-        int dropped = 0;
+        int firstKept = 0;
         for (int position = 0; position < batches.Length;)
         {
             var batch = new RecordBatch(batches[position..]);
-            if (batch.NextOffset <= _saved.Start)
+            int next = position + batch.SizeInBytes;
+
+            // An empty batch only preserves a producer of the old cluster, and some clients fail at two in a row.
+            if (batch.NextOffset <= _saved.Start || batch.RecordCount == 0)
             {
-                dropped += batch.SizeInBytes;
+                PassKept(batches[firstKept..position]);
+                firstKept = next;
             }
             else
             {
                 _passedOffset = batch.NextOffset;
                 if (batch.HasProducerId)
                 {
-                    ReplaceProducer(batch, batches.Span.Slice(position, batch.SizeInBytes));
+                    ReplaceProducer(batch, batches.Span[position..next]);
                 }
             }
 
-            position += batch.SizeInBytes;
+            position = next;
         }
 
-        if (dropped < batches.Length)
+        PassKept(batches[firstKept..]);
+
+        void PassKept(Memory<byte> kept)
         {
-            sink(topic, index, batches[dropped..]);
+            if (!kept.IsEmpty)
+            {
+                sink(topic, index, kept);
+            }
         }
     }
 
