@@ -6,28 +6,32 @@ using Compat.Wire.Records;
 namespace Compat.Log.Cleaning;
 
 /// <summary>
-/// The output of cleaning one group of segments: one segment, or several if the retained records do not fit. The files have the suffix
-/// <c>.cleaned</c> and are never read under that name.
+/// The output of cleaning one group of segments: one segment, or several if the retained records do not fit or some remain dirty. The files
+/// have the suffix <c>.cleaned</c> and are never read under that name.
 /// </summary>
 internal sealed class CleanedSegments
 {
     private readonly PartitionLog _log;
     private readonly LogConfig _config;
+    private readonly long _cleanEnd;
     private readonly int _bufferBytes;
     private readonly List<Segment> _segments = [];
     private readonly List<AbortedTransaction> _aborted = [];
     private readonly ArrayBufferWriter<byte> _buffer;
     private Segment _current;
+    private long? _nextOffset;
 
     /// <summary>Creates the first segment.</summary>
     /// <param name="log">The log that is being cleaned.</param>
     /// <param name="config">Its settings.</param>
     /// <param name="baseOffset">The base offset of the group's first segment.</param>
+    /// <param name="cleanEnd">The offset at which the log's dirty part begins after this compaction.</param>
     /// <param name="bufferBytes">How many bytes to collect before they are written.</param>
-    public CleanedSegments(PartitionLog log, LogConfig config, long baseOffset, int bufferBytes)
+    public CleanedSegments(PartitionLog log, LogConfig config, long baseOffset, long cleanEnd, int bufferBytes)
     {
         _log = log;
         _config = config with { Preallocate = false };
+        _cleanEnd = cleanEnd;
         _bufferBytes = Math.Max(bufferBytes, RecordBatch.HeaderSize);
         _buffer = new ArrayBufferWriter<byte>(_bufferBytes);
         _current = Begin(baseOffset);
@@ -39,12 +43,20 @@ internal sealed class CleanedSegments
     public void Append(ReadOnlySpan<byte> batch, AbortedTransaction? aborted)
     {
         RecordBatchHeader header = RecordBatchHeader.Read(batch);
+        if (_nextOffset <= _cleanEnd && _cleanEnd <= header.BaseOffset)
+        {
+            // The dirty ratio counts whole segments. One dirty batch would make all clean ones of its segment count as dirty.
+            FinishCurrent();
+            _current = Begin(_cleanEnd);
+        }
+
         if (!Fits(header))
         {
             FinishCurrent();
             _current = Begin(header.BaseOffset);
         }
 
+        _nextOffset = header.NextOffset;
         _buffer.Write(batch);
         if (aborted is { } transaction)
         {

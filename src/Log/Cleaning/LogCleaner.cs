@@ -20,6 +20,7 @@ public sealed class LogCleaner(
     private readonly HashSet<PartitionLog> _uncleanable = [];
     private readonly HashSet<PartitionLog> _postponed = [];
     private readonly StaleLogs _stale = new(context);
+    private readonly EpochLeftovers _leftovers = new(context);
     private Queue<PartitionLog> _due = [];
     private long _scannedAt;
     private volatile LogCleanerOptions _options = options;
@@ -174,6 +175,7 @@ public sealed class LogCleaner(
             lock (_lock)
             {
                 _stale.OnCleaned(dirty);
+                _leftovers.OnCleaned(log);
             }
 
             onCleaned(log);
@@ -239,6 +241,7 @@ public sealed class LogCleaner(
         // The order of the logs differs between processes, and a seed of the simulation must always give the same run.
         List<PartitionLog> candidates = [.. logs().Where(IsCandidate).OrderBy(log => log.DirectoryPath, StringComparer.Ordinal)];
         _stale.Find(candidates);
+        _leftovers.Find(candidates);
         CheckHolds(candidates);
         List<LogToClean> dirty = [.. candidates.Select(log => TryInspect(log, LogToClean.Of)).OfType<LogToClean>()];
         MaxDirtyPercent = dirty.Count == 0 ? 0 : (int)(100 * dirty.Max(each => each.DirtyRatio));
@@ -278,6 +281,11 @@ public sealed class LogCleaner(
 
             if (TryInspect(log, LogToClean.OfFlushed) is { } flushed && IsDue(flushed))
             {
+                if (!IsDirtyEnough(flushed) && !log.Tombstones.IsInherited)
+                {
+                    flushed.MapOnlyRequestedKeys();
+                }
+
                 _inProgress.Add(log);
                 return flushed;
             }
@@ -292,7 +300,9 @@ public sealed class LogCleaner(
         return null;
     }
 
-    private bool IsDue(LogToClean dirty) => dirty.IsDue || _stale.IsDue(dirty) || dirty.IsRequested || HasRemovableTombstones(dirty);
+    private bool IsDue(LogToClean dirty) => IsDirtyEnough(dirty) || dirty.IsRequested || HasRemovableTombstones(dirty) || _leftovers.IsDue(dirty);
+
+    private bool IsDirtyEnough(LogToClean dirty) => dirty.IsDue || _stale.IsDue(dirty);
 
     private bool HasRemovableTombstones(LogToClean dirty) =>
         dirty.Log.Tombstones is { AwaitedOffset: null } hold && hold.IsOverdue(Backoff) && dirty.CoversCleanPart;

@@ -33,6 +33,7 @@ internal sealed class LogToClean
             }
         }
 
+        MapEnd = FirstUncleanableOffset;
         MaxDelayMs = dirtySinceMs == long.MaxValue ? 0 : Math.Max(0, now.NowFor(dirtySinceMs) - config.MaxCompactionLagMs - dirtySinceMs);
     }
 
@@ -61,6 +62,9 @@ internal sealed class LogToClean
 
     /// <summary>The offset at which the part that cannot be cleaned yet begins.</summary>
     public long FirstUncleanableOffset => Segments[CleanableCount].BaseOffset;
+
+    /// <summary>The offset below which this run looks for new keys.</summary>
+    public long MapEnd { get; private set; }
 
     /// <summary>The bytes of the segments that are already clean.</summary>
     public long CleanBytes { get; }
@@ -94,6 +98,16 @@ internal sealed class LogToClean
 
     /// <summary>Lets a test change the log while its last stable offset is read.</summary>
     internal static LogToClean Of(PartitionLog log, RetentionTime now, Func<long> readStableEnd) => new(log, now, readStableEnd);
+
+    /// <summary>
+    /// Leaves the dirty part alone, except for what another replica waits for. New tombstones would otherwise get their delete horizon,
+    /// and cause further compactions here and on the other replicas, however little was written.
+    /// </summary>
+    public void MapOnlyRequestedKeys()
+    {
+        long requested = Log.Tombstones.RequestedOffset;
+        MapEnd = requested <= FirstUncleanableOffset ? Math.Max(requested, FirstDirtyOffset) : FirstDirtyOffset;
+    }
 
     private static int CountCleanable(SegmentList segments, long stableEnd, LogConfig config, long firstDirtyOffset, RetentionTime now)
     {

@@ -18,18 +18,19 @@ internal sealed class OffsetMapBuilder(OffsetMap map, int maxRecordBytes, Action
     public bool DependsOnLaterMarker => _transactions.AwaitsCommitMarker;
 
     /// <summary>
-    /// Reads the dirty part. Afterwards the map has every key up to its latest offset, which is below the dirty part's end only
-    /// if the keys did not fit.
+    /// Reads the dirty part up to <see cref="LogToClean.MapEnd"/>. Afterwards the map has every key up to its latest offset, which is
+    /// below that end only if the keys did not fit.
     /// </summary>
     /// <exception cref="LogCleaningException">Records cannot be read.</exception>
     public void Add(LogToClean dirty, int chunkBytes)
     {
         SegmentList segments = dirty.Segments;
         map.LatestOffset = dirty.FirstDirtyOffset - 1;
-        for (int index = Math.Max(0, segments.FloorIndex(dirty.FirstDirtyOffset)); index < dirty.CleanableCount; index++)
+        int first = Math.Max(0, segments.FloorIndex(dirty.FirstDirtyOffset));
+        for (int index = first; index < dirty.CleanableCount && segments[index].BaseOffset < dirty.MapEnd; index++)
         {
             _transactions.AddAbortedIn(segments, index, Math.Max(segments[index].BaseOffset, dirty.FirstDirtyOffset));
-            if (!AddSegment(segments[index], dirty.FirstDirtyOffset, chunkBytes))
+            if (!AddSegment(segments[index], dirty, chunkBytes))
             {
                 return;
             }
@@ -39,11 +40,17 @@ internal sealed class OffsetMapBuilder(OffsetMap map, int maxRecordBytes, Action
         }
     }
 
-    private bool AddSegment(Segment segment, long firstDirtyOffset, int chunkBytes)
+    private bool AddSegment(Segment segment, LogToClean dirty, int chunkBytes)
     {
-        foreach (RecordBatch batch in SegmentWalk.Batches(segment, firstDirtyOffset, chunkBytes))
+        foreach (RecordBatch batch in SegmentWalk.Batches(segment, dirty.FirstDirtyOffset, chunkBytes))
         {
-            if (!AddBatch(segment, batch, firstDirtyOffset))
+            if (batch.BaseOffset >= dirty.MapEnd)
+            {
+                map.LatestOffset = Math.Max(map.LatestOffset, dirty.MapEnd - 1);
+                return false;
+            }
+
+            if (!AddBatch(segment, batch, dirty.FirstDirtyOffset))
             {
                 return false;
             }

@@ -64,6 +64,18 @@ internal sealed class TombstoneHold(PartitionLog log, LogContext context, LogFol
         }
     }
 
+    /// <summary>Whether delete horizons are known only from an earlier process. Its last compaction may have passed the stored cleaned offset.</summary>
+    public bool IsInherited
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _remainder is not null && _cleanedAt is null;
+            }
+        }
+    }
+
     /// <summary>The offset up to which another replica needs this log compacted.</summary>
     public long RequestedOffset => Volatile.Read(ref _requestedOffset);
 

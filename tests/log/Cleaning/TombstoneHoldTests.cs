@@ -139,6 +139,59 @@ public sealed class TombstoneHoldTests : IDisposable
     }
 
     [Fact]
+    public void A_request_compacts_no_further_than_its_offset_and_leaves_the_rest_dirty()
+    {
+        WriteLargeTable();
+        long requested = _fixture.Append(("early", null)).LastOffset + 1;
+        _fixture.Append(("late", null));
+        Hold.Request(requested);
+
+        Assert.Equal(1, CleanWhileDue());
+
+        Assert.Equal(requested, _fixture.Log.FirstDirtyOffset);
+        Assert.Equal(requested, Hold.AwaitedOffset);
+        Assert.Equal([true, false], _fixture.Log.ReadBatches(requested - 1).Select(batch => batch.HasDeleteHorizon));
+    }
+
+    [Fact]
+    public void New_tombstones_and_markers_do_not_prolong_the_removal_of_old_ones()
+    {
+        WriteLargeTable();
+        Hold.Request(_fixture.Append(("early", null)).LastOffset + 1);
+        CleanWhileDue();
+        _fixture.Append(("late", null));
+        _fixture.Marker(commit: true, producerId: 7);
+        _fixture.Roll();
+        _fixture.Advance(LongMs);
+        Hold.Confirm(Hold.AwaitedOffset!.Value);
+
+        Assert.Equal(1, CleanWhileDue());
+
+        Assert.Null(Hold.AwaitedOffset);
+        Assert.Equal(["large", "late"], Records().Select(record => record.Key));
+        _fixture.Advance(LongMs);
+        Assert.Equal(0, CleanWhileDue());
+    }
+
+    [Fact]
+    public void A_restart_finds_the_tombstones_that_lie_after_an_old_cleaned_offset()
+    {
+        WriteLargeTable();
+        long checkpoint = _fixture.Log.FirstDirtyOffset;
+        Hold.Request(_fixture.Append(("deleted", null)).LastOffset + 1);
+        CleanWhileDue();
+        _fixture.Append(("last", "v"));
+        _fixture.Restart();
+        _fixture.Log.TryMarkCleaned(checkpoint, _fixture.Log.Cuts);
+        _fixture.Log.Config = _fixture.Log.Config with { MinCleanableDirtyRatio = 1 };
+        _fixture.Advance(LongMs);
+
+        CleanWhileDue();
+
+        Assert.Equal(["large", "last"], Records().Select(record => record.Key));
+    }
+
+    [Fact]
     public void A_truncation_withdraws_the_confirmation_of_its_offsets()
     {
         Write("a", "v");
@@ -166,6 +219,9 @@ public sealed class TombstoneHoldTests : IDisposable
         CleanWhileDue();
         _fixture.Advance(LongMs);
     }
+
+    // A few further records stay below the dirty ratio.
+    private void WriteLargeTable() => Write("large", new string('v', 100_000));
 
     private void Write(string key, string? value)
     {
