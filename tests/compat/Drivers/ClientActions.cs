@@ -55,12 +55,13 @@ internal static class ClientActions
         });
 
     /// <summary>Reads partitions without a group from the beginning, or from the first record at or after a time.</summary>
-    public static Task AssignAsync(this ClientProcess client, string topic, int[] partitions, long? fromTime = null) =>
+    public static Task AssignAsync(this ClientProcess client, string topic, int[] partitions, long? fromTime = null, string? isolation = null) =>
         client.CallAsync("assign", new JsonObject
         {
             ["topic"] = topic,
             ["partitions"] = Array(partitions),
             ["from"] = fromTime is { } time ? time : "earliest",
+            ["isolation"] = isolation,
         });
 
     public static Task CommitAsync(this ClientProcess client) => client.CallAsync("commit");

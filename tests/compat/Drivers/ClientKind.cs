@@ -15,6 +15,9 @@ internal sealed record ClientKind(string Name, string VersionPrefix)
     /// <summary>Whether it has transactions.</summary>
     public bool Transacts { get; init; }
 
+    /// <summary>Whether its consumer knows transactions. Otherwise it has no <c>read_committed</c>, and delivers markers as records.</summary>
+    public bool ReadsTransactions { get; init; } = true;
+
     /// <summary>Whether a send says partition and offset, and a failure its code.</summary>
     public bool ReportsDeliveries { get; init; } = true;
 

@@ -30,6 +30,7 @@ internal static class ClientKinds
         CommandAsync = () => Command(Python, Path.Combine(Paths.Drivers, "python", "drive_kafka_python.py")),
         Strategies = ["range", "roundrobin", "sticky"],
         Idempotent = false,
+        ReadsTransactions = false,
         NullHeaders = false,
         AdminCalls = AdminTable(
             "createTopics create_topics", "deleteTopics delete_topics", "createPartitions create_partitions", "listTopics list_topics",
@@ -83,7 +84,7 @@ internal static class ClientKinds
             "describeAcls ListAcls", "deleteAcls DeleteACL", "close Close"),
     };
 
-    /// <summary>Its driver only transacts and joins groups whose partitions the broker assigns.</summary>
+    /// <summary>Its driver only transacts, reads whole topics and joins groups whose partitions the broker assigns.</summary>
     public static ClientKind Platformatic { get; } = new("platformatic", "@platformatic/kafka 2.15")
     {
         // It needs a later Node.js than distributions have, which comes as a package beside it.
@@ -95,6 +96,9 @@ internal static class ClientKinds
     public static IReadOnlyList<ClientKind> List { get; } = [Dotnet, ConfluentPython, KafkaPython, Kcat, KafkaJs, Sarama];
 
     public static TheoryData<string> All => Rows(List);
+
+    /// <summary>Those that can read a topic from its start.</summary>
+    public static TheoryData<string> Reading => Rows(List.Append(Platformatic));
 
     /// <summary>Those that have transactions.</summary>
     public static TheoryData<string> Transacting => Rows(List.Append(Platformatic).Where(kind => kind.Transacts));

@@ -23,11 +23,12 @@ internal sealed class TableCluster : IAsyncDisposable
     private readonly Lazy<Task> _started;
     private readonly int _brokers;
 
-    public TableCluster(int brokers, bool isUnstable)
+    public TableCluster(int brokers, bool isUnstable, int cleanerBackoffMs = 2000)
     {
         _brokers = brokers;
         string? binary = Environment.GetEnvironmentVariable("COMPAT_BINARY") is { Length: > 0 } path ? path : null;
-        Nodes = new ProxiedCluster(brokers, Settings(brokers, isUnstable), binary, frame => Injectors.GetValueOrDefault(frame.ClientId)?.Decide(frame) ?? Fate.Pass);
+        Dictionary<string, string> nodeSettings = Settings(brokers, isUnstable, cleanerBackoffMs);
+        Nodes = new ProxiedCluster(brokers, nodeSettings, binary, frame => Injectors.GetValueOrDefault(frame.ClientId)?.Decide(frame) ?? Fate.Pass);
         ClientSettings settings = new(new Dictionary<string, string> { ["bootstrap.servers"] = Nodes.DirectBootstrap });
         Admin = KafkaClient.Create(settings, ClientOptions.From(settings), _dialer, "1", SteadyClock.Shared, new Random(1));
         _started = new Lazy<Task>(StartAsync);
@@ -75,17 +76,37 @@ internal sealed class TableCluster : IAsyncDisposable
 
     public Task StartCompactionAsync(string topic) => SetAsync(TopicResource, topic, "cleanup.policy", "compact");
 
+    /// <summary>Keeps a topic's policy, but makes its new records too young for compaction.</summary>
+    public Task PauseCompactionAsync(string topic) => SetAsync(TopicResource, topic, "min.compaction.lag.ms", $"{(long)TimeSpan.FromDays(1).TotalMilliseconds}");
+
+    /// <summary>Restarts all brokers, and waits until the replicas of a topic are in sync again.</summary>
+    public async Task RestartAsync(string topic)
+    {
+        await Nodes.RestartAsync();
+        await UntilAllBrokersAsync(topic, partitions => partitions.Count == Partitions && partitions.All(each => each.IsrNodes.Count == _brokers));
+    }
+
     /// <summary>Gives each partition of a topic to the next broker.</summary>
     public async Task MoveLeadersAsync(string topic)
     {
         TopicMetadata before = (await Admin.DescribeTopicsAsync([topic])).Single();
         Dictionary<int, List<int>> replicas = before.Partitions.ToDictionary(each => each.PartitionIndex, each => ReplicasAfter(each.LeaderId));
-        await Admin.SendAsync(Destination.Controller, new AlterPartitionReassignmentsRequest
+        await ReassignAsync(topic, replicas);
+        await ElectAsync(topic, replicas);
+    }
+
+    /// <summary>Lets a follower of a partition delete its log, copy the leader's and then lead.</summary>
+    public async Task LeadWithNewCopyAsync(string topic, int partition)
+    {
+        TopicMetadata before = (await Admin.DescribeTopicsAsync([topic])).Single();
+        List<int> all = ReplicasAfter(before.Partitions[partition].LeaderId);
+        foreach (List<int> replicas in new[] { all[1..], all })
         {
-            Topics = [new() { Name = topic, Partitions = [.. replicas.Select(each => new AlterPartitionReassignmentsRequest.ReassignablePartition { PartitionIndex = each.Key, Replicas = each.Value })] }],
-        });
-        await Admin.SendAsync(Destination.Controller, new ElectLeadersRequest { TopicPartitions = [new() { Topic = topic, Partitions = [.. replicas.Keys] }] });
-        await UntilAllBrokersAsync(topic, partitions => partitions.All(each => each.LeaderId == replicas[each.PartitionIndex][0]));
+            await ReassignAsync(topic, new() { [partition] = replicas });
+            await UntilAllBrokersAsync(topic, partitions => partitions.Single(each => each.PartitionIndex == partition).IsrNodes.Count == replicas.Count);
+        }
+
+        await ElectAsync(topic, new() { [partition] = all });
     }
 
     /// <summary>Gives every group to the next broker, one or more times.</summary>
@@ -113,14 +134,14 @@ internal sealed class TableCluster : IAsyncDisposable
         await Nodes.DisposeAsync();
     }
 
-    private static Dictionary<string, string> Settings(int brokers, bool isUnstable)
+    private static Dictionary<string, string> Settings(int brokers, bool isUnstable, int cleanerBackoffMs)
     {
         Dictionary<string, string> settings = new()
         {
             ["auto.create.topics.enable"] = "false",
             ["group.initial.rebalance.delay.ms"] = "0",
             ["group.share.record.lock.duration.ms"] = "15000",
-            ["log.cleaner.backoff.ms"] = "2000",
+            ["log.cleaner.backoff.ms"] = $"{cleanerBackoffMs}",
 
             // Only the cells change leaders, however busy the machine is.
             ["auto.leader.rebalance.enable"] = "false",
@@ -167,6 +188,18 @@ internal sealed class TableCluster : IAsyncDisposable
             Resources = [new() { ResourceType = resourceType, ResourceName = resource, Configs = [new() { Name = setting, Value = value }] }],
         });
         Assert.Equal(ErrorCode.None, response.Responses.Single().ErrorCode);
+    }
+
+    private async Task ReassignAsync(string topic, Dictionary<int, List<int>> replicas) =>
+        await Admin.SendAsync(Destination.Controller, new AlterPartitionReassignmentsRequest
+        {
+            Topics = [new() { Name = topic, Partitions = [.. replicas.Select(each => new AlterPartitionReassignmentsRequest.ReassignablePartition { PartitionIndex = each.Key, Replicas = each.Value })] }],
+        });
+
+    private async Task ElectAsync(string topic, Dictionary<int, List<int>> replicas)
+    {
+        await Admin.SendAsync(Destination.Controller, new ElectLeadersRequest { TopicPartitions = [new() { Topic = topic, Partitions = [.. replicas.Keys] }] });
+        await UntilAllBrokersAsync(topic, partitions => replicas.All(each => partitions.Single(found => found.PartitionIndex == each.Key).LeaderId == each.Value[0]));
     }
 
     private List<int> ReplicasAfter(int brokerId) => [.. Enumerable.Range(brokerId, _brokers).Select(index => (index % _brokers) + 1)];

@@ -52,6 +52,14 @@ internal sealed class ProxiedCluster : IAsyncDisposable
 
     public Task StartAsync() => Task.WhenAll(_nodes.Select(node => node.StartAsync()));
 
+    /// <summary>Stops all brokers and starts them again. The controller stops last, because the others need it for a clean stop.</summary>
+    public async Task RestartAsync()
+    {
+        await Task.WhenAll(_nodes.Skip(1).Select(node => node.StopAsync()));
+        await _nodes[0].StopAsync();
+        await StartAsync();
+    }
+
     public async ValueTask DisposeAsync()
     {
         _nodes.ForEach(node => node.Dispose());

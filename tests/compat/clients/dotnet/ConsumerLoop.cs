@@ -70,6 +70,11 @@ internal sealed class ConsumerLoop
             AutoOffsetReset = AutoOffsetReset.Earliest,
             FetchWaitMaxMs = 100,
         };
+        if (args["isolation"] is { } isolation)
+        {
+            config.Set("isolation.level", isolation.GetValue<string>());
+        }
+
         string topic = Protocol.String(args, "topic");
         TopicPartition[] partitions = [.. args["partitions"]!.AsArray().Select(p => new TopicPartition(topic, p!.GetValue<int>()))];
         return new ConsumerLoop(config, consumer => consumer.Assign(StartingPoints(consumer, partitions, args["from"]!.AsValue())));

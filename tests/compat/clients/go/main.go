@@ -248,7 +248,11 @@ func (d *driver) burst(c *command) (fields, error) {
 }
 
 func (d *driver) assign(c *command) (fields, error) {
-	client, err := sarama.NewClient(d.bootstrap, baseConfig())
+	config := baseConfig()
+	if c.Isolation == "read_committed" {
+		config.Consumer.IsolationLevel = sarama.ReadCommitted
+	}
+	client, err := sarama.NewClient(d.bootstrap, config)
 	if err != nil {
 		return nil, err
 	}

@@ -44,6 +44,7 @@ type command struct {
 	SessionTimeoutMs int               `json:"sessionTimeoutMs"`
 	Partitions       json.RawMessage   `json:"partitions"`
 	From             json.RawMessage   `json:"from"`
+	Isolation        string            `json:"isolation"`
 	Call             string            `json:"call"`
 	Configs          map[string]string `json:"configs"`
 	Before           int64             `json:"before"`

@@ -238,7 +238,8 @@ async function assign(args) {
     const found = await (await administrator()).fetchTopicOffsetsByTimestamp(args.topic, args.from);
     offsets = found.filter(({ partition }) => args.partitions.includes(partition));
   }
-  await start({ groupId, silent: true, maxWaitTimeInMs: 100, maxBytesPerPartition: 10485760, only: args.partitions }, [args.topic], () => {});
+  const readUncommitted = args.isolation === 'read_uncommitted';
+  await start({ groupId, readUncommitted, silent: true, maxWaitTimeInMs: 100, maxBytesPerPartition: 10485760, only: args.partitions }, [args.topic], () => {});
   for (const { partition, offset } of offsets || []) {
     consumer.seek({ topic: args.topic, partition, offset });
   }

@@ -1,8 +1,8 @@
-// Drives @platformatic/kafka: transactions, and groups whose partitions the broker assigns. The protocol is described in ../README.md.
+// Drives @platformatic/kafka: transactions, groups whose partitions the broker assigns, and reading a whole topic. The protocol is described in ../README.md.
 
 import { readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
-import { Consumer, Producer, stringDeserializers, stringSerializers } from '@platformatic/kafka';
+import { Consumer, FetchIsolationLevels, Producer, stringDeserializers, stringSerializers } from '@platformatic/kafka';
 
 const bootstrapBrokers = [process.argv[2]];
 
@@ -36,6 +36,27 @@ async function addOffset({ group, topic, offset }) {
   await consumer.close();
 }
 
+/** @param {import('@platformatic/kafka').MessagesStream<string, string, string, string>} stream */
+function announce(stream) {
+  stream.on('data', ({ topic, partition, offset, timestamp, value }) => write({
+    event: 'record', t: topic, p: partition, o: Number(offset), ts: Number(timestamp), k: null, v: Buffer.from(value).toString('base64'), h: [],
+  }));
+  stream.on('error', error => write({ event: 'trouble', message: error.message }));
+}
+
+/**
+ * The client has no consumer without a group, so it reads all partitions in a group of its own.
+ * @param {{ topic: string, isolation: string | null }} args
+ */
+async function assign({ topic, isolation }) {
+  const isolationLevel = isolation === 'read_uncommitted' ? FetchIsolationLevels.READ_UNCOMMITTED : FetchIsolationLevels.READ_COMMITTED;
+  consumer = new Consumer({
+    clientId: 'platformatic-test', bootstrapBrokers, groupId: `assigned-${process.pid}-${Date.now()}`, isolationLevel,
+    deserializers: stringDeserializers, maxWaitTime: 100, retries: 100, retryDelay: 100,
+  });
+  announce(await consumer.consume({ topics: [topic], mode: 'earliest', autocommit: false }));
+}
+
 // The client does not tell when its partitions change.
 async function subscribe({ group, topics, instanceId }) {
   consumer = new Consumer({
@@ -43,10 +64,7 @@ async function subscribe({ group, topics, instanceId }) {
     deserializers: stringDeserializers, maxWaitTime: 100, retries: 100, retryDelay: 100,
   });
   const stream = await consumer.consume({ topics, mode: 'committed', fallbackMode: 'earliest', autocommit: true });
-  stream.on('data', ({ topic, partition, offset, timestamp, value }) => write({
-    event: 'record', t: topic, p: partition, o: Number(offset), ts: Number(timestamp), k: null, v: Buffer.from(value).toString('base64'), h: [],
-  }));
-  stream.on('error', error => write({ event: 'trouble', message: error.message }));
+  announce(stream);
   let told = null;
   setInterval(() => {
     const owned = (consumer?.assignments ?? []).flatMap(({ topic, partitions }) => partitions.map(partition => [topic, partition])).sort();
@@ -68,7 +86,7 @@ function failure(error) {
   return { code: told ? told.apiCode : null, message: told ? told.message : error.message };
 }
 
-const operations = { begin, end, subscribe, leave };
+const operations = { begin, end, subscribe, assign, leave };
 const { version } = JSON.parse(readFileSync(new URL('node_modules/@platformatic/kafka/package.json', import.meta.url)));
 write({ event: 'ready', client: `@platformatic/kafka ${version}` });
 for await (const line of createInterface({ input: process.stdin })) {

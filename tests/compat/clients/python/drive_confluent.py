@@ -132,7 +132,7 @@ class Driver:
     def assign(self, args):
         self._consumer = Consumer({
             **self._connection, "group.id": "assigned", "enable.auto.commit": False,
-            "auto.offset.reset": "earliest", "fetch.message.max.bytes": 10485760})
+            "auto.offset.reset": "earliest", "fetch.message.max.bytes": 10485760, "isolation.level": args.get("isolation") or "read_committed"})
         if args["from"] == "earliest":
             partitions = [TopicPartition(args["topic"], p, confluent_kafka.OFFSET_BEGINNING) for p in args["partitions"]]
         else:

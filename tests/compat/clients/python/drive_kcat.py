@@ -92,7 +92,8 @@ class Driver:
     def assign(self, args):
         origin = "beginning" if args["from"] == "earliest" else f"s@{args['from']}"
         partition = ["-p", str(args["partitions"][0])] if len(args["partitions"]) == 1 else []
-        self._start(["-C", "-t", args["topic"], "-o", origin, "-X", "fetch.message.max.bytes=10485760", *partition])
+        isolation = ["-X", f"isolation.level={args['isolation']}"] if args.get("isolation") else []
+        self._start(["-C", "-t", args["topic"], "-o", origin, "-X", "fetch.message.max.bytes=10485760", *partition, *isolation])
 
     def commit(self, args):
         raise ClientError(None, "kcat commits by itself")
