@@ -7,10 +7,12 @@ namespace Compat.Brokers.Fetching;
 /// <summary>
 /// Handles a consumer's read that finds only a batch without records, such as the one that keeps the end offset of a loaded partition.
 /// Java and librdkafka need it to reach the end. kafkajs and old sarama never pass it, and kafka-python 2.0 fails at it.
+/// kafka-go goes back to offset 1 after a response that has nothing else.
 /// </summary>
 internal static class EmptyBatches
 {
     private const short VersionOfOldKafkaPython = 4;
+    private const short VersionOfKafkaGo = 10;
     private const int MaxSkipped = 16;
 
     /// <summary>Whether a version of Fetch gets empty batches.</summary>
@@ -57,11 +59,64 @@ internal static class EmptyBatches
                 read.Dispose();
                 read = read with { Records = RecordsPayload.Empty };
             }
+            else if (MayBeKafkaGo(plan))
+            {
+                PrependLastRecords(ref read, log, next);
+            }
 
             return true;
         }
 
         return false;
+    }
+
+    // kafka-go fetches one partition at a time. That condition also limits a response to one repeated batch.
+    private static bool MayBeKafkaGo(FetchPlan plan) => plan is { ApiVersion: VersionOfKafkaGo, Targets.Count: 1 };
+
+    /// <summary>
+    /// Puts the last batch with records before the empty one. Consumers drop those records, because they lie below the fetch offset.
+    /// Withholding the empty batch instead would keep other clients of this version, such as Java 2.2, from the log's end.
+    /// </summary>
+    private static void PrependLastRecords(ref LogReadResult read, PartitionLog log, long end)
+    {
+        try
+        {
+            if (FindRecordsBefore(log, end) is not { } offset)
+            {
+                return;
+            }
+
+            using LogReadResult last = log.Read(offset, maxBytes: 0, FetchIsolation.LogEnd, minOneBatch: true);
+            byte[] both = [.. last.Records.Memory.Span, .. read.Records.Memory.Span];
+            read.Dispose();
+            read = read with { Records = both };
+        }
+        catch (IOException)
+        {
+            // The empty batch alone is still a valid response.
+        }
+    }
+
+    /// <summary>The last offset of the last batch with records below an offset; null if the log has none nearby.</summary>
+    private static long? FindRecordsBefore(PartitionLog log, long end)
+    {
+        for (int skipped = 0; skipped < MaxSkipped; skipped++)
+        {
+            long gapStart = log.IsGap(end - 1, end) ? log.FindGapStart(end - 1) : end;
+            if (log.FindHeaderFrom(gapStart - 1) is not { } batch)
+            {
+                return null;
+            }
+
+            if (batch.RecordCount > 0)
+            {
+                return gapStart - 1;
+            }
+
+            end = batch.BaseOffset;
+        }
+
+        return null;
     }
 
     /// <summary>Null unless the records are exactly one empty batch.</summary>
