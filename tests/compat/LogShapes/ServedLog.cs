@@ -30,7 +30,13 @@ internal sealed record ServedLog(KafkaClient Client, TopicMetadata Topic, int Pa
 
     public async Task<FetchResponse.PartitionData> FetchAsync(long offset, short version, bool isCommitted, int lastEpoch = NoEpoch)
     {
-        FetchRequest.FetchPartition wanted = new() { Partition = Partition, FetchOffset = offset, LastFetchedEpoch = lastEpoch, PartitionMaxBytes = int.MaxValue };
+        FetchRequest.FetchPartition wanted = new()
+        {
+            Partition = Partition,
+            FetchOffset = offset,
+            LastFetchedEpoch = lastEpoch,
+            PartitionMaxBytes = int.MaxValue,
+        };
         FetchRequest request = new()
         {
             IsolationLevel = (sbyte)(isCommitted ? 1 : 0),

@@ -11,7 +11,8 @@ internal static class ShapeCheck
     public static async Task<List<(ShapeRule Rule, string Response)>> FindViolationsAsync(ServedLog log)
     {
         List<(ShapeRule, string)> violations = [];
-        (short Version, bool IsCommitted)[] requests = [(KafkaGoFetch, false), (KafkaGoFetch, true), (ServedLog.CurrentFetch, false), (ServedLog.CurrentFetch, true)];
+        (short Version, bool IsCommitted)[] requests =
+            [(KafkaGoFetch, false), (KafkaGoFetch, true), (ServedLog.CurrentFetch, false), (ServedLog.CurrentFetch, true)];
         foreach ((short version, bool isCommitted) in requests)
         {
             for (long offset = log.Start; offset < log.End; offset++)

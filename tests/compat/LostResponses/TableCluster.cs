@@ -77,7 +77,8 @@ internal sealed class TableCluster : IAsyncDisposable
     public Task StartCompactionAsync(string topic) => SetAsync(TopicResource, topic, "cleanup.policy", "compact");
 
     /// <summary>Keeps a topic's policy, but makes its new records too young for compaction.</summary>
-    public Task PauseCompactionAsync(string topic) => SetAsync(TopicResource, topic, "min.compaction.lag.ms", $"{(long)TimeSpan.FromDays(1).TotalMilliseconds}");
+    public Task PauseCompactionAsync(string topic) =>
+        SetAsync(TopicResource, topic, "min.compaction.lag.ms", $"{(long)TimeSpan.FromDays(1).TotalMilliseconds}");
 
     /// <summary>Restarts all brokers, and waits until the replicas of a topic are in sync again.</summary>
     public async Task RestartAsync(string topic)
@@ -199,7 +200,8 @@ internal sealed class TableCluster : IAsyncDisposable
     private async Task ElectAsync(string topic, Dictionary<int, List<int>> replicas)
     {
         await Admin.SendAsync(Destination.Controller, new ElectLeadersRequest { TopicPartitions = [new() { Topic = topic, Partitions = [.. replicas.Keys] }] });
-        await UntilAllBrokersAsync(topic, partitions => replicas.All(each => partitions.Single(found => found.PartitionIndex == each.Key).LeaderId == each.Value[0]));
+        await UntilAllBrokersAsync(
+            topic, partitions => replicas.All(each => partitions.Single(found => found.PartitionIndex == each.Key).LeaderId == each.Value[0]));
     }
 
     private List<int> ReplicasAfter(int brokerId) => [.. Enumerable.Range(brokerId, _brokers).Select(index => (index % _brokers) + 1)];
