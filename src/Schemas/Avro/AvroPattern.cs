@@ -22,49 +22,15 @@ internal sealed class AvroPattern(ValueForm form)
         _ => Normalize(type, actual, ValueForm.Underlying).IsSameAs(Normalize(type, pattern, form)),
     };
 
-    /// <summary>Why no value of the type can match; null if one can. Unlike a comparison, this also checks the parts below a null.</summary>
-    public string? FindMisfit(AvroType type, JsonValue pattern) => type.Kind switch
+    public static string NoField(AvroType record, JsonValue member) => $"The {record} has no field {SchemaJson.Quote(member.Name)}.";
+
+    /// <summary>The value as the decoder would show it.</summary>
+    /// <exception cref="SchemaException">It does not fit the type.</exception>
+    public static JsonValue Normalize(AvroType type, JsonValue value, ValueForm formOfValue)
     {
-        AvroKind.Union => FindMisfitOfUnion(type, pattern),
-        AvroKind.Record when pattern.IsObject => FirstOf(pattern.Children.Select(member => FindMisfitOfField(type, member))),
-        AvroKind.Map when pattern.IsObject => FirstOf(pattern.Children.Select(entry => FindMisfit(type.Element, entry))),
-        AvroKind.Array when pattern.IsArray => FirstOf(pattern.Children.Select(item => FindMisfit(type.Element, item))),
-        _ => FindRefusal(type, pattern),
-    };
-
-    private static string? FirstOf(IEnumerable<string?> problems) => problems.FirstOrDefault(problem => problem is not null);
-
-    private static string NoField(AvroType record, JsonValue member) => $"The {record} has no field {SchemaJson.Quote(member.Name)}.";
-
-    private string? FindMisfitOfField(AvroType record, JsonValue member) =>
-        record.PositionOf(member.Name) is >= 0 and int position ? FindMisfit(record.Fields[position].Type, member) : NoField(record, member);
-
-    private string? FindMisfitOfUnion(AvroType union, JsonValue pattern)
-    {
-        if (pattern is { IsObject: true, Children: [var named] } && union.PositionOf(named.Name) is >= 0 and int position)
-        {
-            return FindMisfit(union.Branches[position], named);
-        }
-
-        // The branch with the pattern's form has the most useful message.
-        List<string?> problems = [.. union.Branches
-            .OrderByDescending(branch => branch.HasFormOf(pattern))
-            .ThenBy(branch => branch.Kind == AvroKind.Null)
-            .Select(branch => FindMisfit(branch, pattern))];
-        return problems.Contains(null) ? null : problems.FirstOrDefault();
-    }
-
-    private string? FindRefusal(AvroType type, JsonValue pattern)
-    {
-        try
-        {
-            Normalize(type, pattern, form);
-            return null;
-        }
-        catch (SchemaException e)
-        {
-            return e.Message;
-        }
+        var payload = new ArrayBufferWriter<byte>();
+        new AvroEncoder(payload, formOfValue).Encode(type, value);
+        return JsonValue.WrittenBy(json => AvroDecoder.Decode(type, payload.WrittenSpan, json, ValueForm.Logical));
     }
 
     private bool MatchesFields(AvroType record, JsonValue pattern, JsonValue actual)
@@ -112,11 +78,4 @@ internal sealed class AvroPattern(ValueForm form)
     private static bool MayFit(AvroType type, JsonValue pattern) => type.Kind == AvroKind.Record && pattern.IsObject
         ? pattern.Children.All(member => type.PositionOf(member.Name) >= 0)
         : type.HasFormOf(pattern) || type.Logical.Kind != LogicalKind.None;
-
-    private static JsonValue Normalize(AvroType type, JsonValue value, ValueForm formOfValue)
-    {
-        var payload = new ArrayBufferWriter<byte>();
-        new AvroEncoder(payload, formOfValue).Encode(type, value);
-        return JsonValue.WrittenBy(json => AvroDecoder.Decode(type, payload.WrittenSpan, json, ValueForm.Logical));
-    }
 }

@@ -4,6 +4,7 @@ using Compat.Schemas.Formats;
 using Compat.Schemas.Protobuf.Binary;
 using Compat.Schemas.Protobuf.Model;
 using Compat.Schemas.Protobuf.Values;
+using Compat.Schemas.Serdes;
 using Compat.Schemas.Values;
 
 namespace Compat.Schemas.Protobuf;
@@ -19,7 +20,9 @@ internal sealed class ProtobufPattern(ProtobufSchema schema, string? messageName
     private Message Root => MessageIndexes.Write(new ProtoWriter(), schema.Files.Effective, messageName);
 
     /// <summary>Why the message cannot have the pattern's fields; null if it can. Unlike a comparison, this also checks unset fields.</summary>
-    public string? FindMisfit(JsonValue pattern) => FindMisfit(Root, pattern);
+    /// <param name="pattern">The pattern.</param>
+    /// <param name="budget">A part that it cannot pay for counts as fitting.</param>
+    public string? FindMisfit(JsonValue pattern, FormBudget budget) => FindMisfit(Root, pattern, budget);
 
     /// <exception cref="SchemaException">The pattern does not fit the message.</exception>
     public bool Matches(JsonValue pattern, JsonValue actual)
@@ -32,19 +35,24 @@ internal sealed class ProtobufPattern(ProtobufSchema schema, string? messageName
 
     private static string NoField(Message type, JsonValue member) => $"The message {type.FullName} has no field {SchemaJson.Quote(member.Name)}.";
 
-    private string? FindMisfit(Message? type, JsonValue pattern)
+    private string? FindMisfit(Message? type, JsonValue pattern, FormBudget budget)
     {
         if (type is null || WellKnown.Of(type) is not null || pattern.Kind == JsonValueKind.Null)
         {
             return null;
         }
 
+        if (!budget.TrySpend(FormBudget.StepsOfVisit * (1L + pattern.Children.Length)))
+        {
+            return null;
+        }
+
         return pattern.IsObject
-            ? pattern.Children.Select(member => FindMisfitOfField(type, member)).FirstOrDefault(problem => problem is not null)
+            ? pattern.Children.Select(member => FindMisfitOfField(type, member, budget)).FirstOrDefault(problem => problem is not null)
             : $"The message {type.FullName} needs an object.";
     }
 
-    private string? FindMisfitOfField(Message type, JsonValue member)
+    private string? FindMisfitOfField(Message type, JsonValue member, FormBudget budget)
     {
         if (schema.Files.FieldsOf(type, ValueForm.Either).Find(member.Name) is not { } field)
         {
@@ -54,7 +62,9 @@ internal sealed class ProtobufPattern(ProtobufSchema schema, string? messageName
         var content = (field.MapEntry?.Value ?? field).Type as Message;
         bool isCollection = field.MapEntry is null ? field.IsRepeated && member.IsArray : member.IsObject;
         JsonValue[] values = isCollection ? member.Children : [member];
-        return values.Select(value => FindMisfit(content, value)).FirstOrDefault(problem => problem is not null);
+        return budget.TrySpend(values.Length)
+            ? values.Select(value => FindMisfit(content, value, budget)).FirstOrDefault(problem => problem is not null)
+            : null;
     }
 
     private void Merge(Utf8JsonWriter json, Message? type, JsonValue pattern, JsonValue actual)

@@ -33,18 +33,23 @@ internal sealed class ValuePattern
         _form = form;
         if (syntax == ValueSyntax.Json)
         {
-            _readings.Add(Parse(text));
+            Json = Parse(text);
+            _readings.Add(Json);
             return;
         }
 
-        if (TryParse(text) is { } json)
+        Json = TryParse(text);
+        if (Json is not null)
         {
-            _readings.Add(json);
+            _readings.Add(Json);
         }
 
         string quoted = new StringBuilder().AppendJsonString(Encoding.UTF8.GetString(text)).ToString();
         _readings.Add(Parse(Encoding.UTF8.GetBytes(quoted)));
     }
+
+    /// <summary>The parsed text; null if it is not JSON.</summary>
+    public JsonValue? Json { get; }
 
     /// <summary>Whether an ISO instant also matches its other spellings, and the seconds or milliseconds since 1970.</summary>
     public bool ComparesInstants { get; init; }
@@ -69,15 +74,26 @@ internal sealed class ValuePattern
     public bool MatchesJson(JsonValue? json) => json?.Contains(_readings[0], IsSameInstant) == true;
 
     /// <summary>Why the pattern fits no value of this value's schema, whatever the value holds; null if nothing shows that.</summary>
-    public string? FindMisfit(SchemaValue value)
+    public string? FindMisfit(SchemaValue value, FormBudget budget)
     {
-        List<string?> problems = _readings.ConvertAll(reading => value.Schema switch
+        string? first = null;
+        foreach (JsonValue reading in _readings)
         {
-            AvroSchema avro => new AvroPattern(_form).FindMisfit(avro.Root, reading),
-            ProtobufSchema protobuf => new ProtobufPattern(protobuf, value.MessageName).FindMisfit(reading),
-            _ => null,
-        });
-        return problems.Contains(null) ? null : problems[0];
+            string? problem = value.Schema switch
+            {
+                AvroSchema avro => new AvroMisfit(_form, budget).Find(avro.Root, reading),
+                ProtobufSchema protobuf => new ProtobufPattern(protobuf, value.MessageName).FindMisfit(reading, budget),
+                _ => null,
+            };
+            if (problem is null)
+            {
+                return null;
+            }
+
+            first ??= problem;
+        }
+
+        return first;
     }
 
     /// <summary>Compares a value through its schema.</summary>

@@ -21,6 +21,9 @@ internal enum Form
 /// <summary>Tells forms and spellings apart.</summary>
 internal static class Forms
 {
+    /// <summary>Compares names as <see cref="AreAlike"/> does.</summary>
+    public static IEqualityComparer<string> Alike { get; } = EqualityComparer<string>.Create((first, second) => AreAlike(first, second), HashOfSpellings);
+
     /// <summary>Whether the data begins and ends like a JSON object, list or string.</summary>
     public static bool LooksLikeJson(ReadOnlySpan<byte> data)
     {
@@ -80,4 +83,18 @@ internal static class Forms
         Form.Number => "a number",
         _ => "a boolean",
     };
+
+    private static int HashOfSpellings(string name)
+    {
+        var hash = new HashCode();
+        foreach (char letter in name)
+        {
+            if (letter is not ('_' or '-'))
+            {
+                hash.Add(char.ToUpperInvariant(letter));
+            }
+        }
+
+        return hash.ToHashCode();
+    }
 }

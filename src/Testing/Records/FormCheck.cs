@@ -10,26 +10,25 @@ namespace Compat.Testing.Records;
 
 /// <summary>
 /// Applies the rule of <see cref="FormEvidence"/> to a key, value or header of a pattern, and to each of its members. It sees every record,
-/// also one whose other parts differ. It never changes what matches.
+/// also one whose other parts differ. It never changes what matches. The assertion's <see cref="FormBudget"/> pays for each parse,
+/// schema and place that the comparison does not need.
 /// </summary>
 internal sealed class FormCheck
 {
-    // Beyond this number, it examines only the JSON that the comparison has parsed, so that a large topic costs no more time.
-    private const int MaxParses = 1000;
-    private const int MaxSchemas = 1000;
+    // A parse also takes one step for each byte.
+    private const int StepsOfParse = 100;
 
     private readonly PayloadPattern _pattern;
     private readonly Form _form;
-    private readonly Place _whole;
+    private readonly PatternPlace _whole;
     private readonly HashSet<(ParsedSchema Schema, string? Message)> _schemas = [];
-    private int _parses;
 
     public FormCheck(PayloadPattern pattern)
     {
         _pattern = pattern;
-        JsonValue? json = pattern.Kind == PatternKind.Json || Forms.LooksLikeJson(pattern.Bytes) ? ValuePattern.TryParse(pattern.Bytes) : null;
+        JsonValue? json = pattern.Kind == PatternKind.Json || Forms.LooksLikeJson(pattern.Bytes) ? pattern.ParseJson() : null;
         _form = pattern.IsBinary ? Form.Binary : Forms.OfWhole(json);
-        _whole = new Place(json);
+        _whole = new PatternPlace(json);
 
         // A test forbids an empty part beside any other form.
         if (pattern.Bytes.IsEmpty)
@@ -43,9 +42,9 @@ internal sealed class FormCheck
     /// <summary>The first part of the pattern that the records have only in another form.</summary>
     public Mismatch? Doubt => _whole.FindDoubt();
 
-    public void Note(StoredPart? stored)
+    public void Note(StoredPart? stored, FormBudget budget)
     {
-        if (stored is null || stored.Bytes.IsEmpty || stored.Bytes.SequenceEqual("null"u8) || _whole.IsSettled)
+        if (stored is null || stored.Bytes.IsEmpty || stored.Bytes.SequenceEqual("null"u8) || _whole.IsSettled())
         {
             return;
         }
@@ -53,11 +52,11 @@ internal sealed class FormCheck
         SchemaValue? decoded = _pattern.Kind == PatternKind.Bytes || _form == Form.Binary ? null : stored.Decoded;
         if (decoded?.Schema is AvroSchema or ProtobufSchema)
         {
-            NoteSchema(stored, decoded);
+            NoteSchema(stored, decoded, budget);
         }
         else if (decoded is not null || Forms.LooksLikeJson(stored.Bytes))
         {
-            NoteJson(stored, isDecoded: decoded is not null);
+            NoteJson(stored, isDecoded: decoded is not null, budget);
         }
         else
         {
@@ -67,15 +66,15 @@ internal sealed class FormCheck
 
     private static Form FormOfBytes(StoredPart stored) => RecordLineWriter.IsText(stored.Bytes) ? Form.Text : Form.Binary;
 
-    private void NoteSchema(StoredPart stored, SchemaValue decoded)
+    private void NoteSchema(StoredPart stored, SchemaValue decoded, FormBudget budget)
     {
-        if (_schemas.Count == MaxSchemas || !_schemas.Add((decoded.Schema, decoded.MessageName)))
+        if (!_schemas.Add((decoded.Schema, decoded.MessageName)))
         {
             return;
         }
 
         // The schema applies to a copy too.
-        if (_pattern.FindMisfit(decoded) is { } misfit)
+        if (_pattern.FindMisfit(decoded, budget) is { } misfit)
         {
             _whole.Evidence.NoteOther(Mismatch.OfSchema(stored, _pattern, misfit));
         }
@@ -85,14 +84,13 @@ internal sealed class FormCheck
         }
     }
 
-    private void NoteJson(StoredPart stored, bool isDecoded)
+    private void NoteJson(StoredPart stored, bool isDecoded, FormBudget budget)
     {
-        if (!stored.IsParsed && _parses == MaxParses)
+        if (!stored.IsParsed && !budget.TrySpend(StepsOfParse + (long)(stored.Decoded?.Logical.Length ?? stored.Bytes.Length)))
         {
             return;
         }
 
-        _parses += stored.IsParsed ? 0 : 1;
         if (stored.Json is not { } json)
         {
             NoteWhole(stored, FormOfBytes(stored));
@@ -109,7 +107,7 @@ internal sealed class FormCheck
         NoteWhole(stored, actual);
         if (actual == _form)
         {
-            NoteChildren(stored, _whole, json);
+            NoteChildren(stored, _whole, json, budget);
         }
     }
 
@@ -125,25 +123,47 @@ internal sealed class FormCheck
         }
     }
 
-    private void NoteChildren(StoredPart stored, Place parent, JsonValue actual)
+    // The loops follow the record, so that a large pattern does not multiply the cost of its parse.
+    private void NoteChildren(StoredPart stored, PatternPlace parent, JsonValue actual, FormBudget budget)
     {
-        for (int index = 0; index < parent.Children.Length; index++)
+        PatternPlace[] children = parent.OpenChildren(budget);
+        if (children.Length == 0)
         {
-            Place child = parent.Children[index];
-            JsonValue wanted = child.Wanted!;
-            JsonValue? found = actual.IsObject ? actual[wanted.Name] : actual.Children.ElementAtOrDefault(index);
-            if (found is not null)
+            return;
+        }
+
+        if (actual.IsObject)
+        {
+            NoteMembers(stored, parent, actual, budget);
+            return;
+        }
+
+        foreach ((PatternPlace place, JsonValue item) in children.Zip(actual.Children))
+        {
+            NoteMember(stored, place, item, budget);
+        }
+    }
+
+    private void NoteMembers(StoredPart stored, PatternPlace parent, JsonValue actual, FormBudget budget)
+    {
+        foreach (JsonValue member in actual.Children)
+        {
+            foreach (PatternPlace place in parent.MembersLike(member.Name))
             {
-                NoteMember(stored, child, found);
-            }
-            else if (actual.IsObject && !child.Evidence.HasFit && FindAlike(actual, wanted.Name) is { } alike && child.Evidence.Needs(stored))
-            {
-                child.Evidence.NoteOther(Mismatch.OfMemberName(stored, wanted, alike));
+                JsonValue wanted = place.Wanted!;
+                if (wanted.Name == member.Name)
+                {
+                    NoteMember(stored, place, member, budget);
+                }
+                else if (member.Kind != JsonValueKind.Null && actual[wanted.Name] is null && place.Evidence.Needs(stored))
+                {
+                    place.Evidence.NoteOther(Mismatch.OfMemberName(stored, wanted, member));
+                }
             }
         }
     }
 
-    private void NoteMember(StoredPart stored, Place place, JsonValue actual)
+    private void NoteMember(StoredPart stored, PatternPlace place, JsonValue actual, FormBudget budget)
     {
         JsonValue wanted = place.Wanted!;
         if (actual.Kind == JsonValueKind.Null)
@@ -156,46 +176,11 @@ internal sealed class FormCheck
         if (wanted.Kind == JsonValueKind.Null || isInstant || Forms.OfMember(actual) == Forms.OfMember(wanted))
         {
             place.Evidence.NoteFit(stored);
-            NoteChildren(stored, place, actual);
+            NoteChildren(stored, place, actual, budget);
         }
         else if (place.Evidence.Needs(stored))
         {
             place.Evidence.NoteOther(Mismatch.OfMember(stored, wanted, actual));
         }
-    }
-
-    private static JsonValue? FindAlike(JsonValue parent, string name)
-    {
-        foreach (JsonValue member in parent.Children)
-        {
-            if (member.Kind != JsonValueKind.Null && Forms.AreAlike(member.Name, name))
-            {
-                return member;
-            }
-        }
-
-        return null;
-    }
-
-    /// <summary>The whole pattern, or one of its members or items.</summary>
-    /// <param name="wanted">Its JSON; null for a whole pattern that is not JSON.</param>
-    private sealed class Place(JsonValue? wanted)
-    {
-        public JsonValue? Wanted => wanted;
-
-        public FormEvidence Evidence { get; } = new();
-
-        public Place[] Children { get; } = Array.ConvertAll(wanted?.Children ?? [], child => new Place(child));
-
-        /// <summary>Whether no further record can raise a doubt.</summary>
-        public bool IsSettled => Evidence.HasFit && Array.TrueForAll(Children, child => child.IsSettled);
-
-        public void Settle()
-        {
-            Evidence.NoteFit(null);
-            Array.ForEach(Children, child => child.Settle());
-        }
-
-        public Mismatch? FindDoubt() => Evidence.Doubt ?? Children.Select(child => child.FindDoubt()).FirstOrDefault(doubt => doubt is not null);
     }
 }

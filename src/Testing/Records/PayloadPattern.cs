@@ -3,6 +3,7 @@ using Compat.Operations.Records;
 using Compat.Operations.Values;
 using Compat.Schemas.Formats;
 using Compat.Schemas.Serdes;
+using Compat.Schemas.Values;
 
 namespace Compat.Testing.Records;
 
@@ -84,11 +85,14 @@ internal sealed class PayloadPattern(byte[] bytes, PatternKind kind, PayloadForm
         return stored.Decoded is { } decoded ? MatchesDecoded(stored, decoded) : MatchesPlain(stored);
     }
 
+    /// <summary>Its JSON; null if it is none. It reuses the comparison's copy.</summary>
+    public JsonValue? ParseJson() => _value is null ? ValuePattern.TryParse(bytes) : _value.Json;
+
     /// <summary>Whether it is a JSON number, and the data has the size of one of Java's numbers.</summary>
     public bool MayBeNumberIn(ReadOnlySpan<byte> actual) => kind == PatternKind.Json && HasShapeOfNumber(actual);
 
     /// <inheritdoc cref="ValuePattern.FindMisfit"/>
-    public string? FindMisfit(SchemaValue decoded) => Value.FindMisfit(decoded);
+    public string? FindMisfit(SchemaValue decoded, FormBudget budget) => Value.FindMisfit(decoded, budget);
 
     public override string ToString() => kind == PatternKind.Json ? KafkaRecord.Shorten(_text) : KafkaRecord.Show(bytes);
 

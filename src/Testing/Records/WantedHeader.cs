@@ -1,3 +1,4 @@
+using Compat.Schemas.Serdes;
 using Compat.Wire.Records;
 
 namespace Compat.Testing.Records;
@@ -15,7 +16,7 @@ internal sealed class WantedHeader(string key, PayloadPattern? value, string des
     public bool IsIn(KafkaRecord record) =>
         record.HeaderBytes.Any(header => header.Key == key && (value?.Matches(PartOf(record, header)) ?? header.Value is null));
 
-    public void Note(KafkaRecord record)
+    public void Note(KafkaRecord record, FormBudget budget)
     {
         for (int index = 0; index < record.HeaderBytes.Count; index++)
         {
@@ -23,7 +24,7 @@ internal sealed class WantedHeader(string key, PayloadPattern? value, string des
             if (header.Key == key)
             {
                 _name.NoteFit(null);
-                value?.Check.Note(PartOf(record, header));
+                value?.Check.Note(PartOf(record, header), budget);
             }
             else if (_name.Needs(null) && Forms.AreAlike(header.Key, key))
             {

@@ -1,3 +1,5 @@
+using Compat.Schemas.Serdes;
+
 namespace Compat.Testing.Records;
 
 /// <summary>A test's predicate. It gets many records at once, because it may run in another process.</summary>
@@ -8,6 +10,9 @@ internal sealed record RecordCondition(Func<List<KafkaRecord>, Task<KafkaRecord?
 /// <summary>What one assertion expects of a record. A null member matches every record.</summary>
 internal sealed record WantedRecord
 {
+    private readonly FormBudget _budget = new();
+    private bool _hasMatch;
+
     public PayloadPattern? Key { get; init; }
 
     public PayloadPattern? Value { get; init; }
@@ -30,8 +35,9 @@ internal sealed record WantedRecord
     public SentValues? Sent { get; init; }
 
     /// <summary>The first part that the records so far have only in another form.</summary>
-    public Mismatch? Doubt =>
-        Key?.Check.Doubt ?? Value?.Check.Doubt ?? Headers.Select(header => header.Doubt).FirstOrDefault(doubt => doubt is not null) ?? Reads?.Doubt;
+    public Mismatch? Doubt => _hasMatch
+        ? null
+        : Key?.Check.Doubt ?? Value?.Check.Doubt ?? Headers.Select(header => header.Doubt).FirstOrDefault(doubt => doubt is not null) ?? Reads?.Doubt;
 
     /// <inheritdoc cref="ReleasedDoubts.Strict"/>
     public Mismatch? StrictDoubt => Key?.Released.Strict ?? Value?.Released.Strict;
@@ -104,11 +110,18 @@ internal sealed record WantedRecord
         StoredPart? key = KeyOf(record);
         StoredPart? value = ValueOf(record);
         bool isMatch = HasAllParts(record, key, value);
-        Key?.Check.Note(key);
-        Value?.Check.Note(value);
+        if (isMatch && Condition is null)
+        {
+            // The search ends here, and the pattern needs no advice.
+            _hasMatch = true;
+            return true;
+        }
+
+        Key?.Check.Note(key, _budget);
+        Value?.Check.Note(value, _budget);
         for (int index = 0; index < Headers.Count; index++)
         {
-            Headers[index].Note(record);
+            Headers[index].Note(record, _budget);
         }
 
         return isMatch;
