@@ -33,6 +33,7 @@ public sealed partial class TestKafka : IAsyncDisposable
         _registry = new RegistryEndpoint(Brokers, Web);
         DefaultPartitions = configs[0].Topics.DefaultPartitions;
         Client = new ClusterClient(this);
+        Schemas = new ClusterSchemas(this);
         Loggers = options.Log is { } write ? new LineLoggers(write, Clock) { GroupLevel = LogLevel.Debug } : options.Loggers;
         Faults.List.Added += _missedFaults.Add;
         RequestWarnings = new RequestWarnings(this);
@@ -106,6 +107,9 @@ public sealed partial class TestKafka : IAsyncDisposable
 
     /// <summary>The test's own client.</summary>
     internal ClusterClient Client { get; }
+
+    /// <summary>The registry's schemas, for the test's own reads.</summary>
+    internal ClusterSchemas Schemas { get; }
 
     /// <summary>Starts a cluster with the given number of brokers. It serves when the task completes.</summary>
     /// <param name="brokers">From 1 to 32. The first three are the controllers of a cluster.</param>

@@ -29,10 +29,16 @@ public sealed class OfflineRegistry(SchemaSet schemas, RegistryOptions options) 
         string[] segments = Array.ConvertAll(path.Split('?')[0].Split('/')[1..], Uri.UnescapeDataString);
         using JsonDocument? json = body is null ? null : JsonDocument.Parse(body);
         FoundSchema found = Run(segments, json is null ? null : new SchemaRequest(json.RootElement));
-        JsonBuffer reply = new JsonBuffer().Open('{').Member("subject", found.Subject).Member("version", found.Version);
+        return JsonDocument.Parse(Write(new JsonBuffer(), found).Written);
+    }
+
+    /// <summary>Writes the members of a response that a <see cref="RegistryClient"/> needs.</summary>
+    internal static JsonBuffer Write(JsonBuffer reply, FoundSchema found)
+    {
+        reply.Open('{').Member("subject", found.Subject).Member("version", found.Version);
         reply.Member("id", found.Id).Member("schemaType", found.Content.Type).Name("schema").Value(found.Text);
         SchemaReference.Write(reply, found.References);
-        return JsonDocument.Parse(reply.Close('}').Written);
+        return reply.Close('}');
     }
 
     private FoundSchema Run(string[] segments, SchemaRequest? request)

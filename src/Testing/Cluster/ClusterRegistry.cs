@@ -7,16 +7,16 @@ using Compat.Wire.Messages;
 
 namespace Compat.Testing.Cluster;
 
-/// <summary>The test's own connection to the schema registry. It is in memory, needs no login, and is not hit by faults.</summary>
+/// <summary>
+/// The test server's connection to the schema registry, for registering and sending. It is in memory, needs no login, and is not hit by faults.
+/// Reads use <see cref="ClusterSchemas"/>.
+/// </summary>
 internal sealed class ClusterRegistry(TestKafka kafka) : IRegistryConnection
 {
     public string Url => "this cluster";
 
     /// <summary>A new cache for one operation, because a restore can change the schemas.</summary>
-    public static RemoteSchemas OpenSchemas(TestKafka kafka) => new(new RegistryClient(new ClusterRegistry(kafka)), HostMachine.RunningTime);
-
-    /// <summary>Whether a lookup could last until its timeout, because a part of the cluster is unavailable.</summary>
-    public static bool MayStall(TestKafka kafka) => kafka.Brokers.Any(broker => broker.Awake is null || broker.IsIsolated || broker.HasOfflineDisk);
+    public static RemoteSchemas OpenSchemas(TestKafka kafka) => ClusterSchemas.Open(new ClusterRegistry(kafka));
 
     public JsonDocument Send(string path, byte[]? body = null)
     {
@@ -29,7 +29,9 @@ internal sealed class ClusterRegistry(TestKafka kafka) : IRegistryConnection
             User = ClusterClient.Principal.Name,
             ClientAddress = IPAddress.Loopback.GetAddressBytes(),
         };
-        ForwardHttpResponse response = AskAsync(request).GetAwaiter().GetResult();
+
+        // The request runs on the thread pool, because the caller may block the last thread of its context.
+        ForwardHttpResponse response = Task.Run(() => AskAsync(request)).GetAwaiter().GetResult();
         if (response.Problem is { } problem)
         {
             throw new RegistryClientException(problem);

@@ -43,6 +43,7 @@ internal sealed class CountedRecords(TestKafka kafka, TopicRange range, RecordDe
         {
             lock (_lock)
             {
+                // The read runs on the thread pool, because the caller may block the last thread of its context.
                 return _all ??= IsLarge ? Task.Run(ReadAgainAsync).GetAwaiter().GetResult() : [.. Kept];
             }
         }
@@ -59,6 +60,7 @@ internal sealed class CountedRecords(TestKafka kafka, TopicRange range, RecordDe
     {
         await foreach (RecordRun run in runs)
         {
+            decoding.UpdateSchemas();
             Count += run.Count();
             _checksum += run.Checksum();
             Bytes += run.Batch.SizeInBytes + BytesPerRun;

@@ -2,7 +2,6 @@ using System.Text.Json;
 using Compat.Operations.Values;
 using Compat.Schemas.Formats;
 using Compat.Schemas.Remote;
-using Compat.Testing.Cluster;
 
 namespace Compat.Testing.Records;
 
@@ -16,18 +15,18 @@ internal static class InputCheck
     /// <param name="sent">What the test has sent.</param>
     public static string? FindMissedSchema(TestKafka kafka, string topic, bool isKey, string sent = "plain JSON")
     {
-        if (!RecordDecoding.HasSchemas(kafka) || ClusterRegistry.MayStall(kafka))
+        if (kafka.Schemas.OpenForAdvice() is not { } schemas)
         {
             return null;
         }
 
         try
         {
-            return TopicFormat.Decide(ClusterRegistry.OpenSchemas(kafka), topic, isKey) is { Schema: not null } format
+            return TopicFormat.Decide(schemas, topic, isKey) is { Schema: not null } format
                 ? $"The test has sent {sent} to {topic}, whose {(isKey ? "keys" : "values")} are {format.Description}."
                 : null;
         }
-        catch (Exception e) when (e is RegistryClientException or SchemaException or InvalidOperationException or TimeoutException or BrokerStartException)
+        catch (Exception e) when (e is RegistryClientException or SchemaException)
         {
             // Plain data can be sent without the registry.
             return null;

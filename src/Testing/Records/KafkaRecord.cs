@@ -69,11 +69,11 @@ public sealed class KafkaRecord
     }
 
     /// <summary>The key as JSON if the cluster's schema registry decodes it, and otherwise <see cref="Key"/>.</summary>
-    /// <exception cref="InvalidOperationException">The schema is needed, and the registry does not answer.</exception>
+    /// <exception cref="InvalidOperationException">The schema is needed, and no broker had the registry's topic during the read.</exception>
     public string? KeyText => DecodedKey?.ToString() ?? (_keyJson ??= KeyDecoder?.Decode(this)) ?? Key;
 
     /// <summary>The value as JSON if the cluster's schema registry decodes it, and otherwise <see cref="Value"/>.</summary>
-    /// <exception cref="InvalidOperationException">The schema is needed, and the registry does not answer.</exception>
+    /// <exception cref="InvalidOperationException">The schema is needed, and no broker had the registry's topic during the read.</exception>
     public string? ValueText => DecodedValue?.ToString() ?? (_valueJson ??= ValueDecoder?.Decode(this)) ?? Value;
 
     /// <summary>The bytes of the key; null if there is none.</summary>
@@ -94,10 +94,10 @@ public sealed class KafkaRecord
     /// <summary>The value as JSON; null unless the reader has decoded it with a schema.</summary>
     internal SchemaValue? DecodedValue { get; init; }
 
-    /// <summary>Decodes the key on demand; null if the reader has already tried.</summary>
+    /// <summary>Decodes the key on demand; null if the reader has already tried, or the cluster had no schemas.</summary>
     internal DeferredDecoder? KeyDecoder { get; init; }
 
-    /// <summary>Decodes the value on demand; null if the reader has already tried.</summary>
+    /// <summary>Decodes the value on demand; null if the reader has already tried, or the cluster had no schemas.</summary>
     internal DeferredDecoder? ValueDecoder { get; init; }
 
     /// <summary>Whether the key's bytes were read as text. Messages do not count.</summary>
@@ -112,18 +112,10 @@ public sealed class KafkaRecord
     /// <summary>The record in one line. Data with a schema is decoded, other binary data is in hex, and long parts are truncated.</summary>
     public override string ToString()
     {
-        DecodeIfPossible();
-        string key = Show(_key, DecodedKey?.ToString() ?? _keyJson);
-        string value = Show(_value, DecodedValue?.ToString() ?? _valueJson);
+        string key = Show(_key, DecodedKey?.ToString() ?? _keyJson ?? KeyDecoder?.TryDecode(this));
+        string value = Show(_value, DecodedValue?.ToString() ?? _valueJson ?? ValueDecoder?.TryDecode(this));
         string headers = HeaderBytes.Count == 0 ? "" : $", headers {string.Join(", ", HeaderBytes.Select(Show))}";
         return string.Create(CultureInfo.InvariantCulture, $"{Topic}-{Partition} offset {Offset}: key {key}, value {value}{headers}");
-    }
-
-    /// <summary>Decodes the key and the value now, unless that means a wait for the registry.</summary>
-    internal void DecodeIfPossible()
-    {
-        _keyJson ??= KeyDecoder?.TryDecode(this);
-        _valueJson ??= ValueDecoder?.TryDecode(this);
     }
 
     internal static string Show(KeyValuePair<string, string?> header) => $"{header.Key}={Show(HeaderText.Encode(header.Value))}";

@@ -6,8 +6,6 @@ namespace Compat.Testing;
 /// <summary>A topic as a test sees it. It need not exist yet.</summary>
 public sealed partial class KafkaTopic
 {
-    private const int MaxRecordsForSchemas = 1000;
-
     private readonly TestKafka _kafka;
     private readonly TopicRange _range;
 
@@ -43,12 +41,7 @@ public sealed partial class KafkaTopic
     /// <remarks>It first waits up to 3 seconds for the markers of transactions that have just ended.</remarks>
     /// <exception cref="InvalidOperationException">No broker is running.</exception>
     /// <exception cref="TimeoutException">A partition is still unreadable after a wait of 30 seconds for its leader.</exception>
-    public async Task<IReadOnlyList<KafkaRecord>> ReadAsync()
-    {
-        List<KafkaRecord> records = [.. (await Assertions.ReadAsync(maxKeptBytes: long.MaxValue)).Kept];
-        FetchSchemas(records);
-        return records;
-    }
+    public async Task<IReadOnlyList<KafkaRecord>> ReadAsync() => (await Assertions.ReadAsync(maxKeptBytes: long.MaxValue)).Kept.ToList();
 
     /// <inheritdoc cref="ShouldReceiveAsync(string?, string?, Func{KafkaRecord, bool}?, TimeSpan?, IEnumerable{KeyValuePair{string, string?}}?)"/>
     [EditorBrowsable(EditorBrowsableState.Never)]
@@ -64,14 +57,14 @@ public sealed partial class KafkaTopic
     /// <exception cref="KafkaAssertionException">No such record arrived in time.</exception>
     public Task<KafkaRecord> ShouldReceiveAsync(
         string? key = null, string? value = null, Func<KafkaRecord, bool>? where = null, TimeSpan? within = null, IEnumerable<KeyValuePair<string, string?>>? headers = null) =>
-        ExpectAsync(WantedRecord.OfText(key, value, where, headers), within);
+        Assertions.ExpectAsync(WantedRecord.OfText(key, value, where, headers), within);
 
     /// <summary>Waits for an existing or new record without a value.</summary>
     /// <param name="key">Its key; null matches any.</param>
     /// <param name="within">How long to wait; 30 seconds by default.</param>
     /// <exception cref="KafkaAssertionException">No such record arrived in time.</exception>
     public Task<KafkaRecord> ShouldReceiveTombstoneAsync(string? key = null, TimeSpan? within = null) =>
-        ExpectAsync(new WantedRecord { Key = PayloadPattern.OfText(key), IsTombstone = true }, within);
+        Assertions.ExpectAsync(new WantedRecord { Key = PayloadPattern.OfText(key), IsTombstone = true }, within);
 
     /// <summary>Waits until the topic has this many readable records, and fails if it has more.</summary>
     /// <remarks>It also waits a few seconds for a pending retry, a held request or an open transaction, and then adds a warning.</remarks>
@@ -87,7 +80,6 @@ public sealed partial class KafkaTopic
             _kafka.LargeCounts.Add(counted);
         }
 
-        FetchSchemas(counted.Kept);
         return counted;
     }
 
@@ -115,25 +107,4 @@ public sealed partial class KafkaTopic
 
     /// <inheritdoc/>
     public override string ToString() => Name;
-
-    private async Task<KafkaRecord> ExpectAsync(WantedRecord wanted, TimeSpan? within)
-    {
-        KafkaRecord record = await Assertions.ExpectAsync(wanted, within);
-        FetchSchemas([record]);
-        return record;
-    }
-
-    /// <summary>Lets the test use the text of a result after it has stopped or restored the cluster.</summary>
-    private void FetchSchemas(IEnumerable<KafkaRecord> records)
-    {
-        if (!RecordDecoding.HasSchemas(_kafka))
-        {
-            return;
-        }
-
-        foreach (KafkaRecord record in records.Take(MaxRecordsForSchemas))
-        {
-            record.DecodeIfPossible();
-        }
-    }
 }

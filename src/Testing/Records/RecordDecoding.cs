@@ -13,44 +13,42 @@ namespace Compat.Testing.Records;
 /// <param name="values">The same for the values.</param>
 internal sealed class RecordDecoding(TestKafka kafka, string topic, PayloadFormat? keys, PayloadFormat? values)
 {
-    private readonly DeferredDecoder? _deferredKeys = keys is null ? new(kafka, topic, isKey: true) : null;
-    private readonly DeferredDecoder? _deferredValues = values is null ? new(kafka, topic, isKey: false) : null;
+    private IRegistryConnection? _registry;
+    private DeferredDecoder? _deferredKeys;
+    private DeferredDecoder? _deferredValues;
     private PayloadDecoder? _keys;
     private PayloadDecoder? _values;
 
-    /// <summary>Whether the registry is in use. A lookup would otherwise start it and create its topic.</summary>
-    public static bool HasSchemas(TestKafka kafka) => kafka.Brokers.Any(broker => broker.Awake is { Parts.Console.HasSchemas: true });
-
-    /// <summary>Notes whether the registry is in use. Stopped brokers could not tell that later.</summary>
-    public void BeginBatch()
+    /// <summary>Takes the cluster's current schemas. Call it after each fetch, because the cluster may be gone when the records are used.</summary>
+    public void UpdateSchemas()
     {
-        _deferredKeys?.TryOpen();
-        _deferredValues?.TryOpen();
-    }
-
-    /// <exception cref="RegistryClientException">The registry does not answer.</exception>
-    public KafkaRecord Decode(int partition, in Record record)
-    {
-        _keys ??= TryOpen(kafka, topic, keys, isKey: true);
-        _values ??= TryOpen(kafka, topic, values, isKey: false);
-        return new KafkaRecord(topic, partition, record)
+        IRegistryConnection? current = kafka.Schemas.Read();
+        bool losesCopy = _registry is RegistryCopy && current is not RegistryCopy;
+        if (current is null || current == _registry || losesCopy)
         {
-            DecodedKey = TryDecode(_keys, record),
-            DecodedValue = TryDecode(_values, record),
-            KeyDecoder = _deferredKeys,
-            ValueDecoder = _deferredValues,
-        };
-    }
-
-    public static PayloadDecoder? TryOpen(TestKafka kafka, string topic, PayloadFormat? format, bool isKey)
-    {
-        if (format is null || !HasSchemas(kafka))
-        {
-            return null;
+            return;
         }
 
+        _registry = current;
+        _keys = keys is { } keyFormat ? Open(current, topic, keyFormat, isKey: true) : null;
+        _values = values is { } valueFormat ? Open(current, topic, valueFormat, isKey: false) : null;
+        _deferredKeys = keys is null ? new(current, topic, isKey: true) : null;
+        _deferredValues = values is null ? new(current, topic, isKey: false) : null;
+    }
+
+    /// <exception cref="RegistryClientException">The schemas are unavailable.</exception>
+    public KafkaRecord Decode(int partition, in Record record) => new(topic, partition, record)
+    {
+        DecodedKey = TryDecode(_keys, record),
+        DecodedValue = TryDecode(_values, record),
+        KeyDecoder = _deferredKeys,
+        ValueDecoder = _deferredValues,
+    };
+
+    public static PayloadDecoder Open(IRegistryConnection registry, string topic, PayloadFormat format, bool isKey)
+    {
         PayloadFormat framing = format == PayloadFormat.Unprefixed ? PayloadFormat.Unprefixed : PayloadFormat.Auto;
-        return new PayloadDecoder(ClusterRegistry.OpenSchemas(kafka), topic, isKey, framing) { TrustsSchemaIds = true };
+        return new PayloadDecoder(ClusterSchemas.Open(registry), topic, isKey, framing) { TrustsSchemaIds = true };
     }
 
     public static SchemaValue? TryDecode(PayloadDecoder? decoder, in Record record)

@@ -29,7 +29,6 @@ internal readonly record struct RecordRun(int Partition, RecordBatch Batch, long
 
     public List<KafkaRecord> Decode(RecordDecoding decoding)
     {
-        decoding.BeginBatch();
         List<KafkaRecord> records = [];
         foreach (Record record in Batch.Records())
         {

@@ -23,6 +23,7 @@ internal sealed class RecordSearch(WantedRecord wanted, RecordDecoding decoding,
         long bytes = 0;
         await foreach (RecordRun run in runs)
         {
+            decoding.UpdateSchemas();
             List<KafkaRecord> records = run.Decode(decoding);
             page.AddRange(records);
             bytes += Math.Max(run.Batch.SizeInBytes, records.Sum(record => record.ValueBytes?.Length ?? 0L));

@@ -2,7 +2,6 @@ using Compat.Operations.Values;
 using Compat.Schemas.Formats;
 using Compat.Schemas.Remote;
 using Compat.Schemas.Serdes;
-using Compat.Testing.Cluster;
 using Compat.Wire;
 using Compat.Wire.Records;
 
@@ -18,18 +17,17 @@ internal sealed class SerializerCheck(TestKafka kafka, TopicRange range, WantedR
 
     public async Task RunAsync()
     {
-        if (!RecordDecoding.HasSchemas(kafka) || ClusterRegistry.MayStall(kafka))
+        if (kafka.Schemas.OpenForAdvice() is not { } schemas)
         {
             return;
         }
 
         try
         {
-            RemoteSchemas schemas = ClusterRegistry.OpenSchemas(kafka);
             await CheckAsync(schemas, wanted?.Key, isKey: true);
             await CheckAsync(schemas, wanted?.Value, isKey: false);
         }
-        catch (Exception e) when (e is RegistryClientException or SchemaException or TimeoutException or BrokerStartException)
+        catch (Exception e) when (e is RegistryClientException or SchemaException)
         {
             // The assertion has passed, and does not depend on the registry.
         }

@@ -77,7 +77,7 @@ public sealed class DecodedTextTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_schema_that_cannot_be_fetched_is_an_error_and_not_garbled_text()
+    public async Task A_serializer_visits_every_property_of_a_record_after_the_disposal()
     {
         KafkaRecord? seen = null;
         await Orders.ShouldNotReceiveAsync(TimeSpan.Zero, where: record =>
@@ -85,11 +85,57 @@ public sealed class DecodedTextTests : IAsyncLifetime
             seen = record;
             return false;
         });
+        await _kafka.Topic("others").ProduceBytesAsync([0, 0, 0, 0, 99, 1], [0, 0, 0, 0, 1, 14, 2]);
+        IReadOnlyList<KafkaRecord> counted = await _kafka.Topic("others").ShouldHaveAsync(1);
 
-        await _kafka.Brokers[0].StopAsync();
+        await _kafka.DisposeAsync();
 
-        Assert.Contains("without the schema registry", Assert.Throws<InvalidOperationException>(() => seen!.ValueText).Message);
-        Assert.Contains("7 bytes 00000000010e02", seen!.ToString());
+        Assert.All([seen!, counted[0]], record =>
+            Assert.Equal(Json, JsonSerializer.SerializeToElement(record).GetProperty("ValueText").GetString()));
+        Assert.Equal(counted[0].Key, counted[0].KeyText);
+        Assert.Contains($"key 7, value {Json}", seen!.ToString());
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_record_keeps_its_schema_after_the_registry_has_lost_it(bool restores)
+    {
+        KafkaMoment before = await _kafka.SnapshotAsync();
+        using var registry = new RegistryHttp(_kafka.SchemaRegistryUrl);
+        int id = await registry.RegisterAsync("names-value", "\"string\"");
+        byte[] value = [0, 0, 0, 0, (byte)id, 2, (byte)'a'];
+        await _kafka.Topic("names").ProduceBytesAsync(null, value);
+        IReadOnlyList<KafkaRecord> counted = await _kafka.Topic("names").ShouldHaveAsync(1);
+
+        await (restores ? _kafka.RestoreAsync(before) : DeleteAsync());
+        await _kafka.Topic("later").ProduceBytesAsync(null, value);
+        KafkaRecord later = await _kafka.Topic("later").ShouldReceiveAsync();
+
+        Assert.Equal(later.Value, later.ValueText);
+        Assert.Equal("\"a\"", counted[0].ValueText);
+
+        async Task DeleteAsync()
+        {
+            await registry.AskAsync(HttpMethod.Delete, "/subjects/names-value");
+            await registry.AskAsync(HttpMethod.Delete, "/subjects/names-value?permanent=true");
+        }
+    }
+
+    [Fact]
+    public async Task A_long_key_is_not_decoded_with_the_schema_of_another_topic()
+    {
+        using var registry = new RegistryHttp(_kafka.SchemaRegistryUrl);
+        int id = await registry.RegisterAsync("names-key", "\"string\"");
+        byte[] key = [0, 0, 0, 0, (byte)id, 4, (byte)'a', (byte)'b'];
+        await _kafka.Topic("names").ProduceBytesAsync(key, null);
+        await _kafka.Topic("accounts").ProduceBytesAsync(key, null);
+
+        KafkaRecord name = await _kafka.Topic("names").ShouldReceiveAsync();
+        KafkaRecord account = await _kafka.Topic("accounts").ShouldReceiveAsync();
+
+        Assert.Equal("\"ab\"", name.KeyText);
+        Assert.Equal(account.Key, account.KeyText);
     }
 
     [Fact]
