@@ -1,5 +1,4 @@
 using Compat.Schemas.Formats;
-using Compat.Schemas.Serdes;
 using Compat.Schemas.Values;
 
 namespace Compat.Schemas.Avro;

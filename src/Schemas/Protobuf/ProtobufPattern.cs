@@ -4,7 +4,6 @@ using Compat.Schemas.Formats;
 using Compat.Schemas.Protobuf.Binary;
 using Compat.Schemas.Protobuf.Model;
 using Compat.Schemas.Protobuf.Values;
-using Compat.Schemas.Serdes;
 using Compat.Schemas.Values;
 
 namespace Compat.Schemas.Protobuf;

@@ -1,4 +1,4 @@
-using Compat.Schemas.Serdes;
+using Compat.Schemas.Formats;
 using Compat.Schemas.Values;
 
 namespace Compat.Testing.Records;

@@ -1,4 +1,4 @@
-using Compat.Schemas.Serdes;
+using Compat.Schemas.Formats;
 
 namespace Compat.Testing.Records;
 

@@ -1,4 +1,4 @@
-namespace Compat.Schemas.Serdes;
+namespace Compat.Schemas.Formats;
 
 /// <summary>
 /// Limits the work that one assertion spends on advice about its pattern. A step is about one look-up in a table, so a busy machine
