@@ -82,7 +82,7 @@ internal sealed class EpochLeftovers(LogContext context)
         /// <summary>The last epoch that was looked at. Epoch 0 has left no batch.</summary>
         public int LastEpoch { get; set; }
 
-        /// <summary>Some are needed for now, as a producer's last batch or as the log's end.</summary>
+        /// <summary>Each may still be needed, as a producer's last batch or as the log's end.</summary>
         public List<RecordBatchHeader> EmptyBatches { get; } = [];
 
         /// <summary>The offset after the last of them that a compaction would remove; null if there is none.</summary>
