@@ -41,6 +41,39 @@ public class IndexFileTests
     }
 
     [Theory]
+    [InlineData("retention")]
+    [InlineData("search")]
+    [InlineData("append")]
+    public void A_time_index_with_its_earlier_content_hides_no_new_record(string firstUse)
+    {
+        const long DayMs = 86_400_000;
+        LogFixture fixture = new(config: new LogFixture().Config with { RetentionMs = DayMs });
+        string index = Path.Combine(fixture.Directory, $"{First}.timeindex");
+        long old = fixture.NowMs - (2 * DayMs);
+        fixture.Append(Batches.Of(old, "old"));
+        fixture.Restart();
+        byte[] earlier = fixture.Storage.ReadAllBytes(index)!;
+        fixture.AppendValues("new");
+        fixture.Append(Batches.Of(old, "late"));
+        fixture.Log.Close();
+        fixture.Storage.WriteAllBytes(index, earlier, flush: false);
+        fixture.Reopen(isClean: true, recoveryPoint: 0, logStartOffset: 0);
+        if (firstUse == "append")
+        {
+            fixture.Append(Batches.Of(old, "later"));
+        }
+
+        fixture.Log.AdvanceHighWatermark(fixture.Log.LogEndOffset);
+
+        if (firstUse == "retention")
+        {
+            Assert.Equal(0, fixture.Log.DeleteOldSegments());
+        }
+
+        Assert.Equal(1, fixture.Log.OffsetForTimestamp(old + 1)?.Offset);
+    }
+
+    [Theory]
     [InlineData(1, false)]
     [InlineData(2, true)]
     public void An_empty_offset_index_is_rebuilt_only_if_a_batch_follows_the_large_one(int batches, bool isRebuilt)

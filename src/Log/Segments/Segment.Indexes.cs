@@ -46,7 +46,7 @@ internal sealed partial class Segment
                 return;
             }
 
-            if (!OffsetIndex.FileExists || !TimeIndex.FileExists || !OffsetIndex.TryLoad() || !TimeIndex.TryLoad() || IsTimeIndexLost())
+            if (!OffsetIndex.FileExists || !TimeIndex.FileExists || !OffsetIndex.TryLoad() || !TimeIndex.TryLoad() || IsTimeIndexBehind())
             {
                 RebuildIndexes();
                 return;
@@ -163,16 +163,19 @@ internal sealed partial class Segment
     private bool IsOffsetIndexLost() =>
         Size > MaxBytesWithoutEntry && OffsetIndex.Last() is null && ScanHeaders(0, (_, _) => { }, startsBefore: MaxBytesWithoutEntry) < Size;
 
-    // A time index ends with the greatest timestamp. An empty one is correct only if no batch has a timestamp.
-    private bool IsTimeIndexLost()
+    // A time index must end with the greatest timestamp. A power failure can empty its file or leave its earlier content, because a stop does not flush it.
+    private bool IsTimeIndexBehind()
     {
-        if (Size == 0 || TimeIndex.Last.Timestamp != RecordBatch.NoTimestamp)
+        if (Size == 0)
         {
             return false;
         }
 
-        bool hasTimestamp = RollingTimestamp >= 0;
-        return hasTimestamp || ScanHeaders(0, (header, _) => hasTimestamp |= header.MaxTimestamp >= 0) < Size || hasTimestamp;
+        TimestampOffset last = TimeIndex.Last;
+        IndexEntry entry = OffsetIndex.Lookup(last.Offset);
+        bool hasLater = false;
+        int end = ScanHeaders(MatchesRecords(entry) ? entry.Position : 0, (header, _) => hasLater |= header.MaxTimestamp > last.Timestamp);
+        return hasLater || (end < Size && last.Timestamp == RecordBatch.NoTimestamp);
     }
 
     // What remains of the time index may miss the timestamps after its last entry, so these are read again.

@@ -168,7 +168,7 @@ internal sealed partial class Segment
 
     private MaximumTimestamp LoadMaximum()
     {
-        if (!TimeIndex.IsInMemory && IsTimeIndexLost())
+        if (!TimeIndex.IsInMemory && IsTimeIndexBehind())
         {
             Repair();
         }
