@@ -233,6 +233,7 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
                 CutOff(index, end);
             }
 
+            Producers.AccountForGaps(context);
             try
             {
                 segment.TransactionIndex.Flush();

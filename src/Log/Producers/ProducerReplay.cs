@@ -26,6 +26,7 @@ internal static class ProducerReplay
             }
         }
 
+        producers.AccountForGaps(context);
         producers.LimitAppendTimes(context.NowMs);
         producers.EndOffset = offset;
     }

@@ -174,6 +174,15 @@ internal sealed class ProducerState(long producerId)
         return left.HasBatches ? left : null;
     }
 
+    /// <summary>Sets <see cref="MayHaveMissed"/>. The last offset stays, so that compaction still keeps that batch.</summary>
+    public void AllowMissedBatches()
+    {
+        if (LastBatch is { } last)
+        {
+            Remember(ProducerBatch.UpTo(last.LastSequence, last.Timestamp) with { LastOffset = last.LastOffset });
+        }
+    }
+
     /// <summary>Caps the last append time at the current time.</summary>
     public void LimitAppendTime(long nowMs) => LastAppendMs = Math.Min(LastAppendMs, nowMs);
 

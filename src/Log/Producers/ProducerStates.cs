@@ -12,6 +12,7 @@ internal sealed class ProducerStates
 {
     private readonly Dictionary<long, ProducerState> _producers = [];
     private readonly OpenTransactions _transactions = new();
+    private long? _gapEnd;
 
     /// <summary>The transaction verifications in progress.</summary>
     public TransactionVerifications Verifications { get; } = new();
@@ -84,6 +85,11 @@ internal sealed class ProducerStates
     /// <returns>The transaction that it ended, if it is a marker that ended one with records in this partition.</returns>
     public EndedTransaction? Apply(in RecordBatch batch, long appendedMs)
     {
+        if (batch.BaseOffset > EndOffset)
+        {
+            _gapEnd = batch.BaseOffset;
+        }
+
         EndedTransaction? ended = null;
         if (batch.HasProducerId)
         {
@@ -93,6 +99,27 @@ internal sealed class ProducerStates
 
         EndOffset = batch.NextOffset;
         return ended;
+    }
+
+    /// <summary>
+    /// Lets the producers continue at any later sequence number whose last batch may have been in a gap among the applied batches.
+    /// Compaction removes that batch once its producer has expired, but an earlier one makes the producer known again here.
+    /// </summary>
+    public void AccountForGaps(LogContext context)
+    {
+        if (_gapEnd is not { } gapEnd)
+        {
+            return;
+        }
+
+        _gapEnd = null;
+        foreach (ProducerState state in _producers.Values)
+        {
+            if (state.LastBatch is { IsExact: true } last && last.LastOffset < gapEnd && last.Timestamp <= context.NowMs - context.ProducerIdExpirationMs)
+            {
+                state.AllowMissedBatches();
+            }
+        }
     }
 
     /// <summary>
@@ -154,6 +181,7 @@ internal sealed class ProducerStates
         _producers.Clear();
         _transactions.Clear();
         Verifications.Clear();
+        _gapEnd = null;
         EndOffset = offset;
     }
 
