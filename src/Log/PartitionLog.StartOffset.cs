@@ -52,6 +52,19 @@ public sealed partial class PartitionLog
         return stored.Task;
     }
 
+    /// <summary>
+    /// Makes the deleted records of one directory's logs durable, which must precede their start offsets. Recovery takes the producers from those
+    /// records. The flush also covers the topic id, without which a recreated topic would inherit the start offset.
+    /// </summary>
+    internal static void FlushDeletedRecords(IEnumerable<PartitionLog> logs)
+    {
+        List<PartitionLog> unflushed = [.. logs.Where(log => log.RecoveryPoint < log.LogStartOffset)];
+        if (unflushed is [var first, ..])
+        {
+            first._context.Flushes.RunTogether(first._flusher.DeviceDirectory, unflushed.ConvertAll<Action>(log => log._flusher.TryFlushDeleted));
+        }
+    }
+
     private static void StoreStartOffsetsIn(string directory, List<PartitionLog> logs, HashSet<PartitionLog> failed)
     {
         List<long> offsets = logs.ConvertAll(log => log.LogStartOffset);
@@ -78,7 +91,7 @@ public sealed partial class PartitionLog
         for (int index = 0; index < logs.Count; index++)
         {
             PartitionLog log = logs[index];
-            if (log.IsClosed || log._flusher.DeviceDirectory != directory)
+            if (log.IsClosed || log.IsFailed || log._flusher.DeviceDirectory != directory)
             {
                 failed.Add(log);
             }

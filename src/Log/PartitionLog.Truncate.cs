@@ -1,5 +1,7 @@
+using Compat.Log.Checkpoints;
 using Compat.Log.Producers;
 using Compat.Log.Segments;
+using Compat.Platform.Files;
 using Compat.Wire;
 
 namespace Compat.Log;
@@ -62,23 +64,26 @@ public sealed partial class PartitionLog
     /// <returns>None and the log start offset, or OffsetOutOfRange for an offset above the high watermark.</returns>
     public (ErrorCode ErrorCode, long LogStartOffset) DeleteRecordsBefore(long offset)
     {
+        long start;
         lock (_lock)
         {
-            long start = offset == -1 ? _highWatermark.Offset : offset;
+            start = offset == -1 ? _highWatermark.Offset : offset;
             if (start < 0 || start > _highWatermark.Offset)
             {
                 return (ErrorCode.OffsetOutOfRange, -1);
             }
 
-            if (start > _logStartOffset)
+            if (start <= _logStartOffset)
             {
-                // Only a checkpoint stores the new start offset while the segment exists.
-                MoveStartTo(start);
-                _context.OnRecordsDeleted?.Invoke(this);
+                return (ErrorCode.None, _logStartOffset);
             }
 
-            return (ErrorCode.None, _logStartOffset);
+            MoveStartTo(start);
         }
+
+        // Only a checkpoint stores the new start offset while the segment exists. Its flush must not run under the log's lock.
+        _context.OnRecordsDeleted?.Invoke(this);
+        return (ErrorCode.None, start);
     }
 
     /// <summary>Truncates the log until it ends outside every transaction.</summary>
@@ -132,7 +137,6 @@ public sealed partial class PartitionLog
         }
 
         Volatile.Write(ref _logStartOffset, offset);
-        _flusher.RecoveryPoint = Math.Max(RecoveryPoint, offset);
         if (_highWatermark.Offset < offset)
         {
             Volatile.Write(ref _highWatermark, offset == _end.Offset ? _end : new LogOffsetMetadata(offset));
@@ -173,10 +177,7 @@ public sealed partial class PartitionLog
         // The producer state must be durable before the records that it derives from are deleted.
         _producers.RestartAt(offset, _highWatermark.Offset);
         _producers.Add((producers ?? []).Select(producer => producer.Before(offset, _context.NowMs)).OfType<ProducerState>());
-        if (_snapshots.Replace(_producers))
-        {
-            _context.Storage.FlushDirectory(_folder.Path);
-        }
+        bool isStored = TryStoreProducersAndId();
 
         Segment[] removed = [.. _segments.AsSpan()];
         Segment next = NewSegmentReplacing(removed, offset);
@@ -187,6 +188,30 @@ public sealed partial class PartitionLog
         _epochs.Clear();
         _snapshots.DeleteWhere(each => each != offset);
         UpdateFirstUnstable();
+        if (!isStored)
+        {
+            TryStoreProducersAndId();
+        }
+    }
+
+    // False on a full disk. The log must go on without the snapshot, because only deleting its segments frees space.
+    private bool TryStoreProducersAndId()
+    {
+        try
+        {
+            // A recreated topic would adopt a log without an id, and inherit its start offset.
+            _context.Storage.FlushFile(_folder.File(PartitionMetadataFile.FileName));
+            if (_snapshots.Replace(_producers))
+            {
+                _context.Storage.FlushDirectory(_folder.Path);
+            }
+
+            return true;
+        }
+        catch (StorageFullException)
+        {
+            return false;
+        }
     }
 
     private Segment NewSegmentReplacing(Segment[] removed, long offset)

@@ -189,6 +189,7 @@ public class LogManagerTests
         PartitionLog old = manager.GetOrCreate(First, Id, LogConfig.Default);
         Append(old, "a", "b", "c");
         old.AdvanceHighWatermark(3);
+        old.Flush();
         manager.WriteLogStartOffsets();
 
         // The file has its new content when the device fails.

@@ -179,6 +179,9 @@ internal sealed class LogFlusher(
     /// <summary>Flushes everything on this thread. A failure is handled as in a background flush.</summary>
     public void TryFlushAll() => TryFlush(log.LogEndOffset);
 
+    /// <summary>Flushes the records below the log start offset on this thread. A failure is handled as in a background flush.</summary>
+    public void TryFlushDeleted() => TryFlush(log.LogStartOffset);
+
     /// <summary>Applies <c>flush.ms</c> to records that are in the log already.</summary>
     public void ScheduleIfUnflushed()
     {

@@ -10,7 +10,7 @@ public sealed partial class LogManager
     private readonly ConcurrentDictionary<TopicPartition, bool> _trimmed = new();
 
     /// <summary>Checkpoints the log start offsets that differ from their first segment's base offset.</summary>
-    public void WriteLogStartOffsets() => WriteCheckpoints(directory => directory.LogStartOffsets, _options.FlushOnClose, TrimmedLogsIn);
+    public void WriteLogStartOffsets() => WriteCheckpoints(directory => directory.LogStartOffsets, _options.FlushOnClose, FlushTrimmedLogsIn);
 
     private void StoreStartOffsets(List<PartitionLog> logs)
     {
@@ -22,8 +22,18 @@ public sealed partial class LogManager
                 throw new IOException("A log was deleted or went offline before its start offset was stored.");
             }
 
-            directory.Write(directory.LogStartOffsets, UnopenedIn(directory), TrimmedLogsIn(directory), _options.FlushOnClose);
+            directory.Write(directory.LogStartOffsets, UnopenedIn(directory), FlushTrimmedLogsIn(directory), _options.FlushOnClose);
         }
+    }
+
+    private IEnumerable<PartitionLog> FlushTrimmedLogsIn(LogDirectory directory)
+    {
+        if (_options.FlushOnClose)
+        {
+            PartitionLog.FlushDeletedRecords(TrimmedLogsIn(directory));
+        }
+
+        return TrimmedLogsIn(directory);
     }
 
     private void MarkTrimmed(PartitionLog log) => _trimmed[log.TopicPartition] = true;

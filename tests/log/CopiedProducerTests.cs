@@ -1,0 +1,85 @@
+using Compat.Log.Tests.Faults;
+using Compat.Platform.Files;
+using Compat.Wire;
+using Compat.Wire.Records;
+
+namespace Compat.Log.Tests;
+
+/// <summary>What a follower knows of the producers whose batches it has not all received.</summary>
+public sealed class CopiedProducerTests
+{
+    private const long ProducerId = 7;
+
+    private readonly LogFixture _fixture = new();
+
+    private long ExpiredMs => _fixture.NowMs - _fixture.Context.ProducerIdExpirationMs;
+
+    [Theory]
+    [InlineData("running")]
+    [InlineData("restarted")]
+    [InlineData("killed")]
+    public void An_expired_producer_continues_after_its_batch_that_compaction_has_removed(string state)
+    {
+        Copy(_fixture.Log, Batches.FromProducer(ProducerId, epoch: 0, sequence: 0, timestamp: ExpiredMs), offset: 0);
+        Copy(_fixture.Log, Batches.Of(_fixture.NowMs, "replacement"), offset: 2);
+        if (state == "restarted")
+        {
+            _fixture.Restart();
+        }
+        else if (state == "killed")
+        {
+            _fixture.Crash();
+        }
+
+        Assert.True(Send(sequence: 0).IsDuplicate);
+        Assert.Equal(ErrorCode.None, Send(sequence: 2).ErrorCode);
+        Assert.Equal(ErrorCode.OutOfOrderSequenceNumber, Send(sequence: 4).ErrorCode);
+    }
+
+    [Theory]
+    [InlineData(false, 0, 2)]
+    [InlineData(true, 0, 1)]
+    [InlineData(true, 2, 3)]
+    public void Any_other_producer_must_continue_in_sequence(bool isExpired, long offset, long nextOffset)
+    {
+        long timestamp = isExpired ? ExpiredMs : _fixture.NowMs;
+        Copy(_fixture.Log, Batches.FromProducer(ProducerId, epoch: 0, sequence: 0, timestamp: timestamp), offset);
+        Copy(_fixture.Log, Batches.Of(_fixture.NowMs, "next"), nextOffset);
+
+        Assert.Equal(ErrorCode.OutOfOrderSequenceNumber, Send(sequence: 2).ErrorCode);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_full_disk_lets_a_follower_restart_at_its_leaders_start(bool deletionFreesSpace)
+    {
+        var disk = new FaultyStorage(new MemoryStorage(TimeProvider.System));
+        var fixture = new LogFixture(disk);
+        Copy(fixture.Log, Batches.FromProducer(ProducerId, epoch: 0, sequence: 0), offset: 0);
+        fixture.Log.AdvanceHighWatermark(1);
+        bool IsFull() => !deletionFreesSpace || fixture.FileNames().Contains("00000000000000000000.log");
+        disk.Fault = (operation, _) => operation == StorageOperation.Write && IsFull() ? new StorageFullException("full") : null;
+
+        fixture.Log.TruncateFullyAndStartAt(5);
+
+        disk.Heal();
+        Assert.False(fixture.Log.IsFailed);
+        if (deletionFreesSpace)
+        {
+            fixture.Reopen(isClean: false, recoveryPoint: 0, logStartOffset: 0);
+        }
+
+        Assert.Equal(5, fixture.Log.LogEndOffset);
+        Assert.True(fixture.Append(Batches.FromProducer(ProducerId, epoch: 0, sequence: 0)).IsDuplicate);
+    }
+
+    private static void Copy(PartitionLog log, byte[] batch, long offset)
+    {
+        RecordBatchPatch.SetBaseOffset(batch, offset);
+        RecordBatchPatch.SetPartitionLeaderEpoch(batch, 0);
+        Assert.Equal(ErrorCode.None, log.AppendAsFollower(batch).ErrorCode);
+    }
+
+    private AppendResult Send(int sequence) => _fixture.Append(Batches.FromProducer(ProducerId, epoch: 0, sequence, timestamp: _fixture.NowMs));
+}

@@ -1,0 +1,104 @@
+using Compat.Log.Configuration;
+using Compat.Log.Tests.Faults;
+using Compat.Platform.Files;
+using Compat.Wire;
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Compat.Log.Tests;
+
+/// <summary>Records are deleted before anything has flushed them, and then the machine loses power.</summary>
+public sealed class DeletedRecordsTests : IDisposable
+{
+    private const long ProducerId = 7;
+    private const int Deleted = 3;
+    private const int PowerCuts = 30;
+
+    private static readonly TopicPartition Partition = new("orders", 0);
+    private static readonly Uuid TopicId = new(0, 7);
+
+    private readonly FakeTimeProvider _time = new(DateTimeOffset.FromUnixTimeMilliseconds(1_700_000_000_000));
+    private readonly SimulatedDisk _disk;
+    private readonly LogManager _manager;
+    private readonly PartitionLog _log;
+
+    public DeletedRecordsTests()
+    {
+        _disk = new SimulatedDisk(_time);
+        _manager = Open(_disk);
+        _disk.FlushVolume("/");
+        _log = _manager.GetOrCreate(Partition, TopicId, LogConfig.Default);
+        for (int sequence = 0; sequence < Deleted; sequence++)
+        {
+            _log.AppendAsLeader(Batches.FromProducer(ProducerId, epoch: 0, sequence), leaderEpoch: 0);
+        }
+
+        _log.AdvanceHighWatermark(Deleted);
+    }
+
+    public void Dispose() => _manager.Dispose();
+
+    [Fact]
+    public void The_log_still_knows_their_producer()
+    {
+        _log.DeleteRecordsBefore(Deleted);
+        Assert.Empty(PartitionLog.StoreStartOffsets([_log]));
+
+        AfterEachPowerCut(log =>
+        {
+            Assert.Equal(Deleted, log.LogStartOffset);
+            Assert.True(log.AppendAsLeader(Batches.FromProducer(ProducerId, epoch: 0, Deleted - 1), leaderEpoch: 0).IsDuplicate);
+            Assert.Equal(ErrorCode.None, log.AppendAsLeader(Batches.FromProducer(ProducerId, epoch: 0, Deleted), leaderEpoch: 0).ErrorCode);
+        });
+    }
+
+    [Theory]
+    [InlineData("confirmed")]
+    [InlineData("periodic checkpoint")]
+    [InlineData("restart at the leader's start")]
+    public void A_start_offset_never_outlives_the_topic_id(string how)
+    {
+        if (how == "restart at the leader's start")
+        {
+            _log.TruncateFullyAndStartAt(Deleted + 1);
+        }
+        else if (how == "confirmed")
+        {
+            _log.DeleteRecordsBefore(Deleted);
+            PartitionLog.StoreStartOffsets([_log]);
+        }
+        else
+        {
+            _log.DeleteRecordsBefore(Deleted);
+            _manager.WriteLogStartOffsets();
+        }
+
+        // A recreated topic would adopt a log without an id.
+        AfterEachPowerCut(log => Assert.True(log.LogStartOffset == 0 || log.TopicId == TopicId));
+    }
+
+    private void AfterEachPowerCut(Action<PartitionLog> check)
+    {
+        int survivors = 0;
+        for (int seed = 0; seed < PowerCuts; seed++)
+        {
+            using LogManager manager = Open(_disk.AfterPowerLoss(new Random(seed)));
+            foreach (PartitionLog log in manager.Logs)
+            {
+                survivors++;
+                check(log);
+            }
+        }
+
+        Assert.NotEqual(0, survivors);
+    }
+
+    private LogManager Open(IStorage storage)
+    {
+        storage.CreateDirectory("/data/__cluster_metadata-0");
+        var context = new LogContext(storage, _time, new Random(1), NullLogger.Instance) { Flushes = new QueuedFlushes() };
+        LogManager manager = LogManager.Open(context, new LogManagerOptions { LogDirs = ["/data"], ClusterId = "cluster", NodeId = 1 });
+        manager.LoadLogs(_ => LogConfig.Default);
+        return manager;
+    }
+}
