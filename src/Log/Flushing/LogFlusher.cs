@@ -219,7 +219,7 @@ internal sealed class LogFlusher(
         int first = Math.Max(0, segments.FloorIndex(from));
         if (!isReadWhole && segments[first].BaseOffset > Math.Max(0, _namesFlushedUpTo))
         {
-            // A deletion may have moved the recovery point past the previous segment. Only this snapshot then knows that segment's producers.
+            // Retention may have deleted the previous segment before its flush. Only this snapshot then knows that segment's producers.
             files.Add(() => snapshots.Flush(segments[first].BaseOffset));
         }
 
@@ -251,7 +251,7 @@ internal sealed class LogFlusher(
             files.Add(() => epochs.Flush(log, logLock));
         }
 
-        // The recovery point cannot decide this: a deletion can move it past files whose directory entries were never flushed.
+        // The recovery point cannot decide this: it can pass deleted segments, whose flush then covers no directory entry.
         bool hasNewNames = newest > _namesFlushedUpTo;
         if (hasNewNames && !isReadWhole)
         {

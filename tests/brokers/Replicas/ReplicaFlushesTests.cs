@@ -7,6 +7,7 @@ using Compat.Log.Cleaning;
 using Compat.Replication.Partitions;
 using Compat.Wire;
 using Compat.Wire.Messages;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Compat.Brokers.Tests.Replicas;
 
@@ -81,8 +82,9 @@ public sealed class ReplicaFlushesTests : IAsyncDisposable
         BrokerParts broker = _cluster.Running[InSync].Parts;
         var time = new StoppedClock(hold.Awaited!.Timestamp + ((long)waited.TotalSeconds * _cluster.Time.TimestampFrequency), _cluster.Time.TimestampFrequency);
         await using var directory = new PeerDirectory(nodeId, "PLAINTEXT", () => broker.Image, new FailingPeers(failure), time) { Version = "test" };
-        await using var peers = new PeerClient(directory);
-        await new ReplicaFlushes(nodeId, broker.Partitions, broker.Logs.Cleaner, peers, time).AskAsync();
+        await using var compaction = new ReplicaCompaction(
+            nodeId, broker.Partitions, broker.Logs.Cleaner, directory, time, NullLogger<ReplicaCompaction>.Instance);
+        await compaction.AskAsync();
     }
 
     private sealed class StoppedClock(long timestamp, long frequency) : TimeProvider
