@@ -22,7 +22,7 @@ public class PowerCutTests
     // In the first two, a replica compacted before the others had flushed. In the third, followers could not pass a hole at their leader's end.
     [Theory]
     [InlineData("606433381,606433420,30", 0, "3 seeds, 0 failed")]
-    [InlineData("93", 1, "consumers read other records or offsets", "--mutant", "unflushed-replacements")]
+    [InlineData("43", 1, "consumers read other records or offsets", "--mutant", "unflushed-replacements")]
     public async Task Compacted_replicas_agree_only_if_all_flush_first(string seeds, int expectedExitCode, string outcome, params string[] arguments)
     {
         (int exitCode, string text) = await SimulationTests.RunAsync(["--power-cuts", "--brokers", "3", "--seed", seeds, .. arguments]);
