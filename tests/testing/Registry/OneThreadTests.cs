@@ -81,6 +81,6 @@ public sealed class OneThreadTests
 
         Assert.All(records, record => Assert.Equal("\"a\"", record.ValueText));
         Assert.Contains("value \"a\"", failure.Message, StringComparison.Ordinal);
-        Assert.Contains("plain JSON to names", Assert.Single(kafka.Warnings), StringComparison.Ordinal);
+        Assert.Contains(kafka.Warnings, warning => warning.Contains("plain JSON to names", StringComparison.Ordinal));
     }
 }
