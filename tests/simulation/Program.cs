@@ -10,7 +10,7 @@ try
 }
 catch (Exception e) when (e is FormatException or IndexOutOfRangeException or OverflowException)
 {
-    await Console.Error.WriteLineAsync(Arguments.Usage);
+    await Console.Error.WriteLineAsync($"{e.Message}\n\n{Arguments.Usage}");
     return 2;
 }
 

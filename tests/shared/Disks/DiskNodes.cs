@@ -3,11 +3,13 @@ namespace Compat.Log.Tests.Faults;
 /// <summary>A file or directory of a <see cref="SimulatedDisk"/>.</summary>
 internal abstract class DiskNode
 {
-    /// <summary>The node as it is now, all of it on the device.</summary>
+    /// <summary>The node as it is now, with the changes that are not on the device yet.</summary>
     public abstract DiskNode CopyNode(Dictionary<DiskNode, DiskNode> copies);
 
     /// <summary>What a loss of power leaves of it.</summary>
     public abstract DiskNode SurvivorNode(Random random, Dictionary<DiskNode, DiskNode> copies);
+
+    public abstract void Flush();
 
     public abstract long Bytes { get; }
 }
@@ -47,18 +49,21 @@ internal sealed class DiskFile : DiskNode
         return true;
     }
 
-    public bool Flush()
+    public override void Flush()
     {
         if (_changes.Count > 0)
         {
             _durable = _bytes.AsSpan(0, Length).ToArray();
             _changes.Clear();
         }
-
-        return true;
     }
 
-    public override DiskNode CopyNode(Dictionary<DiskNode, DiskNode> copies) => Of(_bytes.AsSpan(0, Length).ToArray());
+    public override DiskNode CopyNode(Dictionary<DiskNode, DiskNode> copies)
+    {
+        var copy = new DiskFile { _bytes = _bytes.AsSpan(0, Length).ToArray(), _durable = _durable, Length = Length, LastModifiedMs = LastModifiedMs };
+        copy._changes.AddRange(_changes);
+        return copy;
+    }
 
     // A device writes in any order, and of a write any part; what lies between reads as zeros.
     public override DiskNode SurvivorNode(Random random, Dictionary<DiskNode, DiskNode> copies)
@@ -128,7 +133,7 @@ internal sealed class DiskDirectory : DiskNode
         _changes.Add(names);
     }
 
-    public void Flush()
+    public override void Flush()
     {
         _durable = new Dictionary<string, DiskNode>(Names, StringComparer.Ordinal);
         _changes.Clear();
@@ -144,8 +149,21 @@ internal sealed class DiskDirectory : DiskNode
         }
     }
 
-    public DiskDirectory Copy(Dictionary<DiskNode, DiskNode> copies) =>
-        Of(Names.ToDictionary(entry => entry.Key, entry => Once(copies, entry.Value, () => entry.Value.CopyNode(copies)), StringComparer.Ordinal));
+    public DiskDirectory Copy(Dictionary<DiskNode, DiskNode> copies)
+    {
+        var copy = new DiskDirectory { Names = CopyNames(Names), _durable = CopyNames(_durable) };
+        foreach ((string Name, DiskNode? Node)[] change in _changes)
+        {
+            copy._changes.Add([.. change.Select(each => (each.Name, each.Node is null ? null : CopyOf(each.Node)))]);
+        }
+
+        return copy;
+
+        DiskNode CopyOf(DiskNode node) => Once(copies, node, () => node.CopyNode(copies));
+
+        Dictionary<string, DiskNode> CopyNames(Dictionary<string, DiskNode> names) =>
+            names.ToDictionary(entry => entry.Key, entry => CopyOf(entry.Value), StringComparer.Ordinal);
+    }
 
     public DiskDirectory Survivor(Random random, Dictionary<DiskNode, DiskNode> copies)
     {

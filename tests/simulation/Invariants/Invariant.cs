@@ -16,7 +16,7 @@ internal abstract class Invariant
 
     /// <summary>Checks invariants against the brokers as they are now.</summary>
     /// <exception cref="SimulationException">One is broken.</exception>
-    public static void CheckAll(Invariant[] invariants, IReadOnlyList<SimulatedBroker> brokers)
+    public static void CheckAll(List<Invariant> invariants, IReadOnlyList<SimulatedBroker> brokers)
     {
         List<(SimulatedBroker, Partition)> replicas = ReplicasOf(brokers);
         foreach (Invariant invariant in invariants)

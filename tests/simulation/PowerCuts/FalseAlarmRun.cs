@@ -1,3 +1,4 @@
+using Compat.Simulation.Choosing;
 using Compat.Simulation.Clients;
 using Compat.Simulation.Clients.Transactions;
 using Compat.Simulation.Nodes;
@@ -9,8 +10,8 @@ namespace Compat.Simulation.PowerCuts;
 /// Each broker in turn hangs, is offline, and returns with lagging replicas, but no partition loses a record. Nothing may be repaired. The
 /// transaction log has one replica, so that its coordinators are slow or offline too.
 /// </summary>
-internal sealed class FalseAlarmRun(int seed, Arguments arguments)
-    : ScriptedRun(seed, arguments, "transaction.state.log.replication.factor=1", "transaction.state.log.min.isr=1")
+internal sealed class FalseAlarmRun(Plan plan)
+    : ScriptedRun(plan, "transaction.state.log.replication.factor=1", "transaction.state.log.min.isr=1")
 {
     private const int TransactionTimeoutMs = 600_000;
     private const int OutageMs = 6_000;

@@ -1,3 +1,4 @@
+using Compat.Simulation.Choosing;
 using Compat.Simulation.Clients;
 using Compat.Simulation.Clients.Transactions;
 using Compat.Simulation.Nodes;
@@ -18,17 +19,15 @@ internal sealed class PowerCutRun : ScriptedRun
 
     private static readonly TopicPartition Copied = new(Application.Replicated, 0);
 
-    private readonly Arguments _arguments;
     private readonly Workload _workload;
 
-    public PowerCutRun(int seed, Arguments arguments)
-        : base(seed, arguments)
+    public PowerCutRun(Plan plan)
+        : base(plan)
     {
-        _arguments = arguments;
         _workload = new Workload(Context);
     }
 
-    private bool IsAllDurable => _arguments.IsFlushed || _arguments.AreAllTopicsFlushed;
+    private bool IsAllDurable => Context.Plan.IsFlushed || Context.Plan.AreAllTopicsFlushed;
 
     protected override async Task RunScriptAsync()
     {
@@ -70,7 +69,7 @@ internal sealed class PowerCutRun : ScriptedRun
         Require(!IsAllDurable || _workload.SurvivorError == ErrorCode.None, $"a surviving producer failed with {_workload.SurvivorError}");
     }
 
-    private bool IsDurable(TopicPartition partition) => IsAllDurable || (_arguments.IsTopicFlushed && partition.Topic != Application.Unreplicated);
+    private bool IsDurable(TopicPartition partition) => IsAllDurable || (Context.Plan.IsTopicFlushed && partition.Topic != Application.Unreplicated);
 
     private async Task RunClientAsync(Func<Application, Task> work, string what)
     {
@@ -81,8 +80,8 @@ internal sealed class PowerCutRun : ScriptedRun
 
     private async Task PrepareAsync(Application application)
     {
-        bool isReplicatedFlushed = _arguments.IsTopicFlushed || _arguments.AreAllTopicsFlushed;
-        await application.CreateTopicsAsync(isReplicatedFlushed, _arguments.AreAllTopicsFlushed);
+        bool isReplicatedFlushed = Context.Plan.IsTopicFlushed || Context.Plan.AreAllTopicsFlushed;
+        await application.CreateTopicsAsync(isReplicatedFlushed, Context.Plan.AreAllTopicsFlushed);
         await application.CreateAsync(Workload.Trimmed.Topic, Context.Brokers.Count, isReplicatedFlushed);
         await WriteNewRecordsAsync(application);
         foreach (TopicPartition partition in Application.Partitions)
@@ -169,7 +168,7 @@ internal sealed class PowerCutRun : ScriptedRun
         }
     }
 
-    private Task DeleteTopicAsync(Application application) => _workload.DeleteTopicAsync(application, _arguments.AreAllTopicsFlushed);
+    private Task DeleteTopicAsync(Application application) => _workload.DeleteTopicAsync(application, Context.Plan.AreAllTopicsFlushed);
 
     private async Task SurviveAsync(bool isNewProtocol)
     {

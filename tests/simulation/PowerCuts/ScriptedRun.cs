@@ -1,4 +1,5 @@
 using Compat.Brokers.Hosting;
+using Compat.Simulation.Choosing;
 using Compat.Simulation.Compaction;
 using Compat.Simulation.Network;
 using Compat.Simulation.Nodes;
@@ -14,30 +15,29 @@ internal abstract class ScriptedRun : ISeedRun
     private readonly Timeline _timeline = new();
     private readonly SimulatedCleaners _cleaners;
 
-    protected ScriptedRun(int seed, Arguments arguments, params string[] settings)
+    protected ScriptedRun(Plan plan, params string[] settings)
     {
-        Random = new Random(seed);
-        Story = new Story(_timeline, arguments.IsVerbose ? Console.Out : null);
+        Random = new Random(plan.Seed);
+        Story = new Story(_timeline, plan.IsVerbose ? Console.Out : null);
         var network = new SimulatedNetwork(_timeline, new Random(Random.Next()));
         Context = new SimulationContext
         {
-            Seed = seed,
+            Plan = plan,
             Timeline = _timeline,
             Network = network,
             Story = Story,
-            Mutant = arguments.Mutant,
-            Brokers = [.. Enumerable.Range(1, arguments.Brokers).Select(NewBroker)],
+            Brokers = [.. Enumerable.Range(1, plan.Brokers).Select(NewBroker)],
         };
         _cleaners = new SimulatedCleaners(Context);
 
         SimulatedBroker NewBroker(int id) =>
-            new(id, _timeline, network, new Random(Random.Next()), Story, [.. Settings(id, arguments), .. settings], IsNeverFlushed, distort: null)
+            new(id, _timeline, network, new Random(Random.Next()), Story, [.. Settings(id, plan), .. settings], IsNeverFlushed, distort: null)
             {
-                Repairs = Repairs.All & ~RemovedRepair(arguments.Mutant),
+                Repairs = Repairs.All & ~RemovedRepair(plan.Mutant),
                 OnExit = (_, reason) => Story.Tell($"node {id}", reason),
             };
 
-        bool IsNeverFlushed(string path) => RemovedFlush(arguments.Mutant) is { } name && path.Contains(name, StringComparison.Ordinal);
+        bool IsNeverFlushed(string path) => RemovedFlush(plan.Mutant) is { } name && path.Contains(name, StringComparison.Ordinal);
     }
 
     public Story Story { get; }
@@ -126,14 +126,14 @@ internal abstract class ScriptedRun : ISeedRun
         _ => null,
     };
 
-    private static string[] Settings(int id, Arguments arguments) =>
+    private static string[] Settings(int id, Plan plan) =>
     [
-        .. SimulatedBroker.ClusterSettings(id, arguments.Brokers),
-        "log.dirs=/data",
-        $"min.insync.replicas={Math.Min(SimulationContext.MinInSync, arguments.Brokers)}",
+        .. SimulatedBroker.ClusterSettings(id, plan),
+        $"log.dirs={SimulatedBroker.FirstDisk}",
+        $"min.insync.replicas={Math.Min(plan.MinInSync, plan.Brokers)}",
         "offsets.topic.num.partitions=3",
         "share.coordinator.state.topic.num.partitions=2",
         "transaction.state.log.num.partitions=3",
-        .. arguments.IsFlushed ? ["log.flush.interval.messages=1"] : Array.Empty<string>(),
+        .. plan.IsFlushed ? ["log.flush.interval.messages=1"] : Array.Empty<string>(),
     ];
 }

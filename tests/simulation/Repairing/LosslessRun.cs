@@ -1,5 +1,6 @@
 using Compat.Client.Peers;
 using Compat.Replication.Metadata;
+using Compat.Simulation.Choosing;
 using Compat.Simulation.Clients;
 using Compat.Simulation.Clients.Transactions;
 using Compat.Simulation.Invariants;
@@ -14,7 +15,7 @@ namespace Compat.Simulation.Repairing;
 /// Checks <see cref="NoRepairWithoutLoss"/> while brokers lack rights, leaders and replicas move, and responses are late. No machine loses
 /// power, so every transaction must also end as its producer asks.
 /// </summary>
-internal sealed class LosslessRun(int seed, Arguments arguments) : ScriptedRun(seed, arguments, BrokerAcls.Settings)
+internal sealed class LosslessRun(Plan plan) : ScriptedRun(plan, BrokerAcls.Settings)
 {
     private const int Disturbances = 12;
     private const int TransactionTimeoutMs = 600_000;
@@ -98,7 +99,7 @@ internal sealed class LosslessRun(int seed, Arguments arguments) : ScriptedRun(s
     private async Task MoveAsync(ClusterClient admin)
     {
         string topic = MovedTopics[Random.Next(MovedTopics.Length)];
-        int count = topic == Application.Unreplicated ? 1 : Random.Next(SimulationContext.MinInSync, 4);
+        int count = topic == Application.Unreplicated ? 1 : Random.Next(Context.Plan.MinInSync, 4);
         List<int> replicas = [.. Context.Brokers.Select(broker => broker.Id).OrderBy(_ => Random.Next()).Take(count)];
         using PeerResult<AlterPartitionReassignmentsResponse> moved = await admin.AskAnyAsync(ClusterClient.Request(new AlterPartitionReassignmentsRequest
         {

@@ -1,4 +1,5 @@
 using Compat.Replication.Metadata;
+using Compat.Simulation.Choosing;
 using Compat.Simulation.Clients;
 using Compat.Simulation.Clients.Transactions;
 using Compat.Simulation.Nodes;
@@ -11,8 +12,8 @@ namespace Compat.Simulation.Repairing;
 /// One machine loses an abort marker, or the coordinator's records of an open transaction. The producer survives, and continues before or
 /// after the background repair. Consumers must read exactly the transactions whose commit succeeded, and the producer must recover.
 /// </summary>
-internal sealed class TornTransactionRun(int seed, Arguments arguments)
-    : ScriptedRun(seed, arguments, [.. BrokerAcls.Settings, "transaction.state.log.replication.factor=1", "transaction.state.log.min.isr=1"])
+internal sealed class TornTransactionRun(Plan plan)
+    : ScriptedRun(plan, [.. BrokerAcls.Settings, "transaction.state.log.replication.factor=1", "transaction.state.log.min.isr=1"])
 {
     private const int TransactionTimeoutMs = 600_000;
     private const int MarkersMs = 300;
@@ -22,6 +23,8 @@ internal sealed class TornTransactionRun(int seed, Arguments arguments)
     private static readonly TopicPartition Credits = new(Application.Unreplicated, 1);
 
     private readonly List<long> _open = [];
+    private static readonly Choice NewProtocol = new("torn-new-protocol", 35);
+
     private readonly List<long> _committed = [];
 
     private enum Loss
@@ -65,7 +68,7 @@ internal sealed class TornTransactionRun(int seed, Arguments arguments)
 
     private async Task<TransactionalProducer> BeginAsync(Application application, string id, Loss loss)
     {
-        TransactionalProducer producer = await application.InitAsync(id, isNewProtocol: Context.Seed % 3 == 0, TransactionTimeoutMs);
+        TransactionalProducer producer = await application.InitAsync(id, isNewProtocol: Context.Choices.Has(NewProtocol), TransactionTimeoutMs);
         Application.Check(await CommitAsync(producer, Debits, Credits));
         await application.Client.PauseAsync(MarkersMs, MarkersMs);
         WriteBack();

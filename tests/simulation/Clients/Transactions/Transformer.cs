@@ -1,3 +1,5 @@
+using Compat.Simulation.Choosing;
+
 namespace Compat.Simulation.Clients.Transactions;
 
 /// <summary>
@@ -9,10 +11,12 @@ internal sealed class Transformer(SimulationContext context, TransformedWork wor
     /// <summary>How many copies there are.</summary>
     public const int Copies = SimulationContext.PaymentPartitions;
 
+    private static readonly Choice InGroup = new("transformers-in-group", 50);
+
     private readonly byte _partition = (byte)number;
 
     protected override bool IsOver => work.IsOver;
 
     protected override Task WorkAsync(TransactionalProcess process) =>
-        new TransformerProcess(Context, work, process, isInGroup: Context.Seed % 4 < 2, _partition).RunAsync();
+        new TransformerProcess(Context, work, process, isInGroup: Context.Choices.Has(InGroup), _partition).RunAsync();
 }

@@ -2,14 +2,14 @@ using Compat.Brokers.Hosting;
 using Compat.Replication.Metadata;
 using Compat.Simulation.Nodes;
 
-namespace Compat.Simulation;
+namespace Compat.Simulation.Faults;
 
 /// <summary>
 /// Where records are not flushed before they are acknowledged, a machine that loses its power loses some, and others have to have them. Kafka promises
 /// that one of them leads as long as fewer than min.insync.replicas end without order before the controller knows of it (KIP-966), so no fault may go
 /// further.
 /// </summary>
-internal sealed class Survivors(IReadOnlyList<SimulatedBroker> brokers)
+internal sealed class Survivors(IReadOnlyList<SimulatedBroker> brokers, int minInSync)
 {
     // Whose process has ended without order, and which one that was.
     private readonly Dictionary<int, int> _ended = [];
@@ -32,11 +32,11 @@ internal sealed class Survivors(IReadOnlyList<SimulatedBroker> brokers)
         return true;
     }
 
-    private static bool Survives(PartitionRegistration partition, int[] ended, int[] emptied)
+    private bool Survives(PartitionRegistration partition, int[] ended, int[] emptied)
     {
         int[] complete = [.. partition.Isr, .. partition.EligibleLeaderReplicas];
         int lost = complete.Intersect(ended).Count();
-        return !complete.Concat(partition.LastKnownElr).Intersect(emptied).Any() || (lost < SimulationContext.MinInSync && lost < complete.Length);
+        return !complete.Concat(partition.LastKnownElr).Intersect(emptied).Any() || (lost < minInSync && lost < complete.Length);
     }
 
     /// <summary>Once the next process is ready, its registration has taken the replicas out of those that may lead, until they have everything again.</summary>

@@ -1,11 +1,13 @@
+using Compat.Log.Tests.Faults;
 using Compat.Replication.Partitions;
+using Compat.Simulation.Choosing;
 using Compat.Simulation.Clients;
 using Compat.Simulation.Invariants.Outages;
 using Compat.Simulation.Nodes;
 using Compat.Simulation.Time;
 using Compat.Wire;
 
-namespace Compat.Simulation;
+namespace Compat.Simulation.Faults;
 
 /// <summary>Strikes brokers, disks, clocks and the network, one thing after another and often several at once, as its seed says.</summary>
 internal sealed class Nemesis
@@ -17,6 +19,9 @@ internal sealed class Nemesis
     // From the first cleaned file to the checkpoint.
     private const int MostChangesOfCompaction = 40;
 
+    // About the changes of one start, or of a few seconds of work.
+    private const int MostChangesBeforeCrash = 60;
+
     // From the request to the record that says that all partitions know it.
     private static readonly TimeSpan LongestEnd = TimeSpan.FromMilliseconds(15);
 
@@ -24,22 +29,27 @@ internal sealed class Nemesis
     private static readonly TimeSpan BetweenLooksAtCopy = TimeSpan.FromMilliseconds(1);
     private static readonly TimeSpan LongestWaitForCopy = TimeSpan.FromMilliseconds(700);
 
+    private static readonly Choice FewKinds = new("strike-kinds", 70, "2", "4", "8");
+    private static readonly Choice LongGaps = new("strike-gap", 50, "6", "10");
+    private static readonly Choice CrashPoints = new("crash-points", 90);
+
+    // In the other seeds no transaction may time out early.
+    private static readonly Choice MovedClocks = new("moved-clocks", 50);
+
     private readonly SimulationContext _context;
     private readonly Random _random;
-    private readonly bool _isFlushed;
+    private readonly Action<SimulatedBroker>[] _kinds;
     private readonly List<Occurrence> _recoveries = [];
     private readonly Survivors _survivors;
     private bool _isHealing;
     private SimulatedBroker? _keptDown;
 
-    /// <param name="context">What it strikes.</param>
-    /// <param name="isFlushed">Whether every acknowledged record is flushed first, so that any loss of power is fair.</param>
-    public Nemesis(SimulationContext context, bool isFlushed)
+    public Nemesis(SimulationContext context)
     {
         _context = context;
         _random = new Random(context.Seed * 104_729);
-        _isFlushed = isFlushed;
-        _survivors = new Survivors(context.Brokers);
+        _survivors = new Survivors(context.Brokers, context.Plan.MinInSync);
+        _kinds = ChooseKinds();
         context.OnEnding = Ambush;
         context.OnCompacting = AmbushCompaction;
         context.OnCopying = partition => AmbushCopy(partition, context.Timeline.Elapsed + LongestWaitForCopy);
@@ -50,7 +60,7 @@ internal sealed class Nemesis
                 Tell($"node {exited.Id} has exited: {reason}");
                 if (exited != _keptDown)
                 {
-                    Later(0.2, 3, () => Start(exited));
+                    Later(0.2, 3, exited.StartIfStopped);
                 }
             };
         }
@@ -94,7 +104,7 @@ internal sealed class Nemesis
         Tell($"the outage of {broker.Id} ends");
         _keptDown = null;
         broker.LimitDisk(null);
-        Start(broker);
+        broker.StartIfStopped();
     }
 
     /// <summary>
@@ -128,8 +138,15 @@ internal sealed class Nemesis
             broker.SetWallClock(TimeSpan.Zero);
             broker.Resume();
             Mend(broker);
-            Start(broker);
+            broker.StartIfStopped();
         }
+    }
+
+    /// <summary>Strikes again after <see cref="Heal"/>.</summary>
+    public void Resume()
+    {
+        _isHealing = false;
+        KeepStriking();
     }
 
     /// <summary>Ends the processes of one or more brokers. Each restarts within <see cref="LongestDowntime"/>.</summary>
@@ -144,63 +161,88 @@ internal sealed class Nemesis
         }
     }
 
-    private void KeepStriking() => Later(0.1, 3.1, () =>
+    private void KeepStriking() => Later(0.1, _context.Choices.Number(LongGaps) ?? 3.1, () =>
     {
         Strikes++;
-        Strike();
+        SimulatedBroker broker = Pick(_context.Brokers);
+        _kinds[_random.Next(_kinds.Length)](broker);
         KeepStriking();
     });
 
-    private void Strike()
+    /// <summary>The seed's kinds of strikes, each as often as its weight. A missing kind lets the others meet more often.</summary>
+    private Action<SimulatedBroker>[] ChooseKinds()
     {
-        SimulatedBroker broker = Pick(_context.Brokers);
-        switch (_random.Next(18))
+        Choices choices = _context.Choices;
+        bool movesClocks = _context.Plan.ExpiryMs is null && choices.Has(MovedClocks);
+        Action<SimulatedBroker>[] kinds =
+        [
+            Kill, Kill, Kill, _ => KillMany(), LosePower, LosePower, Stop, Pause, Pause, CutOff, _ => CutOneWay(), _ => Delay(), _ => BreakStreams(), SlowDown, Fill,
+            _context.Plan.HasSecondDisk ? Break : Fill,
+            movesClocks ? MoveClock : Spare,
+            StopForLong,
+        ];
+        if (choices.Has(CrashPoints))
         {
-            case 0 or 1 or 2:
-                Kill(broker);
-                break;
-            case 3:
-                KillMany();
-                break;
-            case 4 or 5:
-                LosePower(broker);
-                break;
-            case 6:
-                Stop(broker);
-                break;
-            case 7 or 8:
-                Pause(broker);
-                break;
-            case 9:
-                CutOff(broker);
-                break;
-            case 10:
-                CutOneWay();
-                break;
-            case 11:
-                Delay();
-                break;
-            case 12:
-                Tell("streams break");
-                _context.Network.BreakSome(_random.NextDouble());
-                break;
-            case 13:
-                SlowDown(broker);
-                break;
-            case 14:
-                Fill(broker);
-                break;
-            case 15:
-                Break(broker);
-                break;
-            case 16 when _context.Seed % 2 == 0:
-                // In the other half of the seeds no transaction may time out early.
-                MoveClock(broker);
-                break;
-            case 17:
-                StopForLong(broker);
-                break;
+            kinds = [.. kinds, CrashInChange, CrashInChange, CrashInChange, CrashInRecovery, CrashInRecovery];
         }
+
+        if (choices.Number(FewKinds) is not { } count)
+        {
+            return kinds;
+        }
+
+        _random.Shuffle(kinds);
+        return kinds[..count];
+
+        static void Spare(SimulatedBroker broker)
+        {
+        }
+    }
+
+    /// <summary>Ends a process before a rename, deletion, truncation or flush.</summary>
+    private void CrashInChange(SimulatedBroker broker)
+    {
+        // A broker that flushes each record has so many flushes that they would hide the rarer changes.
+        bool countsFlushes = _random.Next(2) == 0;
+        broker.BeforeChange(IsCounted, _random.Next(MostChangesBeforeCrash), Crash);
+
+        bool IsCounted(StorageOperation operation) => operation switch
+        {
+            StorageOperation.Rename or StorageOperation.Delete or StorageOperation.Truncate or StorageOperation.FlushDirectory => true,
+            StorageOperation.Flush => countsFlushes,
+            _ => false,
+        };
+
+        void Crash(string change)
+        {
+            if (_isHealing)
+            {
+                return;
+            }
+
+            Tell($"node {broker.Id} is about to do {change}");
+            Reach.Mark(broker.Ready is null ? "model: a crash during a start or stop" : "model: a crash between two changes");
+            KillOrLosePower(broker);
+        }
+    }
+
+    /// <summary>Ends a process, and then the next one while it repairs what the first has left.</summary>
+    private void CrashInRecovery(SimulatedBroker broker)
+    {
+        KillOrLosePower(broker);
+        CrashInChange(broker);
+    }
+
+    private void KillOrLosePower(SimulatedBroker broker)
+    {
+        Action<SimulatedBroker> strike = _random.Next(2) == 0 ? Kill : LosePower;
+        strike(broker);
+    }
+
+    private void BreakStreams()
+    {
+        Tell("streams break");
+        _context.Network.BreakSome(_random.NextDouble());
     }
 
     /// <summary>Strikes a coordinator about when it decides how a transaction ends, tells the partitions, or notes that they know it.</summary>
@@ -237,7 +279,7 @@ internal sealed class Nemesis
         Strikes++;
         Tell($"{(losesPower ? "power loss of" : "kill")} {broker.Id} during a compaction");
         broker.StopDisksAfter(_random.Next(MostChangesOfCompaction));
-        Later(0.02, LongestDowntime.TotalSeconds, () => Start(broker));
+        Later(0.02, LongestDowntime.TotalSeconds, broker.StartIfStopped);
         return losesPower ? broker.LosePower : broker.Kill;
     }
 
@@ -284,7 +326,7 @@ internal sealed class Nemesis
         Later(5, 15, () =>
         {
             _keptDown = null;
-            Start(broker);
+            broker.StartIfStopped();
         });
     }
 
@@ -295,7 +337,7 @@ internal sealed class Nemesis
             Tell($"kill {broker.Id}");
             InterruptedEnds += UnfinishedEnds.CountAt(broker);
             broker.Kill();
-            Later(0.02, LongestDowntime.TotalSeconds, () => Start(broker));
+            Later(0.02, LongestDowntime.TotalSeconds, broker.StartIfStopped);
         }
     }
 
@@ -328,7 +370,7 @@ internal sealed class Nemesis
         Tell($"power loss of {broker.Id}");
         InterruptedEnds += UnfinishedEnds.CountAt(broker);
         broker.LosePower();
-        Later(0.02, LongestDowntime.TotalSeconds, () => Start(broker));
+        Later(0.02, LongestDowntime.TotalSeconds, broker.StartIfStopped);
     }
 
     private void Pause(SimulatedBroker broker)
@@ -433,18 +475,10 @@ internal sealed class Nemesis
         _context.HasMovedClocks = true;
     }
 
-    private static void Start(SimulatedBroker broker)
-    {
-        if (!broker.IsRunning)
-        {
-            broker.Start();
-        }
-    }
-
-    private bool MayEnd(SimulatedBroker broker, bool losesPower = false) => _isFlushed || _survivors.MayEnd(broker, losesPower);
+    private bool MayEnd(SimulatedBroker broker, bool losesPower = false) => _context.Plan.IsFlushed || _survivors.MayEnd(broker, losesPower);
 
     private void Later(double minSeconds, double maxSeconds, Action recover) =>
-        _recoveries.Add(_context.Timeline.After(TimeSpan.FromSeconds(minSeconds + (_random.NextDouble() * (maxSeconds - minSeconds))), null, recover));
+        _recoveries.Add(_context.Timeline.After(TimeSpan.FromSeconds(minSeconds + (_random.NextDouble() * (maxSeconds - minSeconds))) / _context.Plan.Haste, null, recover));
 
     private SimulatedBroker Pick(IReadOnlyList<SimulatedBroker> brokers) => brokers[_random.Next(brokers.Count)];
 
