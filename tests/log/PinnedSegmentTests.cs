@@ -107,6 +107,7 @@ public class PinnedSegmentTests
 
         log.Close();
         disk.Open(SegmentFile(LogFileNames.PinnedSuffix), StorageOpenMode.OpenOrCreate).Dispose();
+        disk.FlushVolume("/");
         return disk.AfterKill();
     }
 

@@ -209,7 +209,8 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
         // Later snapshots may be torn like the segments. Recovery takes them again.
         long from = _segments[first].BaseOffset;
         _recoveredTo = from;
-        Snapshots.DeleteWhere(offset => offset > from);
+        HashSet<long> kept = FindIrreplaceableSnapshots(first);
+        Snapshots.DeleteWhere(offset => offset > from && !kept.Contains(offset));
         ProducerReplay.Load(Producers, Snapshots, CollectionsMarshal.AsSpan(_segments), from, context);
         for (int index = first; index < _segments.Count; index++)
         {
@@ -220,9 +221,13 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
                 break;
             }
 
-            if (index > first)
+            _recoveredTo = segment.BaseOffset;
+            if (kept.Contains(segment.BaseOffset))
             {
-                _recoveredTo = segment.BaseOffset;
+                ProducerReplay.Load(Producers, Snapshots, CollectionsMarshal.AsSpan(_segments), segment.BaseOffset, context);
+            }
+            else if (index > first)
+            {
                 Producers.EndOffset = Math.Max(Producers.EndOffset, segment.BaseOffset);
                 WriteUnlessFull(() => Snapshots.Take(Producers, flush: false));
             }
@@ -250,6 +255,10 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
             }
         }
     }
+
+    // Compaction may have removed the marker of a transaction that is open in an earlier snapshot. Only a later snapshot then knows its end.
+    private HashSet<long> FindIrreplaceableSnapshots(int first) =>
+        Config.CleanupCompact || Config.KeepsAllRecords ? [.. _segments.Skip(first + 1).Select(segment => segment.BaseOffset).Where(Snapshots.IsWhole)] : [];
 
     // Snapshots and indexes can be rebuilt from the records, and a broker with a full disk must start so that records can be deleted.
     private static void WriteUnlessFull(Action write)

@@ -96,6 +96,19 @@ public class SimulatedDiskTests
     }
 
     [Fact]
+    public void A_kill_flushes_nothing()
+    {
+        Write("/d/f", [1], flush: false);
+        SimulatedDisk killed = _disk.AfterKill();
+
+        byte[]?[] left = [.. Enumerable.Range(0, Seeds).Select(seed => killed.AfterPowerLoss(new Random(seed)).ReadAllBytes("/d/f"))];
+
+        Assert.Contains(left, bytes => bytes is null);
+        Assert.Contains(left, bytes => bytes is []);
+        Assert.Contains(left, bytes => bytes is [1]);
+    }
+
+    [Fact]
     public void A_lying_flush_keeps_nothing_for_sure()
     {
         FaultyStorage liar = new(_disk) { LiesAbout = path => path.StartsWith("/d", StringComparison.Ordinal) };

@@ -36,6 +36,7 @@ public class CrashWhileClosingTests
         }
 
         manager.WriteRecoveryPoints();
+        disk.FlushVolume("/");
         _flushed = disk.AfterKill();
         _changesOfClosing = (int)CloseUntil(long.MaxValue, new FaultyStorage(_flushed.AfterKill()));
     }
