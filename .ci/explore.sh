@@ -3,66 +3,54 @@
 
 readonly explore_logs="$output/explore"
 readonly simulation=tests/simulation/bin/Release/net10.0/Compat.Simulation.dll
-# Each mode's share of the time, and its arguments. A seed with random faults takes longest, and has found the most.
-readonly simulation_modes=(
-    '8 --brokers 3'
-    '4 --brokers 3 --flush'
-    '4 --brokers 5'
-    '2 --brokers 5 --flush'
-    '1 --brokers 1 --flush'
-    '1 --brokers 1 --power-cuts'
-    '1 --brokers 3 --power-cuts'
-    '1 --brokers 1 --power-cuts --flush'
-    '1 --brokers 3 --power-cuts --flush'
-    '1 --brokers 1 --power-cuts --flush-topic'
-    '1 --brokers 3 --power-cuts --flush-topic'
-    '1 --brokers 1 --power-cuts --flush-all-topics'
-    '1 --brokers 3 --power-cuts --flush-all-topics'
-    '1 --brokers 3 --false-alarms'
-    '1 --brokers 3 --lossless'
-    '1 --brokers 1 --torn-transactions'
-    '1 --brokers 3 --torn-transactions'
-)
+# A shorter run misses the rare messages by chance, so it only reports them.
+readonly seeds_for_reach=3000
+# One lane begins with the seeded tests, and then joins the simulation.
+readonly percent_for_tests=15
 
 # Each lane appends `PASSED FAILED WHAT` to its file of counts, and one command for each failure to its file of replays.
 # record LANE PASSED FAILED WHAT
 record() { echo "$2 $3 $4" >>"$explore_logs/$1.counts"; }
 
-# simulate SECONDS gives each mode its share, and at least one seed.
+# simulate LANE SECONDS runs one long process, because its compiled code gets faster. It starts another after a seed that crashes or hangs.
 simulate() {
-    local total=0 mode index=0
-    for mode in "${simulation_modes[@]}"; do
-        total=$((total + ${mode%% *}))
-    done
-    for mode in "${simulation_modes[@]}"; do
-        index=$((index + 1))
-        simulate_mode "$explore_logs/simulation-$index" "$(($1 * ${mode%% *} / total + 1))" "${mode#* }"
-    done
-}
-
-# simulate_mode LOG SECONDS ARGUMENTS starts the simulation again after a seed that has crashed it or hangs.
-simulate_mode() {
-    local end=$((SECONDS + $2)) seed=$(((RANDOM << 15 | RANDOM) + 1)) hang_seconds=600 log passes failures remaining
+    local end=$((SECONDS + $2)) seed=$(((RANDOM << 15 | RANDOM) + 1)) hang_seconds=600 log remaining
     while remaining=$((end - SECONDS)) && [ "$remaining" -gt 0 ]; do
-        log="$1-$seed.log"
-        # shellcheck disable=SC2086 # The mode has several arguments.
-        timeout "$((remaining + hang_seconds))" dotnet "$simulation" $3 --seed "$seed" --seconds "$remaining" >"$log" 2>&1
-        passes=$(grep --count --extended-regexp '^seed [0-9]+: ok;' "$log")
-        failures=$(grep --count '^replay: ' "$log")
+        log="$explore_logs/simulation-$1-$seed.log"
+        timeout "$((remaining + hang_seconds))" dotnet "$simulation" --seed "$seed" --seconds "$remaining" >"$log" 2>&1
         sed --quiet 's/^replay: //p' "$log" >>"$explore_logs/simulation.replays"
         grep '^FAILED seed ' "$log" | cut -c 1-300
-        record simulation "$passes" "$failures" "seeds of the simulation with $3"
+        awk -f .ci/seeds.awk "$log" >>"$explore_logs/simulation.counts"
         ! grep --quiet --extended-regexp '^[0-9]+ seeds, [0-9]+ failed' "$log" || return 0
 
-        seed=$((seed + passes + failures))
+        seed=$((seed + $(grep --count --extended-regexp '^seed [0-9]+: ' "$log")))
         echo "FAILED seed $seed: the simulation did not finish; see $log"
-        echo "dotnet run -c Release --project tests/simulation -- $3 --seed $seed" >>"$explore_logs/simulation.replays"
-        record simulation 0 1 "seeds of the simulation with $3"
+        echo "dotnet run -c Release --project tests/simulation -- --seed $seed" >>"$explore_logs/simulation.replays"
+        record simulation 0 1 'seeds that did not finish'
         seed=$((seed + 1))
     done
 }
 
-# Prints the files of the test classes that take seeds. The other lane runs the simulation's scenarios directly.
+# test_and_simulate SECONDS
+test_and_simulate() {
+    local end=$((SECONDS + $1))
+    run_seeded_tests "$(($1 * percent_for_tests / 100))"
+    simulate 2 "$((end - SECONDS))"
+}
+
+# Adds up the seeds that have reached each log message. After a long run, a required message without any is a failure.
+check_reach() {
+    local seeds missed
+    seeds=$(awk '{ seeds += $1 + $2 } END { print seeds + 0 }' "$explore_logs/simulation.counts")
+    awk '$1 == "reach" { count = $2; $1 = $2 = ""; seeds[substr($0, 3)] += count } END { for (name in seeds) print seeds[name], name }' \
+        "$explore_logs"/simulation-*.log | sort --numeric-sort >"$explore_logs/reach"
+    missed=$(grep --count '^0 required ' "$explore_logs/reach")
+    if [ "$seeds" -ge "$seeds_for_reach" ]; then
+        record reach "$(grep --count '^[1-9][0-9]* required ' "$explore_logs/reach")" "$missed" 'log messages that a long run must reach'
+    fi
+}
+
+# Prints the files of the test classes that take seeds. The simulation's scenarios run directly.
 seeded_test_files() {
     grep --recursive --files-with-matches --include='*Tests.cs' --extended-regexp 'TestSeeds\.(Run|One|Select)|\.ForAll\(' tests \
         | grep --invert-match --extended-regexp '^tests/(architecture/|cluster/(Simulation|PowerCut)Tests\.cs)' | sort
@@ -107,13 +95,14 @@ explore() {
     rm -rf "$explore_logs"
     mkdir -p "$explore_logs"
     touch "$explore_logs"/{simulation,tests}.{counts,replays}
-    in_background simulate "$1"
+    in_background simulate 1 "$1"
     lanes+=($!)
-    in_background run_seeded_tests "$1"
+    in_background test_and_simulate "$1"
     lanes+=($!)
     for lane in "${lanes[@]}"; do
         wait "$lane" || fail
     done
+    check_reach
     read -r passed failed < <(awk '{ passed += $1; failed += $2 } END { print passed + 0, failed + 0 }' "$explore_logs"/*.counts)
 }
 
@@ -124,6 +113,10 @@ print_exploration() {
     awk '{ count = $1 + $2; failures = $2; $1 = $2 = ""; if (!($0 in all)) order[++rows] = $0; all[$0] += count; failed[$0] += failures }
         END { for (row = 1; row <= rows; row++) printf "%7d%s; failures: %d\n", all[order[row]], substr(order[row], 2), failed[order[row]] }' \
         "$explore_logs"/*.counts
+    if [ -s "$explore_logs/reach" ]; then
+        awk -v file="$explore_logs/reach" '$2 != "mark" { all++; reached += $1 > 0 } $1 == 0 && $2 == "required" { missed = missed "\n  not reached: " $3 }
+            END { printf "%7d of %d log messages were reached; %s has the counts%s\n", reached, all, file, missed }' "$explore_logs/reach"
+    fi
     if [ -s "$explore_logs/simulation.replays" ] || [ -s "$explore_logs/tests.replays" ]; then
         printf '\nThese commands repeat the failures:\n'
         cat "$explore_logs"/*.replays

@@ -23,6 +23,14 @@ internal sealed class SharedWork(SimulationContext context)
     /// <exception cref="SimulationException">Another does so in the same generation.</exception>
     public void Begin(int member, string memberId, int generation, byte[] partitions)
     {
+        _current[member] = (generation, partitions);
+
+        // As in Kafka, the check for expired offsets removes an empty group without offsets. Its generations then begin again.
+        if (context.Plan.ExpiryMs is not null && Offsets.All(offset => offset.Commits == 0))
+        {
+            return;
+        }
+
         foreach (byte partition in partitions)
         {
             if (!_owners.TryAdd((generation, partition), memberId) && _owners[(generation, partition)] != memberId)
@@ -30,8 +38,6 @@ internal sealed class SharedWork(SimulationContext context)
                 throw new SimulationException($"in generation {generation} partition {partition} belongs to {_owners[(generation, partition)]} and to {memberId}");
             }
         }
-
-        _current[member] = (generation, partitions);
     }
 
     /// <summary>The coordinator has told a member that its generation stands.</summary>

@@ -8,7 +8,8 @@ namespace Compat.Simulation.Clients;
 /// <summary>Fills a replicated table, and then deletes a few keys each second. Those few bytes must not keep its replicas compacting.</summary>
 internal sealed class TombstoneTrickle(SimulationContext context)
 {
-    private const string Topic = "trickle";
+    public const string Topic = "trickle";
+
     private const int Keys = 50;
     private const int ValueBytes = 1_000;
     private const int Tombstones = 100;
