@@ -90,7 +90,14 @@ internal sealed partial class RecordFile(LogContext context, SegmentFiles files,
         catch (StorageFullException)
         {
             // A partial write takes disk space and would be a torn end after a crash.
+            bool isPartial = file.File.Length > position;
             file.File.Truncate(position);
+            if (isPartial)
+            {
+                // No later flush may cover this file, and recovery does not look for a torn end in a flushed segment.
+                file.File.Flush();
+            }
+
             throw;
         }
     }
