@@ -6,7 +6,7 @@ using Compat.Simulation.Time;
 namespace Compat.Simulation.Compaction;
 
 /// <summary>The last check of the compacted topics: the replicas agree, and their expired tombstones and markers go.</summary>
-internal sealed class CompactionCheck(SimulationContext context, Driver driver, CommittedRecordsNeverChange committed)
+internal sealed class CompactionCheck(SimulationContext context, Driver driver, CommittedRecordsNeverChange committed, OwnHorizons horizons)
 {
     // The trickle takes 20 virtual seconds.
     private static readonly Choice Trickle = new("trickle", 15);
@@ -40,7 +40,7 @@ internal sealed class CompactionCheck(SimulationContext context, Driver driver, 
         }
 
         TimeSpan end = context.Timeline.Elapsed + ShrinkPatience;
-        while (_tables.FindLeftover() is { } leftover)
+        while (_tables.FindLeftover(horizons) is { } leftover)
         {
             if (context.Timeline.Elapsed >= end)
             {
