@@ -25,7 +25,7 @@ public class PowerCutTests
     [InlineData("43", 1, "consumers read other records or offsets", "--mutant", "unflushed-replacements")]
     public async Task Compacted_replicas_agree_only_if_all_flush_first(string seeds, int expectedExitCode, string outcome, params string[] arguments)
     {
-        (int exitCode, string text) = await SimulationTests.RunAsync(["--power-cuts", "--brokers", "3", "--seed", seeds, .. arguments]);
+        (int exitCode, string text) = await SimulationTests.RunAsync(["--set", SimulationTests.NoChoices, "--power-cuts", "--brokers", "3", "--seed", seeds, .. arguments]);
 
         Assert.True(exitCode == expectedExitCode, text);
         Assert.Contains(outcome, text, StringComparison.Ordinal);
@@ -54,7 +54,7 @@ public class PowerCutTests
     public async Task A_removed_flush_or_repair_is_found(string mutant, string failure, params string[] arguments)
     {
         (int exitCode, string text) =
-            await SimulationTests.RunAsync(["--power-cuts", "--brokers", "1", .. arguments, "--mutant", mutant, "--seeds", "50", "--until-failure"]);
+            await SimulationTests.RunAsync(["--set", SimulationTests.NoChoices, "--power-cuts", "--brokers", "1", .. arguments, "--mutant", mutant, "--seeds", "50", "--until-failure"]);
 
         Assert.True(exitCode == 1, text);
         Assert.Matches($"FAILED seed .*({failure})", text);
@@ -64,7 +64,7 @@ public class PowerCutTests
     {
         int[] seeds = TestSeeds.Select(quick, all: FaultScale.Rounds(SeedsPerQuickSeed * quick), first: 1);
 
-        (int exitCode, string text) = await SimulationTests.RunAsync([.. arguments, "--seed", $"{seeds[0]}", "--seeds", $"{seeds.Length}"]);
+        (int exitCode, string text) = await SimulationTests.RunAsync(["--set", SimulationTests.NoChoices, .. arguments, "--seed", $"{seeds[0]}", "--seeds", $"{seeds.Length}"]);
 
         Assert.True(exitCode == 0, text);
         Assert.Contains($"{seeds.Length} seeds, 0 failed", text, StringComparison.Ordinal);

@@ -21,7 +21,7 @@ public class SimulationMutantTests
     public async Task A_mistake_is_found(string mutant, int firstSeed, params string[] arguments)
     {
         (int exitCode, string text) =
-            await SimulationTests.RunAsync([.. arguments, "--mutant", mutant, "--seed", $"{firstSeed}", "--seeds", "200", "--until-failure"]);
+            await SimulationTests.RunAsync(["--set", SimulationTests.NoChoices, .. arguments, "--mutant", mutant, "--seed", $"{firstSeed}", "--seeds", "200", "--until-failure"]);
 
         Assert.True(exitCode == 1, text);
     }
@@ -31,7 +31,7 @@ public class SimulationMutantTests
     [InlineData("dropped-latest", 1)]
     public async Task A_cleaner_that_changes_a_table_is_found(string mutant, int firstSeed)
     {
-        (int exitCode, string text) = await SimulationTests.RunAsync(["--mutant", mutant, "--seed", $"{firstSeed}", "--seeds", "200", "--until-failure"]);
+        (int exitCode, string text) = await SimulationTests.RunAsync(["--set", SimulationTests.NoChoices, "--mutant", mutant, "--seed", $"{firstSeed}", "--seeds", "200", "--until-failure"]);
 
         Assert.True(exitCode == 1, text);
         Assert.Matches("FAILED seed [0-9]+: ReplicaTables: .* for the key", text);
@@ -43,7 +43,7 @@ public class SimulationMutantTests
     [InlineData("throwing-offset-commit", "OffsetCommit")]
     public async Task One_unexpected_exception_fails_a_seed(string mutant, string api)
     {
-        (int exitCode, string text) = await SimulationTests.RunAsync(["--mutant", mutant]);
+        (int exitCode, string text) = await SimulationTests.RunAsync(["--set", SimulationTests.NoChoices, "--mutant", mutant]);
 
         Assert.True(exitCode == 1, text);
         Assert.Matches($"FAILED seed 1: unexpected exception: .*Planted in {api}", text);

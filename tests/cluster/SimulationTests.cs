@@ -1,3 +1,5 @@
+using System.Text.RegularExpressions;
+
 namespace Compat.Cluster.Tests;
 
 /// <summary>
@@ -5,55 +7,46 @@ namespace Compat.Cluster.Tests;
 /// A seed that fails says how to run it again.
 /// </summary>
 [Trait("Needs", "Time")]
-public class SimulationTests
+public partial class SimulationTests
 {
-    // Every fourth seed begins with the outage check.
-    private const int FirstSeed = 4;
+    /// <summary>Three brokers with all clients and the usual settings.</summary>
+    internal const string NoChoices = "others=off";
 
-    // These seeds have failed. A change of the workload changes what a seed does, so the old ones have successors.
-    // The model took a repeated assignment for an unsettled group.
-    private const string RepeatedAssignment = "900002,900003,900050";
-    private const string RepeatedAssignmentWithCleaner = "37";
+    private const int SeedsPerRound = 16;
 
-    // The broker logged a truncation during a response as an unexpected exception.
-    private const string TruncatedResponse = "900469,900518";
-    private const string TruncatedResponseWithFlushes = "910075";
-
-    // An idle replica kept its expired tombstones after a power loss.
-    private const string ForgottenHorizon = "17";
-
-    // A copy of a compacted log began a leader epoch too late, so a follower kept uncommitted records.
-    private const string LateEpoch = "485874123";
-
-    // The cleaning limit covered an unflushed segment, so recovery took its loss for a gap of compaction.
-    private const string LostSegment = "849180647,849180758";
-
-    // The model expected a single broker to compact without writes.
-    private const string IdleSingleBroker = "919794569";
-
-    [Theory]
-    [InlineData($"{RepeatedAssignment},{TruncatedResponse},{ForgottenHorizon},{LostSegment}")]
-    [InlineData(TruncatedResponseWithFlushes, "--flush")]
-    [InlineData(LateEpoch, "--brokers", "5")]
-    [InlineData(IdleSingleBroker, "--brokers", "1", "--flush")]
-    public async Task Nothing_is_lost_doubled_or_reordered(string failedSeeds, params string[] arguments)
+    [Fact]
+    public async Task Nothing_is_lost_doubled_or_reordered()
     {
-        int count = FaultScale.Rounds(1);
-        int[] seeds = TestSeeds.Select(quick: count, all: count, FirstSeed);
-        int total = failedSeeds.Split(',').Length + seeds.Length;
+        int count = FaultScale.Rounds(SeedsPerRound);
+        int[] seeds = TestSeeds.Select(quick: count, all: count, first: 1);
 
-        (int exitCode, string text) = await RunAsync([.. arguments, "--seed", $"{failedSeeds},{seeds[0]}", "--seeds", $"{total}"]);
+        (int exitCode, string text) = await RunAsync(["--kept", "--seed", $"{seeds[0]}", "--seeds", $"{seeds.Length}"]);
 
         Assert.True(exitCode == 0, text);
-        Assert.Contains($"{total} seeds, 0 failed", text, StringComparison.Ordinal);
+        Assert.Contains($"seed {seeds[^1]}: ok;", text, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task A_seed_always_gives_the_same_run()
+    public async Task The_printed_choices_repeat_a_seed_in_another_process()
     {
-        (int exitCode, string text) = await RunAsync(["--seed", RepeatedAssignmentWithCleaner, "--twice"]);
+        (int exitCode, string first) = await RunAsync(["--seed", "37", "--set", "scenario=off,brokers=3,haste=4,num.replica.fetchers=3", "--twice"]);
+        Assert.True(exitCode == 0, first);
+        Match run = DigestAndChoices().Match(first);
+        Assert.True(run.Success, first);
 
-        Assert.True(exitCode == 0, text);
+        (_, string second) = await RunAsync(["--seed", "37", "--set", run.Groups["choices"].Value]);
+
+        Assert.Contains(run.Value, second, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_unknown_choice_is_refused_with_the_known_ones()
+    {
+        (int exitCode, string text) = await RunAsync(["--set", "borkers=1"]);
+
+        Assert.Equal(2, exitCode);
+        Assert.Contains("borkers=1 sets no choice.", text, StringComparison.Ordinal);
+        Assert.Contains("brokers: 1|5 in 35 %", text, StringComparison.Ordinal);
     }
 
     internal static async Task<(int ExitCode, string Text)> RunAsync(string[] arguments)
@@ -64,4 +57,7 @@ public class SimulationTests
         TestContext.Current.SendDiagnosticMessage($"simulation {string.Join(' ', arguments)}: {text.Split('\n', StringSplitOptions.RemoveEmptyEntries).LastOrDefault() ?? error}");
         return (exitCode, text + error);
     }
+
+    [GeneratedRegex("digest [0-9a-f]+; (?<choices>[^;]+);")]
+    private static partial Regex DigestAndChoices();
 }

@@ -29,13 +29,13 @@ if (Environment.ProcessorCount != 1)
 
     // With one processor, the runtime postpones optimized code for a long time. Starting at once doubles the seeds per minute of a long run,
     // but it costs a run of a few seeds more than it saves.
-    if (arguments.Duration is not null || (arguments.Seeds > 10 && !arguments.IsUntilFailure))
+    if (arguments.Duration is not null || (arguments.Count > 10 && !arguments.IsUntilFailure))
     {
         again.Environment["DOTNET_TC_CallCountingDelayMs"] = "0";
     }
 
     // Profile-guided compilation costs about 25 s at the start and then saves a quarter of each seed.
-    if (arguments.Seeds >= 1_000 || arguments.Duration >= TimeSpan.FromMinutes(3))
+    if (arguments.Count >= 1_000 || arguments.Duration >= TimeSpan.FromMinutes(3))
     {
         again.Environment["DOTNET_TieredPGO"] = "1";
     }

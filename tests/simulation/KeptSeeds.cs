@@ -1,0 +1,32 @@
+namespace Compat.Simulation;
+
+/// <summary>
+/// Seeds that have failed, each with its choices; all others are off. A change of the workload still changes what a seed does, so each fault
+/// of the broker also has an ordinary test.
+/// </summary>
+internal static class KeptSeeds
+{
+    public static IReadOnlyList<(int Seed, string Choices)> All { get; } =
+    [
+        // The model took a repeated assignment for an unsettled group.
+        (37, "delete.retention.ms=1000,hurried=on,transformers-in-group=on,trickle=on"),
+        (900002, "delete.retention.ms=2000,moved-clocks=on"),
+
+        // The broker logged a truncation during a response as an unexpected exception.
+        (900469, "delete.retention.ms=1000,hurried=on,transformers-in-group=on,trickle=on"),
+        (910075, "delete.retention.ms=1000,flush=on,hurried=on"),
+
+        // An idle replica kept its expired tombstones after a power loss.
+        (17, "delete.retention.ms=2000,hurried=on,transformers-in-group=on,trickle=on"),
+
+        // A copy of a compacted log began a leader epoch too late, so a follower kept uncommitted records.
+        (485874123, "brokers=5,hurried=on"),
+
+        // The cleaning limit covered an unflushed segment, so recovery took its loss for a gap of compaction.
+        (849180647, "delete.retention.ms=2000,hurried=on"),
+        (849180758, "delete.retention.ms=2000,moved-clocks=on"),
+
+        // The model expected a single broker to compact without writes.
+        (919794569, "brokers=1,delete.retention.ms=2000,flush=on,hurried=on,transformers-in-group=on"),
+    ];
+}
