@@ -57,7 +57,7 @@ internal sealed class FaultyStorage(IStorage inner) : IStorage
     public bool LiesAboutCutting { get; set; }
 
     /// <summary>Whether files report that their file system cannot flush them.</summary>
-    public bool IsFlushUnsupported { get; init; }
+    public bool IsFlushUnsupported { get; set; }
 
     /// <summary>Whether a directory with an open file cannot be renamed, as in a folder of Windows that Linux has mounted.</summary>
     public bool IsWindowsFolder { get; init; }

@@ -16,6 +16,7 @@ internal static class HarmlessSettings
         new("log.flush.start.offset.checkpoint.interval.ms", Percent, "200", "3000"),
         new("log.retention.check.interval.ms", 100, "100", "700", "3000"),
         new("replica.high.watermark.checkpoint.interval.ms", Percent, "200", "60000"),
+        new("num.replica.fetchers", Percent, "2", "3"),
         new("compression.type", Percent, "lz4", "snappy", "gzip", "zstd"),
         new("max.incremental.fetch.session.cache.slots", Percent, "0", "1"),
         new("internal.metadata.log.segment.bytes", Percent, "16384"),

@@ -4,7 +4,9 @@ namespace Compat.Simulation.Choosing;
 internal sealed class Plan(int seed, Arguments arguments)
 {
     /// <summary>A scripted scenario. The other seeds have random faults.</summary>
-    public static readonly Choice Script = new("scenario", 15, PowerCuts, PowerCuts, PowerCuts, PowerCuts, FalseAlarms, Lossless, TornTransactions, TornTransactions);
+    public static readonly Choice Script = new(
+        "scenario", 24, PowerCuts, PowerCuts, PowerCuts, PowerCuts, FalseAlarms, Lossless, TornTransactions, TornTransactions,
+        DiskMishaps, DiskMishaps, CoordinatorMishaps, CoordinatorMishaps, ClusterMishaps);
 
     /// <summary>A quarter of the seeds have one broker, and a tenth have five. The others have three.</summary>
     public static readonly Choice Size = new("brokers", 35, "1", "1", "1", "1", "1", "5", "5");
@@ -16,6 +18,9 @@ internal sealed class Plan(int seed, Arguments arguments)
     public const string FalseAlarms = "false-alarms";
     public const string Lossless = "lossless";
     public const string TornTransactions = "torn-transactions";
+    public const string DiskMishaps = "disk-mishaps";
+    public const string CoordinatorMishaps = "coordinator-mishaps";
+    public const string ClusterMishaps = "cluster-mishaps";
     public const string FlushedTopic = "topic";
     public const string FlushedTopics = "all-topics";
 
@@ -39,7 +44,7 @@ internal sealed class Plan(int seed, Arguments arguments)
     /// <summary>The name of the script; null for random faults.</summary>
     public string? Scenario => Choices.Pick(Script);
 
-    public int Brokers => Choices.Number(Scenario switch
+    public int Brokers => Scenario is DiskMishaps or CoordinatorMishaps ? 1 : Choices.Number(Scenario switch
     {
         null => Size,
         PowerCuts or TornTransactions => Size with { Percent = 40, Values = ["1"] },

@@ -174,7 +174,8 @@ internal sealed class Application(SimulationContext context)
         }
     }
 
-    private async Task<TResponse> AskAsync<TResponse>(TopicPartition? leaderOf, Func<IRequest<TResponse>> request, Func<TResponse, bool> isDone)
+    /// <summary>Repeats a request until its response is as wanted. Any broker gets it if no partition is given.</summary>
+    public async Task<TResponse> AskAsync<TResponse>(TopicPartition? leaderOf, Func<IRequest<TResponse>> request, Func<TResponse, bool> isDone)
         where TResponse : class, IWireMessage<TResponse>
     {
         for (bool isRetry = false; ; isRetry = true)

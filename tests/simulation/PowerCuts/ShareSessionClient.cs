@@ -15,13 +15,13 @@ internal sealed class ShareSessionClient(Application application)
 
     private ClusterClient Client => application.Client;
 
-    /// <summary>Makes the group start at the beginning of a partition.</summary>
-    public async Task InitializeAsync(TopicPartition partition)
+    /// <summary>Makes the group start at an offset of a partition.</summary>
+    public async Task InitializeAsync(TopicPartition partition, long offset = 0)
     {
         var request = new AlterShareGroupOffsetsRequest
         {
             GroupId = Group,
-            Topics = [new() { TopicName = partition.Topic, Partitions = [new() { PartitionIndex = partition.Partition }] }],
+            Topics = [new() { TopicName = partition.Topic, Partitions = [new() { PartitionIndex = partition.Partition, StartOffset = offset }] }],
         };
         while (await new GroupClient(Client, Group).AskAsync(ClusterClient.Request(request), ErrorOf) != ErrorCode.None)
         {

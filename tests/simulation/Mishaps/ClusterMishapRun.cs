@@ -1,0 +1,148 @@
+using Compat.Replication.Metadata;
+using Compat.Simulation.Choosing;
+using Compat.Simulation.Clients;
+using Compat.Simulation.Nodes;
+using Compat.Simulation.PowerCuts;
+using Compat.Simulation.Repairing;
+using Compat.Wire;
+using Compat.Wire.Messages;
+
+namespace Compat.Simulation.Mishaps;
+
+/// <summary>An operator's mistake in a cluster. The brokers must name it, and no record may be lost once it is corrected.</summary>
+internal sealed class ClusterMishapRun(Plan plan) : MishapRun(plan, BrokerAcls.Settings)
+{
+    private const int StrangerId = 4;
+    private const int SettleMs = 1_000;
+
+    private static readonly Choice Kind = new("cluster-mishap", 100, Enum.GetNames<Mishap>());
+    private static readonly TopicPartition Payments = new(Application.Replicated, 0);
+
+    private enum Mishap
+    {
+        SharedAddress,
+        StrayNodes,
+        ReturningReplica,
+        TooFewBrokers,
+        HiddenTopic,
+    }
+
+    protected override async Task RunMishapAsync()
+    {
+        await WriteAsync(Payments, 3);
+        await (Pick<Mishap>(Kind) switch
+        {
+            Mishap.SharedAddress => ShareAddressAsync(),
+            Mishap.StrayNodes => StartStrayNodesAsync(),
+            Mishap.ReturningReplica => ReturnReplicaAsync(),
+            Mishap.TooFewBrokers => CreateWithTooFewBrokersAsync(),
+            _ => HideTopicAsync(),
+        });
+        await UntilAsync(IsInSync, "all replicas were in sync");
+        await CheckRecordsAsync(Payments);
+    }
+
+    private async Task ShareAddressAsync()
+    {
+        await RestartAsync(Broker, $"advertised.listeners=PLAINTEXT://{Context.Brokers[1].Address}:{SimulationContext.ClientPort}");
+        await UntilLoggedAsync("advertise the same address");
+        await RestartAsync(Broker);
+    }
+
+    // One node has another cluster's id, and two controllers without a vote have the same node id.
+    private async Task StartStrayNodesAsync()
+    {
+        string[] observer =
+        [
+            $"node.id={StrangerId + 1}",
+            "process.roles=controller",
+            "listeners=CONTROLLER://:9093",
+            "controller.quorum.voters=",
+            $"controller.quorum.bootstrap.servers={string.Join(',', Context.Brokers.Select(broker => $"{broker.Address}:9093"))}",
+        ];
+        SimulatedBroker[] strays =
+        [
+            StartStray(StrangerId, "cluster.id=SimulationOfAnotherOne", "process.roles=broker", $"listeners=PLAINTEXT://:{SimulationContext.ClientPort}"),
+            StartStray(StrangerId + 1, observer),
+            StartStray(StrangerId + 2, observer),
+        ];
+        await UntilLoggedAsync("belongs to another cluster");
+        await UntilLoggedAsync("Another controller registered");
+        await WriteAsync(Payments, 1);
+        Require(!Broker.Ready!.Parts.Image.Cluster.TryGetBroker(StrangerId, out _), "a broker of another cluster has registered");
+        Array.ForEach(strays, stray => stray.Kill());
+    }
+
+    // The broker sleeps through its removal, so it still has the old log when it is added again.
+    private async Task ReturnReplicaAsync()
+    {
+        List<int> others = [.. Context.Brokers.Skip(1).Select(broker => broker.Id)];
+        await CompleteAsync(Admin.ConfigureAsync(Payments.Topic, "min.compaction.lag.ms", "3600000"), "the topic was configured");
+        await StopAsync(Broker);
+        await CompleteAsync(Admin.ReassignAsync(Payments, others), "the replica was removed");
+        await WriteAsync(Payments, 2);
+        await CompleteAsync(Admin.ConfigureAsync(Payments.Topic, "cleanup.policy", "compact"), "the topic was configured");
+        await CompleteAsync(Admin.ReassignAsync(Payments, [Broker.Id, .. others]), "the replica was added");
+        await StartAsync();
+        await UntilLoggedAsync("is copied again");
+        await UntilAsync(IsInSync, "the replica had caught up");
+        await CompleteAsync(Admin.ReassignAsync(Payments, [Broker.Id]), "the copy was the only replica");
+        await PassAsync(SettleMs);
+    }
+
+    private async Task CreateWithTooFewBrokersAsync()
+    {
+        const string Topic = "on-demand";
+        await RestartAsync(Broker, "auto.create.topics.enable=true", $"default.replication.factor={Context.Brokers.Count + 1}");
+        var request = new MetadataRequest { AllowAutoTopicCreation = true, Topics = [new() { Name = Topic }] };
+        (await ResultAsync(Application.Client.AskAsync(Broker.Id, ClusterClient.Request(request)), "the topic was requested")).Dispose();
+        await UntilLoggedAsync($"Creating topic {Topic} on demand failed");
+        Require(Broker.Ready!.Parts.Image.Topics.Partition(new TopicPartition(Topic, 0)) is null, "a topic was created with too few replicas");
+    }
+
+    // Each partition has one replica, so the coordinator has to ask another broker about at least one of them.
+    private async Task HideTopicAsync()
+    {
+        const string Group = "readers";
+        TopicPartition[] partitions = [Events, Events with { Partition = 1 }];
+        foreach (TopicPartition partition in partitions)
+        {
+            await CompleteAsync(Application.ProduceAsync(partition, [PartitionReader.Encode(0)]), "a record was written");
+            await CompleteAsync(Application.CommitAsync(Group, partition, 1), "the offset was committed");
+        }
+
+        await CompleteAsync(BrokerAcls.DenyAsync(Application.Client, Context.Brokers, AclResourceType.Topic, Events.Topic), "the topic was hidden");
+        foreach (SimulatedBroker broker in Context.Brokers)
+        {
+            await RestartAsync(broker);
+            await UntilAsync(IsInSync, "the broker had caught up");
+        }
+
+        await UntilLoggedAsync("cannot be checked for lost records");
+        foreach (TopicPartition partition in partitions)
+        {
+            await CheckOffsetAsync(Group, partition, 1);
+        }
+    }
+
+    private SimulatedBroker StartStray(int id, params string[] settings)
+    {
+        string[] usual = [.. SimulatedBroker.ClusterSettings(id, Context.Plan), $"log.dirs={SimulatedBroker.FirstDisk}"];
+        var stray = new SimulatedBroker(id, Context.Timeline, Context.Network, new Random(Random.Next()), Story, [.. usual, .. settings], _ => false, distort: null)
+        {
+            OnExit = (_, reason) => Story.Tell($"node {id}", reason),
+        };
+        stray.Start();
+        return stray;
+    }
+
+    private async Task RestartAsync(SimulatedBroker broker, params string[] settings)
+    {
+        await StopAsync(broker);
+        broker.ChangedSettings = settings;
+        await StartAsync();
+    }
+
+    private bool IsInSync() => Context.Brokers.SelectMany(broker => broker.Ready!.Parts.Partitions.All)
+        .All(partition => partition.LeaderId >= 0 && partition.InSyncReplicas.Length == partition.Registration.Replicas.Length);
+}
