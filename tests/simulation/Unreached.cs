@@ -8,14 +8,12 @@ internal static class Unreached
     {
         ["TopicPatterns.PatternTooSlow"] = "A broker matches patterns on the thread pool, which is outside the timeline.",
         ["ConsumerGroupLog.PatternTooWide"] = "A broker matches patterns on the thread pool, which is outside the timeline.",
-        ["DelayedActions.LogFailure"] = "It needs an exception that a delayed task does not handle itself, which is a bug.",
         ["RepairSchedule.LogFailed"] = "It needs an exception in a repair, whose requests report failures as values.",
         ["SharePartition.LogRetrying"] = "It needs an exception in background work, whose requests report failures as values.",
         ["RuntimeLog.DecisionFailed"] = "It needs an exception in a coordinator's decision, which is a bug; ShardFailureTests throws such exceptions.",
-        ["RuntimeLog.WorkFailed"] = "It needs an exception in work after a commit, whose requests report failures as values; PostCommitWorkTests covers it.",
+        ["RuntimeLog.WorkFailed"] = "It needs an exception in work after a commit, which only a rare coincidence of faults causes; PostCommitWorkTests covers it.",
         ["RuntimeLog.AppendFailed"] = "A partition reports a failed disk as an error code and not as an exception; ShardFailureTests covers it.",
-        ["FollowedPartitions.LogFailed"] = "A disk must fail exactly while a follower truncates or deletes records; FetchFailureTests covers it.",
-        ["ControllerRegistrar.LogRefused"] = "All simulated controllers have the same version and all rights, so none is refused.",
+        ["RuntimeLog.OffsetMismatch"] = "Another thread must append to a coordinator's log in the middle of a turn; ShardFailureTests covers it.",
         ["KRaftQuorum.LogBusy"] = "A node must win an election while it opens its logs, which takes no virtual time.",
     };
 }

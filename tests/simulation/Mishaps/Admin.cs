@@ -25,9 +25,9 @@ internal sealed class Admin(Application application)
         },
         response => response is { ErrorCode: ErrorCode.None, Responses: [{ Partitions: [{ ErrorCode: ErrorCode.None }] }] });
 
-    /// <summary>Asks a single broker to move a log, or to create it in a directory later.</summary>
+    /// <summary>Asks a single broker to move a log.</summary>
     public Task MoveAsync(TopicPartition partition, string directory) => application.AskAsync(
         null,
         () => new AlterReplicaLogDirsRequest { Dirs = [new() { Path = directory, Topics = [new() { Name = partition.Topic, Partitions = [partition.Partition] }] }] },
-        response => response.Results[0].Partitions[0].ErrorCode is ErrorCode.None or ErrorCode.ReplicaNotAvailable);
+        response => response.Results[0].Partitions[0].ErrorCode == ErrorCode.None);
 }

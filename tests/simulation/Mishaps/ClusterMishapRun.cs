@@ -1,16 +1,14 @@
-using Compat.Replication.Metadata;
 using Compat.Simulation.Choosing;
 using Compat.Simulation.Clients;
 using Compat.Simulation.Nodes;
 using Compat.Simulation.PowerCuts;
-using Compat.Simulation.Repairing;
 using Compat.Wire;
 using Compat.Wire.Messages;
 
 namespace Compat.Simulation.Mishaps;
 
 /// <summary>An operator's mistake in a cluster. The brokers must name it, and no record may be lost once it is corrected.</summary>
-internal sealed class ClusterMishapRun(Plan plan) : MishapRun(plan, BrokerAcls.Settings)
+internal sealed class ClusterMishapRun(Plan plan) : MishapRun(plan)
 {
     private const int StrangerId = 4;
     private const int SettleMs = 1_000;
@@ -24,7 +22,6 @@ internal sealed class ClusterMishapRun(Plan plan) : MishapRun(plan, BrokerAcls.S
         StrayNodes,
         ReturningReplica,
         TooFewBrokers,
-        HiddenTopic,
     }
 
     protected override async Task RunMishapAsync()
@@ -35,8 +32,7 @@ internal sealed class ClusterMishapRun(Plan plan) : MishapRun(plan, BrokerAcls.S
             Mishap.SharedAddress => ShareAddressAsync(),
             Mishap.StrayNodes => StartStrayNodesAsync(),
             Mishap.ReturningReplica => ReturnReplicaAsync(),
-            Mishap.TooFewBrokers => CreateWithTooFewBrokersAsync(),
-            _ => HideTopicAsync(),
+            _ => CreateWithTooFewBrokersAsync(),
         });
         await UntilAsync(IsInSync, "all replicas were in sync");
         await CheckRecordsAsync(Payments);
@@ -98,31 +94,6 @@ internal sealed class ClusterMishapRun(Plan plan) : MishapRun(plan, BrokerAcls.S
         (await ResultAsync(Application.Client.AskAsync(Broker.Id, ClusterClient.Request(request)), "the topic was requested")).Dispose();
         await UntilLoggedAsync($"Creating topic {Topic} on demand failed");
         Require(Broker.Ready!.Parts.Image.Topics.Partition(new TopicPartition(Topic, 0)) is null, "a topic was created with too few replicas");
-    }
-
-    // Each partition has one replica, so the coordinator has to ask another broker about at least one of them.
-    private async Task HideTopicAsync()
-    {
-        const string Group = "readers";
-        TopicPartition[] partitions = [Events, Events with { Partition = 1 }];
-        foreach (TopicPartition partition in partitions)
-        {
-            await CompleteAsync(Application.ProduceAsync(partition, [PartitionReader.Encode(0)]), "a record was written");
-            await CompleteAsync(Application.CommitAsync(Group, partition, 1), "the offset was committed");
-        }
-
-        await CompleteAsync(BrokerAcls.DenyAsync(Application.Client, Context.Brokers, AclResourceType.Topic, Events.Topic), "the topic was hidden");
-        foreach (SimulatedBroker broker in Context.Brokers)
-        {
-            await RestartAsync(broker);
-            await UntilAsync(IsInSync, "the broker had caught up");
-        }
-
-        await UntilLoggedAsync("cannot be checked for lost records");
-        foreach (TopicPartition partition in partitions)
-        {
-            await CheckOffsetAsync(Group, partition, 1);
-        }
     }
 
     private SimulatedBroker StartStray(int id, params string[] settings)

@@ -135,19 +135,30 @@ internal sealed class CoordinatorMishapRun(Plan plan) : MishapRun(plan, "offsets
         };
         Broker.IsProvoked = exception => exception is WireFormatException;
         using PeerResult<ProduceResponse> written = await ResultAsync(tool.AskAnyAsync(ClusterClient.Request(request)), "the record was written");
+        Require(written.IsAnswered && written.Response.Responses[0].PartitionResponses[0].ErrorCode == ErrorCode.None, "the tool's record was refused");
         await CompleteAsync(Application.CommitAsync(Later, Events, 1), "the offset was committed");
+        await StopAsync(Broker);
+        await StartAsync();
         await CheckOffsetAsync(Later, Events, 1);
         await UntilLoggedAsync("which cannot be read");
     }
 
+    // The group is reset to the end of a log, which then loses records that no member has seen.
     private async Task StartBeyondEndAsync()
     {
         var shared = new ShareSessionClient(Application);
-        int start = Written.Count + Random.Next(1, 4);
+        int kept = Written.Count;
+        Action loseRecords = Files.Save($"/{Events}/");
+        await WriteAsync(Events, Random.Next(1, 4));
+        int start = Written.Count;
         await CompleteAsync(shared.InitializeAsync(Events, start), "the share group was reset");
+        Broker.Kill();
+        loseRecords();
+        await StartAsync();
+        await PassAsync(SettleMs);
         Require(await ResultAsync(shared.ReadAsync(Events), "the share group had read") is [], "the share group got records before its start");
         await UntilLoggedAsync("The group will skip the records in between");
-        await WriteAsync(Events, start + 1 - Written.Count);
+        await WriteAsync(Events, start + 1 - kept);
         await ExpectSharedAsync(shared, start);
     }
 

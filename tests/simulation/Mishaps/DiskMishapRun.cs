@@ -1,4 +1,5 @@
 using Compat.Client.Reading;
+using Compat.Log.Cleaning;
 using Compat.Log.Tests.Faults;
 using Compat.Platform.Files;
 using Compat.Simulation.Choosing;
@@ -30,6 +31,7 @@ internal sealed class DiskMishapRun(Plan plan) : MishapRun(plan, $"log.dirs={Sim
         KeylessRecords,
         DamagedTable,
         FailedMove,
+        MoveToFullDisk,
         FailedCreation,
         FailedDeletion,
         FullAtStart,
@@ -47,6 +49,7 @@ internal sealed class DiskMishapRun(Plan plan) : MishapRun(plan, $"log.dirs={Sim
         Mishap.KeylessRecords => CompactKeylessRecordsAsync(),
         Mishap.DamagedTable => CompactDamageAsync(),
         Mishap.FailedMove => FailMoveAsync(),
+        Mishap.MoveToFullDisk => MoveToFullDiskAsync(),
         Mishap.FailedCreation => FailCreationAsync(),
         Mishap.FailedDeletion => FailDeletionAsync(),
         Mishap.FullAtStart => StartOnFullDiskAsync(),
@@ -114,6 +117,7 @@ internal sealed class DiskMishapRun(Plan plan) : MishapRun(plan, $"log.dirs={Sim
     private async Task DamageBatchesAsync()
     {
         const int Batches = 6;
+        await UseLargeSegmentsAsync();
         await WriteTwoSegmentsAsync(Batches);
         await StopAsync(Broker);
         int closed = Written.Count - Batches;
@@ -134,7 +138,7 @@ internal sealed class DiskMishapRun(Plan plan) : MishapRun(plan, $"log.dirs={Sim
     private async Task EmptySegmentAsync()
     {
         int start = Random.Next(1, 5);
-        await WriteAsync(Events, 5);
+        await WriteAsync(Events, start + 1);
         await CompleteAsync(Application.DeleteRecordsAsync(Events, start), "records were deleted");
         await StopAsync(Broker);
         Files.Segments(Folder).ForEach(segment => Files.Write(segment, []));
@@ -164,7 +168,7 @@ internal sealed class DiskMishapRun(Plan plan) : MishapRun(plan, $"log.dirs={Sim
         string segment = Files.Segments(Folder)[0];
         Files.Damage(segment, ^2);
         byte[] before = Files.Read(segment);
-        Broker.IsProvoked = exception => exception is WireFormatException or InvalidDataException;
+        Broker.IsProvoked = exception => exception is LogCleaningException;
         await StartAsync();
         await CompleteAsync(Admin.ConfigureAsync(Events.Topic, "cleanup.policy", "compact"), "the topic was configured");
         await UntilLoggedAsync("cannot be compacted until the broker restarts");
@@ -185,14 +189,30 @@ internal sealed class DiskMishapRun(Plan plan) : MishapRun(plan, $"log.dirs={Sim
         await RestartAndCheckAsync();
     }
 
+    private async Task MoveToFullDiskAsync()
+    {
+        await PlaceAsync(SimulatedBroker.FirstDisk);
+        await WriteAsync(Events, 5);
+        FillSecondDisk();
+        await CompleteAsync(Admin.MoveAsync(Events, SimulatedBroker.SecondDisk), "the move had begun");
+        await UntilLoggedAsync("which is full; retrying");
+        await WriteAsync(Events, 1);
+        Broker.Storage.Fault = (_, _) => null;
+        await UntilAsync(() => Broker.Disk.DirectoryExists($"{SimulatedBroker.SecondDisk}/{Events}"), "the log had moved");
+        await CheckRecordsAsync(Events);
+    }
+
     private async Task FailCreationAsync()
     {
         var created = new TopicPartition("created", 0);
+
+        // The second disk then has fewer logs, and gets the next one.
         await PlaceAsync(SimulatedBroker.FirstDisk);
-        await CompleteAsync(Admin.MoveAsync(created, SimulatedBroker.SecondDisk), "the directory was requested");
+        await CompleteAsync(Admin.MoveAsync(Events with { Partition = 1 }, SimulatedBroker.FirstDisk), "the move had begun");
+        await PassAsync(RollMs);
         BreakDiskAt(StorageOperation.CreateDirectory);
         await CompleteAsync(Application.CreateAsync(created.Topic, replicas: 1, isFlushed: false), "the topic was created");
-        await UntilLoggedAsync($"Opening the log of {created} failed");
+        await UntilLoggedAsync($"Opening the log of {created.Topic}");
         await WriteAsync(Events, 2);
         await RestartAndCheckAsync();
 
@@ -218,20 +238,28 @@ internal sealed class DiskMishapRun(Plan plan) : MishapRun(plan, $"log.dirs={Sim
         await CheckRecordsAsync(Events);
     }
 
+    // The valid batches after a damaged one are copied to another file before the log is cut, which needs space.
     private async Task StartOnFullDiskAsync()
     {
+        await UseLargeSegmentsAsync();
         await PlaceAsync(SimulatedBroker.SecondDisk);
-        await WriteTwoSegmentsAsync(3);
+        while (Written.Count < 3 || PlacesOfBatches(Files.Segments(Folder)[^1]).Count() < 2)
+        {
+            await WriteAsync(Events, 1);
+        }
+
         Broker.Kill();
-        Broker.DeleteFiles(path => IsOnSecondDisk(path) && DerivedFiles.Contains(Path.GetExtension(path)));
-        Broker.Storage.Fault = (operation, path) =>
-            operation == StorageOperation.Write && IsOnSecondDisk(path) ? new StorageFullException("No space left on device") : null;
+        (string segment, int last) = PlacesOfBatches(Files.Segments(Folder)[^1]).Last();
+        Files.Damage(segment, last - 2);
+        Written.RemoveRange(Written.Count - 2, 2);
+        FillSecondDisk();
         await StartAsync();
         await UntilLoggedAsync("stays closed until there is disk space");
         await PassAsync(Random.Next(3_000));
         Broker.Storage.Fault = (_, _) => null;
         await WriteAsync(Events, 1);
         await CheckRecordsAsync(Events);
+        Require(Files.Find(".damaged") is not [], "the batch after the damaged one was not kept");
     }
 
     private async Task RunWithoutFlushesAsync()
@@ -253,6 +281,16 @@ internal sealed class DiskMishapRun(Plan plan) : MishapRun(plan, $"log.dirs={Sim
             Broker.BreakDisk();
         }
     };
+
+    private void FillSecondDisk() => Broker.Storage.Fault = (operation, path) =>
+        operation == StorageOperation.Write && IsOnSecondDisk(path) ? new StorageFullException("No space left on device") : null;
+
+    private async Task UseLargeSegmentsAsync()
+    {
+        await StopAsync(Broker);
+        Broker.AdaptLog = (_, config) => config;
+        await StartAsync();
+    }
 
     private async Task RestartAndCheckAsync()
     {
