@@ -212,12 +212,12 @@ internal sealed class DiskMishapRun(Plan plan) : MishapRun(plan, $"log.dirs={Sim
         await PassAsync(RollMs);
         BreakDiskAt(StorageOperation.CreateDirectory);
         await CompleteAsync(Application.CreateAsync(created.Topic, replicas: 1, isFlushed: false), "the topic was created");
-        await UntilLoggedAsync($"Opening the log of {created.Topic}");
-        await WriteAsync(Events, 2);
-        await RestartAndCheckAsync();
+        await UntilLoggedAsync("is offline until the broker restarts");
 
-        Written.Clear();
+        // A new partition has no records that an empty log could hide, so the other disk takes it.
         await WriteAsync(created, 2);
+        await StopAsync(Broker);
+        await StartAsync();
         await CheckRecordsAsync(created);
     }
 
