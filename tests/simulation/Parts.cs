@@ -2,6 +2,8 @@ using Compat.Simulation.Choosing;
 using Compat.Simulation.Clients;
 using Compat.Simulation.Invariants;
 using Compat.Simulation.Trimming;
+using Compat.Simulation.Unclean;
+using Compat.Simulation.Voters;
 
 namespace Compat.Simulation;
 
@@ -29,6 +31,18 @@ internal static class Parts
         if (context.Plan.HasSecondDisk && choices.Has(Moves))
         {
             yield return new LogMover(context);
+        }
+
+        if (VoterChanges.IsChosen(context.Plan))
+        {
+            context.Voters = new VoterChanges(context);
+            yield return context.Voters;
+        }
+
+        if (UncleanTopic.IsChosen(context.Plan))
+        {
+            context.Unclean = new UncleanTopic(context);
+            yield return context.Unclean;
         }
 
         yield return new LogAudit(context, committed);

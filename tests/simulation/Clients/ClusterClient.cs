@@ -16,7 +16,6 @@ internal sealed class ClusterClient : IBrokerDirectory
     private readonly Dictionary<string, Uuid> _topicIds = [];
     private readonly SimulationContext _context;
     private readonly IPAddress _address;
-    private readonly int _brokers;
 
     public ClusterClient(SimulationContext context, int number, string name)
     {
@@ -24,7 +23,6 @@ internal sealed class ClusterClient : IBrokerDirectory
         Clock = new NodeClock(context.Timeline, name);
         _context = context;
         _address = AddressOf(number);
-        _brokers = context.Brokers.Count;
         NodeNetwork network = context.Network.Join(_address, Clock);
         var peers = new PeerNetwork(network.Dialer, new PeerOptions { ClientId = name, SoftwareVersion = "1", ConnectTimeout = TimeSpan.FromSeconds(2) }, Clock);
         Kafka = new KafkaClient(peers, new ClientOptions { Directory = this, RequestTimeout = RequestTimeout }, Clock, Random);
@@ -48,7 +46,7 @@ internal sealed class ClusterClient : IBrokerDirectory
 
     public Uuid TopicId(string topic) => _topicIds.GetValueOrDefault(topic);
 
-    public int? PickBroker() => 1 + Random.Next(_brokers);
+    public int? PickBroker() => _context.Brokers[Random.Next(_context.Brokers.Count)].Id;
 
     public BrokerEndpoint EndpointOf(int brokerId) => new("PLAINTEXT", $"{SimulatedBroker.AddressOf(brokerId)}", SimulationContext.ClientPort, 0);
 

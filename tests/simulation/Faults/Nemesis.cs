@@ -253,7 +253,12 @@ internal sealed class Nemesis
             return;
         }
 
-        SimulatedBroker broker = _context.Brokers.First(each => each.Id == coordinator);
+        // The client may still know a coordinator that is lost for good.
+        if (_context.Brokers.Find(each => each.Id == coordinator) is not { } broker)
+        {
+            return;
+        }
+
         _recoveries.Add(_context.Timeline.After(LongestEnd * _random.NextDouble(), null, () =>
         {
             Strikes++;

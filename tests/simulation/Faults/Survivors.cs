@@ -1,13 +1,14 @@
 using Compat.Brokers.Hosting;
 using Compat.Replication.Metadata;
 using Compat.Simulation.Nodes;
+using Compat.Simulation.Unclean;
 
 namespace Compat.Simulation.Faults;
 
 /// <summary>
 /// Where records are not flushed before they are acknowledged, a machine that loses its power loses some, and others have to have them. Kafka promises
 /// that one of them leads as long as fewer than min.insync.replicas end without order before the controller knows of it (KIP-966), so no fault may go
-/// further.
+/// further. The topic with unclean elections may lose records.
 /// </summary>
 internal sealed class Survivors(IReadOnlyList<SimulatedBroker> brokers, int minInSync)
 {
@@ -62,8 +63,10 @@ internal sealed class Survivors(IReadOnlyList<SimulatedBroker> brokers, int minI
             .MaxBy(parts => parts.Image.Provenance.LastContainedOffset);
         return controller is null || LogEndOf(controller) > controller.Image.Provenance.LastContainedOffset + 1
             ? null
-            : [.. controller.Image.Topics.ById.Values.SelectMany(topic => topic.Partitions)];
+            : [.. controller.Image.Topics.ById.Values.Where(topic => topic.Name != UncleanTopic.Name).SelectMany(topic => topic.Partitions)];
     }
 
-    private static long LogEndOf(BrokerParts controller) => controller.Quorum.Describe().Voters.First(voter => voter.NodeId == controller.NodeId).LogEndOffset;
+    /// <summary>A leader that removes itself is no voter any more.</summary>
+    private static long LogEndOf(BrokerParts controller) =>
+        controller.Quorum.Describe().Voters.FirstOrDefault(voter => voter.NodeId == controller.NodeId)?.LogEndOffset ?? controller.Quorum.Standing.LogEndOffset;
 }

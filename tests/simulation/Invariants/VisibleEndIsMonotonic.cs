@@ -1,5 +1,6 @@
 using Compat.Replication.Partitions;
 using Compat.Simulation.Nodes;
+using Compat.Simulation.Unclean;
 using Compat.Wire;
 
 namespace Compat.Simulation.Invariants;
@@ -36,8 +37,8 @@ internal sealed class VisibleEndIsMonotonic : Invariant
                 throw Broken($"the last stable offset of {partition.TopicPartition} of node {broker.Id} in epoch {epoch} went back from {before.LastStable} to {lastStable}");
             }
 
-            // A leader with a stale high watermark reports no end to clients.
-            if (!partition.IsHighWatermarkStale)
+            // A leader with a stale high watermark reports no end to clients. An unclean election takes the end back.
+            if (!partition.IsHighWatermarkStale && partition.TopicPartition != UncleanTopic.Only)
             {
                 if (highWatermark < _reported.GetValueOrDefault(key))
                 {
