@@ -36,7 +36,7 @@ public sealed record MetadataQuorumOptions(SettingReader Read = default) : Quoru
     /// </summary>
     public bool HasUnknownVoters { get; init; }
 
-    /// <summary>True if no setting lists the controllers. The bootstrap servers may then be incomplete, so the voters of the log are asked too.</summary>
+    /// <summary>True if no setting lists the controllers.</summary>
     public bool IsDiscovered { get; init; }
 
     /// <summary>The security protocol of the controller listener, as in <see cref="BrokerEndpoint.SecurityProtocol"/>.</summary>

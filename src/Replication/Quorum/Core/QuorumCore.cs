@@ -64,10 +64,10 @@ internal sealed partial class QuorumCore
 
     public ReplicaKey Self => new(Options.NodeId, Options.DirectoryId);
 
-    /// <summary>The nodes to ask for the leader while it is not known.</summary>
+    /// <summary>The nodes to ask for the leader while it is not known. The settings may lack later voters, so those of the log are asked too.</summary>
     public IEnumerable<QuorumNode> Bootstrap
     {
-        get => Options.IsDiscovered ? field.Concat(Voters.NodeIds.Select(NodeOf).OfType<QuorumNode>()) : field;
+        get => field.Concat(Voters.NodeIds.Select(NodeOf).OfType<QuorumNode>()).DistinctBy(node => node.Id);
     }
 
     public LogIndex Log { get; }

@@ -91,6 +91,23 @@ public sealed class VoterChangesTests
         new LeadsWithoutAVote());
 
     [Fact]
+    public void A_removed_founder_asks_the_voters_of_its_log_for_the_leader()
+    {
+        // Its settings name no other node.
+        CoreScript founder = LeaderOf(new QuorumRules(), voters: 1);
+        Add(founder, 2);
+        founder.Replicate(2);
+        BeginToRemove(founder, 1);
+        founder.Replicate(2);
+        Assert.False(founder.Core.IsLeader);
+
+        founder.Pass(10_000);
+        founder.LastTo<FetchLogRequest>(2);
+        founder.Answer(2, founder.Fetched(leader: 2, highWatermark: -1));
+        Assert.Equal(2, founder.Core.Leader.LeaderId);
+    }
+
+    [Fact]
     public void Who_alone_knows_that_it_was_removed_stands_for_election_until_others_do() => Rule.Holds(
         rules =>
         {
