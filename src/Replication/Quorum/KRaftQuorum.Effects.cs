@@ -123,7 +123,8 @@ public sealed partial class KRaftQuorum
                 Persist(persist.State);
                 break;
             case AppendToLog append:
-                _log.Append(append.Batches, append.Epoch, isLeader: _core.IsLeader);
+                // Fetched records can make this node the only voter, and then it already leads the next epoch.
+                _log.Append(append.Batches, append.Epoch, isLeader: _core.IsLeader && append.Epoch == _core.Epoch);
                 break;
             case FlushLog:
                 _wantsFlush = true;

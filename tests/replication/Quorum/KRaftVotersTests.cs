@@ -49,6 +49,26 @@ public sealed class KRaftVotersTests
     }
 
     [Fact]
+    public async Task A_follower_that_becomes_the_only_voter_stores_the_fetched_records_of_earlier_epochs()
+    {
+        await using var cluster = new KRaftCluster(2) { IsFormattedWithVoters = true };
+        cluster.Start(1, 2);
+        await cluster.AppendAsync("a");
+        int leader = await cluster.LeaderAsync();
+        int follower = 3 - leader;
+        await cluster.KillAsync(follower);
+        var request = new RemoveRaftVoterRequest { ClusterId = null, VoterId = leader, VoterDirectoryId = cluster.DirectoryOf(leader) };
+        Assert.NotEqual(ErrorCode.None, (await cluster[leader].RemoveRaftVoterAsync(request, 0)).ErrorCode);
+        await cluster.VotersAre(follower);
+
+        // The former leader is elected again, and one response brings its removal and its new epoch.
+        cluster.Start(follower);
+        await Eventually.True(() => cluster[leader].Leader.LeaderId == follower, "the only voter leads");
+        await cluster.AppendAsync("b");
+        await cluster.TopicsAre(follower, "a", "b");
+    }
+
+    [Fact]
     public async Task Controllers_that_join_by_themselves_do_so_again_with_a_new_disk()
     {
         await using var cluster = new KRaftCluster(1) { IsFormattedWithVoters = true, Controllers = 3, JoinByThemselves = true };
