@@ -5,7 +5,6 @@ using Compat.Simulation.Clients;
 using Compat.Simulation.Clients.Shares;
 using Compat.Simulation.Invariants;
 using Compat.Simulation.Nodes;
-using Compat.Wire;
 using Compat.Wire.Messages;
 
 namespace Compat.Simulation.Faults;
