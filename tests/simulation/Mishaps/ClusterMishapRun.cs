@@ -110,7 +110,7 @@ internal sealed class ClusterMishapRun(Plan plan) : MishapRun(plan)
     private async Task RestartAsync(SimulatedBroker broker, params string[] settings)
     {
         await StopAsync(broker);
-        broker.ChangedSettings = settings;
+        broker.MoreSettings = () => settings;
         await StartAsync();
     }
 
