@@ -1,6 +1,7 @@
 using Compat.Simulation.Choosing;
 using Compat.Simulation.Clients;
 using Compat.Simulation.Invariants;
+using Compat.Simulation.Producers;
 using Compat.Simulation.Trimming;
 
 namespace Compat.Simulation;
@@ -31,6 +32,12 @@ internal static class Parts
             yield return new LogMover(context);
         }
 
+        if (RestingProducer.IsChosen(context.Plan))
+        {
+            yield return new RestingProducer(context);
+        }
+
+        yield return new ProducerStatesAgree(context);
         yield return new LogAudit(context, committed);
     }
 }
