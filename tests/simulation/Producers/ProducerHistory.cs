@@ -10,12 +10,14 @@ internal sealed class ProducerHistory(SimulationContext context)
     // A replica that copies a batch or reads a snapshot replaces its time with a later one, so the earliest is kept.
     private readonly Dictionary<(long Producer, short Epoch, int Sequence), long> _writtenMs = [];
     private readonly Dictionary<long, (short Epoch, ProducerBatch Batch)> _lastCommitted = [];
+    private readonly Dictionary<long, short> _latestEpochs = [];
 
     public void Note(Partition replica)
     {
         foreach (ProducerState state in ProducerView.Of(replica.Log).Producers)
         {
             _writtenMs[KeyOf(state)] = WrittenMs(state);
+            _latestEpochs[state.ProducerId] = Math.Max(state.Epoch, _latestEpochs.GetValueOrDefault(state.ProducerId));
             if (state.LastBatch is not { IsExact: true } batch || batch.LastOffset >= replica.Log.HighWatermark)
             {
                 continue;
@@ -44,6 +46,12 @@ internal sealed class ProducerHistory(SimulationContext context)
     public ProducerBatch? FindMissed(Partition replica, ProducerState state)
     {
         if (state.MayHaveMissed || !_lastCommitted.TryGetValue(state.ProducerId, out (short Epoch, ProducerBatch Batch) last))
+        {
+            return null;
+        }
+
+        // Compaction keeps no batch of an epoch that a marker has ended, and the producer's next one has sequence 0.
+        if (replica.Log.Config.CleanupCompact && _latestEpochs[state.ProducerId] > last.Epoch)
         {
             return null;
         }
