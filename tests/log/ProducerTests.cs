@@ -306,6 +306,16 @@ public class ProducerTests
     }
 
     [Fact]
+    public void An_epoch_that_only_a_deleted_marker_began_counts_also_when_the_log_starts_within_a_batch()
+    {
+        _fixture.Log.TruncateFullyAndStartAt(8, producers: [Described(lastSequence: -1) with { ProducerEpoch = 1 }]);
+
+        _fixture.Log.TruncateFullyAndStartAt(7);
+
+        Assert.Equal(ErrorCode.InvalidProducerEpoch, Send(0).ErrorCode);
+    }
+
+    [Fact]
     public void A_log_says_up_to_where_it_has_deleted_the_records_of_a_producer()
     {
         Send(0, count: 2);

@@ -151,11 +151,17 @@ internal sealed class ProducerState(long producerId)
         LastAppendMs = appendedMs;
     }
 
-    /// <summary>The state that remains if the log ends at an offset; null if no retained batch is below it.</summary>
+    /// <summary>The state that remains if the log ends at an offset; null if nothing is known of the time before it.</summary>
     /// <param name="offset">The offset.</param>
     /// <param name="mayHaveMissed">Whether the producer may have appended batches that this log never received.</param>
     public ProducerState? Before(long offset, bool mayHaveMissed)
     {
+        // Only a marker is known. Its epoch still fences the producer's earlier ones.
+        if (!HasBatches && !IsInTransaction && !mayHaveMissed)
+        {
+            return this;
+        }
+
         ProducerState left = new(ProducerId)
         {
             CoordinatorEpoch = CoordinatorEpoch,
