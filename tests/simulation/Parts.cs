@@ -1,6 +1,7 @@
 using Compat.Simulation.Choosing;
 using Compat.Simulation.Clients;
 using Compat.Simulation.Invariants;
+using Compat.Simulation.Producers;
 using Compat.Simulation.Trimming;
 using Compat.Simulation.Unclean;
 using Compat.Simulation.Voters;
@@ -45,6 +46,12 @@ internal static class Parts
             yield return context.Unclean;
         }
 
+        if (RestingProducer.IsChosen(context.Plan))
+        {
+            yield return new RestingProducer(context);
+        }
+
+        yield return new ProducerStatesAgree(context);
         yield return new LogAudit(context, committed);
     }
 }
