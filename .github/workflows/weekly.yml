@@ -47,7 +47,7 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-dotnet@v5
         with: { global-json-file: global.json }
-      - name: Run the seeded tests, the simulation and the power cuts with new seeds for an hour
+      - name: Run the seeded tests and the simulation with new seeds for an hour
         run: .ci/run explore 60
       - uses: actions/upload-artifact@v7
         if: failure()
