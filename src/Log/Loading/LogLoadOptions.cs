@@ -40,8 +40,8 @@ public sealed record LogLoadOptions
     public bool IsLeftUnflushed { get; init; }
 
     /// <summary>
-    /// Whether corruption that is followed by valid records fails the load, because other nodes have the correct content.
-    /// Otherwise those records are moved aside.
+    /// Whether corruption that is followed by valid records fails the load. Otherwise those records are moved aside.
+    /// They are moved aside in any case if each notes that the corrupt part was still unflushed at its append.
     /// </summary>
     public bool IsDamageRefused { get; init; }
 

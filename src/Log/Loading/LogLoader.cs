@@ -3,6 +3,7 @@ using Compat.Log.Checkpoints;
 using Compat.Log.Cleaning;
 using Compat.Log.Configuration;
 using Compat.Log.Epochs;
+using Compat.Log.Flushing;
 using Compat.Log.Producers;
 using Compat.Log.Segments;
 using Compat.Platform.Files;
@@ -275,10 +276,9 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
         {
             LogMessages.TornBatchTruncated(context.Logger, segment, segment.Size - end.Position, end.NextOffset, end.Problem);
         }
-        else if (options.IsDamageRefused)
+        else if (options.IsDamageRefused && !IsUnflushedEnd(segment, end, following))
         {
-            throw new LogDamagedException(
-                $"{segment} is damaged from offset {end.NextOffset} on (position {end.Position}): {end.Problem}; valid records follow, which must not be lost");
+            throw Refusal(segment, end);
         }
         else
         {
@@ -304,6 +304,17 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
         DeleteSegmentsFrom(index + 1);
         context.Storage.FlushDirectory(folder.Path);
     }
+
+    // Each later batch must agree, because the first batches of a process know of no earlier flush.
+    private static bool IsUnflushedEnd(Segment segment, InvalidEnd end, Segment[] following) =>
+        segment.FindBatches(end.Position, end.NextOffset)
+            .Concat(following.SelectMany(each => each.FindBatches(0, each.BaseOffset)))
+            .All(later => FlushMarks.WasUnflushed(end.NextOffset, later));
+
+    private LogDamagedException Refusal(Segment segment, InvalidEnd end) => new(
+        $"{segment} is damaged from offset {end.NextOffset} on (position {end.Position}): {end.Problem}; valid records follow, which must not be lost. "
+        + $"To give up the records from that offset on, copy the directory, truncate {folder.File(segment.BaseOffset, LogFileNames.LogSuffix)} to {end.Position} bytes, "
+        + "and delete the .log files with higher numbers beside it.");
 
     private List<string> MoveAside(Segment segment, InvalidEnd end, Segment[] following)
     {

@@ -42,6 +42,20 @@ internal sealed partial class Segment
         }
     }
 
+    /// <summary>The headers of the valid batches from a position and an offset on, whatever lies between them.</summary>
+    public IEnumerable<RecordBatchHeader> FindBatches(int position, long minOffset)
+    {
+        using SharedFile file = Records.Acquire();
+        byte[] bytes = new byte[RecordBatch.HeaderSize];
+        while (BatchFinder.Find(file.File, position, Size, minOffset, BaseOffset + int.MaxValue) is >= 0 and var found)
+        {
+            file.File.Read(bytes, found);
+            RecordBatchHeader header = RecordBatchHeader.Read(bytes);
+            yield return header;
+            position = found + (int)header.SizeInBytes;
+        }
+    }
+
     /// <summary>Durably truncates the file to its valid prefix, so that the removed bytes cannot reappear in place of later appends.</summary>
     public void TruncateInvalidEnd(InvalidEnd end)
     {

@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using Compat.Log;
 using Compat.Log.Configuration;
+using Compat.Log.Flushing;
 using Compat.Log.Loading;
 using Compat.Platform.Files;
 using Compat.Replication.Metadata;
@@ -31,16 +32,7 @@ internal sealed class MetadataLog(MetadataQuorumOptions options, LogContext cont
 
         // If the directory's entry were lost, the vote stored in it would be lost too.
         context.Storage.FlushDirectory(options.LogDirectory);
-        var log = PartitionLog.Open(context, directory, new LogLoadOptions
-        {
-            TopicPartition = TopicPartition,
-            TopicId = Uuid.One,
-            Config = ConfigOf(options),
-
-            // Truncating at the damage could lose committed records, and leave partition logs without a topic.
-            IsDamageRefused = true,
-            IsReadWhole = true,
-        });
+        PartitionLog log = OpenRecords(options, context, directory);
         var snapshots = new MetadataSnapshots(context.Storage, directory);
         snapshots.Load(log.FirstSegmentOffset);
         var metadataLog = new MetadataLog(options, context, log, snapshots);
@@ -57,7 +49,7 @@ internal sealed class MetadataLog(MetadataQuorumOptions options, LogContext cont
     public void Append(ReadOnlyMemory<byte> batches, int epoch, bool isLeader)
     {
         AppendResult result = isLeader
-            ? log.AppendAsLeader(MemoryMarshal.AsMemory(batches), epoch, AppendOrigin.RaftLeader)
+            ? AppendAsLeader(MemoryMarshal.AsMemory(batches), epoch)
             : log.AppendAsFollower(batches, epoch);
         if (result.ErrorCode == ErrorCode.KafkaStorageError && !log.IsFailed && !log.IsClosed)
         {
@@ -80,7 +72,14 @@ internal sealed class MetadataLog(MetadataQuorumOptions options, LogContext cont
     public IEnumerable<RecordBatch> ReadBatches(long fromOffset) => log.ReadBatches(fromOffset);
 
     /// <summary>The core's view of the log.</summary>
-    public LogIndex Index() => new(StartOffset, EndOffset, log.Epochs, Snapshots.Earliest, Snapshots.Latest);
+    public LogIndex Index()
+    {
+        var index = new LogIndex(StartOffset, EndOffset, log.Epochs, Snapshots.Earliest, Snapshots.Latest);
+
+        // A killed process leaves records that are readable but not durable.
+        index.Flushed(Math.Max(StartOffset, log.RecoveryPoint));
+        return index;
+    }
 
     /// <summary>Truncates the log to an offset, which must be the start of a batch.</summary>
     public void TruncateTo(long offset) => log.TruncateTo(offset);
@@ -196,6 +195,35 @@ internal sealed class MetadataLog(MetadataQuorumOptions options, LogContext cont
         {
             // The directory was removed, which the node has already logged.
         }
+    }
+
+    private static PartitionLog OpenRecords(MetadataQuorumOptions options, LogContext context, string directory)
+    {
+        try
+        {
+            return PartitionLog.Open(context, directory, new LogLoadOptions
+            {
+                TopicPartition = TopicPartition,
+                TopicId = Uuid.One,
+                Config = ConfigOf(options),
+
+                // Truncating a voter's log could lose committed records, and leave partition logs without a topic. Other nodes fetch them again.
+                IsDamageRefused = options.CanBeVoter,
+                IsReadWhole = true,
+            });
+        }
+        catch (LogDamagedException damage)
+        {
+            throw new LogDamagedException(
+                $"{damage.Message} The only controller of a cluster then forgets all later changes, and the logs of later topics are kept as -stray; a backup of the "
+                + $"node may lose less. If there are other controllers, instead move {directory} out of its log directory while they run, and this node fetches their log.");
+        }
+    }
+
+    private AppendResult AppendAsLeader(Memory<byte> batches, int epoch)
+    {
+        FlushMarks.Write(batches.Span, log.RecoveryPoint);
+        return log.AppendAsLeader(batches, epoch, AppendOrigin.RaftLeader);
     }
 
     private string FetchedPath(OffsetAndEpoch id) => Path.Combine(DirectoryPath, SnapshotFileNames.FetchedName(id));
