@@ -312,6 +312,7 @@ public sealed partial class PartitionRegistry(
             topic.Set(name.Partition, partition);
             _byName[name.Topic] = topic;
             _awaitingSpace.Remove((topicId, name.Partition));
+            _openFailures.Remove(name);
             Interlocked.Increment(ref _count);
             return partition;
         }
@@ -327,7 +328,7 @@ public sealed partial class PartitionRegistry(
         catch (IOException e)
         {
             _awaitingSpace.Remove((topicId, name.Partition));
-            // The other partitions keep serving. Until a restart, this one is treated as if another broker led it.
+            // The other partitions keep serving. Until its next change, this one is treated as if another broker led it.
             _openFailures[name] = e;
             if (_isRegistered)
             {
@@ -341,10 +342,32 @@ public sealed partial class PartitionRegistry(
     {
         foreach ((TopicPartition name, IOException failure) in _openFailures)
         {
-            LogNotOpened(name, failure);
+            if (AwaitsCopy(name))
+            {
+                LogAwaitsCopy(name);
+            }
+            else
+            {
+                LogNotOpened(name, failure);
+            }
         }
         _openFailures.Clear();
     }
+
+    /// <summary>Whether a log went with a replaced disk, and another replica can lead. That election changes the partition, which then gets a new log.</summary>
+    private bool AwaitsCopy(TopicPartition name)
+    {
+        if (_latest.Topics.Partition(name) is not { } partition || partition.Leader == options.BrokerId)
+        {
+            return false;
+        }
+        bool hasOtherCandidate = partition.Isr.Concat(partition.EligibleLeaderReplicas).Any(replica => replica != options.BrokerId);
+        return hasOtherCandidate && IsReplaced(partition.DirectoryOf(options.BrokerId));
+    }
+
+    // An offline directory may be the one in question.
+    private bool IsReplaced(Uuid directoryId) =>
+        !DirectoryIds.IsReserved(directoryId) && logs.Directories.All(directory => directory.IsOnline && directory.DirectoryId != directoryId);
 
     private void Delete(TopicImage topic)
     {
@@ -433,6 +456,9 @@ public sealed partial class PartitionRegistry(
 
     [LoggerMessage(Level = LogLevel.Error, Message = "Opening the log of {Partition} failed")]
     private partial void LogNotOpened(TopicPartition partition, Exception exception);
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "The log of {Partition} was in a log directory that this broker no longer has, and is copied once another broker leads it")]
+    private partial void LogAwaitsCopy(TopicPartition partition);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "Deleting the log of {Partition} failed")]
     private partial void LogNotDeleted(TopicPartition partition, Exception exception);

@@ -37,7 +37,7 @@ internal sealed class PartitionFixture : IDisposable
             ConfigOf,
             IsrChanges,
             Time,
-            NullLogger<PartitionRegistry>.Instance);
+            Logger);
         Registry.AddListener(Listener);
     }
 
@@ -56,6 +56,8 @@ internal sealed class PartitionFixture : IDisposable
     public List<Handover> Handovers { get; } = [];
 
     public InterceptedFlushes Flushes { get; } = new();
+
+    public ListLogger<PartitionRegistry> Logger { get; } = new();
 
     public LogManager Logs { get; }
 
