@@ -1,6 +1,7 @@
 using Compat.Client.Peers;
 using Compat.Replication.Metadata;
 using Compat.Replication.Partitions;
+using Compat.Wire;
 using Microsoft.Extensions.Logging;
 
 namespace Compat.Replication.Following;
@@ -143,9 +144,18 @@ public sealed class FollowerFetchers : IPartitionListener, IAsyncDisposable
         }
     }
 
+    /// <summary>Chooses the same fetcher in every process, which <see cref="HashCode"/> would not.</summary>
+    internal static int FetcherIndex(Uuid topicId, int partition, int fetchers)
+    {
+        // A leader has every n-th partition of a topic. Without the mixing, n fetchers would leave them all to one.
+        const ulong GoldenRatio = 0x9E3779B97F4A7C15;
+        ulong mixed = unchecked((topicId.Low + (ulong)partition) * GoldenRatio);
+        return (int)Math.BigMul(mixed, (ulong)fetchers, out _);
+    }
+
     private LeaderFetcher Assign(Partition partition, int leaderId, int leaderEpoch, FollowerPace pace)
     {
-        int index = (int)((uint)HashCode.Combine(partition.TopicId, partition.TopicPartition.Partition) % (uint)_fetchersPerLeader);
+        int index = FetcherIndex(partition.TopicId, partition.TopicPartition.Partition, _fetchersPerLeader);
         if (!_fetchers.TryGetValue((leaderId, index, pace), out LeaderFetcher? fetcher))
         {
             fetcher = new LeaderFetcher(_environment, leaderId, pace);
