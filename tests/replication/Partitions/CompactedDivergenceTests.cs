@@ -43,7 +43,7 @@ public sealed class CompactedDivergenceTests : IDisposable
     [InlineData(6, 1, null)]
     [InlineData(7, 1, 6L)]
     public void A_consumer_in_the_gap_is_not_told_of_a_truncation(long offset, int lastEpoch, long? expectedEnd) =>
-        Assert.Equal(expectedEnd, _partition.FindDivergence(offset, lastEpoch, isFollower: false)?.End.EndOffset);
+        Assert.Equal(expectedEnd, _partition.FindDivergence(offset, lastEpoch)?.End.EndOffset);
 
     [Fact]
     public void A_follower_is_not_accepted_while_the_gap_cannot_be_read()
