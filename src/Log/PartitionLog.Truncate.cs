@@ -112,7 +112,7 @@ public sealed partial class PartitionLog
             }
 
             // A power failure must not restore truncated records among or after newly appended ones.
-            _segments.Active.Flush(withIndexes: false);
+            FlushActiveIfCreated();
             _context.Storage.FlushDirectory(_folder.Path);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
@@ -126,6 +126,15 @@ public sealed partial class PartitionLog
         if (RecoveryPoint < recoveryPoint || CleanedOffset < cleanedOffset)
         {
             _context.OnTruncatedBelowCheckpoint?.Invoke(this);
+        }
+    }
+
+    private void FlushActiveIfCreated()
+    {
+        Segment active = _segments.Active;
+        if (active.Size > 0 || _context.Storage.FileExists(_folder.File(active.BaseOffset, LogFileNames.LogSuffix)))
+        {
+            active.Flush(withIndexes: false);
         }
     }
 
@@ -218,7 +227,16 @@ public sealed partial class PartitionLog
     {
         DeleteFromTheEnd(removed);
         Segment next = NewSegment(offset);
-        next.Records.Create(Config);
+        try
+        {
+            next.Records.Create(Config);
+        }
+        catch (StorageFullException)
+        {
+            // The first append creates the file. Until then, only the checkpoint can record the offset.
+            _keepsStartCheckpoint = true;
+        }
+
         return next;
     }
 

@@ -74,6 +74,24 @@ public sealed class CopiedProducerTests
         Assert.True(fixture.Append(Batches.FromProducer(ProducerId, epoch: 0, sequence: 0)).IsDuplicate);
     }
 
+    [Fact]
+    public void A_restart_without_room_for_its_segment_leaves_the_log_online()
+    {
+        var disk = new FaultyStorage(new MemoryStorage(TimeProvider.System));
+        var fixture = new LogFixture(disk);
+        fixture.Append(Batches.FromProducer(ProducerId, epoch: 0, sequence: 0));
+        disk.Fault = (operation, path) => operation == StorageOperation.Open && path.Contains("05.", StringComparison.Ordinal) ? new StorageFullException("full") : null;
+
+        fixture.Log.TruncateFullyAndStartAt(5);
+
+        disk.Heal();
+        Assert.False(fixture.Log.IsFailed);
+        Assert.True(fixture.Log.NeedsStartCheckpoint);
+        Copy(fixture.Log, Batches.FromProducer(ProducerId, epoch: 0, sequence: 5), offset: 5);
+        fixture.Reopen(isClean: false, recoveryPoint: 0, logStartOffset: 0);
+        Assert.Equal((5L, 6L), (fixture.Log.LogStartOffset, fixture.Log.LogEndOffset));
+    }
+
     private static void Copy(PartitionLog log, byte[] batch, long offset)
     {
         RecordBatchPatch.SetBaseOffset(batch, offset);
