@@ -11,7 +11,7 @@ namespace Compat.Log;
 /// </content>
 public sealed partial class LogManager
 {
-    private readonly ConcurrentDictionary<TopicPartition, LogDirectory> _awaitingSpace = new();
+    private readonly ConcurrentDictionary<TopicPartition, LogDirectory> _awaitingSpace = new(StableOrder.Instance);
 
     /// <summary>Frees the space of deleted logs and segments before <c>file.delete.delay.ms</c> ends. A response that still reads them fails.</summary>
     public void ExpediteDeletions() => _context.Later.ExpediteDeletions();

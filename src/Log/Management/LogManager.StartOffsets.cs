@@ -7,7 +7,7 @@ namespace Compat.Log;
 public sealed partial class LogManager
 {
     // Includes every log whose start offset needs an entry in the checkpoint.
-    private readonly ConcurrentDictionary<TopicPartition, bool> _trimmed = new();
+    private readonly ConcurrentDictionary<TopicPartition, bool> _trimmed = new(StableOrder.Instance);
 
     /// <summary>Checkpoints the log start offsets that differ from their first segment's base offset.</summary>
     public void WriteLogStartOffsets() => WriteCheckpoints(directory => directory.LogStartOffsets, _options.FlushOnClose, FlushTrimmedLogsIn);

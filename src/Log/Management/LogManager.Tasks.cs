@@ -88,7 +88,7 @@ public sealed partial class LogManager
         _timers.ForEach(timer => timer.Dispose());
         Cleaner.Dispose();
         _context.Later.Dispose();
-        foreach (PartitionLog deleted in _deleted.Keys)
+        foreach (PartitionLog deleted in _deleted.Keys.OrderBy(log => log.DirectoryPath, StringComparer.Ordinal))
         {
             // The next start deletes what is left of them.
             deleted.Abandon();

@@ -18,8 +18,8 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
     private readonly LogContext _context;
     private readonly LogManagerOptions _options;
     private readonly Lock _creationLock = new();
-    private readonly ConcurrentDictionary<TopicPartition, PartitionLog> _logs = new();
-    private readonly ConcurrentDictionary<TopicPartition, LogDirectory> _directoryOf = new();
+    private readonly ConcurrentDictionary<TopicPartition, PartitionLog> _logs = new(StableOrder.Instance);
+    private readonly ConcurrentDictionary<TopicPartition, LogDirectory> _directoryOf = new(StableOrder.Instance);
 
     // Logs that were moved aside and whose files are not deleted yet.
     private readonly ConcurrentDictionary<PartitionLog, bool> _deleted = new();

@@ -24,7 +24,7 @@ public sealed class LogMover
 
     private readonly LogContext _context;
     private readonly ILogPlaces _logs;
-    private readonly ConcurrentDictionary<TopicPartition, LogMove> _moves = new();
+    private readonly ConcurrentDictionary<TopicPartition, LogMove> _moves = new(StableOrder.Instance);
     private readonly ConcurrentDictionary<TopicPartition, LogDirectory> _preferred = new();
     private readonly ConcurrentDictionary<TopicPartition, CopyWithoutLog> _copiesWithoutLog = new();
 
