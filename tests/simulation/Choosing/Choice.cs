@@ -19,6 +19,7 @@ internal sealed record Choice(string Name, int Percent, params string[] Values)
         .Where(member => member.FieldType == typeof(Choice) || member.FieldType == typeof(Choice[]))
         .Select(member => member.GetValue(null))
         .SelectMany(value => value as Choice[] ?? [(Choice)value!])
+        .Distinct()
         .OrderBy(choice => choice.Name, StringComparer.Ordinal);
 
     public override string ToString() => $"{Name}: {(Values is [] ? On : string.Join('|', Values.Distinct()))} in {Percent} %";

@@ -5,6 +5,8 @@ internal static class HarmlessSettings
 {
     private const int Percent = 25;
 
+    private static readonly Choice ImbalanceCheck = new("leader.imbalance.check.interval.seconds", Percent, "1", "5");
+
     private static readonly Choice[] All =
     [
         new("log.index.interval.bytes", Percent, "0", "200"),
@@ -21,10 +23,13 @@ internal static class HarmlessSettings
         new("max.incremental.fetch.session.cache.slots", Percent, "0", "1"),
         new("internal.metadata.log.segment.bytes", Percent, "16384"),
         new("controller.quorum.fetch.snapshot.max.bytes", Percent, "500"),
-        new("leader.imbalance.check.interval.seconds", Percent, "1", "5"),
+        ImbalanceCheck,
         new("share.coordinator.snapshot.update.records.per.snapshot", Percent, "0", "5"),
         new("share.coordinator.state.topic.prune.interval.ms", Percent, "500", "3000"),
     ];
+
+    /// <summary>How long after its recovery a cluster may still elect preferred leaders. A new coordinator starts all sessions again.</summary>
+    public static TimeSpan LongestRebalancing(Choices choices) => TimeSpan.FromSeconds(choices.Number(ImbalanceCheck) ?? 0);
 
     public static IEnumerable<string> Of(Choices choices) => All.Where(choices.Has).Select(setting => $"{setting.Name}={choices.Pick(setting)}");
 }

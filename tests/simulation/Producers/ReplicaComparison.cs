@@ -81,7 +81,7 @@ internal sealed class ReplicaComparison(PartitionLog leader, PartitionLog follow
     }
 
     /// <summary>A replica that began to copy within a transaction knows it only from its own first batch of that transaction on.</summary>
-    private static bool BeganBeforeCopy(ProducerState? whole, PartitionLog copy, ProducerState? copied)
+    private bool BeganBeforeCopy(ProducerState? whole, PartitionLog copy, ProducerState? copied)
     {
         if (whole is not { IsInTransaction: true } || whole.TransactionFirstOffset >= copy.LogStartOffset)
         {
@@ -90,7 +90,9 @@ internal sealed class ReplicaComparison(PartitionLog leader, PartitionLog follow
 
         if (copied is not { IsInTransaction: true })
         {
-            return copied is { MayHaveMissed: true } && whole.LastOffset < copy.LogStartOffset;
+            // Without the transaction, nothing keeps the producer from expiring.
+            bool isKnownAsIncomplete = copied is null ? history.MayHaveExpired(whole) : copied.MayHaveMissed;
+            return isKnownAsIncomplete && whole.LastOffset < copy.LogStartOffset;
         }
 
         return copied.TransactionFirstOffset > whole.TransactionFirstOffset && !copy.ReadBatches(copy.LogStartOffset)
