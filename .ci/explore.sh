@@ -6,7 +6,7 @@ readonly simulation=tests/simulation/bin/Release/net10.0/Compat.Simulation.dll
 # A shorter run misses the rare messages by chance, so it only reports them.
 readonly seeds_for_reach=3000
 # One lane begins with the seeded tests, and then joins the simulation.
-readonly percent_for_tests=15
+readonly percent_for_tests=10
 
 # Each lane appends `PASSED FAILED WHAT` to its file of counts, and one command for each failure to its file of replays.
 # record LANE PASSED FAILED WHAT

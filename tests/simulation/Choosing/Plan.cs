@@ -5,7 +5,7 @@ internal sealed class Plan(int seed, Arguments arguments)
 {
     /// <summary>A scripted scenario. The other seeds have random faults.</summary>
     public static readonly Choice Script = new(
-        "scenario", 24, PowerCuts, PowerCuts, PowerCuts, PowerCuts, FalseAlarms, Lossless, TornTransactions, TornTransactions,
+        "scenario", 20, PowerCuts, PowerCuts, PowerCuts, PowerCuts, FalseAlarms, Lossless, TornTransactions, TornTransactions,
         DiskMishaps, DiskMishaps, CoordinatorMishaps, CoordinatorMishaps, ClusterMishaps);
 
     /// <summary>A quarter of the seeds have one broker, and a tenth have five. The others have three.</summary>
@@ -28,7 +28,7 @@ internal sealed class Plan(int seed, Arguments arguments)
 
     private static readonly Choice OneDisk = new("one-disk", 40);
     private static readonly Choice OneInSync = new("one-in-sync", 30);
-    private static readonly Choice ShortFaults = new("haste", 60, "4");
+    private static readonly Choice ShortFaults = new("haste", 70, "4");
     private static readonly Choice SlowWriters = new("pace", 70, "4", "8");
     private static readonly Choice Expiry = new("expiry", 30, "7000", "15000");
 
