@@ -23,4 +23,8 @@ public sealed record LogManagerOptions(SettingReader Read = default) : StorageCo
 /// <param name="TopicPartition">The partition, from the directory's name.</param>
 /// <param name="TopicId">The topic id stored in the directory; zero if there is none.</param>
 /// <param name="DirectoryId">Its log directory's id if another directory has a log of the same partition; otherwise zero.</param>
-public readonly record struct FoundLog(TopicPartition TopicPartition, Uuid TopicId, Uuid DirectoryId = default);
+public readonly record struct FoundLog(TopicPartition TopicPartition, Uuid TopicId, Uuid DirectoryId = default)
+{
+    /// <summary>The leader epoch of its first record if a power failure has taken its topic id; otherwise null.</summary>
+    internal int? LeaderEpochWithoutId { get; init; }
+}

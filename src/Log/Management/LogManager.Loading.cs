@@ -1,5 +1,6 @@
 using Compat.Log.Checkpoints;
 using Compat.Log.Configuration;
+using Compat.Log.Loading;
 using Compat.Platform.Files;
 using Compat.Wire;
 
@@ -200,10 +201,15 @@ public sealed partial class LogManager
     private static bool IsCurrentLog(string name, out TopicPartition partition) =>
         LogDirectoryName.TryParse(name, out partition, out LogDirectoryKind kind) && kind == LogDirectoryKind.Current;
 
-    private FoundLog Found(LogDirectory directory, TopicPartition partition, bool isDuplicate) => new(
-        partition,
-        PartitionMetadataFile.Read(_context.Storage, Path.Combine(directory.PathOfLog(partition), PartitionMetadataFile.FileName)),
-        isDuplicate ? directory.DirectoryId : Uuid.Zero);
+    private FoundLog Found(LogDirectory directory, TopicPartition partition, bool isDuplicate)
+    {
+        string path = directory.PathOfLog(partition);
+        Uuid topicId = PartitionMetadataFile.Read(_context.Storage, Path.Combine(path, PartitionMetadataFile.FileName));
+        return new FoundLog(partition, topicId, isDuplicate ? directory.DirectoryId : Uuid.Zero)
+        {
+            LeaderEpochWithoutId = topicId == Uuid.Zero ? LostTopicId.FindLeaderEpoch(_context.Storage, path) : null,
+        };
+    }
 
     private void Load(LogDirectory directory, string name, bool isDuplicate, Func<FoundLog, LogConfig?> configOf)
     {

@@ -33,6 +33,10 @@ public sealed class FirstLeaderEpochs
     /// <summary>The first leader epoch of a new partition of a topic.</summary>
     public int Of(string topic) => Math.Max(_ofAnyName, _byName?.GetValueOrDefault(topic) ?? 0);
 
+    /// <summary>Whether a record's epoch is that of a deleted topic. Kafka's controller starts each topic at 0, so the partition must have passed it.</summary>
+    internal bool IsOfDeleted(string topic, int recordEpoch, int currentEpoch) =>
+        _byName is not null && _byName.TryGetValue(topic, out int first) && recordEpoch < first && first <= currentEpoch;
+
     /// <summary>The epochs after the deletion of a topic.</summary>
     internal FirstLeaderEpochs AfterDeletion(string topic, int highestLeaderEpoch) =>
         With(topic, (int)Math.Min(highestLeaderEpoch + 1L, MaxEpoch));

@@ -242,6 +242,11 @@ public sealed partial class PartitionRegistry(
             return false;
         }
 
+        if (found.LeaderEpochWithoutId is { } epoch && image.FirstLeaderEpochs.IsOfDeleted(topic.Name, epoch, partition.LeaderEpoch))
+        {
+            return false;
+        }
+
         if (found.DirectoryId == Uuid.Zero)
         {
             return true;
