@@ -186,14 +186,14 @@ internal sealed class ProducerStates
     }
 
     /// <summary>
-    /// Continues at the offset where an emptied log restarts. At or below the end offset, a producer's last batch before the offset is
+    /// Continues at the offset where an emptied log restarts. Below the end offset, a producer's last batch before the offset is
     /// still its last. Beyond the end offset, it may have appended others.
     /// </summary>
     /// <param name="offset">The offset.</param>
-    /// <param name="committed">The high watermark. If the log restarts beyond its end, only batches below it are sure to be in the leader's log.</param>
+    /// <param name="committed">The high watermark. If the log restarts at or beyond its end, only batches below it are sure to be in the leader's log.</param>
     public void RestartAt(long offset, long committed)
     {
-        bool isAfterGap = offset > EndOffset;
+        bool isAfterGap = offset > EndOffset || (offset == EndOffset && committed < offset);
         long end = isAfterGap ? committed : offset;
         List<ProducerState> kept = [.. _producers.Values.Select(state => state.Before(end, isAfterGap)).OfType<ProducerState>()];
         Reset(offset);

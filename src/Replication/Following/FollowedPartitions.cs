@@ -234,7 +234,8 @@ internal sealed partial class FollowedPartitions(ReplicaFetchOptions options, Fo
 
     private void Take(FollowedPartition followed, FetchResponse.PartitionData data, long nowMs, FetchOutcome outcome)
     {
-        ErrorCode code = data.ErrorCode;
+        bool mustRestart = data.ErrorCode == ErrorCode.None && followed.Partition.HasUnverifiableEnd(followed.LeaderEpoch, data.LogStartOffset);
+        ErrorCode code = mustRestart ? ErrorCode.OffsetOutOfRange : data.ErrorCode;
         if (code == ErrorCode.None)
         {
             ApplyToLog(followed, data, nowMs, outcome);

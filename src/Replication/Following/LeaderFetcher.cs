@@ -257,13 +257,13 @@ internal sealed partial class LeaderFetcher : IPeerObserver, IAsyncDisposable
     }
 
     /// <summary>
-    /// Requests the producers of logs that start after the local log end. Null if the request must be retried. If the leader does
+    /// Requests the producers of logs that must restart at their leader's start. Null if the request must be retried. If the leader does
     /// not support it, the follower loses that producer state, as in Kafka.
     /// </summary>
     private async Task<LeaderProducers?> AskForProducersAsync(
         IReadOnlyList<FollowedPartition> lost, LeaderOffsets earliest, CancellationToken cancellation)
     {
-        FollowedPartition[] behind = [.. lost.Where(followed => earliest.Of(followed).Offset > followed.Partition.Log.LogEndOffset)];
+        FollowedPartition[] behind = [.. lost.Where(followed => followed.Partition.MustRestartAt(followed.LeaderEpoch, earliest.Of(followed).Offset))];
         if (behind.Length == 0)
         {
             return new LeaderProducers(null);

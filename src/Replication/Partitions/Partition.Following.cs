@@ -72,6 +72,20 @@ public sealed partial class Partition
         return first.BaseOffset < end && first.LastOffset >= end;
     }
 
+    /// <summary>Whether the log must begin again at the leader's start, with the leader's producers.</summary>
+    internal bool MustRestartAt(int leaderEpoch, long leaderStartOffset) =>
+        leaderStartOffset > Log.LogEndOffset || HasUnverifiableEnd(leaderEpoch, leaderStartOffset);
+
+    /// <summary>
+    /// Whether the log ends with uncommitted records of an earlier epoch, all below the leader's start. The leader has deleted that epoch, so it
+    /// cannot tell whether it ever had those records.
+    /// </summary>
+    internal bool HasUnverifiableEnd(int leaderEpoch, long leaderStartOffset)
+    {
+        long end = Log.LogEndOffset;
+        return leaderStartOffset >= end && Log.HighWatermark < end && Log.LatestEpoch < leaderEpoch;
+    }
+
     /// <summary>
     /// Truncates the records that the leader does not have. Its response has its highest epoch that is not above the follower's,
     /// and that epoch's end offset. The logs agree up to the lower of the two end offsets. If this log lacks that epoch, it
@@ -133,7 +147,7 @@ public sealed partial class Partition
             {
                 Log.TruncateTo(leaderEndOffset);
             }
-            else if (leaderStartOffset > Log.LogEndOffset)
+            else if (MustRestartAt(leaderEpoch, leaderStartOffset))
             {
                 Log.TruncateFullyAndStartAt(leaderStartOffset, producers: producers);
             }

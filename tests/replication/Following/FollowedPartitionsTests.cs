@@ -4,7 +4,9 @@ using Compat.Replication.Following;
 using Compat.Replication.Partitions;
 using Compat.Replication.Tests.Partitions;
 using Compat.Replication.Throttling;
+using Compat.Wire;
 using Compat.Wire.Messages;
+using Compat.Wire.Records;
 using Microsoft.Extensions.Logging.Abstractions;
 using static Compat.Replication.Tests.Metadata.Records;
 
@@ -91,6 +93,35 @@ public sealed class FollowedPartitionsTests : IDisposable
         Assert.Null(followed.NextRequest(nowMs: 500));
         _fixture.Time.Advance(TimeSpan.FromSeconds(1));
         Assert.NotNull(followed.NextRequest(nowMs: 1_000));
+    }
+
+    [Theory]
+    [InlineData(0, true)]
+    [InlineData(1, false)]
+    public void Uncommitted_records_whose_epoch_the_leader_has_deleted_do_not_count_as_written(int recordEpoch, bool restarts)
+    {
+        const long Producer = 9;
+        const int LeaderEpoch = 1;
+        _fixture.Flushes.Intercept = flush => flush();
+        _fixture.Apply([Broker(1), Broker(2), Broker(3), .. TopicOf("t", Id(1), 1, 2, 3, 1), Of(new PartitionChangeRecord { TopicId = Id(1), PartitionId = 0, Leader = 3 }, 2)]);
+        Partition partition = _fixture["t", 0];
+        using var builder = new RecordBatchBuilder { ProducerId = Producer, ProducerEpoch = 0, BaseSequence = 0 };
+        builder.Append(1, null, [1]);
+        byte[] batch = builder.Build();
+        RecordBatchPatch.SetPartitionLeaderEpoch(batch, recordEpoch);
+        Assert.Equal(ErrorCode.None, partition.AppendAsFollower(LeaderEpoch, new FetchResponse.PartitionData { Records = batch, HighWatermark = 0, LogStartOffset = 0 }));
+        _followed.Set(partition, LeaderEpoch);
+        Assert.NotNull(_followed.NextRequest(nowMs: 0));
+
+        var emptied = new FetchResponse.PartitionData { HighWatermark = 1, LogStartOffset = 1 };
+        _followed.OnAnswer(new FetchResponse { SessionId = 7, Responses = [new() { TopicId = Id(1), Partitions = [emptied] }] }, nowMs: 0);
+        foreach (FollowedPartition followed in _followed.OutOfRange)
+        {
+            _followed.OnOffsets(followed, ErrorCode.None, startOffset: 1, endOffset: 1, nowMs: 0, producers: []);
+        }
+
+        Assert.Equal((1, 1), (partition.Log.LogStartOffset, partition.Log.LogEndOffset));
+        Assert.Equal(restarts, partition.Log.FindProducer(Producer) is null);
     }
 
     private FollowedPartitions Follow(FollowerPace pace, ReplicationThrottle? throttle = null)
