@@ -19,10 +19,10 @@ public class PowerCutTests
     [InlineData("3")]
     public Task Without_flushes_every_new_record_is_delivered_and_decoded(string brokers) => PassAsync(quick: 2, "--power-cuts", "--brokers", brokers);
 
-    // In the first two, a replica compacted before the others had flushed. In the third, followers could not pass a hole at their leader's end.
+    // In the first two, a replica compacted before the others had flushed. In the third, followers could not pass a hole at their leader's end. The fourth shows the mutant.
     [Theory]
-    [InlineData("606433381,606433420,30", 0, "3 seeds, 0 failed")]
-    [InlineData("43", 1, "consumers read other records or offsets", "--mutant", "unflushed-replacements")]
+    [InlineData("606433381,606433420,30,134", 0, "4 seeds, 0 failed")]
+    [InlineData("134", 1, "consumers read other records or offsets", "--mutant", "unflushed-replacements")]
     public async Task Compacted_replicas_agree_only_if_all_flush_first(string seeds, int expectedExitCode, string outcome, params string[] arguments)
     {
         (int exitCode, string text) = await SimulationTests.RunAsync(["--set", SimulationTests.NoChoices, "--power-cuts", "--brokers", "3", "--seed", seeds, .. arguments]);

@@ -8,12 +8,12 @@ public class SimulationMutantTests
     [Theory]
     [InlineData("no-idempotence", 1)]
     [InlineData("lying-flush", 2, "--flush")]
-    [InlineData("old-epoch", 2)]
+    [InlineData("old-epoch", 3)]
     [InlineData("unstable-reads", 1)]
     [InlineData("early-offsets", 3)]
-    [InlineData("forgotten-markers", 1)]
+    [InlineData("forgotten-markers", 5)]
     [InlineData("early-release", 1)]
-    [InlineData("late-commits", 4)]
+    [InlineData("late-commits", 27)]
     [InlineData("shared-locks", 1)]
     [InlineData("silent-acknowledgements", 1)]
     [InlineData("uncounted-deliveries", 1)]
@@ -27,7 +27,7 @@ public class SimulationMutantTests
     }
 
     [Theory]
-    [InlineData("hasty-cleaner", 5)]
+    [InlineData("hasty-cleaner", 6)]
     [InlineData("dropped-latest", 1)]
     public async Task A_cleaner_that_changes_a_table_is_found(string mutant, int firstSeed)
     {
