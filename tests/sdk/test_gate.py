@@ -3,6 +3,7 @@
 import subprocess
 from pathlib import Path
 
+import pytest
 from workspace import ROOT
 
 PASSED = "Passed!  - Failed:     0, Passed:     5, Skipped:     0, Total:     5, Duration: 9 s - A.dll (net10.0)\n"
@@ -77,11 +78,27 @@ def test_exploration_counts_a_project_without_results_as_a_failure(tmp_path: Pat
 
 
 def test_exploration_continues_after_a_seed_has_crashed_the_simulation(tmp_path: Path) -> None:
-    dotnet = f"""echo $4 >>{tmp_path}/seeds; echo "seed $4: ok; fine"
+    dotnet = f"""echo $3 >>{tmp_path}/seeds; echo "seed $3: ok; fine; brokers=1,others=off; 1.0 CPU s"
         [ $(wc -l <{tmp_path}/seeds) -gt 1 ] || exit 134
+        echo "seed 7: wrong"; echo "in two lines; brokers=1,others=off; 2.0 CPU s"
         echo "replay: again"; echo "2 seeds, 1 failed, 1 s"; exit 1"""
-    summary = explore(tmp_path, dotnet, 'simulate_mode "$explore_logs/mode" 600 --flush')
+    summary = explore(tmp_path, dotnet, "simulate 1 600")
     first, second = map(int, (tmp_path / "seeds").read_text().split())
     assert second == first + 2
-    assert "4 seeds of the simulation with --flush; failures: 2" in summary
-    assert summary.endswith(f"-- --flush --seed {first + 1}\nagain\n")
+    assert "3 seeds with random faults and 1 broker(s); failures: 1" in summary
+    assert "1 seeds that did not finish; failures: 1" in summary
+    assert summary.endswith(f"-- --seed {first + 1}\nagain\n")
+
+
+@pytest.mark.parametrize(("seeds", "is_checked"), [(10, False), (1500, True)])
+def test_a_long_exploration_fails_for_a_required_message_that_no_process_has_reached(
+    tmp_path: Path, seeds: int, is_checked: bool
+) -> None:
+    dotnet = f"""seq {seeds} | sed 's/.*/seed &: ok; fine; others=off; 1.0 CPU s/'
+        echo "reach $([ -e {tmp_path}/ran ] && echo 0 || echo 2) required A.InOneProcess"; touch {tmp_path}/ran
+        echo "reach 0 required A.Missed"; echo "reach 0 listed A.Listed"; echo "reach 3 mark model: a crash"
+        echo "{seeds} seeds, 0 failed, 1 s" """
+    summary = explore(tmp_path, dotnet, "simulate 1 600; simulate 2 600; check_reach")
+    assert "1 of 3 log messages were reached" in summary
+    assert summary.endswith("has the counts\n  not reached: A.Missed\n")
+    assert ("2 log messages that a long run must reach; failures: 1" in summary) == is_checked

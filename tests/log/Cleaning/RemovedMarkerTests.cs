@@ -1,5 +1,3 @@
-using Compat.Wire;
-
 namespace Compat.Log.Tests.Cleaning;
 
 /// <summary>Recovery starts at a checkpoint that can be older than a compaction, so it may read segments that have lost their markers.</summary>

@@ -1,6 +1,7 @@
 using Compat.Log.Producers;
 using Compat.Replication.Partitions;
 using Compat.Simulation.Time;
+using Compat.Wire;
 
 namespace Compat.Simulation.Producers;
 
@@ -41,6 +42,9 @@ internal sealed class ProducerHistory(SimulationContext context)
         long nowMs = (Timeline.Beginning + context.Timeline.Elapsed).ToUnixTimeMilliseconds();
         return context.HasMovedClocks || nowMs - WrittenMs(state) >= expiryMs;
     }
+
+    /// <summary>Whether a replica may have deleted records without a snapshot of their producers, which a full disk needs. A crash then forgets them.</summary>
+    public bool MayLackSnapshot(TopicPartition partition) => context.Brokers.Exists(broker => broker.LogsWithRefusedSnapshot.Contains($"{partition}"));
 
     /// <summary>A committed batch that a replica has passed without knowing it, so that it would refuse the producer's next one; null for none.</summary>
     public ProducerBatch? FindMissed(Partition replica, ProducerState state)

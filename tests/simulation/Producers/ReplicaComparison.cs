@@ -70,8 +70,11 @@ internal sealed class ReplicaComparison(PartitionLog leader, PartitionLog follow
         // Each replica lets a producer expire by its own clock, from the time at which it got the last batch.
         // Afterwards it knows nothing, or a later marker, or an earlier batch and that others may have followed.
         bool hasForgotten = behind is null or { HasBatches: false } or { MayHaveMissed: true };
-        return hasForgotten && history.MayHaveExpired(ahead);
+        return hasForgotten && MayBeForgotten(ahead);
     }
+
+    private bool MayBeForgotten(ProducerState state) =>
+        history.MayHaveExpired(state) || (state.LastOffset < _commonStart && history.MayLackSnapshot(leader.TopicPartition));
 
     private bool TransactionsAgree(ProducerState? first, ProducerState? second)
     {
@@ -91,7 +94,7 @@ internal sealed class ReplicaComparison(PartitionLog leader, PartitionLog follow
         if (copied is not { IsInTransaction: true })
         {
             // Without the transaction, nothing keeps the producer from expiring.
-            bool isKnownAsIncomplete = copied is null ? history.MayHaveExpired(whole) : copied.MayHaveMissed;
+            bool isKnownAsIncomplete = copied is null ? MayBeForgotten(whole) : copied.MayHaveMissed;
             return isKnownAsIncomplete && whole.LastOffset < copy.LogStartOffset;
         }
 
