@@ -1,4 +1,5 @@
 using Compat.Replication.Metadata;
+using Compat.Replication.Partitions;
 using Compat.Wire;
 using Compat.Wire.Messages;
 
@@ -82,6 +83,7 @@ internal sealed class AssignedMember
     private async Task HeartbeatAsync(int epoch)
     {
         TimeSpan sent = _context.Timeline.Elapsed;
+        bool mayReachDeposed = HasDeposedCoordinator();
         bool tellsAll = _tellsAll && epoch != Leaving;
         var request = new ConsumerGroupHeartbeatRequest
         {
@@ -105,16 +107,16 @@ internal sealed class AssignedMember
         {
             if (epoch != Leaving)
             {
-                Follow(response, sent);
+                Follow(response, sent, mayReachDeposed);
             }
         });
         Judge(error);
     }
 
-    private void Follow(ConsumerGroupHeartbeatResponse response, TimeSpan sent)
+    private void Follow(ConsumerGroupHeartbeatResponse response, TimeSpan sent, bool mayReachDeposed)
     {
         (_epoch, _tellsAll) = (response.MemberEpoch, false);
-        if (!HasUnderReplicatedCoordinator())
+        if (!mayReachDeposed && !HasUnderReplicatedCoordinator())
         {
             IsMemberUntil = sent + TimeSpan.FromMilliseconds(TimeoutMs);
         }
@@ -146,6 +148,14 @@ internal sealed class AssignedMember
     // leader stays eligible, and may return with a log in which it has already removed the member.
     private bool HasUnderReplicatedCoordinator() => _context.Brokers.SelectMany(broker => broker.Ready?.Parts.Partitions.All ?? [])
         .Any(partition => partition is { TopicPartition.Topic: TopicName.ConsumerOffsets, IsLeader: true, HasEnoughInSync: false });
+
+    // As in Kafka, a coordinator that was paused answers the waiting heartbeats before it learns of its successor.
+    private bool HasDeposedCoordinator()
+    {
+        Partition[] replicas = [.. _context.Brokers.SelectMany(broker => broker.Ready?.Parts.Partitions.All ?? [])
+            .Where(partition => partition.TopicPartition.Topic == TopicName.ConsumerOffsets)];
+        return replicas.Any(leader => leader.IsLeader && replicas.Any(other => other.TopicPartition == leader.TopicPartition && other.LeaderEpoch > leader.LeaderEpoch));
+    }
 
     private void GiveUp(int partition)
     {
