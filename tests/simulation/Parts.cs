@@ -31,7 +31,7 @@ internal static class Parts
 
         if (context.Plan.HasSecondDisk && choices.Has(Moves))
         {
-            yield return new LogMover(context);
+            yield return new DiskMoves(context);
         }
 
         if (VoterChanges.IsChosen(context.Plan))

@@ -7,7 +7,7 @@ using Compat.Wire.Messages;
 namespace Compat.Simulation.Clients;
 
 /// <summary>Keeps moving replicas between the two disks of their brokers.</summary>
-internal sealed class LogMover(SimulationContext context) : IPart
+internal sealed class DiskMoves(SimulationContext context) : IPart
 {
     private static readonly string[] Topics = [SimulationContext.Topic, TableWrites.Topic, TrimmedTopic.Name, TopicName.ConsumerOffsets];
 
