@@ -28,5 +28,16 @@ internal static class KeptSeeds
 
         // The model expected a single broker to compact without writes.
         (919794569, "brokers=1,delete.retention.ms=2000,flush=on,hurried=on,transformers-in-group=on"),
+
+        // A log had lost its topic id, so a recreated topic got the records of its predecessor.
+        (200033, "crash-points=on,haste=4,hurried=on,log.flush.start.offset.checkpoint.interval.ms=3000,log.retention.check.interval.ms=100,"
+            + "moved-clocks=on,no-classic-group=on,no-consumers=on,num.replica.fetchers=2,one-disk=on,recreated=on,retention.ms=1,segment.bytes=1000,"
+            + "strike-kinds=2,trimmed=on"),
+
+        // A follower kept the producer state of uncommitted records whose epoch its leader had deleted.
+        (200408, "brokers=5,compact-delete=on,compression.type=lz4,crash-points=on,delete-records=4000,delete.retention.ms=1000,"
+            + "log.flush.interval.ms=2000,log.flush.offset.checkpoint.interval.ms=200,log.index.size.max.bytes=48,log.retention.check.interval.ms=3000,"
+            + "lost=1,no-classic-group=on,no-consumer-group=on,no-consumers=on,no-workers=on,retention.bytes=3000,retention.ms=1,segment.bytes=4000,"
+            + "shared-stream=on,strike-kinds=2,trimmed=on"),
     ];
 }
