@@ -330,6 +330,21 @@ public class ProducerTests
     private static ProducerDescription Described(int lastSequence) => new(Producer, 0, lastSequence, 0, -1, -1, DeletedSequence: lastSequence);
 
     [Fact]
+    public void A_producer_that_a_repeated_marker_has_kept_alive_keeps_its_sequence_after_a_crash()
+    {
+        TimeSpan mostOfTheExpiry = TimeSpan.FromMilliseconds(_fixture.Context.ProducerIdExpirationMs * 0.75);
+        Send(0);
+        _fixture.Log.Roll();
+        _fixture.Time.Advance(mostOfTheExpiry);
+        _fixture.Append(Batches.Marker(commit: true, Producer, 0), origin: AppendOrigin.Coordinator);
+        _fixture.Time.Advance(mostOfTheExpiry);
+
+        _fixture.Crash(recoveryPoint: 1);
+
+        Assert.Equal(ErrorCode.None, Send(1).ErrorCode);
+    }
+
+    [Fact]
     public void A_producer_of_old_records_is_not_idle()
     {
         _fixture.Context.ProducerIdExpirationMs = 60_000;

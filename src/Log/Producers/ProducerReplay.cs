@@ -17,7 +17,16 @@ internal static class ProducerReplay
     /// <param name="context">Supplies the clock and the producer expiration time.</param>
     public static void Load(ProducerStates producers, ProducerSnapshots snapshots, ReadOnlySpan<Segment> segments, long offset, LogContext context)
     {
-        snapshots.LoadInto(producers, offset, segments[0].BaseOffset, context.RetentionClock.Read(), context.ProducerIdExpirationMs);
+        // A later marker would make an expired producer known again without its sequence number. So a snapshot loses none while batches follow it.
+        RetentionTime now = context.RetentionClock.Read();
+        snapshots.LoadInto(producers, offset, segments[0].BaseOffset, now, expirationMs: long.MaxValue);
+        Segment active = segments[^1];
+        bool isAtEnd = offset > active.BaseOffset || (offset == active.BaseOffset && active.Size == 0);
+        if (isAtEnd && producers.EndOffset == offset)
+        {
+            producers.RemoveExpired(now, context.ProducerIdExpirationMs);
+        }
+
         for (int index = 0; index < segments.Length && segments[index].BaseOffset < offset && producers.EndOffset < offset; index++)
         {
             if (segments[index].Size > 0 && (index + 1 == segments.Length || segments[index + 1].BaseOffset > producers.EndOffset))
