@@ -1,4 +1,4 @@
-# Counts the seeds in a log of the simulation. It prints `PASSED FAILED WHAT` for each scenario and number of brokers.
+# Counts the seeds in a log of the simulation. It prints `PASSED FAILED WHAT` for each script, and for random faults by the number of brokers.
 
 # The value of a choice in the current line.
 function chosen(name, fallback) {
@@ -9,7 +9,7 @@ function chosen(name, fallback) {
 
 # The message of a failure can have several lines, and the choices follow it.
 /others=off; [0-9.]+ CPU s$/ {
-    what = "seeds with " chosen("scenario", "random faults") " and " chosen("brokers", 3) " broker(s)"
+    what = "seeds with " chosen("scenario", "random faults and " chosen("brokers", 3) " broker(s)")
     all[what]++
     passed[what] += is_passed
 }

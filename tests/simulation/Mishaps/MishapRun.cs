@@ -71,7 +71,10 @@ internal abstract class MishapRun(Plan plan, params string[] settings) : Scripte
     protected async Task CheckRecordsAsync(TopicPartition partition)
     {
         List<ConsumedRecord> read = await ResultAsync(Application.ReadAsync(partition), $"{partition} was read");
-        Require(read.Select(record => record.Value).SequenceEqual(Written), $"the {read.Count} records of {partition} are not the {Written.Count} that were written");
+
+        // The writer has no sequence numbers, so its retry after an election can repeat a record.
+        IEnumerable<ConsumedRecord> once = read.Where((record, index) => Context.Brokers.Count == 1 || index == 0 || read[index - 1].Value != record.Value);
+        Require(once.Select(record => record.Value).SequenceEqual(Written), $"the {read.Count} records of {partition} are not the {Written.Count} that were written");
     }
 
     protected async Task CheckOffsetAsync(string group, TopicPartition partition, long expected)
