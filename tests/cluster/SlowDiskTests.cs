@@ -16,12 +16,15 @@ public class SlowDiskTests
     private const int WriteMs = 2_500;
     private const int LagMs = 1_000;
     private const int Writes = 200;
+    private const int Lead = 10;
 
     private static readonly Dictionary<string, string> Settings = new()
     {
         ["replica.lag.time.max.ms"] = $"{LagMs}",
         ["offsets.topic.replication.factor"] = "1",
     };
+
+    private int _writtenEverywhere;
 
     [Fact]
     public async Task A_replica_on_a_slow_disk_leaves_the_in_sync_set_and_holds_up_nobody_else()
@@ -44,6 +47,10 @@ public class SlowDiskTests
         Task<TimeSpan> everywhere = SlowestOfAllAsync(producer, writing.Token);
         TimeSpan during = await SlowestAsync(producer, Elsewhere, Writes);
         await Wait.UntilAsync(() => !IsInSync(admin, slow), "the slow replica leaves the in-sync set");
+
+        // Until the others have committed more, the slow replica is whole as soon as it has written its record, and rightly returns.
+        int committed = Volatile.Read(ref _writtenEverywhere);
+        await Wait.UntilAsync(() => Volatile.Read(ref _writtenEverywhere) > committed + Lead && !IsInSync(admin, slow), "the other replicas get ahead");
         await Wait.NeverAsync(
             () => IsInSync(admin, slow), TimeSpan.FromMilliseconds(FaultScale.Rounds(atLeast: 2) * WriteMs), "it has come back although its disk is as slow as before");
 
@@ -63,12 +70,13 @@ public class SlowDiskTests
         admin.GetMetadata(Everywhere, Wait.Limit).Topics.Single().Partitions.Single().InSyncReplicas.Contains(broker);
 
     /// <summary>Writes without a pause where the slow disk counts.</summary>
-    private static async Task<TimeSpan> SlowestOfAllAsync(IProducer<Null, int> producer, CancellationToken stop)
+    private async Task<TimeSpan> SlowestOfAllAsync(IProducer<Null, int> producer, CancellationToken stop)
     {
         TimeSpan slowest = TimeSpan.Zero;
         while (!stop.IsCancellationRequested)
         {
             TimeSpan time = await SlowestAsync(producer, Everywhere, 1);
+            Interlocked.Increment(ref _writtenEverywhere);
             slowest = time > slowest ? time : slowest;
         }
 

@@ -1,5 +1,6 @@
 using Compat.Replication.Metadata;
 using Confluent.Kafka;
+using Confluent.Kafka.Admin;
 
 namespace Compat.Testing.Tests;
 
@@ -18,7 +19,7 @@ public sealed class OffsetHistoryTests
         await using TestKafka kafka = await TestKafka.StartAsync(new TestKafkaOptions { Brokers = 3, Settings = settings, OnWarning = _ => { } });
         await kafka.CreateTopicAsync("orders", partitions: 2);
         using IAdminClient admin = new AdminClientBuilder(new AdminClientConfig { BootstrapServers = kafka.BootstrapServers }).Build();
-        await CommitAsync(partition: 1, offset: 1);
+        await Eventually.True(TryFirstCommitAsync);
         KafkaBroker leader = await kafka.FindCoordinatorAsync(Group);
         PartitionRegistration led = OffsetPartitions().Single(partition => partition.Leader == leader.Id);
         KafkaBroker successor = kafka.Broker(led.Replicas.First(id => id != leader.Id));
@@ -44,5 +45,19 @@ public sealed class OffsetHistoryTests
             kafka.Client.Image.Topics.ById.Values.Single(topic => topic.Name == TopicName.ConsumerOffsets).Partitions;
 
         Task CommitAsync(int partition, long offset) => admin.AlterConsumerGroupOffsetsAsync([new(Group, [new("orders", partition, offset)])]);
+
+        // The admin client does not repeat a commit that a new coordinator refuses for a moment.
+        async Task<bool> TryFirstCommitAsync()
+        {
+            try
+            {
+                await CommitAsync(partition: 1, offset: 1);
+                return true;
+            }
+            catch (AlterConsumerGroupOffsetsException)
+            {
+                return false;
+            }
+        }
     }
 }
