@@ -225,19 +225,43 @@ public sealed partial class PartitionLog
 
     private Segment NewSegmentReplacing(Segment[] removed, long offset)
     {
+        // A replica that restarts at its end may be in sync, so no crash may move that end back.
+        if (offset == _end.Offset && TryEndWithEmptySegment(removed[^1], offset) is { } last)
+        {
+            _context.Storage.FlushDirectory(_folder.Path);
+            foreach (Segment segment in removed.Where(segment => segment != last))
+            {
+                segment.DeleteFiles();
+            }
+
+            return last;
+        }
+
         DeleteFromTheEnd(removed);
         Segment next = NewSegment(offset);
+
+        // Otherwise the first append creates the file. Until then, only the checkpoint can record the offset.
+        _keepsStartCheckpoint |= !TryCreate(next);
+        return next;
+    }
+
+    private Segment? TryEndWithEmptySegment(Segment active, long offset)
+    {
+        Segment last = active.BaseOffset == offset ? active : NewSegment(offset);
+        return TryCreate(last) ? last : null;
+    }
+
+    private bool TryCreate(Segment segment)
+    {
         try
         {
-            next.Records.Create(Config);
+            segment.Records.Create(Config);
+            return true;
         }
         catch (StorageFullException)
         {
-            // The first append creates the file. Until then, only the checkpoint can record the offset.
-            _keepsStartCheckpoint = true;
+            return false;
         }
-
-        return next;
     }
 
     // Last to first, so that a crash leaves a log that is too long and never one with a gap.
