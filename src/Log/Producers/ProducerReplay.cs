@@ -18,13 +18,12 @@ internal static class ProducerReplay
     public static void Load(ProducerStates producers, ProducerSnapshots snapshots, ReadOnlySpan<Segment> segments, long offset, LogContext context)
     {
         // A later marker would make an expired producer known again without its sequence number. So a snapshot loses none while batches follow it.
-        RetentionTime now = context.RetentionClock.Read();
-        snapshots.LoadInto(producers, offset, segments[0].BaseOffset, now, expirationMs: long.MaxValue);
+        snapshots.LoadInto(producers, offset, segments[0].BaseOffset);
         Segment active = segments[^1];
         bool isAtEnd = offset > active.BaseOffset || (offset == active.BaseOffset && active.Size == 0);
         if (isAtEnd && producers.EndOffset == offset)
         {
-            producers.RemoveExpired(now, context.ProducerIdExpirationMs);
+            producers.RemoveExpired(context.RetentionClock.Read(), context.ProducerIdExpirationMs);
         }
 
         for (int index = 0; index < segments.Length && segments[index].BaseOffset < offset && producers.EndOffset < offset; index++)

@@ -78,7 +78,7 @@ internal sealed class ProducerSnapshots(IStorage storage, LogFolder folder)
     /// Loads the latest usable snapshot at or before an offset, or else an empty state at <paramref name="fallback"/>. A corrupt snapshot
     /// is deleted and the previous one is used. The caller replays the rest from the log.
     /// </summary>
-    public void LoadInto(ProducerStates states, long atMost, long fallback, RetentionTime now, long expirationMs)
+    public void LoadInto(ProducerStates states, long atMost, long fallback)
     {
         for (int index = _offsets.Count - 1; index >= 0; index--)
         {
@@ -96,7 +96,7 @@ internal sealed class ProducerSnapshots(IStorage storage, LogFolder folder)
 
             if (ProducerSnapshot.Read(storage.ReadAllBytes(PathOf(offset)) ?? []) is { } producers)
             {
-                states.Load(producers, offset, now, expirationMs);
+                states.Load(producers, offset);
                 return;
             }
 

@@ -204,15 +204,12 @@ internal sealed class ProducerStates
     }
 
     /// <summary>Replaces the state with a snapshot taken at an offset.</summary>
-    public void Load(IEnumerable<ProducerState> producers, long offset, RetentionTime now, long expirationMs)
+    public void Load(IEnumerable<ProducerState> producers, long offset)
     {
         Reset(offset);
         foreach (ProducerState state in producers)
         {
-            if (!IsExpired(state, now, expirationMs))
-            {
-                Take(state);
-            }
+            Take(state);
         }
     }
 
