@@ -1,4 +1,3 @@
-using System.Globalization;
 using Compat.Log.Segments;
 using Compat.Platform.Files;
 
@@ -10,9 +9,6 @@ namespace Compat.Log.Cleaning;
 /// </summary>
 internal sealed class TombstoneHold(PartitionLog log, LogContext context, LogFolder folder)
 {
-    // Without the file, an idle log would keep its tombstones after a restart.
-    private const string FileName = "delete-horizon";
-
     // Above this number, a new mark replaces the newest one.
     private const int MaxUnconfirmed = 16;
 
@@ -162,7 +158,7 @@ internal sealed class TombstoneHold(PartitionLog log, LogContext context, LogFol
                 return;
             }
 
-            if (log.CleanedOffset is { } cleaned && Remainder.Parse(context.Storage.ReadAllText(folder.File(FileName))) is { } stored)
+            if (log.CleanedOffset is { } cleaned && DeleteHorizonFile.Read(context.Storage, folder) is { } stored)
             {
                 _remainder = stored;
                 _unconfirmed.Add(new CleaningMark(cleaned, stored.HorizonMs));
@@ -182,7 +178,7 @@ internal sealed class TombstoneHold(PartitionLog log, LogContext context, LogFol
             if (log.HasOtherReplicas && _remainder is null)
             {
                 // A crash can follow the first delete horizon at once. The swap flushes the directory, and so this name.
-                context.Storage.WriteAllBytes(folder.File(FileName), [], flush: false);
+                DeleteHorizonFile.WriteUnknown(context.Storage, folder);
                 _remainder = Remainder.Unknown;
             }
 
@@ -223,13 +219,7 @@ internal sealed class TombstoneHold(PartitionLog log, LogContext context, LogFol
             _remainder = remainder;
         }
 
-        if (remainder is null)
-        {
-            context.Storage.DeleteFile(folder.File(FileName));
-            return;
-        }
-
-        context.Storage.ReplaceAllText(folder.File(FileName), remainder.Format(), flush: false);
+        DeleteHorizonFile.Write(context.Storage, folder, remainder);
     }
 
     private void AddMark(long offset, Remainder? remainder)
@@ -253,26 +243,7 @@ internal sealed class TombstoneHold(PartitionLog log, LogContext context, LogFol
     /// <param name="HasExpired">Whether some were kept only for other replicas.</param>
     internal sealed record Remainder(long HorizonMs, bool HasExpired)
     {
-        private const string Expired = "expired";
-
         /// <summary>What a crash leaves. It causes a compaction, which finds the real state.</summary>
         public static Remainder Unknown { get; } = new(0, HasExpired: true);
-
-        public static Remainder? Parse(string? text)
-        {
-            if (text is null)
-            {
-                return null;
-            }
-
-            string[] words = text.Split(' ');
-            return long.TryParse(words[0], CultureInfo.InvariantCulture, out long horizonMs) ? new Remainder(horizonMs, words is [_, Expired]) : Unknown;
-        }
-
-        public string Format()
-        {
-            string horizon = HorizonMs.ToString(CultureInfo.InvariantCulture);
-            return HasExpired ? $"{horizon} {Expired}" : horizon;
-        }
     }
 }

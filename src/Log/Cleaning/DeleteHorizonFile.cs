@@ -1,0 +1,44 @@
+using System.Globalization;
+using Compat.Log.Segments;
+using Compat.Platform.Files;
+
+namespace Compat.Log.Cleaning;
+
+/// <summary>Stores a <see cref="TombstoneHold.Remainder"/>. Without the file, an idle log would keep its tombstones after a restart.</summary>
+internal static class DeleteHorizonFile
+{
+    private const string FileName = "delete-horizon";
+    private const string Expired = "expired";
+
+    /// <summary>Null if the file is missing.</summary>
+    /// <exception cref="IOException">The device fails.</exception>
+    public static TombstoneHold.Remainder? Read(IStorage storage, LogFolder folder)
+    {
+        if (storage.ReadAllText(folder.File(FileName))?.Split(' ') is not { } words)
+        {
+            return null;
+        }
+
+        return long.TryParse(words[0], CultureInfo.InvariantCulture, out long horizonMs)
+            ? new TombstoneHold.Remainder(horizonMs, words is [_, Expired])
+            : TombstoneHold.Remainder.Unknown;
+    }
+
+    /// <summary>Creates an empty file, which reads as an unknown remainder.</summary>
+    /// <exception cref="IOException">The device fails.</exception>
+    public static void WriteUnknown(IStorage storage, LogFolder folder) => storage.WriteAllBytes(folder.File(FileName), [], flush: false);
+
+    /// <summary>Replaces the file, or deletes it if nothing remains.</summary>
+    /// <exception cref="IOException">The device fails.</exception>
+    public static void Write(IStorage storage, LogFolder folder, TombstoneHold.Remainder? remainder)
+    {
+        if (remainder is null)
+        {
+            storage.DeleteFile(folder.File(FileName));
+            return;
+        }
+
+        string horizon = remainder.HorizonMs.ToString(CultureInfo.InvariantCulture);
+        storage.ReplaceAllText(folder.File(FileName), remainder.HasExpired ? $"{horizon} {Expired}" : horizon, flush: false);
+    }
+}
