@@ -23,6 +23,9 @@ internal sealed partial class HeldTombstoneWarnings(TimeProvider time, ILogger l
 
     private static TimeSpan Interval => TimeSpan.FromHours(1);
 
+    // After a start, every replica is out of sync for a moment.
+    private static TimeSpan CatchUpTime => TimeSpan.FromSeconds(5);
+
     // A replica in sync needs this long at most, unless its cleaner is off or stuck.
     private static TimeSpan CompactionTime => TimeSpan.FromMinutes(10);
 
@@ -38,9 +41,10 @@ internal sealed partial class HeldTombstoneWarnings(TimeProvider time, ILogger l
             }
 
             _heldSince = logs.Select(KeyOf).Distinct().ToDictionary(key => key, key => _heldSince.GetValueOrDefault(key, now));
-            IEnumerable<HeldLog> stuck = logs.Where(log => time.GetElapsedTime(_heldSince[KeyOf(log)]) >= CompactionTime);
-            Warn(logs, log => log.OutOfSync, LogOutOfSync);
-            Warn(stuck, log => log.Behind, LogBehind);
+            Warn(HeldFor(CatchUpTime), log => log.OutOfSync, LogOutOfSync);
+            Warn(HeldFor(CompactionTime), log => log.Behind, LogBehind);
+
+            IEnumerable<HeldLog> HeldFor(TimeSpan duration) => logs.Where(log => time.GetElapsedTime(_heldSince[KeyOf(log)]) >= duration);
         }
     }
 

@@ -55,7 +55,7 @@ internal sealed class ReplicaCompaction(
             cleaner.Wake();
         }
 
-        _warnings.Report([.. questions.OfType<TombstoneQuestion>().Where(question => question.IsOverdue).Select(question => question.Describe())]);
+        _warnings.Report([.. questions.OfType<TombstoneQuestion>().Where(question => question.IsOverdue).Select(question => question.Describe(nodeId))]);
     }
 
     /// <summary>Responds to another replica.</summary>

@@ -51,10 +51,11 @@ internal sealed class TombstoneQuestion(Partition partition, PartitionRegistrati
         return isConfirmed && isOverdue;
     }
 
-    public HeldLog Describe()
+    /// <summary>The brokers that hold this log. This broker catches up by itself, so it is not named as out of sync.</summary>
+    public HeldLog Describe(int nodeId)
     {
         List<int> behind = [.. Answers.Where(entry => OffsetOf(entry.Value) < offset).Select(entry => entry.Key).Order()];
-        return new HeldLog(Partition.TopicPartition, Partition.Log.Tombstones.ConfirmedOffset, OutOfSync, behind);
+        return new HeldLog(Partition.TopicPartition, Partition.Log.Tombstones.ConfirmedOffset, OutOfSync.FindAll(broker => broker != nodeId), behind);
     }
 
     private static long OffsetOf(CompactedReplica? answer) => answer?.CompactedOffset ?? CompactionReporter.Unknown;

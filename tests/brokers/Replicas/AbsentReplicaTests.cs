@@ -117,6 +117,22 @@ public sealed class AbsentReplicaTests : IAsyncDisposable
         Assert.Contains("broker 2 has not confirmed its own compaction", log.Lines[0], StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_replica_that_catches_up_after_a_start_is_not_reported()
+    {
+        var time = new FakeTimeProvider();
+        var log = new ListLogger();
+        var warnings = new HeldTombstoneWarnings(time, log);
+        List<HeldLog> held = [new HeldLog(new TopicPartition(Topic, 0), 0, OutOfSync: [2], Behind: [])];
+
+        warnings.Report(held);
+        Assert.Empty(log.Lines);
+
+        time.Advance(TimeSpan.FromSeconds(5));
+        warnings.Report(held);
+        Assert.Single(log.Lines);
+    }
+
     private async Task DeleteDuringAbsenceAsync()
     {
         await CreateAsync();
