@@ -43,7 +43,7 @@ internal static class Layers
         ["Log"] = ["Replication", "Brokers", "Testing"],
         ["Replication"] = ["Brokers"],
         ["Coordination"] = ["Brokers"],
-        ["Brokers"] = ["Testing", "Server"],
+        ["Brokers"] = ["Seeding", "Testing", "Server"],
         ["Web"] = ["Server"],
         ["Testing"] = ["Checking", "Server"],
     };

@@ -9,6 +9,15 @@ namespace Compat.Brokers.Configuration;
 /// </summary>
 internal static class UnreadSettings
 {
+    /// <summary>Valid settings that suspend retention and compaction, for a topic that is created without such a setting.</summary>
+    public static IReadOnlyList<(string Name, string Value)> KeepingAllRecords =>
+    [
+        ("retention.ms", "-1"),
+        ("retention.bytes", "-1"),
+        ("min.compaction.lag.ms", $"{long.MaxValue}"),
+        ("max.compaction.lag.ms", $"{long.MaxValue}"),
+    ];
+
     /// <summary>Whether a topic has such a setting, or inherits one.</summary>
     /// <param name="own">The topic's stored settings.</param>
     /// <param name="unreadDefaults">The topic settings whose stored default cannot be read.</param>
@@ -29,6 +38,7 @@ internal static class UnreadSettings
         IReadOnlyDictionary<string, string> values, IReadOnlyDictionary<string, string> existing, Func<string, string, bool> isInvalid) =>
         values.Where(entry => existing.GetValueOrDefault(entry.Key) != entry.Value || !isInvalid(entry.Key, entry.Value)).ToDictionary();
 
-    private static bool IsUnread(string name, string value) =>
+    /// <summary>Whether a topic setting decides which records are removed, and has a value that cannot be read.</summary>
+    public static bool IsUnread(string name, string value) =>
         TopicConfigs.Catalog.TryGet(name, out ConfigDefinition? definition) && definition.DecidesRemoval && definition.ProblemWith(value) is not null;
 }

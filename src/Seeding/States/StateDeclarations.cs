@@ -1,3 +1,4 @@
+using Compat.Brokers.Configuration;
 using Compat.Operations.States;
 using Compat.Replication.Metadata;
 using Compat.Seeding.Declarations;
@@ -11,17 +12,21 @@ internal sealed class StateDeclarations(DeclarationSet set, SeedContext context)
 {
     private readonly Dictionary<ConfigResource, DeclaredSettings> _settings = [];
 
+    // The topic settings whose default cannot be read, for each state file.
+    private readonly Dictionary<string, List<string>> _unreadDefaults = [];
+
     /// <summary>Declares a state's topic. An earlier declaration wins where it names a value, and the state supplies the rest.</summary>
     public void AddTopic(SavedTopic topic, string file, Dictionary<string, string> inherited)
     {
         int saved = topic.Partitions.Count;
+        Dictionary<string, string> settings = Protect(topic, file);
         if (set.Find(topic.Name) is not { } declared)
         {
             set.Add(new DeclaredTopic(topic.Name, file)
             {
                 Partitions = saved,
                 Replicas = topic.ReplicationFactor,
-                Configs = topic.Settings,
+                Configs = settings,
                 IsFromState = true,
                 Inherited = inherited,
             });
@@ -42,7 +47,7 @@ internal sealed class StateDeclarations(DeclarationSet set, SeedContext context)
         }
 
         var configs = new Dictionary<string, string>(declared.Configs);
-        foreach ((string name, string value) in topic.Settings)
+        foreach ((string name, string value) in settings)
         {
             if (!configs.TryAdd(name, value) && !TopicSettings.IsSame(name, configs[name], value))
             {
@@ -69,6 +74,7 @@ internal sealed class StateDeclarations(DeclarationSet set, SeedContext context)
         Dictionary<string, string>? ofStartup = context.IsUndo ? null : state.TopicDefaults;
         Dictionary<string, string> inherited = TopicDefaults.Of(state with { ClusterSettings = merged, TopicDefaults = ofStartup });
         List<string> unusable = [.. inherited.Keys.Where(name => !TopicSettings.CanWork(name, inherited[name]))];
+        _unreadDefaults[file] = unusable.FindAll(name => UnreadSettings.IsUnread(name, inherited[name]));
         if (unusable.Count > 0)
         {
             unusable.ForEach(name => inherited.Remove(name));
@@ -154,4 +160,24 @@ internal sealed class StateDeclarations(DeclarationSet set, SeedContext context)
         StoredKey = credential.StoredKey,
         ServerKey = credential.ServerKey,
     };
+
+    // A default in place of an unreadable value could delete the records that the value keeps.
+    private Dictionary<string, string> Protect(SavedTopic topic, string file)
+    {
+        if (!UnreadSettings.Affect(topic.Settings, _unreadDefaults.GetValueOrDefault(file) ?? []))
+        {
+            return topic.Settings;
+        }
+
+        var settings = new Dictionary<string, string>(topic.Settings);
+        foreach ((string name, string value) in UnreadSettings.KeepingAllRecords)
+        {
+            settings[name] = value;
+        }
+
+        string added = string.Join(", ", UnreadSettings.KeepingAllRecords.Select(setting => $"{setting.Name}={setting.Value}"));
+        context.Warn($"{file}: a setting that decides which records {topic.Name} removes cannot be read, so the topic keeps all records with {added}. "
+            + "Change these with kafka-configs once the setting is right");
+        return settings;
+    }
 }

@@ -67,6 +67,25 @@ public sealed class StateSourceTests : IDisposable
         await Assert.ThrowsAnyAsync<Exception>(() => kafka.Topic("empty").ProduceAsync("k", new string('x', 300)));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_topic_whose_retention_cannot_be_read_keeps_its_records(bool isInherited)
+    {
+        string file = Path.Combine(_directory.Path, "unreadable.tar");
+        var topic = new SavedTopic("ledger", 1) { Partitions = { new() } };
+        var state = new SavedState { Topics = { topic } };
+        (isInherited ? state.ClusterSettings : topic.Settings)[isInherited ? "log.retention.ms" : "retention.ms"] = "for ever";
+        StateWriter.WriteFile(state, file, 0, Token);
+        await using TestKafka kafka = await TestKafka.StartAsync(new() { From = [file], Log = _log.Enqueue }, Token);
+        await kafka.Topic("ledger").ProduceAsync("k", "old");
+
+        kafka.Clock.Advance(TimeSpan.FromDays(30));
+
+        Assert.Single(await kafka.Topic("ledger").ReadAsync());
+        Assert.Single(_log, line => line.Contains("keeps all records with retention.ms=-1", StringComparison.Ordinal));
+    }
+
     [Fact]
     public async Task Files_that_do_not_fit_are_refused()
     {
