@@ -24,6 +24,22 @@ internal static partial class LogMessages
     [LoggerMessage(Level = LogLevel.Error, Message = "{Segment} is damaged: offsets from {FromOffset} to the end of the segment cannot be read (from position {Position})")]
     public static partial void EndDamaged(ILogger logger, Segment segment, long fromOffset, int position);
 
+    [LoggerMessage(Level = LogLevel.Error, Message = "{Segment} is damaged: {Problem}")]
+    public static partial void DamageFound(ILogger logger, Segment segment, string problem);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The log of {Partition} in {Directory} has lost the offsets {FromOffset} to {ToOffset}: {Evidence}")]
+    public static partial void RecordsMissing(ILogger logger, TopicPartition partition, string directory, long fromOffset, long toOffset, string evidence);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The log of {Partition} in {Directory} has lost its last segment, with any offsets from {FromOffset} on")]
+    public static partial void LastSegmentMissing(ILogger logger, TopicPartition partition, string directory, long fromOffset);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Truncating the committed offsets {FromOffset} to {ToOffset} of {Partition}, because its leader has lost or compacted some of them. "
+        + "The records are kept in {File} and any later .damaged files, until you delete those or the replica")]
+    public static partial void CommittedTruncated(ILogger logger, TopicPartition partition, long fromOffset, long toOffset, string file);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "{Problem} The file is kept as {File}")]
+    public static partial void MetaPropertiesPutAside(ILogger logger, string problem, string file);
+
     [LoggerMessage(Level = LogLevel.Error, Message = "Writing to {Partition} in {Directory} failed")]
     public static partial void WriteFailed(ILogger logger, TopicPartition partition, string directory, Exception exception);
 
@@ -63,7 +79,7 @@ internal static partial class LogMessages
     [LoggerMessage(Level = LogLevel.Warning, Message = "{Partition} cannot be compacted at the moment; retrying later: {Problem}")]
     public static partial void NoSpaceToClean(ILogger logger, TopicPartition partition, string problem);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "{Partition} cannot be compacted until the broker restarts")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "{Partition} cannot be compacted until the broker restarts or copies it again")]
     public static partial void Uncleanable(ILogger logger, TopicPartition partition, Exception exception);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "Log directory {Directory} is offline until the broker restarts: {Reason}")]

@@ -35,6 +35,7 @@ public sealed partial class PartitionLog
         }
         catch (LogDamagedException)
         {
+            SuspectDamage(offset);
             return Result(ErrorCode.CorruptMessage, RecordsPayload.Empty, Volatile.Read(ref _end), null);
         }
         catch (Exception exception) when (exception is IOException or ObjectDisposedException or UnauthorizedAccessException)
@@ -44,6 +45,7 @@ public sealed partial class PartitionLog
             if (!isExpected)
             {
                 LogMessages.ReadFailed(_context.Logger, TopicPartition, _folder.Path, exception);
+                SuspectDamage(offset);
             }
 
             return Result(ErrorCode.KafkaStorageError, RecordsPayload.Empty, Volatile.Read(ref _end), null);
@@ -78,6 +80,7 @@ public sealed partial class PartitionLog
                 if (walked.Reader.Problem is not null)
                 {
                     damage = walked.Segment.DamageAt(walked.Reader.NextPosition, read, walked.Reader.End);
+                    SuspectDamage(read);
                 }
             }
 

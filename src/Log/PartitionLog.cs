@@ -47,12 +47,25 @@ public sealed partial class PartitionLog
     private PartitionLog(LogContext context, LogFolder folder, LogLoadOptions options)
     {
         LogLoader loaded = new(context, folder, options);
-        loaded.Load();
+        try
+        {
+            loaded.Load();
+        }
+        catch (LogDamagedException)
+        {
+            // The owner may move the directory, which Windows refuses while a file is open.
+            Array.ForEach(loaded.Segments, segment => segment.Records.Close());
+            throw;
+        }
+
         _context = context;
         _folder = folder;
+        folder.OnUnreadable = offset => SuspectDamage(offset);
         _retention = new LogRetention(context, folder);
         TopicPartition = options.TopicPartition;
         TopicId = loaded.TopicId;
+        LossAtOpen = loaded.Loss;
+        IsNew = loaded.IsNew;
         _config = options.Config;
         _epochs = loaded.Epochs;
         _producers = loaded.Producers;

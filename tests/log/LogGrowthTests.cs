@@ -69,7 +69,8 @@ public sealed class LogGrowthTests
             Before = (operation, path) => reads += operation == StorageOperation.Read && path.EndsWith(".log", StringComparison.Ordinal) ? 1 : 0,
         });
 
-        Assert.Equal(0, reads);
+        // Only the last headers are read, to see that the segment has its whole length. Its records would take five reads.
+        Assert.InRange(reads, 0, 2);
         PartitionLog log = Assert.Single(again.Logs);
         Assert.Equal(written.Epochs, log.Epochs);
 

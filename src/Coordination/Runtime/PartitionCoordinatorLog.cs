@@ -52,7 +52,7 @@ internal sealed class PartitionCoordinatorLog(Partition partition) : ICoordinato
     public ErrorCode EndTransaction(in TransactionEnd end) => partition.EndTransaction(end, Leadership.Epoch).ErrorCode;
 
     /// <inheritdoc/>
-    public IEnumerable<RecordBatch> ReadBatches() => partition.Log.ReadBatches(partition.Log.LogStartOffset);
+    public IEnumerable<RecordBatch> ReadBatches() => partition.Log.ReplayBatches(partition.Log.LogStartOffset);
 
     /// <inheritdoc/>
     public void OnChanged(Action? changed)

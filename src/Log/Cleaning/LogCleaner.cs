@@ -17,7 +17,9 @@ public sealed class LogCleaner(
     private readonly Lock _lock = new();
     private readonly Lock _threadsLock = new();
     private readonly HashSet<PartitionLog> _inProgress = [];
-    private readonly HashSet<PartitionLog> _uncleanable = [];
+
+    // With the number of each log's truncations at its failure.
+    private readonly Dictionary<PartitionLog, int> _uncleanable = [];
     private readonly HashSet<PartitionLog> _postponed = [];
     private readonly StaleLogs _stale = new(context);
     private readonly EpochLeftovers _leftovers = new(context);
@@ -60,7 +62,7 @@ public sealed class LogCleaner(
         {
             lock (_lock)
             {
-                return [.. _uncleanable];
+                return [.. _uncleanable.Keys];
             }
         }
     }
@@ -236,7 +238,12 @@ public sealed class LogCleaner(
     private void Scan()
     {
         _scannedAt = context.Time.GetTimestamp();
-        _uncleanable.RemoveWhere(log => log.IsClosed);
+        // A truncation may have removed the cause.
+        foreach (PartitionLog changed in _uncleanable.Keys.Where(log => log.IsClosed || log.Cuts != _uncleanable[log]).ToList())
+        {
+            _uncleanable.Remove(changed);
+        }
+
 
         // The order of the logs differs between processes, and a seed of the simulation must always give the same run.
         List<PartitionLog> candidates = [.. logs().Where(IsCandidate).OrderBy(log => log.DirectoryPath, StringComparer.Ordinal)];
@@ -308,7 +315,7 @@ public sealed class LogCleaner(
         dirty.Log.Tombstones is { AwaitedOffset: null } hold && hold.IsOverdue(Backoff) && dirty.CoversCleanPart;
 
     private bool IsCandidate(PartitionLog log) =>
-        log.Config is { CleanupCompact: true, KeepsAllRecords: false } && !log.IsFailed && !_inProgress.Contains(log) && !_uncleanable.Contains(log);
+        log.Config is { CleanupCompact: true, KeepsAllRecords: false } && !log.IsFailed && !_inProgress.Contains(log) && !_uncleanable.ContainsKey(log);
 
     private LogToClean? TryInspect(PartitionLog log, Func<PartitionLog, RetentionTime, LogToClean> inspect)
     {
@@ -342,10 +349,11 @@ public sealed class LogCleaner(
     {
         lock (_lock)
         {
-            _uncleanable.Add(log);
+            _uncleanable[log] = log.Cuts;
         }
 
         LogMessages.Uncleanable(context.Logger, log.TopicPartition, exception);
+        log.SuspectDamage(offset: null);
     }
 
     private void Report(LogToClean dirty, CleanerStats stats)

@@ -1,4 +1,5 @@
 using Compat.Log.Checkpoints;
+using Compat.Log.Segments;
 using Compat.Platform.Files;
 using Compat.Wire;
 
@@ -155,6 +156,10 @@ public sealed partial class LogDirectory : IDisposable
     internal bool MayHaveCheckpointOf(TopicPartition partition) =>
         _forgotten.Contains(partition) || Array.Exists(Checkpoints, checkpoint => checkpoint.Loaded.ContainsKey(partition));
 
+    /// <summary>The highest offset that the checkpoints had for a partition at the start; 0 for none.</summary>
+    internal long CheckpointedEndOf(TopicPartition partition) =>
+        Math.Max(RecoveryPoints.Loaded.GetValueOrDefault(partition), HighWatermarks.Loaded.GetValueOrDefault(partition));
+
     /// <summary>Whether a partition's offsets were dropped, but may still be in the checkpoint files.</summary>
     internal bool HasForgotten(TopicPartition partition) => _forgotten.Contains(partition);
 
@@ -277,9 +282,30 @@ public sealed partial class LogDirectory : IDisposable
         }
     }
 
+    // The other nodes know what the directory should have, so a cluster goes on as if the file were missing.
+    private MetaProperties? ReadOwner(LogManagerOptions options)
+    {
+        try
+        {
+            return MetaProperties.Read(Storage, Path);
+        }
+        catch (LogDirectoryException damage) when (damage.IsDamage)
+        {
+            if (!options.HasOtherNodes)
+            {
+                throw new LogDirectoryException($"{damage.Message} Restore the file from a backup, or delete it and the broker writes it again.", damage);
+            }
+
+            string kept = PathOf(MetaProperties.FileName + LogFileNames.DamagedSuffix);
+            Storage.Rename(PathOf(MetaProperties.FileName), kept);
+            LogMessages.MetaPropertiesPutAside(_context.Logger, damage.Message, kept);
+            return null;
+        }
+    }
+
     private void CheckOwner(LogManagerOptions options)
     {
-        MetaProperties? found = MetaProperties.Read(Storage, Path);
+        MetaProperties? found = ReadOwner(options);
         if (found?.ClusterId is { } clusterId && clusterId != options.ClusterId)
         {
             throw new LogDirectoryException($"The log directory {Path} belongs to the cluster {clusterId}, not to {options.ClusterId} (cluster.id).");

@@ -8,4 +8,7 @@ public sealed class LogDirectoryException(string message, Exception? inner = nul
 {
     /// <summary>Whether another broker holds the directory's lock.</summary>
     public bool IsLocked { get; init; }
+
+    /// <summary>Whether the directory's <c>meta.properties</c> is damaged.</summary>
+    internal bool IsDamage { get; init; }
 }

@@ -36,7 +36,7 @@ public sealed record MetaProperties(string? ClusterId, int? NodeId, Uuid Directo
         Dictionary<string, string> properties = Parse(path, text);
         if (!properties.TryGetValue(VersionKey, out string? version))
         {
-            throw new LogDirectoryException($"{path} has no version; it is damaged or was not written by a broker.");
+            throw Damage($"{path} has no version; it is damaged or was not written by a broker.");
         }
 
         if (version is not ("0" or CurrentVersion))
@@ -51,10 +51,23 @@ public sealed record MetaProperties(string? ClusterId, int? NodeId, Uuid Directo
         if (version == CurrentVersion && (read.ClusterId is null || read.NodeId is null))
         {
             string missing = read.ClusterId is null ? ClusterIdKey : NodeIdKey;
-            throw new LogDirectoryException($"{path} lacks {missing}.");
+            throw Damage($"{path} lacks {missing}.");
         }
 
         return read;
+    }
+
+    /// <summary>Like <see cref="Read"/>, but a damaged file counts as missing.</summary>
+    internal static MetaProperties? ReadUnlessDamaged(IStorage storage, string logDirectory)
+    {
+        try
+        {
+            return Read(storage, logDirectory);
+        }
+        catch (LogDirectoryException damage) when (damage.IsDamage)
+        {
+            return null;
+        }
     }
 
     /// <summary>Writes the file of a log directory, version 1, and makes it durable.</summary>
@@ -86,6 +99,8 @@ public sealed record MetaProperties(string? ClusterId, int? NodeId, Uuid Directo
         }
     }
 
+    private static LogDirectoryException Damage(string message, Exception? cause = null) => new(message, cause) { IsDamage = true };
+
     private static Dictionary<string, string> Parse(string path, string text)
     {
         Dictionary<string, string> properties = new(StringComparer.Ordinal);
@@ -98,7 +113,7 @@ public sealed record MetaProperties(string? ClusterId, int? NodeId, Uuid Directo
         }
         catch (FormatException e)
         {
-            throw new LogDirectoryException($"{path} is damaged: {e.Message}", e);
+            throw Damage($"{path} is damaged: {e.Message}", e);
         }
 
         return properties;
@@ -113,7 +128,7 @@ public sealed record MetaProperties(string? ClusterId, int? NodeId, Uuid Directo
 
         if (!int.TryParse(text, CultureInfo.InvariantCulture, out int nodeId))
         {
-            throw new LogDirectoryException($"{path} has the {key} '{text}', which is not a number.");
+            throw Damage($"{path} has the {key} '{text}', which is not a number.");
         }
 
         return nodeId;
@@ -128,7 +143,7 @@ public sealed record MetaProperties(string? ClusterId, int? NodeId, Uuid Directo
 
         if (!Uuid.TryParse(text, out Uuid id))
         {
-            throw new LogDirectoryException($"{path} has the {DirectoryIdKey} '{text}', which is not an id.");
+            throw Damage($"{path} has the {DirectoryIdKey} '{text}', which is not an id.");
         }
 
         return id;

@@ -73,12 +73,16 @@ internal static class MetadataPlace
 
     public static bool HasMetadata(IStorage storage, string directory) => storage.DirectoryExists(Path.Combine(directory, LogName));
 
-    public static bool HasLogs(IStorage storage, string directory)
+    public static bool HasLogs(IStorage storage, string directory) => HasLogs(storage, directory, except: null);
+
+    public static bool HasTopicLogs(IStorage storage, string directory) => HasLogs(storage, directory, except: LogName);
+
+    private static bool HasLogs(IStorage storage, string directory, string? except)
     {
         try
         {
             return storage.DirectoryExists(directory) && storage.List(directory).Any(
-                entry => entry.IsDirectory && LogDirectoryName.TryParse(entry.Name, out _, out LogDirectoryKind kind) && kind == LogDirectoryKind.Current);
+                entry => entry.IsDirectory && entry.Name != except && LogDirectoryName.TryParse(entry.Name, out _, out LogDirectoryKind kind) && kind == LogDirectoryKind.Current);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {

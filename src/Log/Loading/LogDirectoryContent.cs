@@ -12,11 +12,15 @@ internal sealed class LogDirectoryContent(IStorage storage, LogFolder folder)
 {
     private Dictionary<string, long> _files = [];
 
+    /// <summary>The base offsets of the segments that have left their index, although no deletion or compaction was removing them.</summary>
+    public List<long> MissingSegments { get; private set; } = [];
+
     /// <summary>Lists and tidies a directory.</summary>
     public static LogDirectoryContent Read(IStorage storage, LogFolder folder)
     {
         LogDirectoryContent content = new(storage, folder);
         content.List();
+        content.FindMissingSegments();
         content.DeleteTemporary();
         content.FinishSwaps();
         content.DeleteOrphanedIndexes();
@@ -57,6 +61,23 @@ internal sealed class LogDirectoryContent(IStorage storage, LogFolder folder)
             {
                 _files[entry.Name] = entry.Length;
             }
+        }
+    }
+
+    // A removal renames the records first. Its indexes go before that evidence does, in case this start is interrupted too.
+    private void FindMissingSegments()
+    {
+        List<long> orphans = OffsetsOf(LogFileNames.OffsetIndexSuffix).FindAll(offset => !Has(LogFileNames.Name(offset, LogFileNames.LogSuffix)));
+        if (orphans.Count == 0)
+        {
+            return;
+        }
+
+        HashSet<long> replaced = [.. OffsetsOf(LogFileNames.DeletedSuffix), .. OffsetsOf(LogFileNames.SwapSuffix)];
+        MissingSegments = orphans.FindAll(offset => !replaced.Contains(offset));
+        foreach (long offset in orphans.Where(replaced.Contains))
+        {
+            Delete(LogFileNames.Name(offset, LogFileNames.OffsetIndexSuffix));
         }
     }
 

@@ -45,6 +45,9 @@ public sealed record LogLoadOptions
     /// </summary>
     public bool IsDamageRefused { get; init; }
 
+    /// <summary>Whether a log that is read whole was closed cleanly. An invalid end is then damage, and no incomplete write.</summary>
+    internal bool IsKnownFlushed { get; init; }
+
     /// <summary>
     /// Whether every start reads the whole log and knows the topic id. A flush then covers only the records, because everything else is rebuilt from them.
     /// </summary>

@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using Compat.Log.Checkpoints;
 using Compat.Log.Cleaning;
 using Compat.Log.Configuration;
+using Compat.Log.Damage;
 using Compat.Log.Epochs;
 using Compat.Log.Flushing;
 using Compat.Log.Producers;
@@ -59,7 +60,10 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
             WriteMetadata();
         }
 
+        IsNew = _segments.Count == 0;
+        long latestSnapshot = Snapshots.Latest;
         long next = FindEnd();
+        CheckEnd(next, latestSnapshot);
         if (_segments.Count == 0)
         {
             _segments.Add(NewSegment(options.LogStartOffset));
@@ -93,6 +97,7 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
     private Uuid ReadDirectory()
     {
         LogDirectoryContent content = LogDirectoryContent.Read(context.Storage, folder);
+        _missingSegments = content.MissingSegments;
         foreach (long offset in content.OffsetsOf(LogFileNames.LogSuffix))
         {
             _segments.Add(OpenSegment(content, offset));
@@ -169,6 +174,8 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
 
         // Segments below the log start are logically deleted, so damage in them does not matter.
         int firstUnflushed = options.IsClean ? _segments.Count : FloorIndex(Math.Max(options.RecoveryPoint, options.LogStartOffset));
+        CheckStart();
+        CheckSegmentsBefore(firstUnflushed);
         VerifyIndexesBefore(firstUnflushed);
         if (!options.IsClean)
         {
@@ -216,10 +223,15 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
         for (int index = first; index < _segments.Count; index++)
         {
             Segment segment = _segments[index];
-            if (index > first && (segment.BaseOffset < _recoveredTo || IsHole(segment.BaseOffset)))
+            if (index > first && (segment.BaseOffset < _recoveredTo || IsHole(_recoveredTo, segment.BaseOffset)))
             {
                 CutOff(index - 1, new InvalidEnd(_segments[index - 1].Size, _recoveredTo, $"the next segment begins at offset {segment.BaseOffset}", false));
                 break;
+            }
+
+            if (index > first && _missingSegments.Exists(missing => missing >= _recoveredTo && missing < segment.BaseOffset))
+            {
+                ReportMissing(_recoveredTo, segment.BaseOffset, LogLoss.Middle, "a segment is gone");
             }
 
             _recoveredTo = segment.BaseOffset;
@@ -234,9 +246,14 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
             }
 
             long writtenMs = Math.Min(segment.LastModifiedMs, context.NowMs);
-            if (segment.Recover(Config.IndexIntervalBytes, batch => Recovered(batch, segment, writtenMs)) is { } end)
+            if (segment.Recover(Config.IndexIntervalBytes, batch => Recovered(batch, segment, writtenMs), options.RecoveryPoint) is { } end)
             {
                 CutOff(index, end);
+            }
+
+            if (segment.HasKnownDamage)
+            {
+                NoteLoss(LogLoss.Middle);
             }
 
             Producers.AccountForGaps(context);
@@ -280,18 +297,23 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
     {
         Segment segment = _segments[index];
         Segment[] following = [.. _segments.Skip(index + 1).Where(each => each.Size > 0)];
-        List<string> copies = [];
+        DamagedFiles copies = new(context, folder);
+        if (options.IsDamageRefused && options.IsKnownFlushed)
+        {
+            throw Refusal(segment, end, "the last shutdown had flushed these records");
+        }
+
         if (following.Length == 0 && !end.IsFollowedByBatch)
         {
             LogMessages.TornBatchTruncated(context.Logger, segment, segment.Size - end.Position, end.NextOffset, end.Problem);
         }
         else if (options.IsDamageRefused && !IsUnflushedEnd(segment, end, following))
         {
-            throw Refusal(segment, end);
+            throw Refusal(segment, end, "valid records follow");
         }
         else
         {
-            copies = MoveAside(segment, end, following);
+            MoveAside(segment, end, following, copies);
         }
 
         try
@@ -304,7 +326,7 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
             using SharedFile file = segment.Records.Acquire();
             if (file.File.Length > end.Position)
             {
-                copies.ForEach(copy => context.Storage.DeleteFile(copy));
+                copies.Delete();
             }
 
             throw;
@@ -320,58 +342,44 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
             .Concat(following.SelectMany(each => each.FindBatches(0, each.BaseOffset)))
             .All(later => FlushMarks.WasUnflushed(end.NextOffset, later));
 
-    private LogDamagedException Refusal(Segment segment, InvalidEnd end) => new(
-        $"{segment} is damaged from offset {end.NextOffset} on (position {end.Position}): {end.Problem}; valid records follow, which must not be lost. "
-        + $"To give up the records from that offset on, copy the directory, truncate {folder.File(segment.BaseOffset, LogFileNames.LogSuffix)} to {end.Position} bytes, "
-        + "and delete the .log files with higher numbers beside it.");
-
-    private List<string> MoveAside(Segment segment, InvalidEnd end, Segment[] following)
+    private LogDamagedException Refusal(Segment segment, InvalidEnd end, string evidence)
     {
-        List<string> copies = [];
-        try
-        {
-            Copy(segment, end.NextOffset, end.Position);
-            Array.ForEach(following, each => Copy(each, each.BaseOffset, 0));
-        }
-        catch (StorageFullException)
-        {
-            // The next attempt copies everything again.
-            copies.ForEach(copy => context.Storage.DeleteFile(copy));
-            throw;
-        }
-
-        context.Storage.FlushDirectory(folder.Path);
-        LogMessages.RecordsPutAside(context.Logger, segment, end.NextOffset, end.Problem, following.Length, copies[0]);
-        return copies;
-
-        void Copy(Segment from, long offset, int position)
-        {
-            copies.Add(DamagedFile(offset));
-            from.Records.CopyTo(copies[^1], position);
-        }
+        string finding = $"{segment} is damaged from offset {end.NextOffset} on (position {end.Position}): {end.Problem}; {evidence}, which must not be lost.";
+        string remedy = $"To give up the records from that offset on, copy the directory, truncate {folder.File(segment.BaseOffset, LogFileNames.LogSuffix)} "
+            + $"to {end.Position} bytes, and delete the .log files with higher numbers beside it.";
+        return new LogDamagedException($"{finding} {remedy}") { Finding = finding };
     }
 
-    private string DamagedFile(long offset)
+    private void MoveAside(Segment segment, InvalidEnd end, Segment[] following, DamagedFiles copies)
     {
-        string name = folder.File(offset, LogFileNames.LogSuffix + LogFileNames.DamagedSuffix);
-        return context.Storage.FileExists(name) ? $"{name}-{context.NextUniqueName()}" : name;
+        copies.Add(segment, end.NextOffset, end.Position);
+        Array.ForEach(following, each => copies.Add(each, each.BaseOffset, 0));
+        copies.Flush();
+        NoteLoss(LogLoss.End);
+        LogMessages.RecordsPutAside(context.Logger, segment, end.NextOffset, end.Problem, following.Length, copies.Paths[0]);
     }
 
     // A segment that lost its last whole batches looks intact. A gap is legitimate only after compaction, or if no segment could span it.
-    private bool IsHole(long nextBase)
+    private bool IsHole(long end, long nextBase)
     {
-        if (nextBase <= _recoveredTo || nextBase - _recoveredTo > int.MaxValue)
+        if (nextBase <= end || nextBase - end > int.MaxValue)
         {
             return false;
         }
 
         // A log whose settings cannot be read may have been compacted.
-        if (Config.KeepsAllRecords || _recoveredTo < options.CleanedOffset)
+        if (Config.KeepsAllRecords || end < options.CleanedOffset)
         {
             return false;
         }
 
-        return !Config.CleanupCompact || nextBase > CleaningLimitFile.Read(context.Storage, folder);
+        if (!Config.CleanupCompact)
+        {
+            return true;
+        }
+
+        // Without a limit, any gap may come from compaction.
+        return CleaningLimitFile.Read(context.Storage, folder) is { } limit && nextBase > limit;
     }
 
     private void Recovered(in RecordBatch batch, Segment segment, long writtenMs)

@@ -86,6 +86,9 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
         }
     }
 
+    /// <summary>Whether a log directory has the log of a topic.</summary>
+    internal bool HasTopicLogs => Directories.Any(directory => MetadataPlace.HasTopicLogs(_context.Storage, directory.Path));
+
     Lock ILogPlaces.CreationLock => _creationLock;
 
     /// <summary>Creates and locks the log directories, and checks their owner.</summary>
@@ -298,6 +301,8 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
                 directory.ThrowIfGone();
             }
 
+            long formerEnd = isNew ? directory.CheckpointedEndOf(partition) : 0;
+
             // A deleted log's folder can remain, if one of its files was open.
             if (isNew ? directory.MayHaveCheckpointOf(partition) : !isFound && directory.HasForgotten(partition))
             {
@@ -320,6 +325,7 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
                 IsClean = directory.WasCleanlyShutDown,
                 IsLeftUnflushed = directory.WasLeftUnflushed,
             });
+            log.FormerEndOffset = formerEnd;
             if (log.NeedsStartCheckpoint)
             {
                 MarkTrimmed(log);

@@ -26,7 +26,7 @@ public static class LogFileNames
     /// <summary>The state of the producers at an offset.</summary>
     public const string ProducerSnapshotSuffix = ".snapshot";
 
-    /// <summary>Records that recovery removed from the log but did not delete. The broker never reads them.</summary>
+    /// <summary>Records that recovery or a follower removed from the log but did not delete. The broker never reads them.</summary>
     public const string DamagedSuffix = ".damaged";
 
     /// <summary>A file that is deleted after a delay or at the next startup.</summary>

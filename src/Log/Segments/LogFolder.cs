@@ -15,6 +15,9 @@ internal sealed class LogFolder(string path)
         set => _path = value;
     }
 
+    /// <summary>Called with a segment's base offset when its file is shorter than its batches, or cannot be read.</summary>
+    public Action<long>? OnUnreadable { get; set; }
+
     /// <summary>The path of a file in it.</summary>
     public string File(string name) => System.IO.Path.Combine(_path, name);
 

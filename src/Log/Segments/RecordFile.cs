@@ -151,6 +151,9 @@ internal sealed partial class RecordFile(LogContext context, SegmentFiles files,
         copy.Flush();
     }
 
+    /// <inheritdoc cref="SegmentFiles.ReportUnreadable"/>
+    public void ReportUnreadable() => files.ReportUnreadable();
+
     /// <summary>Releases the preallocated space after the last record.</summary>
     public void ReleasePreallocation()
     {

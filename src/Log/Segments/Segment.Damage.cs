@@ -8,6 +8,9 @@ internal sealed partial class Segment
     // Replaced, never changed; nearly always empty.
     private DamagedRange[] _damages = [];
 
+    /// <summary>Whether a read has met a damaged range.</summary>
+    public bool HasKnownDamage => Volatile.Read(ref _damages).Length > 0;
+
     /// <summary>The damaged range at a position where a batch was expected.</summary>
     /// <param name="file">The segment's file.</param>
     /// <param name="position">Where the batch cannot be read.</param>

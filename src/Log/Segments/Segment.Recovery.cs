@@ -1,3 +1,4 @@
+using Compat.Platform.Files;
 using Compat.Wire.Records;
 
 namespace Compat.Log.Segments;
@@ -8,18 +9,43 @@ internal sealed partial class Segment
     /// <summary>Reads the batches up to the first incomplete or invalid one, and rebuilds the indexes. The file is not changed.</summary>
     /// <param name="indexIntervalBytes">Bytes of records between two index entries.</param>
     /// <param name="onBatch">Called for each valid batch, in order; the batch is valid during the call.</param>
+    /// <param name="flushedOffset">Damage that ends at or below this offset is skipped, because no incomplete write can have caused it.</param>
     /// <returns>Where and why the valid prefix ends; null when that is the end of the file.</returns>
     /// <exception cref="IOException">The device fails, or the segment has batches of the formats before magic 2.</exception>
-    public InvalidEnd? Recover(int indexIntervalBytes, Action<RecordBatch> onBatch)
+    public InvalidEnd? Recover(int indexIntervalBytes, Action<RecordBatch> onBatch, long flushedOffset = 0)
     {
         using SharedFile file = Records.Acquire();
         ResetIndexes();
         ForgetDamage();
         TransactionIndex.Reset();
-        using BatchReader reader = new(file.File, 0, Size);
-        string? problem = Walk(reader, indexIntervalBytes, onBatch, out int validBytes, out long nextOffset);
-        return problem is null ? null : new InvalidEnd(
-            validBytes, nextOffset, problem, BatchFinder.Find(file.File, validBytes + 1, Size, nextOffset, BaseOffset + int.MaxValue) >= 0);
+        int validBytes = 0;
+        long nextOffset = BaseOffset;
+        while (Walk(file.File, indexIntervalBytes, onBatch, ref validBytes, ref nextOffset) is { } problem)
+        {
+            DamagedRange damage = MeasureDamage(file.File, validBytes, nextOffset, Size);
+            if (damage.ToOffset > flushedOffset)
+            {
+                return new InvalidEnd(validBytes, nextOffset, problem, IsFollowedByBatch: damage.End < Size);
+            }
+
+            validBytes = ResumeAfterDamage(validBytes, nextOffset);
+        }
+
+        return null;
+    }
+
+    /// <summary>Why a batch cannot be the next one of a segment; null if it can.</summary>
+    /// <param name="batch">The batch.</param>
+    /// <param name="baseOffset">The segment's base offset.</param>
+    /// <param name="nextOffset">The offset after the previous batch.</param>
+    public static string? FindProblem(in RecordBatch batch, long baseOffset, long nextOffset)
+    {
+        if (batch.BaseOffset < nextOffset || batch.LastOffsetDelta < 0 || batch.LastOffset - baseOffset > int.MaxValue)
+        {
+            return $"a batch has the offsets {batch.BaseOffset} to {batch.LastOffset} where {nextOffset} is next";
+        }
+
+        return batch.IsCrcValid() ? null : $"the batch at offset {batch.BaseOffset} has a wrong checksum";
     }
 
     /// <summary>Reads all batches without using an index, and skips damaged ranges. A batch is valid during its call.</summary>
@@ -76,21 +102,15 @@ internal sealed partial class Segment
         _files.EmptyIndexFiles();
     }
 
-    private string? Walk(BatchReader reader, int indexIntervalBytes, Action<RecordBatch> onBatch, out int validBytes, out long nextOffset)
+    private string? Walk(IStorageFile file, int indexIntervalBytes, Action<RecordBatch> onBatch, ref int validBytes, ref long nextOffset)
     {
-        validBytes = 0;
-        nextOffset = BaseOffset;
+        using BatchReader reader = new(file, validBytes, Size);
         while (reader.MoveNext())
         {
             RecordBatch batch = reader.Current;
-            if (batch.BaseOffset < nextOffset || batch.LastOffsetDelta < 0 || batch.LastOffset - BaseOffset > int.MaxValue)
+            if (FindProblem(batch, BaseOffset, nextOffset) is { } problem)
             {
-                return $"a batch has the offsets {batch.BaseOffset} to {batch.LastOffset} where {nextOffset} is next";
-            }
-
-            if (!batch.IsCrcValid())
-            {
-                return $"the batch at offset {batch.BaseOffset} has a wrong checksum";
+                return problem;
             }
 
             Index(batch.Header, reader.Position, indexIntervalBytes);

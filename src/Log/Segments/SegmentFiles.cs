@@ -20,6 +20,9 @@ internal sealed class SegmentFiles(IStorage storage, LogFolder folder, long base
     /// <param name="kind">One of <see cref="LogFileNames.SegmentSuffixes"/>.</param>
     public string PathOf(string kind) => folder.File(baseOffset, kind) + _suffix;
 
+    /// <summary>Tells the log that the records cannot be read.</summary>
+    public void ReportUnreadable() => folder.OnUnreadable?.Invoke(baseOffset);
+
     /// <summary>Whether there is such a file.</summary>
     public bool Exists(string kind)
     {
@@ -108,7 +111,9 @@ internal sealed class SegmentFiles(IStorage storage, LogFolder folder, long base
     /// <summary>Deletes all the files.</summary>
     public void DeleteAll()
     {
-        foreach (string kind in LogFileNames.SegmentSuffixes)
+        // After a crash, an offset index without its records would look like a lost segment.
+        Delete(LogFileNames.OffsetIndexSuffix);
+        foreach (string kind in LogFileNames.SegmentSuffixes.Where(kind => kind != LogFileNames.OffsetIndexSuffix))
         {
             Delete(kind);
         }

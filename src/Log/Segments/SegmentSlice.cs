@@ -19,8 +19,17 @@ internal sealed class SegmentSlice(RecordFile file, int cuts, int position, int 
     public void Read(int offset, Span<byte> destination)
     {
         ObjectDisposedException.ThrowIf(Volatile.Read(ref _released) != 0, this);
-        int read = file.ReadForResponse(destination, position + offset);
-        ThrowIfTruncated(isShort: read < destination.Length);
+        try
+        {
+            int read = file.ReadForResponse(destination, position + offset);
+            ThrowIfTruncated(isShort: read < destination.Length);
+        }
+        catch (IOException) when (file.Cuts == cuts)
+        {
+            // No truncation explains the failure.
+            file.ReportUnreadable();
+            throw;
+        }
     }
 
     public int TrySend(IFileSender sender, int offset)

@@ -133,6 +133,9 @@ public sealed class StalledConsumerTests : IDisposable
         });
         File.Delete(Path.Combine(Data, ".kafka_cleanshutdown"));
 
+        // Recovery truncates only above the recovery point.
+        File.Delete(Path.Combine(Data, "recovery-point-offset-checkpoint"));
+
         await using BrokerFixture broker = await StartAsync();
 
         Assert.Equal(1, LogOf(broker).LogEndOffset);

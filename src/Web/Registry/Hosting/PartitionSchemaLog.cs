@@ -39,7 +39,7 @@ internal sealed class PartitionSchemaLog(Partition partition, int epoch) : ISche
     public bool IsOf(Partition current) => current == partition && current.LeaderEpoch == epoch;
 
     /// <inheritdoc/>
-    public IEnumerable<RecordBatch> Read(long offset) => partition.Log.ReadBatches(Math.Max(offset, partition.Log.LogStartOffset));
+    public IEnumerable<RecordBatch> Read(long offset) => partition.Log.ReplayBatches(Math.Max(offset, partition.Log.LogStartOffset));
 
     /// <inheritdoc/>
     public bool TryAppend(long offset, IReadOnlyList<RegistryRecord> records, long timestamp)

@@ -1,0 +1,82 @@
+using Compat.Log.Damage;
+using Compat.Log.Segments;
+
+namespace Compat.Log.Loading;
+
+/// <summary>Finds records that the log once had and now lacks. It reads only the end of each segment, and changes nothing.</summary>
+internal sealed partial class LogLoader
+{
+    private List<long> _missingSegments = [];
+
+    /// <summary>What the log lacks.</summary>
+    public LogLoss Loss { get; private set; }
+
+    /// <summary>Whether the directory had no segment.</summary>
+    public bool IsNew { get; private set; }
+
+    private void NoteLoss(LogLoss loss) => Loss = loss > Loss ? loss : Loss;
+
+    private void ReportMissing(long from, long to, LogLoss loss, string evidence)
+    {
+        NoteLoss(loss);
+        LogMessages.RecordsMissing(context.Logger, options.TopicPartition, folder.Path, from, to - 1, evidence);
+    }
+
+    private void CheckStart()
+    {
+        // The metadata log has snapshots in place of its start.
+        if (options.IsReadWhole || options.LogStartOffset >= _segments[0].BaseOffset)
+        {
+            return;
+        }
+
+        // Only a clean shutdown stores the epochs after the last deletion of segments.
+        long start = _segments[0].BaseOffset;
+        long startOfEpochs = IsDurable ? Epochs.Earliest?.StartOffset ?? start : start;
+        long formerStart = _missingSegments.Append(startOfEpochs).Min();
+        if (formerStart < start)
+        {
+            ReportMissing(Math.Max(formerStart, options.LogStartOffset), start, LogLoss.Middle, "its first segment is gone");
+        }
+    }
+
+    private void CheckSegmentsBefore(int end)
+    {
+        for (int index = FloorIndex(options.LogStartOffset); index < Math.Min(end, _segments.Count - 1); index++)
+        {
+            Segment segment = _segments[index];
+            long nextBase = _segments[index + 1].BaseOffset;
+            if (!segment.TryReadNextOffset(out long next))
+            {
+                if (SegmentCheck.FindDamage(segment, segment.Size) is { } damage)
+                {
+                    ReportMissing(next, nextBase, LogLoss.Middle, $"{segment} is damaged: {damage}");
+                }
+            }
+            else if (IsHole(next, nextBase) || _missingSegments.Exists(missing => missing >= next && missing < nextBase))
+            {
+                ReportMissing(next, nextBase, LogLoss.Middle, "a segment is gone or too short");
+            }
+        }
+    }
+
+    private void CheckEnd(long next, long latestSnapshot)
+    {
+        // A log that ends below its start has lost only deleted records, unless it was flushed beyond that start.
+        long end = Math.Max(next, options.LogStartOffset);
+        if (end < options.RecoveryPoint)
+        {
+            ReportMissing(end, options.RecoveryPoint, LogLoss.End, "it ends below the offset up to which it was flushed");
+        }
+        else if (_missingSegments.Exists(missing => missing >= end))
+        {
+            NoteLoss(LogLoss.End);
+            LogMessages.LastSegmentMissing(context.Logger, options.TopicPartition, folder.Path, end);
+        }
+        else if (options.IsKnownFlushed && end < latestSnapshot)
+        {
+            // Such a log has no recovery point, but its close has left a snapshot at its end.
+            ReportMissing(end, latestSnapshot, LogLoss.End, "it ends below the offset at which it was closed");
+        }
+    }
+}

@@ -1,0 +1,146 @@
+using Compat.Log.Damage;
+using Compat.Log.Segments;
+using Compat.Platform.Files;
+using Compat.Wire.Records;
+
+namespace Compat.Log;
+
+/// <summary>Finds damage, and keeps the records that a replica gives up.</summary>
+public sealed partial class PartitionLog
+{
+    /// <summary>What the log lacked when it was opened.</summary>
+    internal LogLoss LossAtOpen { get; }
+
+    /// <summary>Whether no segment existed when the log was opened. Only the metadata can tell a new log from a lost one.</summary>
+    internal bool IsNew { get; }
+
+    /// <summary>The end offset that the checkpoints had for a log whose directory was missing; otherwise 0.</summary>
+    internal long FormerEndOffset { get; set; }
+
+    /// <summary>Like <see cref="ReadBatches"/>. A wrong checksum is also reported, so that the replica can be healed.</summary>
+    /// <exception cref="IOException">The device fails.</exception>
+    public IEnumerable<RecordBatch> ReplayBatches(long fromOffset)
+    {
+        foreach (RecordBatch batch in ReadBatches(fromOffset))
+        {
+            if (!batch.IsCrcValid())
+            {
+                SuspectDamage(batch.BaseOffset);
+            }
+
+            yield return batch;
+        }
+    }
+
+    /// <summary>Reports that a read has failed. A concurrent truncation can cause that too, so only <see cref="HasDamage"/> is proof.</summary>
+    /// <param name="offset">The offset that was read; null if it is unknown.</param>
+    internal void SuspectDamage(long? offset) => _context.OnDamageSuspected?.Invoke(this, offset);
+
+    /// <summary>Reads segments with their checksums, and logs the first damage.</summary>
+    /// <param name="offset">An offset of the one segment to read; null for all segments.</param>
+    /// <param name="gaps">Gets the valid batches.</param>
+    /// <param name="cancellation">Ends the check between two segments.</param>
+    /// <returns>Null if the log has changed so that the result is void.</returns>
+    internal bool? HasDamage(long? offset, OffsetGaps? gaps = null, CancellationToken cancellation = default)
+    {
+        int cuts = Cuts;
+        LogOffsetMetadata end = Volatile.Read(ref _end);
+        SegmentList segments = Segments;
+        int first = Math.Max(0, segments.FloorIndex(offset ?? LogStartOffset));
+        int last = offset is null ? segments.Count - 1 : first;
+        for (int index = first; index <= last; index++)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            Segment segment = segments[index];
+            try
+            {
+                string? damage = SegmentCheck.FindDamage(segment, LimitOf(segment, end), gaps);
+                if (cuts != Cuts || IsClosed)
+                {
+                    return null;
+                }
+
+                if (damage is not null && Contains(segment))
+                {
+                    LogMessages.DamageFound(_context.Logger, segment, damage);
+                    return true;
+                }
+            }
+            catch (ObjectDisposedException) when (!Contains(segment))
+            {
+                // Retention has removed the segment, or compaction has read it whole and replaced it.
+            }
+            catch (Exception exception) when (exception is ObjectDisposedException or StorageFullException)
+            {
+                return null;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>Whether a range of offsets has a readable batch. One after damage within the range is not found.</summary>
+    /// <param name="from">The first offset of the range.</param>
+    /// <param name="to">The offset after the range.</param>
+    /// <exception cref="IOException">The device fails.</exception>
+    internal bool HasBatchIn(long from, long to) => FindHeaderFrom(Math.Max(from, LogStartOffset))?.BaseOffset < to;
+
+    /// <summary>Like <see cref="TruncateTo"/>. Committed records are first copied to <c>.damaged</c> files, with a warning.</summary>
+    /// <exception cref="IOException">The device fails. If it is only full, the log is unchanged.</exception>
+    internal void TruncateAndKeepCommitted(long offset)
+    {
+        using Lock.Scope maintenance = _maintenanceLock.EnterScope();
+        long highWatermark = HighWatermark;
+        long first = Math.Max(offset, LogStartOffset);
+        if (first < highWatermark && CopyFrom(first).Paths is [string file, ..])
+        {
+            LogMessages.CommittedTruncated(_context.Logger, TopicPartition, first, highWatermark - 1, file);
+        }
+
+        TruncateTo(offset);
+    }
+
+    /// <summary>Copies all readable records to <c>.damaged</c> files.</summary>
+    /// <exception cref="IOException">The device fails or is full.</exception>
+    internal DamagedFiles KeepAll()
+    {
+        using Lock.Scope maintenance = _maintenanceLock.EnterScope();
+        return CopyFrom(FirstSegmentOffset);
+    }
+
+    /// <summary>Deletes the files of <see cref="KeepAll"/>. A failure is only logged.</summary>
+    internal void DeleteKept(DamagedFiles files) => _context.Try(this, files.Delete);
+
+    private bool Contains(Segment segment)
+    {
+        SegmentList segments = Segments;
+        return segments.FloorIndex(segment.BaseOffset) is >= 0 and var index && segments[index] == segment;
+    }
+
+    // The maintenance lock is held.
+    private DamagedFiles CopyFrom(long offset)
+    {
+        ThrowIfClosed();
+        DamagedFiles copies = new(_context, _folder);
+        SegmentList segments = Segments;
+        for (int index = Math.Max(0, segments.FloorIndex(offset)); index < segments.Count; index++)
+        {
+            Segment segment = segments[index];
+            (int position, long first) = offset > segment.BaseOffset ? segment.FindTruncationPoint(offset) : (0, segment.BaseOffset);
+            try
+            {
+                if (position < segment.Size)
+                {
+                    copies.Add(segment, first, position);
+                }
+            }
+            catch (IOException exception) when (exception is not StorageFullException && SegmentCheck.FindDamage(segment, segment.Size) is not null)
+            {
+                // The segment's file is gone or unreadable, so its copy has all that can be kept.
+            }
+        }
+
+        copies.Flush();
+        return copies;
+    }
+}

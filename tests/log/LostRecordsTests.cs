@@ -1,0 +1,203 @@
+using Compat.Log.Damage;
+using Compat.Log.Segments;
+using Compat.Log.Tests.Faults;
+using Compat.Platform.Files;
+using Compat.Wire.Records;
+
+namespace Compat.Log.Tests;
+
+/// <summary>A log with three segments of ten records loses some of them.</summary>
+public sealed class LostRecordsTests
+{
+    private const int PerSegment = 10;
+    private const int End = 3 * PerSegment;
+
+    private readonly LogFixture _fixture = new();
+    private readonly int _batchBytes;
+
+    public LostRecordsTests()
+    {
+        Fill(_fixture);
+        _batchBytes = (int)Log.Size / End;
+    }
+
+    private PartitionLog Log => _fixture.Log;
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_whole_log_reports_no_loss(bool isClean)
+    {
+        Log.DeleteRecordsBefore(PerSegment);
+        Log.DeleteOldSegments();
+
+        Reopen(isClean, () => { });
+
+        Assert.Equal(LogLoss.None, Log.LossAtOpen);
+        Assert.Empty(_fixture.Logger.Lines);
+    }
+
+    [Theory]
+    [InlineData(0, true, false, "offsets 0 to 9", true)]
+    [InlineData(0, true, true, "offsets 0 to 9", true)]
+    [InlineData(0, false, false, "offsets 0 to 9", true)]
+    [InlineData(10, true, false, "offsets 10 to 19", true)]
+    [InlineData(10, true, true, "offsets 10 to 19", true)]
+    [InlineData(10, false, true, "offsets 10 to 19", true)]
+    [InlineData(20, true, true, "offsets 20 to 29", false)]
+    [InlineData(20, false, false, "offsets 20 to 29", false)]
+    public void A_missing_segment_is_named_with_its_offsets_and_the_rest_stays(long segment, bool isClean, bool withIndexes, string offsets, bool isHole)
+    {
+        Reopen(isClean, () => Delete(segment, withIndexes));
+
+        Assert.Equal(isHole ? LogLoss.Middle : LogLoss.End, Log.LossAtOpen);
+        Assert.Contains(_fixture.Logger.Lines, line => line.Contains("topic-0", StringComparison.Ordinal) && line.Contains(offsets, StringComparison.Ordinal));
+        Assert.Equal(End - PerSegment, _fixture.ReadAll(Log.LogStartOffset).Count);
+    }
+
+    [Fact]
+    public void A_missing_last_segment_is_noticed_without_a_checkpoint()
+    {
+        _fixture.Crash(damage: storage => storage.DeleteFile(PathOf(20)));
+
+        Assert.Equal(LogLoss.End, Log.LossAtOpen);
+        Assert.Contains("from 20 on", Assert.Single(_fixture.Logger.Lines), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void An_interrupted_deletion_is_no_loss()
+    {
+        _fixture.Crash(End, damage: storage => storage.Rename(PathOf(0), PathOf(0) + LogFileNames.DeletedSuffix));
+
+        Assert.Equal((LogLoss.None, 10), (Log.LossAtOpen, Log.LogStartOffset));
+        Assert.Empty(_fixture.Logger.Lines);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(7)]
+    public void A_closed_segment_that_was_cut_is_a_hole(int bytesIntoBatch)
+    {
+        Reopen(isClean: true, () =>
+        {
+            using IStorageFile file = _fixture.Storage.Open(PathOf(10), StorageOpenMode.Existing);
+            file.Truncate((4 * _batchBytes) + bytesIntoBatch);
+        });
+
+        Assert.Equal((LogLoss.Middle, End), (Log.LossAtOpen, Log.LogEndOffset));
+        Assert.Contains(_fixture.Logger.Lines, line => line.Contains("offsets 14 to 19", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(End, End, true)]
+    [InlineData(22, 22, false)]
+    public void After_a_kill_only_damage_above_the_recovery_point_ends_the_log(long recoveryPoint, long expectedEnd, bool isHole)
+    {
+        Corrupt(20, batch: 2);
+
+        _fixture.Crash(recoveryPoint);
+
+        Assert.Equal((expectedEnd, isHole ? LogLoss.Middle : LogLoss.End), (Log.LogEndOffset, Log.LossAtOpen));
+        Assert.Equal(isHole ? 5 : 0, _fixture.ReadAll(Math.Min(25, Log.LogEndOffset)).Count);
+    }
+
+    [Fact]
+    public void A_wrong_checksum_is_suspected_by_a_replay_and_confirmed_only_in_its_segment()
+    {
+        List<long?> suspected = [];
+        _fixture.Context.OnDamageSuspected = (_, offset) => suspected.Add(offset);
+        Assert.False(Log.HasDamage(offset: null));
+        Corrupt(10, batch: 3);
+
+        Assert.Equal(End, Log.ReplayBatches(0).Count());
+
+        Assert.Equal([13], suspected);
+        Assert.Equal([false, true, true], ((long?[])[3, 13, null]).Select(offset => Log.HasDamage(offset)));
+    }
+
+    [Theory]
+    [InlineData(15, 0)]
+    [InlineData(25, 2)]
+    public void A_truncation_keeps_and_names_only_committed_records(long highWatermark, int files)
+    {
+        Log.AdvanceHighWatermark(highWatermark);
+
+        Log.TruncateAndKeepCommitted(15);
+
+        List<StorageEntry> kept = [.. _fixture.Storage.List(_fixture.Directory).Where(entry => entry.Name.EndsWith(LogFileNames.DamagedSuffix, StringComparison.Ordinal))];
+        Assert.Equal((15, files), (Log.LogEndOffset, kept.Count));
+        Assert.Equal(files == 0 ? 0 : 15 * _batchBytes, kept.Sum(entry => entry.Length));
+        Assert.Equal(files > 0, _fixture.Logger.Lines.Any(line => line.Contains("offsets 15 to 24 of topic-0", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public void No_crash_moves_the_end_back_while_a_log_restarts_there()
+    {
+        FaultyStorage storage;
+        int change = 0;
+        do
+        {
+            SimulatedDisk disk = new(_fixture.Time);
+            storage = new FaultyStorage(disk);
+            var fixture = new LogFixture(storage);
+            Fill(fixture);
+            storage.KilledAtChange = storage.Changes + ++change;
+
+            Exception? failure = Xunit.Record.Exception(() => fixture.Log.TruncateFullyAndStartAt(End));
+
+            Assert.True(failure is null || storage.IsKilled, $"{failure}");
+            Assert.Equal(End, new LogFixture(disk.AfterKill(), isClean: false).Log.LogEndOffset);
+        }
+        while (storage.IsKilled);
+
+        Assert.InRange(change, 10, 100);
+    }
+
+    private static void Fill(LogFixture fixture)
+    {
+        for (int offset = 0; offset < End; offset++)
+        {
+            if (offset % PerSegment == 0)
+            {
+                fixture.Log.Roll();
+            }
+
+            fixture.AppendValues($"{offset:00}");
+        }
+
+        fixture.Log.AdvanceHighWatermark(PerSegment);
+    }
+
+    private void Reopen(bool isClean, Action damage)
+    {
+        if (isClean)
+        {
+            Log.Close();
+            damage();
+            _fixture.Reopen(isClean, End, logStartOffset: 0);
+            return;
+        }
+
+        damage();
+        _fixture.Crash(End);
+    }
+
+    private string PathOf(long segment) => Path.Combine(_fixture.Directory, LogFileNames.Name(segment, LogFileNames.LogSuffix));
+
+    private void Delete(long segment, bool withIndexes)
+    {
+        foreach (string name in _fixture.FileNames().Where(name => name.StartsWith(LogFileNames.Prefix(segment), StringComparison.Ordinal)))
+        {
+            if (withIndexes || name.EndsWith(LogFileNames.LogSuffix, StringComparison.Ordinal))
+            {
+                _fixture.Storage.DeleteFile(Path.Combine(_fixture.Directory, name));
+            }
+        }
+    }
+
+    private void Corrupt(long segment, int batch)
+    {
+        using IStorageFile file = _fixture.Storage.Open(PathOf(segment), StorageOpenMode.Existing);
+        file.Write([byte.MaxValue], (batch * _batchBytes) + RecordBatch.HeaderSize);
+    }
+}
