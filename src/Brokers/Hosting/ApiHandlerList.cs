@@ -105,7 +105,10 @@ internal static class ApiHandlerList
         var former = new FormerRequests(parts.Peers, services, HasClusterAction);
         return handlers.Select(former.Wrap)
             .Concat(PeerApis.Create(parts.Peers, services))
-            .Append(DiagnoseRequest.UpToV0.Serve(async (request, context) => await parts.Console.DiagnoseAsync(request, context)));
+            .Append(DiagnoseRequest.UpToV0.Serve(async (request, context) => await parts.Console.DiagnoseAsync(request, context)))
+
+            // A controller without the broker role has no token, so the ACLs decide, as for a follower's fetch.
+            .Append(DescribeReplicasRequest.UpToV0.Serve((request, _) => new(parts.Recovery.Reporter.Describe(request))));
 
         bool HasClusterAction(ConnectionInfo sender) => parts.Console.Allows(
             sender.Principal, sender.RemoteEndPoint.Address, AclOperation.ClusterAction, AclResourceType.Cluster, Permission.ClusterName);

@@ -47,6 +47,7 @@ internal sealed class BrokerParts : IAsyncDisposable
         Authorizer = options.Config.Authorizer is { } authorizer ? new Authorizer(() => Metadata.Image, authorizer) { Own = options.Gate?.Principal } : null;
         Membership = new MembershipModule(_node, Storage, Metadata);
         Replication = new ReplicationModule(_node, Storage, Metadata, Lifecycle);
+        Recovery = new RecoveryModule(_node, Storage, Metadata, Membership, Replication);
         Requests = new RequestModule(_node, Metadata, Partitions);
         Coordination = new CoordinationModule(_node, Storage, Metadata, Lifecycle, Lookup, Partitions, changed => Sharing!.Leaders.NotifyAsync(changed));
         Peers = new PeerDirectory(NodeId, options.Config.Listeners.InterBrokerListenerName, () => Image, _node.Peers, options.Time)
@@ -73,7 +74,10 @@ internal sealed class BrokerParts : IAsyncDisposable
 
         // The order matters: settings apply before logs are opened or created, and a snapshot covers only metadata that the others have applied.
         IMetadataPublisher?[] publishers =
-            [Membership.Registrar, Membership.Voters, Config, Partitions, Replication.Directories, Coordinators, Metadata.Snapshots, Lifecycle, Metadata.Events];
+        [
+            Membership.Registrar, Membership.Voters, Config, Partitions, Recovery.IsOn ? Recovery.Losses : null, Replication.Directories, Coordinators,
+            Metadata.Snapshots, Lifecycle, Metadata.Events, Recovery.Leaders,
+        ];
         foreach (IMetadataPublisher publisher in publishers.OfType<IMetadataPublisher>())
         {
             Loader.AddPublisher(publisher);
@@ -89,6 +93,8 @@ internal sealed class BrokerParts : IAsyncDisposable
     public MembershipModule Membership { get; }
 
     public ReplicationModule Replication { get; }
+
+    public RecoveryModule Recovery { get; }
 
     public RequestModule Requests { get; }
 
@@ -146,6 +152,7 @@ internal sealed class BrokerParts : IAsyncDisposable
     {
         Security?.Start();
         Metadata.Start();
+        Recovery.Start();
         await Membership.StartAsync(cancellationToken);
         Storage.Start();
         Replication.Start();
@@ -160,6 +167,7 @@ internal sealed class BrokerParts : IAsyncDisposable
             Replication.Isolation.Dispose();
             await Registry.StopAsync();
             await Views.StopAsync();
+            await Recovery.StopAsync();
             await Compaction.DisposeAsync();
             await Peers.DisposeAsync();
             await Sharing.StopAsync();
@@ -171,7 +179,8 @@ internal sealed class BrokerParts : IAsyncDisposable
         finally
         {
             // The other logs close cleanly even if the metadata log's device has failed.
-            Storage.Stop(Lifecycle.BrokerEpoch);
+            // The next start may not notice a loss again, so the shutdown counts as unclean unless the controller knows of it.
+            Storage.Stop(Replication.Directories.HasUnreportedLoss ? -1 : Lifecycle.BrokerEpoch);
             Requests.Stop();
             Security?.Stop();
         }

@@ -49,6 +49,9 @@ public sealed class LocalCluster
 
     private int Voters => _brokers < MaxVoters ? 1 : MaxVoters;
 
+    private IEnumerable<string> AllDirectories =>
+        Enumerable.Range(0, _brokers).SelectMany(index => _first.Storage.LogDirs.Select(directory => DirectoryOf(directory, index)));
+
     private string ControllerName => _first.Quorum.ListenerName;
 
     private string ControllerHost => LocalhostIfWildcard(_first.Listeners.ControllerListeners.Concat(_first.Listeners.Listeners).First()).Host!;
@@ -74,7 +77,10 @@ public sealed class LocalCluster
         using var temporary = new ReservedPorts();
         var cluster = new LocalCluster(inputs, brokers, random, racks ?? [], reserved ?? temporary);
         string clusterId = cluster._first.Node.ClusterId ?? cluster.FindStoredClusterId(storage) ?? Uuid.Create(random).ToString();
-        return [.. Enumerable.Range(0, brokers).Select(index => cluster.Of(index, clusterId))];
+        bool hasTopics = cluster.AllDirectories.Any(directory => MetadataPlace.HasTopicLogs(storage, directory));
+        BrokerConfig[] configs = [.. Enumerable.Range(0, brokers).Select(index => cluster.Of(index, clusterId))];
+        Array.ForEach(configs, config => config.Quorum.ExistsOnOtherNodes = hasTopics);
+        return configs;
     }
 
     private BrokerConfig Of(int index, string clusterId) => BrokerConfig.Load(_inputs with
@@ -188,9 +194,8 @@ public sealed class LocalCluster
     }
 
     /// <summary>The cluster id stored in any broker's directories.</summary>
-    private string? FindStoredClusterId(IStorage storage) => Enumerable.Range(0, _brokers)
-        .SelectMany(index => _first.Storage.LogDirs.Select(directory => DirectoryOf(directory, index)))
-        .Select(directory => MetaProperties.Read(storage, directory)?.ClusterId)
+    private string? FindStoredClusterId(IStorage storage) => AllDirectories
+        .Select(directory => MetaProperties.ReadUnlessDamaged(storage, directory)?.ClusterId)
         .FirstOrDefault(id => id is not null);
 
     private static string Text(int number) => number.ToString(CultureInfo.InvariantCulture);

@@ -8,5 +8,6 @@ internal enum Repairs
     Offsets = 1,
     Transactions = 2,
     ProducerEpochs = 4,
-    All = Offsets | Transactions | ProducerEpochs,
+    Replicas = 8,
+    All = Offsets | Transactions | ProducerEpochs | Replicas,
 }

@@ -60,6 +60,9 @@ public sealed partial class BrokerLifecycle(
     /// <summary>Whether this node cannot follow the metadata because its disk is full. The broker then asks to be fenced.</summary>
     public Func<bool> IsSuspended { get; init; } = () => false;
 
+    /// <summary>Whether the controller has yet to learn that replicas have lost records. A starting broker stays fenced until then.</summary>
+    internal Func<bool> HasUnreportedLoss { get; set; } = () => false;
+
     /// <summary>Whether the active controller is another process with this node's id. No registration can reach it then.</summary>
     public Func<bool> HasControllerWithSameId { get; init; } = () => false;
 
@@ -243,8 +246,12 @@ public sealed partial class BrokerLifecycle(
             return options.HeartbeatInterval;
         }
         Uuid[] offline = [.. offlineDirectories()];
+
+        // The offset is read first, because the losses are known once the image has the registration.
+        long offset = Volatile.Read(ref _image).Provenance.LastContainedOffset;
+        bool staysFenced = wantsFence || (!IsAdmitted && HasUnreportedLoss());
         using PeerResult<BrokerHeartbeatResponse> answer = await controller.SendAsync(
-            PeerRequest.From(ApiKey.BrokerHeartbeat, 0, options.HeartbeatInterval, version => Heartbeat(version, wantsShutdown, wantsFence, offline)),
+            PeerRequest.From(ApiKey.BrokerHeartbeat, 0, options.HeartbeatInterval, version => Heartbeat(version, offset, wantsShutdown, staysFenced, offline)),
             stopping).ConfigureAwait(false);
         if (!answer.IsAnswered || answer.Response.ErrorCode != ErrorCode.None)
         {
@@ -309,11 +316,11 @@ public sealed partial class BrokerLifecycle(
         PreviousBrokerEpoch = options.PreviousBrokerEpoch,
     };
 
-    private BrokerHeartbeatRequest Heartbeat(short version, bool wantsShutdown, bool wantsFence, Uuid[] offline) => new()
+    private BrokerHeartbeatRequest Heartbeat(short version, long offset, bool wantsShutdown, bool wantsFence, Uuid[] offline) => new()
     {
         BrokerId = options.BrokerId,
         BrokerEpoch = BrokerEpoch,
-        CurrentMetadataOffset = Volatile.Read(ref _image).Provenance.LastContainedOffset,
+        CurrentMetadataOffset = offset,
         WantFence = wantsFence,
         WantShutDown = wantsShutdown,
         OfflineLogDirs = version >= 1 ? [.. offline] : [],

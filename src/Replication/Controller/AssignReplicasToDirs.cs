@@ -6,7 +6,7 @@ namespace Compat.Replication.Controller;
 
 /// <summary>
 /// Decides AssignReplicasToDirs (KIP-858), with which a broker reports the log directories of its replicas. A replica in an offline directory leaves the ISR. A replica
-/// whose previous directory is lost has a new log, so it is no longer eligible to lead.
+/// whose previous directory is lost has a new log, so it is no longer eligible to lead. Neither is one that its broker reports as lost.
 /// </summary>
 internal sealed class AssignReplicasToDirs(ControllerTurn turn, BrokerRegistration broker)
 {
@@ -65,7 +65,7 @@ internal sealed class AssignReplicasToDirs(ControllerTurn turn, BrokerRegistrati
         }
         PartitionChange change = new PartitionChange(turn, topic, index).WithTopicElection();
         change.SetDirectory(broker.Id, directory);
-        if (!DirectoryIds.IsOnline(partition.DirectoryOf(broker.Id), broker.Directories))
+        if (!DirectoryIds.IsOnline(partition.DirectoryOf(broker.Id), broker.Directories) || directory == DirectoryIds.Lost)
         {
             change.NewLogOn = broker.Id;
         }

@@ -50,6 +50,9 @@ public sealed record ControllerTurn(
     /// <summary>True if eligible leader replicas are tracked (KIP-966).</summary>
     public bool HasEligibleLeaderReplicas => Image.Features.LevelOf(FeatureCatalog.EligibleLeaderReplicas) > 0;
 
+    /// <summary>The answers of replicas without a leader; null if the controller does not ask them.</summary>
+    internal LogReports? LogReports { get; init; }
+
     /// <summary>The turn after some records, for a decision that builds on its own earlier records.</summary>
     internal ControllerTurn After(params IReadOnlyCollection<MetadataRecord> records) =>
         this with { Image = Image.After(records), NextOffset = NextOffset + records.Count };

@@ -74,7 +74,7 @@ internal sealed class PartitionChange
     /// <summary>A broker that may have lost acknowledged records, and so is not eligible to lead.</summary>
     public int? UncleanShutdown { get; set; }
 
-    /// <summary>A broker whose log of the partition may be a new one, and so is not eligible to lead before it is in sync.</summary>
+    /// <summary>A broker whose log of the partition may be new or damaged, and so is not eligible to lead before it is in sync.</summary>
     public int? NewLogOn { get; set; }
 
     /// <summary>The same change, with the election that the topic's settings allow when no replica is known to have all records.</summary>
@@ -186,18 +186,30 @@ internal sealed class PartitionChange
                 return (replica, false);
             }
         }
-        if (CanElectLastKnownLeader())
+        if (Election == Election.Unclean)
         {
-            return (_before.LastKnownElr[0], true);
+            return ChooseUncleanLeader() is { } chosen ? (chosen, true) : (PartitionRegistration.NoLeader, false);
         }
-        foreach (int replica in Replicas)
+        bool asksReplicas = _turn.LogReports is not null && Replicas.Length > 1;
+        return !asksReplicas && FindLastKnownLeader() is { } last ? (last, true) : (PartitionRegistration.NoLeader, false);
+    }
+
+    private int? ChooseUncleanLeader()
+    {
+        List<LogReport> reports = _turn.LogReports?.Of(new ReplicaId(_topic.Id, _record.PartitionId), _before, _turn.Image.Cluster) ?? [];
+        reports.RemoveAll(report => report.BrokerId == Excluded || report.BrokerId == UncleanShutdown || !Replicas.Contains(report.BrokerId));
+        int? last = FindLastKnownLeader();
+        if (last is not null && !reports.Exists(report => report.BrokerId == last))
         {
-            if (Election == Election.Unclean && MayLead(replica))
-            {
-                return (replica, true);
-            }
+            return last;
         }
-        return (PartitionRegistration.NoLeader, false);
+        if (LogReports.FindBest(reports, last) is { } best)
+        {
+            // The replica may have withdrawn itself, or have its log on a new disk.
+            SetDirectory(best.BrokerId, best.Directory);
+            return best.BrokerId;
+        }
+        return Replicas.Where(MayLead).Cast<int?>().FirstOrDefault();
     }
 
     private bool IsCleanCandidate(int replica) =>
@@ -210,14 +222,9 @@ internal sealed class PartitionChange
         && broker.IsActive
         && DirectoryIds.IsOnline(DirectoryOf(replica), broker.Directories);
 
-    /// <summary>If no replica is known to have all records, the last leader has the most.</summary>
-    private bool CanElectLastKnownLeader() =>
-        HasEligible
-        && Isr.IsEmpty
-        && _eligible.IsEmpty
-        && _before.LastKnownElr.Length == 1
-        && Replicas.Contains(_before.LastKnownElr[0])
-        && MayLead(_before.LastKnownElr[0]);
+    /// <summary>If no replica is known to have all records, the last leader has the most, unless its disk has lost some.</summary>
+    private int? FindLastKnownLeader() =>
+        HasEligible && Isr.IsEmpty && _eligible.IsEmpty && _before.LastKnownLeader is { } last && Replicas.Contains(last) && MayLead(last) ? last : null;
 
     /// <summary>Removed replicas keep fetching until they learn of the change. A new leader epoch fences them.</summary>
     private void RaiseLeaderEpochIfReplicasLeave()

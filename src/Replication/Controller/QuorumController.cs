@@ -184,6 +184,7 @@ public sealed partial class QuorumController : IDisposable
     private ControllerTurn NextTurn() => new(_image, _options, _configs, _random, _image.Provenance.LastContainedOffset + 1)
     {
         Sessions = _sessions,
+        LogReports = _logReports,
         Now = Now,
         KRaftVersion = _quorum.KRaftVersion,
     };

@@ -305,12 +305,30 @@ internal sealed partial class FollowedPartitions(ReplicaFetchOptions options, Fo
     private void Pause(FollowedPartition followed, ErrorCode code, long nowMs)
     {
         long pauseMs = options.PauseMs(followed.Failures++);
-        if (pauseMs == options.BackoffMs && code != followed.LoggedError)
+        if (pauseMs == options.BackoffMs)
         {
-            followed.LoggedError = code;
-            LogPaused(followed.Partition.TopicPartition, code);
+            ReportLastingError(followed, code);
         }
         Rest(followed, nowMs + pauseMs);
+    }
+
+    private void ReportLastingError(FollowedPartition followed, ErrorCode code)
+    {
+        Partition partition = followed.Partition;
+        bool isNew = code != followed.LoggedError;
+        followed.LoggedError = code;
+        if (code == ErrorCode.CorruptMessage)
+        {
+            options.OnCorruptFetch?.Invoke(partition);
+        }
+        if (isNew && code == ErrorCode.CorruptMessage)
+        {
+            LogCorrupt(partition.TopicPartition, partition.LeaderId, partition.Log.LogEndOffset);
+        }
+        else if (isNew)
+        {
+            LogPaused(partition.TopicPartition, code);
+        }
     }
 
     private void Rest(FollowedPartition followed, long untilMs)
@@ -372,6 +390,10 @@ internal sealed partial class FollowedPartitions(ReplicaFetchOptions options, Fo
 
     [LoggerMessage(Level = LogLevel.Information, Message = "Paused fetching {Partition}: {Code}")]
     private partial void LogPaused(TopicPartition partition, ErrorCode code);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Paused fetching {Partition}: its leader {LeaderId} has a corrupt batch at or after offset {Offset}. An in-sync replica takes over if there is one. "
+        + "Otherwise restore that broker's log from a backup, or give up the records up to the damage with kafka-delete-records")]
+    private partial void LogCorrupt(TopicPartition partition, int leaderId, long offset);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "Stopped replicating {Partition}: its log directory is offline")]
     private partial void LogStopped(TopicPartition partition);

@@ -1,4 +1,5 @@
 using Compat.Platform;
+using Compat.Replication.Partitions;
 using Compat.Replication.Throttling;
 using Compat.Text.Settings;
 using static Compat.Text.Settings.ConfigRule;
@@ -17,6 +18,9 @@ public sealed record ReplicaFetchOptions(SettingReader Read = default) : Setting
 
     /// <summary>node.id of this broker.</summary>
     public required int BrokerId { get; init; }
+
+    /// <summary>Called while a follower keeps getting corrupt records from its leader. It must not block.</summary>
+    internal Action<Partition>? OnCorruptFetch { get; init; }
 
     public int FetchersPerLeader { get; init; } = Read.ClusterWide.ThreadCount.Int("num.replica.fetchers", 1, AtLeast(1),
         "Maximum number of concurrent fetches to each other broker.");

@@ -35,6 +35,12 @@ public sealed record ClusterImage(
         && (brokerEpoch == -1 || brokerEpoch == broker.Epoch)
         && DirectoryIds.IsOnline(partition.DirectoryOf(brokerId), broker.Directories);
 
+    /// <summary>Whether a replicated partition has no leader, and no replica is known to have all committed records in a working directory.</summary>
+    public bool HasNoWholeReplica(PartitionRegistration partition) =>
+        partition is { Leader: PartitionRegistration.NoLeader, Replicas.Length: > 1 }
+        && !partition.Isr.Concat(partition.EligibleLeaderReplicas)
+            .Any(replica => DirectoryIds.IsOnline(partition.DirectoryOf(replica), Brokers.GetValueOrDefault(replica)?.Directories ?? []));
+
     /// <summary>The image after a record; the same image if the record is not about nodes.</summary>
     internal ClusterImage Apply(object record) => record switch
     {

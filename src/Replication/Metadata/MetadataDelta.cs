@@ -12,6 +12,7 @@ public sealed class MetadataDelta(MetadataImage before)
     // Everything but topics and configurations, which are collected and applied together.
     private MetadataImage _after = before;
     private HashSet<int>? _fenced;
+    private Dictionary<int, long>? _replacedEpochs;
 
     /// <summary>The image that the records are applied to.</summary>
     public MetadataImage Before { get; } = before;
@@ -65,6 +66,7 @@ public sealed class MetadataDelta(MetadataImage before)
                 break;
             default:
                 ClusterImage cluster = _after.Cluster;
+                NoteReplacedEpoch(record);
                 _after = ApplyOther(_after, record);
                 NoteFencedSince(cluster);
                 break;
@@ -78,6 +80,18 @@ public sealed class MetadataDelta(MetadataImage before)
 
     /// <summary>Whether the records fenced a broker, even if later ones unfenced it again.</summary>
     internal bool HasFenced(int brokerId) => _fenced?.Contains(brokerId) == true;
+
+    /// <summary>The epoch of the process that a broker's last registration among the records has replaced; null if there is none.</summary>
+    internal long? ReplacedEpochOf(int brokerId) => _replacedEpochs?.TryGetValue(brokerId, out long epoch) == true ? epoch : null;
+
+    private void NoteReplacedEpoch(MetadataRecord record)
+    {
+        if (record.Message is RegisterBrokerRecord next && _after.Cluster.TryGetBroker(next.BrokerId, out BrokerRegistration? former) && former.Epoch != next.BrokerEpoch)
+        {
+            _replacedEpochs ??= [];
+            _replacedEpochs[next.BrokerId] = former.Epoch;
+        }
+    }
 
     private void NoteFencedSince(ClusterImage earlier)
     {

@@ -55,6 +55,9 @@ public sealed class PartitionRegistration
     /// <summary>True while a reassignment is in progress.</summary>
     public bool IsReassigning => !RemovingReplicas.IsEmpty || !AddingReplicas.IsEmpty;
 
+    /// <summary>The replica that led last, while the partition has no leader; null if that is not recorded.</summary>
+    internal int? LastKnownLeader => LastKnownElr is [var last] ? last : null;
+
     /// <summary>For each of <see cref="AddingReplicas"/> the partition epoch in which it was added. Other releases' snapshots have none.</summary>
     internal ImmutableArray<int> AddingEpochs { get; init; } = [];
 

@@ -33,9 +33,13 @@ public sealed class DirectoryAssignments(
 
     // Replicas whose logs are opened once there is disk space.
     private readonly HashSet<(Uuid TopicId, int Partition)> _unopened = [];
+
+    // Replicas that may have lost records, and so are reported as lost.
+    private readonly HashSet<(Uuid TopicId, int Partition)> _lost = [];
     private readonly CancellationTokenSource _stopping = new();
     private bool _isStarted;
     private bool _isReporting;
+    private bool _isUnsupported;
 
     /// <summary>The number of replicas that are not reported yet.</summary>
     public int UnreportedCount
@@ -48,6 +52,21 @@ public sealed class DirectoryAssignments(
             }
         }
     }
+
+    /// <summary>Whether the controller has yet to learn of a lost replica. It could elect that replica if the broker were unfenced.</summary>
+    internal bool HasUnreportedLoss
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _lost.Count > 0 && !_isUnsupported && _lost.Any(_unreported.ContainsKey);
+            }
+        }
+    }
+
+    /// <summary>Called when the controller has learned of lost replicas.</summary>
+    internal Action OnLossReported { get; init; } = () => { };
 
     /// <summary>Starts reporting, once the broker has registered.</summary>
     public void Start()
@@ -93,7 +112,10 @@ public sealed class DirectoryAssignments(
     {
         lock (_lock)
         {
-            _unreported[(topicId, partition.Partition)] = new Assignment(partition, directoryId);
+            if (!_lost.Contains((topicId, partition.Partition)))
+            {
+                _unreported[(topicId, partition.Partition)] = new Assignment(partition, directoryId);
+            }
         }
         MaybeReport();
     }
@@ -105,6 +127,36 @@ public sealed class DirectoryAssignments(
         lock (_lock)
         {
             _stopping.Dispose();
+        }
+    }
+
+    /// <summary>Marks a replica as lost, or as in its directory again. <see cref="MaybeReport"/> sends the change.</summary>
+    /// <param name="partition">The partition's name.</param>
+    /// <param name="id">The partition.</param>
+    /// <param name="isLost">Whether it is lost.</param>
+    /// <param name="assigned">Its directory in the metadata.</param>
+    internal void SetLost(TopicPartition partition, ReplicaId id, bool isLost, Uuid assigned)
+    {
+        lock (_lock)
+        {
+            Forget(id);
+            if (isLost)
+            {
+                _lost.Add((id.TopicId, id.Partition));
+            }
+            Compare(partition.Topic, id.TopicId, id.Partition, assigned);
+        }
+    }
+
+    /// <summary>Drops a replica's mark as lost, with its report.</summary>
+    internal void Forget(ReplicaId id)
+    {
+        lock (_lock)
+        {
+            if (_lost.Remove((id.TopicId, id.Partition)))
+            {
+                _unreported.Remove((id.TopicId, id.Partition));
+            }
         }
     }
 
@@ -125,7 +177,11 @@ public sealed class DirectoryAssignments(
         {
             // The metadata may predate an unreported move, so it is compared with the move's target.
             LogDirectory? directory = logs.Mover.AssignedDirectoryOf(partition);
-            if (directory is null)
+            if (_lost.Contains((topicId, index)))
+            {
+                CompareLost(partition, topicId, assigned);
+            }
+            else if (directory is null)
             {
                 _unopened.Add((topicId, index));
             }
@@ -142,12 +198,25 @@ public sealed class DirectoryAssignments(
         }
     }
 
-    private void MaybeReport()
+    private void CompareLost(TopicPartition partition, Uuid topicId, Uuid assigned)
+    {
+        if (assigned == DirectoryIds.Lost)
+        {
+            _unreported.Remove((topicId, partition.Partition));
+        }
+        else
+        {
+            _unreported[(topicId, partition.Partition)] = new Assignment(partition, DirectoryIds.Lost);
+        }
+    }
+
+    /// <summary>Sends the pending reports. Lost replicas are reported before the start, because the broker stays fenced until then.</summary>
+    internal void MaybeReport()
     {
         CancellationToken stopping;
         lock (_lock)
         {
-            if (_isReporting || !_isStarted || _unreported.Count == 0 || _stopping.IsCancellationRequested)
+            if (_isReporting || (!_isStarted && _lost.Count == 0) || _unreported.Count == 0 || _stopping.IsCancellationRequested)
             {
                 return;
             }
@@ -171,12 +240,14 @@ public sealed class DirectoryAssignments(
                 if (answer.IsAnswered && answer.Response.ErrorCode == ErrorCode.None)
                 {
                     Forget(next, Refused(answer.Response));
+                    NotifyIfLost(next);
                     failures = 0;
                     continue;
                 }
                 if (answer.IsAnswered && answer.Response.ErrorCode == ErrorCode.UnsupportedVersion)
                 {
                     ConfirmMoves();
+                    NotifyIfLost(next);
                 }
                 TimeSpan pause = Retries.After(++failures);
                 await Task.Delay(pause, time, cancellation).ConfigureAwait(false);
@@ -185,6 +256,14 @@ public sealed class DirectoryAssignments(
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
         {
             // The broker is stopping. The next start compares all replicas again.
+        }
+    }
+
+    private void NotifyIfLost(List<(Uuid TopicId, Assignment Assignment)> reported)
+    {
+        if (reported.Exists(each => each.Assignment.DirectoryId == DirectoryIds.Lost))
+        {
+            OnLossReported();
         }
     }
 
@@ -226,11 +305,12 @@ public sealed class DirectoryAssignments(
         }
     }
 
-    /// <summary>If the metadata version has no log directories, moves must not wait for an assignment.</summary>
+    /// <summary>If the metadata version has no log directories, neither moves nor the start may wait for an assignment.</summary>
     private void ConfirmMoves()
     {
         lock (_lock)
         {
+            _isUnsupported = true;
             foreach (Assignment assignment in _unreported.Values)
             {
                 logs.Mover.ConfirmMove(assignment.Partition, assignment.DirectoryId);

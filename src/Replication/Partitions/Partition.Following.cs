@@ -14,6 +14,10 @@ namespace Compat.Replication.Partitions;
 public sealed partial class Partition
 {
     private volatile bool _hasStoppedFollowing;
+    private volatile int _reachedLeaderEpoch = NoLeaderEpoch;
+
+    /// <summary>Whether this follower has agreed with the current leader up to that leader's high watermark.</summary>
+    internal bool HasReachedLeader => Follows(_reachedLeaderEpoch);
 
     /// <summary>
     /// The latest flush or truncation that a fetcher has started. It is kept here because the partition can move to another fetcher, whose
@@ -114,7 +118,7 @@ public sealed partial class Partition
             }
 
             bool cutsCompactedPart = end < Log.CleanedOffset;
-            Log.TruncateTo(Math.Min(end, Log.LogEndOffset));
+            Log.TruncateAndKeepCommitted(Math.Min(end, Log.LogEndOffset));
             if (cutsCompactedPart)
             {
                 // The leader may have removed the markers that this log had compacted past. Their transactions would stay open here for good.
@@ -145,7 +149,7 @@ public sealed partial class Partition
             }
             if (leaderEndOffset < Log.LogEndOffset)
             {
-                Log.TruncateTo(leaderEndOffset);
+                Log.TruncateAndKeepCommitted(leaderEndOffset);
             }
             else if (MustRestartAt(leaderEpoch, leaderStartOffset))
             {
@@ -154,6 +158,16 @@ public sealed partial class Partition
         }
         _waiters.Notify(this);
         return ErrorCode.None;
+    }
+
+    /// <summary>Removes all records of a follower that no fetcher serves at the moment.</summary>
+    /// <exception cref="IOException">The device fails.</exception>
+    internal void Empty()
+    {
+        _reachedLeaderEpoch = NoLeaderEpoch;
+        WaitForWork();
+        Log.TruncateFullyAndStartAt(0);
+        _waiters.Notify(this);
     }
 
     private ErrorCode Append(ReadOnlyMemory<byte> batches, int leaderEpoch)
@@ -183,6 +197,10 @@ public sealed partial class Partition
                 return ErrorCode.NotLeaderOrFollower;
             }
             Log.AdvanceHighWatermark(Math.Min(highWatermark, Log.AcknowledgeableOffset));
+            if (Log.LogEndOffset >= highWatermark)
+            {
+                _reachedLeaderEpoch = leaderEpoch;
+            }
             if (mayDelete)
             {
                 Log.DeleteRecordsBefore(Math.Min(logStartOffset, Log.HighWatermark));

@@ -19,6 +19,7 @@ public sealed partial class Partition
     private volatile PartitionRole _role;
     private volatile bool _isDeleted;
     private int _runningOperations;
+    private int _settledLeaderEpoch = NoLeaderEpoch;
 
     internal Partition(PartitionLog log, Uuid topicId, PartitionRegistration registration, PartitionEnvironment environment)
     {
@@ -61,6 +62,9 @@ public sealed partial class Partition
 
     /// <summary>The epoch in which it leads.</summary>
     public int LeaderEpoch => _role.Registration.LeaderEpoch;
+
+    /// <summary>The leader epoch, once no operation of an earlier role can change the log.</summary>
+    internal int SettledLeaderEpoch => Volatile.Read(ref _settledLeaderEpoch);
 
     /// <summary>The partition's registration in the metadata that this broker has applied.</summary>
     public PartitionRegistration Registration => _role.Registration;
@@ -290,6 +294,7 @@ public sealed partial class Partition
         // All operations of the previous role must finish before the new role starts.
         _role = new FollowerRole(registration);
         WaitForWork();
+        Volatile.Write(ref _settledLeaderEpoch, registration.LeaderEpoch);
         if (leads)
         {
             Log.AssignEpoch(registration.LeaderEpoch);

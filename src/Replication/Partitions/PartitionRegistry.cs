@@ -36,9 +36,6 @@ public sealed partial class PartitionRegistry(
     private readonly List<IPartitionListener> _listeners = [];
     private readonly PartitionEnvironment _environment = new(options, isrChanges, time);
 
-    // Logged after the registration. Until then the replicas may be those of another running broker with the same id.
-    private readonly Dictionary<TopicPartition, IOException> _openFailures = [];
-
     // Makes the removal of a partition and the retirement of its counts one step. Unlike _gate, it is never held during disk access.
     private readonly Lock _countersGate = new();
     private bool _isLoaded;
@@ -104,6 +101,32 @@ public sealed partial class PartitionRegistry(
     /// </summary>
     public void NoteRefused(string? topic, int partition, ReadOnlySpan<byte> batch, ErrorCode reason) =>
         _environment.Refused.Note(new TopicPartition(topic ?? RefusedBatches.UnknownTopic, partition), batch, reason);
+
+    /// <summary>Empties a follower's log, so that it is copied from its start. False if the leader has changed.</summary>
+    /// <exception cref="IOException">The device fails.</exception>
+    internal bool TryEmpty(Partition partition, int leaderEpoch)
+    {
+        lock (_gate)
+        {
+            if (_isDisposed || partition.LeaderEpoch != leaderEpoch || !partition.HasReachedLeader)
+            {
+                return false;
+            }
+
+            // A response to an earlier fetch must not reach the emptied log.
+            _listeners.ForEach(listener => listener.OnReplicaRemoved(partition));
+            try
+            {
+                partition.Empty();
+            }
+            finally
+            {
+                _listeners.ForEach(listener => listener.OnFollowing(partition));
+                _listeners.ForEach(listener => listener.OnImageApplied(_latest));
+            }
+            return true;
+        }
+    }
 
     /// <inheritdoc/>
     public void OnMetadataUpdate(MetadataDelta delta, MetadataImage image)
@@ -187,13 +210,13 @@ public sealed partial class PartitionRegistry(
         logs.LoadLogs(found => IsOurs(found, image) ? configOf(image, found.TopicPartition.Topic) : null, OnlyCopies(image));
     }
 
-    /// <summary>The log directories with records that no other broker leads, each with one of the partitions.</summary>
+    /// <summary>The log directories with records that no other broker can lead, each with one of the partitions.</summary>
     private Dictionary<Uuid, TopicPartition> OnlyCopies(MetadataImage image)
     {
         var directories = new Dictionary<Uuid, TopicPartition>();
         foreach ((TopicImage topic, int index, PartitionRegistration partition) in image.Topics.AllPartitions())
         {
-            if (partition.Replicas.Contains(options.BrokerId) && !IsLedElsewhere(partition)
+            if (partition.Replicas.Contains(options.BrokerId) && !IsLedElsewhere(partition) && !HasOtherCandidate(partition)
                 && partition.DirectoryOf(options.BrokerId) is var directory && !DirectoryIds.IsReserved(directory))
             {
                 directories.TryAdd(directory, new TopicPartition(topic.Name, index));
@@ -343,37 +366,6 @@ public sealed partial class PartitionRegistry(
         }
     }
 
-    private void LogOpenFailures()
-    {
-        foreach ((TopicPartition name, IOException failure) in _openFailures)
-        {
-            if (AwaitsCopy(name))
-            {
-                LogAwaitsCopy(name);
-            }
-            else
-            {
-                LogNotOpened(name, failure);
-            }
-        }
-        _openFailures.Clear();
-    }
-
-    /// <summary>Whether a log went with a replaced disk, and another replica can lead. That election changes the partition, which then gets a new log.</summary>
-    private bool AwaitsCopy(TopicPartition name)
-    {
-        if (_latest.Topics.Partition(name) is not { } partition || partition.Leader == options.BrokerId)
-        {
-            return false;
-        }
-        bool hasOtherCandidate = partition.Isr.Concat(partition.EligibleLeaderReplicas).Any(replica => replica != options.BrokerId);
-        return hasOtherCandidate && IsReplaced(partition.DirectoryOf(options.BrokerId));
-    }
-
-    // An offline directory may be the one in question.
-    private bool IsReplaced(Uuid directoryId) =>
-        !DirectoryIds.IsReserved(directoryId) && logs.Directories.All(directory => directory.IsOnline && directory.DirectoryId != directoryId);
-
     private void Delete(TopicImage topic)
     {
         DeleteWithoutSpace(topic);
@@ -458,12 +450,6 @@ public sealed partial class PartitionRegistry(
             partition.ApplyConfig(config);
         }
     }
-
-    [LoggerMessage(Level = LogLevel.Error, Message = "Opening the log of {Partition} failed")]
-    private partial void LogNotOpened(TopicPartition partition, Exception exception);
-
-    [LoggerMessage(Level = LogLevel.Information, Message = "The log of {Partition} was in a log directory that this broker no longer has, and is copied once another broker leads it")]
-    private partial void LogAwaitsCopy(TopicPartition partition);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "Deleting the log of {Partition} failed")]
     private partial void LogNotDeleted(TopicPartition partition, Exception exception);

@@ -30,6 +30,18 @@ public sealed partial class KRaftQuorum
         }
     }
 
+    /// <summary>Whether this controller has lost its metadata, and has fetched none since.</summary>
+    internal bool HasLostMetadata
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _core.HasHadMetadata && _core.Log.EndOffset == 0;
+            }
+        }
+    }
+
     /// <summary>This node's contact with the quorum.</summary>
     public QuorumContact Contact
     {

@@ -21,6 +21,7 @@ public sealed partial class KRaftQuorum : IMetadataQuorum
     private readonly LogContext _context;
     private readonly MetadataLog _log;
     private readonly QuorumStateFile _stateFile;
+    private readonly QuorumState _stateAtOpen;
     private readonly QuorumCore _core;
     private readonly QuorumSender _sender;
     private readonly QuorumWire _wire;
@@ -49,11 +50,17 @@ public sealed partial class KRaftQuorum : IMetadataQuorum
     {
         _options = options;
         _context = context;
-        _log = MetadataLog.Open(options, context);
+        var files = MetadataFiles.Open(options, context);
+        _log = files.Log;
+        _stateAtOpen = files.State;
         _stateFile = new QuorumStateFile(context.Storage, _log.DirectoryPath);
-        var formatting = QuorumFormatting.Of(options, _log, context);
-        BootstrapRecords = formatting.BootstrapRecords;
-        _core = new QuorumCore(options, _log.Index(), formatting.Voters(), random);
+        BootstrapRecords = files.Formatting.BootstrapRecords;
+        FlushedEndAtOpen = options.CanBeVoter ? _log.EndOffset : 0;
+        _core = new QuorumCore(options, _log.Index(), files.Voters, random)
+        {
+            HasHadMetadata = files.IsLost,
+            HasReached = new RegisteredNodes(_log).HasReached,
+        };
         _highWatermark = _core.HighWatermark;
         _feed = new CommittedFeed(_log, context.Time) { Failed = Stop };
         _sender = new QuorumSender(options, peers, OnAnswer, OnFailure, context.Time, context.Logger);
@@ -72,15 +79,9 @@ public sealed partial class KRaftQuorum : IMetadataQuorum
         {
             return Uuid.Zero;
         }
-        MetadataLog log = MetadataLog.Open(options, context);
-        try
-        {
-            return QuorumFormatting.Of(options, log, context).Voters().Last.Voters.FirstOrDefault(voter => voter.NodeId == options.NodeId)?.DirectoryId ?? Uuid.Zero;
-        }
-        finally
-        {
-            log.Close();
-        }
+        var files = MetadataFiles.Open(options, context);
+        files.Log.Close();
+        return files.Voters.Last.Voters.FirstOrDefault(voter => voter.NodeId == options.NodeId)?.DirectoryId ?? Uuid.Zero;
     }
 
     /// <inheritdoc/>
@@ -139,6 +140,9 @@ public sealed partial class KRaftQuorum : IMetadataQuorum
     /// <inheritdoc/>
     public OffsetAndEpoch? LatestSnapshot => _log.Snapshots.Latest;
 
+    /// <summary>The end of the log when it was opened; 0 for a node that does not flush it.</summary>
+    internal long FlushedEndAtOpen { get; }
+
     private Moment Now => new(
         (long)(_context.Time.GetElapsedTime(0) - _persisting).TotalMilliseconds, _context.Time.GetUtcNow().ToUnixTimeMilliseconds());
 
@@ -153,7 +157,7 @@ public sealed partial class KRaftQuorum : IMetadataQuorum
             {
                 LogDoesNotVote(_context.Logger, string.Join(", ", _options.BootstrapServers.Select(server => $"{server.Host}:{server.Port}")));
             }
-            _core.Start(_stateFile.Read(), Now);
+            _core.Start(_stateAtOpen, Now);
             Execute();
             if (_isSuspended)
             {

@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using Compat.Log;
 using Compat.Log.Configuration;
+using Compat.Log.Damage;
 using Compat.Log.Flushing;
 using Compat.Log.Loading;
 using Compat.Platform.Files;
@@ -24,6 +25,9 @@ internal sealed class MetadataLog(MetadataQuorumOptions options, LogContext cont
 
     public long EndOffset => log.LogEndOffset;
 
+    /// <summary>Whether the log was longer at its clean close. After a crash, the same signs can come from a power failure that has cost no flushed record.</summary>
+    public bool HasLostEnd => options.WasCleanlyShutDown && log.LossAtOpen != LogLoss.None;
+
     /// <summary>Opens or creates the log.</summary>
     public static MetadataLog Open(MetadataQuorumOptions options, LogContext context)
     {
@@ -34,7 +38,15 @@ internal sealed class MetadataLog(MetadataQuorumOptions options, LogContext cont
         context.Storage.FlushDirectory(options.LogDirectory);
         PartitionLog log = OpenRecords(options, context, directory);
         var snapshots = new MetadataSnapshots(context.Storage, directory);
-        snapshots.Load(log.FirstSegmentOffset);
+        try
+        {
+            snapshots.Load(log.FirstSegmentOffset);
+        }
+        catch (MetadataException)
+        {
+            log.Abandon();
+            throw;
+        }
         var metadataLog = new MetadataLog(options, context, log, snapshots);
         metadataLog.TruncateToLatestSnapshot();
         return metadataLog;
@@ -176,6 +188,9 @@ internal sealed class MetadataLog(MetadataQuorumOptions options, LogContext cont
                 }
             });
 
+    /// <summary>Closes the files without a write.</summary>
+    public void Abandon() => log.Abandon();
+
     public void Close()
     {
         if (log.IsFailed)
@@ -209,14 +224,15 @@ internal sealed class MetadataLog(MetadataQuorumOptions options, LogContext cont
 
                 // Truncating a voter's log could lose committed records, and leave partition logs without a topic. Other nodes fetch them again.
                 IsDamageRefused = options.CanBeVoter,
+                IsKnownFlushed = options.WasCleanlyShutDown,
                 IsReadWhole = true,
             });
         }
-        catch (LogDamagedException damage)
+        catch (LogDamagedException damage) when (!options.HasOtherCopies)
         {
             throw new LogDamagedException(
                 $"{damage.Message} The only controller of a cluster then forgets all later changes, and the logs of later topics are kept as -stray; a backup of the "
-                + $"node may lose less. If there are other controllers, instead move {directory} out of its log directory while they run, and this node fetches their log.");
+                + "node may lose less.");
         }
     }
 

@@ -48,6 +48,15 @@ public sealed record MetadataQuorumOptions(SettingReader Read = default) : Quoru
     /// <summary>True if other nodes are known that may vote.</summary>
     internal bool HasOtherNodes => !BootstrapServers.IsEmpty || !CanBeVoter || IsDiscovered;
 
+    /// <summary>True if the settings name other controllers, from which this node can fetch the metadata again.</summary>
+    internal bool HasOtherCopies => Voters.Length > 1 || HasUnknownVoters || !CanBeVoter;
+
+    /// <summary>Whether the last shutdown was clean, so that the log has no incomplete write.</summary>
+    internal bool WasCleanlyShutDown { get; init; }
+
+    /// <summary>Whether a log directory shows that the cluster is not new. It is asked only if the metadata log is empty.</summary>
+    internal Func<bool> HasTopicLogs { get; init; } = () => false;
+
     /// <summary>This node as a voter.</summary>
     internal Voter AsVoter => new(NodeId, DirectoryId, Endpoints);
 

@@ -65,8 +65,8 @@ internal sealed class MetadataSnapshots(IStorage storage, string directory)
         }
         if (logStartOffset > 0 && (Latest is not { } latest || latest.Offset < logStartOffset))
         {
-            throw new MetadataException(
-                $"The metadata log in {directory} begins at offset {logStartOffset}, but the newest snapshot is {Latest}.");
+            throw MetadataException.OfDamage(
+                $"The metadata log in {directory} begins at offset {logStartOffset}, but the newest snapshot is {Latest?.ToString() ?? "missing"}.");
         }
     }
 
@@ -86,6 +86,16 @@ internal sealed class MetadataSnapshots(IStorage storage, string directory)
         }
     }
 
+    /// <summary>Checks the newest snapshot, if there is one.</summary>
+    /// <exception cref="MetadataException">It is damaged.</exception>
+    public void VerifyLatest()
+    {
+        if (Latest is { } latest)
+        {
+            new SnapshotFileReader(storage, PathOf(latest)).Verify();
+        }
+    }
+
     public string PathOf(OffsetAndEpoch id) => Path.Combine(directory, SnapshotFileNames.Name(id));
 
     /// <summary>Reads a snapshot with its control records.</summary>
@@ -94,7 +104,7 @@ internal sealed class MetadataSnapshots(IStorage storage, string directory)
         SnapshotFileReader reader = new(storage, PathOf(id));
         RecordBatch header = reader.Header();
         long timestampMs = (header.IsControl ? ControlRecords.LastContainedLogTimestampOf(header) : null)
-            ?? throw new MetadataException($"The snapshot {PathOf(id)} does not begin with a header.");
+            ?? throw MetadataException.OfDamage($"The snapshot {PathOf(id)} does not begin with a header.");
         return (new MetadataSnapshot(id, timestampMs, reader.Records()), ControlRecords.Apply(VoterSet.Empty, header));
     }
 

@@ -59,8 +59,15 @@ internal sealed class QuorumFormatting(
         }
         var history = new VoterHistory(before, isRecorded);
         IReadOnlyList<int>? named = null;
+        OffsetAndEpoch? end = null;
         foreach (RecordBatch batch in log.ReadBatches(log.StartOffset))
         {
+            // The checksum covers neither the offset nor the epoch.
+            if (end is { } previous && (batch.BaseOffset != previous.Offset || batch.PartitionLeaderEpoch < previous.Epoch))
+            {
+                throw MetadataException.OfDamage($"The metadata log in {log.DirectoryPath} has a batch with a wrong offset or epoch at offset {previous.Offset}.");
+            }
+            end = new OffsetAndEpoch(batch.NextOffset, batch.PartitionLeaderEpoch);
             if (batch.IsControl)
             {
                 MetadataBatchCodec.ThrowIfDamaged(batch);

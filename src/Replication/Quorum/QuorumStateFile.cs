@@ -15,6 +15,9 @@ public sealed record QuorumState(int LeaderId, int LeaderEpoch, int VotedId, Uui
 {
     /// <summary>Before the first election.</summary>
     public static QuorumState Initial { get; } = new(-1, 0, -1, Uuid.Zero);
+
+    /// <summary>Whether the node may have lost records or votes, and has not caught up with a leader since.</summary>
+    internal bool MayLackRecords { get; init; }
 }
 
 /// <summary>
@@ -24,9 +27,12 @@ public sealed record QuorumState(int LeaderId, int LeaderEpoch, int VotedId, Uui
 internal sealed class QuorumStateFile(IStorage storage, string directory)
 {
     public const string FileName = "quorum-state";
+
+    // Kafka and earlier releases ignore this property.
+    private const string MayLackRecordsName = "mayLackRecords";
     private const int MaxFileBytes = 64 * 1024;
 
-    private string FilePath => Path.Combine(directory, FileName);
+    public string FilePath => Path.Combine(directory, FileName);
 
     /// <summary>Reads the state; <see cref="QuorumState.Initial"/> if there is none.</summary>
     public QuorumState Read()
@@ -66,7 +72,10 @@ internal sealed class QuorumStateFile(IStorage storage, string directory)
             root.GetProperty("leaderId").GetInt32(),
             root.GetProperty("leaderEpoch").GetInt32(),
             root.GetProperty("votedId").GetInt32(),
-            dataVersion == 1 ? Uuid.Parse(root.GetProperty("votedDirectoryId").GetString()!) : Uuid.Zero);
+            dataVersion == 1 ? Uuid.Parse(root.GetProperty("votedDirectoryId").GetString()!) : Uuid.Zero)
+        {
+            MayLackRecords = root.TryGetProperty(MayLackRecordsName, out JsonElement flag) && flag.GetBoolean(),
+        };
     }
 
     // Numbers and an id need no escaping, so the start avoids loading a JSON writer.
@@ -74,6 +83,7 @@ internal sealed class QuorumStateFile(IStorage storage, string directory)
     {
         string vote = string.Create(
             CultureInfo.InvariantCulture, $"\"leaderId\":{state.LeaderId},\"leaderEpoch\":{state.LeaderEpoch},\"votedId\":{state.VotedId}");
+        vote += state.MayLackRecords ? $",\"{MayLackRecordsName}\":true" : "";
         return voters.KRaftVersion == 0
             ? $$"""{"clusterId":"",{{vote}},"appliedOffset":0,"currentVoters":[{{string.Join(',', voters.Voters.Select(IdOf))}}],"data_version":0}"""
             : $$"""{{{vote}},"votedDirectoryId":"{{state.VotedDirectoryId}}","data_version":1}""";

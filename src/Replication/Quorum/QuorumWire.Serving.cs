@@ -100,7 +100,18 @@ internal sealed partial class QuorumWire
             new()
             {
                 TopicName = TopicName.ClusterMetadata,
-                Partitions = [new() { ErrorCode = answer.Error, LeaderId = answer.Leader.LeaderId, LeaderEpoch = answer.Leader.Epoch, VoteGranted = answer.IsGranted }],
+                Partitions =
+                [
+                    new()
+                    {
+                        ErrorCode = answer.Error,
+                        LeaderId = answer.Leader.LeaderId,
+                        LeaderEpoch = answer.Leader.Epoch,
+                        VoteGranted = answer.IsGranted,
+                        IsDoubtful = answer.IsDoubtful,
+                        LogEndOffset = answer.LogEndOffset,
+                    },
+                ],
             },
         ],
         NodeEndpoints = [.. Endpoints(answer, version >= FirstWithEndpoints).Select(node => new VoteResponse.NodeEndpoint { NodeId = node.Id, Host = node.Host, Port = (ushort)node.Port })],

@@ -243,6 +243,10 @@ internal sealed partial class QuorumWire(string? clusterId)
                 new LeaderAndEpoch(partition.LeaderId, partition.LeaderEpoch),
                 NodeOf(partition.LeaderId, response.NodeEndpoints.Select(node => new QuorumNode(node.NodeId, node.Host, node.Port))),
                 partition.VoteGranted)
+            {
+                IsDoubtful = partition.IsDoubtful,
+                LogEndOffset = partition.LogEndOffset,
+            }
             : null;
 
     private static BeginEpochReply? ReadBegin(BeginQuorumEpochResponse response) =>

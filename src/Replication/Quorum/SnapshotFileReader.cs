@@ -14,7 +14,7 @@ internal sealed class SnapshotFileReader(IStorage storage, string path)
         {
             return batch;
         }
-        throw new MetadataException($"The snapshot {path} is empty.");
+        throw MetadataException.OfDamage($"The snapshot {path} is empty.");
     }
 
     /// <summary>The records between header and footer.</summary>
@@ -26,7 +26,7 @@ internal sealed class SnapshotFileReader(IStorage storage, string path)
         {
             if (isComplete)
             {
-                throw new MetadataException($"The snapshot {path} has data after its footer.");
+                throw MetadataException.OfDamage($"The snapshot {path} has data after its footer.");
             }
             if (batch.IsControl)
             {
@@ -40,7 +40,17 @@ internal sealed class SnapshotFileReader(IStorage storage, string path)
         }
         if (!isComplete)
         {
-            throw new MetadataException($"The snapshot {path} does not end with a footer.");
+            throw MetadataException.OfDamage($"The snapshot {path} does not end with a footer.");
+        }
+    }
+
+    /// <summary>Checks every batch and the footer, without decoding the records.</summary>
+    /// <exception cref="MetadataException">The snapshot is damaged.</exception>
+    public void Verify()
+    {
+        if (!Batches().Select(batch => batch.IsControl && ControlRecords.IsFooter(batch)).LastOrDefault())
+        {
+            throw MetadataException.OfDamage($"The snapshot {path} does not end with a footer.");
         }
     }
 
@@ -52,14 +62,17 @@ internal sealed class SnapshotFileReader(IStorage storage, string path)
         for (long position = 0; position < length;)
         {
             if (file.Read(overhead, position) < overhead.Length || !RecordBatch.TryReadSize(overhead, out int size)
-                || size > length - position || size > MetadataBatchCodec.MaxBatchBytes + RecordBatch.HeaderSize)
+                || size < RecordBatch.HeaderSize || size > length - position || size > MetadataBatchCodec.MaxBatchBytes + RecordBatch.HeaderSize)
             {
-                throw new MetadataException($"The snapshot {path} is truncated or damaged at position {position}.");
+                throw MetadataException.OfDamage($"The snapshot {path} is truncated or damaged at position {position}.");
             }
             byte[] bytes = new byte[size];
             file.Read(bytes, position);
             var batch = new RecordBatch(bytes);
-            MetadataBatchCodec.ThrowIfDamaged(batch);
+            if (batch.Header.Magic != RecordBatch.CurrentMagic || !batch.IsCrcValid())
+            {
+                throw MetadataException.OfDamage($"The snapshot {path} has a wrong checksum at position {position}.");
+            }
             yield return batch;
             position += size;
         }

@@ -39,6 +39,9 @@ public sealed class QuorumConfig
     /// <summary>True if a discovery has found the other controllers. Brokers may then join at any time, and the leader chooses the voters.</summary>
     public bool IsDiscovered { get; }
 
+    /// <summary>True if a node of the same <c>--brokers</c> cluster has logs of topics. Two emptied nodes must not outvote it.</summary>
+    internal bool ExistsOnOtherNodes { get; set; }
+
     /// <summary>Checks these settings against the node's id and roles.</summary>
     /// <exception cref="ConfigException">The settings are inconsistent.</exception>
     internal void Check(NodeConfig node, ListenerSettings settings, bool joinsByItself)

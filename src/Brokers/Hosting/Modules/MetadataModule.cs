@@ -41,7 +41,10 @@ internal sealed class MetadataModule : IBrokerIdentity
             new ConfigValidator(node.Settings),
             node.Time,
             node.Options.CreateRandom(),
-            node.Logger<QuorumController>());
+            node.Logger<QuorumController>())
+        {
+            AsksReplicas = node.Options.Repairs.HasFlag(Repairs.Replicas),
+        };
         Snapshots = new SnapshotGenerator(Quorum, Loader, new SnapshotOptions(node.Config.Read), node.Time, node.Logger<SnapshotGenerator>());
         Events = new MetadataEvents(node.NodeId, () => Controller.IsActive, node.Time);
         DeletedTopics = new DeletedTopics(node.Logger<AutoTopicCreator>());
@@ -139,7 +142,10 @@ internal sealed class MetadataModule : IBrokerIdentity
         try
         {
             logs.ThrowIfMetadataIsLost();
-            MetadataQuorumOptions quorum = QuorumOptions(_node.Config, logs.MetadataDirectory);
+            MetadataQuorumOptions quorum = QuorumOptions(_node.Config, logs.MetadataDirectory) with
+            {
+                HasTopicLogs = () => logs.HasTopicLogs || _node.Config.Quorum.ExistsOnOtherNodes,
+            };
             if (logs.MetadataDirectory.IsUnknown && KRaftQuorum.FindDirectoryId(quorum, storage.Context) is var known && known != Uuid.Zero)
             {
                 // With a new directory id, the node would not be a voter of its own quorum.
@@ -162,6 +168,7 @@ internal sealed class MetadataModule : IBrokerIdentity
         NodeId = _node.NodeId,
         LogDirectory = directory.Path,
         DirectoryId = directory.DirectoryId,
+        WasCleanlyShutDown = directory.WasCleanlyShutDown,
         ClusterId = _node.ClusterId,
         Endpoints = _node.ControllerEndpoints,
         Voters = [.. config.Quorum.Voters.Select(voter => new Voter(
@@ -173,6 +180,7 @@ internal sealed class MetadataModule : IBrokerIdentity
         BootstrapServers = [.. config.Quorum.BootstrapServers],
         HasUnknownVoters = config.Quorum.HasUnknownVoters,
         IsDiscovered = config.Quorum.IsDiscovered,
+        ReplacesLostVoter = !config.Quorum.IsDiscovered && !config.Values.IsSet("controller.quorum.auto.join.enable"),
         CanBeVoter = config.Node.IsController,
         ControllerListener = config.Quorum.ListenerName,
         ControllerProtocol = (short)config.Listeners.ControllerProtocol,

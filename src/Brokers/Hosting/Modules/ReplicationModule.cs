@@ -35,11 +35,11 @@ internal sealed class ReplicationModule
             node.Logger<PartitionRegistry>());
         Isolation = new IsolationMonitor(
             () => metadata.Quorum.Contact, Partitions, metadata.Controller.SessionTimeout, node.Time, node.Logger<IsolationMonitor>());
-        Directories = new DirectoryAssignments(node.NodeId, () => lifecycle.BrokerEpoch, storage.Logs, metadata.Channel, node.Time);
+        Directories = new DirectoryAssignments(node.NodeId, () => lifecycle.BrokerEpoch, storage.Logs, metadata.Channel, node.Time) { OnLossReported = lifecycle.SendNow };
         Vanished = new VanishedBrokers(metadata.Loader, node.Time);
         Throttle = new ReplicationThrottle(node.NodeId, NewQuota(config), NewQuota(config));
         Followers = new FollowerFetchers(
-            fetches with { Throttle = Throttle },
+            fetches with { Throttle = Throttle, OnCorruptFetch = partition => CorruptFetch?.Invoke(partition) },
             node.ConnectLeaders(),
             metadata.AddressOfBroker,
             () => lifecycle.BrokerEpoch,
@@ -49,6 +49,9 @@ internal sealed class ReplicationModule
         storage.Logs.Mover.OnAssignment = (log, directory) => Directories.Assign(log.TopicPartition, log.TopicId, directory.DirectoryId);
         storage.Logs.OnDirectoryOffline = new DirectoryFailures(node, storage.Logs, lifecycle, Followers).OnOffline;
     }
+
+    /// <summary>Raised while a follower keeps getting corrupt records from its leader.</summary>
+    public event Action<Partition>? CorruptFetch;
 
     public PartitionRegistry Partitions { get; }
 

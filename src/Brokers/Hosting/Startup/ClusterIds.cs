@@ -16,7 +16,7 @@ internal static class ClusterIds
         string[] metadata = options.Config.Storage.MetadataLogDir is { } own ? [own] : [];
         foreach (string directory in metadata.Concat(options.Config.Storage.LogDirs))
         {
-            if (MetaProperties.Read(options.Storage, directory)?.ClusterId is not string remembered)
+            if (MetaProperties.ReadUnlessDamaged(options.Storage, directory)?.ClusterId is not string remembered)
             {
                 continue;
             }
@@ -30,7 +30,7 @@ internal static class ClusterIds
         if (configured is null && options.Config.Quorum.HasOthers)
         {
             throw new BrokerStartException("cluster.id (CLUSTER_ID) has to be set to the same value on every node of the cluster: only a standalone node generates one, and "
-                + $"there is no {MetaProperties.FileName} in {string.Join(", ", options.Config.Storage.LogDirs)}");
+                + $"there is no readable {MetaProperties.FileName} in {string.Join(", ", options.Config.Storage.LogDirs)}");
         }
 
         return configured ?? Uuid.Create(options.CreateRandom()).ToString();

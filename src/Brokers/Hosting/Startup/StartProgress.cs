@@ -65,6 +65,13 @@ internal sealed partial class StartProgress(BrokerParts parts, IChannelDialer di
     private async Task<string> DescribeControllersAsync(CancellationToken cancellation)
     {
         string[] missing = [.. (await Task.WhenAll(DialControllers(cancellation))).OfType<string>()];
+        if (parts.Quorum.HasLostMetadata)
+        {
+            string unreachable = missing.Length == 0 ? "" : $"; these cannot be reached: {string.Join(", ", missing)}";
+            return $"the other controllers, because this one has lost its metadata{unreachable}. If none of them has it either, restore one node "
+                + "from a backup, or empty the log directories of all nodes to begin a new cluster";
+        }
+
         return missing.Length == 0
             ? "the controllers to elect a leader"
             : $"a majority of the controllers; these cannot be reached: {string.Join(", ", missing)}";

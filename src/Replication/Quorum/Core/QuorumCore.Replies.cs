@@ -87,7 +87,9 @@ internal sealed partial class QuorumCore
         if (!Rules.MayTruncate(offset, HighWatermark))
         {
             throw new MetadataException(
-                $"The leader of epoch {Epoch} has a different log from offset {offset} on, but records up to {HighWatermark} are committed. A voter has lost its log.");
+                $"The leader of epoch {Epoch} has a different log from offset {offset} on, but records up to {HighWatermark} are committed. A voter has lost its log. "
+                + "To keep these records and lose the leader's, stop all nodes, move __cluster_metadata-0 out of the log directories of the others, and start them all. "
+                + "To accept their loss, move it out of this node's log directory.");
         }
         if (offset >= Log.EndOffset)
         {

@@ -58,12 +58,17 @@ internal sealed partial class QuorumCore
         {
             return AnswerVote(ErrorCode.InvalidVoterKey, isGranted: false);
         }
-        bool isGranted = _state.Grants(request, isUpToDate: request.LogEnd.CompareTo(Log.End) >= 0);
+        bool isGranted = !WouldBeginAgain(request.LogEnd.Offset) && _state.Grants(request, isUpToDate: request.LogEnd.CompareTo(Log.End) >= 0);
         if (isGranted && !request.IsPreVote && !_state.VotedFor.IsSome)
         {
             Become(_state.WithVote(request.Candidate));
         }
-        return AnswerVote(ErrorCode.None, isGranted);
+        bool isDoubtful = isGranted && HasDoubts(request.LogEnd.Offset);
+        return AnswerVote(ErrorCode.None, isGranted && !isDoubtful) with
+        {
+            IsDoubtful = isDoubtful,
+            LogEndOffset = isGranted && Log.EndOffset < request.LogEnd.Offset ? Log.EndOffset : -1,
+        };
     }
 
     private BeginEpochReply BeginEpoch(BeginEpochRequest request)

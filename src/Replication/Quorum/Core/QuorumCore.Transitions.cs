@@ -39,7 +39,12 @@ internal sealed partial class QuorumCore
 
     internal void BecomeCandidate() => Become(new CandidateState(this, Epoch + 1));
 
-    internal void BecomeLeader(IEnumerable<int> grantingVoters) => Become(new LeaderState(this, Epoch, [.. grantingVoters]));
+    internal void BecomeLeader(IEnumerable<int> grantingVoters)
+    {
+        // The election has shown that no voter has more.
+        MayLackRecords = false;
+        Become(new LeaderState(this, Epoch, [.. grantingVoters]));
+    }
 
     /// <summary>Applies the epoch and leader that another node reports, if they are new.</summary>
     internal void Follow(LeaderAndEpoch leader, QuorumNode? endpoint)

@@ -35,7 +35,6 @@ internal sealed partial class QuorumCore
     private const int MaxExtraWaitMs = 30_000;
 
     private readonly Random _random;
-    private bool _hasLearnedCommitted;
     private readonly List<QuorumEffect> _effects = [];
     private QuorumState? _persisted;
     private LeaderAndEpoch? _announced;
@@ -122,7 +121,8 @@ internal sealed partial class QuorumCore
     internal bool StandsForElection => MayStand && (CanDecide || IsOnlyVoter);
 
     /// <summary>True if this node may lead.</summary>
-    internal bool MayStand => Options.CanBeVoter && !IsShuttingDown && Rules.MayStand(IsVoter, VoterHistory.MayVoteElsewhere(Self, HighWatermark));
+    internal bool MayStand => Options.CanBeVoter && !IsShuttingDown && !WouldBeginAgain(Log.EndOffset)
+        && Rules.MayStand(IsVoter, VoterHistory.MayVoteElsewhere(Self, HighWatermark));
 
     internal QuorumRules Rules { get; }
 
@@ -148,6 +148,8 @@ internal sealed partial class QuorumCore
     {
         Now = now;
         _persisted = remembered;
+        MayLackRecords = remembered.MayLackRecords;
+        HasStartedWithLoss = MayLackRecords;
         Become(StateAfterStart(remembered));
         Poll();
     }
@@ -289,9 +291,9 @@ internal sealed partial class QuorumCore
 
     internal void LearnCommitted(long offset)
     {
-        if (!_hasLearnedCommitted && offset >= 0)
+        if (_firstCommitted == long.MaxValue && offset >= 0)
         {
-            _hasLearnedCommitted = true;
+            _firstCommitted = offset;
             Emit(new LearnCommitted(offset));
         }
     }
@@ -335,6 +337,7 @@ internal sealed partial class QuorumCore
     /// <summary>Polls the state, and polls each new state at once.</summary>
     private void Poll()
     {
+        EndDoubtsIfCaughtUp();
         EpochState before;
         do
         {

@@ -64,7 +64,14 @@ internal sealed record ProbeVoterRequest(int VoterId) : QuorumRequest(-1);
 internal abstract record QuorumReply(ErrorCode Error, LeaderAndEpoch Leader, QuorumNode? LeaderEndpoint);
 
 /// <summary>Grants or refuses a vote.</summary>
-internal sealed record VoteReply(ErrorCode Error, LeaderAndEpoch Leader, QuorumNode? LeaderEndpoint, bool IsGranted) : QuorumReply(Error, Leader, LeaderEndpoint);
+internal sealed record VoteReply(ErrorCode Error, LeaderAndEpoch Leader, QuorumNode? LeaderEndpoint, bool IsGranted) : QuorumReply(Error, Leader, LeaderEndpoint)
+{
+    /// <summary>The voter would grant, but it may have lost records that the candidate lacks. Other programs see a refusal.</summary>
+    public bool IsDoubtful { get; init; }
+
+    /// <summary>The end of the voter's log if it grants and that log is shorter than the candidate's; otherwise -1.</summary>
+    public long LogEndOffset { get; init; } = -1;
+}
 
 /// <summary>Acknowledges a leader.</summary>
 internal sealed record BeginEpochReply(ErrorCode Error, LeaderAndEpoch Leader, QuorumNode? LeaderEndpoint) : QuorumReply(Error, Leader, LeaderEndpoint);

@@ -25,6 +25,9 @@ internal class QuorumRules
     /// <summary>A node rejects a PreVote if it hears from a leader or has the longer log (KIP-996).</summary>
     public virtual bool MayPreVote(bool hearsLeader, bool isUpToDate) => isUpToDate && !hearsLeader;
 
+    /// <summary>The vote of a node that may have lost records counts only if all voters agree, or if the candidate's log has never known it.</summary>
+    public virtual bool IsDoubtful(bool mayLackRecords) => mayLackRecords;
+
     /// <summary>More than half.</summary>
     public virtual int Majority(int voters) => (voters / 2) + 1;
 

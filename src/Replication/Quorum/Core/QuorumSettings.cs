@@ -19,6 +19,9 @@ public record QuorumSettings(SettingReader Read = default) : SettingSet
     /// <summary>This node's own controller listeners; none if it is alone.</summary>
     public ImmutableArray<BrokerEndpoint> Endpoints { get; init; } = [];
 
+    /// <summary>Whether a controller with a new disk replaces its former entry among the voters, even without auto-join.</summary>
+    internal bool ReplacesLostVoter { get; init; }
+
     public int ElectionTimeoutMs { get; init; } = Read.Int("controller.quorum.election.timeout.ms", 1000, AtLeast(0),
         "Minimum time in milliseconds that a voter without a leader waits before it starts an election.");
 

@@ -1,6 +1,7 @@
 using Compat.Brokers.Clients;
 using Compat.Log.Configuration;
 using Compat.Replication.Metadata;
+using Compat.Replication.Recovery;
 using Compat.Web.Console.Api;
 using Compat.Web.Console.Broker;
 using Compat.Web.Console.Problems;
@@ -25,7 +26,7 @@ internal sealed class TopicProblems
             problems.AddRange(all
                 .Where(trouble => VisibleDamage(call.Caller, trouble) == damage)
                 .GroupBy(trouble => BrokerProblems.LinkTo(trouble.Absent.FirstOrDefault()))
-                .Select(found => Describe(call.Caller, [.. found], damage, cause: found.Key)));
+                .Select(found => Describe(call, [.. found], damage, cause: found.Key)));
         }
 
         return problems;
@@ -47,8 +48,9 @@ internal sealed class TopicProblems
         return trouble.Damage;
     }
 
-    private static Problem Describe(Caller caller, List<Trouble> found, Damage damage, string cause)
+    private static Problem Describe(ConsoleCall call, List<Trouble> found, Damage damage, string cause)
     {
+        Caller caller = call.Caller;
         Trouble first = found.Find(trouble => !trouble.IsInternal) ?? found[0];
         int partitions = found.Sum(trouble => trouble.Partitions);
         int others = found.DistinctBy(trouble => trouble.Topic).Count() - 1;
@@ -60,7 +62,10 @@ internal sealed class TopicProblems
         string link = Problem.LinkTo("topics", first.Topic) + "?tab=partitions";
         Problem problem = damage switch
         {
-            Damage.Offline => new($"{subject} {has} no leader, so reading and writing fail.", $"{remedy}.", link) { Code = "no-leader" },
+            Damage.Offline => new($"{subject} {has} no leader, so reading and writing fail.", $"{remedy}.{DescribeRecovery(call, found)}", link)
+            {
+                Code = "no-leader",
+            },
             Damage.BelowMinimum => new(
                 $"{subject} {has} fewer in-sync replicas than min.insync.replicas, so writes with acks=all fail.",
                 $"{remedy}, or lower min.insync.replicas from {first.Minimum}.",
@@ -86,6 +91,12 @@ internal sealed class TopicProblems
         };
     }
 
+    private static string DescribeRecovery(ConsoleCall call, List<Trouble> found) =>
+        found.OrderBy(trouble => trouble.IsInternal).Select(trouble => trouble.Unrecovered).FirstOrDefault(partition => partition is not null) is { } first
+            ? $" No replica of {first} is known to have all records, so its election waits for each one. "
+                + $"To accept a loss of records instead, run: {UncleanElectionCommand.For(first)}"
+            : "";
+
     private enum Damage
     {
         None,
@@ -110,9 +121,12 @@ internal sealed class TopicProblems
         public int[] Absent => absent;
 
         public int Partitions { get; set; }
+
+        /// <summary>The first of them without a replica that is known to be whole.</summary>
+        public TopicPartition? Unrecovered { get; set; }
     }
 
-    /// <summary>The troubles of all topics, found once for each change of the topics or the settings.</summary>
+    /// <summary>The troubles of all topics, found once for each change of the topics, the settings or the brokers.</summary>
     private sealed class Troubles
     {
         private readonly Lock _lock = new();
@@ -124,7 +138,7 @@ internal sealed class TopicProblems
             lock (_lock)
             {
                 MetadataImage image = call.Image;
-                if (image.Topics != _image?.Topics || !ReferenceEquals(image.Configs, _image.Configs))
+                if (image.Topics != _image?.Topics || !ReferenceEquals(image.Configs, _image.Configs) || !ReferenceEquals(image.Cluster, _image.Cluster))
                 {
                     _all = [.. image.Topics.ByName.Values.SelectMany(topic => Find(call, topic)).OrderBy(trouble => trouble.Topic, StringComparer.Ordinal)];
                     _image = image;
@@ -138,7 +152,7 @@ internal sealed class TopicProblems
         {
             List<Trouble> found = [];
             LogConfig? config = null;
-            foreach (PartitionRegistration partition in topic.Partitions)
+            foreach ((int index, PartitionRegistration partition) in topic.Partitions.Index())
             {
                 // A replica that a reassignment adds is expected to be behind.
                 if (partition.Leader >= 0 && partition.Isr.Length >= partition.Replicas.Length - partition.AddingReplicas.Length)
@@ -162,6 +176,10 @@ internal sealed class TopicProblems
                 }
 
                 trouble.Partitions++;
+                if (call.Image.Cluster.HasNoWholeReplica(partition))
+                {
+                    trouble.Unrecovered ??= new TopicPartition(topic.Name, index);
+                }
             }
 
             return found;

@@ -19,14 +19,19 @@ internal sealed class CoreScript
     private readonly LogIndex _log;
     private long _lastToken;
 
-    public CoreScript(QuorumRules rules, int self = 1, int voters = 3, QuorumState? remembered = null, LogIndex? log = null, bool isVoter = true, short kraftVersion = 0, bool joinsByItself = false, Uuid? directory = null)
+    public CoreScript(QuorumRules rules, int self = 1, int voters = 3, QuorumState? remembered = null, LogIndex? log = null, bool isVoter = true, short kraftVersion = 0, bool joinsByItself = false, Uuid? directory = null,
+        Func<int, long, bool>? hasReached = null, bool hasHadMetadata = false)
     {
         _joinsByItself = joinsByItself;
         _rules = rules;
         Self = new ReplicaKey(self, directory ?? Id(100 + self));
         Voters = new VoterSet(kraftVersion, [.. Enumerable.Range(1, voters).Select(id => new Voter(id, kraftVersion > 0 ? Id(100 + id) : Uuid.Zero, [Endpoint(id)]))]);
         _log = log ?? new LogIndex(0, 0, [], null, null);
-        Core = new QuorumCore(Options(isVoter), _log, new VoterHistory(Voters, isRecorded: false), new Random(1), _rules);
+        Core = new QuorumCore(Options(isVoter), _log, new VoterHistory(Voters, isRecorded: false), new Random(1), _rules)
+        {
+            HasReached = hasReached ?? ((_, _) => false),
+            HasHadMetadata = hasHadMetadata,
+        };
         Core.Start(remembered ?? QuorumState.Initial, Now);
         Take();
     }

@@ -25,7 +25,7 @@ internal abstract class EpochState(QuorumCore core, int epoch, ReplicaKey votedF
     public virtual long? CurrentAtMs => null;
 
     /// <summary>The state that must survive a crash.</summary>
-    public QuorumState Remembered => new(LeaderId, Epoch, VotedFor.Id, VotedFor.DirectoryId);
+    public QuorumState Remembered => new(LeaderId, Epoch, VotedFor.Id, VotedFor.DirectoryId) { MayLackRecords = Core.MayLackRecords };
 
     /// <summary>When <see cref="Poll"/> is due; <see cref="long.MaxValue"/> for never.</summary>
     public abstract long DeadlineMs { get; }

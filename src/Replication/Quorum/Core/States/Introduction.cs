@@ -4,7 +4,7 @@ namespace Compat.Replication.Quorum.Core;
 
 /// <summary>
 /// A follower's requests to its leader besides fetches (KIP-853). It reports its endpoints and levels of kraft.version if the leader lacks them, and asks to become a
-/// voter if auto-join is enabled.
+/// voter if auto-join is enabled, or if it was one with its former disk.
 /// </summary>
 internal sealed class Introduction(QuorumCore core)
 {
@@ -22,6 +22,7 @@ internal sealed class Introduction(QuorumCore core)
             return null;
         }
         _dueMs = core.NowMs + (2 * core.Options.FetchTimeoutMs) + core.RandomMs(core.Options.FetchTimeoutMs);
+        core.ReplacesOwnEntry &= !core.IsVoter;
         return core.IsVoter ? Update() : Join();
     }
 
@@ -46,8 +47,16 @@ internal sealed class Introduction(QuorumCore core)
         return isKnown ? null : new UpdateVoterRequest(core.Epoch, self.Key, self.Endpoints, self.KRaftVersions);
     }
 
-    private QuorumRequest? Join() =>
-        !core.Options.AutoJoinEnable || core.Voters.KRaftVersion == 0 ? null
-        : core.Voters.Find(core.Self.Id) is { } former ? new RemoveVoterRequest(former.Key)
-        : new AddVoterRequest(core.Self, core.Options.Endpoints, AnswersWhenCommitted: false);
+    private QuorumRequest? Join()
+    {
+        Voter? former = core.Voters.Find(core.Self.Id);
+
+        // Only a new disk does this. Two processes with one id would otherwise replace each other for ever.
+        core.ReplacesOwnEntry |= former is not null && core.HasStartedWithLoss && core.Options.ReplacesLostVoter;
+        if (core.Voters.KRaftVersion == 0 || !(core.Options.AutoJoinEnable || core.ReplacesOwnEntry))
+        {
+            return null;
+        }
+        return former is null ? new AddVoterRequest(core.Self, core.Options.Endpoints, AnswersWhenCommitted: false) : new RemoveVoterRequest(former.Key);
+    }
 }

@@ -6,7 +6,8 @@ internal abstract class NomineeState(QuorumCore core, int epoch, ReplicaKey vote
     /// <inheritdoc/>
     public override long DeadlineMs => Election.IsLost ? EndMs : EarliestOf(EndMs, Election.Missing);
 
-    protected Election Election { get; } = new([.. core.Voters.NodeIds], core.Self.Id, core.Rules);
+    protected Election Election { get; } =
+        new([.. core.Voters.NodeIds], core.Self.Id, core.Weigh(core.Self.Id, core.HasDoubts(core.Log.EndOffset), endOffset: -1), core.Rules);
 
     protected long ElectionDeadlineMs { get; } = core.ElectionDeadlineMs();
 
@@ -37,7 +38,7 @@ internal abstract class NomineeState(QuorumCore core, int epoch, ReplicaKey vote
         {
             return false;
         }
-        Election.Record(from, vote.IsGranted);
+        Election.Record(from, vote.IsGranted || vote.IsDoubtful ? Core.Weigh(from, vote.IsDoubtful, vote.LogEndOffset) : Ballot.Refused);
         if (Election.IsLost)
         {
             OnLost();

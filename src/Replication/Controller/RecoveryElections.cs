@@ -1,0 +1,43 @@
+using Compat.Replication.Metadata;
+using Compat.Wire.Messages;
+
+namespace Compat.Replication.Controller;
+
+/// <summary>A leader that was elected by the replicas' answers.</summary>
+internal sealed record RecoveredLeader(LeaderlessPartition Partition, int BrokerId)
+{
+    public bool WasLastLeader => Partition.State.LastKnownLeader == BrokerId;
+}
+
+/// <summary>Decides the elections of partitions whose replicas have been asked.</summary>
+internal static class RecoveryElections
+{
+    /// <param name="turn">The turn, with the replicas' answers.</param>
+    /// <param name="due">The partitions, as they were when the replicas were asked.</param>
+    /// <param name="asked">The brokers at that time.</param>
+    public static Decision<List<RecoveredLeader>> Decide(ControllerTurn turn, List<LeaderlessPartition> due, ClusterImage asked)
+    {
+        List<MetadataRecord> records = [];
+        List<RecoveredLeader> elected = [];
+        foreach (LeaderlessPartition partition in due)
+        {
+            if (turn.Image.Topics.TryGet(partition.Topic.Id, out TopicImage? topic)
+                && IsUnchanged(partition, topic, turn.Image.Cluster, asked)
+                && new PartitionChange(turn, topic, partition.Index) { Election = Election.Unclean }.Build() is { Message: PartitionChangeRecord { Leader: >= 0 } change } record)
+            {
+                records.Add(record);
+                elected.Add(new RecoveredLeader(partition, change.Leader));
+            }
+        }
+
+        return new Decision<List<RecoveredLeader>>(records, elected) { MayBeSplit = true };
+    }
+
+    // If the best replica has stopped since its answer, the election would choose a worse one.
+    private static bool IsUnchanged(LeaderlessPartition partition, TopicImage topic, ClusterImage now, ClusterImage asked) =>
+        topic.Partition(partition.Index)?.PartitionEpoch == partition.State.PartitionEpoch
+        && partition.State.Replicas.All(replica => StateOf(now, replica) == StateOf(asked, replica));
+
+    private static (long? Epoch, bool IsActive) StateOf(ClusterImage cluster, int brokerId) =>
+        (cluster.Brokers.GetValueOrDefault(brokerId)?.Epoch, cluster.IsActive(brokerId));
+}

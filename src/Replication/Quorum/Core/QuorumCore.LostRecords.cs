@@ -1,0 +1,53 @@
+namespace Compat.Replication.Quorum.Core;
+
+/// <summary>
+/// A voter that has lost records cannot tell whether a candidate has all that it once acknowledged. Its vote is doubtful until it has caught
+/// up with a leader. An empty log looks the same at a first start, so the candidate decides by what its own log knows of the voter.
+/// </summary>
+internal sealed partial class QuorumCore
+{
+    private long _firstCommitted = long.MaxValue;
+
+    /// <summary>Whether this node may have lost records or votes, and has not caught up with a leader since.</summary>
+    public bool MayLackRecords { get; private set; }
+
+    /// <summary>Whether this node knows that its cluster is not new. It then helps no empty log to lead.</summary>
+    public bool HasHadMetadata { get; init; }
+
+    /// <summary>Whether this node's log shows that another node has had the record at an offset. Only an election with a shorter log asks.</summary>
+    public Func<int, long, bool> HasReached { get; init; } = (_, _) => false;
+
+    /// <summary>Whether this process has started with a log that may lack records, as on a new disk.</summary>
+    internal bool HasStartedWithLoss { get; private set; }
+
+    /// <summary>Whether this node has found its id among the voters with another directory, so that it replaces that entry.</summary>
+    internal bool ReplacesOwnEntry { get; set; }
+
+    /// <summary>Whether this node's vote for a log is doubtful. Among two voters, the other one has every committed record.</summary>
+    internal bool HasDoubts(long candidateEndOffset) => Rules.IsDoubtful(MayLackRecords) && candidateEndOffset > 0 && Voters.Voters.Length is not (1 or 2);
+
+    /// <summary>
+    /// How a granted vote counts. A node that starts for the first time has an empty log too, and must vote. A node that was restored from an older
+    /// copy has no doubts itself.
+    /// </summary>
+    /// <param name="voter">The voter.</param>
+    /// <param name="hasDoubts">Whether it knows that it may have lost records.</param>
+    /// <param name="endOffset">The end of its log if that is shorter than this node's; otherwise -1.</param>
+    internal Ballot Weigh(int voter, bool hasDoubts, long endOffset)
+    {
+        bool hasLostRecords = hasDoubts ? HasReached(voter, 0) : Rules.IsDoubtful(endOffset >= 0 && HasReached(voter, endOffset));
+        return hasLostRecords ? Ballot.Doubtful : Ballot.Granted;
+    }
+
+    private bool WouldBeginAgain(long candidateEndOffset) => HasHadMetadata && candidateEndOffset == 0;
+
+    // The leader forgot this node's earlier acknowledgements at its first fetch, so they have committed nothing beyond that response's high watermark.
+    private void EndDoubtsIfCaughtUp()
+    {
+        if (MayLackRecords && Math.Min(HighWatermark, Log.FlushedOffset) >= _firstCommitted)
+        {
+            MayLackRecords = false;
+            Persist(_state.Remembered);
+        }
+    }
+}

@@ -1,0 +1,185 @@
+using Compat.Log.Damage;
+using Compat.Replication.Metadata;
+using Compat.Replication.Partitions;
+using Compat.Wire;
+
+namespace Compat.Replication.Recovery;
+
+/// <summary>
+/// The local replicas that may have lost records. Such a replica must not lead while another may have them, so it is withdrawn: the broker
+/// assigns it to the directory id LOST, which no controller elects, Kafka's included. Add it to the loader after the
+/// <see cref="PartitionRegistry"/> and before the broker's lifecycle.
+/// </summary>
+/// <param name="brokerId">node.id.</param>
+/// <param name="incarnationId">The id of this process.</param>
+/// <param name="start">Finds the losses from before the start.</param>
+/// <param name="partitions">The replicas.</param>
+/// <param name="directories">Reports to the controller.</param>
+internal sealed class ReplicaLosses(int brokerId, Uuid incarnationId, StartLosses start, PartitionRegistry partitions, DirectoryAssignments directories)
+    : IMetadataPublisher
+{
+    private readonly Lock _lock = new();
+    private readonly Dictionary<ReplicaId, Entry> _entries = [];
+    private MetadataImage _image = MetadataImage.Empty;
+    private bool _isRegistered;
+
+    /// <summary>Called without a lock when a replica may have something to do.</summary>
+    public Action OnChanged { get; set; } = () => { };
+
+    /// <summary>Whether any replica is withdrawn.</summary>
+    public bool HasWithdrawn
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _entries.Values.Any(entry => entry.IsWithdrawn);
+            }
+        }
+    }
+
+    /// <summary>What a replica is known to lack.</summary>
+    public LogLoss Of(ReplicaId id)
+    {
+        lock (_lock)
+        {
+            return _entries.GetValueOrDefault(id)?.Loss ?? LogLoss.None;
+        }
+    }
+
+    /// <summary>Whether a replica serves with damage, because no whole copy exists.</summary>
+    public bool IsTolerated(ReplicaId id)
+    {
+        lock (_lock)
+        {
+            return _entries.GetValueOrDefault(id)?.IsTolerated ?? false;
+        }
+    }
+
+    /// <summary>The withdrawn replicas that have damage before their end.</summary>
+    public List<ReplicaId> FindDamaged()
+    {
+        lock (_lock)
+        {
+            return [.. _entries.Where(each => each.Value is { IsWithdrawn: true, Loss: LogLoss.Middle }).Select(each => each.Key)];
+        }
+    }
+
+    /// <summary>Records what a replica lacks now.</summary>
+    /// <param name="id">The replica.</param>
+    /// <param name="loss">The loss.</param>
+    /// <param name="isTolerated">Whether it serves nevertheless, because no whole copy exists.</param>
+    public void Set(ReplicaId id, LogLoss loss, bool isTolerated = false)
+    {
+        lock (_lock)
+        {
+            bool isWithdrawn = _entries.GetValueOrDefault(id)?.IsWithdrawn ?? false;
+            _entries[id] = new Entry(loss) { IsTolerated = isTolerated, IsWithdrawn = isWithdrawn };
+        }
+
+        Review();
+        OnChanged();
+    }
+
+    /// <inheritdoc/>
+    public void OnMetadataUpdate(MetadataDelta delta, MetadataImage image)
+    {
+        lock (_lock)
+        {
+            _image = image;
+            if (!_isRegistered && image.Cluster.Brokers.GetValueOrDefault(brokerId)?.IncarnationId == incarnationId)
+            {
+                _isRegistered = true;
+                foreach ((ReplicaId id, LogLoss loss) in start.Find(image, delta.ReplacedEpochOf(brokerId)))
+                {
+                    _entries.TryAdd(id, new Entry(loss));
+                }
+            }
+
+            if (_entries.Count == 0)
+            {
+                return;
+            }
+        }
+
+        Review();
+        OnChanged();
+    }
+
+    /// <summary>Withdraws and returns replicas, as their partitions' states require.</summary>
+    public void Review()
+    {
+        lock (_lock)
+        {
+            // Until then, the leaders in the metadata may be this broker's previous process.
+            if (!_isRegistered)
+            {
+                return;
+            }
+
+            foreach ((ReplicaId id, Entry entry) in _entries)
+            {
+                Review(id, entry);
+            }
+        }
+
+        directories.MaybeReport();
+    }
+
+    private void Review(ReplicaId id, Entry entry)
+    {
+        if (!_image.Topics.TryGet(id.TopicId, out TopicImage? topic) || topic.Partition(id.Partition) is not { } state || !state.Replicas.Contains(brokerId))
+        {
+            _entries.Remove(id);
+            directories.Forget(id);
+            return;
+        }
+
+        bool mustWithdraw = state.Replicas.Length > 1 && (entry.Loss == LogLoss.Middle ? IsDamageAvoidable(entry, state) : CouldLeadTooEarly(id, state));
+        if (mustWithdraw != entry.IsWithdrawn)
+        {
+            entry.IsWithdrawn = mustWithdraw;
+            directories.SetLost(new TopicPartition(topic.Name, id.Partition), id, mustWithdraw, state.DirectoryOf(brokerId));
+        }
+
+        if (!mustWithdraw && entry.Loss != LogLoss.Middle)
+        {
+            _entries.Remove(id);
+        }
+    }
+
+    // A leader without a follower in sync stays, because it may have records that no other replica has.
+    private bool IsDamageAvoidable(Entry entry, PartitionRegistration state) => !entry.IsTolerated && (state.Leader != brokerId || state.Isr.Length > 1);
+
+    // Under another leader, a short log is like that of any follower that lags. If it leads, the controller has found no better one.
+    private bool CouldLeadTooEarly(ReplicaId id, PartitionRegistration state)
+    {
+        if (state.Leader == brokerId)
+        {
+            return false;
+        }
+
+        if (state.Leader == PartitionRegistration.NoLeader)
+        {
+            // Kafka's controller could otherwise never elect a leader, not even for an operator.
+            return !state.Replicas.All(replica => state.DirectoryOf(replica) == DirectoryIds.Lost && _image.Cluster.IsActive(replica));
+        }
+
+        if (state.Isr.Contains(brokerId))
+        {
+            return true;
+        }
+
+        // Kafka's controller leaves a lost replica among the eligible ones.
+        return state.EligibleLeaderReplicas.Contains(brokerId) && !(partitions.TryGet(id.TopicId, id.Partition, out Partition? partition) && partition.HasReachedLeader);
+    }
+
+    private sealed class Entry(LogLoss loss)
+    {
+        public LogLoss Loss => loss;
+
+        public bool IsTolerated { get; init; }
+
+        public bool IsWithdrawn { get; set; }
+    }
+}

@@ -1,0 +1,73 @@
+using Compat.Client.Peers;
+using Compat.Replication.Controller;
+using Compat.Replication.Metadata;
+using Compat.Wire;
+using Compat.Wire.Messages;
+
+namespace Compat.Replication.Recovery;
+
+/// <summary>One round of the controller's questions to the active brokers.</summary>
+internal sealed class ReplicaSurvey
+{
+    private readonly Dictionary<ReplicaId, List<LogReport>> _reports = [];
+    private readonly HashSet<int> _unsupported = [];
+
+    private ReplicaSurvey() => Reports = new LogReports(_reports);
+
+    /// <summary>Sends DescribeReplicas to a broker.</summary>
+    public delegate ValueTask<PeerResult<DescribeReplicasResponse>> Send(int brokerId, DescribeReplicasRequest request, CancellationToken cancellation);
+
+    public LogReports Reports { get; }
+
+    /// <summary>Asks each active broker about its replicas of some partitions.</summary>
+    public static async Task<ReplicaSurvey> RunAsync(List<LeaderlessPartition> partitions, ClusterImage cluster, Send send, CancellationToken cancellation)
+    {
+        var survey = new ReplicaSurvey();
+        IEnumerable<IGrouping<int, ReplicaId>> byBroker =
+            from partition in partitions
+            from replica in partition.State.Replicas
+            where cluster.IsActive(replica)
+            group partition.Id by replica;
+        await Task.WhenAll(byBroker.Select(broker => survey.AskAsync(broker.Key, broker, send, cancellation))).ConfigureAwait(false);
+        return survey;
+    }
+
+    /// <summary>Whether a broker does not know the request, as Apache Kafka and releases up to 0.9.0.</summary>
+    public bool CannotAnswer(int brokerId) => _unsupported.Contains(brokerId);
+
+    private async Task AskAsync(int brokerId, IEnumerable<ReplicaId> replicas, Send send, CancellationToken cancellation)
+    {
+        foreach (ReplicaId[] chunk in replicas.Chunk(ReplicaReporter.MaxPerRequest))
+        {
+            var request = new DescribeReplicasRequest();
+            request.Partitions.AddRange(chunk.Select(id => new DescribeReplicasRequest.ReplicaId { Topic = id.TopicId, Partition = id.Partition }));
+            using PeerResult<DescribeReplicasResponse> answer = await send(brokerId, request, cancellation).ConfigureAwait(false);
+            lock (_reports)
+            {
+                if (answer.Failure == PeerFailure.UnsupportedVersion)
+                {
+                    _unsupported.Add(brokerId);
+                }
+
+                if (!answer.IsAnswered || answer.Response.ErrorCode != ErrorCode.None)
+                {
+                    return;
+                }
+
+                Add(brokerId, chunk, answer.Response);
+            }
+        }
+    }
+
+    private void Add(int brokerId, ReplicaId[] asked, DescribeReplicasResponse response)
+    {
+        foreach ((ReplicaId id, DescribeReplicasResponse.ReplicaLog log) in asked.Zip(response.Replicas))
+        {
+            if (log.ErrorCode == ErrorCode.None)
+            {
+                _reports.TryAdd(id, []);
+                _reports[id].Add(new LogReport(brokerId, response.BrokerEpoch, log));
+            }
+        }
+    }
+}

@@ -1,0 +1,95 @@
+using Compat.Log;
+using Compat.Log.Damage;
+using Compat.Replication.Metadata;
+using Compat.Wire;
+using Microsoft.Extensions.Logging;
+
+namespace Compat.Replication.Recovery;
+
+/// <summary>Finds the replicas that may have lost records before this process started, by comparing the opened logs with the metadata.</summary>
+/// <param name="brokerId">node.id.</param>
+/// <param name="logs">The logs.</param>
+/// <param name="metadataEndOffset">The end of this node's metadata log at the start, if that log is flushed; otherwise 0.</param>
+/// <param name="logger">Logs the losses that only this comparison shows.</param>
+internal sealed partial class StartLosses(int brokerId, LogManager logs, long metadataEndOffset, ILogger logger)
+{
+    /// <summary>The replicas with a loss.</summary>
+    /// <param name="image">The first image that has this process's registration.</param>
+    /// <param name="previousEpoch">The broker epoch of the previous process, if it is known.</param>
+    public List<(ReplicaId Id, LogLoss Loss)> Find(MetadataImage image, long? previousEpoch)
+    {
+        List<(ReplicaId, LogLoss)> losses = [];
+        HashSet<LogDirectory> olderCopies = [];
+        foreach ((TopicImage topic, int index, PartitionRegistration state) in image.Topics.AllPartitions())
+        {
+            if (!state.Replicas.Contains(brokerId))
+            {
+                continue;
+            }
+
+            var name = new TopicPartition(topic.Name, index);
+            LogLoss loss = logs.TryGet(name, out PartitionLog? log) ? Inspect(log, state) : InspectUnopened(state);
+            if (loss != LogLoss.Middle && state.Replicas.Length > 1 && logs.DirectoryOf(name) is { } directory && IsOlderCopy(directory, previousEpoch))
+            {
+                olderCopies.Add(directory);
+
+                // An old compacted log can have keys whose tombstones the other replicas have removed since.
+                loss = log is { Config.CleanupCompact: true, Size: > 0 } ? LogLoss.Middle : LogLoss.End;
+            }
+
+            if (loss != LogLoss.None)
+            {
+                losses.Add((new ReplicaId(topic.Id, index), loss));
+            }
+        }
+
+        foreach (LogDirectory directory in logs.Directories.Where(olderCopies.Contains))
+        {
+            LogOlderCopy(directory.Path);
+        }
+
+        return losses;
+    }
+
+    private LogLoss Inspect(PartitionLog log, PartitionRegistration state)
+    {
+        if (log.FormerEndOffset > 0)
+        {
+            LogDirectoryMissing(log.TopicPartition, log.FormerEndOffset);
+        }
+        else if (log is { IsNew: true, LossAtOpen: LogLoss.None } && state.Replicas.Length == 1)
+        {
+            LogOnlyLogMissing(log.TopicPartition);
+        }
+
+        // The previous process has withdrawn the replica, and its reason is not stored.
+        if (state.DirectoryOf(brokerId) == DirectoryIds.Lost)
+        {
+            return log.IsNew || log.Size == 0 ? LogLoss.End : LogLoss.Middle;
+        }
+
+        return log is { IsNew: true, LossAtOpen: LogLoss.None } ? LogLoss.End : log.LossAtOpen;
+    }
+
+    // A log that waits for disk space is new or needs a repair. One in an offline or replaced directory cannot be elected anyway.
+    private LogLoss InspectUnopened(PartitionRegistration state)
+    {
+        Uuid assigned = state.DirectoryOf(brokerId);
+        bool isUsable = logs.Directories.Any(directory => directory.IsOnline && directory.DirectoryId == assigned);
+        return isUsable || assigned == DirectoryIds.Lost ? LogLoss.End : LogLoss.None;
+    }
+
+    // A broker epoch is the offset of the registration, which the previous process had in its metadata log before it served.
+    private bool IsOlderCopy(LogDirectory directory, long? previousEpoch) =>
+        (directory.CleanShutdownEpoch is >= 0 and var stopped && stopped < previousEpoch) || (metadataEndOffset > 0 && metadataEndOffset <= previousEpoch);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The log of {Partition} is missing, so this broker has lost its offsets below {EndOffset} and any later ones")]
+    private partial void LogDirectoryMissing(TopicPartition partition, long endOffset);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The log of {Partition} is missing and has no other replica. It starts empty, and any records that it had are lost")]
+    private partial void LogOnlyLogMissing(TopicPartition partition);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Log directory {Directory} is older than this broker's last run, as after a restore from a backup. "
+        + "Its replicas lead only if no other replica has more")]
+    private partial void LogOlderCopy(string directory);
+}
