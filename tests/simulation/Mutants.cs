@@ -63,6 +63,9 @@ internal enum Mutant
     /// <summary>Lost producer epochs are given out again.</summary>
     NoEpochRepair,
 
+    /// <summary>Replicas hide their losses, and the controller asks none before it elects the last leader, as in 0.9.0.</summary>
+    BlindElection,
+
     /// <summary>Committed offsets are not flushed.</summary>
     UnflushedOffsets,
 
@@ -109,6 +112,7 @@ internal static class Mutants
         ["no-offset-repair"] = Mutant.NoOffsetRepair,
         ["no-transaction-repair"] = Mutant.NoTransactionRepair,
         ["no-epoch-repair"] = Mutant.NoEpochRepair,
+        ["blind-election"] = Mutant.BlindElection,
         ["unflushed-offsets"] = Mutant.UnflushedOffsets,
         ["unflushed-transactions"] = Mutant.UnflushedTransactions,
         ["unflushed-schemas"] = Mutant.UnflushedSchemas,

@@ -5,8 +5,8 @@ internal sealed class Plan(int seed, Arguments arguments)
 {
     /// <summary>A scripted scenario. The other seeds have random faults.</summary>
     public static readonly Choice Script = new(
-        "scenario", 20, PowerCuts, PowerCuts, PowerCuts, PowerCuts, FalseAlarms, Lossless, TornTransactions, TornTransactions,
-        DiskMishaps, DiskMishaps, CoordinatorMishaps, CoordinatorMishaps, ClusterMishaps);
+        "scenario", 25, PowerCuts, PowerCuts, PowerCuts, PowerCuts, FalseAlarms, Lossless, TornTransactions, TornTransactions,
+        DiskMishaps, DiskMishaps, CoordinatorMishaps, CoordinatorMishaps, ClusterMishaps, Damage, Damage, Damage, Damage, Damage, DoubleDamage);
 
     /// <summary>A quarter of the seeds have one broker, and a tenth have five. The others have three.</summary>
     public static readonly Choice Size = new("brokers", 35, "1", "1", "1", "1", "1", "5", "5");
@@ -21,6 +21,8 @@ internal sealed class Plan(int seed, Arguments arguments)
     public const string DiskMishaps = "disk-mishaps";
     public const string CoordinatorMishaps = "coordinator-mishaps";
     public const string ClusterMishaps = "cluster-mishaps";
+    public const string Damage = "damage";
+    public const string DoubleDamage = "double-damage";
     public const string FlushedTopic = "topic";
     public const string FlushedTopics = "all-topics";
 
@@ -63,7 +65,12 @@ internal sealed class Plan(int seed, Arguments arguments)
     public bool HasSecondDisk => !Choices.Has(OneDisk);
 
     /// <summary>min.insync.replicas.</summary>
-    public int MinInSync => Scenario is null && Choices.Has(OneInSync) ? 1 : 2;
+    public int MinInSync => Choices.Has(Scenario switch
+    {
+        null => OneInSync,
+        Damage => OneInSync with { Percent = 70 },
+        _ => OneInSync with { Percent = 0 },
+    }) ? 1 : 2;
 
     /// <summary>Divides the time of faults, their gaps and their lengths, so that a seed has as many strikes with fewer retries between them.</summary>
     public int Haste => Choices.Number(ShortFaults) ?? 1;

@@ -23,6 +23,9 @@ internal sealed class LostBrokers(SimulationContext context, Driver driver)
     // The quorum may have lost its leader, and the next controller grants the broker a whole session.
     private static readonly TimeSpan Patience = 2 * Driver.Patience;
 
+    // The machine resets no connection. As in Kafka, a transaction marker for it goes to the next leader only after request.timeout.ms.
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(30);
+
     private readonly ClusterClient _client = new(context, context.NextClient(), "operator");
 
     /// <summary>The latest metadata. No broker restarts while one is lost.</summary>
@@ -68,6 +71,7 @@ internal sealed class LostBrokers(SimulationContext context, Driver driver)
             await voters.MakeWholeAsync(driver);
         }
 
+        context.UnansweredUntil = context.Timeline.Elapsed + RequestTimeout;
         long before = CommittedOrders();
         await driver.UntilAsync(() => CommittedOrders() > before, Patience, $"records were committed without node {broker.Id}");
         await driver.SettleAsync(Patience, $"without node {broker.Id}");

@@ -113,7 +113,4 @@ internal sealed class ClusterMishapRun(Plan plan) : MishapRun(plan)
         broker.MoreSettings = () => settings;
         await StartAsync();
     }
-
-    private bool IsInSync() => Context.Brokers.SelectMany(broker => broker.Ready!.Parts.Partitions.All)
-        .All(partition => partition.LeaderId >= 0 && partition.InSyncReplicas.Length == partition.Registration.Replicas.Length);
 }

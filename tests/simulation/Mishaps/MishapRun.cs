@@ -89,6 +89,9 @@ internal abstract class MishapRun(Plan plan, params string[] settings) : Scripte
         return UntilAsync(() => !broker.IsRunning, "the broker had stopped");
     }
 
+    protected bool IsInSync() => Context.Brokers.TrueForAll(broker => broker.Ready is not null) && Context.Brokers.SelectMany(broker => broker.Ready!.Parts.Partitions.All)
+        .All(partition => partition.LeaderId >= 0 && partition.InSyncReplicas.Length == partition.Registration.Replicas.Length);
+
     protected int CountLines(string text) => Story.Lines.Count(line => line.Contains(text, StringComparison.Ordinal));
 
     /// <summary>Waits for a log line, which is all that tells an operator of most mishaps.</summary>

@@ -113,6 +113,7 @@ internal abstract class ScriptedRun : ISeedRun
         Mutant.NoOffsetRepair => Repairs.Offsets,
         Mutant.NoTransactionRepair => Repairs.Transactions,
         Mutant.NoEpochRepair => Repairs.ProducerEpochs,
+        Mutant.BlindElection => Repairs.Replicas,
         _ => Repairs.None,
     };
 
