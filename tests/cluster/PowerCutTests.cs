@@ -19,13 +19,23 @@ public class PowerCutTests
     [InlineData("3")]
     public Task Without_flushes_every_new_record_is_delivered_and_decoded(string brokers) => PassAsync(quick: 2, "--power-cuts", "--brokers", brokers);
 
-    // In the first two, a replica compacted before the others had flushed. In the third, followers could not pass a hole at their leader's end. The fourth shows the mutant.
-    [Theory]
-    [InlineData("606433381,606433420,30,134", 0, "4 seeds, 0 failed")]
-    [InlineData("134", 1, "consumers read other records or offsets", "--mutant", "unflushed-replacements")]
-    public async Task Compacted_replicas_agree_only_if_all_flush_first(string seeds, int expectedExitCode, string outcome, params string[] arguments)
+    // In the first two, a replica compacted before the others had flushed. In the third, followers could not pass a hole at their leader's end.
+    [Fact]
+    public async Task Compacted_replicas_agree_after_a_cut()
     {
-        (int exitCode, string text) = await SimulationTests.RunAsync(["--set", SimulationTests.NoChoices, "--power-cuts", "--brokers", "3", "--seed", seeds, .. arguments]);
+        (int exitCode, string text) = await SimulationTests.RunAsync(["--set", SimulationTests.NoChoices, "--power-cuts", "--brokers", "3", "--seed", "606433381,606433420,30"]);
+
+        Assert.True(exitCode == 0, text);
+        Assert.Contains("3 seeds, 0 failed", text, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(0, "2 seeds, 0 failed")]
+    [InlineData(1, "has lost a commit that all replicas had flushed", "--mutant", "unflushed-replacements")]
+    public async Task A_follower_may_compact_only_after_the_others_have_flushed(int expectedExitCode, string outcome, params string[] arguments)
+    {
+        (int exitCode, string text) = await SimulationTests.RunAsync(
+            ["--set", $"{SimulationTests.NoChoices},cluster-mishap=EagerFollower", "--cluster-mishaps", "--seeds", "2", .. arguments]);
 
         Assert.True(exitCode == expectedExitCode, text);
         Assert.Contains(outcome, text, StringComparison.Ordinal);

@@ -1,3 +1,5 @@
+using Compat.Log;
+using Compat.Replication.Metadata;
 using Compat.Simulation.Choosing;
 using Compat.Simulation.Clients;
 using Compat.Simulation.Nodes;
@@ -7,7 +9,7 @@ using Compat.Wire.Messages;
 
 namespace Compat.Simulation.Mishaps;
 
-/// <summary>An operator's mistake in a cluster. The brokers must name it, and no record may be lost once it is corrected.</summary>
+/// <summary>An accident or an operator's mistake in a cluster. The brokers must name a mistake, and no record may be lost once it is corrected.</summary>
 internal sealed class ClusterMishapRun(Plan plan) : MishapRun(plan)
 {
     private const int StrangerId = 4;
@@ -22,6 +24,7 @@ internal sealed class ClusterMishapRun(Plan plan) : MishapRun(plan)
         StrayNodes,
         ReturningReplica,
         TooFewBrokers,
+        EagerFollower,
     }
 
     protected override async Task RunMishapAsync()
@@ -32,6 +35,7 @@ internal sealed class ClusterMishapRun(Plan plan) : MishapRun(plan)
             Mishap.SharedAddress => ShareAddressAsync(),
             Mishap.StrayNodes => StartStrayNodesAsync(),
             Mishap.ReturningReplica => ReturnReplicaAsync(),
+            Mishap.EagerFollower => CutAfterCompactionAsync(),
             _ => CreateWithTooFewBrokersAsync(),
         });
         await UntilAsync(IsInSync, "all replicas were in sync");
@@ -94,6 +98,50 @@ internal sealed class ClusterMishapRun(Plan plan) : MishapRun(plan)
         (await ResultAsync(Application.Client.AskAsync(Broker.Id, ClusterClient.Request(request)), "the topic was requested")).Dispose();
         await UntilLoggedAsync($"Creating topic {Topic} on demand failed");
         Require(Broker.Ready!.Parts.Image.Topics.Partition(new TopicPartition(Topic, 0)) is null, "a topic was created with too few replicas");
+    }
+
+    // Only one follower closes and compacts a group's commits. It is stopped during a power cut, and then follows a log that may be shorter.
+    private async Task CutAfterCompactionAsync()
+    {
+        const string Group = "readers";
+        const int RollBytes = 500;
+        const int Commits = 20;
+        await CompleteAsync(Admin.ConfigureAsync(Payments.Topic, "flush.messages", $"{long.MaxValue}"), "the topic was configured");
+        await CompleteAsync(Application.CommitAsync(Group, Payments, 1), "the first offset was committed");
+
+        // Without a later record that stays, the truncated follower would fetch the first one again.
+        await CompleteAsync(Application.CommitAsync(Group, Events, 0), "another offset was committed");
+        foreach (SimulatedBroker broker in Context.Brokers.OrderBy(broker => broker == Broker))
+        {
+            broker.AdaptLog = (topic, config) => broker == Broker && topic == TopicName.ConsumerOffsets ? config with { EarlyRollBytes = RollBytes } : config;
+            await RestartAsync(broker);
+            await UntilAsync(IsInSync, "the broker had caught up");
+        }
+
+        Context.Brokers.ForEach(broker => broker.WriteBack(_ => true));
+        for (int count = 0; count < Commits; count++)
+        {
+            await CompleteAsync(Application.CommitAsync(Group, Payments, 2), "the offset was replaced");
+        }
+
+        PartitionLog commits = Broker.Ready!.Parts.Logs.Logs.Single(log => log is { TopicPartition.Topic: TopicName.ConsumerOffsets, LogEndOffset: > 0 });
+        await UntilAsync(() => commits.CleanedOffset > Commits / 2, "the follower had compacted");
+        await StopAsync(Broker);
+        List<SimulatedBroker> others = Context.Brokers.FindAll(broker => broker != Broker);
+        others.ForEach(broker => broker.LoseAllUnflushed());
+        others.ForEach(broker => broker.Start());
+        await CheckCommitAsync();
+        await StartAsync();
+        await UntilAsync(IsInSync, "the follower had caught up");
+        await CompleteAsync(Admin.ReassignAsync(commits.TopicPartition, [Broker.Id]), "the follower was the only replica");
+        await PassAsync(SettleMs);
+        await CheckCommitAsync();
+
+        async Task CheckCommitAsync()
+        {
+            long offset = await ResultAsync(Application.FetchOffsetAsync(Group, Payments), "the offset was fetched");
+            Require(offset > 0, "a replica has lost a commit that all replicas had flushed");
+        }
     }
 
     private SimulatedBroker StartStray(int id, params string[] settings)
