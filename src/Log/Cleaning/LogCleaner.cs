@@ -238,12 +238,12 @@ public sealed class LogCleaner(
     private void Scan()
     {
         _scannedAt = context.Time.GetTimestamp();
+
         // A truncation may have removed the cause.
         foreach (PartitionLog changed in _uncleanable.Keys.Where(log => log.IsClosed || log.Cuts != _uncleanable[log]).ToList())
         {
             _uncleanable.Remove(changed);
         }
-
 
         // The order of the logs differs between processes, and a seed of the simulation must always give the same run.
         List<PartitionLog> candidates = [.. logs().Where(IsCandidate).OrderBy(log => log.DirectoryPath, StringComparer.Ordinal)];
