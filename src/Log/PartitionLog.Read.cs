@@ -137,7 +137,12 @@ public sealed partial class PartitionLog
         }
         catch (Exception exception) when (!IsClosed && exception is ObjectDisposedException or FileNotFoundException)
         {
-            // The segment was deleted after the segment list was read. The retry uses the new list.
+            // The segment was deleted after the segment list was read. A truncation replaces that list only later, but within the lock.
+            lock (_lock)
+            {
+                ThrowIfClosed();
+            }
+
             return ReadOnce(offset, maxBytes, isolation, minOneBatch, endsAtBatch);
         }
     }

@@ -2,6 +2,7 @@ using Compat.Log.Damage;
 using Compat.Log.Segments;
 using Compat.Log.Tests.Faults;
 using Compat.Platform.Files;
+using Compat.Wire;
 using Compat.Wire.Records;
 
 namespace Compat.Log.Tests;
@@ -151,6 +152,31 @@ public sealed class LostRecordsTests
         while (storage.IsKilled);
 
         Assert.InRange(change, 10, 100);
+    }
+
+    [Fact]
+    public void A_read_while_a_log_is_emptied_reports_no_damage()
+    {
+        var storage = new FaultyStorage(new SimulatedDisk(_fixture.Time));
+        var fixture = new LogFixture(storage);
+        Fill(fixture);
+        ErrorCode? error = null;
+        var reader = new Thread(() => error = fixture.Log.Read(End - 1, _batchBytes, FetchIsolation.LogEnd, minOneBatch: true).ErrorCode);
+
+        // The last segment is deleted first, so it is gone by the time of the first one.
+        storage.Before = (_, path) =>
+        {
+            if (path.EndsWith(LogFileNames.Name(0, LogFileNames.LogSuffix), StringComparison.Ordinal) && reader.ThreadState.HasFlag(ThreadState.Unstarted))
+            {
+                reader.Start();
+                Eventually.Holds(() => !reader.IsAlive || reader.ThreadState.HasFlag(ThreadState.WaitSleepJoin));
+            }
+        };
+        fixture.Log.TruncateFullyAndStartAt(0);
+        reader.Join();
+
+        Assert.Equal(ErrorCode.OffsetOutOfRange, error);
+        Assert.Empty(fixture.Logger.Lines);
     }
 
     private static void Fill(LogFixture fixture)
