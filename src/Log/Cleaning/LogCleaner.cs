@@ -18,7 +18,7 @@ public sealed class LogCleaner(
     private readonly Lock _threadsLock = new();
     private readonly HashSet<PartitionLog> _inProgress = [];
 
-    // With the number of each log's truncations at its failure.
+    // With the number of each log's truncations before the compaction that failed.
     private readonly Dictionary<PartitionLog, int> _uncleanable = [];
     private readonly HashSet<PartitionLog> _postponed = [];
     private readonly StaleLogs _stale = new(context);
@@ -211,7 +211,7 @@ public sealed class LogCleaner(
         }
         catch (Exception exception) when (exception is not OperationCanceledException)
         {
-            MarkUncleanable(log, exception);
+            MarkUncleanable(dirty, exception);
         }
 
         return false;
@@ -327,7 +327,7 @@ public sealed class LogCleaner(
         {
             if (!log.IsClosed)
             {
-                LogMessages.ReadFailed(context.Logger, log.TopicPartition, log.DirectoryPath, exception);
+                LogMessages.ReadFailed(context.Logger, log.TopicPartition, log.DirectoryPath, exception.Message);
             }
 
             return null;
@@ -345,14 +345,16 @@ public sealed class LogCleaner(
         LogMessages.NoSpaceToClean(context.Logger, log.TopicPartition, problem);
     }
 
-    private void MarkUncleanable(PartitionLog log, Exception exception)
+    private void MarkUncleanable(LogToClean dirty, Exception exception)
     {
+        PartitionLog log = dirty.Log;
         lock (_lock)
         {
-            _uncleanable[log] = log.Cuts;
+            _uncleanable[log] = dirty.Cuts;
         }
 
-        LogMessages.Uncleanable(context.Logger, log.TopicPartition, exception);
+        // A damaged file is no bug, so it gets no stack trace.
+        LogMessages.Uncleanable(context.Logger, log.TopicPartition, exception.Message, exception is LogCleaningException ? null : exception);
         log.SuspectDamage(offset: null);
     }
 

@@ -168,6 +168,14 @@ public sealed class LogCleanerTests : IDisposable
         Assert.Equal([damaged], _manager.Cleaner.Uncleanable);
         Assert.True(_manager.Cleaner.CleanableBytes(damaged) > 0);
         Assert.True(_manager.Directories[0].IsOnline);
+
+        damaged.TruncateFullyAndStartAt(0);
+
+        Eventually.Holds(() =>
+        {
+            _time.Advance(TimeSpan.FromSeconds(15));
+            return _manager.Cleaner.Uncleanable.Count == 0;
+        });
     }
 
     [Fact]
