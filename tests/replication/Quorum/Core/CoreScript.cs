@@ -15,14 +15,16 @@ internal sealed class CoreScript
 {
     private readonly QuorumRules _rules;
     private readonly bool _joinsByItself;
+    private readonly bool _replacesLostVoter;
     private readonly List<QuorumEffect> _effects = [];
     private readonly LogIndex _log;
     private long _lastToken;
 
     public CoreScript(QuorumRules rules, int self = 1, int voters = 3, QuorumState? remembered = null, LogIndex? log = null, bool isVoter = true, short kraftVersion = 0, bool joinsByItself = false, Uuid? directory = null,
-        Func<int, long, bool>? hasReached = null, bool hasHadMetadata = false)
+        Func<int, long, bool>? hasReached = null, bool hasHadMetadata = false, bool replacesLostVoter = false)
     {
         _joinsByItself = joinsByItself;
+        _replacesLostVoter = replacesLostVoter;
         _rules = rules;
         Self = new ReplicaKey(self, directory ?? Id(100 + self));
         Voters = new VoterSet(kraftVersion, [.. Enumerable.Range(1, voters).Select(id => new Voter(id, kraftVersion > 0 ? Id(100 + id) : Uuid.Zero, [Endpoint(id)]))]);
@@ -188,6 +190,7 @@ internal sealed class CoreScript
         LogDirectory = "",
         CanBeVoter = isVoter,
         AutoJoinEnable = _joinsByItself,
+        ReplacesLostVoter = _replacesLostVoter,
         Endpoints = [Endpoint(Self.Id)],
         Voters = Voters.Voters,
     };

@@ -287,10 +287,14 @@ public sealed class VoterChangesTests
         Assert.Equal(2, node.Effects.OfType<SendRequest>().Count(send => send.Request is AddVoterRequest));
     }
 
-    [Fact]
-    public void A_controller_that_joins_by_itself_with_a_new_disk_takes_the_place_of_the_old_one()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_controller_with_a_new_disk_takes_the_place_of_the_old_one(bool joinsByItself)
     {
-        var node = new CoreScript(new QuorumRules(), self: 3, kraftVersion: 1, joinsByItself: true, directory: Id(777));
+        QuorumState empty = QuorumState.Initial with { MayLackRecords = true };
+        var node = new CoreScript(
+            new QuorumRules(), self: 3, remembered: empty, kraftVersion: 1, joinsByItself: joinsByItself, directory: Id(777), replacesLostVoter: !joinsByItself);
         Follow(node, leader: 2, epoch: 5);
         Assert.Equal(Key(3), node.LastAsideTo<RemoveVoterRequest>(2).Voter);
         node.Answer(2, new ChangeVotersReply(ErrorCode.None));
@@ -298,6 +302,21 @@ public sealed class VoterChangesTests
         node.Flush();
         KeepUntilAside(node, leader: 2);
         Assert.Equal(new ReplicaKey(3, Id(777)), node.LastAsideTo<AddVoterRequest>(2).Voter);
+    }
+
+    [Theory]
+    [InlineData(3, false, true)]
+    [InlineData(3, true, false)]
+    [InlineData(4, true, true)]
+    public void Without_auto_join_no_other_controller_asks_for_a_place(int self, bool hasNewDisk, bool replacesLostVoter)
+    {
+        QuorumState remembered = QuorumState.Initial with { MayLackRecords = hasNewDisk };
+        var node = new CoreScript(new QuorumRules(), self, remembered: remembered, kraftVersion: 1, directory: Id(777), replacesLostVoter: replacesLostVoter);
+
+        Follow(node, leader: 2, epoch: 5);
+        Keep(node, leader: 2, ms: 10_000);
+
+        Assert.Equal(0, node.CountAsideTo(2));
     }
 
     [Fact]
