@@ -53,7 +53,7 @@ check_reach() {
 # Prints the files of the test classes that take seeds. The simulation's scenarios run directly.
 seeded_test_files() {
     grep --recursive --files-with-matches --include='*Tests.cs' --extended-regexp 'TestSeeds\.(Run|One|Select)|\.ForAll\(' tests \
-        | grep --invert-match --extended-regexp '^tests/(architecture/|cluster/(Simulation|PowerCut)Tests\.cs)' | sort
+        | grep --invert-match --extended-regexp '^tests/(architecture/|cluster/(Simulation|PowerCut|Damage)Tests\.cs)' | sort
 }
 
 # run_seeded_tests SECONDS runs every project at least once, and repeats them until the time is over.
