@@ -49,8 +49,8 @@ internal static partial class LogMessages
     [LoggerMessage(Level = LogLevel.Error, Message = "No room in log directory {Directory}: writes are rejected until disk space is freed ({Count} since the last such line, the latest to {Partition}): {Reason}")]
     public static partial void WritesRefused(ILogger logger, string directory, int count, TopicPartition partition, string reason);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "Reading from {Partition} in {Directory} failed: {Problem}")]
-    public static partial void ReadFailed(ILogger logger, TopicPartition partition, string directory, string problem);
+    [LoggerMessage(Level = LogLevel.Error, Message = "Reading from {Partition} in {Directory} failed")]
+    public static partial void ReadFailed(ILogger logger, TopicPartition partition, string directory, Exception exception);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "{Segment} ended with an incomplete batch of {Bytes} bytes, which was truncated; the log ends at offset {NextOffset}: {Problem}")]
     public static partial void TornBatchTruncated(ILogger logger, Segment segment, int bytes, long nextOffset, string problem);
@@ -79,8 +79,8 @@ internal static partial class LogMessages
     [LoggerMessage(Level = LogLevel.Warning, Message = "{Partition} cannot be compacted at the moment; retrying later: {Problem}")]
     public static partial void NoSpaceToClean(ILogger logger, TopicPartition partition, string problem);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "{Partition} cannot be compacted until the broker restarts or copies it again: {Problem}")]
-    public static partial void Uncleanable(ILogger logger, TopicPartition partition, string problem, Exception? bug);
+    [LoggerMessage(Level = LogLevel.Error, Message = "{Partition} cannot be compacted until the broker restarts or copies it again")]
+    public static partial void Uncleanable(ILogger logger, TopicPartition partition, Exception exception);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "Log directory {Directory} is offline until the broker restarts: {Reason}")]
     public static partial void DirectoryOffline(ILogger logger, string directory, string reason, Exception exception);

@@ -44,7 +44,7 @@ public sealed partial class PartitionLog
             bool isExpected = IsDeleted || (IsClosed && exception is ObjectDisposedException);
             if (!isExpected)
             {
-                LogMessages.ReadFailed(_context.Logger, TopicPartition, _folder.Path, exception.Message);
+                LogMessages.ReadFailed(_context.Logger, TopicPartition, _folder.Path, exception);
                 SuspectDamage(offset);
             }
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Compat.Log.Cleaning;
 using Compat.Platform.Background;
 
 namespace Compat.Brokers.Logging;
@@ -31,7 +32,7 @@ public static class LogText
         return escaped.ToString();
     }
 
-    /// <summary>The escaped message, followed by the exception and its causes, each with its escaped message and its stack trace.</summary>
+    /// <summary>The escaped message, followed by the exception and its causes, each with its escaped message. Only failures of I/O have no stack trace.</summary>
     public static string Format(string message, Exception? exception)
     {
         var text = new StringBuilder(Escape(message));
@@ -52,7 +53,9 @@ public static class LogText
         }
 
         text.AppendLine().Append(prefix).Append(exception.GetType()).Append(": ").Append(Escape(exception.Message));
-        if (exception.StackTrace is { } trace)
+
+        // A damaged file or a failing device is no bug, so its message says all that an operator needs.
+        if (exception is not (IOException or LogCleaningException) && exception.StackTrace is { } trace)
         {
             text.AppendLine().Append(trace);
         }

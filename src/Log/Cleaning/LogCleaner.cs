@@ -327,7 +327,7 @@ public sealed class LogCleaner(
         {
             if (!log.IsClosed)
             {
-                LogMessages.ReadFailed(context.Logger, log.TopicPartition, log.DirectoryPath, exception.Message);
+                LogMessages.ReadFailed(context.Logger, log.TopicPartition, log.DirectoryPath, exception);
             }
 
             return null;
@@ -353,8 +353,7 @@ public sealed class LogCleaner(
             _uncleanable[log] = dirty.Cuts;
         }
 
-        // A damaged file is no bug, so it gets no stack trace.
-        LogMessages.Uncleanable(context.Logger, log.TopicPartition, exception.Message, exception is LogCleaningException ? null : exception);
+        LogMessages.Uncleanable(context.Logger, log.TopicPartition, exception);
         log.SuspectDamage(offset: null);
     }
 

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Runtime.ExceptionServices;
 using Compat.Brokers.Faults;
 using Compat.Brokers.Health;
 using Compat.Brokers.Hosting;
@@ -110,6 +111,16 @@ public sealed class InternalErrorTests
         await ChildProcess.RunAsync("sh", ["-c", $"echo \"$0\" >&{stream}", log]);
 
         AssertReported("second");
+    }
+
+    [Fact]
+    public void A_bug_has_a_stack_trace_but_a_damaged_file_has_none()
+    {
+        string damage = LogText.Format("Reading failed", ExceptionDispatchInfo.SetCurrentStackTrace(new IOException("the file is too short")));
+        string bug = LogText.Format("Reading failed", ExceptionDispatchInfo.SetCurrentStackTrace(new InvalidOperationException(Planted)));
+
+        Assert.EndsWith("the file is too short", damage, StringComparison.Ordinal);
+        Assert.Contains(nameof(A_bug_has_a_stack_trace_but_a_damaged_file_has_none), bug, StringComparison.Ordinal);
     }
 
     private static void RunInEachHeartbeat(Broker broker, Func<IEnumerable<Uuid>> cordonedDirectories) =>
