@@ -72,8 +72,10 @@ public sealed partial class PartitionLog
         _snapshots = loaded.Snapshots;
         _segments = new SegmentList(loaded.Segments);
         _logStartOffset = loaded.LogStartOffset;
-        _storedStartOffset = _logStartOffset;
-        _keepsStartCheckpoint = options.LogStartOffset > 0 && !options.IsClean;
+
+        // A killed process leaves its removals of segments and its checkpoint unflushed, so a power cut can still undo this start offset.
+        _storedStartOffset = options.IsDurable ? _logStartOffset : 0;
+        _keepsStartCheckpoint = options.LogStartOffset > 0 && !options.IsDurable;
         _flusher = new LogFlusher(this, context, folder, _lock, _epochs, _snapshots, options.IsReadWhole)
         {
             RecoveryPoint = Math.Max(loaded.RecoveryPoint, _logStartOffset),

@@ -77,12 +77,30 @@ public sealed class DeletedRecordsTests : IDisposable
         AfterEachPowerCut(log => Assert.True(log.LogStartOffset == 0 || log.TopicId == TopicId));
     }
 
-    private void AfterEachPowerCut(Action<PartitionLog> check)
+    [Fact]
+    public void A_deletion_is_stored_although_retention_had_reached_it_before_a_kill()
+    {
+        _log.Roll();
+        _disk.FlushVolume("/");
+        _time.Advance(TimeSpan.FromDays(30));
+        _log.DeleteOldSegments();
+        SimulatedDisk afterKill = _disk.AfterKill();
+        using LogManager restarted = Open(afterKill);
+        PartitionLog log = Assert.Single(restarted.Logs);
+        Assert.Equal(Deleted, log.LogStartOffset);
+
+        log.DeleteRecordsBefore(Deleted);
+        Assert.Empty(PartitionLog.StoreStartOffsets([log]));
+
+        AfterEachPowerCut(survivor => Assert.Equal(Deleted, survivor.LogStartOffset), afterKill);
+    }
+
+    private void AfterEachPowerCut(Action<PartitionLog> check, SimulatedDisk? disk = null)
     {
         int survivors = 0;
         for (int seed = 0; seed < PowerCuts; seed++)
         {
-            using LogManager manager = Open(_disk.AfterPowerLoss(new Random(seed)));
+            using LogManager manager = Open((disk ?? _disk).AfterPowerLoss(new Random(seed)));
             foreach (PartitionLog log in manager.Logs)
             {
                 survivors++;

@@ -39,6 +39,9 @@ public sealed record LogLoadOptions
     /// <summary>Whether the clean close made no flush, so that <see cref="RecoveryPoint"/> still applies.</summary>
     public bool IsLeftUnflushed { get; init; }
 
+    /// <summary>Whether the last close flushed all of the log.</summary>
+    internal bool IsDurable => IsClean && !IsLeftUnflushed;
+
     /// <summary>
     /// Whether corruption that is followed by valid records fails the load. Otherwise those records are moved aside.
     /// They are moved aside in any case if each notes that the corrupt part was still unflushed at its append.

@@ -32,7 +32,7 @@ internal sealed partial class LogLoader
 
         // Only a clean shutdown stores the epochs after the last deletion of segments.
         long start = _segments[0].BaseOffset;
-        long startOfEpochs = IsDurable ? Epochs.Earliest?.StartOffset ?? start : start;
+        long startOfEpochs = options.IsDurable ? Epochs.Earliest?.StartOffset ?? start : start;
         long formerStart = _missingSegments.Append(startOfEpochs).Min();
         if (formerStart < start)
         {

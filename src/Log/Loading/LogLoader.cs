@@ -40,11 +40,9 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
 
     public long LogStartOffset => Math.Max(options.LogStartOffset, _segments[0].BaseOffset);
 
-    public long RecoveryPoint => IsDurable ? NextOffset : Math.Min(Math.Min(options.RecoveryPoint, NextOffset), _flushedTo);
+    public long RecoveryPoint => options.IsDurable ? NextOffset : Math.Min(Math.Min(options.RecoveryPoint, NextOffset), _flushedTo);
 
     private LogConfig Config => options.Config;
-
-    private bool IsDurable => options.IsClean && !options.IsLeftUnflushed;
 
     /// <summary>Loads the log, or creates one when the directory is missing or empty. The properties have the result.</summary>
     /// <exception cref="IOException">The device fails, or the directory has unreadable content.</exception>
@@ -111,7 +109,7 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
 
         if (content.Has(LeaderEpochCache.FileName))
         {
-            Epochs.Load(isDurable: IsDurable);
+            Epochs.Load(isDurable: options.IsDurable);
         }
 
         if (options.IsTopicIdRead && options.TopicId != Uuid.Zero)
