@@ -39,5 +39,11 @@ internal static class KeptSeeds
             + "log.flush.interval.ms=2000,log.flush.offset.checkpoint.interval.ms=200,log.index.size.max.bytes=48,log.retention.check.interval.ms=3000,"
             + "lost=1,no-classic-group=on,no-consumer-group=on,no-consumers=on,no-workers=on,retention.bytes=3000,retention.ms=1,segment.bytes=4000,"
             + "shared-stream=on,strike-kinds=2,trimmed=on"),
+
+        // A fetch from before a replica was emptied brought it into the ISR.
+        (525133182, "crash-points=on,delete.retention.ms=2000,diverging=on,haste=4,internal.metadata.log.segment.bytes=16384,"
+            + "leader.imbalance.check.interval.seconds=5,log.flush.start.offset.checkpoint.interval.ms=3000,log.retention.check.interval.ms=3000,"
+            + "log.roll.ms=300,max.incremental.fetch.session.cache.slots=0,no-classic-group=on,no-consumer-group=on,no-readers=on,recreated=on,"
+            + "segment.bytes=200,strike-gap=6,transformers-in-group=on,unclean=setting"),
     ];
 }

@@ -15,9 +15,16 @@ public sealed partial class Partition
 {
     private volatile bool _hasStoppedFollowing;
     private volatile int _reachedLeaderEpoch = NoLeaderEpoch;
+    private volatile FormerEnd? _beforeEmptying;
 
     /// <summary>Whether this follower has agreed with the current leader up to that leader's high watermark.</summary>
     internal bool HasReachedLeader => Follows(_reachedLeaderEpoch);
+
+    /// <summary>
+    /// Whether a fetch from before <see cref="Empty"/> claims records that the log does not have again yet. Such a fetch can still wait
+    /// at the leader or in the network, until the leader epoch ends.
+    /// </summary>
+    internal bool HasClaimedMore => _beforeEmptying is { } former && Follows(former.LeaderEpoch) && Log.LogEndOffset < former.Offset;
 
     /// <summary>
     /// The latest flush or truncation that a fetcher has started. It is kept here because the partition can move to another fetcher, whose
@@ -166,6 +173,7 @@ public sealed partial class Partition
     {
         _reachedLeaderEpoch = NoLeaderEpoch;
         WaitForWork();
+        _beforeEmptying = new FormerEnd(LeaderEpoch, Log.LogEndOffset);
         Log.TruncateFullyAndStartAt(0);
         _waiters.Notify(this);
     }
@@ -214,4 +222,6 @@ public sealed partial class Partition
     private bool Follows(int leaderEpoch) =>
         _role is FollowerRole role && !_isDeleted && !_hasStoppedFollowing
         && role.Registration.LeaderEpoch == leaderEpoch && role.Registration.Leader != _environment.BrokerId;
+
+    private sealed record FormerEnd(int LeaderEpoch, long Offset);
 }

@@ -165,13 +165,15 @@ internal sealed class ReplicaLosses(int brokerId, Uuid incarnationId, StartLosse
             return !state.Replicas.All(replica => state.DirectoryOf(replica) == DirectoryIds.Lost && _image.Cluster.IsActive(replica));
         }
 
-        if (state.Isr.Contains(brokerId))
+        // The leader would add an emptied replica to the ISR for one of its earlier fetches.
+        _ = partitions.TryGet(id.TopicId, id.Partition, out Partition? partition);
+        if (state.Isr.Contains(brokerId) || partition is { HasClaimedMore: true })
         {
             return true;
         }
 
         // Kafka's controller leaves a lost replica among the eligible ones.
-        return state.EligibleLeaderReplicas.Contains(brokerId) && !(partitions.TryGet(id.TopicId, id.Partition, out Partition? partition) && partition.HasReachedLeader);
+        return state.EligibleLeaderReplicas.Contains(brokerId) && partition is not { HasReachedLeader: true };
     }
 
     private sealed class Entry(LogLoss loss)
