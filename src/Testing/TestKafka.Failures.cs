@@ -9,6 +9,9 @@ namespace Compat.Testing;
 /// </summary>
 public sealed partial class TestKafka
 {
+    private const string HiddenExceptionAdvice =
+        "Under `await using`, this exception replaces an earlier one of the test. To see both, dispose the cluster in the framework's teardown.";
+
     private Failure? _lastFailure;
 
     /// <summary>Creates the exception of a failed assertion, and remembers it until the next report of the warnings.</summary>

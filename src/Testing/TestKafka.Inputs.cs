@@ -9,6 +9,8 @@ public sealed partial class TestKafka
 {
     internal SentValues SentValues { get; } = new();
 
+    internal int MaxRequestBytes => _configs[0].Connections.MaxRequestBytes;
+
     /// <summary>Call it before the test sends a record.</summary>
     internal TestInput BeginInput(TopicPartition partition, ReadOnlyMemory<byte>? value)
     {

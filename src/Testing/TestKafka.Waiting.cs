@@ -26,5 +26,7 @@ public sealed partial class TestKafka
         {
             throw Fail($"Not true {patience}: {what}\n{await ClusterReport.CreateAsync(this)}", hasReport: true);
         }
+
+        Consumers.Inputs.NoteWait();
     }
 }

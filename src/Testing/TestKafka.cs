@@ -188,7 +188,14 @@ public sealed partial class TestKafka : IAsyncDisposable
             throw new InvalidOperationException(Combine(earlier, problem));
         }
 
-        ReportWarningsAfter(earlier);
+        try
+        {
+            ReportWarningsAfter(earlier);
+        }
+        catch (KafkaAssertionException e) when (earlier is null)
+        {
+            throw new KafkaAssertionException($"{e.Message}\n{HiddenExceptionAdvice}");
+        }
     }
 
     /// <summary><see cref="DisposeAsync"/> without the report of mistakes and warnings.</summary>

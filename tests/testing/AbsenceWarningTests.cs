@@ -92,6 +92,46 @@ public sealed class AbsenceWarningTests : IAsyncLifetime
         Assert.Equal(2, _kafka.Warnings.Count);
     }
 
+    [Theory]
+    [InlineData("nothing")]
+    [InlineData("a commit")]
+    [InlineData("a condition")]
+    [InlineData("another output")]
+    public async Task A_count_of_0_warns_while_a_group_may_still_work_on_the_input(string awaited)
+    {
+        await _kafka.ProduceAsync("audit", "42", "seen");
+        await Orders.ProduceAsync("42", "declined", partition: 0);
+        using IConsumer<string, string> consumer = _kafka.CreateConsumer("billing", config => config.EnableAutoCommit = false);
+        consumer.Subscribe("orders");
+        ConsumeResult<string, string> input = consumer.Take();
+        await _kafka.Group("billing").ShouldHaveMembersAsync(1);
+        await (awaited switch
+        {
+            "a commit" => Task.Run(() => consumer.Commit(input)),
+            "a condition" => _kafka.WaitUntilAsync(() => true),
+            "another output" => _kafka.Topic("audit").ShouldReceiveAsync(),
+            _ => Task.CompletedTask,
+        });
+
+        await Invoices.ShouldHaveAsync(0);
+
+        Assert.Equal(awaited == "nothing", _kafka.TakeWarnings().Exists(warning => warning.Contains("group billing had not committed", StringComparison.Ordinal)));
+    }
+
+    [Theory]
+    [InlineData(null)]
+    [InlineData("")]
+    public async Task An_absence_by_key_warns_until_a_record_has_a_key(string? none)
+    {
+        await Invoices.ProduceAsync(none, "7");
+        await Invoices.ShouldNotReceiveAsync(TimeSpan.Zero, key: "7");
+        AssertWarning("no record has one");
+
+        await Invoices.ProduceAsync("8", "8");
+        await Invoices.ShouldNotReceiveAsync(TimeSpan.Zero, key: "7");
+        Assert.Empty(_kafka.Warnings);
+    }
+
     [Fact]
     public async Task A_client_that_starts_behind_the_input_has_not_fetched_it()
     {

@@ -50,6 +50,25 @@ public class FailureCauseTests
     }
 
     [Fact]
+    public async Task A_strict_disposal_says_that_it_may_hide_the_tests_exception()
+    {
+        TestKafka kafka = await TestKafka.StartAsync(new() { Strict = true });
+        kafka.Faults.OnProduce().Drop();
+
+        Assert.Contains("await using", await FailAsync(() => kafka.DisposeAsync().AsTask()));
+    }
+
+    [Fact]
+    public async Task A_record_above_the_limit_of_a_request_is_refused_with_that_setting()
+    {
+        await using TestKafka kafka = await TestKafka.StartAsync(new() { Settings = new Dictionary<string, string> { ["socket.request.max.bytes"] = "100000" } });
+
+        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => kafka.Topic("t").ProduceBytesAsync(null, new byte[100_000]));
+
+        Assert.Contains("socket.request.max.bytes", refusal.Message);
+    }
+
+    [Fact]
     public async Task A_fault_without_an_action_does_not_hide_the_assertion()
     {
         TestKafka kafka = await TestKafka.StartAsync();

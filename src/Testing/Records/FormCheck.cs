@@ -49,6 +49,12 @@ internal sealed class FormCheck
             return;
         }
 
+        if (_pattern is { ViewKey: int or long, Kind: PatternKind.Bytes } && stored.Decoded is not null)
+        {
+            _whole.Evidence.NoteOther(Mismatch.OfNumberWithSchema(stored));
+            return;
+        }
+
         SchemaValue? decoded = _pattern.Kind == PatternKind.Bytes || _form == Form.Binary ? null : stored.Decoded;
         if (decoded?.Schema is AvroSchema or ProtobufSchema)
         {
@@ -119,7 +125,7 @@ internal sealed class FormCheck
         }
         else if (_whole.Evidence.Needs(stored))
         {
-            _whole.Evidence.NoteOther(Mismatch.OfWhole(stored, _form, actual));
+            _whole.Evidence.NoteOther(_pattern.ViewKey is null ? Mismatch.OfWhole(stored, _form, actual) : Mismatch.OfViewKey(stored, _form, actual));
         }
     }
 

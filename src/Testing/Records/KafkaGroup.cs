@@ -115,6 +115,7 @@ public sealed class KafkaGroup
             () => $"Group {Name} should commit offset {offset} of {topic}-{partition}",
             within,
             ofTopic: _topicOf(topic));
+        _kafka.Consumers.Inputs.NoteWait();
     }
 
     /// <summary>Waits until the group has committed all of a topic's current records.</summary>
@@ -138,10 +139,15 @@ public sealed class KafkaGroup
             within,
             ofTopic: content.Topic);
         content.WarnOfDoubts(Name, isKnown);
+        _kafka.Consumers.Inputs.NoteWait();
     }
 
     /// <inheritdoc/>
     public override string ToString() => Name;
+
+    /// <summary>Whether its coordinator shows that the group has not committed a record. It does not wait for the coordinator.</summary>
+    internal async Task<bool> LacksCommitAsync(TopicPartition partition, long offset) =>
+        await TryReadAsync(partition.Topic) is { } state && (state.Committed(partition.Topic, partition.Partition) ?? 0) <= offset;
 
     /// <summary>A line about its members and offsets.</summary>
     internal async Task<string> DescribeAsync() => Describe(await TryReadAsync());

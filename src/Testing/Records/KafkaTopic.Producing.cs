@@ -14,7 +14,14 @@ namespace Compat.Testing;
 /// <summary>The records that a test sends itself.</summary>
 public sealed partial class KafkaTopic
 {
+    /// <summary>A serializer can put the id of the value's schema into this header.</summary>
+    internal const string ValueIdHeader = "__value_schema_id";
+
+    private const string KeyIdHeader = "__key_schema_id";
     private const int ByKey = -1;
+
+    // The least that a request adds to its record: its own header and fields, and those of the batch.
+    private const int RequestOverhead = RecordBatch.HeaderSize + 40;
 
     /// <inheritdoc cref="ProduceAsync(string?, string?, IEnumerable{KeyValuePair{string, string?}}?, DateTimeOffset?, int)"/>
     [EditorBrowsable(EditorBrowsableState.Never)]
@@ -51,6 +58,7 @@ public sealed partial class KafkaTopic
     /// <summary>Appends a record, and creates the topic if it is missing.</summary>
     internal async Task<Delivery> AppendAsync(ProducerRecord record, KeyHash usualHash)
     {
+        DemandFitsRequest(record);
         TopicImage topic = await CreateIfMissingAsync(Math.Max((record.Partition ?? 0) + 1, _kafka.DefaultPartitions));
         int partition = record.Partition ?? await ChoosePartitionAsync(topic, record.Key, usualHash);
         if (partition < 0 || partition >= topic.Partitions.Length)
@@ -130,12 +138,24 @@ public sealed partial class KafkaTopic
 
     internal void WarnOfMissedSchema(ProducerRecord record, bool isKey, string sent, string remedy)
     {
-        // A serializer can put the schema's id into a header.
-        string idHeader = isKey ? "__key_schema_id" : "__value_schema_id";
+        string idHeader = isKey ? KeyIdHeader : ValueIdHeader;
         bool hasId = Array.Exists(record.Headers ?? [], header => header.Key == idHeader);
         if (!hasId && InputCheck.FindMissedSchema(_kafka, Name, isKey, sent) is { } problem)
         {
             _kafka.Warn($"{problem} {remedy}");
+        }
+    }
+
+    /// <summary>A broker closes the connection of a larger request, so the send would end with a timeout.</summary>
+    private void DemandFitsRequest(ProducerRecord record)
+    {
+        long size = (record.Key?.Length ?? 0L) + (record.Value?.Length ?? 0L)
+            + (record.Headers ?? []).Sum(header => Encoding.UTF8.GetByteCount(header.Key) + (header.Value?.Length ?? 0L));
+        int limit = _kafka.MaxRequestBytes;
+        if (size + RequestOverhead + Name.Length > limit)
+        {
+            throw new InvalidOperationException(
+                $"{Name} refuses a record of {size} bytes. A request may have {limit} bytes, which is the broker's socket.request.max.bytes.");
         }
     }
 

@@ -12,6 +12,18 @@ internal sealed record Mismatch(string Problem, string Remedy, KafkaRecord Recor
         RemedyFor(stored, actual),
         stored.Record);
 
+    /// <summary>A typed view takes its key as a string, a number or bytes, and its predicate does not get the key.</summary>
+    public static Mismatch OfViewKey(StoredPart stored, Form wanted, Form actual) => OfWhole(stored, wanted, actual) with
+    {
+        Remedy = actual == Form.Binary ? "Pass the key's bytes." : $"Pass a string, like \"{SampleOf(stored)}\".",
+    };
+
+    public static Mismatch OfNumberWithSchema(StoredPart stored) => new(
+        "The key is stored with a schema, and such a key is matched as text.", $"Pass a string, like \"{SampleOf(stored)}\".", stored.Record);
+
+    public static Mismatch OfMissingKey(KafkaRecord record) =>
+        new("The pattern has a key, but no record has one.", "Leave out the key, and describe the value.", record);
+
     /// <summary>A member or an item has another type.</summary>
     public static Mismatch OfMember(StoredPart stored, JsonValue wanted, JsonValue actual) => new(
         $"The pattern has {PathOf(stored, wanted)} as {Forms.Describe(Forms.OfMember(wanted))}, but it is stored as {Forms.Describe(Forms.OfMember(actual))}.",

@@ -46,6 +46,9 @@ internal sealed class PayloadPattern(byte[] bytes, PatternKind kind, PayloadForm
     /// <summary>Further encodings that match exactly.</summary>
     public byte[][] OtherBytes { get; init; } = [];
 
+    /// <summary>The key that a typed view has encoded; null for other patterns. A view has its own remedies.</summary>
+    public object? ViewKey { get; init; }
+
     /// <summary>The forms that the records so far have had.</summary>
     public FormCheck Check => field ??= new FormCheck(this);
 

@@ -58,12 +58,14 @@ internal sealed class TopicAssertions(TestKafka kafka, TopicRange range, bool de
     public async Task<KafkaRecord> ExpectAsync(WantedRecord wanted, TimeSpan? within)
     {
         wanted = wanted with { Sent = kafka.SentValues };
+        TestInput? input = kafka.Consumers.Inputs.FindLastBeside(range.Topic);
         var reader = new TopicReader(kafka, range);
         var search = new RecordSearch(wanted, CreateDecoding(wanted), keepsNearest: true);
         var patience = new Patience(within);
         if (await patience.UntilAsync(() => search.FindAsync(reader.ReadAsync())))
         {
             KafkaRecord found = search.Found!;
+            input?.NoteWait();
             kafka.LateRecords.NoteExpected(found, wanted);
             await new SerializerCheck(kafka, TopicRange.Of(found.Topic, found.Partition, found.Offset, found.Offset + 1), wanted).RunAsync();
             return found;
@@ -94,6 +96,10 @@ internal sealed class TopicAssertions(TestKafka kafka, TopicRange range, bool de
         string assertion = $"The check that {range} has no record{unwanted}";
         await FinishAbsenceAsync(reader, unwanted, input, assertion);
         WarnOfPattern(unwanted, assertion);
+        if (during > TimeSpan.Zero)
+        {
+            input?.NoteWait();
+        }
 
         async Task CheckAsync()
         {
@@ -108,6 +114,9 @@ internal sealed class TopicAssertions(TestKafka kafka, TopicRange range, bool de
     public async Task<CountedRecords> ExpectCountAsync(int count, TimeSpan? within)
     {
         TestInput? input = kafka.Consumers.Inputs.FindLastBeside(range.Topic);
+
+        // A commit after the count would not show that the application had finished before it.
+        string? busyGroup = count == 0 ? await FindBusyGroupAsync(input) : null;
         var records = new CountedRecords(kafka, range, CreateDecoding());
         TopicReader reader = records.Reader;
         string wish = $"{range} should have {Report.Count(count, "record")}";
@@ -122,10 +131,11 @@ internal sealed class TopicAssertions(TestKafka kafka, TopicRange range, bool de
         string assertion = $"The check that {range} has {Report.Count(count, "record")}";
         if (count == 0)
         {
-            await FinishAbsenceAsync(reader, new WantedRecord(), input, assertion);
+            await FinishAbsenceAsync(reader, new WantedRecord(), input, assertion, busyGroup);
             return records;
         }
 
+        input?.NoteWait();
         WarnOfDoubts(finality!, assertion);
         kafka.LateRecords.NoteCounted(reader.Covered);
         await new SerializerCheck(kafka, reader.Covered, wanted: null).RunAsync();
@@ -174,7 +184,7 @@ internal sealed class TopicAssertions(TestKafka kafka, TopicRange range, bool de
         new(unwanted, CreateDecoding(unwanted), keepsNearest: false) { Skips = kafka.LateRecords.Contains };
 
     /// <summary>Waits for the writes that are in flight at the end of an absence, and notes an unwanted record among them.</summary>
-    private async Task FinishAbsenceAsync(TopicReader reader, WantedRecord unwanted, TestInput? input, string assertion)
+    private async Task FinishAbsenceAsync(TopicReader reader, WantedRecord unwanted, TestInput? input, string assertion, string? busyGroup = null)
     {
         RecordSearch search = CreateAbsenceSearch(unwanted);
         var finality = new Finality(kafka, range, isAbsence: true);
@@ -190,7 +200,7 @@ internal sealed class TopicAssertions(TestKafka kafka, TopicRange range, bool de
         }
 
         WarnOfDoubts(finality, assertion);
-        WarnOfUnreadInput(input, assertion);
+        WarnOfInput(input, busyGroup, assertion);
 
         async Task<bool> IsDecidedAsync()
         {
@@ -200,13 +210,43 @@ internal sealed class TopicAssertions(TestKafka kafka, TopicRange range, bool de
         }
     }
 
-    private void WarnOfUnreadInput(TestInput? input, string assertion)
+    /// <summary>A running group that may still be working on the input; null if there is none, or the test has waited.</summary>
+    private async Task<string?> FindBusyGroupAsync(TestInput? input)
+    {
+        // A fault that has hit the output shows that the application has answered.
+        if (input?.UnawaitedOffset is not { } offset || kafka.Traffic.Any(request => request.Fault is not null && request.Topics.Contains(range.Topic)))
+        {
+            return null;
+        }
+
+        foreach (string group in kafka.Consumers.FindGroupsOf(input.Partition))
+        {
+            if (await kafka.Group(group).LacksCommitAsync(input.Partition, offset))
+            {
+                return group;
+            }
+        }
+
+        return null;
+    }
+
+    private void WarnOfInput(TestInput? input, string? busyGroup, string assertion)
     {
         // A missing topic has its own warning.
-        if (input?.UnreadOffset is { } offset && kafka.Client.LatestImage?.Topics.TryGet(range.Topic, out TopicImage? _) == true)
+        if (input is null || kafka.Client.LatestImage?.Topics.TryGet(range.Topic, out TopicImage? _) != true)
+        {
+            return;
+        }
+
+        if (input.UnreadOffset is { } offset)
         {
             kafka.Warn($"{assertion} may prove nothing. No client has fetched the test's input at {input.Partition} offset {offset}. "
                 + "Check that the application runs, uses this cluster, and does not start at the topic's end. Then wait until its group has caught up.");
+        }
+        else if (busyGroup is not null)
+        {
+            kafka.Warn($"{assertion} may prove nothing. A count of 0 returns at once, and group {busyGroup} had not committed the test's input "
+                + $"in {input.Partition}. First wait until that group has caught up, or for a later output.");
         }
     }
 

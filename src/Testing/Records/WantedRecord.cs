@@ -11,6 +11,7 @@ internal sealed record RecordCondition(Func<List<KafkaRecord>, Task<KafkaRecord?
 internal sealed record WantedRecord
 {
     private readonly FormBudget _budget = new();
+    private readonly FormEvidence _keyPresence = new();
     private bool _hasMatch;
 
     public PayloadPattern? Key { get; init; }
@@ -37,7 +38,8 @@ internal sealed record WantedRecord
     /// <summary>The first part that the records so far have only in another form.</summary>
     public Mismatch? Doubt => _hasMatch
         ? null
-        : Key?.Check.Doubt ?? Value?.Check.Doubt ?? Headers.Select(header => header.Doubt).FirstOrDefault(doubt => doubt is not null) ?? Reads?.Doubt;
+        : Key?.Check.Doubt ?? Value?.Check.Doubt ?? Headers.Select(header => header.Doubt).FirstOrDefault(doubt => doubt is not null) ?? Reads?.Doubt
+            ?? _keyPresence.Doubt;
 
     /// <inheritdoc cref="ReleasedDoubts.Strict"/>
     public Mismatch? StrictDoubt => Key?.Released.Strict ?? Value?.Released.Strict;
@@ -117,6 +119,7 @@ internal sealed record WantedRecord
             return true;
         }
 
+        NoteKeyPresence(record);
         Key?.Check.Note(key, _budget);
         Value?.Check.Note(value, _budget);
         for (int index = 0; index < Headers.Count; index++)
@@ -125,6 +128,19 @@ internal sealed record WantedRecord
         }
 
         return isMatch;
+    }
+
+    private void NoteKeyPresence(KafkaRecord record)
+    {
+        // Some producers write an empty key for none.
+        if (Key is null || Key.Bytes.IsEmpty || record.KeyBytes is { IsEmpty: false })
+        {
+            _keyPresence.NoteFit(null);
+        }
+        else if (_keyPresence.Needs(null))
+        {
+            _keyPresence.NoteOther(Mismatch.OfMissingKey(record));
+        }
     }
 
     private StoredPart? KeyOf(KafkaRecord record) => Key is null ? null : StoredPart.KeyOf(record, record.DecodedKey);

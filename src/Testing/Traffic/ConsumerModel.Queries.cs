@@ -39,6 +39,15 @@ internal sealed partial class ConsumerModel
         }
     }
 
+    /// <summary>The groups in which a connected member has a partition.</summary>
+    public List<string> FindGroupsOf(TopicPartition partition)
+    {
+        lock (_lock)
+        {
+            return [.. _members.Values.Where(each => each.Connection.IsOpen && each.Partitions.Contains(partition)).Select(each => each.Key.Group).Distinct()];
+        }
+    }
+
     public Liveness LivenessOf(MemberKey key)
     {
         lock (_lock)

@@ -15,6 +15,7 @@ internal sealed class TestInput(TopicPartition partition, long number, string? s
     private long _fetchedFrom = long.MaxValue;
     private long _fetchedUntil;
     private bool _isFetched;
+    private bool _isAwaited;
 
     public TopicPartition Partition => partition;
 
@@ -31,6 +32,26 @@ internal sealed class TestInput(TopicPartition partition, long number, string? s
             {
                 return _isFetched ? null : _offset;
             }
+        }
+    }
+
+    /// <summary>Its offset if it is stored, and the test has not waited for the application since.</summary>
+    public long? UnawaitedOffset
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _isAwaited ? null : _offset;
+            }
+        }
+    }
+
+    public void NoteWait()
+    {
+        lock (_lock)
+        {
+            _isAwaited = true;
         }
     }
 

@@ -41,6 +41,18 @@ internal sealed class TestInputs
         }
     }
 
+    /// <summary>Notes a wait that has passed, and that may concern any of the records.</summary>
+    public void NoteWait()
+    {
+        lock (_lock)
+        {
+            foreach (TestInput input in _lastByTopic.Values)
+            {
+                input.NoteWait();
+            }
+        }
+    }
+
     /// <summary>Notes the suffix of a <see cref="KafkaScope"/>, so that parallel tests do not see each other's inputs. It keeps the last 1,000.</summary>
     public void AddScope(string suffix)
     {

@@ -66,7 +66,7 @@ public sealed class TypedViewTests : IAsyncLifetime
     [Fact]
     public async Task A_tombstone_is_no_value()
     {
-        await Invoices.ProduceAsync("42", null!);
+        await Invoices.ProduceAsync("42", null);
         await Topic.ShouldReceiveTombstoneAsync("42");
 
         await Invoices.ShouldNotReceiveAsync(TimeSpan.Zero, where: _ => true);
@@ -105,6 +105,19 @@ public sealed class TypedViewTests : IAsyncLifetime
 
         await FailsAsync("should not", () => Invoices.ShouldNotReceiveAsync(TimeSpan.Zero, forbidden));
         await Invoices.ShouldNotReceiveAsync(TimeSpan.Zero, 43);
+    }
+
+    [Fact]
+    public async Task A_failure_names_a_remedy_that_a_view_has()
+    {
+        await Invoices.ProduceAsync("7", Paid);
+        await FailsAsync("Pass a string, like \"7\".", () => Invoices.ShouldReceiveAsync(7, within: TimeSpan.Zero));
+
+        KafkaTopic<Entry> binary = (await Topic.FromNowAsync()).Of<Entry>(Web);
+        await Topic.ProduceBytesAsync(Guid.Empty.ToByteArray(), [0, 0, 0, 0, 1, .. "{}"u8]);
+        await FailsAsync("Pass the key's bytes.", () => binary.ShouldReceiveAsync(Guid.Empty.ToString(), within: TimeSpan.Zero));
+        await FailsAsync("begins with a schema id", binary.ReadAsync);
+        await FailsAsync("select the records by headers", Topic.Of<int[]>(Web).ReadAsync);
     }
 
     [Fact]

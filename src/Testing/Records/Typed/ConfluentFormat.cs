@@ -30,7 +30,10 @@ internal static class ConfluentFormat<T>
             throw Refuse(deserializer, "deserializer", nameof(deserializer));
         }
 
-        return new ValueFormat<T>(read, write);
+        // A registry's serializer would register its schema. Confluent's are asynchronous, or wrapped by its own adapter.
+        bool mayRegister = FindMethod(serializer, "IAsyncSerializer", "SerializeAsync") is not null
+            || serializer.GetType().Namespace == "Confluent.Kafka.SyncOverAsync";
+        return new ValueFormat<T>(read, write) { Echo = mayRegister ? null : write };
     }
 
     private static ArgumentException Refuse(object given, string role, string parameter) => new(

@@ -10,14 +10,17 @@ public sealed partial class KafkaTopic
     internal const string UsesReflection = "It uses reflection. Pass two functions instead.";
 
     /// <summary>A view whose values are JSON. A member that the type lacks fails the read, so that a wrong name cannot leave a default.</summary>
-    /// <remarks>A type for only a part of the value needs <c>[JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Skip)]</c>.</remarks>
-    /// <param name="options">The application's options.</param>
+    /// <remarks>
+    /// It also fills members without a public setter. A type for only a part of the value needs
+    /// <c>[JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Skip)]</c>.
+    /// </remarks>
+    /// <param name="options">The application's options, or <c>JsonSerializerOptions.Default</c> if it has none.</param>
     [RequiresUnreferencedCode(UsesReflection)]
     [RequiresDynamicCode(UsesReflection)]
     public KafkaTopic<T> Of<T>(JsonSerializerOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
-        return new KafkaTopic<T>(_kafka, this, ValueFormat<T>.OfJson(options));
+        return new KafkaTopic<T>(_kafka, this, JsonFormat<T>.Create(options));
     }
 
 #pragma warning disable RS0026 // The first parameter selects the overload, whichever optional ones a call omits.
@@ -43,7 +46,8 @@ public sealed partial class KafkaTopic
     {
         if (read is null && write is null)
         {
-            throw new ArgumentException("Pass the application's JsonSerializerOptions, its serializers, or functions that read and write a value.");
+            throw new ArgumentException("Pass the application's JsonSerializerOptions, its serializers, or functions that read and write a value. "
+                + "For an application without options, pass JsonSerializerOptions.Default.");
         }
 
         return new KafkaTopic<T>(_kafka, this, ValueFormat<T>.OfFunctions(read, write));

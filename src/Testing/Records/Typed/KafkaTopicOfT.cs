@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Text.Json;
 using Compat.Client.Producing;
 using Compat.Testing.Records;
 using Compat.Testing.Records.Typed;
@@ -35,7 +36,7 @@ public sealed class KafkaTopic<T>
     /// <exception cref="ArgumentException">The key has an unsupported type.</exception>
     /// <exception cref="InvalidOperationException">The view cannot write, or the topic rejects the record.</exception>
     public async Task<long> ProduceAsync(
-        object? key, T value, IEnumerable<KeyValuePair<string, string?>>? headers = null, DateTimeOffset? timestamp = null)
+        object? key, T? value, IEnumerable<KeyValuePair<string, string?>>? headers = null, DateTimeOffset? timestamp = null)
     {
         ValueWriter<T> write = _format.Write ?? throw Lacks("a serializer or a write function");
         byte[]? keyBytes = TypedKey.Encode(key);
@@ -67,8 +68,8 @@ public sealed class KafkaTopic<T>
         [CallerArgumentExpression(nameof(where))] string what = "")
     {
         ValueReader<T> read = RequireReader();
-        WantedRecord wanted = Select(TypedKey.Expected(key), where, what, headers) with { SkipsTombstones = true };
-        return await ReadAsync(read, await _topic.Assertions.ExpectAsync(wanted, within));
+        WantedRecord wanted = Select(TypedKey.Expected(key), where, what, headers, roundTrip: null) with { SkipsTombstones = true };
+        return await ReadAsync(read, await _topic.Assertions.ExpectAsync(wanted, within), CreateRoundTrip());
     }
 
     /// <summary>Checks that no matching record arrives, like the untyped method. A condition skips tombstones.</summary>
@@ -85,7 +86,7 @@ public sealed class KafkaTopic<T>
         Func<T, bool>? where = null,
         IEnumerable<KeyValuePair<string, string?>>? headers = null,
         [CallerArgumentExpression(nameof(where))] string what = "") =>
-        await _topic.Assertions.ExpectNoneAsync(Select(TypedKey.Forbidden(key), where, what, headers), during);
+        await _topic.Assertions.ExpectNoneAsync(Select(TypedKey.Forbidden(key), where, what, headers, CreateRoundTrip()), during);
 
     /// <summary>Waits until the topic has this many readable records, like the untyped method, and returns their values.</summary>
     /// <param name="records">The number of records.</param>
@@ -105,7 +106,13 @@ public sealed class KafkaTopic<T>
 
     private InvalidOperationException Lacks(string part) => new($"This call needs {part} for {_topic.Name}. Pass it to Of<{TypeName}>.");
 
-    private WantedRecord Select(PayloadPattern? key, Func<T, bool>? where, string what, IEnumerable<KeyValuePair<string, string?>>? headers)
+    private RoundTrip CreateRoundTrip() => new((record, difference) => _kafka.Warn(
+        $"A view of {TypeName} has not returned what {_topic.Name} stores: {difference} "
+        + $"Check that the record has this type, and that the member can be set. The record is {record}"));
+
+    /// <summary>A wait passes no round trip, because only the record that ends it matters.</summary>
+    private WantedRecord Select(
+        PayloadPattern? key, Func<T, bool>? where, string what, IEnumerable<KeyValuePair<string, string?>>? headers, RoundTrip? roundTrip)
     {
         WantedRecord wanted = WantedRecord.OfText(key: null, value: null, where: null, headers) with { Key = key };
         if (where is null)
@@ -120,7 +127,7 @@ public sealed class KafkaTopic<T>
         {
             foreach (KafkaRecord candidate in candidates)
             {
-                if (where(await ReadAsync(read, candidate)))
+                if (where(await ReadAsync(read, candidate, roundTrip)))
                 {
                     return candidate;
                 }
@@ -133,17 +140,18 @@ public sealed class KafkaTopic<T>
     private async Task<IReadOnlyList<T>> ReadAllAsync(ValueReader<T> read, CountedRecords records)
     {
         List<T> values = [];
+        RoundTrip roundTrip = CreateRoundTrip();
         await records.VisitAsync(async batch =>
         {
             foreach (KafkaRecord record in batch)
             {
-                values.Add(await ReadAsync(read, record));
+                values.Add(await ReadAsync(read, record, roundTrip));
             }
         });
         return values;
     }
 
-    private async Task<T> ReadAsync(ValueReader<T> read, KafkaRecord record)
+    private async Task<T> ReadAsync(ValueReader<T> read, KafkaRecord record, RoundTrip? roundTrip)
     {
         if (record.ValueBytes is not { } bytes)
         {
@@ -160,11 +168,26 @@ public sealed class KafkaTopic<T>
             // Deserializers often wrap the exception that names the cause.
             Exception root = e.GetBaseException();
             string cause = e.Message.Contains(root.Message, StringComparison.Ordinal) ? e.Message : $"{e.Message} {root.Message}";
-            throw Unreadable(record, $"{e.GetType().Name}: {cause}", e);
+            throw Unreadable(record, $"{e.GetType().Name}: {cause}\n{RemedyFor(bytes.Span, root)}", e);
         }
 
-        return value ?? throw Unreadable(record, "Its value was read as null.");
+        if (value is null)
+        {
+            throw Unreadable(record, "Its value was read as null.");
+        }
+
+        if (roundTrip is not null)
+        {
+            await roundTrip.CheckAsync(record, value, _format.Echo);
+        }
+
+        return value;
     }
+
+    private static string RemedyFor(ReadOnlySpan<byte> value, Exception cause) => cause is JsonException && value is [0, _, _, _, _, _, ..]
+        ? "The value begins with a schema id, so it is not plain JSON. Pass the application's deserializer to Of."
+        : "If the topic has several types, select the records by headers, or use a view of their base type. "
+            + "A view with a read function is as lenient as that function.";
 
     private KafkaAssertionException Unreadable(KafkaRecord record, string cause, Exception? inner = null) =>
         _kafka.Fail($"A record of {_topic.Name} cannot be read as {TypeName}:\n  {record}\n{cause}", inner: inner);

@@ -22,7 +22,7 @@ internal static class TypedKey
 
     /// <summary>The pattern of an expected key; null matches any.</summary>
     public static PayloadPattern? Expected(object? key) =>
-        key is null or string ? PayloadPattern.OfText((string?)key) : new PayloadPattern(Encode(key)!, PatternKind.Bytes);
+        Encode(key) is { } bytes ? new PayloadPattern(bytes, key is string ? PatternKind.Text : PatternKind.Bytes) { ViewKey = key } : null;
 
     /// <summary>The pattern of a forbidden key. A number matches in every width and as text, or <c>42</c> for <c>42L</c> would always pass.</summary>
     public static PayloadPattern? Forbidden(object? key)
@@ -36,6 +36,8 @@ internal static class TypedKey
         byte[] wide = Encode(number);
         return new PayloadPattern(Encoding.UTF8.GetBytes(number.ToString(CultureInfo.InvariantCulture)), PatternKind.Json)
         {
+            ViewKey = key,
+
             // A JSON pattern alone does not match number bytes that are also text.
             OtherBytes = number is >= int.MinValue and <= int.MaxValue ? [wide, wide[^sizeof(int)..]] : [wide],
         };

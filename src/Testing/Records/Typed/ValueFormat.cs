@@ -1,6 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
-using System.Text.Json;
-using System.Text.Json.Serialization;
 using Compat.Wire.Records;
 
 namespace Compat.Testing.Records.Typed;
@@ -17,15 +14,10 @@ internal sealed record ValueFormat<T>(ValueReader<T>? Read, ValueWriter<T>? Writ
     /// <summary>The type's name in messages.</summary>
     public static string TypeName => TypeNames.Of(typeof(T));
 
+    /// <summary>The writer for the <see cref="RoundTrip"/>; null if there is none without side effects.</summary>
+    public ValueWriter<T>? Echo { get; init; } = Write;
+
     public static ValueFormat<T> OfFunctions(Func<byte[], T>? read, Func<T, byte[]>? write) => new(
         read is null ? null : (bytes, _) => Task.FromResult(read(bytes)),
         write is null ? null : (value, _) => Task.FromResult<byte[]?>(write(value)));
-
-    [RequiresUnreferencedCode(KafkaTopic.UsesReflection)]
-    [RequiresDynamicCode(KafkaTopic.UsesReflection)]
-    public static ValueFormat<T> OfJson(JsonSerializerOptions options)
-    {
-        var strict = new JsonSerializerOptions(options) { UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow };
-        return OfFunctions(bytes => JsonSerializer.Deserialize<T>(bytes, strict)!, value => JsonSerializer.SerializeToUtf8Bytes(value, strict));
-    }
 }
