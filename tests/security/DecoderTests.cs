@@ -57,6 +57,14 @@ public class DecoderTests
     }
 
     [Theory]
+    [InlineData("1303615f2a", "CN=a_*")]
+    [InlineData("160361c3a4", "CN=aä")]
+    [InlineData("130361ff62", "2.5.4.3=#130361ff62")]
+    [InlineData("0c0361ff62", "2.5.4.3=#0c0361ff62")]
+    public void A_name_outside_the_alphabet_of_its_type_is_read(string value, string expected) =>
+        Assert.Equal(expected, DistinguishedName.Format(new X500DistinguishedName(Convert.FromHexString($"300e310c300a0603550403{value}"))));
+
+    [Theory]
     [InlineData("DEFAULT", "CN=Ann,O=X", "CN=Ann,O=X")]
     [InlineData("RULE:^CN=(.*?),OU=ServiceUsers.*$/$1/,DEFAULT", "CN=svc,OU=ServiceUsers,O=X", "svc")]
     [InlineData("RULE:^CN=(.*?),O=.*$/dev-$1/U", "CN=Ann,O=X", "DEV-ANN")]

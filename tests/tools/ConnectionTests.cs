@@ -14,6 +14,29 @@ public sealed class ConnectionTests(SharedKafka shared)
         Assert.EndsWith("]\n)\n", text);
     }
 
+    [Theory]
+    [InlineData("topics", "--list")]
+    [InlineData("read", "TOPIC")]
+    [InlineData("redrive", "TOPIC")]
+    public async Task An_address_without_a_host_means_localhost(string tool, string word)
+    {
+        string topic = await shared.CreateTopicAsync();
+
+        ToolResult result = await ToolCall.RunAsync(tool, word.Replace("TOPIC", topic), "--bootstrap-server", $":{shared.Address.Split(':')[1]}");
+
+        Assert.True(result.ExitCode == 0, result.Error);
+    }
+
+    [Fact]
+    public async Task Redrive_takes_a_topic_with_a_dash_after_two_dashes()
+    {
+        await shared.Kafka.CreateTopicAsync("-letters");
+
+        ToolResult result = await ToolCall.RunAsync("redrive", "--bootstrap-server", shared.Address, "--reason=--help", "--", "-letters");
+
+        Assert.True(result.ExitCode == 0, result.Error);
+    }
+
     [Fact]
     public async Task The_health_check_fails_at_once_if_nothing_listens()
     {

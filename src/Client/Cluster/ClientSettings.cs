@@ -33,6 +33,21 @@ public sealed class ClientSettings(IReadOnlyDictionary<string, string> values)
     public IReadOnlyList<(string Host, int Port)>? Addresses(string name) =>
         Text(name) is { } text ? [.. text.TrimEnd(',').Split(',', StringSplitOptions.TrimEntries).Select(address => AddressOf(name, address))] : null;
 
+    /// <summary>One address of <see cref="Addresses"/>; null if it is none. An empty host means localhost.</summary>
+    public static (string Host, int Port)? ParseAddress(string text)
+    {
+        string address = text.Trim().Split("://")[^1];
+        int colon = address.LastIndexOf(':');
+        if (colon < 0 || text.Trim().Any(char.IsWhiteSpace)
+            || !ushort.TryParse(address.AsSpan(colon + 1), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out ushort port))
+        {
+            return null;
+        }
+
+        string host = address[..colon].Trim('[', ']');
+        return (host.Length == 0 ? "localhost" : host, port);
+    }
+
     /// <summary>Puts <c>localhost:</c> before each bare port in a list of addresses.</summary>
     public static string WithDefaultHost(string addresses)
     {
@@ -44,12 +59,6 @@ public sealed class ClientSettings(IReadOnlyDictionary<string, string> values)
 
     private static FormatException Invalid(string name, string value, string advice) => new($"Invalid value {value} for configuration {name}: {advice}");
 
-    private static (string Host, int Port) AddressOf(string name, string text)
-    {
-        string address = text.Split("://")[^1];
-        int colon = address.LastIndexOf(':');
-        return colon > 0 && ushort.TryParse(address.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out ushort port)
-            ? (address[..colon].Trim('[', ']'), port)
-            : throw Invalid(name, text, "use HOST:PORT, such as localhost:9092");
-    }
+    private static (string Host, int Port) AddressOf(string name, string text) =>
+        ParseAddress(text) ?? throw Invalid(name, text, "use HOST:PORT, such as localhost:9092");
 }

@@ -2,6 +2,7 @@ using System.Formats.Asn1;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using System.Text.Unicode;
 
 namespace Compat.Security.Tls;
 
@@ -59,14 +60,35 @@ internal static class DistinguishedName
         _ => null,
     };
 
+    /// <summary>Null if the value is no text. Its hexadecimal form then keeps two such names apart.</summary>
     private static string? TextOf(ReadOnlyMemory<byte> value)
     {
         var reader = new AsnReader(value, AsnEncodingRules.BER);
         Asn1Tag tag = reader.PeekTag();
-        return tag.TagClass == TagClass.Universal && (UniversalTagNumber)tag.TagValue is UniversalTagNumber.UTF8String or UniversalTagNumber.PrintableString
-                or UniversalTagNumber.T61String or UniversalTagNumber.IA5String or UniversalTagNumber.BMPString
-            ? reader.ReadCharacterString((UniversalTagNumber)tag.TagValue)
-            : null;
+        var type = (UniversalTagNumber)tag.TagValue;
+        if (tag.TagClass != TagClass.Universal)
+        {
+            return null;
+        }
+
+        // Java and OpenSSL do not check these alphabets, and real certificates have _, *, @ or & in a PrintableString.
+        if (type is UniversalTagNumber.PrintableString or UniversalTagNumber.IA5String && !tag.IsConstructed)
+        {
+            ReadOnlySpan<byte> bytes = reader.PeekContentBytes().Span;
+            return Utf8.IsValid(bytes) ? Encoding.UTF8.GetString(bytes) : null;
+        }
+
+        try
+        {
+            return type is UniversalTagNumber.UTF8String or UniversalTagNumber.PrintableString or UniversalTagNumber.T61String
+                or UniversalTagNumber.IA5String or UniversalTagNumber.BMPString
+                ? reader.ReadCharacterString(type)
+                : null;
+        }
+        catch (AsnContentException)
+        {
+            return null;
+        }
     }
 
     private static string Escape(string text)

@@ -8,6 +8,13 @@ internal static class BrokerDialectParser
         var words = new Queue<string>(result.Raw);
         while (words.TryDequeue(out string? word))
         {
+            // Two dashes precede a last word that begins with a dash.
+            if (word == "--" && tool.Words is not null && result.Words.Count == 0 && words.Count == 1)
+            {
+                result.Words.Add(words.Dequeue());
+                continue;
+            }
+
             // A single dash names a standard stream.
             if ((word == "-" || !word.StartsWith('-')) && tool.Words is not null && result.Words.Count == 0)
             {

@@ -197,10 +197,5 @@ public static class Connection
         return $"No resolvable bootstrap urls given in {key}";
     }
 
-    private static string? HostOf(string text)
-    {
-        string address = text.Split("://")[^1];
-        int colon = address.LastIndexOf(':');
-        return colon > 0 && !text.Any(char.IsWhiteSpace) && JavaText.TryParse(address[(colon + 1)..], 0, ushort.MaxValue) is not null ? address[..colon].Trim('[', ']') : null;
-    }
+    private static string? HostOf(string text) => ClientSettings.ParseAddress(text)?.Host;
 }

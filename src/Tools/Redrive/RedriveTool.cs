@@ -277,16 +277,8 @@ internal static class RedriveTool
         return ClientEnvironment.Apply(properties, run.Files, run.Context.Variable);
     }
 
-    private static (string Host, int Port) ParseServer(string text)
-    {
-        int colon = text.LastIndexOf(':');
-        if (colon <= 0 || JavaText.TryParse(text[(colon + 1)..], 1, ushort.MaxValue) is not { } port)
-        {
-            throw UsageException.BadValue("bootstrap-server", "HOST:PORT", text);
-        }
-
-        return (text[..colon].Trim('[', ']'), (int)port);
-    }
+    private static (string Host, int Port) ParseServer(string text) =>
+        ClientSettings.ParseAddress(text) is { Port: > 0 } address ? address : throw UsageException.BadValue("bootstrap-server", "HOST:PORT", text);
 
     private static long ParseNumber(string option, string text, long max = long.MaxValue)
     {
