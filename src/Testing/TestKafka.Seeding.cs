@@ -57,6 +57,11 @@ public sealed partial class TestKafka
         plan.Check(Clock, Loggers.CreateLogger<SeedPlan>(), cancellationToken);
         await StartHiddenAsync(plan.ApplyAsync, cancellationToken);
         LeftOut = plan.LeftOut;
+        foreach (string warning in plan.LossyFiles)
+        {
+            Warn(warning);
+        }
+
         foreach (DeclaredTopic topic in plan.OwnTopics)
         {
             await ValidateAsync(topic, cancellationToken);

@@ -10,6 +10,9 @@ namespace Compat.Operations.Tests;
 
 public class RecordLineTests
 {
+    // A spreadsheet that splits at semicolons ignores our quotes.
+    private const string FormulaAtSemicolon = "[;\t\r\n][ \"]*[-=+@＝]";
+
     private static readonly TimeText Times = new(10_000_000, TimeText.FindZone("+05:45"));
 
     private static readonly Gen<string> Texts = Gen.OneOf("=", "+", "-", "@", "'", " ", "\"", ",", ";", "\t", "\r", "\n", "\\", "a", "＝", "😀", "null", """{"base64":"QQ=="}""").Array[0, 4].Select(string.Concat);
@@ -75,6 +78,7 @@ public class RecordLineTests
                 {
                     string cells = System.Text.RegularExpressions.Regex.Replace(Encoding.UTF8.GetString(text), "\"((?:[^\"]|\"\")*)\"", cell => cell.Groups[1].Value.Replace(',', '_'));
                     Assert.DoesNotMatch(", *[-=+@＝\t]", cells);
+                    Assert.DoesNotMatch(FormulaAtSemicolon, Encoding.UTF8.GetString(text));
                 }
 
                 text[position % text.Length] = damage;
@@ -92,6 +96,28 @@ public class RecordLineTests
 
         Assert.Equal(key, line.Key.Bytes!.Value.ToArray());
         Assert.Equal(value, line.Value.Bytes!.Value.ToArray());
+    }
+
+    [Fact]
+    public void No_column_of_a_field_has_a_formula_inside()
+    {
+        var writer = new CsvLineWriter(Times) { FieldNames = ["a;=1"], FieldTexts = { "x;=1+1;y\r\n@z" } };
+        var output = new ArrayBufferWriter<byte>();
+        output.Write(writer.Preamble);
+        foreach (Record record in new RecordBatch(BatchOf(0, null, null)).Records())
+        {
+            writer.Write(output, record, 0, null);
+        }
+
+        Assert.DoesNotMatch(FormulaAtSemicolon, Encoding.UTF8.GetString(output.WrittenSpan));
+    }
+
+    [Fact]
+    public void A_record_that_is_too_deep_gets_the_limit()
+    {
+        string text = $"{{\"value\":{new string('[', 10_000)}{new string(']', 10_000)}}}";
+
+        Assert.Contains("limit of 10000 levels", Assert.Throws<LineException>(() => ReadAll(Encoding.UTF8.GetBytes(text), isCsv: false)).Reason);
     }
 
     private static byte[] BatchOf(long timestamp, byte[]? key, byte[]? value, params ReadOnlySpan<RecordHeader> headers)

@@ -8,7 +8,8 @@ namespace Compat.Operations.Records;
 
 /// <summary>
 /// Writes records as CSV (RFC 4180). A cell that a spreadsheet would treat as a formula begins with an apostrophe, which
-/// <see cref="CsvLineReader"/> removes. The encoding columns tell text, base 64 and null apart.
+/// <see cref="CsvLineReader"/> removes. A key or value with a formula inside is base 64. The encoding columns tell text, base 64 and
+/// null apart.
 /// </summary>
 /// <param name="times">Writes the timestamps as dates.</param>
 public sealed class CsvLineWriter(TimeText times) : RecordLineWriter
@@ -58,7 +59,7 @@ public sealed class CsvLineWriter(TimeText times) : RecordLineWriter
         string value = WriteBytes(output, record.Value, record.IsValueNull);
         _headers.ResetWrittenCount();
         WriteHeaders(_headers, record.Headers);
-        WriteBytes(output, _headers.WrittenSpan, isNull: record.Headers.Count == 0, isText: true);
+        WriteBytes(output, Formulas.EscapeInJson(_headers.WrittenSpan), isNull: record.Headers.Count == 0, isText: true);
         WriteText(output, $",{key},{value},{state}");
         if (HasDecodedColumns)
         {
@@ -70,14 +71,7 @@ public sealed class CsvLineWriter(TimeText times) : RecordLineWriter
     }
 
     /// <summary>The length of the apostrophe that was put before a cell: 0 or 1.</summary>
-    internal static int GuardOf(ReadOnlySpan<byte> cell) => cell is [(byte)'\'', ..] && LooksLikeFormula(cell) ? 1 : 0;
-
-    /// <summary>
-    /// Apostrophes are skipped, so that text which already has one before a formula gets a second one and keeps its own.
-    /// </summary>
-    private static bool LooksLikeFormula(ReadOnlySpan<byte> cell) => cell.TrimStart("' "u8)
-        is [(byte)'=' or (byte)'+' or (byte)'-' or (byte)'@' or (byte)'\t' or (byte)'\r' or (byte)'\n', ..]
-        or [0xEF, 0xBC, 0x9D or 0x8B or 0x8D or 0xA0, ..]; // The same four signs in full width.
+    internal static int GuardOf(ReadOnlySpan<byte> cell) => cell is [(byte)'\'', ..] && Formulas.Begins(cell) ? 1 : 0;
 
     /// <summary>A spreadsheet reads such a cell as a number, although it begins like a formula.</summary>
     private static bool IsNegativeNumber(string? cell) =>
@@ -95,7 +89,7 @@ public sealed class CsvLineWriter(TimeText times) : RecordLineWriter
                 continue;
             }
 
-            WriteBytes(output, Encoding.UTF8.GetBytes(cell ?? ""), isNull: cell is null, isText: true);
+            WriteBytes(output, Formulas.GuardInText(Encoding.UTF8.GetBytes(cell ?? "")), isNull: cell is null, isText: true);
         }
 
         output.Write("\r\n"u8);
@@ -104,7 +98,8 @@ public sealed class CsvLineWriter(TimeText times) : RecordLineWriter
     private static void WriteDecoded(IBufferWriter<byte> output, DecodedPayload decoded)
     {
         ReadOnlySpan<byte> json = decoded.Logical.IsEmpty ? decoded.Json : decoded.Logical;
-        WriteBytes(output, DecodedPayload.WithSuffix(json, decoded.Suffix, decoded.Window), isNull: json.IsEmpty, isText: true);
+        ReadOnlySpan<byte> cell = Formulas.EscapeInJson(DecodedPayload.WithSuffix(json, decoded.Suffix, decoded.Window));
+        WriteBytes(output, cell, isNull: json.IsEmpty, isText: true);
     }
 
     /// <summary>Writes a comma and a cell, and returns its encoding.</summary>
@@ -116,7 +111,7 @@ public sealed class CsvLineWriter(TimeText times) : RecordLineWriter
             return "null";
         }
 
-        if (!isText && !IsText(bytes))
+        if (!isText && (!IsText(bytes) || Formulas.IsInside(bytes)))
         {
             // Base 64 begins with a plus sign if the first six bits are 62.
             output.Write(bytes[0] >> 2 == 62 ? ",'"u8 : ","u8);
@@ -124,7 +119,7 @@ public sealed class CsvLineWriter(TimeText times) : RecordLineWriter
             return "base64";
         }
 
-        output.Write(LooksLikeFormula(bytes) ? ",\"'"u8 : ",\""u8);
+        output.Write(Formulas.Begins(bytes) ? ",\"'"u8 : ",\""u8);
         for (int quote; (quote = bytes.IndexOf((byte)'"')) >= 0; bytes = bytes[(quote + 1)..])
         {
             output.Write(bytes[..(quote + 1)]);

@@ -45,6 +45,10 @@ public sealed class JsonLineReader(Stream input, TimeText times) : RecordLineRea
                 Fill();
             }
         }
+        catch (JsonException) when (IsTooDeep(Rest))
+        {
+            throw Error($"The record is nested deeper than the limit of {JsonLineParser.Options.MaxDepth} levels.");
+        }
         catch (JsonException e)
         {
             string laterLine = e.LineNumber > 0 ? $", which shows on line {Line + e.LineNumber}" : "";
@@ -57,6 +61,29 @@ public sealed class JsonLineReader(Stream input, TimeText times) : RecordLineRea
         }
 
         return null;
+    }
+
+    /// <summary>Whether the first value reaches the limit of levels before any mistake.</summary>
+    private static bool IsTooDeep(ReadOnlySpan<byte> text)
+    {
+        int limit = JsonLineParser.Options.MaxDepth;
+        var reader = new Utf8JsonReader(text, new JsonReaderOptions { MaxDepth = limit + 1 });
+        try
+        {
+            while (reader.Read())
+            {
+                if (reader.CurrentDepth >= limit && reader.TokenType is JsonTokenType.StartObject or JsonTokenType.StartArray)
+                {
+                    return true;
+                }
+            }
+        }
+        catch (JsonException)
+        {
+            // The caller reports it.
+        }
+
+        return false;
     }
 
     private void CheckEncoding(ReadOnlySpan<byte> text)

@@ -14,6 +14,7 @@ internal sealed class RecordDoubts(RecordFileOptions options)
     private bool _hasRecords;
     private bool _hasWarnedOfKey;
     private bool _hasWarnedOfUnit;
+    private bool _hasWarnedOfBytes;
     private bool _hasWarnedOfMeasurement;
     private bool _hasWarnedOfIgnored;
     private bool _hasWarnedOfTombstone;
@@ -41,6 +42,12 @@ internal sealed class RecordDoubts(RecordFileOptions options)
         {
             _hasWarnedOfUnit = true;
             options.Warn?.Invoke(record.Line, warning);
+        }
+
+        if (!_hasWarnedOfBytes && LostBytes.FindIn(record) is { } loss)
+        {
+            _hasWarnedOfBytes = true;
+            options.Warn?.Invoke(record.Line, loss);
         }
 
         CheckOrder(record);

@@ -14,18 +14,24 @@ internal sealed class ColumnMap
 {
     private const int MaxDepth = 32;
 
+    // From exact to loose agreement.
+    private static readonly (Func<SchemaField, string[]> NamesOf, Func<string, string> Normalize)[] Agreements =
+    [
+        (field => [field.Name], name => name),
+        (field => field.Aliases, name => name),
+        (field => [field.Name, .. field.Aliases], CsvRow.LooseName),
+    ];
+
     private readonly List<RowMember> _freeColumns;
     private readonly List<SchemaField> _freeFields;
+    private readonly HashSet<int> _filledColumns = [];
+    private readonly HashSet<SchemaField> _filledFields = [];
 
     public ColumnMap(SchemaField[] fields, bool isOpen, IEnumerable<RowMember> columns, int keyColumn, int depth = 0)
     {
         _freeColumns = [.. columns];
         _freeFields = [.. fields];
-        foreach ((string name, SchemaField field) in Match(_freeColumns.Select(column => column.Name)))
-        {
-            Fill(field, _freeColumns.FindAll(column => column.Name == name), nested: null);
-        }
-
+        MatchWhole();
         if (depth < MaxDepth)
         {
             MatchDotted(isOpen, keyColumn, depth);
@@ -58,10 +64,11 @@ internal sealed class ColumnMap
     private void MatchDotted(bool isOpen, int keyColumn, int depth)
     {
         // Each prefix is matched alone, because the columns of one object may spell it differently.
+        ILookup<string, SchemaField>[] indexes = Array.ConvertAll(Agreements, IndexFreeFields);
         ILookup<SchemaField, RowMember> groups = _freeColumns
             .Where(column => column.Name.Contains('.'))
             .GroupBy(column => column.Name.Split('.', 2)[0])
-            .SelectMany(group => Match([group.Key]).Values.SelectMany(field => group.Select(column => (Field: field, Column: column))))
+            .SelectMany(group => FieldsFor(group.Key).Take(1).SelectMany(field => group.Select(column => (Field: field, Column: column))))
             .ToLookup(pair => pair.Field, pair => pair.Column);
         foreach (SchemaField field in groups.Select(group => group.Key))
         {
@@ -84,37 +91,49 @@ internal sealed class ColumnMap
             Fill(field, columns, nested);
             Dropped.AddRange(nested.Dropped.Select(each => (each.Column, each.Unfilled is null ? null : $"{field.Name}.{each.Unfilled}")));
         }
+
+        RemoveFilled();
+
+        IEnumerable<SchemaField> FieldsFor(string prefix) =>
+            Agreements.Select((agreement, level) => OnlyOf(indexes[level][agreement.Normalize(prefix)])).OfType<SchemaField>();
     }
+
+    /// <summary>Pairs whole names with fields. A name or field with several candidates stays free.</summary>
+    private void MatchWhole()
+    {
+        foreach ((Func<SchemaField, string[]> NamesOf, Func<string, string> Normalize) agreement in Agreements)
+        {
+            ILookup<string, SchemaField> index = IndexFreeFields(agreement);
+            foreach (IGrouping<string, RowMember> similar in _freeColumns.ToLookup(column => agreement.Normalize(column.Name)))
+            {
+                if (OnlyOf(similar) is { } column && OnlyOf(index[similar.Key]) is { } field && !_filledFields.Contains(field))
+                {
+                    Fill(field, [column], nested: null);
+                }
+            }
+
+            RemoveFilled();
+        }
+    }
+
+    private ILookup<string, SchemaField> IndexFreeFields((Func<SchemaField, string[]> NamesOf, Func<string, string> Normalize) agreement) =>
+        _freeFields
+            .SelectMany(field => agreement.NamesOf(field).Select(agreement.Normalize).Distinct(), (field, name) => (Field: field, Name: name))
+            .ToLookup(entry => entry.Name, entry => entry.Field);
+
+    private static TItem? OnlyOf<TItem>(IEnumerable<TItem> items)
+        where TItem : class => items.Take(2).ToList() is [var only] ? only : null;
 
     private void Fill(SchemaField field, List<RowMember> columns, ColumnMap? nested)
     {
         Members.Add(new RowMember(field.Name, columns[0].Column, field, nested));
-        _freeFields.Remove(field);
-        _freeColumns.RemoveAll(columns.Contains);
+        _filledFields.Add(field);
+        _filledColumns.UnionWith(columns.Select(column => column.Column));
     }
 
-    /// <summary>Pairs names with free fields, from exact to loose agreement. A name or field with several candidates stays free.</summary>
-    private Dictionary<string, SchemaField> Match(IEnumerable<string> names)
+    private void RemoveFilled()
     {
-        Dictionary<string, SchemaField> pairs = [];
-        HashSet<SchemaField> free = [.. _freeFields];
-        Pair(field => [field.Name], name => name);
-        Pair(field => field.Aliases, name => name);
-        Pair(field => [field.Name, .. field.Aliases], CsvRow.LooseName);
-        return pairs;
-
-        void Pair(Func<SchemaField, string[]> namesOf, Func<string, string> normalize)
-        {
-            ILookup<string, SchemaField> fields = free
-                .SelectMany(field => namesOf(field).Select(normalize).Distinct(), (field, name) => (Field: field, Name: name))
-                .ToLookup(entry => entry.Name, entry => entry.Field);
-            foreach (IGrouping<string, string> similar in names.Where(name => !pairs.ContainsKey(name)).ToLookup(normalize))
-            {
-                if (similar.ToList() is [var name] && fields[similar.Key].ToList() is [var field] && free.Remove(field))
-                {
-                    pairs[name] = field;
-                }
-            }
-        }
+        _freeFields.RemoveAll(_filledFields.Contains);
+        _freeColumns.RemoveAll(column => _filledColumns.Contains(column.Column));
     }
 }

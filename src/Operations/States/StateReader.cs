@@ -147,13 +147,13 @@ public sealed class StateReader
         while (unread > 0)
         {
             cancellation.ThrowIfCancellationRequested();
-            int restOfBatch = NeededBytes(archive.Name, buffer.Written.Span) - buffer.Count;
+            int restOfBatch = NeededBytes(archive, buffer.Written.Span) - buffer.Count;
             int count = (int)Math.Min(unread, Math.Max(ChunkBytes, restOfBatch));
             archive.Read(buffer.Append(count));
             unread -= count;
 
             Memory<byte> bytes = buffer.Written;
-            int whole = CheckWholeBatches(archive.Name, bytes.Span, partition);
+            int whole = CheckWholeBatches(archive, bytes.Span, partition);
             if (sink is not null)
             {
                 partition.Pass(bytes[..whole], sink);
@@ -170,7 +170,7 @@ public sealed class StateReader
     }
 
     /// <summary>Checks the complete batches at the start of the bytes, and returns their length.</summary>
-    private static int CheckWholeBatches(string segment, ReadOnlySpan<byte> bytes, LoadedPartition partition)
+    private static int CheckWholeBatches(ArchiveReader segment, ReadOnlySpan<byte> bytes, LoadedPartition partition)
     {
         int position = 0;
         while (true)
@@ -181,13 +181,13 @@ public sealed class StateReader
                 return position;
             }
 
-            partition.Check(segment, bytes.Slice(position, size));
+            partition.Check(segment.Name, bytes.Slice(position, size));
             position += size;
         }
     }
 
     /// <summary>The size of the first batch, or of a header while the size is unknown.</summary>
-    private static int NeededBytes(string segment, ReadOnlySpan<byte> bytes)
+    private static int NeededBytes(ArchiveReader segment, ReadOnlySpan<byte> bytes)
     {
         if (bytes.Length < RecordBatch.LogOverhead)
         {
@@ -195,9 +195,14 @@ public sealed class StateReader
         }
 
         long size = RecordBatch.LogOverhead + (long)BinaryPrimitives.ReadInt32BigEndian(bytes[sizeof(long)..]);
+        if (size > MaxBatchBytes && size <= segment.Length)
+        {
+            throw new StateFileException($"The segment {segment.Name} has a batch of {size} bytes. The limit is {MaxBatchBytes >> 20} MiB.");
+        }
+
         if (size is < RecordBatch.HeaderSize or > MaxBatchBytes)
         {
-            throw new StateFileException($"The segment {segment} is damaged: a batch claims {size} bytes.");
+            throw new StateFileException($"The segment {segment.Name} is damaged: a batch claims {size} bytes.");
         }
 
         return (int)size;

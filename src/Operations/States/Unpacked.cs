@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Buffers.Binary;
 using System.IO.Compression;
 using Compat.Wire;
 using ZstdSharp;
@@ -10,7 +11,7 @@ public static class Unpacked
 {
     /// <summary>
     /// The content of a file with zstd, gzip or no compression; its first bytes decide. Reading throws <see cref="StateFileException"/>
-    /// if the compressed data is damaged or cut off. zstd windows above 128 MiB count as damage. Disposing the result closes the file.
+    /// if the compressed data is damaged or cut off, or has a zstd window above 128 MiB. Disposing the result closes the file.
     /// </summary>
     public static Stream Open(Stream file)
     {
@@ -97,6 +98,9 @@ public static class Unpacked
 
     private sealed class Zstd(Stream source) : ForwardStream(isForWriting: false)
     {
+        // The library's own limit.
+        private const ulong MaxWindowBytes = 128 << 20;
+
         private readonly Decompressor _zstd = new();
         private readonly byte[] _input = new byte[64 << 10];
         private int _start;
@@ -117,12 +121,12 @@ public static class Unpacked
                     }
                 }
 
-                OperationStatus status =
-                    _zstd.UnwrapStream(_input.AsSpan(_start, _end - _start), buffer, out int consumed, out int written);
+                ReadOnlySpan<byte> input = _input.AsSpan(_start, _end - _start);
+                OperationStatus status = _zstd.UnwrapStream(input, buffer, out int consumed, out int written);
                 _start += consumed;
                 if (status == OperationStatus.InvalidData)
                 {
-                    throw Damaged();
+                    throw WindowOf(input) > MaxWindowBytes ? LargeWindow() : Damaged();
                 }
 
                 _isBetweenFrames = status == OperationStatus.Done;
@@ -145,6 +149,34 @@ public static class Unpacked
             _zstd.Dispose();
             source.Dispose();
             base.Dispose(disposing);
+        }
+
+        private static StateFileException LargeWindow() =>
+            new($"The zstd window is above the limit of {MaxWindowBytes >> 20} MiB. Compress the file again without --long.");
+
+        /// <summary>The window in a frame's header (RFC 8878, 3.1.1.1); 0 if the bytes do not begin with one.</summary>
+        private static ulong WindowOf(ReadOnlySpan<byte> frame)
+        {
+            const int SingleSegment = 0x20;
+            if (frame is not [0x28, 0xB5, 0x2F, 0xFD, var flags, .. { Length: >= 12 } fields])
+            {
+                return 0;
+            }
+
+            if ((flags & SingleSegment) == 0)
+            {
+                ulong power = 1UL << (10 + (fields[0] >> 3));
+                return power + (power / 8 * (ulong)(fields[0] & 7));
+            }
+
+            // The window is the content's size, which follows a dictionary id of 0, 1, 2 or 4 bytes.
+            ReadOnlySpan<byte> size = fields[((1 << (flags & 3)) / 2)..];
+            return (flags >> 6) switch
+            {
+                2 => BinaryPrimitives.ReadUInt32LittleEndian(size),
+                3 => BinaryPrimitives.ReadUInt64LittleEndian(size),
+                _ => 0,
+            };
         }
     }
 }

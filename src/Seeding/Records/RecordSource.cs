@@ -93,11 +93,20 @@ internal sealed class RecordSource(DeclarationSet declarations, SeedSchemas sche
         bool HasSchema(RecordTopic topic) => target.IsNew(topic.Name) && schemas.WillHave(topic.ValueSubject, target, cancellation);
     }
 
+    private void Warn(string line)
+    {
+        context.Warn(line);
+        if (LostBytes.IsWarning(line))
+        {
+            context.LossyFiles.Add(line);
+        }
+    }
+
     private void Check(RecordFile source, HashSet<string> filled, CancellationToken cancellation)
     {
         string path = source.File.Path;
         RecordFileOptions options = source.Entry.Options.File;
-        var warnings = new WriteWarnings((line, text) => context.Warn($"{path}:{line}: {text}"), options.Spell);
+        var warnings = new WriteWarnings((line, text) => Warn($"{path}:{line}: {text}"), options.Spell);
         foreach (TopicWrite write in Read(source, warnings, Find, Take, cancellation))
         {
             Complete(source, write);

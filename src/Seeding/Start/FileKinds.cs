@@ -46,7 +46,13 @@ internal static class FileKinds
     /// <summary>Invalid JSON that resembles no schema counts as declarations, because their reader also takes YAML.</summary>
     private static SeedKind OfJson(string path, Func<Stream> open)
     {
-        List<RecordLine> items = FirstItems(open);
+        // A dump of kcat may have binary data, which no event has.
+        List<RecordLine> items = FirstItems(open, ItemKind.Events);
+        if (items.Count == 0 && FirstItems(open, ItemKind.Records) is [{ Topic: not null, Partition: not null }, ..])
+        {
+            return SeedKind.Records;
+        }
+
         bool beginsWithObject = items is [{ Key.Bytes: null }, ..];
         if (!beginsWithObject && IsSchema(path, MembersBeforeError(open)))
         {
@@ -85,13 +91,13 @@ internal static class FileKinds
         return isSingle && IsSchema(path, members) ? SeedKind.Schema : SeedKind.Records;
     }
 
-    private static List<RecordLine> FirstItems(Func<Stream> open)
+    private static List<RecordLine> FirstItems(Func<Stream> open, ItemKind kind)
     {
         List<RecordLine> items = [];
         try
         {
             using Stream text = Unpacked.Open(open());
-            var options = new RecordFileOptions(RecordFormat.Json) { Items = ItemKind.Events };
+            var options = new RecordFileOptions(RecordFormat.Json) { Items = kind };
             foreach (RecordLine item in RecordFiles.Read(text, options, new TimeText(0)).Take(2))
             {
                 items.Add(item);

@@ -87,6 +87,35 @@ public sealed class RecordFileTests(SharedKafka shared) : IDisposable
             await LoadEverywhereAsync($"t.{ending}", option, Encoding.UTF8.GetBytes(text)),
             outcome => Assert.Matches($"^refused: .*{reason}", outcome));
 
+    [Theory]
+    [InlineData("""{"key":"\ufffd","value":"v"}""", "The key")]
+    [InlineData("""{"value":"\u0000\ufffd"}""", "The value")]
+    [InlineData("""{"value":"v","headers":[{"key":"h","value":"\ufffd"}]}""", "The header \"h\"")]
+    public async Task An_export_that_has_lost_bytes_gives_a_warning_at_every_entry_point(string text, string part)
+    {
+        string file = Write("t.jsonl", Encoding.UTF8.GetBytes(text));
+        string topic = await shared.CreateTopicAsync();
+        string warning = $"{part} has the character U+FFFD";
+
+        ToolResult sent = await shared.RunAsync("send", topic, "--file", file);
+        await using TestKafka seeded = await TestKafka.StartAsync(new() { From = [file], Strict = true, OnWarning = _ => { } }, Cancellation);
+        using var body = new StringContent(text, Encoding.UTF8, "application/json");
+        using HttpResponseMessage imported = await _http.PostAsync($"{shared.Kafka.ConsoleUrl.TrimEnd('/')}/api/v1/topics/{topic}/records", body, Cancellation);
+
+        Assert.Equal(0, sent.ExitCode);
+        Assert.Contains(warning, sent.Error);
+        Assert.Contains(warning, Assert.Single(seeded.Warnings));
+        Assert.Contains("compat pull", await imported.Content.ReadAsStringAsync(Cancellation));
+    }
+
+    [Fact]
+    public async Task A_dump_of_kcat_may_begin_with_binary_data()
+    {
+        byte[] dump = [.. """{"topic":"t","partition":0,"offset":0,"tstype":"create","ts":-1,"key":null,"payload":"a"""u8, 0xFF, .. "\"}\n"u8];
+
+        Assert.Equal(Enumerable.Repeat(">a\uFFFD", 3), await LoadEverywhereAsync("t.json", "", dump));
+    }
+
     [Fact]
     public async Task A_whole_file_keeps_its_bytes_through_every_entry_point() =>
         Assert.Equal(

@@ -214,6 +214,11 @@ public sealed class StateFileTests
         Assert.Equal([.. plain, .. plain], content.ToArray());
     }
 
+    [Theory]
+    [InlineData("28b52ffd0090")] // A window of 256 MiB.
+    [InlineData("28b52ffda000000010")] // One segment of that size.
+    public void A_large_zstd_window_gets_the_limit(string header) => AssertRefused([.. Convert.FromHexString(header), .. new byte[20]], "limit of 128 MiB");
+
     private static void AssertRefused(byte[] file, string message) => Assert.Contains(message, Assert.Throws<StateFileException>(() => Check(file)).Message, StringComparison.Ordinal);
 
     private static SavedState Orders() => StateOf("orders", 10, 21, [Batch(10)], [Batch(20)]);

@@ -172,6 +172,14 @@ public sealed class AbsenceTests(ControlApiTests.SharedServer server) : IClassFi
         Assert.Contains("No client has fetched", await TakeAdvisoryAsync());
     }
 
+    [Fact]
+    public async Task Text_that_has_lost_bytes_fails_no_strict_fixture()
+    {
+        await PassAsync("send", "'value':'a\uFFFD'");
+
+        Assert.Contains("U+FFFD", await TakeAdvisoryAsync());
+    }
+
     /// <summary>Asks as a strict fixture of 0.6.0 does, which fails for every entry of <c>warnings</c>.</summary>
     private async Task<string> TakeAdvisoryAsync()
     {

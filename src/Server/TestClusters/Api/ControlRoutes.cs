@@ -7,6 +7,7 @@ using Compat.Schemas.Remote;
 using Compat.Testing;
 using Compat.Web.Control;
 using Compat.Web.Routing;
+using Compat.Wire;
 
 namespace Compat.Server.TestClusters.Api;
 
@@ -83,7 +84,7 @@ internal sealed class ControlRoutes(ClusterTable clusters, FixturePulses pulses)
         ObjectDisposedException => ControlException.NotFound("The cluster was deleted during the request."),
         OperationCanceledException => ControlException.Failed("A broker was stopped during the request."),
         BrokerStartException or InvalidOperationException or TimeoutException or IOException or UnauthorizedAccessException
-            or SocketException or KafkaException or RegistryClientException => ControlException.Failed(e.Message),
+            or SocketException or KafkaException or RegistryClientException or WireFormatException => ControlException.Failed(e.Message),
         _ => null,
     };
 }

@@ -25,6 +25,11 @@ internal sealed class SentRecord(TestKafka kafka, SendRequest request)
     public async Task<ProducerRecord> EncodeAsync()
     {
         RecordLine line = RecordJson.Parse(request.Key, request.Value, request.Headers);
+        if (LostBytes.FindIn(line) is { } loss)
+        {
+            kafka.Warn($"A record for {Topic}: {loss} To send a record of this cluster again, pass its bytes.");
+        }
+
         line.Partition = request.Partition;
         line.Timestamp = request.Timestamp;
         var key = new FormatChoice(RecordJson.FormatOf("keyFormat", request.KeyFormat), request.KeySubject, request.KeyMessage);

@@ -73,7 +73,10 @@ internal sealed class RedriveCall(ConsoleCall call)
             Ends = string.Join(',', result.Ends),
             Warnings = warnings.Count > 0 ? warnings : null,
         };
-        await call.ReplyPlanAsync(plan, _command, details, DeadLetterJson.Default.RedrivePlan);
+        string[] command = options.Topic.StartsWith('-')
+            ? ["compat", "redrive", .. _command, "--", options.Topic]
+            : ["compat", "redrive", options.Topic, .. _command];
+        await call.ReplyPlanAsync(plan, command, details, DeadLetterJson.Default.RedrivePlan);
     }
 
     private static string Describe(string topic, long count, List<RedriveTarget> targets)
@@ -95,7 +98,7 @@ internal sealed class RedriveCall(ConsoleCall call)
     private RedriveOptions ReadOptions(string topic)
     {
         RedriveRequest body = call.Read(DeadLetterJson.Default.RedriveRequest);
-        _command.AddRange(["compat", "redrive", topic, "--bootstrap-server", call.Bootstrap]);
+        _command.AddRange(["--bootstrap-server", call.Bootstrap]);
         string offsets = Option("offsets", body.Offsets) ?? $"0-{long.MaxValue}";
         long[] range = Array.ConvertAll(offsets.Split('-', 2), end => ConsoleCall.ParseNumber("offsets", end, 0, long.MaxValue));
         if (range[0] > range[^1])
@@ -203,7 +206,7 @@ internal sealed class RedriveCall(ConsoleCall call)
     {
         if (value is not null)
         {
-            _command.AddRange([OptionOf(name), value]);
+            _command.AddRange(ShellWords.Option(OptionOf(name), value));
         }
     }
 

@@ -50,6 +50,7 @@ internal sealed class RecordStream(ConsoleCall call, ListRequest request, TopicS
 
             if (isFirst)
             {
+                await DemandReadableAsync(found);
                 Start();
             }
 
@@ -97,6 +98,15 @@ internal sealed class RecordStream(ConsoleCall call, ListRequest request, TopicS
         if (_mayBlock && _unflushed >= FlushBytes)
         {
             FlushAsync().GetAwaiter().GetResult();
+        }
+    }
+
+    /// <summary>CSV has no form for an error, so after the first byte an unreadable record can only break the download.</summary>
+    private async Task DemandReadableAsync(List<Row> rows)
+    {
+        foreach (Row row in rows.Where(row => _query.Format == RowFormat.Csv && row is { Text.IsEmpty: true, Rank: long.MaxValue }))
+        {
+            using StoredRecord stored = await StoredRecord.LoadAsync(call, reader.Topic, row.Partition, row.Offset);
         }
     }
 

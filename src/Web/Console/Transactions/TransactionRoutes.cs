@@ -69,7 +69,7 @@ internal sealed class TransactionRoutes(TransactionParties parties)
         }
 
         string command = ShellWords.Join(
-            ["kafka-transactions", "--bootstrap-server", call.Bootstrap, "forceTerminateTransaction", "--transactionalId", id]);
+            ["kafka-transactions", "--bootstrap-server", call.Bootstrap, "forceTerminateTransaction", .. ShellWords.Option("--transactionalId", id)]);
         var reply = new AbortPlan(transaction)
         {
             DryRun = call.DryRun,

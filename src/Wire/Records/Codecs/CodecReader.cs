@@ -9,6 +9,8 @@ internal abstract class CodecReader(int limit) : IDisposable
     /// <summary>The chunk size of codecs without their own blocks, bytes.</summary>
     protected const int ChunkSize = 32 * 1024;
 
+    private readonly int _limit = limit;
+
     /// <summary>Whether reading failed because the output would exceed the limit.</summary>
     internal bool IsOverLimit { get; private set; }
 
@@ -54,7 +56,7 @@ internal abstract class CodecReader(int limit) : IDisposable
     protected WireFormatException OverLimit()
     {
         IsOverLimit = true;
-        return new WireFormatException("A compressed batch inflates to more than is allowed.");
+        return new WireFormatException($"A compressed batch inflates to more than the limit of {_limit} bytes.");
     }
 
     private ReadOnlySpan<byte> ReadNextGuarded()

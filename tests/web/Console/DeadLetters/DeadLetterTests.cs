@@ -33,6 +33,8 @@ public class DeadLetterTests
             "Send 3 records from dlq back to outbox 0, outbox 1, outbox 2. Every group that reads there gets them again. 1 stays: there is no topic gone.",
             preview.GetProperty("plan").GetString());
         Assert.EndsWith(" --reason rejected", preview.GetProperty("command").GetString(), StringComparison.Ordinal);
+        JsonElement dashed = await console.Http.JsonAsync("POST", "dead-letters/dlq/redrive?dryRun=true", new { reason = "--help" });
+        Assert.EndsWith(" --reason=--help", dashed.GetProperty("command").GetString(), StringComparison.Ordinal);
         Assert.False(console.Brokers[1].Parts.Image.Topics.TryGet(RedriveProgress.TopicName, out _));
 
         JsonElement done = await console.HttpOf(broker: 1).JsonAsync("POST", "dead-letters/dlq/redrive?reason=rejected");

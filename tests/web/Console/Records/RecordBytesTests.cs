@@ -68,6 +68,8 @@ public class RecordBytesTests
 
         Assert.Equal("Create the topic new with 1 partition, and send 1 record to it.", plan.Text("plan"));
         Assert.EndsWith(@"--key=-k --header a=1 -- 'it'\''s'", plan.Text("command"), StringComparison.Ordinal);
+        JsonElement dashed = await kafka.Http.JsonAsync("POST", "topics/-t/records?create=true&dryRun=true", """{"value":"v"}""");
+        Assert.Matches(@"^compat send --bootstrap-server \S+ -- -t v$", dashed.Text("command"));
         Assert.False(kafka.Brokers[0].Parts.Image.Topics.TryGet("new", out _));
         Assert.Empty((await kafka.Http.PageAsync()).Rows());
         await kafka.Http.JsonAsync("POST", "topics/t/records", $$"""{"key":"a","value":"{{new string('x', 129)}}"}""");

@@ -105,6 +105,22 @@ public class RecordListTests
     }
 
     [Fact]
+    [Trait("Needs", "Time")]
+    public async Task A_CSV_export_names_the_limit_of_a_record_that_compresses_well()
+    {
+        await using ConsoleFixture kafka = await ConsoleFixture.StartAsync();
+        await kafka.CreateTopicAsync("t", 1);
+        await using (var producer = new Producer(kafka.Client, new ProducerOptions { BufferBytes = int.MaxValue, Compression = Compression.Of(CompressionType.Zstd) }))
+        {
+            await producer.ProduceAsync(new ProducerRecord("t", null, new byte[Compression.DefaultMaxDecompressedBytes + 1]));
+        }
+
+        string refusal = await kafka.Http.RefusedAsync(HttpStatusCode.UnprocessableEntity, "topics/t/records?format=csv");
+
+        Assert.Contains($"{Compression.DefaultMaxDecompressedBytes}", refusal);
+    }
+
+    [Fact]
     public async Task Events_resume_after_any_id_and_end_when_the_right_is_withdrawn()
     {
         await using ConsoleFixture kafka = await ConsoleFixture.StartAsync(ConsoleFixture.Secure);

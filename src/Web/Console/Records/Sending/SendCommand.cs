@@ -1,6 +1,7 @@
 using System.Text;
 using Compat.Operations.Records;
 using Compat.Operations.Sending;
+using Compat.Web.Console.Api;
 using Compat.Wire.Records;
 
 namespace Compat.Web.Console.Records.Sending;
@@ -19,7 +20,10 @@ internal static class SendCommand
             return null;
         }
 
-        List<string?> words = ["compat", "send", topic, "--bootstrap-server", bootstrap];
+        // A topic that begins with a dash must follow the options.
+        string[] lateTopic = topic.StartsWith('-') ? [topic] : [];
+        string[] earlyTopic = topic.StartsWith('-') ? [] : [topic];
+        List<string?> words = ["compat", "send", .. earlyTopic, "--bootstrap-server", bootstrap];
         Add(record.Key.Bytes is not null, "--key", TextOf(record.Key.Bytes));
         Add(record.Partition is not null, "--partition", $"{record.Partition}");
         Add(record.Partition is null && options.Partitioner is not null, "--partitioner", options.Partitioner?.Name);
@@ -28,12 +32,18 @@ internal static class SendCommand
             Add(true, "--header", TextOf(header.Value) is { } value && !header.Key.Contains('=') ? $"{header.Key}={value}" : null);
         }
 
-        words.AddRange(record.Value.Bytes is null ? ["--tombstone"] : ["--", TextOf(record.Value.Bytes)]);
+        string?[] lastWords = record.Value.Bytes is null ? [.. lateTopic] : [.. lateTopic, TextOf(record.Value.Bytes)];
+        words.AddRange(record.Value.Bytes is null ? ["--tombstone"] : []);
+        words.AddRange(lastWords.Length > 0 ? ["--", .. lastWords] : []);
         return words.Contains(null) ? null : words.ConvertAll(word => word!);
 
-        // The equals sign keeps a value that begins with a dash from being an option.
-        void Add(bool isNeeded, string option, string? value) =>
-            words.AddRange(!isNeeded ? [] : value is ['-', ..] ? [$"{option}={value}"] : [option, value]);
+        void Add(bool isNeeded, string option, string? value)
+        {
+            if (isNeeded)
+            {
+                words.AddRange(value is null ? [null] : [.. ShellWords.Option(option, value)]);
+            }
+        }
     }
 
     private static string? TextOf(ReadOnlyMemory<byte>? bytes) =>
