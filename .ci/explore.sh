@@ -87,8 +87,6 @@ run_seeded_project() {
     record tests "$passed" "$failed" 'runs of the tests in classes with seeds'
 }
 
-readonly without_release_files='Needs!=NativeBinary&Needs!=Engine&Needs!=Packages&Needs!=Release'
-
 # explore SECONDS
 explore() {
     local lane lanes=()

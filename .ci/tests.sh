@@ -10,6 +10,7 @@ declare -A runs=()
 counted_logs=()
 # tests/Directory.Build.props ends a project that hangs. The gate also keeps a dump of its threads beside the logs.
 readonly hang_dump=(-p:VSTestBlameHangDumpType=mini --results-directory "$PWD/$output/dumps")
+readonly without_release_files='Needs!=NativeBinary&Needs!=Engine&Needs!=Packages&Needs!=Release'
 
 # run_tests LOG [ARGUMENTS]. Everything is built already. Building again would disturb the release, and would make the test projects
 # wait for each other.

@@ -7,6 +7,7 @@ public class KafkaSequenceTests(ITestOutputHelper output)
     private const int RecordedSteps = 24_908;
 
     [Fact]
+    [Trait("RepeatedOn", "NativeBinary")]
     public Task The_broker_answers_every_step_as_Kafka_did() => ReplayAllAsync(BrokerBinary.FromBuild);
 
     [Fact]

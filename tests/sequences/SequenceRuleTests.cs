@@ -30,6 +30,17 @@ public class SequenceRuleTests
     }
 
     [Theory]
+    [InlineData(3, true)]
+    [InlineData(2, false)]
+    public void An_earlier_log_start_is_tolerated_only_where_a_deletion_has_put_it(int ourStart, bool passes)
+    {
+        Step compact = new("clean", Json.Parse("""{"settings":{"cleanup.policy":"compact"}}"""));
+        Json[] kafka = [Json.Of(new { Start = 3, End = 6 }), Json.Of(new { Start = 5, End = 6 })];
+
+        Assert.Equal(passes, new Difference(new("cleanup", 1, [Step.Of("trim"), compact], kafka), 1, Json.Of(new { Start = ourStart, End = 6 })).Passes);
+    }
+
+    [Theory]
     [InlineData(0, false)]
     [InlineData(1, true)]
     public void A_tolerated_difference_that_ends_a_sequence_passes_only_at_its_last_step(int index, bool passes)

@@ -1,11 +1,21 @@
 namespace Compat.Testing.Tests;
 
 /// <summary>The package in a test project for .NET 8. Net8.props makes one of the tests beside this file.</summary>
-[Trait("Needs", "Packages")]
 public class PackageTests
 {
     [Fact]
+    [Trait("Needs", "Packages")]
     public async Task It_works_on_NET_8()
+    {
+        // The page's form does not depend on the runtime. The recipe for typed views is quick, so it runs here.
+        await RunAsync("-class-", typeof(Recipes.PageTests).FullName!, "-trait-", "Needs=Time");
+    }
+
+    [Fact]
+    [Trait("Needs", "Release")]
+    public Task Its_slow_tests_pass_on_NET_8() => RunAsync("-trait", "Needs=Time");
+
+    private static async Task RunAsync(params string[] filter)
     {
         if (string.IsNullOrEmpty(Environment.GetEnvironmentVariable("COMPAT_PACKAGES")))
         {
@@ -19,9 +29,7 @@ public class PackageTests
             Directory.Delete(installed, recursive: true);
         }
 
-        // The recipes run there too; how the page shows them does not depend on the runtime.
-        string output = await ChildProcess.DotnetAsync(
-            Paths.SourceFolder(), ["run", "--configuration", "Release", "--property:ForNet8=true", "--", "-class-", typeof(Recipes.PageTests).FullName!]);
+        string output = await ChildProcess.DotnetAsync(Paths.SourceFolder(), ["run", "--configuration", "Release", "--property:ForNet8=true", "--", .. filter]);
 
         Assert.Matches("Total: [1-9][0-9]*, Errors: 0, Failed: 0", output);
     }

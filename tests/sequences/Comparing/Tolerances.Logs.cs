@@ -61,6 +61,10 @@ internal static partial class Tolerances
             && deleted.All(record => -record[HourColumn].Number * SequenceClient.HourMs > retentionMs);
     }
 
+    private static bool StartStaysBeforeCompactedOffsets(Difference d) =>
+        d.Fields is ["start"] && d.Ours["start"].Number < d.Kafka["start"].Number
+        && d.Ours["start"].Number == d.Earlier("trim").Max(step => step.Answer["start"].Number);
+
     private static bool OtherErrorForADeletedTopic(Difference d)
     {
         (Json kafka, Json ours) = (d.Kafka["failures"], d.Ours["failures"]);

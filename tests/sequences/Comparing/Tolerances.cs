@@ -33,6 +33,8 @@ internal static partial class Tolerances
             "Kafka keeps the assignment of a static member that returns with other topics."),
         new(UnconfirmedPartitionStaysWithItsMember, ["advance"], Ends: true,
             "Compat keeps a partition with a member that has not yet confirmed its assignment."),
+        new(StartStaysBeforeCompactedOffsets, ["clean"], Ends: true,
+            "Kafka's retention moves the log start over offsets that compaction has removed, which resets a consumer there."),
     ];
 
     private static Tolerance[] KafkaIsWorse =>
