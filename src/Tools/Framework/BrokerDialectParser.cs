@@ -9,7 +9,7 @@ internal static class BrokerDialectParser
         while (words.TryDequeue(out string? word))
         {
             // Two dashes precede a last word that begins with a dash.
-            if (word == "--" && tool.Words is not null && result.Words.Count == 0 && words.Count == 1)
+            if (word == "--" && tool.Words is not null && result.Words.Count == 0 && words.Count == 1 && words.Peek().StartsWith('-'))
             {
                 result.Words.Add(words.Dequeue());
                 continue;

@@ -181,7 +181,7 @@ internal sealed class SendInput
     private void Warn(long line, string text)
     {
         Warnings.Add($"{PlaceOf(line)}: {text}");
-        _run.Error.WriteLine($"compat send: {PlaceOf(line)}: {OutputWriter.Escape(text)}");
+        _run.Error.WriteLine($"compat send: {PlaceOf(line)}: warning: {OutputWriter.Escape(text)}");
     }
 
     /// <summary>Sends a record of the first pass, or notes it for the second.</summary>

@@ -115,7 +115,7 @@ internal sealed partial class WriteScene(SharedKafka shared, string? valueSchema
     private static string Normalize(string said, string file, string topic)
     {
         string placed =
-            said.Replace("compat send: ", "").Replace($"{file}:", "Line ").Replace(" Nothing was sent.", "").Replace(topic, "t");
+            said.Replace("compat send: ", "").Replace($"{file}:", "Line ").Replace("warning: ", "").Replace(" Nothing was sent.", "").Replace(topic, "t");
         return SpelledOption().Replace(placed, "OPTION").Trim();
     }
 
