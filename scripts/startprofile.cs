@@ -1,10 +1,11 @@
 // Writes which generic methods a first test with the package Compat.Testing runs, to src/Testing/Start.mibc. `dotnet pack src/Testing` compiles them in advance.
+// src/Server/Start.mibc also has those of `compat send` and `compat read`, for `dotnet pack src/Server`.
 // The compiler finds the others by itself, but not these: the code is the framework's, the types are the broker's, and the call is a virtual one.
 //
 //   dotnet run -c Release scripts/startprofile.cs
 //
 // Worth a run when a first start has become slower. A method that exists no more is ignored.
-#:project ../src/Testing/Testing.csproj
+#:project ../src/Server/Server.csproj
 #:package Confluent.Kafka
 #:property PublishAot=false
 #:property RunAnalyzers=false
@@ -28,9 +29,29 @@ await using (TestKafka kafka = await TestKafka.StartAsync())
     await kafka.Topic("orders").ShouldReceiveAsync(key: "42");
 }
 
-string path = Path.Combine(Path.GetDirectoryName(ThisFile())!, "..", "src", "Testing", "Start.mibc");
-int count = Profile.Write(path, compiled.All());
-Console.WriteLine($"{count} methods, {new FileInfo(path).Length / 1024} KB: {path}");
+WriteProfile("Testing");
+await using (TestKafka kafka = await TestKafka.StartAsync())
+{
+    RunProgram("send", "demo", "hello", "--bootstrap-server", kafka.BootstrapServers);
+    RunProgram("read", "demo", "--bootstrap-server", kafka.BootstrapServers);
+}
+
+WriteProfile("Server");
+
+void WriteProfile(string project)
+{
+    string path = Path.Combine(Path.GetDirectoryName(ThisFile())!, "..", "src", project, "Start.mibc");
+    int count = Profile.Write(path, compiled.All());
+    Console.WriteLine($"{count} methods, {new FileInfo(path).Length / 1024} KB: {path}");
+}
+
+static void RunProgram(params string[] arguments)
+{
+    if (Assembly.Load("compat").EntryPoint!.Invoke(null, [arguments]) is not 0)
+    {
+        throw new InvalidOperationException($"compat {arguments[0]} has failed.");
+    }
+}
 
 static string ThisFile([CallerFilePath] string path = "") => path;
 

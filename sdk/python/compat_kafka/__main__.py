@@ -1,11 +1,9 @@
 """The commands `compat` and `compat-kafka`."""
 
 import os
-import signal
-import subprocess
 import sys
 
-from ._server import cannot_run, find_binary
+from ._binary import cannot_run, find_binary
 
 
 def main() -> None:
@@ -13,6 +11,9 @@ def main() -> None:
     command = [binary, *sys.argv[1:]]
     try:
         if sys.platform == "win32":
+            import signal
+            import subprocess
+
             # Windows has no exec. Its console sends Ctrl+C to the child too.
             signal.signal(signal.SIGINT, signal.SIG_IGN)
             # The binary ends when this process does, also if it is killed.

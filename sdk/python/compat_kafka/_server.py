@@ -13,9 +13,10 @@ import threading
 from collections.abc import Mapping
 from contextlib import suppress
 from http.client import HTTPException, HTTPResponse
-from pathlib import Path
 from typing import Any
 from urllib.parse import urlsplit
+
+from ._binary import REMEDY, cannot_run, find_binary
 
 PROTOCOL = 1
 START_SECONDS = 60
@@ -23,7 +24,6 @@ EXIT_SECONDS = 10
 RESPONSE_SECONDS = 120
 # Time limits are counted in such steps, so a breakpoint or a frozen host uses up only one.
 STEP_SECONDS = 0.1
-REMEDY = "Install the compat-kafka wheel for this platform, or set COMPAT_BINARY to a compat of the same version."
 
 # pytest leaves this module's frames out of a failure.
 __tracebackhide__ = True
@@ -31,15 +31,6 @@ __tracebackhide__ = True
 
 class CompatError(Exception):
     """The server did not start, or an operation failed. An unmet expectation raises AssertionError instead."""
-
-
-def find_binary() -> str:
-    name = "compat.exe" if sys.platform == "win32" else "compat"
-    return os.environ.get("COMPAT_BINARY") or str(Path(__file__).with_name(name))
-
-
-def cannot_run(binary: str, error: OSError) -> str:
-    return f"Cannot run {binary}: {error.strerror}. {REMEDY}"
 
 
 def _to_json(data: object) -> object:
