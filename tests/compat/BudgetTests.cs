@@ -12,7 +12,7 @@ public class BudgetTests
     private const long MaxResidentKilobytes = 62_000;
     private const long MaxBinaryBytes = 50_000_000;
 
-    private const string Advice = "CONTRIBUTING.md, section \"The start budget\", says what to do";
+    private const string Advice = "tests/README.md, section \"The start budget\", says what to do";
 
     // A start under callgrind takes about ten seconds of processor time, beside all other tests.
     private static readonly TimeSpan StartLimit = TimeSpan.FromMinutes(10);

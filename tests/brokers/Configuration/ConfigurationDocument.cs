@@ -31,7 +31,7 @@ internal static class ConfigurationDocument
         `listener.name.{listener}.{setting}`.
 
         The page covers [broker](#broker-settings), [topic](#topic-settings), [group](#group-settings) and
-        [client-metrics](#client-metrics-settings) settings. It is [generated](../../CONTRIBUTING.md#add-a-setting) from their definitions.
+        [client-metrics](#client-metrics-settings) settings. It is [generated](../../src/Brokers/README.md#add-a-setting) from their definitions.
 
         """;
 
