@@ -268,7 +268,7 @@ public sealed class LogCleaner(
         {
             log.CheckCleaningLimit();
             context.Try(log, log.Tombstones.Load);
-            context.Try(log, log.Tombstones.RollIfRequested);
+            context.Try(log, log.Tombstones.RollIfNeeded);
         }
 
         if (candidates.Exists(log => log.Tombstones.AwaitedOffset is not null))

@@ -127,12 +127,15 @@ internal sealed class TombstoneHold(PartitionLog log, LogContext context, LogFol
         }
     }
 
-    /// <summary>Closes the active segment if another replica waits for the compaction of records in it.</summary>
+    /// <summary>Closes the active segment if another replica waits for its compaction, or if a truncation has left kept tombstones in it.</summary>
     /// <exception cref="IOException">The device fails.</exception>
-    public void RollIfRequested()
+    public void RollIfNeeded()
     {
+        long activeStart = log.Segments.Active.BaseOffset;
         long requested = RequestedOffset;
-        if (requested <= log.Segments.Active.BaseOffset || requested > log.LastStableOffset)
+        bool isRequested = requested > activeStart && requested <= log.LastStableOffset;
+        bool mayHaveTombstones = Volatile.Read(ref _remainder) is not null && log.CleanedOffset > activeStart;
+        if (!isRequested && !mayHaveTombstones)
         {
             return;
         }

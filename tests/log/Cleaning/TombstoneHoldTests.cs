@@ -206,6 +206,25 @@ public sealed class TombstoneHoldTests : IDisposable
         Assert.Equal([("a", null), ("last", "v")], Records());
     }
 
+    [Fact]
+    public void An_idle_log_drops_them_after_a_truncation_has_made_their_segment_active()
+    {
+        _fixture.Append(("deleted", null));
+        _fixture.Append(("kept", "v"));
+        Write("truncated", "v");
+        _fixture.Log.TruncateTo(2);
+
+        // The confirmation from before the truncation does not count.
+        for (int round = 0; round < 3; round++)
+        {
+            Hold.Confirm(long.MaxValue);
+            CleanWhileDue();
+            _fixture.Advance(LongMs);
+        }
+
+        Assert.Equal([("kept", "v")], Records());
+    }
+
     private void WriteTombstoneAndAbort()
     {
         _fixture.Append(("deleted", "v"));
