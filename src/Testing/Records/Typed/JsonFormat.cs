@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
@@ -10,6 +11,9 @@ namespace Compat.Testing.Records.Typed;
 [RequiresDynamicCode(KafkaTopic.UsesReflection)]
 internal sealed class JsonFormat<T>
 {
+    // The serializer inspects the types again for each new resolver, and a test may create a view for each assertion.
+    private static readonly ConditionalWeakTable<JsonSerializerOptions, ValueFormat<T>> Known = [];
+
     private readonly JsonSerializerOptions _strict;
     private readonly JsonSerializerOptions _filling;
     private readonly JsonSerializerOptions _echoing;
@@ -28,7 +32,9 @@ internal sealed class JsonFormat<T>
         _echoing = new JsonSerializerOptions(_strict) { TypeInfoResolver = resolver.WithAddedModifier(further.MarkPartial) };
     }
 
-    public static ValueFormat<T> Create(JsonSerializerOptions options)
+    public static ValueFormat<T> Of(JsonSerializerOptions options) => options.IsReadOnly ? Known.GetValue(options, Create) : Create(options);
+
+    private static ValueFormat<T> Create(JsonSerializerOptions options)
     {
         var format = new JsonFormat<T>(options);
         return ValueFormat<T>.OfFunctions(format.Read, value => JsonSerializer.SerializeToUtf8Bytes(value, format._strict)) with

@@ -20,7 +20,7 @@ public sealed partial class KafkaTopic
     public KafkaTopic<T> Of<T>(JsonSerializerOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
-        return new KafkaTopic<T>(_kafka, this, JsonFormat<T>.Create(options));
+        return new KafkaTopic<T>(_kafka, this, JsonFormat<T>.Of(options));
     }
 
 #pragma warning disable RS0026 // The first parameter selects the overload, whichever optional ones a call omits.
