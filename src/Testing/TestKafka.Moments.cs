@@ -2,6 +2,7 @@ using Compat.Platform.Files;
 using Compat.Replication.Partitions;
 using Compat.Seeding.Saving;
 using Compat.Testing.Cluster;
+using Compat.Testing.Records;
 
 namespace Compat.Testing;
 
@@ -75,6 +76,9 @@ public sealed partial class TestKafka
             {
                 await issued.ReserveAsync(brokers, stopping);
                 await RunningGroups.RemoveMembersAsync(this);
+
+                // A later marker, or a batch that a follower still copies, would make a forgotten producer known again.
+                await PendingMarkers.WaitOnAllReplicasAsync(this);
                 ForgetSequenceNumbers();
             },
             cancellationToken);

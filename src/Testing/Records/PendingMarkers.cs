@@ -29,6 +29,13 @@ internal static class PendingMarkers
         });
     }
 
+    /// <summary>Waits until no transaction is ending, and the replicas of each partition have equal ends. No client may write meanwhile.</summary>
+    public static Task WaitOnAllReplicasAsync(TestKafka kafka) => new Patience(Limit).UntilAsync(async () =>
+        (await FindEndingProducersAsync(kafka)).Count == 0
+        && kafka.Brokers.SelectMany(broker => broker.Broker.Parts.Partitions.All)
+            .GroupBy(replica => replica.TopicPartition, replica => replica.Log.LogEndOffset)
+            .All(ends => ends.Min() == ends.Max()));
+
     private static async Task<HashSet<long>> FindEndingProducersAsync(TestKafka kafka)
     {
         var request = new ListTransactionsRequest { StateFilters = ["PrepareCommit", "PrepareAbort"] };
