@@ -10,7 +10,7 @@ namespace Compat.Testing;
 public sealed partial class TestKafka
 {
     private const string HiddenExceptionAdvice =
-        "Under `await using`, this exception replaces an earlier one of the test. To see both, dispose the cluster in the framework's teardown.";
+        "Under `await using`, this failure replaces any earlier exception of the test. To see both, dispose the cluster in the framework's teardown.";
 
     private Failure? _lastFailure;
 

@@ -194,7 +194,8 @@ public sealed partial class TestKafka : IAsyncDisposable
         }
         catch (KafkaAssertionException e) when (earlier is null)
         {
-            throw new KafkaAssertionException($"{e.Message}\n{HiddenExceptionAdvice}");
+            // The message stays as released, because a test may compare it. Frameworks also print the inner exception.
+            throw new KafkaAssertionException(e.Message, new KafkaAssertionException(HiddenExceptionAdvice));
         }
     }
 

@@ -55,7 +55,9 @@ public class FailureCauseTests
         TestKafka kafka = await TestKafka.StartAsync(new() { Strict = true });
         kafka.Faults.OnProduce().Drop();
 
-        Assert.Contains("await using", await FailAsync(() => kafka.DisposeAsync().AsTask()));
+        var failure = await Assert.ThrowsAsync<KafkaAssertionException>(() => kafka.DisposeAsync().AsTask());
+
+        Assert.Contains("await using", failure.ToString());
     }
 
     [Fact]
