@@ -156,8 +156,8 @@ public sealed class CauseTests : IDisposable
     [Fact]
     public void Addresses_are_read_as_in_Java()
     {
-        Assert.Equal([("a", 1), ("::1", 2), ("b", 3)], Settings("x=a:1, [::1]:2,SSL://b:3,").Addresses("x"));
-        Assert.All(["x=", "x=host", "x=host:70000", "x=:1"], line => Assert.Contains("use HOST:PORT", Assert.Throws<FormatException>(() => Settings(line).Addresses("x")).Message));
+        Assert.Equal([("a", 1), ("::1", 2), ("b", 3), ("localhost", 4)], Settings("x=a:1, [::1]:2,SSL://b:3,:4,").Addresses("x"));
+        Assert.All(["x=", "x=host", "x=host:70000"], line => Assert.Contains("use HOST:PORT", Assert.Throws<FormatException>(() => Settings(line).Addresses("x")).Message));
     }
 
     private string[] Trust => ["ssl.truststore.type=PEM", $"ssl.truststore.location={Authority.AuthorityFile}"];

@@ -52,7 +52,7 @@ public class AssertionTests
     [Fact]
     public async Task A_record_has_the_headers_and_the_time_that_it_was_given()
     {
-        await using TestKafka kafka = await TestKafka.StartAsync();
+        await using TestKafka kafka = await TestKafka.StartAsync(new() { OnWarning = _ => { } });
         DateTimeOffset yesterday = kafka.Clock.GetUtcNow().AddDays(-1);
         await kafka.Topic("orders").ProduceAsync("1", "hello", headers: [new("trace", "1"), new("type", "placed"), new("type", "paid"), new("none", null)], timestamp: yesterday);
 

@@ -108,5 +108,8 @@ public class WaitingFaultTests
 
         Assert.Equal(failure.Message, Assert.Single(TestContext.Current.Warnings!));
         Assert.False(strict.Brokers[0].IsRunning);
+
+        // The runner would print the expected warning, and a reader of the output would take it for a real one.
+        (TestContext.Current.Warnings as IList<string>)?.Clear();
     }
 }
