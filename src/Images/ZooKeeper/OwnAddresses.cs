@@ -8,7 +8,7 @@ using Compat.Platform.Processes;
 namespace Compat.Images.ZooKeeper;
 
 /// <summary>Derives the addresses of a broker's controller from its inter-broker listener.</summary>
-internal sealed class OwnAddresses
+internal sealed class OwnAddresses : IDisposable
 {
     // Linux gives no port above 60999 to an outgoing connection, so the port is still free after a restart.
     private const int FirstPort = 61_000;
@@ -20,6 +20,7 @@ internal sealed class OwnAddresses
     private readonly ListenerEndpoint _bound;
     private readonly Address? _configured;
     private readonly Random _random;
+    private Socket? _claim;
 
     public OwnAddresses(BrokerConfig config, Random random)
     {
@@ -43,7 +44,7 @@ internal sealed class OwnAddresses
         }
 
         int port = former?.Route.Port ?? RandomPort(id);
-        for (int attempt = 0; attempt < 2 * Blocks && !IsFree(port); attempt++)
+        for (int attempt = 0; attempt < 2 * Blocks && !TryClaim(port); attempt++)
         {
             port = RandomPort(id);
         }
@@ -68,25 +69,34 @@ internal sealed class OwnAddresses
         return own is null ? self : self with { Route = self.Route with { Host = own.ToString() } };
     }
 
+    /// <summary>Lets other brokers choose the port.</summary>
+    public void Dispose() => _claim?.Dispose();
+
     private int RandomPort(int id) => FirstPort + (_random.Next(Blocks) * BlockSize) + (id % BlockSize);
 
-    private bool IsFree(int port)
+    // The controller listens only later. Without the claim, a broker of another cluster on this machine could choose the same port meanwhile.
+    private bool TryClaim(int port)
     {
         try
         {
-            IPAddress address = _bound.BindAddresses?[0] ?? IPAddress.Any;
-            using var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
-            if (address.Equals(IPAddress.IPv6Any))
-            {
-                socket.DualMode = true;
-            }
-
-            socket.Bind(new IPEndPoint(address, port));
+            _claim = FreePorts.ClaimPort(port, Probe);
             return true;
         }
         catch (SocketException)
         {
             return false;
         }
+    }
+
+    private void Probe(int port)
+    {
+        IPAddress address = _bound.BindAddresses?[0] ?? IPAddress.Any;
+        using var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+        if (address.Equals(IPAddress.IPv6Any))
+        {
+            socket.DualMode = true;
+        }
+
+        socket.Bind(new IPEndPoint(address, port));
     }
 }

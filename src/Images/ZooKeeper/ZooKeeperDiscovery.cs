@@ -90,6 +90,7 @@ public sealed partial class ZooKeeperDiscovery : IClusterDiscovery
         }
 
         _stopping.Dispose();
+        _addresses.Dispose();
     }
 
     private string NewToken() => Uuid.Create(_options.CreateRandom()).ToString();

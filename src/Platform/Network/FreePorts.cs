@@ -54,7 +54,9 @@ public static class FreePorts
         }
     }
 
-    private static Socket ClaimPort(int port, Action<int> bind)
+    /// <summary>Claims a port on which <paramref name="bind"/> succeeds. No process can claim it again until the result is disposed.</summary>
+    /// <exception cref="SocketException">The port is in use, claimed, or reserved by the system.</exception>
+    public static Socket ClaimPort(int port, Action<int> bind)
     {
         var claim = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
         try

@@ -13,7 +13,8 @@ using Compat.Wire;
 namespace Compat.Images.Tests.ZooKeeper;
 
 /// <summary>Whole brokers and a real ZooKeeper.</summary>
-public sealed class DiscoveryTests(ZooKeeperServer server) : IClassFixture<ZooKeeperServer>, IAsyncLifetime
+[Collection(ControllerPortCollection.Name)]
+public sealed class DiscoveryTests(ZooKeeperServer server) : IAsyncLifetime
 {
     private const string ShortSession = "zookeeper.session.timeout.ms=1000";
     private const string NoWait = "zookeeper.connection.timeout.ms=0";

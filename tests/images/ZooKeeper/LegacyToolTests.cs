@@ -4,7 +4,8 @@ using Compat.Platform.Network;
 namespace Compat.Images.Tests.ZooKeeper;
 
 /// <summary>Calls with removed options, against whole brokers and a real ZooKeeper.</summary>
-public sealed class LegacyToolTests(ZooKeeperServer server) : IClassFixture<ZooKeeperServer>, IAsyncLifetime
+[Collection(ControllerPortCollection.Name)]
+public sealed class LegacyToolTests(ZooKeeperServer server) : IAsyncLifetime
 {
     private const string Module = "sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required";
 
