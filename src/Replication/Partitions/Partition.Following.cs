@@ -173,7 +173,10 @@ public sealed partial class Partition
     {
         _reachedLeaderEpoch = NoLeaderEpoch;
         WaitForWork();
-        _beforeEmptying = new FormerEnd(LeaderEpoch, Log.LogEndOffset);
+        if (!HasClaimedMore)
+        {
+            _beforeEmptying = new FormerEnd(LeaderEpoch, Log.LogEndOffset);
+        }
         Log.TruncateFullyAndStartAt(0);
         _waiters.Notify(this);
     }
