@@ -83,6 +83,12 @@ internal sealed class MetadataLog(MetadataQuorumOptions options, LogContext cont
     /// <summary>The batches from an offset to the end of the log as it is now.</summary>
     public IEnumerable<RecordBatch> ReadBatches(long fromOffset) => log.ReadBatches(fromOffset);
 
+    /// <summary>The first start of an epoch at or after an offset; <see cref="long.MaxValue"/> if there is none.</summary>
+    /// <remarks>The log's start counts for the offsets below it, whose epochs are unknown.</remarks>
+    public long FindEpochStartFrom(long offset) => log.Epochs
+        .Select(entry => entry.StartOffset)
+        .FirstOrDefault(start => start > offset || (start == offset && start > StartOffset), long.MaxValue);
+
     /// <summary>The core's view of the log.</summary>
     public LogIndex Index()
     {

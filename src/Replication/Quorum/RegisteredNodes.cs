@@ -19,18 +19,23 @@ internal sealed class RegisteredNodes(MetadataLog log)
         return last.HasReached;
     }
 
-    // A controller registers once it has caught up, and a broker is unfenced once it has its own registration.
-    private static bool Proves(MetadataRecord record, int nodeId, long offset, bool isLater) => record.Message switch
+    // A node can crash before it has fetched its own registration. A broker has had it once it is unfenced. A controller registers
+    // when it has caught up, so it has had the start of that epoch.
+    private static bool Proves(MetadataRecord record, int nodeId, long offset, bool isInLaterEpoch) => record.Message switch
     {
-        RegisterControllerRecord controller => controller.ControllerId == nodeId && (isLater || offset == 0),
+        RegisterControllerRecord controller => controller.ControllerId == nodeId && (isInLaterEpoch || offset == 0),
         RegisterBrokerRecord broker => broker.BrokerId == nodeId && broker.BrokerEpoch >= offset && (!broker.Fenced || offset == 0),
+        BrokerRegistrationChangeRecord { Fenced: BrokerRegistration.UnfenceChange } change => change.BrokerId == nodeId && change.BrokerEpoch >= offset,
         _ => false,
     };
 
-    private bool IsInLog(int nodeId, long offset) => log.ReadBatches(Math.Max(offset, log.StartOffset))
-        .SelectMany(batch => MetadataBatchCodec.Decode(batch).Records)
-        .Any(record => Proves(record, nodeId, offset, isLater: true));
+    private bool IsInLog(int nodeId, long offset)
+    {
+        long laterEpoch = log.FindEpochStartFrom(offset);
+        return log.ReadBatches(Math.Max(offset, log.StartOffset))
+            .Any(batch => MetadataBatchCodec.Decode(batch).Records.Any(record => Proves(record, nodeId, offset, isInLaterEpoch: batch.BaseOffset >= laterEpoch)));
+    }
 
     private bool IsInSnapshot(int nodeId, long offset) => offset < log.StartOffset && log.Snapshots.Latest is { } latest
-        && log.Snapshots.Read(latest).Snapshot.Records.Any(record => Proves(record, nodeId, offset, isLater: false));
+        && log.Snapshots.Read(latest).Snapshot.Records.Any(record => Proves(record, nodeId, offset, isInLaterEpoch: false));
 }
