@@ -66,6 +66,29 @@ public sealed class LostRecordsTests
     }
 
     [Fact]
+    public void An_interrupted_roll_is_no_loss()
+    {
+        FaultyStorage storage;
+        int change = 0;
+        do
+        {
+            SimulatedDisk disk = new(_fixture.Time);
+            storage = new FaultyStorage(disk);
+            var fixture = new LogFixture(storage);
+            Fill(fixture);
+            storage.KilledAtChange = storage.Changes + ++change;
+
+            Exception? failure = Xunit.Record.Exception(fixture.Log.Roll);
+
+            Assert.True(failure is null || storage.IsKilled, $"{failure}");
+            Assert.Equal(LogLoss.None, new LogFixture(disk.AfterKill(), isClean: false).Log.LossAtOpen);
+        }
+        while (storage.IsKilled);
+
+        Assert.InRange(change, 4, 100);
+    }
+
+    [Fact]
     public void An_interrupted_deletion_is_no_loss()
     {
         _fixture.Crash(End, damage: storage => storage.Rename(PathOf(0), PathOf(0) + LogFileNames.DeletedSuffix));

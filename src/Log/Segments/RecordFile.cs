@@ -345,11 +345,21 @@ internal sealed partial class RecordFile(LogContext context, SegmentFiles files,
             return new(files.Open(LogFileNames.LogSuffix));
         }
 
-        files.CreateIndexFiles();
-        SharedFile file = new(files.OpenOrCreate(LogFileNames.LogSuffix, preallocationBytes));
+        // The records' file comes first. After a crash, an offset index without it would look like a lost segment.
+        IStorageFile file = files.OpenOrCreate(LogFileNames.LogSuffix, preallocationBytes);
         IsPreallocated |= preallocationBytes > 0;
+        try
+        {
+            files.CreateIndexFiles();
+        }
+        catch
+        {
+            file.Dispose();
+            throw;
+        }
+
         _wasOpened = true;
-        return file;
+        return new SharedFile(file);
     }
 
     // The segment is closed, and its files may be deleted next. Above the limit of kept files, responses fail with their connections, and clients retry.
