@@ -140,6 +140,7 @@ public sealed class LogContext(IStorage storage, TimeProvider time, Random rando
     /// </summary>
     internal void DeleteLater(TimeSpan delay, string path, Action? delete = null, Action? whenGone = null) => Later.AddDeletion(delay, () =>
     {
+        FlushNameOf(path);
         DeleteUnlessInUse(delete ?? (() => Storage.DeleteDirectory(path)));
         if (Storage.DirectoryExists(path))
         {
@@ -194,6 +195,19 @@ public sealed class LogContext(IStorage storage, TimeProvider time, Random rando
         if (Interlocked.Exchange(ref _hasWarnedOfFlush, 1) == 0)
         {
             LogMessages.FlushUnsupported(Logger, path);
+        }
+    }
+
+    // A power failure could otherwise bring a renamed directory back under its log's name, without its topic id or some segments.
+    private void FlushNameOf(string directory)
+    {
+        try
+        {
+            Storage.FlushDirectory(Path.GetDirectoryName(directory)!);
+        }
+        catch (Exception exception) when (exception is StorageFullException or DirectoryNotFoundException)
+        {
+            // Only the deletion frees a full disk, and a directory without its parent cannot come back.
         }
     }
 }

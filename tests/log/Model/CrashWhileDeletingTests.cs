@@ -8,7 +8,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Compat.Log.Tests.Model;
 
-/// <summary>Deleting a log where a directory with open files cannot be renamed.</summary>
+/// <summary>Deleting a log, mostly where a directory with open files cannot be renamed.</summary>
 public class CrashWhileDeletingTests
 {
     private const string Root = "/data";
@@ -52,6 +52,26 @@ public class CrashWhileDeletingTests
         while (storage.IsKilled);
 
         Assert.InRange(change, 15, 100);
+    }
+
+    [Fact]
+    public void A_power_loss_brings_no_partly_deleted_log_back_under_its_name()
+    {
+        const int Outcomes = 100;
+        SimulatedDisk disk = new(_time);
+        using LogManager manager = Fill(new FaultyStorage(disk));
+        disk.FlushVolume(Root);
+
+        manager.Delete(Deleted);
+        _time.Advance(TimeSpan.FromMilliseconds(Config.FileDeleteDelayMs));
+
+        Assert.DoesNotContain(disk.List(Root), entry => entry.Name.StartsWith(Deleted.Topic, StringComparison.Ordinal));
+        foreach (int outcome in Enumerable.Range(1, Outcomes))
+        {
+            SimulatedDisk left = disk.AfterPowerLoss(new Random(outcome));
+            AssertWholeOrGone(left.AfterKill());
+            AssertSuccessorIsNew(left);
+        }
     }
 
     [Theory]
