@@ -1,5 +1,6 @@
 using Compat.Brokers.Hosting;
 using Compat.Coordination.Shares.Delivery;
+using Compat.Log;
 using Compat.Replication.Metadata;
 using Compat.Replication.Partitions;
 using Compat.Simulation.Nodes;
@@ -36,11 +37,14 @@ internal sealed class ClusterState(SimulationContext context)
     }
 
     /// <summary>The first replica of which a part is neither committed nor aborted; null if there is none.</summary>
-    public string? Unstable() => context.Brokers
-        .SelectMany(broker => broker.Ready?.Parts.Partitions.All.Select(partition => (broker.Id, partition.Log)) ?? [])
-        .Where(replica => !replica.Log.IsClosed && replica.Log.LastStableOffset < replica.Log.LogEndOffset)
+    /// <param name="ends">The offsets from which records do not count. By default, all count.</param>
+    public string? Unstable(Dictionary<PartitionLog, long>? ends = null) => OpenLogs()
+        .Where(replica => replica.Log.LastStableOffset < Math.Min(replica.Log.LogEndOffset, ends?.GetValueOrDefault(replica.Log, long.MaxValue) ?? long.MaxValue))
         .Select(replica => $"{replica.Log} of node {replica.Id} is stable up to {replica.Log.LastStableOffset}")
         .FirstOrDefault();
+
+    /// <summary>The log end offset of each replica.</summary>
+    public Dictionary<PartitionLog, long> Ends() => OpenLogs().ToDictionary(replica => replica.Log, replica => replica.Log.LogEndOffset);
 
     /// <summary>Why the cluster is not yet whole again; null if it is.</summary>
     public string? Unsettled()
@@ -71,4 +75,8 @@ internal sealed class ClusterState(SimulationContext context)
 
         return null;
     }
+
+    private IEnumerable<(int Id, PartitionLog Log)> OpenLogs() => context.Brokers
+        .SelectMany(broker => broker.Ready?.Parts.Partitions.All.Select(partition => (broker.Id, partition.Log)) ?? [])
+        .Where(replica => !replica.Log.IsClosed);
 }

@@ -1,3 +1,4 @@
+using Compat.Log;
 using Compat.Simulation.Invariants;
 using Compat.Simulation.Time;
 
@@ -34,8 +35,8 @@ internal sealed class Driver(SimulationContext context)
         UntilAsync(() => State.Unsettled() is null, patience, () => $"the cluster was whole {when}: {State.Unsettled()}");
 
     /// <summary>Waits until every record is committed or aborted.</summary>
-    public Task StabilizeAsync(TimeSpan patience, string when) =>
-        UntilAsync(() => State.Unstable() is null, patience, () => $"every record was stable {when}: {State.Unstable()}");
+    public Task StabilizeAsync(TimeSpan patience, string when, Dictionary<PartitionLog, long>? ends = null) =>
+        UntilAsync(() => State.Unstable(ends) is null, patience, () => $"every record was stable {when}: {State.Unstable(ends)}");
 
     public Task CompleteAsync(Task requests, TimeSpan patience, string what) => CompleteAsync(requests, patience, () => what);
 
