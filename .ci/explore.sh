@@ -15,9 +15,12 @@ record() { echo "$2 $3 $4" >>"$explore_logs/$1.counts"; }
 # simulate LANE SECONDS runs one long process, because its compiled code gets faster. It starts another after a seed that crashes or hangs.
 simulate() {
     local end=$((SECONDS + $2)) seed=$(((RANDOM << 15 | RANDOM) + 1)) hang_seconds=600 log remaining
+    # `timeout` makes its own process group, which the end of the lane's group would not reach.
+    trap 'kill "$!"; exit 143' TERM
     while remaining=$((end - SECONDS)) && [ "$remaining" -gt 0 ]; do
         log="$explore_logs/simulation-$1-$seed.log"
-        timeout "$((remaining + hang_seconds))" dotnet "$simulation" --seed "$seed" --seconds "$remaining" >"$log" 2>&1
+        timeout "$((remaining + hang_seconds))" dotnet "$simulation" --seed "$seed" --seconds "$remaining" >"$log" 2>&1 &
+        wait "$!"
         sed --quiet 's/^replay: //p' "$log" >>"$explore_logs/simulation.replays"
         grep '^FAILED seed ' "$log" | cut -c 1-300
         awk -f .ci/seeds.awk "$log" >>"$explore_logs/simulation.counts"
