@@ -10,10 +10,14 @@ public sealed partial class PartitionLog
     private readonly Lock _cleaningLimitLock = new();
     private bool _isCleaningLimitChecked;
 
-    /// <summary>Gives a replicated log its limit in the background. Only the first call of a process has an effect.</summary>
+    // A gap would make replicas differ. A durable log would take the retry of a batch in the gap for a duplicate, and acknowledge it.
+    // Any other log keeps its records after a gap, because they may have been acknowledged and have no other copy.
+    private bool NeedsCleaningLimit => HasOtherReplicas || Config.FlushMessages == 1;
+
+    /// <summary>Gives a replicated or durable log its limit in the background. Only the first call of a process has an effect.</summary>
     internal void CheckCleaningLimit()
     {
-        if (!HasOtherReplicas || LogEndOffset == 0 || Interlocked.Exchange(ref _isCleaningLimitChecked, true))
+        if (!NeedsCleaningLimit || LogEndOffset == 0 || Interlocked.Exchange(ref _isCleaningLimitChecked, true))
         {
             return;
         }
@@ -35,7 +39,7 @@ public sealed partial class PartitionLog
         // Compaction never changes the active segment, in Apache Kafka or in any release.
         long closedEnd = Segments.Active.BaseOffset;
         long? limit = ReadCleaningLimit();
-        bool isTooLow = limit is null ? HasOtherReplicas : limit < Math.Min(offset, closedEnd);
+        bool isTooLow = limit is null ? NeedsCleaningLimit : limit < Math.Min(offset, closedEnd);
         if (!isTooLow)
         {
             return;
@@ -49,7 +53,7 @@ public sealed partial class PartitionLog
     // Once the active segment is closed, the loss of its end leaves a gap. A new log has no limit yet, and a truncated one may end below it.
     private void LowerCleaningLimitBeforeRoll()
     {
-        if (!HasOtherReplicas || !Config.CleanupCompact)
+        if (!NeedsCleaningLimit || !Config.CleanupCompact)
         {
             return;
         }

@@ -5,8 +5,8 @@ using Compat.Platform.Files;
 namespace Compat.Log.Cleaning;
 
 /// <summary>
-/// The offset from which compaction has changed no segment of a replicated log. Above it, recovery takes a gap between two segments for lost
-/// records. The checkpoints cannot prove that, because they are written after a compaction and may be missing.
+/// The offset from which compaction has changed no segment of a replicated or durable log. Above it, recovery takes a gap between two segments
+/// for lost records. The checkpoints cannot prove that, because they are written after a compaction and may be missing.
 /// </summary>
 internal static class CleaningLimitFile
 {

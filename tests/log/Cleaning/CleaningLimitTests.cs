@@ -51,6 +51,23 @@ public sealed class CleaningLimitTests
     }
 
     [Fact]
+    public void A_durable_single_replica_writes_a_lost_batch_again_when_its_producer_retries()
+    {
+        _cleaning.Log.HasOtherReplicas = false;
+        _cleaning.Log.Config = _cleaning.Log.Config with { FlushMessages = 1 };
+        WriteSegment("a", "kept");
+        byte[] batch = Keyed.FromProducer(producerId: 7, sequence: 0, _cleaning.NowMs, transactional: false, ("b", "retried"));
+        _cleaning.Append([.. batch]);
+        _cleaning.Roll();
+
+        LoseSegment(1);
+        Recover();
+
+        _cleaning.Append([.. batch]);
+        Assert.Equal([(0, "a", "kept"), (1, "b", "retried")], _cleaning.Records());
+    }
+
+    [Fact]
     public void The_limit_covers_only_flushed_segments()
     {
         WriteSegment("a", "compacted");
