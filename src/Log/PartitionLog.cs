@@ -75,7 +75,7 @@ public sealed partial class PartitionLog
 
         // A killed process leaves its removals of segments and its checkpoint unflushed, so a power cut can still undo this start offset.
         _storedStartOffset = options.IsDurable ? _logStartOffset : 0;
-        _keepsStartCheckpoint = options.LogStartOffset > 0 && !options.IsDurable;
+        _keepsStartCheckpoint = options.LogStartOffset > (options.IsDurable ? _segments.First.BaseOffset : 0);
         _flusher = new LogFlusher(this, context, folder, _lock, _epochs, _snapshots, options.IsReadWhole)
         {
             RecoveryPoint = Math.Max(loaded.RecoveryPoint, _logStartOffset),

@@ -95,6 +95,21 @@ public sealed class DeletedRecordsTests : IDisposable
         AfterEachPowerCut(survivor => Assert.Equal(Deleted, survivor.LogStartOffset), afterKill);
     }
 
+    [Fact]
+    public void A_deletion_from_before_a_clean_stop_holds_after_its_segment_was_removed()
+    {
+        _log.Roll();
+        _log.DeleteRecordsBefore(Deleted);
+        Assert.Empty(PartitionLog.StoreStartOffsets([_log]));
+        _manager.Dispose();
+        using LogManager restarted = Open(_disk);
+
+        Assert.Equal(1, Assert.Single(restarted.Logs).DeleteOldSegments());
+        restarted.WriteLogStartOffsets();
+
+        AfterEachPowerCut(survivor => Assert.Equal(Deleted, survivor.LogStartOffset));
+    }
+
     private void AfterEachPowerCut(Action<PartitionLog> check, SimulatedDisk? disk = null)
     {
         int survivors = 0;
