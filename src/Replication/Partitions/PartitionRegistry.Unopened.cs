@@ -18,6 +18,12 @@ public sealed partial class PartitionRegistry
     {
         foreach ((TopicPartition name, IOException failure) in _openFailures)
         {
+            // A reassignment or a deletion may have removed the replica since.
+            if (_latest.Topics.Partition(name)?.Replicas.Contains(options.BrokerId) != true)
+            {
+                continue;
+            }
+
             if (AwaitsCopy(name))
             {
                 LogAwaitsCopy(name);

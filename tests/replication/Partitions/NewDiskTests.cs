@@ -48,6 +48,20 @@ public sealed class NewDiskTests : IDisposable
     }
 
     [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_replica_that_is_gone_before_the_registration_is_not_reported(bool isTopicDeleted)
+    {
+        var reassignment = new PartitionChangeRecord { TopicId = Id(1), PartitionId = 0, Leader = 2, Isr = [2], Replicas = [2], Directories = [Id(702)] };
+        _fixture.Apply([Broker(2), .. OnFormerDisk(leader: 1, isr: [1, 2])]);
+
+        _fixture.Apply(isTopicDeleted ? Remove(Id(1)) : Of(reassignment, 2));
+        _fixture.Apply(Broker(1));
+
+        Assert.Empty(_fixture.Logger.Messages);
+    }
+
+    [Theory]
     [InlineData(PartitionRegistration.NoLeader, new[] { 1 })]
     [InlineData(1, new[] { 1 })]
     [InlineData(1, new[] { 1, 2 })]
