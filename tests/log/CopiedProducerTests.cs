@@ -18,6 +18,7 @@ public sealed class CopiedProducerTests
     [InlineData("running")]
     [InlineData("restarted")]
     [InlineData("killed")]
+    [InlineData("truncated to the end of the gap")]
     public void An_expired_producer_continues_after_its_batch_that_compaction_has_removed(string state)
     {
         Copy(_fixture.Log, Batches.FromProducer(ProducerId, epoch: 0, sequence: 0, timestamp: ExpiredMs), offset: 0);
@@ -29,6 +30,10 @@ public sealed class CopiedProducerTests
         else if (state == "killed")
         {
             _fixture.Crash();
+        }
+        else if (state != "running")
+        {
+            _fixture.Log.TruncateTo(2);
         }
 
         Assert.True(Send(sequence: 0).IsDuplicate);

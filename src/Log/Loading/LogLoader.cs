@@ -239,7 +239,8 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
             }
             else if (index > first)
             {
-                Producers.EndOffset = Math.Max(Producers.EndOffset, segment.BaseOffset);
+                Producers.SkipTo(segment.BaseOffset);
+                Producers.AccountForGaps(context);
                 WriteUnlessFull(() => Snapshots.Take(Producers, flush: false));
             }
 

@@ -34,6 +34,7 @@ internal static class ProducerReplay
             }
         }
 
+        producers.SkipTo(offset);
         producers.AccountForGaps(context);
         producers.LimitAppendTimes(context.NowMs);
         producers.EndOffset = offset;

@@ -85,11 +85,7 @@ internal sealed class ProducerStates
     /// <returns>The transaction that it ended, if it is a marker that ended one with records in this partition.</returns>
     public EndedTransaction? Apply(in RecordBatch batch, long appendedMs)
     {
-        if (batch.BaseOffset > EndOffset)
-        {
-            _gapEnd = batch.BaseOffset;
-        }
-
+        SkipTo(batch.BaseOffset);
         EndedTransaction? ended = null;
         if (batch.HasProducerId)
         {
@@ -99,6 +95,16 @@ internal sealed class ProducerStates
 
         EndOffset = batch.NextOffset;
         return ended;
+    }
+
+    /// <summary>Passes the offsets below an offset, which have no batch. <see cref="AccountForGaps"/> must follow.</summary>
+    public void SkipTo(long offset)
+    {
+        if (offset > EndOffset)
+        {
+            _gapEnd = offset;
+            EndOffset = offset;
+        }
     }
 
     /// <summary>
