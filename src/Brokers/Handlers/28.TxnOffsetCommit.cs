@@ -75,6 +75,7 @@ internal sealed class TxnOffsetCommitHandler(GroupCoordinator groups, PartitionL
             // These errors concern the transaction coordinator, but the client would look up the group coordinator again.
             ErrorCode.NetworkException or ErrorCode.CoordinatorNotAvailable or ErrorCode.NotCoordinator or ErrorCode.ConcurrentTransactions
                 => ErrorCode.CoordinatorLoadInProgress,
+            ErrorCode.NotLeaderOrFollower => ErrorCode.NotCoordinator,
             var error => error,
         };
     }

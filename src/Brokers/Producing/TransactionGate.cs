@@ -42,9 +42,10 @@ internal sealed class TransactionGate(
             return errors;
         }
 
-        var asked = new Dictionary<TopicPartition, (Partition Partition, TransactionVerification Verification)>();
+        var asked = new Dictionary<TopicPartition, (Partition Partition, int LeaderEpoch, TransactionVerification Verification)>();
         foreach (Partition partition in partitions)
         {
+            int leaderEpoch = partition.LeaderEpoch;
             ErrorCode error = partition.Log.BeginVerification(producerId, epoch, isAdding, out TransactionVerification? verification);
             if (error == ErrorCode.None && verification is null && !isAdding && Lost is not null)
             {
@@ -58,7 +59,7 @@ internal sealed class TransactionGate(
             }
             else if (verification is not null)
             {
-                asked[partition.TopicPartition] = (partition, verification);
+                asked[partition.TopicPartition] = (partition, leaderEpoch, verification);
             }
         }
 
@@ -68,12 +69,18 @@ internal sealed class TransactionGate(
             long start = time.GetTimestamp();
             AddPartitionsResult answer = isAdding ? await AddAsync(request) : await participation.VerifyAsync(request);
             Counts.Add(time.GetElapsedTime(start), asked.Keys.Count(partition => answer.Of(partition) != ErrorCode.None));
-            foreach ((TopicPartition topicPartition, (Partition partition, TransactionVerification verification)) in asked)
+            foreach ((TopicPartition topicPartition, (Partition partition, int leaderEpoch, TransactionVerification verification)) in asked)
             {
                 ErrorCode error = answer.Of(topicPartition);
                 if (error == ErrorCode.None && Lost is not null)
                 {
                     error = await Lost.AbortEarlierAsync(partition, producerId, epoch);
+                }
+
+                // As a follower, the log may have dropped the verification. The append would then fail with an error that ends the transaction.
+                if (error == ErrorCode.None && partition.LeaderEpoch != leaderEpoch)
+                {
+                    error = ErrorCode.NotLeaderOrFollower;
                 }
 
                 partition.Log.EndVerification(verification, error == ErrorCode.None);

@@ -61,6 +61,28 @@ public sealed class TransactionGateTests
     }
 
     [Fact]
+    public async Task A_write_can_be_retried_if_its_log_was_truncated_under_another_leader_before_the_confirmation()
+    {
+        await using var fixture = new DataFixture();
+        using TestClient client = await fixture.ConnectAsync();
+        var producer = new TransactionClient(client);
+        var confirmed = Task.FromResult(new AddPartitionsResult(ErrorCode.None));
+        fixture.Append(0, "truncated");
+        fixture.Participation.Answer = _ =>
+        {
+            fixture.RemoveLeader(0);
+            fixture.Partition(0).Log.TruncateTo(0);
+            fixture.Elect(DataFixture.TopicId, leader: 1);
+            return confirmed;
+        };
+
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, await producer.ProduceAsync(Verifying, 0, "a"));
+
+        fixture.Participation.Answer = _ => confirmed;
+        Assert.Equal(ErrorCode.None, await producer.ProduceAsync(Verifying, 0, "a"));
+    }
+
+    [Fact]
     public async Task A_confirmation_that_arrives_after_the_abort_marker_opens_no_transaction()
     {
         await using var fixture = new DataFixture();
