@@ -29,6 +29,9 @@ internal sealed class VoterChanges : IPart
 
     private readonly SimulationContext _context;
     private readonly AcknowledgedVotersStay _acknowledged = new();
+
+    // The voters that were asked to leave, and have not been added since.
+    private readonly HashSet<VoterKey> _dismissed = [];
     private readonly ClusterClient _client;
     private readonly string? _kind;
     private Task _change = Task.CompletedTask;
@@ -116,8 +119,8 @@ internal sealed class VoterChanges : IPart
             return;
         }
 
-        // A removal that is still under way may take another voter.
-        VoterKey[] staying = [.. voters.Where(voter => _kind != Upgraded || !_acknowledged.MayBeRemoved(voter))];
+        // A removal may still be under way, or be unknown to every ready broker.
+        VoterKey[] staying = [.. voters.Where(voter => _kind != Upgraded || !(_dismissed.Contains(voter) || _acknowledged.MayBeRemoved(voter)))];
         VoterKey[] leaders = Array.FindAll(voters, voter => voter.Id == informed.Quorum.Leader.LeaderId);
         VoterKey[] candidates = leaders is not [] && _client.Random.Next(3) == 0 ? leaders : voters;
         VoterKey removed = candidates[_client.Random.Next(candidates.Length)];
@@ -195,6 +198,11 @@ internal sealed class VoterChanges : IPart
         where TResponse : class, IWireMessage<TResponse>
     {
         _acknowledged.Forget(voter);
+        if (!isAdded)
+        {
+            _dismissed.Add(voter);
+        }
+
         TimeSpan since = _context.Timeline.Elapsed;
         using PeerResult<TResponse> answer = await _client.AskAnyAsync(ClusterClient.Request(request));
         ErrorCode error = answer.IsAnswered ? errorOf(answer.Response) : ErrorCode.NetworkException;
@@ -207,6 +215,11 @@ internal sealed class VoterChanges : IPart
         if (error != ErrorCode.None)
         {
             return false;
+        }
+
+        if (isAdded)
+        {
+            _dismissed.Remove(voter);
         }
 
         Reach.Mark(isAdded ? "model: a voter was added" : "model: a voter was removed");
