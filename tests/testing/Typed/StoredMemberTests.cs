@@ -39,6 +39,15 @@ public sealed partial class StoredMemberTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_public_constructor_whose_parameters_are_not_members_is_not_used()
+    {
+        Assert.Equal(7, (await ReadAsync<Copied>("""{"cents":7}""")).Cents);
+        Assert.Equal(["x"], (await ReadAsync<Tagged>("""{"tags":["x"]}""")).Tags);
+
+        Assert.Empty(_kafka.Warnings);
+    }
+
+    [Fact]
     public async Task A_field_of_the_same_name_is_not_filled_if_the_property_computes_from_it()
     {
         Assert.Equal(2, (await ReadAsync<Doubled>("""{"total":8}""")).Total);
@@ -222,6 +231,16 @@ public sealed partial class StoredMemberTests : IAsyncLifetime
         private Money(int cents) => Cents = cents;
 
         public int Cents { get; }
+    }
+
+    private sealed class Copied(Money price)
+    {
+        public int Cents { get; } = price.Cents;
+    }
+
+    private sealed class Tagged(IEnumerable<string> tags)
+    {
+        public IReadOnlyList<string> Tags { get; } = [.. tags];
     }
 
     private sealed record Line(Size Size);

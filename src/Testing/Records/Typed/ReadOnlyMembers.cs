@@ -42,7 +42,8 @@ internal static class ReadOnlyMembers
     private static Func<object>? FindFactory(Type type)
     {
         ConstructorInfo[] all = type.GetConstructors(Declared);
-        bool isChosen = all.Count(each => each.IsPublic) == 1 || all.Any(each => each.IsDefined(typeof(JsonConstructorAttribute)));
+        bool isChosen = all.Any(each => each.IsDefined(typeof(JsonConstructorAttribute)))
+            || (Array.FindAll(all, each => each.IsPublic) is [var only] && only.GetParameters().All(parameter => HasMember(type, parameter)));
 
         // The state of the framework's types is not in their properties.
         if (isChosen || type.IsAbstract || type.IsValueType || type.Namespace?.Split('.')[0] == nameof(System))
@@ -52,6 +53,15 @@ internal static class ReadOnlyMembers
 
         ConstructorInfo? plain = Array.Find(all, each => each.GetParameters().Length == 0);
         return plain is null ? () => RuntimeHelpers.GetUninitializedObject(type) : () => plain.Invoke([]);
+    }
+
+    /// <summary>The serializer refuses a constructor unless each parameter has a member of its name and type.</summary>
+    private static bool HasMember(Type type, ParameterInfo parameter)
+    {
+        const BindingFlags AnySpelling = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.IgnoreCase;
+        return type.GetMember(parameter.Name ?? "", AnySpelling)
+            .Select(member => (member as PropertyInfo)?.PropertyType ?? (member as FieldInfo)?.FieldType)
+            .Contains(parameter.ParameterType);
     }
 
     private static Action<object, object?>? FindSetter(PropertyInfo inherited)
