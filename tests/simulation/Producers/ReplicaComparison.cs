@@ -41,6 +41,11 @@ internal sealed class ReplicaComparison(PartitionLog leader, PartitionLog follow
         {
             ProducerState? first = led.Find(id);
             ProducerState? second = followed.Find(id);
+            if (HasEpochOfLostMarker(follower, second, first) || HasEpochOfLostMarker(leader, first, second))
+            {
+                continue;
+            }
+
             if (!SequencesAgree(first, second) || !TransactionsAgree(first, second))
             {
                 return $"of producer {id}, the leader knows {ProducerView.Describe(first)}, and the follower {ProducerView.Describe(second)}";
@@ -49,6 +54,15 @@ internal sealed class ReplicaComparison(PartitionLog leader, PartitionLog follow
 
         return null;
     }
+
+    /// <summary>
+    /// A replica that began to copy has each producer's latest epoch from its leader, also that of a marker which the next leader lacks.
+    /// The coordinator has ended the earlier epoch, whose records are deleted, and writes the marker again.
+    /// </summary>
+    private static bool HasEpochOfLostMarker(PartitionLog copy, ProducerState? copied, ProducerState? whole) =>
+        copied is { HasBatches: false, IsInTransaction: false } && whole is { IsInTransaction: true }
+        && copied.Epoch > whole.Epoch && whole.LastOffset < copy.LogStartOffset
+        && !copy.ReadBatches(copy.LogStartOffset).Any(batch => batch.ProducerId == whole.ProducerId);
 
     private static (int Epoch, int Sequence) PositionOf(ProducerState? state) => (state?.Epoch ?? -1, state?.LastSequence ?? -1);
 
