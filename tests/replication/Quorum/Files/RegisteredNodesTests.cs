@@ -2,7 +2,6 @@ using Compat.Log;
 using Compat.Platform.Files;
 using Compat.Replication.Metadata;
 using Compat.Replication.Quorum;
-using Compat.Replication.Quorum.Core;
 using Compat.Wire.Messages;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
