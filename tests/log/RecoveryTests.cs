@@ -329,18 +329,22 @@ public class RecoveryTests
         AssertOldSegmentsWork(fixture);
     }
 
-    [Fact]
-    public void A_snapshot_cut_off_behind_its_header_is_not_taken_for_one_without_producers()
+    // A clean shutdown does not flush the snapshot either.
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_snapshot_cut_off_behind_its_header_is_not_taken_for_one_without_producers(bool isClean)
     {
         LogFixture fixture = new();
         fixture.Append(Batches.FromProducer(9, 0, 0));
         fixture.Log.Roll();
-
-        fixture.Crash(recoveryPoint: 1, damage: storage =>
+        fixture.Log.Close();
+        using (IStorageFile snapshot = fixture.Storage.Open(Path.Combine(fixture.Directory, "00000000000000000001.snapshot"), StorageOpenMode.Existing))
         {
-            using IStorageFile snapshot = storage.Open(Path.Combine(fixture.Directory, "00000000000000000001.snapshot"), StorageOpenMode.Existing);
             snapshot.Truncate(10);
-        });
+        }
+
+        fixture.Reopen(isClean, recoveryPoint: 1, logStartOffset: 0);
 
         Assert.True(fixture.Append(Batches.FromProducer(9, 0, 0)).IsDuplicate);
     }

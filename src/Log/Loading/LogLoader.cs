@@ -103,8 +103,7 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
 
         foreach (long offset in content.OffsetsOf(LogFileNames.ProducerSnapshotSuffix))
         {
-            // After a crash the length is unreliable, because the file may be incomplete.
-            Snapshots.Discovered(offset, options.IsClean ? content.LengthOf(LogFileNames.Name(offset, LogFileNames.ProducerSnapshotSuffix)) : null);
+            Snapshots.Add(offset);
         }
 
         if (content.Has(LeaderEpochCache.FileName))

@@ -13,23 +13,11 @@ internal sealed class ProducerSnapshots(IStorage storage, LogFolder folder)
     // Ascending; a log has about as many as it has segments.
     private readonly List<long> _offsets = [];
 
-    // The latest snapshot that is known to have no producers in it.
-    private long _emptyOffset = -1;
-
     /// <summary>The offset of the latest snapshot, or -1.</summary>
     public long Latest => _offsets.Count == 0 ? -1 : _offsets[^1];
 
-    /// <summary>Registers a file from the directory listing.</summary>
-    /// <param name="offset">Its offset.</param>
-    /// <param name="length">Its length in bytes; null if the file may be incomplete.</param>
-    public void Discovered(long offset, long? length)
-    {
-        // Most topics have no idempotent producers, and the length alone identifies an empty snapshot.
-        _emptyOffset = length == ProducerSnapshot.HeaderSize ? offset : _emptyOffset;
-        Add(offset);
-    }
-
-    private void Add(long offset)
+    /// <summary>Registers an existing file.</summary>
+    public void Add(long offset)
     {
         // Nearly always it is the last one.
         int index = _offsets.Count;
@@ -56,7 +44,6 @@ internal sealed class ProducerSnapshots(IStorage storage, LogFolder folder)
 
         storage.WriteAllBytes(PathOf(states.EndOffset), ProducerSnapshot.Write(states.Producers), flush);
         Add(states.EndOffset);
-        _emptyOffset = states.Count == 0 ? states.EndOffset : _emptyOffset;
     }
 
     /// <summary>Writes a durable snapshot at the state's end offset, and replaces any existing one. Without producers it only deletes.</summary>
@@ -86,12 +73,6 @@ internal sealed class ProducerSnapshots(IStorage storage, LogFolder folder)
             if (offset > atMost || offset < fallback)
             {
                 continue;
-            }
-
-            if (offset == _emptyOffset)
-            {
-                states.Reset(offset);
-                return;
             }
 
             if (ProducerSnapshot.Read(storage.ReadAllBytes(PathOf(offset)) ?? []) is { } producers)
@@ -129,9 +110,6 @@ internal sealed class ProducerSnapshots(IStorage storage, LogFolder folder)
     private void Delete(long offset)
     {
         _offsets.Remove(offset);
-
-        // Another one may be taken at this offset.
-        _emptyOffset = _emptyOffset == offset ? -1 : _emptyOffset;
         storage.DeleteFile(PathOf(offset));
     }
 
