@@ -1,5 +1,6 @@
 using Compat.Log.Damage;
 using Compat.Log.Segments;
+using Compat.Log.Tests.Cleaning;
 using Compat.Log.Tests.Faults;
 using Compat.Platform.Files;
 using Compat.Wire;
@@ -95,6 +96,43 @@ public sealed class LostRecordsTests
 
         Assert.Equal((LogLoss.None, 10), (Log.LossAtOpen, Log.LogStartOffset));
         Assert.Empty(_fixture.Logger.Lines);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void The_files_that_a_compaction_has_replaced_do_not_hide_a_missing_segment(bool isClean)
+    {
+        CleaningFixture cleaning = new();
+        cleaning.Log.Config = cleaning.Log.Config with { SegmentBytes = 100 };
+        foreach (string key in (string[])["a", "b", "c"])
+        {
+            cleaning.Append((key, "value"));
+            cleaning.Roll();
+        }
+
+        cleaning.Clean();
+        cleaning.Log.Close();
+        string path = Path.Combine(cleaning.Fixture.Directory, LogFileNames.Name(1, LogFileNames.LogSuffix));
+        Assert.True(cleaning.Fixture.Storage.FileExists(path) && cleaning.Fixture.Storage.FileExists(path + LogFileNames.DeletedSuffix));
+        cleaning.Fixture.Storage.DeleteFile(path);
+
+        cleaning.Fixture.Reopen(isClean, recoveryPoint: 3, logStartOffset: 0);
+
+        Assert.Equal(LogLoss.Middle, cleaning.Log.LossAtOpen);
+    }
+
+    [Fact]
+    public void An_interrupted_deletion_is_no_loss_beside_the_files_of_an_earlier_compaction()
+    {
+        _fixture.Crash(End, damage: storage =>
+        {
+            storage.WriteAllBytes(PathOf(0) + LogFileNames.DeletedSuffix, [], flush: false);
+            storage.WriteAllBytes(Path.ChangeExtension(PathOf(0), LogFileNames.OffsetIndexSuffix) + LogFileNames.DeletedSuffix, [], flush: false);
+            storage.Rename(PathOf(0), $"{PathOf(0)}.1{LogFileNames.DeletedSuffix}");
+        });
+
+        Assert.Equal((LogLoss.None, 10), (Log.LossAtOpen, Log.LogStartOffset));
     }
 
     [Theory]

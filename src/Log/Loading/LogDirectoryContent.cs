@@ -73,11 +73,24 @@ internal sealed class LogDirectoryContent(IStorage storage, LogFolder folder)
             return;
         }
 
-        HashSet<long> replaced = [.. OffsetsOf(LogFileNames.DeletedSuffix), .. OffsetsOf(LogFileNames.SwapSuffix)];
+        HashSet<long> replaced = [.. FindInterruptedRemovals(), .. OffsetsOf(LogFileNames.SwapSuffix)];
         MissingSegments = orphans.FindAll(offset => !replaced.Contains(offset));
         foreach (long offset in orphans.Where(replaced.Contains))
         {
             Delete(LogFileNames.Name(offset, LogFileNames.OffsetIndexSuffix));
+        }
+    }
+
+    // A complete removal is no evidence, because compaction has put a new segment at the same offset.
+    private IEnumerable<long> FindInterruptedRemovals()
+    {
+        foreach (string name in NamesWith(LogFileNames.DeletedSuffix))
+        {
+            string index = name.Replace(LogFileNames.LogSuffix, LogFileNames.OffsetIndexSuffix, StringComparison.Ordinal);
+            if (!Has(index) && LogFileNames.TryParseOffset(name, out long offset))
+            {
+                yield return offset;
+            }
         }
     }
 
