@@ -44,10 +44,12 @@ internal sealed class Vandal(SimulatedBroker broker, Random random, Story story)
             case Harm.MissingMetadata:
                 broker.Disk.DeleteDirectory(SimulatedBroker.FirstDisk + Metadata.TrimEnd('/'));
                 break;
-            case Harm.MetadataSegment:
+            case Harm.MetadataSegment when _files.Segments(Metadata).Count > 0:
                 Spoil(PickSegment(Metadata));
                 break;
-            case Harm.MetadataSnapshot:
+
+            // A node that has just fetched a snapshot has all its metadata there.
+            case Harm.MetadataSegment or Harm.MetadataSnapshot:
                 Spoil(_files.Find(Metadata).Last(path => path.EndsWith(".checkpoint", StringComparison.Ordinal)));
                 break;
             case Harm.QuorumState:
