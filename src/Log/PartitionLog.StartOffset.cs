@@ -9,12 +9,13 @@ public sealed partial class PartitionLog
 
     // A confirmed offset stays in the checkpoint after retention has removed its segments, because that removal is not flushed.
     private volatile bool _keepsStartCheckpoint;
+    private volatile bool _isStartWithdrawn;
 
     /// <summary>Whether the log start offset may be confirmed without <see cref="StoreStartOffsets"/>.</summary>
     public bool IsStartOffsetStored => Volatile.Read(ref _storedStartOffset) == LogStartOffset;
 
     /// <summary>Whether the checkpoint of start offsets needs an entry for this log.</summary>
-    internal bool NeedsStartCheckpoint => _keepsStartCheckpoint || LogStartOffset > FirstSegmentOffset;
+    internal bool NeedsStartCheckpoint => !_isStartWithdrawn && (_keepsStartCheckpoint || LogStartOffset > FirstSegmentOffset);
 
     /// <summary>Makes the start offsets of one broker's logs durable, with one checkpoint per log directory.</summary>
     /// <returns>The logs whose start offset must not be confirmed.</returns>
@@ -63,6 +64,14 @@ public sealed partial class PartitionLog
         {
             first._context.Flushes.RunTogether(first._flusher.DeviceDirectory, unflushed.ConvertAll<Action>(log => log._flusher.TryFlushDeleted));
         }
+    }
+
+    // After a crash, the former start offset would hide the records that are appended below it. An emptied log would restart there without its producers.
+    private void WithdrawStartOffset()
+    {
+        _isStartWithdrawn = true;
+        Volatile.Write(ref _storedStartOffset, 0);
+        _context.OnStartOffsetWithdrawn?.Invoke();
     }
 
     private static void StoreStartOffsetsIn(string directory, List<PartitionLog> logs, HashSet<PartitionLog> failed)

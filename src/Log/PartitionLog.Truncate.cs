@@ -102,6 +102,11 @@ public sealed partial class PartitionLog
     {
         long recoveryPoint = RecoveryPoint;
         long? cleanedOffset = CleanedOffset;
+        if (offset < LogStartOffset)
+        {
+            WithdrawStartOffset();
+        }
+
         try
         {
             lock (_lock)
@@ -109,6 +114,7 @@ public sealed partial class PartitionLog
                 ThrowIfClosed();
                 LogMessages.Truncated(_context.Logger, TopicPartition, offset, _end.Offset, _highWatermark.Offset);
                 truncate();
+                _isStartWithdrawn = false;
             }
 
             // A power failure must not restore truncated records among or after newly appended ones.

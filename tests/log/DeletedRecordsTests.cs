@@ -28,12 +28,7 @@ public sealed class DeletedRecordsTests : IDisposable
         _manager = Open(_disk);
         _disk.FlushVolume("/");
         _log = _manager.GetOrCreate(Partition, TopicId, LogConfig.Default);
-        for (int sequence = 0; sequence < Deleted; sequence++)
-        {
-            _log.AppendAsLeader(Batches.FromProducer(ProducerId, epoch: 0, sequence), leaderEpoch: 0);
-        }
-
-        _log.AdvanceHighWatermark(Deleted);
+        AppendRecords();
     }
 
     public void Dispose() => _manager.Dispose();
@@ -108,6 +103,45 @@ public sealed class DeletedRecordsTests : IDisposable
         restarted.WriteLogStartOffsets();
 
         AfterEachPowerCut(survivor => Assert.Equal(Deleted, survivor.LogStartOffset));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_former_start_offset_hides_no_record_after_a_truncation_below_it(bool isEmptied)
+    {
+        _log.DeleteRecordsBefore(Deleted);
+        Assert.Empty(PartitionLog.StoreStartOffsets([_log]));
+        Action truncate = isEmptied ? () => _log.TruncateFullyAndStartAt(0) : () => _log.TruncateTo(0);
+
+        truncate();
+        _log.AppendAsLeader(Batches.FromProducer(ProducerId + 1, epoch: 0, sequence: 0), leaderEpoch: 1);
+        _log.Flush();
+
+        AfterEachPowerCut(log => Assert.Equal((0, 1), (log.LogStartOffset, log.LogEndOffset)));
+    }
+
+    [Fact]
+    public void A_start_offset_must_be_stored_again_after_a_truncation_below_it()
+    {
+        _log.DeleteRecordsBefore(Deleted);
+        Assert.Empty(PartitionLog.StoreStartOffsets([_log]));
+        _log.TruncateFullyAndStartAt(0);
+        AppendRecords();
+
+        _log.DeleteRecordsBefore(Deleted);
+
+        Assert.Equal((Deleted, false), (_log.LogStartOffset, _log.IsStartOffsetStored));
+    }
+
+    private void AppendRecords()
+    {
+        for (int sequence = 0; sequence < Deleted; sequence++)
+        {
+            _log.AppendAsLeader(Batches.FromProducer(ProducerId, epoch: 0, sequence), leaderEpoch: 0);
+        }
+
+        _log.AdvanceHighWatermark(Deleted);
     }
 
     private void AfterEachPowerCut(Action<PartitionLog> check, SimulatedDisk? disk = null)
