@@ -48,7 +48,7 @@ internal sealed class ConfirmedDeletions(SimulationContext context)
             return;
         }
 
-        MetadataImage? image = context.Brokers.Find(broker => broker.Id == deletion.Leader)?.Serving?.Parts.Image;
+        MetadataImage? image = context.Brokers.Find(broker => broker.Id == deletion.Leader)?.Serving?.Image;
         foreach (SimulatedBroker broker in context.Brokers)
         {
             bool isAbsent = broker.Id != deletion.Leader && image?.Topics.Partition(deletion.Partition) is { } registration
