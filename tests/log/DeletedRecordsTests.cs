@@ -1,4 +1,5 @@
 using Compat.Log.Configuration;
+using Compat.Log.Damage;
 using Compat.Log.Tests.Faults;
 using Compat.Platform.Files;
 using Compat.Wire;
@@ -132,6 +133,19 @@ public sealed class DeletedRecordsTests : IDisposable
         _log.DeleteRecordsBefore(Deleted);
 
         Assert.Equal((Deleted, false), (_log.LogStartOffset, _log.IsStartOffsetStored));
+    }
+
+    [Fact]
+    public void A_segment_that_expired_before_its_flush_does_not_return_as_damage()
+    {
+        _log.Roll();
+        _time.Advance(TimeSpan.FromDays(30));
+        Assert.Equal(1, _log.DeleteOldSegments());
+
+        _log.Flush();
+        _manager.WriteRecoveryPoints();
+
+        AfterEachPowerCut(log => Assert.Equal((LogLoss.None, Deleted), (log.LossAtOpen, log.LogStartOffset)));
     }
 
     private void AppendRecords()

@@ -259,11 +259,21 @@ internal sealed class LogFlusher(
         }
 
         Run(files);
-        if (hasNewNames)
+        if (hasNewNames || IsSegmentDeletedFrom(from))
         {
             // The directories come second, because the flushes above may create files.
             Run([() => context.Storage.FlushDirectory(folder.Path), FlushOwnName]);
-            _namesFlushedUpTo = newest;
+            _namesFlushedUpTo = Math.Max(_namesFlushedUpTo, newest);
+        }
+    }
+
+    // A power failure could bring such a segment back without its records, and below the recovery point that counts as damage.
+    private bool IsSegmentDeletedFrom(long offset)
+    {
+        // Retention renames the files under this lock.
+        lock (logLock)
+        {
+            return offset < log.Segments.First.BaseOffset;
         }
     }
 
