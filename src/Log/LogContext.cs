@@ -79,8 +79,8 @@ public sealed class LogContext(IStorage storage, TimeProvider time, Random rando
     /// <summary>Called on any thread when a read has failed, with its offset if that is known. Set once, before logs are opened.</summary>
     internal Action<PartitionLog, long?>? OnDamageSuspected { get; set; }
 
-    /// <summary>Called before a log is truncated below its start offset, to checkpoint the start offsets without it. Set once, before logs are opened.</summary>
-    internal Action? OnStartOffsetWithdrawn { get; set; }
+    /// <summary>Rewrites each checkpoint that may have a log's start offset, and throws if that fails. Set once, before logs are opened.</summary>
+    internal Action<PartitionLog>? ReplaceStartOffset { get; set; }
 
     /// <summary>Checkpoints the start offsets in the directories of some logs, and throws if that fails. Set once, before logs are opened.</summary>
     internal Action<List<PartitionLog>>? StoreStartOffsets { get; set; }

@@ -41,6 +41,11 @@ public sealed partial class PartitionLog
             return AppendResult.Failed(problem.Code, problem.Message, LogStartOffset, problem.Records);
         }
 
+        if (RemoveFormerStart() is { } failure)
+        {
+            return WriteFailed(failure);
+        }
+
         AppendResult result;
         lock (_lock)
         {
@@ -73,6 +78,11 @@ public sealed partial class PartitionLog
         if (validated.Problem is { } problem)
         {
             return AppendResult.Failed(problem.Code, problem.Message, LogStartOffset);
+        }
+
+        if (RemoveFormerStart() is { } failure)
+        {
+            return WriteFailed(failure);
         }
 
         AppendResult result;

@@ -10,6 +10,7 @@ public sealed partial class PartitionLog
     // A confirmed offset stays in the checkpoint after retention has removed its segments, because that removal is not flushed.
     private volatile bool _keepsStartCheckpoint;
     private volatile bool _isStartWithdrawn;
+    private volatile bool _mayHaveFormerStart;
 
     /// <summary>Whether the log start offset may be confirmed without <see cref="StoreStartOffsets"/>.</summary>
     public bool IsStartOffsetStored => Volatile.Read(ref _storedStartOffset) == LogStartOffset;
@@ -71,7 +72,28 @@ public sealed partial class PartitionLog
     {
         _isStartWithdrawn = true;
         Volatile.Write(ref _storedStartOffset, 0);
-        _context.OnStartOffsetWithdrawn?.Invoke();
+        _mayHaveFormerStart = true;
+        RemoveFormerStart();
+    }
+
+    /// <returns>The reason why the checkpoint may still have a withdrawn start offset, or null. No record may be appended until it is gone.</returns>
+    private Exception? RemoveFormerStart()
+    {
+        if (!_mayHaveFormerStart)
+        {
+            return null;
+        }
+
+        try
+        {
+            _context.ReplaceStartOffset?.Invoke(this);
+            _mayHaveFormerStart = false;
+            return null;
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            return exception;
+        }
     }
 
     private static void StoreStartOffsetsIn(string directory, List<PartitionLog> logs, HashSet<PartitionLog> failed)

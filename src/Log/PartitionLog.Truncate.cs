@@ -128,6 +128,9 @@ public sealed partial class PartitionLog
             throw new IOException($"{TopicPartition} could not be truncated to offset {offset}.", exception);
         }
 
+        // The truncation may have freed the space that the checkpoint lacked.
+        RemoveFormerStart();
+
         // Records appended from now on are neither durable nor compacted, although the existing checkpoints cover their offsets.
         if (RecoveryPoint < recoveryPoint || CleanedOffset < cleanedOffset)
         {

@@ -29,7 +29,7 @@ public sealed class DeletedRecordsTests : IDisposable
         _manager = Open(_disk);
         _disk.FlushVolume("/");
         _log = _manager.GetOrCreate(Partition, TopicId, LogConfig.Default);
-        AppendRecords();
+        AppendRecords(_log);
     }
 
     public void Dispose() => _manager.Dispose();
@@ -122,13 +122,57 @@ public sealed class DeletedRecordsTests : IDisposable
         AfterEachPowerCut(log => Assert.Equal((0, 1), (log.LogStartOffset, log.LogEndOffset)));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_log_takes_no_record_while_a_full_disk_keeps_its_former_start_offset(bool isLeader)
+    {
+        var disk = new SimulatedDisk(_time);
+        var storage = new FaultyStorage(disk);
+        using LogManager manager = Open(storage);
+        disk.FlushVolume("/");
+        PartitionLog log = manager.GetOrCreate(Partition, TopicId, LogConfig.Default);
+        AppendRecords(log);
+        log.DeleteRecordsBefore(Deleted);
+        Assert.Empty(PartitionLog.StoreStartOffsets([log]));
+        storage.Fault = (operation, path) =>
+            operation == StorageOperation.Write && path.Contains("log-start-offset", StringComparison.Ordinal) ? new StorageFullException("full") : null;
+
+        log.TruncateFullyAndStartAt(0);
+        ErrorCode whileFull = Append();
+        storage.Fault = (_, _) => null;
+        ErrorCode afterwards = Append();
+        log.Flush();
+
+        Assert.Equal((ErrorCode.KafkaStorageError, ErrorCode.None), (whileFull, afterwards));
+        AfterEachPowerCut(survivor => Assert.Equal((0, 1), (survivor.LogStartOffset, survivor.LogEndOffset)), disk);
+
+        ErrorCode Append()
+        {
+            byte[] batch = Batches.FromProducer(ProducerId + 1, epoch: 0, sequence: 0);
+            return (isLeader ? log.AppendAsLeader(batch, leaderEpoch: 1) : log.AppendAsFollower(batch)).ErrorCode;
+        }
+    }
+
+    [Fact]
+    public void A_truncation_that_frees_a_full_disk_removes_the_former_start_offset()
+    {
+        _log.DeleteRecordsBefore(Deleted);
+        Assert.Empty(PartitionLog.StoreStartOffsets([_log]));
+        _disk.CapacityBytes = _disk.UsedBytes;
+
+        _log.TruncateFullyAndStartAt(0);
+
+        AfterEachPowerCut(log => Assert.Equal((0, 0), (log.LogStartOffset, log.LogEndOffset)));
+    }
+
     [Fact]
     public void A_start_offset_must_be_stored_again_after_a_truncation_below_it()
     {
         _log.DeleteRecordsBefore(Deleted);
         Assert.Empty(PartitionLog.StoreStartOffsets([_log]));
         _log.TruncateFullyAndStartAt(0);
-        AppendRecords();
+        AppendRecords(_log);
 
         _log.DeleteRecordsBefore(Deleted);
 
@@ -148,14 +192,14 @@ public sealed class DeletedRecordsTests : IDisposable
         AfterEachPowerCut(log => Assert.Equal((LogLoss.None, Deleted), (log.LossAtOpen, log.LogStartOffset)));
     }
 
-    private void AppendRecords()
+    private static void AppendRecords(PartitionLog log)
     {
         for (int sequence = 0; sequence < Deleted; sequence++)
         {
-            _log.AppendAsLeader(Batches.FromProducer(ProducerId, epoch: 0, sequence), leaderEpoch: 0);
+            log.AppendAsLeader(Batches.FromProducer(ProducerId, epoch: 0, sequence), leaderEpoch: 0);
         }
 
-        _log.AdvanceHighWatermark(Deleted);
+        log.AdvanceHighWatermark(Deleted);
     }
 
     private void AfterEachPowerCut(Action<PartitionLog> check, SimulatedDisk? disk = null)

@@ -22,9 +22,21 @@ public sealed partial class LogManager
                 throw new IOException("A log was deleted or went offline before its start offset was stored.");
             }
 
-            directory.Write(directory.LogStartOffsets, UnopenedIn(directory), FlushTrimmedLogsIn(directory), _options.FlushOnClose);
+            WriteStartOffsetsIn(directory);
         }
     }
+
+    // A log that is moving has an entry in two directories, and the metadata log has none.
+    private void ReplaceStartOffset(PartitionLog log)
+    {
+        foreach (LogDirectory directory in Directories.Where(directory => directory.IsOnline && IsIn(directory, log.TopicPartition)))
+        {
+            WriteStartOffsetsIn(directory);
+        }
+    }
+
+    private void WriteStartOffsetsIn(LogDirectory directory) =>
+        directory.Write(directory.LogStartOffsets, UnopenedIn(directory), FlushTrimmedLogsIn(directory), _options.FlushOnClose);
 
     private IEnumerable<PartitionLog> FlushTrimmedLogsIn(LogDirectory directory)
     {

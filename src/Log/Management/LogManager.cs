@@ -42,7 +42,7 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
             scheduleCheckpoint(log);
         };
         context.StoreStartOffsets = StoreStartOffsets;
-        context.OnStartOffsetWithdrawn = WriteLogStartOffsets;
+        context.ReplaceStartOffset = ReplaceStartOffset;
         context.OnFailure = OnLogFailure;
         context.OnSegmentFlushed = Coalesced(RecoveryPointDelay, WriteRecoveryPoints);
         context.OnSegmentFlushed += Cleaner.OnRolled;
