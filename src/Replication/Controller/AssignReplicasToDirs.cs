@@ -36,7 +36,7 @@ internal sealed class AssignReplicasToDirs(ControllerTurn turn, BrokerRegistrati
                 Topics = [.. directory.Topics.Select(topic => Assign(directory.Id, topic))],
             })],
         };
-        return new Decision<AssignReplicasToDirsResponse>(_records, response) { MayBeSplit = true };
+        return new Decision<AssignReplicasToDirsResponse>(MissingReplicas.AddAfterElections(turn, _records), response) { MayBeSplit = true };
     }
 
     private AssignReplicasToDirsResponse.TopicData Assign(Uuid directory, AssignReplicasToDirsRequest.TopicData request)

@@ -12,7 +12,7 @@ namespace Compat.Replication.Controller;
 internal static class BrokerChanges
 {
     /// <summary>Fences a broker. It leaves every ISR and loses its leaderships, and other brokers get the replicas that it has not finished copying.</summary>
-    public static List<MetadataRecord> Fence(ControllerTurn turn, BrokerRegistration broker) => WithMissingReplicas(
+    public static List<MetadataRecord> Fence(ControllerTurn turn, BrokerRegistration broker) => MissingReplicas.AddAfter(
         turn,
         [
             .. LeaveIsr(turn, broker.Id),
@@ -23,7 +23,7 @@ internal static class BrokerChanges
     public static List<MetadataRecord> Unfence(ControllerTurn turn, BrokerRegistration broker)
     {
         MetadataRecord unfence = Change(broker, 0, record => record.Fenced = BrokerRegistration.UnfenceChange);
-        return WithMissingReplicas(
+        return MissingReplicas.AddAfter(
             turn,
             [
                 unfence,
@@ -81,15 +81,6 @@ internal static class BrokerChanges
     {
         bool isChange = cordoned is not null && !cordoned.ToHashSet().SetEquals(broker.CordonedDirectories ?? []);
         return isChange ? [Change(broker, 3, record => record.CordonedLogDirs = [.. cordoned!])] : [];
-    }
-
-    private static List<MetadataRecord> WithMissingReplicas(ControllerTurn turn, List<MetadataRecord> records)
-    {
-        if (MissingReplicas.MayBeIn(turn))
-        {
-            records.AddRange(MissingReplicas.Add(turn.After(records)));
-        }
-        return records;
     }
 
     private static List<MetadataRecord> LeaveIsr(ControllerTurn turn, int brokerId, Func<PartitionRegistration, bool>? isConcerned = null) => Update(

@@ -37,7 +37,7 @@ internal sealed class ElectLeaders(ControllerTurn turn, Election election)
                     Elect(topic.Name, Enumerable.Range(0, topic.Partitions.Length), isForAll: true));
             }
         }
-        return new Decision<ElectLeadersResponse>(_records, response) { MayBeSplit = true };
+        return new Decision<ElectLeadersResponse>(MissingReplicas.AddAfterElections(turn, _records), response) { MayBeSplit = true };
     }
 
     private ElectLeadersResponse.ReplicaElectionResult Elect(string topic, IEnumerable<int> partitions, bool isForAll)

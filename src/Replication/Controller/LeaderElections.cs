@@ -34,6 +34,6 @@ internal static class LeaderElections
                 new PartitionChange(turn, topic, index) { Election = election }.AddTo(records);
             }
         }
-        return new Decision<bool>(records, records.Count == MaxElections) { MayBeSplit = true };
+        return new Decision<bool>(MissingReplicas.AddAfterElections(turn, records), records.Count == MaxElections) { MayBeSplit = true };
     }
 }

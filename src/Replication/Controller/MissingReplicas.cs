@@ -1,4 +1,5 @@
 using Compat.Replication.Metadata;
+using Compat.Wire.Messages;
 
 namespace Compat.Replication.Controller;
 
@@ -14,12 +15,19 @@ internal static class MissingReplicas
     /// <summary>The target of a partition whose replicas an operator has chosen.</summary>
     public static short TargetOfChoice(string topic) => topic == TopicName.ConsumerOffsets ? KeepReplicas : (short)0;
 
+    /// <summary>A decision's records, followed by the reassignments for which brokers are available afterwards.</summary>
+    public static List<MetadataRecord> AddAfter(ControllerTurn turn, List<MetadataRecord> records) =>
+        MayBeIn(turn) ? [.. records, .. Add(turn.After(records))] : records;
+
+    /// <summary>Like <see cref="AddAfter"/>, if the records elect a leader. A partition had no log to copy from while it had no leader.</summary>
+    public static List<MetadataRecord> AddAfterElections(ControllerTurn turn, List<MetadataRecord> records) =>
+        records.Exists(record => record.Message is PartitionChangeRecord { Leader: >= 0 }) ? AddAfter(turn, records) : records;
+
     /// <summary>Whether any partition may need replicas. It is cheap, because it runs whenever a broker is fenced or unfenced.</summary>
-    public static bool MayBeIn(ControllerTurn turn) => turn.Image.Topics.ById.Values.Any(topic => topic.Partitions.Any(partition =>
+    private static bool MayBeIn(ControllerTurn turn) => turn.Image.Topics.ById.Values.Any(topic => topic.Partitions.Any(partition =>
         TargetOf(turn, topic, partition) is var target && (partition.Replicas.Length < target || (target > KeepReplicas && partition.IsReassigning))));
 
-    /// <summary>Starts the reassignments for which brokers are available.</summary>
-    public static List<MetadataRecord> Add(ControllerTurn turn)
+    private static List<MetadataRecord> Add(ControllerTurn turn)
     {
         var records = new List<MetadataRecord>();
         var added = ReplicaPlacer.UsableOf(turn.Cluster).Where(broker => broker.IsActive).ToDictionary(broker => broker, _ => 0);

@@ -30,7 +30,7 @@ internal static class RecoveryElections
             }
         }
 
-        return new Decision<List<RecoveredLeader>>(records, elected) { MayBeSplit = true };
+        return new Decision<List<RecoveredLeader>>(MissingReplicas.AddAfterElections(turn, records), elected) { MayBeSplit = true };
     }
 
     // If the best replica has stopped since its answer, the election would choose a worse one.

@@ -136,12 +136,58 @@ public class MissingReplicasTests
     }
 
     [Fact]
+    public void A_partition_grows_after_an_election_by_the_answers_of_its_replicas()
+    {
+        LoseLeadersAndJoinThird();
+        List<LeaderlessPartition> due = [.. _given.Image.Topics.AllPartitions().Select(each => new LeaderlessPartition(each.Topic, each.Index, each.Partition))];
+
+        _given.Then(RecoveryElections.Decide(_given.Turn, due, _given.Image.Cluster));
+
+        Assert.All(Partitions, partition => Assert.Equal((2, "3"), (partition.Leader, Show(partition.AddingReplicas))));
+    }
+
+    [Fact]
+    public void A_partition_grows_after_an_unclean_election_by_an_operator()
+    {
+        LoseLeadersAndJoinThird();
+
+        _given.Then(ElectLeaders.Decide(_given.Turn, new ElectLeadersRequest { ElectionType = 1, TopicPartitions = null }));
+
+        Assert.All(Partitions, partition => Assert.Equal((2, "3"), (partition.Leader, Show(partition.AddingReplicas))));
+    }
+
+    [Fact]
+    public void A_partition_grows_after_an_unclean_election_by_its_setting()
+    {
+        LoseLeadersAndJoinThird();
+        var setting = new ConfigRecord { ResourceType = 2, ResourceName = Offsets, Name = "unclean.leader.election.enable", Value = "true" };
+        _given.Happened(new MetadataRecord(setting, 0));
+
+        _given.Then(LeaderElections.DecideUnclean(_given.Turn));
+
+        Assert.All(Partitions, partition => Assert.Equal((2, "3"), (partition.Leader, Show(partition.AddingReplicas))));
+    }
+
+    [Fact]
     public void What_is_to_be_added_outlives_a_snapshot()
     {
         _given.Join(1);
         Create();
         MetadataImage again = MetadataImage.Empty.Apply(_given.Image.ToRecords());
         Assert.Equal(3, again.Topics.Partition(new TopicPartition(Offsets, 0))!.TargetReplicationFactor);
+    }
+
+    // Broker 2 is back, but only broker 1 was in sync.
+    private void LoseLeadersAndJoinThird()
+    {
+        _given.Join(1);
+        _given.Join(2);
+        Create();
+        Leave(2);
+        Leave(1);
+        _given.Hear(_given.Heartbeat(2));
+        _given.Join(3);
+        Assert.All(Partitions, partition => Assert.Equal((PartitionRegistration.NoLeader, 2), (partition.Leader, partition.Replicas.Length)));
     }
 
     private void Leave(int id)
