@@ -265,7 +265,7 @@ public sealed partial class PartitionLog
             ProducerReplay.ApplyAndIndex(_producers, batch, batch.HasProducerId ? _context.NowMs : 0, segment);
         }
 
-        _producers.AccountForGaps(_context);
+        _producers.AccountForGaps(_segments.AsSpan(), _context);
         UpdateFirstUnstable();
         LogOffsetMetadata end = new(nextOffset, segment.BaseOffset, segment.Size);
         Volatile.Write(ref _end, end);

@@ -42,6 +42,20 @@ public sealed class CopiedProducerTests
     }
 
     [Theory]
+    [InlineData(true, ErrorCode.None)]
+    [InlineData(false, ErrorCode.OutOfOrderSequenceNumber)]
+    public void A_restart_between_a_batch_and_the_gap_behind_it_does_not_change_the_age_of_that_batch(bool isExpired, ErrorCode expected)
+    {
+        Copy(_fixture.Log, Batches.Of(_fixture.NowMs, "first"), offset: 0);
+        Copy(_fixture.Log, Batches.FromProducer(ProducerId, epoch: 0, sequence: 0, timestamp: isExpired ? ExpiredMs : _fixture.NowMs), offset: 1);
+        _fixture.Restart();
+
+        Copy(_fixture.Log, Batches.Of(ExpiredMs, "replacement"), offset: 3);
+
+        Assert.Equal(expected, Send(sequence: 2).ErrorCode);
+    }
+
+    [Theory]
     [InlineData(false, 0, 2)]
     [InlineData(true, 0, 1)]
     [InlineData(true, 2, 3)]

@@ -239,7 +239,7 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
             else if (index > first)
             {
                 Producers.SkipTo(segment.BaseOffset);
-                Producers.AccountForGaps(context);
+                Producers.AccountForGaps(CollectionsMarshal.AsSpan(_segments), context);
                 WriteUnlessFull(() => Snapshots.Take(Producers, flush: false));
             }
 
@@ -254,7 +254,7 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
                 NoteLoss(LogLoss.Middle);
             }
 
-            Producers.AccountForGaps(context);
+            Producers.AccountForGaps(CollectionsMarshal.AsSpan(_segments), context);
             try
             {
                 segment.TransactionIndex.Flush();

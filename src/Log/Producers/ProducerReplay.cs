@@ -6,6 +6,9 @@ namespace Compat.Log.Producers;
 /// <summary>Rebuilds the producer state at an offset: it loads the latest usable snapshot and replays the log from there.</summary>
 internal static class ProducerReplay
 {
+    // The usual distance between two entries of an offset index.
+    private const int SearchChunkBytes = 4096;
+
     /// <summary>
     /// Rebuilds the state at an offset. Records below the log start offset count while their segment exists, because their producer may
     /// still retry them.
@@ -35,7 +38,7 @@ internal static class ProducerReplay
         }
 
         producers.SkipTo(offset);
-        producers.AccountForGaps(context);
+        producers.AccountForGaps(segments, context);
         producers.LimitAppendTimes(context.NowMs);
         producers.EndOffset = offset;
     }
@@ -54,6 +57,35 @@ internal static class ProducerReplay
         producers.Apply(batch, appendedMs) is { IsAborted: true } ended
             ? new AbortedTransaction(ended.ProducerId, ended.FirstOffset, ended.LastOffset, producers.LastStableOffsetAfter(ended))
             : null;
+
+    /// <summary>The greatest timestamp of the batch that ends at an offset; null if that batch is gone or cannot be read.</summary>
+    public static long? ReadTimestamp(ReadOnlySpan<Segment> segments, long lastOffset)
+    {
+        int index = OrderedSearch.FirstAtOrAfter(segments, lastOffset + 1, static segment => segment.BaseOffset) - 1;
+        if (index < 0 || segments[index].Size == 0)
+        {
+            return null;
+        }
+
+        try
+        {
+            using BatchReader reader = segments[index].OpenReader(lastOffset, segments[index].Size, SearchChunkBytes);
+            while (reader.MoveNext() && reader.Current.LastOffset <= lastOffset)
+            {
+                if (reader.Current.LastOffset == lastOffset)
+                {
+                    return reader.Current.MaxTimestamp;
+                }
+            }
+
+            return null;
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            // The append that has found the gap is already in the file, so it must not fail.
+            return null;
+        }
+    }
 
     private static void Replay(ProducerStates producers, Segment segment, long toOffset)
     {

@@ -45,6 +45,9 @@ internal sealed class ProducerState(long producerId)
     /// <summary>Whether the producer may have appended unknown batches, so that any later sequence number is accepted.</summary>
     public bool MayHaveMissed => LastBatch is { IsExact: false };
 
+    /// <summary>Whether the last batch has the time of its append instead of its own, as in a snapshot. A replica may have copied it much later.</summary>
+    public bool LacksBatchTimestamp { get; private set; }
+
     public bool IsInTransaction => TransactionFirstOffset != NoOffset;
 
     public ProducerBatch? LastBatch => _count == 0 ? null : Batch(_count - 1);
@@ -66,6 +69,7 @@ internal sealed class ProducerState(long producerId)
             CoordinatorEpoch = coordinatorEpoch,
             LastTimestamp = last.Timestamp,
             LastAppendMs = last.Timestamp,
+            LacksBatchTimestamp = true,
             TransactionFirstOffset = transactionFirstOffset,
         };
         for (int index = 0; earlier?.Epoch == epoch && index < earlier.BatchCount; index++)
@@ -149,6 +153,17 @@ internal sealed class ProducerState(long producerId)
         Remember(batch);
         LastTimestamp = batch.Timestamp;
         LastAppendMs = appendedMs;
+        LacksBatchTimestamp = false;
+    }
+
+    /// <summary>Gives the last batch the timestamp that it has in the log, and returns that batch.</summary>
+    public ProducerBatch SetBatchTimestamp(long timestamp)
+    {
+        ProducerBatch last = Batch(_count - 1) with { Timestamp = timestamp };
+        _count--;
+        Remember(last);
+        LacksBatchTimestamp = false;
+        return last;
     }
 
     /// <summary>The state that remains if the log ends at an offset; null if nothing is known of the time before it.</summary>

@@ -1,3 +1,4 @@
+using Compat.Log.Segments;
 using Compat.Wire;
 using Compat.Wire.Records;
 
@@ -111,7 +112,7 @@ internal sealed class ProducerStates
     /// Lets the producers continue at any later sequence number whose last batch may have been in a gap among the applied batches.
     /// Compaction removes that batch once its producer has expired, but an earlier one makes the producer known again here.
     /// </summary>
-    public void AccountForGaps(LogContext context)
+    public void AccountForGaps(ReadOnlySpan<Segment> segments, LogContext context)
     {
         if (_gapEnd is not { } gapEnd)
         {
@@ -119,9 +120,20 @@ internal sealed class ProducerStates
         }
 
         _gapEnd = null;
+        long expiredMs = context.NowMs - context.ProducerIdExpirationMs;
         foreach (ProducerState state in _producers.Values)
         {
-            if (state.LastBatch is { IsExact: true } last && last.LastOffset < gapEnd && last.Timestamp <= context.NowMs - context.ProducerIdExpirationMs)
+            if (state.LastBatch is not { IsExact: true } last || last.LastOffset >= gapEnd)
+            {
+                continue;
+            }
+
+            if (state.LacksBatchTimestamp && last.Timestamp > expiredMs)
+            {
+                last = state.SetBatchTimestamp(ProducerReplay.ReadTimestamp(segments, last.LastOffset) ?? last.Timestamp);
+            }
+
+            if (last.Timestamp <= expiredMs)
             {
                 state.AllowMissedBatches();
             }
