@@ -237,6 +237,11 @@ public sealed partial class PartitionLog
         (long lastOffset, long maxTimestamp) = LastOffsetAndMaxTimestamp(batches);
         try
         {
+            if (_lacksFirstSnapshot)
+            {
+                StoreProducersAndId();
+            }
+
             Segment segment = MaybeRoll(batches.Length, firstOffset, lastOffset, maxTimestamp, config);
             segment.Append(batches, config);
             Publish(batches, segment, lastOffset + 1);

@@ -9,6 +9,9 @@ namespace Compat.Log;
 /// <summary>Removing records: from the end for a follower that diverged, from the start for DeleteRecords.</summary>
 public sealed partial class PartitionLog
 {
+    // Whether a full disk has refused the producers of an emptied log. The first append stores them, and the log's lock guards it.
+    private bool _lacksFirstSnapshot;
+
     /// <summary>Removes the batch that contains an offset and all later batches. The truncation is durable when this returns.</summary>
     /// <param name="offset">The new log end offset. An offset within a batch is rounded down to the batch's first offset.</param>
     /// <returns>False when the log ends at or before the offset already.</returns>
@@ -206,10 +209,7 @@ public sealed partial class PartitionLog
         _epochs.Clear();
         _snapshots.DeleteWhere(each => each != offset);
         UpdateFirstUnstable();
-        if (!isStored)
-        {
-            TryStoreProducersAndId();
-        }
+        _lacksFirstSnapshot = !isStored && !TryStoreProducersAndId();
     }
 
     // False on a full disk. The log must go on without the snapshot, because only deleting its segments frees space.
@@ -217,19 +217,25 @@ public sealed partial class PartitionLog
     {
         try
         {
-            // A recreated topic would adopt a log without an id, and inherit its start offset.
-            _context.Storage.FlushFile(_folder.File(PartitionMetadataFile.FileName));
-            if (_snapshots.Replace(_producers))
-            {
-                _context.Storage.FlushDirectory(_folder.Path);
-            }
-
+            StoreProducersAndId();
             return true;
         }
         catch (StorageFullException)
         {
             return false;
         }
+    }
+
+    private void StoreProducersAndId()
+    {
+        // A recreated topic would adopt a log without an id, and inherit its start offset.
+        _context.Storage.FlushFile(_folder.File(PartitionMetadataFile.FileName));
+        if (_snapshots.Replace(_producers))
+        {
+            _context.Storage.FlushDirectory(_folder.Path);
+        }
+
+        _lacksFirstSnapshot = false;
     }
 
     private Segment NewSegmentReplacing(Segment[] removed, long offset)

@@ -94,6 +94,25 @@ public sealed class CopiedProducerTests
     }
 
     [Fact]
+    public void A_restart_without_room_for_its_producers_stores_them_before_the_next_record()
+    {
+        var disk = new FaultyStorage(new MemoryStorage(TimeProvider.System));
+        var fixture = new LogFixture(disk);
+        Copy(fixture.Log, Batches.FromProducer(ProducerId, epoch: 0, sequence: 0), offset: 0);
+        fixture.Log.AdvanceHighWatermark(1);
+        disk.Fault = (operation, path) =>
+            operation == StorageOperation.Write && path.EndsWith(".snapshot", StringComparison.Ordinal) ? new StorageFullException("full") : null;
+        fixture.Log.TruncateFullyAndStartAt(5);
+
+        Assert.Equal(ErrorCode.KafkaStorageError, fixture.Log.AppendAsLeader(Batches.Of(fixture.NowMs, "refused"), leaderEpoch: 0).ErrorCode);
+        disk.Heal();
+        Copy(fixture.Log, Batches.Of(fixture.NowMs, "next"), offset: 5);
+        fixture.Reopen(isClean: false, recoveryPoint: 0, logStartOffset: 0);
+
+        Assert.True(fixture.Append(Batches.FromProducer(ProducerId, epoch: 0, sequence: 0)).IsDuplicate);
+    }
+
+    [Fact]
     public void A_restart_without_room_for_its_segment_leaves_the_log_online()
     {
         var disk = new FaultyStorage(new MemoryStorage(TimeProvider.System));
