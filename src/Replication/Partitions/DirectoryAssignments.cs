@@ -293,7 +293,9 @@ public sealed class DirectoryAssignments(
             foreach ((Uuid topicId, Assignment assignment) in assigned)
             {
                 (Uuid, int Partition) replica = (topicId, assignment.Partition.Partition);
-                if (_unreported.GetValueOrDefault(replica) == assignment)
+
+                // An equal but later assignment is still needed, because the directory may have changed since this one took effect.
+                if (ReferenceEquals(_unreported.GetValueOrDefault(replica), assignment))
                 {
                     _unreported.Remove(replica);
                     if (!refused.Contains(replica))
