@@ -25,6 +25,7 @@ public sealed class DirectoryAssignmentsTests : IControllerChannel, IDisposable
     private readonly Queue<ErrorCode> _answers = [];
     private readonly TopicPartition _partition = new("t", 0);
     private ErrorCode _answer = ErrorCode.None;
+    private Action? _beforeNextAnswer;
     private MetadataImage _image = MetadataImage.Empty;
 
     public DirectoryAssignmentsTests()
@@ -113,6 +114,26 @@ public sealed class DirectoryAssignmentsTests : IControllerChannel, IDisposable
 
         await Eventually.True(() => Told().Count == 1 && _assignments.UnreportedCount == 0, "the controller is told");
         Assert.Equal(_logs.DirectoryOf(new TopicPartition("t", 0))!.DirectoryId, Assert.Single(Told()[0].Directories).Id);
+    }
+
+    [Fact]
+    public async Task A_late_answer_does_not_cancel_the_second_report_of_a_lost_replica()
+    {
+        Apply([Broker(1), .. TopicOf("t", Id(1), 1, 1)]);
+        var id = new ReplicaId(Id(1), 0);
+        Uuid directory = _logs.DirectoryOf(_partition)!.DirectoryId;
+        _assignments.SetLost(_partition, id, isLost: true, directory);
+        _beforeNextAnswer = () =>
+        {
+            // The controller has elected the replica, and a follower has caught up with it.
+            _assignments.SetLost(_partition, id, isLost: false, directory);
+            _assignments.SetLost(_partition, id, isLost: true, directory);
+        };
+
+        _assignments.Start();
+
+        await Eventually.True(() => Told().Count > 0 && _assignments.UnreportedCount == 0, "the controller is told");
+        Assert.Equal([DirectoryIds.Lost, DirectoryIds.Lost], Told().Select(request => Assert.Single(request.Directories).Id));
     }
 
     [Fact]
@@ -213,6 +234,7 @@ public sealed class DirectoryAssignmentsTests : IControllerChannel, IDisposable
 
     ValueTask<PeerResult<TResponse>> IControllerChannel.SendAsync<TResponse>(PeerRequest<TResponse> request, CancellationToken cancellation)
     {
+        Interlocked.Exchange(ref _beforeNextAnswer, null)?.Invoke();
         lock (_told)
         {
             _told.Add((AssignReplicasToDirsRequest)(object)request.Build(request.MaxVersion));
