@@ -67,6 +67,16 @@ public sealed partial class PartitionLog
         }
     }
 
+    /// <summary>Makes a deletion durable whose records are still in a segment.</summary>
+    /// <exception cref="IOException">The device fails or is full.</exception>
+    internal void StoreDeletion()
+    {
+        if (LogStartOffset > FirstSegmentOffset && !IsStartOffsetStored)
+        {
+            _context.StoreStartOffsets?.Invoke([this]);
+        }
+    }
+
     // After a crash, the former start offset would hide the records that are appended below it. An emptied log would restart there without its producers.
     private void WithdrawStartOffset()
     {
