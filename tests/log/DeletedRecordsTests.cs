@@ -135,12 +135,11 @@ public sealed class DeletedRecordsTests : IDisposable
         AppendRecords(log);
         log.DeleteRecordsBefore(Deleted);
         Assert.Empty(PartitionLog.StoreStartOffsets([log]));
-        storage.Fault = (operation, path) =>
-            operation == StorageOperation.Write && path.Contains("log-start-offset", StringComparison.Ordinal) ? new StorageFullException("full") : null;
+        storage.Fault = RefuseStartOffsets;
 
         log.TruncateFullyAndStartAt(0);
         ErrorCode whileFull = Append();
-        storage.Fault = (_, _) => null;
+        storage.Heal();
         ErrorCode afterwards = Append();
         log.Flush();
 
@@ -164,6 +163,26 @@ public sealed class DeletedRecordsTests : IDisposable
         _log.TruncateFullyAndStartAt(0);
 
         AfterEachPowerCut(log => Assert.Equal((0, 0), (log.LogStartOffset, log.LogEndOffset)));
+    }
+
+    [Fact]
+    public void Compaction_first_stores_a_deletion_that_a_full_disk_has_refused()
+    {
+        var disk = new SimulatedDisk(_time);
+        var storage = new FaultyStorage(disk);
+        using LogManager manager = Open(storage);
+        disk.FlushVolume("/");
+        PartitionLog log = manager.GetOrCreate(Partition, TopicId, LogConfig.Default);
+        AppendRecords(log);
+        log.Roll();
+        log.Config = LogConfig.Default with { CleanupCompact = true };
+        storage.Fault = RefuseStartOffsets;
+        log.DeleteRecordsBefore(1);
+        storage.Heal();
+
+        Assert.True(manager.Cleaner.Clean(log));
+
+        AfterEachPowerCut(survivor => Assert.Equal(1, survivor.LogStartOffset), disk);
     }
 
     [Fact]
@@ -191,6 +210,9 @@ public sealed class DeletedRecordsTests : IDisposable
 
         AfterEachPowerCut(log => Assert.Equal((LogLoss.None, Deleted), (log.LossAtOpen, log.LogStartOffset)));
     }
+
+    private static StorageFullException? RefuseStartOffsets(StorageOperation operation, string path) =>
+        operation == StorageOperation.Write && path.Contains("log-start-offset", StringComparison.Ordinal) ? new StorageFullException("full") : null;
 
     private static void AppendRecords(PartitionLog log)
     {
