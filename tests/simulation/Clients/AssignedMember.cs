@@ -184,7 +184,9 @@ internal sealed class AssignedMember
             if (next >= 0)
             {
                 _next[partition] = next + 1;
-                Judge(await _work.Offsets[partition].CommitAsync(_group, next, MemberId, _epoch));
+                bool mayLoseGroup = CommittedOffset.MayLoseGroup(_context.Plan, _work.Offsets);
+                ErrorCode error = await _work.Offsets[partition].CommitAsync(_group, next, MemberId, _epoch);
+                Judge(error == ErrorCode.GroupIdNotFound && mayLoseGroup ? ErrorCode.UnknownMemberId : error);
             }
             else if (await _work.Offsets[partition].FetchAsync(_group) is { } committed)
             {

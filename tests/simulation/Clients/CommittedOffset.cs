@@ -1,3 +1,4 @@
+using Compat.Simulation.Choosing;
 using Compat.Simulation.Time;
 
 namespace Compat.Simulation.Clients;
@@ -10,6 +11,9 @@ internal sealed class CommittedOffset(string group, int partition)
 
     /// <summary>How many commits were acknowledged.</summary>
     public int Commits { get; private set; }
+
+    /// <summary>As in Kafka, the check for expired offsets removes an empty group without offsets.</summary>
+    public static bool MayLoseGroup(Plan plan, IEnumerable<CommittedOffset> offsets) => plan.ExpiryMs is not null && offsets.All(offset => offset.Commits == 0);
 
     /// <summary>Commits an offset, and notes whether that was acknowledged.</summary>
     public async Task<Wire.ErrorCode> CommitAsync(GroupClient client, long offset, string memberId = "", int generation = -1)

@@ -89,7 +89,9 @@ internal sealed class GroupMember
             if (next >= 0)
             {
                 _next[partition] = next + 1;
-                Judge(await _work.Offsets[partition].CommitAsync(_group, next, _membership.MemberId, _membership.Generation));
+                bool mayLoseGroup = CommittedOffset.MayLoseGroup(_context.Plan, _work.Offsets);
+                ErrorCode error = await _work.Offsets[partition].CommitAsync(_group, next, _membership.MemberId, _membership.Generation);
+                Judge(error == ErrorCode.GroupIdNotFound && mayLoseGroup ? ErrorCode.UnknownMemberId : error);
             }
             else if (await _work.Offsets[partition].FetchAsync(_group) is { } committed)
             {

@@ -25,8 +25,8 @@ internal sealed class SharedWork(SimulationContext context)
     {
         _current[member] = (generation, partitions);
 
-        // As in Kafka, the check for expired offsets removes an empty group without offsets. Its generations then begin again.
-        if (context.Plan.ExpiryMs is not null && Offsets.All(offset => offset.Commits == 0))
+        // The generations of a removed group begin again.
+        if (CommittedOffset.MayLoseGroup(context.Plan, Offsets))
         {
             return;
         }
