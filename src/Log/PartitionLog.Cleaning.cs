@@ -91,7 +91,7 @@ public sealed partial class PartitionLog
             Dictionary<long, LastRecord> records = new(_producers.Count);
             foreach (ProducerState producer in _producers.Producers)
             {
-                records[producer.ProducerId] = new LastRecord(producer.LastOffset, producer.Epoch);
+                records[producer.ProducerId] = new LastRecord(producer.LastOffset, producer.Epoch, producer.FindSequenceAfterTruncation(_highWatermark.Offset));
             }
 
             return records;

@@ -97,6 +97,20 @@ internal sealed class ProducerState(long producerId)
         return count > 0 ? Batch(count - 1).LastSequence : RecordBatch.NoSequence;
     }
 
+    /// <summary>The sequence number that a truncation to an offset would make the last one. It is none if no batch would go, or none would stay.</summary>
+    public int FindSequenceAfterTruncation(long offset)
+    {
+        for (int index = 0; index < _count; index++)
+        {
+            if (Batch(index) is { IsExact: true } batch && batch.LastOffset >= offset)
+            {
+                return batch.FirstSequence > 0 ? batch.FirstSequence - 1 : RecordBatch.NoSequence;
+            }
+        }
+
+        return RecordBatch.NoSequence;
+    }
+
     /// <summary>Whether a transaction that has ended used this sequence number in this epoch.</summary>
     public bool IsOfEndedTransaction(short epoch, int sequence)
     {

@@ -159,6 +159,26 @@ public class CleanerTests
         Assert.Equal([2, 3, 4, 5, 6], Bases(fixture));
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(5)]
+    public void A_producers_last_committed_batch_stays_while_its_later_ones_can_be_lost(int uncommitted)
+    {
+        CleaningFixture fixture = new();
+        fixture.Append(Keyed.FromProducer(7, sequence: 0, fixture.NowMs, transactional: false, ("a", "1")));
+        fixture.Append(Keyed.FromProducer(7, sequence: 1, fixture.NowMs, transactional: false, ("a", "2")));
+        fixture.Append(("a", "3"));
+        fixture.Roll();
+        for (int sequence = 2; sequence < 2 + uncommitted; sequence++)
+        {
+            fixture.Fixture.Append(Keyed.FromProducer(7, sequence, fixture.NowMs, transactional: false, ("b", "1")));
+        }
+
+        Assert.True(fixture.Clean());
+
+        Assert.Equal([(1L, 0), (2L, 1)], fixture.Log.ReadBatches(0).Select(batch => (batch.BaseOffset, batch.RecordCount)).Where(batch => batch.BaseOffset < 3));
+    }
+
     [Fact]
     public void A_producer_goes_on_where_it_was_after_a_cleaning_and_a_crash()
     {
