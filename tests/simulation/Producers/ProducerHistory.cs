@@ -54,8 +54,10 @@ internal sealed class ProducerHistory(SimulationContext context)
             return null;
         }
 
-        // Compaction keeps no batch of an epoch that a marker has ended, and the producer's next one has sequence 0.
-        if (replica.Log.Config.CleanupCompact && _latestEpochs[state.ProducerId] > last.Epoch)
+        // Compaction keeps no batch of an epoch that a marker has ended, and a leader tells a new replica no deleted one.
+        // The producer's next batch has sequence 0.
+        bool mayBeRemoved = replica.Log.Config.CleanupCompact || last.Batch.LastOffset < replica.Log.LogStartOffset;
+        if (mayBeRemoved && _latestEpochs[state.ProducerId] > last.Epoch)
         {
             return null;
         }
