@@ -27,7 +27,7 @@ public class SimulationMutantTests
     }
 
     [Theory]
-    [InlineData("hasty-cleaner", 6)]
+    [InlineData("hasty-cleaner", 12)]
     [InlineData("dropped-latest", 1)]
     public async Task A_cleaner_that_changes_a_table_is_found(string mutant, int firstSeed)
     {
