@@ -1,4 +1,5 @@
 using Compat.Cluster.Tests.Brokers;
+using Compat.Cluster.Tests.Workloads;
 using Confluent.Kafka;
 using Confluent.Kafka.Admin;
 
@@ -36,7 +37,7 @@ public class MetadataSnapshotTests
 
         await cluster.StartAllAsync();
 
-        Assert.Equal(Enumerable.Range(0, Records), await Task.Run(() => Read(cluster)));
+        Assert.Equal(Enumerable.Range(0, Records), await Task.Run(() => ReadAsync(cluster)));
         Assert.DoesNotContain(cluster.Nodes.SelectMany(node => Directory.GetDirectories(node.DataDirectory)), name => name.EndsWith("-stray", StringComparison.Ordinal));
     }
 
@@ -49,11 +50,11 @@ public class MetadataSnapshotTests
         await Task.WhenAll(Enumerable.Range(0, Records).Select(value => producer.ProduceAsync(Topic, new Message<Null, int> { Value = value })));
     }
 
-    private static List<int> Read(ProcessCluster cluster)
+    private static async Task<List<int>> ReadAsync(ProcessCluster cluster)
     {
         using IConsumer<Null, int> consumer = new ConsumerBuilder<Null, int>(new ConsumerConfig { BootstrapServers = cluster.Bootstrap, GroupId = "reader", EnableAutoCommit = false }).Build();
         TopicPartition partition = new(Topic, 0);
-        long end = consumer.QueryWatermarkOffsets(partition, Wait.Limit).High;
+        long end = (await PartitionEnds.OfAsync(consumer, Topic, partitions: 1, Wait.Limit))[0];
         consumer.Assign(new TopicPartitionOffset(partition, Offset.Beginning));
         List<int> values = [];
         while (values.Count < end && consumer.Consume(Wait.Limit) is { } record)

@@ -2,6 +2,9 @@ using Compat.Clients.Tests.Broker;
 using Compat.Cluster.Tests.Brokers;
 using Compat.Cluster.Tests.Histories;
 using Compat.Cluster.Tests.Workloads;
+using Compat.Load.Failover;
+using Compat.Load.Protocol;
+using Compat.Wire.Messages;
 
 namespace Compat.Cluster.Tests;
 
@@ -88,6 +91,29 @@ public class RestartTests
         await workload.ProgressAsync();
         Assert.Empty(await workload.FinishAsync());
         Assert.DoesNotContain(workload.Recorder.History, operation => operation.Outcome != Outcome.Acknowledged);
+    }
+
+    [Fact]
+    public async Task After_a_kill_of_all_the_last_node_is_ready_only_when_the_partitions_have_leaders()
+    {
+        await using ProcessCluster cluster = await ProcessCluster.StartAsync();
+        await using (Workload workload = new(() => cluster.Bootstrap, "killed", partitions: 3) { ReplicationFactor = 3 })
+        {
+            await workload.CreateTopicAsync();
+            await ClusterState.WholeAsync(cluster.Node(3).Bootstrap, "killed");
+        }
+
+        foreach (ClusterNode node in cluster.Nodes)
+        {
+            node.Kill();
+        }
+
+        await Task.WhenAll(cluster.Node(1).StartAsync(), cluster.Node(2).StartAsync());
+        await cluster.Node(3).StartAsync();
+
+        using KafkaConnection connection = await KafkaConnection.OpenAsync(cluster.Node(3).Bootstrap, TestContext.Current.CancellationToken);
+        MetadataResponse metadata = await connection.SendAsync(new MetadataRequest { Topics = [new() { Name = "killed" }] }, TestContext.Current.CancellationToken);
+        Assert.Equal(3, metadata.Topics[0].Partitions.Count(partition => partition.LeaderId >= 0));
     }
 
     [Fact]
