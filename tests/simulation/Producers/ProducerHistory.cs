@@ -12,6 +12,7 @@ internal sealed class ProducerHistory(SimulationContext context)
     private readonly Dictionary<(long Producer, short Epoch, int Sequence), long> _writtenMs = [];
     private readonly Dictionary<long, (short Epoch, ProducerBatch Batch)> _lastCommitted = [];
     private readonly Dictionary<long, short> _latestEpochs = [];
+    private readonly Dictionary<long, long> _retainedFrom = [];
 
     public void Note(Partition replica)
     {
@@ -19,6 +20,11 @@ internal sealed class ProducerHistory(SimulationContext context)
         {
             _writtenMs[KeyOf(state)] = WrittenMs(state);
             _latestEpochs[state.ProducerId] = Math.Max(state.Epoch, _latestEpochs.GetValueOrDefault(state.ProducerId));
+            if (state.HasBatches)
+            {
+                _retainedFrom[state.ProducerId] = Math.Max(state.Batch(0).LastOffset, _retainedFrom.GetValueOrDefault(state.ProducerId));
+            }
+
             if (state.LastBatch is not { IsExact: true } batch || batch.LastOffset >= replica.Log.HighWatermark)
             {
                 continue;
@@ -30,6 +36,9 @@ internal sealed class ProducerHistory(SimulationContext context)
             }
         }
     }
+
+    /// <summary>Whether a replica has once remembered batches of a producer, and none of them before an offset.</summary>
+    public bool HadOnlyBatchesFrom(long producerId, long offset) => _retainedFrom.TryGetValue(producerId, out long first) && first >= offset;
 
     /// <summary>Whether another replica may have let this state expire.</summary>
     public bool MayHaveExpired(ProducerState state)

@@ -41,7 +41,7 @@ internal sealed class ReplicaComparison(PartitionLog leader, PartitionLog follow
         {
             ProducerState? first = led.Find(id);
             ProducerState? second = followed.Find(id);
-            if (HasEpochOfLostMarker(follower, second, first) || HasEpochOfLostMarker(leader, first, second))
+            if (WasToldOfLostRecords(follower, second, first) || WasToldOfLostRecords(leader, first, second))
             {
                 continue;
             }
@@ -56,13 +56,24 @@ internal sealed class ReplicaComparison(PartitionLog leader, PartitionLog follow
     }
 
     /// <summary>
-    /// A replica that began to copy has each producer's latest epoch from its leader, also that of a marker which the next leader lacks.
-    /// The coordinator has ended the earlier epoch, whose records are deleted, and writes the marker again.
+    /// A replica that began to copy has each producer from its leader's latest state, which includes records that the next leader may lack.
+    /// All remaining records of that producer are deleted.
     /// </summary>
-    private static bool HasEpochOfLostMarker(PartitionLog copy, ProducerState? copied, ProducerState? whole) =>
-        copied is { HasBatches: false, IsInTransaction: false } && whole is { IsInTransaction: true }
-        && copied.Epoch > whole.Epoch && whole.LastOffset < copy.LogStartOffset
+    private bool WasToldOfLostRecords(PartitionLog copy, ProducerState? copied, ProducerState? whole) =>
+        whole is not null && whole.LastOffset < copy.LogStartOffset
+        && (HasEpochOfLostMarker(copied, whole) || AwaitedLostBatches(copy, copied, whole))
         && !copy.ReadBatches(copy.LogStartOffset).Any(batch => batch.ProducerId == whole.ProducerId);
+
+    /// <summary>The coordinator has ended the earlier epoch, and writes the marker again.</summary>
+    private static bool HasEpochOfLostMarker(ProducerState? copied, ProducerState whole) =>
+        copied is { HasBatches: false, IsInTransaction: false } && whole.IsInTransaction && copied.Epoch > whole.Epoch;
+
+    /// <summary>
+    /// The leader had no deleted batch to tell of, so the replica was to learn the producer from the log. The producer repeats the
+    /// lost batches, the first with sequence 0, which both replicas accept.
+    /// </summary>
+    private bool AwaitedLostBatches(PartitionLog copy, ProducerState? copied, ProducerState whole) =>
+        copied is null && !whole.HasBatches && history.HadOnlyBatchesFrom(whole.ProducerId, copy.LogStartOffset);
 
     private static (int Epoch, int Sequence) PositionOf(ProducerState? state) => (state?.Epoch ?? -1, state?.LastSequence ?? -1);
 
