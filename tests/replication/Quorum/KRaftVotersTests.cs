@@ -49,6 +49,21 @@ public sealed class KRaftVotersTests
     }
 
     [Fact]
+    public async Task The_last_voter_confirms_the_removal_of_its_leader()
+    {
+        await using var cluster = new KRaftCluster(2) { IsFormattedWithVoters = true };
+        cluster.Start(1, 2);
+        await cluster.AppendAsync("a");
+        int leader = await cluster.LeaderAsync();
+        var request = new RemoveRaftVoterRequest { ClusterId = null, VoterId = leader, VoterDirectoryId = cluster.DirectoryOf(leader) };
+
+        Assert.Equal(ErrorCode.None, (await cluster[leader].RemoveRaftVoterAsync(request, 0)).ErrorCode);
+
+        await cluster.AppendAsync("b");
+        await cluster.TopicsAre(leader, "a", "b");
+    }
+
+    [Fact]
     public async Task A_follower_that_becomes_the_only_voter_stores_the_fetched_records_of_earlier_epochs()
     {
         await using var cluster = new KRaftCluster(2) { IsFormattedWithVoters = true };

@@ -57,7 +57,9 @@ internal sealed class FollowerState(QuorumCore core, int epoch, QuorumNode leade
         {
             Core.TrySendAside(leader, request);
         }
-        if (Core.StandsForElection && (Core.IsOnlyVoter || (NowMs >= _fetchDeadlineMs && !IsUnflushed)))
+        // The last voter goes on fetching from a leader that is removing itself. That leader and its observers would otherwise wait for a timeout.
+        bool hasNobodyToFollow = Core.IsOnlyVoter && !HasHeard;
+        if (Core.StandsForElection && (hasNobodyToFollow || (NowMs >= _fetchDeadlineMs && !IsUnflushed)))
         {
             Core.BecomeProspective();
         }
