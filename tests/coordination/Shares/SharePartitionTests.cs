@@ -55,6 +55,21 @@ public sealed class SharePartitionTests : IDisposable
     }
 
     [Fact]
+    public async Task A_read_that_replaces_the_refused_partition_of_a_former_leader_does_not_wake_itself()
+    {
+        await LoadAsync(leaderEpoch: 2);
+        int changes = _changes;
+        SharePartition former = New(leaderEpoch: 1, () => 0);
+        Task loading = former.LoadAsync();
+        await TransactionFixture.UntilAsync(() => former.IsFenced);
+
+        former.Dispose();
+        await loading;
+
+        Assert.Equal(changes, _changes);
+    }
+
+    [Fact]
     public async Task Where_a_group_begins_is_logged_before_anybody_has_read()
     {
         _end = 7;

@@ -272,10 +272,16 @@ public sealed partial class SharePartition : IDisposable
     /// <summary>Stops delivery. The next leader redelivers the acquired records.</summary>
     public void Dispose()
     {
+        bool wasRefused = IsFenced && _records is null;
         IsFenced = true;
         _stopped.Cancel();
         _environment.Deadlines.Cancel(_alarm);
-        _changed();
+
+        // A woken read replaces this partition. A former leader's load is refused every time, so that read would wake itself without end.
+        if (!wasRefused)
+        {
+            _changed();
+        }
     }
 
     private static bool IsFencing(ErrorCode error) => error is ErrorCode.FencedLeaderEpoch or ErrorCode.FencedStateEpoch;
