@@ -19,7 +19,8 @@ simulate() {
     trap 'kill "$!"; exit 143' TERM
     while remaining=$((end - SECONDS)) && [ "$remaining" -gt 0 ]; do
         log="$explore_logs/simulation-$1-$seed.log"
-        timeout "$((remaining + hang_seconds))" dotnet "$simulation" --seed "$seed" --seconds "$remaining" >"$log" 2>&1 &
+        # With a heap of 4 GiB, a seed that allocates without end fails with a stack trace, and leaves the machine its memory.
+        DOTNET_GCHeapHardLimit=100000000 timeout "$((remaining + hang_seconds))" dotnet "$simulation" --seed "$seed" --seconds "$remaining" >"$log" 2>&1 &
         wait "$!"
         sed --quiet 's/^replay: //p' "$log" >>"$explore_logs/simulation.replays"
         grep '^FAILED seed ' "$log" | cut -c 1-300
