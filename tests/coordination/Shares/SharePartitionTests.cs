@@ -57,8 +57,7 @@ public sealed class SharePartitionTests : IDisposable
     [Fact]
     public async Task A_read_that_replaces_the_refused_partition_of_a_former_leader_does_not_wake_itself()
     {
-        await LoadAsync(leaderEpoch: 2);
-        int changes = _changes;
+        _states.Refusal = ErrorCode.FencedLeaderEpoch;
         SharePartition former = New(leaderEpoch: 1, () => 0);
         Task loading = former.LoadAsync();
         await TransactionFixture.UntilAsync(() => former.IsFenced);
@@ -66,7 +65,7 @@ public sealed class SharePartitionTests : IDisposable
         former.Dispose();
         await loading;
 
-        Assert.Equal(changes, _changes);
+        Assert.Equal(0, _changes);
     }
 
     [Fact]
