@@ -52,9 +52,6 @@ internal sealed class VoterChanges : IPart
     /// <summary>Whether the operator makes no random changes.</summary>
     public bool IsResting { get; set; }
 
-    /// <summary>Whether a leader was asked to leave. Its broker gets no metadata until its election timeout, when it looks for the next leader.</summary>
-    public bool HasDismissedLeader { get; private set; }
-
     /// <summary>A broker refuses to start if a majority of its controller.quorum.voters are no voters.</summary>
     private int FewestVoters => _kind == Upgraded ? (_context.Plan.Brokers / 2) + 1 : 1;
 
@@ -204,7 +201,6 @@ internal sealed class VoterChanges : IPart
         if (!isAdded)
         {
             _dismissed.Add(voter);
-            HasDismissedLeader |= voter.Id == Informed?.Quorum.Leader.LeaderId;
         }
 
         TimeSpan since = _context.Timeline.Elapsed;
