@@ -60,6 +60,33 @@ public sealed class DurableFilesTests
     }
 
     [Fact]
+    public void A_flush_covers_a_transaction_index_that_is_younger_than_the_first_flush_of_its_segment()
+    {
+        _fixture.Append(Batches.FromProducer(9, 0, 1, transactional: true));
+        Log.Flush();
+        _fixture.Append(Batches.Marker(commit: false, 9, 0), origin: AppendOrigin.Coordinator);
+
+        Log.Flush();
+
+        AssertDurable("2.txnindex");
+    }
+
+    [Fact]
+    public void A_flush_covers_an_epoch_file_that_is_younger_than_the_first_flush()
+    {
+        // No epoch has records left, so this flush writes no epoch file.
+        _fixture.AppendValues("deleted");
+        Log.AdvanceHighWatermark(3);
+        Log.DeleteRecordsBefore(3);
+        Log.Flush();
+        _fixture.AppendValues("kept");
+
+        Log.Flush();
+
+        AssertDurable("leader-epoch-checkpoint");
+    }
+
+    [Fact]
     public void A_rebuilt_transaction_index_is_durable_and_reported()
     {
         Log.Close();

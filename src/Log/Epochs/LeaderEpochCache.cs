@@ -36,6 +36,9 @@ internal sealed class LeaderEpochCache(IStorage storage, LogFolder folder)
     /// <summary>The first entry, or null.</summary>
     public EpochEntry? Earliest => Volatile.Read(ref _entries) is { Length: > 0 } entries ? entries[0] : null;
 
+    /// <summary>Whether the file was read or written. Its first write does not flush the directory.</summary>
+    public bool HasFile => Volatile.Read(ref _written) is not null;
+
     /// <summary>Reads the file; a missing or damaged one leaves the cache empty.</summary>
     /// <param name="isDurable">Whether the file is known to be on the device.</param>
     public void Load(bool isDurable)

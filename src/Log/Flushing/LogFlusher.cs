@@ -25,6 +25,7 @@ internal sealed class LogFlusher(
     private int _cutsOfNames;
     private bool _isNameFlushed;
     private long _namesFlushedUpTo = -1;
+    private LateNames _flushedLateNames = LateNames.None;
     private bool _isFlushRefused;
     private bool _isRetryWaiting;
 
@@ -35,6 +36,12 @@ internal sealed class LogFlusher(
         Waiting,
         Running,
         RunningAndWaiting,
+    }
+
+    // These files can be created after the flush of their segment's name. Recovery does not rebuild them below the recovery point.
+    private readonly record struct LateNames(long TransactionIndex, bool HasEpochFile)
+    {
+        public static LateNames None => new(TransactionIndex: -1, HasEpochFile: false);
     }
 
     /// <summary>The offset below which the log is durable. The log's lock guards changes.</summary>
@@ -72,7 +79,7 @@ internal sealed class LogFlusher(
             if (cuts != _cutsOfNames)
             {
                 // Files may have been deleted and created again under the same names.
-                (_cutsOfNames, _namesFlushedUpTo) = (cuts, -1);
+                (_cutsOfNames, _namesFlushedUpTo, _flushedLateNames) = (cuts, -1, LateNames.None);
             }
 
             if (from >= offset)
@@ -244,6 +251,8 @@ internal sealed class LogFlusher(
 
     private void FlushSegments(SegmentList segments, long from, long to)
     {
+        // Found before the plan, so that the plan has each of these indexes.
+        long newestWithAborts = Math.Max(_flushedLateNames.TransactionIndex, NewestWithAborts(segments, from, to));
         List<Action> files = [];
         long newest = PlanRecords(files, segments, from, to, batch: null);
         if (!isReadWhole && !epochs.IsFlushed())
@@ -259,12 +268,29 @@ internal sealed class LogFlusher(
         }
 
         Run(files);
-        if (hasNewNames || IsSegmentDeletedFrom(from))
+        LateNames lateNames = new(newestWithAborts, epochs.HasFile);
+        if (hasNewNames || lateNames != _flushedLateNames || IsSegmentDeletedFrom(from))
         {
             // The directories come second, because the flushes above may create files.
             Run([() => context.Storage.FlushDirectory(folder.Path), FlushOwnName]);
             _namesFlushedUpTo = Math.Max(_namesFlushedUpTo, newest);
+            _flushedLateNames = lateNames;
         }
+    }
+
+    // The base offset of the newest segment in a range that has a transaction index, or -1.
+    private static long NewestWithAborts(SegmentList segments, long from, long to)
+    {
+        long newest = -1;
+        foreach (Segment segment in segments.AsSpan()[Math.Max(0, segments.FloorIndex(from))..])
+        {
+            if (segment.Size > 0 && segment.BaseOffset < to && !segment.TransactionIndex.IsEmpty)
+            {
+                newest = segment.BaseOffset;
+            }
+        }
+
+        return newest;
     }
 
     // A power failure could bring such a segment back without its records, and below the recovery point that counts as damage.
