@@ -72,6 +72,11 @@ internal sealed class Interludes(SimulationContext context, Driver driver, Nemes
         broker.ReplaceDisks(areBoth);
         bool isQuick = areBoth && context.Choices.Has(QuickDisk);
         await driver.PassAsync(isQuick ? TimeSpan.FromMilliseconds(20 + random.Next(2_000)) : UntilFenced);
+        if (areBoth)
+        {
+            context.Voters?.BeforeStartWithNewDisk(broker.Id);
+        }
+
         broker.Start();
         await driver.UntilAsync(() => broker.Ready is not null, Driver.Patience, $"node {broker.Id} was ready with a new disk");
         await MakeQuorumWholeAsync();

@@ -23,6 +23,9 @@ internal sealed class AcknowledgedVotersStay : Invariant
     /// <summary>The voter is about to be changed again.</summary>
     public void Forget(VoterKey voter) => _changes.RemoveAll(change => change.Voter == voter);
 
+    /// <summary>A node is about to ask for the removal of its own entry.</summary>
+    public void ForgetAdditionOf(int nodeId) => _changes.RemoveAll(change => change.IsAdded && change.Voter.Id == nodeId);
+
     /// <summary>Notes a request of which the network or a forwarding broker may still have a copy.</summary>
     public void MayStillArrive(VoterKey voter, bool isAdded) => _underWay.Add((voter, isAdded));
 

@@ -83,6 +83,15 @@ internal sealed class VoterChanges : IPart
         driver.CheckInvariants();
     }
 
+    /// <summary>A node that starts with a new metadata disk replaces its former entry, unless its settings turn auto-join off.</summary>
+    public void BeforeStartWithNewDisk(int nodeId)
+    {
+        if (_kind == Upgraded)
+        {
+            _acknowledged.ForgetAdditionOf(nodeId);
+        }
+    }
+
     private void ConfigureFounding()
     {
         string servers = string.Join(',', _context.Brokers.Select(broker => $"{broker.Address}:{ControllerPort}"));
