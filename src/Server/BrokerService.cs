@@ -106,7 +106,7 @@ internal sealed partial class BrokerService : IHostedService
         }
 
         await StartBrokersAsync(Seed, cancellationToken);
-        await Task.WhenAll(_brokers.Select(broker => PendingElections.WaitAsync(broker, HostMachine.Time, cancellationToken)));
+        await Task.WhenAll(_brokers.Select(broker => PendingElections.WaitAsync(broker.Parts.Loader, HostMachine.Time, cancellationToken)));
         OpenControl();
         OpenClusterIdPorts();
 

@@ -84,7 +84,7 @@ internal sealed class BrokerProcess
 
         _parts = Broker.Parts;
         _host = _parts.Registry;
-        await PendingElections.WaitAsync(Broker, HostMachine.RunningTime, cancellationToken);
+        await PendingElections.WaitAsync(Broker.Parts.Loader, HostMachine.RunningTime, cancellationToken);
     }
 
     /// <summary>Gives a client's connection to the schema registry. Like a Kafka connection, it is paused, cut off and ended with the process.</summary>

@@ -12,16 +12,16 @@ internal static class PendingElections
     private static TimeSpan Limit => TimeSpan.FromSeconds(5);
 
     /// <summary>Waits for the elections whose replicas all run. A cancellation only ends the wait, because the broker has started.</summary>
-    public static async Task WaitAsync(Broker broker, TimeProvider time, CancellationToken cancellation)
+    public static async Task WaitAsync(MetadataLoader loader, TimeProvider time, CancellationToken cancellation)
     {
-        if (!AreIn(broker.Parts.Image))
+        if (!AreIn(loader.Image))
         {
             return;
         }
 
         using var limit = new CancellationTokenSource(Limit, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellation);
-        Task elected = broker.Parts.Loader.WaitUntilAsync(image => !AreIn(image), either.Token).AsTask();
+        Task elected = loader.WaitUntilAsync(image => !AreIn(image), either.Token).AsTask();
         await elected.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
