@@ -33,11 +33,15 @@ internal static class RecoveryElections
         return new Decision<List<RecoveredLeader>>(MissingReplicas.AddAfterElections(turn, records), elected) { MayBeSplit = true };
     }
 
-    // If the best replica has stopped since its answer, the election would choose a worse one.
+    // If the best replica has stopped or lost its disk since its answer, the election would choose a worse one.
     private static bool IsUnchanged(LeaderlessPartition partition, TopicImage topic, ClusterImage now, ClusterImage asked) =>
         topic.Partition(partition.Index)?.PartitionEpoch == partition.State.PartitionEpoch
-        && partition.State.Replicas.All(replica => StateOf(now, replica) == StateOf(asked, replica));
+        && partition.State.Replicas.All(replica => StateOf(now, partition.State, replica) == StateOf(asked, partition.State, replica));
 
-    private static (long? Epoch, bool IsActive) StateOf(ClusterImage cluster, int brokerId) =>
-        (cluster.Brokers.GetValueOrDefault(brokerId)?.Epoch, cluster.IsActive(brokerId));
+    private static (long? Epoch, bool IsActive, bool HasDisk) StateOf(ClusterImage cluster, PartitionRegistration partition, int brokerId)
+    {
+        BrokerRegistration? broker = cluster.Brokers.GetValueOrDefault(brokerId);
+        bool hasDisk = DirectoryIds.IsOnline(partition.DirectoryOf(brokerId), broker?.Directories ?? []);
+        return (broker?.Epoch, cluster.IsActive(brokerId), hasDisk);
+    }
 }
