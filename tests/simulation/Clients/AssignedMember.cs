@@ -157,6 +157,10 @@ internal sealed class AssignedMember
         return replicas.Any(leader => leader.IsLeader && replicas.Any(other => other.TopicPartition == leader.TopicPartition && other.LeaderEpoch > leader.LeaderEpoch));
     }
 
+    // A broker looks a commit's topic up in its own metadata, which may be older than the client's.
+    private bool HasBrokerWithoutTopic() =>
+        _context.Brokers.Exists(broker => broker.Ready?.Parts.Image is { } image && !image.Topics.ByName.ContainsKey(SimulationContext.Topic));
+
     private void GiveUp(int partition)
     {
         if (_context.Mutant == Mutant.LateCommits)
@@ -185,7 +189,13 @@ internal sealed class AssignedMember
             {
                 _next[partition] = next + 1;
                 bool mayLoseGroup = CommittedOffset.MayLoseGroup(_context.Plan, _work.Offsets);
+                bool mayReachUninformed = HasBrokerWithoutTopic();
                 ErrorCode error = await _work.Offsets[partition].CommitAsync(_group, next, MemberId, _epoch);
+                if (error == ErrorCode.UnknownTopicId && mayReachUninformed)
+                {
+                    continue;
+                }
+
                 Judge(error == ErrorCode.GroupIdNotFound && mayLoseGroup ? ErrorCode.UnknownMemberId : error);
             }
             else if (await _work.Offsets[partition].FetchAsync(_group) is { } committed)
