@@ -91,6 +91,22 @@ public sealed class VoterChangesTests
         new LeadsWithoutAVote());
 
     [Fact]
+    public void A_removed_leader_looks_for_its_successor_once_the_voters_know_of_its_resignation()
+    {
+        CoreScript leader = LeaderOf(new QuorumRules(), voters: 3);
+        BeginToRemove(leader, 1);
+        leader.Replicate(2, 3);
+        var acknowledged = new EndEpochReply(ErrorCode.None, new LeaderAndEpoch(-1, leader.Core.Epoch), null);
+        int earlier = leader.Effects.Count;
+
+        leader.Answer(2, acknowledged);
+        Assert.DoesNotContain(leader.Effects.Skip(earlier), effect => effect is SendRequest { Request: FetchLogRequest });
+
+        leader.Answer(3, acknowledged);
+        Assert.Contains(leader.Effects.Skip(earlier), effect => effect is SendRequest { Request: FetchLogRequest });
+    }
+
+    [Fact]
     public void A_removed_founder_asks_the_voters_of_its_log_for_the_leader()
     {
         // Its settings name no other node.

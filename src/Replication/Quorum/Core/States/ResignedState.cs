@@ -14,6 +14,9 @@ internal sealed class ResignedState(QuorumCore core, int epoch, ImmutableArray<R
     /// <summary>True when every other voter has acknowledged the resignation.</summary>
     public bool IsAcknowledgedByAll => _unacknowledged.Count == 0;
 
+    /// <summary>A new leader announces itself only to voters, so a removed leader has to ask. Its broker gets no metadata until then.</summary>
+    private bool HasHandedOver => IsAcknowledgedByAll && !Core.IsVoter;
+
     /// <inheritdoc/>
     public override int LeaderId => Core.Self.Id;
 
@@ -36,7 +39,7 @@ internal sealed class ResignedState(QuorumCore core, int epoch, ImmutableArray<R
         {
             Core.BecomeProspective();
         }
-        else if (!Core.IsShuttingDown && NowMs >= _electionDeadlineMs)
+        else if (!Core.IsShuttingDown && (NowMs >= _electionDeadlineMs || HasHandedOver))
         {
             // A later epoch, because in this one it could only follow itself.
             Core.BecomeUnattached(Epoch + 1, leaderId: -1);
