@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using Compat.Testing.Tests.Clients;
 using Confluent.Kafka;
 using static Compat.Testing.Tests.Registry.RegistryHttp;
+using ReplicaPartition = Compat.Replication.Partitions.Partition;
 
 namespace Compat.Testing.Tests.Registry;
 
@@ -192,9 +193,14 @@ public class RegistryTests
         KafkaBroker former = kafka.LeaderOf(Topic);
         using var stale = new RegistryHttp(former.SchemaRegistryUrl);
         using var other = new RegistryHttp(kafka.Brokers.First(broker => broker != former).SchemaRegistryUrl);
+        ReplicaPartition replica = former.Broker.Parts.Registry.FindPartition()!;
+        long end = replica.Log.LogEndOffset;
 
         former.Isolate();
         Task<(HttpStatusCode Status, JsonNode Body)> write = stale.TryRegisterAsync("b", Schema("B"));
+
+        // The read below waits for this write. Without it, the former leader would answer while its last confirmation still holds.
+        await kafka.WaitUntilAsync(() => replica.Log.LogEndOffset > end || !replica.IsSureToLead);
         await kafka.WaitUntilAsync(async () => (await other.TryRegisterAsync("c", Schema("C"))).Status == HttpStatusCode.OK);
         Task<HttpStatusCode> read = stale.StatusOfAsync("/subjects/c/versions");
         former.Rejoin();
