@@ -192,6 +192,9 @@ public sealed class LogContext(IStorage storage, TimeProvider time, Random rando
         }
     }
 
+    /// <summary>Whether a flush has shown that a file system cannot flush files.</summary>
+    public bool LacksFlushes => Volatile.Read(ref _hasWarnedOfFlush) != 0;
+
     /// <summary>Logs once that a file system cannot flush files.</summary>
     internal void WarnOfUnsupportedFlush(string path)
     {

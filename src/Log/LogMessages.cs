@@ -15,7 +15,7 @@ internal static partial class LogMessages
     public static partial void TransactionIndexRebuilt(ILogger logger, Segment segment);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Cannot flush {Path}: its file system does not support fsync. A power failure can lose acknowledged records, "
-        + "even with --durable or flush.messages. Move log.dirs to another file system")]
+        + "whatever flush.messages is. Move log.dirs to another file system")]
     public static partial void FlushUnsupported(ILogger logger, string path);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "{Segment} is damaged: offsets {FromOffset} to {ToOffset} cannot be read (positions {Position} to {End}); later offsets can")]

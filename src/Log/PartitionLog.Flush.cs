@@ -7,6 +7,7 @@ namespace Compat.Log;
 public sealed partial class PartitionLog
 {
     private volatile bool _isOutOfSync;
+    private long _seededEnd;
 
     /// <summary>
     /// Called when a flush succeeds or fails and when the log fails, because the acknowledgeable offset may have changed. It runs on a
@@ -16,7 +17,7 @@ public sealed partial class PartitionLog
 
     /// <summary>
     /// The offset below which records may be acknowledged. A power failure must lose fewer than <c>flush.messages</c> acknowledged records.
-    /// With 1, this is the <see cref="RecoveryPoint"/>.
+    /// With 1, this is the <see cref="RecoveryPoint"/>, or the end of seed data.
     /// </summary>
     public long AcknowledgeableOffset
     {
@@ -24,7 +25,7 @@ public sealed partial class PartitionLog
         {
             // The replicas in sync may have compacted without this one's flush (FlushHold.cs), so it flushes before it joins them.
             long messages = _isOutOfSync && Config.CleanupCompact ? 1 : Config.FlushMessages;
-            return messages > long.MaxValue / 2 ? long.MaxValue : RecoveryPoint + messages - 1;
+            return messages > long.MaxValue / 2 ? long.MaxValue : Math.Max(RecoveryPoint + messages - 1, Volatile.Read(ref _seededEnd));
         }
     }
 
@@ -42,6 +43,12 @@ public sealed partial class PartitionLog
 
     /// <summary>Whether requests may be waiting for this log's flushes.</summary>
     internal bool MayAwaitFlushes => AcknowledgeableOffset != long.MaxValue;
+
+    /// <summary>
+    /// Lets seed data below an offset count as acknowledged without a flush for each batch. The caller must call <see cref="FlushLoaded"/>
+    /// before a client can see it.
+    /// </summary>
+    public void DeferFlushOfSeedData(long endOffset) => Volatile.Write(ref _seededEnd, endOffset);
 
     /// <summary>Flushes on this thread. <see cref="MayAcknowledgeAll"/> shows whether the flush has failed.</summary>
     public void TryFlush() => _flusher.TryFlushAll();

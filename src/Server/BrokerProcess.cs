@@ -164,7 +164,7 @@ internal static class BrokerProcess
         IEnumerable<string> directories = temporary is null ? [] : ["log.dirs", "metadata.log.dir"];
         inputs = secure?.Protect(inputs) ?? inputs;
         inputs = inputs with { Overrides = [.. inputs.Overrides, .. directories.Select(name => new ConfigAssignment(name, temporary!, "--ephemeral"))] };
-        inputs = line.IsDurable ? DurableOption.Apply(inputs) : inputs;
+        inputs = FlushOptions.Apply(inputs, line);
         inputs = line.Port is { } port ? PortOption.Apply(inputs, port) : inputs;
         IReadOnlyList<BrokerConfig> configs = line.Brokers == 1
             ? [BrokerConfig.Load(inputs)]

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures median latencies on Linux: by default, with a flush before each response, and with flushes that strace delays by 5 ms.
+# Measures median latencies on Linux: without flushes, with a flush before each response, and with flushes that strace delays by 5 ms.
 #
 #   tests/load/flushes.sh PROGRAM [BASELINE]
 #
@@ -19,8 +19,10 @@ trap '[ -z "$broker" ] || kill -KILL "$broker"; rm -rf "$work"' EXIT
 # start PROGRAM MODE starts a broker on an empty data directory, and waits for its start-up line.
 start() {
     local command=("$1" --override listeners=PLAINTEXT://127.0.0.1:0 --override "log.dirs=$work/data" --override schema.registry.listeners=)
-    # Older versions lack --durable.
-    [ "$2" = default ] || command+=(--override log.flush.interval.messages=1)
+    # A baseline may have another default.
+    local messages=1
+    [ "$2" != no-flush ] || messages=9223372036854775807
+    command+=(--override "log.flush.interval.messages=$messages")
     [ "$2" != slow ] || command=("${slow_disk[@]}" "${command[@]}")
     rm -rf "$work/data"
     exec {log}< <(exec "${command[@]}")
@@ -42,7 +44,7 @@ median() {
 
 echo '| program | mode | round trip, ms | 1 partition, ms | 50 partitions, ms | ratio | transaction, ms |'
 echo '|---|---|---|---|---|---|---|'
-for mode in default durable slow; do
+for mode in no-flush default slow; do
     for program; do
         start "$program" "$mode"
         roundtrip=$(median roundtrip)

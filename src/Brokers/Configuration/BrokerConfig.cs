@@ -157,6 +157,9 @@ public sealed class BrokerConfig
     /// <summary>The dynamic values for this broker.</summary>
     public IReadOnlyDictionary<string, string> DynamicOwn { get; }
 
+    /// <summary>Whether one process runs the whole cluster.</summary>
+    internal bool IsLocalCluster => _static.IsLocalCluster;
+
     /// <summary>The origin of each startup value.</summary>
     internal SettingOrigins Origins => _static.Origins;
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Compat.Replication.Controller;
+using Compat.Replication.Metadata;
 
 namespace Compat.Brokers.Configuration;
 
@@ -7,7 +8,7 @@ namespace Compat.Brokers.Configuration;
 public static class SchemasTopic
 {
     /// <summary>The name that Confluent's registry uses.</summary>
-    public const string Name = "_schemas";
+    public const string Name = TopicName.Schemas;
 
     /// <summary>The largest key and value of a record, together.</summary>
     public const int MaxRecordBytes = 8 << 20;

@@ -11,6 +11,7 @@ using Compat.Brokers.Transport;
 using Compat.Client.Peers;
 using Compat.Log;
 using Compat.Platform.Background;
+using Compat.Platform.Files;
 using Compat.Platform.Network;
 using Compat.Replication.Brokers;
 using Compat.Replication.Metadata;
@@ -47,6 +48,11 @@ public sealed partial class Broker : IAsyncDisposable
     public Broker(BrokerOptions options)
     {
         options = NodeSupervisor.AddTo(options);
+        if (options is { IsEphemeral: true, Storage: { IsProcessMemory: false } and not DisposableStorage })
+        {
+            options = options with { Storage = new DisposableStorage(options.Storage) };
+        }
+
         _options = options is { Faults: null, Config.Metrics.AllowsFaults: true } ? options with { Faults = new FaultList() } : options;
         _logger = options.Loggers.CreateLogger<Broker>();
     }
@@ -205,7 +211,7 @@ public sealed partial class Broker : IAsyncDisposable
             parts.Views.View,
             MonitoredParts.Sources(parts, Server, _connectionQuotas!, Listeners),
             MonitoredParts.Checks(parts, Listeners),
-            () => DurabilityPromise.Of(parts.Config.Current.Topics.Log, _options.IsEphemeral));
+            () => DurabilityPromise.Of(parts, _options).Sentence);
         _discovery?.OnReady();
     }
 
@@ -236,7 +242,10 @@ public sealed partial class Broker : IAsyncDisposable
     public string DescribeStartBriefly(TimeSpan age) => StartLine.Describe(this, age, isBrief: true);
 
     /// <summary>The failures that the data survives, in a few words.</summary>
-    public string DurabilitySummary => DurabilityPromise.Summarize(Parts.Config.Current.Topics.Log, _options.IsEphemeral);
+    public string DurabilitySummary => Durability.Summary;
+
+    /// <summary>What an acknowledgement guarantees with the current settings.</summary>
+    internal DurabilityPromise Durability => DurabilityPromise.Of(Parts, _options);
 
     /// <summary>How to free the registry's default port, which many applications want; null if the user chose the port or the registry is off.</summary>
     public string? RegistryPortAdvice => RegistryUrls.Count > 0 && Config.Registry.IsOptional ? "--override schema.registry.listeners= frees that port" : null;

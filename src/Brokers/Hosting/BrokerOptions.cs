@@ -64,7 +64,7 @@ public sealed record BrokerOptions
     /// <summary>Keeps the client listeners closed after the start, until <see cref="Broker.Listen"/>; null opens them at once.</summary>
     public StartGate? Gate { get; init; }
 
-    /// <summary>Whether the data is discarded afterwards, so that a shutdown needs no flush.</summary>
+    /// <summary>Whether the data is discarded afterwards, so that nothing is flushed unless a setting asks for it.</summary>
     public bool IsEphemeral { get; init; }
 
     /// <summary>This broker's share of the process's limit on open files and connections.</summary>

@@ -85,6 +85,7 @@ public sealed class LocalCluster
 
     private BrokerConfig Of(int index, string clusterId) => BrokerConfig.Load(_inputs with
     {
+        LocalBrokers = _brokers,
         Overrides = [.. _inputs.Overrides, .. Settings(index, clusterId).Select(setting => new ConfigAssignment(setting.Name, setting.Value, OriginOf(setting.Name)))],
     });
 
@@ -121,13 +122,11 @@ public sealed class LocalCluster
             yield return (RegistryConfig.ListenersSetting, string.Join(',', _first.Registry.Listeners.Select(listener => Shift(listener, index))));
         }
 
-        // The number of brokers is known here. A node's own default counts only the controllers, and two brokers share one.
-        foreach (string factor in (string[])["default.replication.factor", "offsets.topic.replication.factor"])
+        // The number of brokers is known here, so the topic need not start small and grow.
+        const string OffsetsFactor = "offsets.topic.replication.factor";
+        if (!_first.Values.IsSet(OffsetsFactor))
         {
-            if (!_first.Values.IsSet(factor))
-            {
-                yield return (factor, Text(Math.Min(_brokers, InternalTopic.MaxDefaultReplicas)));
-            }
+            yield return (OffsetsFactor, Text(Math.Min(_brokers, InternalTopic.MaxDefaultReplicas)));
         }
     }
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using Compat.Brokers.Configuration;
+using Compat.Brokers.Configuration.Sources;
 using Compat.Text.Settings;
 
 namespace Compat.Images.Dialects;
@@ -48,7 +49,34 @@ internal static class Redpanda
         }
 
         AddRegistry(translation, options, hasOwnListeners, hasSasl);
+        if (TakeFlushBypass(options) is { } origin)
+        {
+            translation.Default(BrokerDefaults.FlushSetting, BrokerDefaults.FlushNever, origin);
+        }
+
         ReportRest(translation, options);
+    }
+
+    /// <summary>The flag or property with which Redpanda acknowledges unflushed records; null if it flushes them.</summary>
+    private static string? TakeFlushBypass(RedpandaOptions options)
+    {
+        const string Bypass = "--unsafe-bypass-fsync";
+        const string Caching = "write_caching_default";
+        bool hasBypass = options.Flags.Remove(Bypass, out string? bypass);
+        string? caching = options.TakeProperty(Caching);
+        if (hasBypass && bypass!.Split(',')[^1].ToUpperInvariant() is "" or "TRUE" or "1" or "YES" or "ON")
+        {
+            return Bypass;
+        }
+
+        if (caching is "true" or "on")
+        {
+            return $"Redpanda's {Caching}";
+        }
+
+        // The mode turns both on. A user who turns the bypass off wants flushes.
+        bool isDevelopment = options.Flags.GetValueOrDefault("--mode") == "dev-container" && options.Flags.Remove("--mode");
+        return isDevelopment && !hasBypass ? "--mode dev-container" : null;
     }
 
     /// <summary>Without the flag, the image's redpanda.yaml starts the registry on port 8081.</summary>
@@ -221,7 +249,7 @@ internal static class Redpanda
         }
 
         // Redpanda passes unknown flags on to its runtime. An option of this program among them would be lost.
-        if (options.Flags.Keys.FirstOrDefault(flag => flag is "--port" or "--override" or "--brokers" or "--ephemeral" or "--durable" or "--secure" or "--user" or "--users-file" or "--aws-iam" or "--health") is { } own)
+        if (options.Flags.Keys.FirstOrDefault(flag => flag is "--port" or "--override" or "--brokers" or "--ephemeral" or "--durable" or "--no-flush" or "--secure" or "--user" or "--users-file" or "--aws-iam" or "--health") is { } own)
         {
             throw new ConfigException($"{own} is not a flag of redpanda start; write it before the command");
         }

@@ -57,12 +57,12 @@ public sealed record LogConfig(SettingReader Read = default) : SettingSet
         "Cleanup of old records: delete removes segments past the retention limits, and compact keeps the latest record of each key. The two can be combined. An empty list keeps all records."));
 
     public long FlushMessages { get; init; } = Read.Topic("log.flush.interval.messages").Long("flush.messages", long.MaxValue, AtLeast(1),
-        "Number of records after which the log is flushed to disk. With 1, every acknowledged write survives a power failure. By default, the operating system decides when to flush.");
+        "Number of records after which the log is flushed to disk. With 1, every acknowledged write survives a power failure. With the largest value, no response waits for a flush.");
 
     public long FlushMs { get; init; } = Read.Topic("log.flush.interval.ms",
             Fallback("log.flush.scheduler.interval.ms", ConfigType.Long, 1, long.MaxValue, null, "Default of flush.ms if log.flush.interval.ms is not set. Apache Kafka also uses it as the interval between flush checks. This broker flushes each log at its own deadline."))
         .Long("flush.ms", long.MaxValue, AtLeast(0),
-            "Time in milliseconds after which the log is flushed to disk. By default, the operating system decides when to flush.");
+            "Time in milliseconds after which the log is flushed to disk, if flush.messages has not caused that sooner.");
 
     public long FileDeleteDelayMs { get; init; } = Read.Topic("log.segment.delete.delay.ms").Long("file.delete.delay.ms", 60_000, AtLeast(0),
         "Delay in milliseconds between removing a file from the log and deleting it from disk.");

@@ -26,6 +26,15 @@ internal static partial class FileStatus
         return TryRead(WorkingDirectory, path, 0, status) ? Identity(status) : null;
     }
 
+    /// <summary>The device of the file at a path, as MAJOR:MINOR; null if it is unknown.</summary>
+    public static string? DeviceOf(string path)
+    {
+        Span<byte> status = stackalloc byte[StatusBytes];
+        return TryRead(WorkingDirectory, path, 0, status)
+            ? string.Create(CultureInfo.InvariantCulture, $"{BinaryPrimitives.ReadUInt32LittleEndian(status[136..])}:{BinaryPrimitives.ReadUInt32LittleEndian(status[140..])}")
+            : null;
+    }
+
     /// <summary>Whether an open file was deleted, so that its content is lost when its last handle closes.</summary>
     /// <param name="handle">The file.</param>
     /// <param name="path">Where it was opened.</param>

@@ -190,6 +190,9 @@ public sealed partial class FileSystemStorage : IStorage
     public bool SharesDeviceFlush(string directory) => OperatingSystem.IsMacOS() && new DirectoryInfo(directory).LinkTarget is null;
 
     /// <inheritdoc/>
+    public bool IsVolatile(string directory) => FileStatus.DeviceOf(directory) is { } device && MountTable.IsVolatile(MountTable.Read(), device);
+
+    /// <inheritdoc/>
     public long LastModifiedMs(string path)
     {
         FileInfo info = new(path);

@@ -65,6 +65,9 @@ public interface IStorage
     /// <summary>Whether concurrent flushes of a directory's files are faster as writebacks that share one <see cref="FlushDevice"/> of its parent.</summary>
     bool SharesDeviceFlush(string directory) => false;
 
+    /// <summary>Whether a directory's file system is known to lose even flushed files in a power failure.</summary>
+    bool IsVolatile(string directory) => false;
+
     /// <summary>When the file was last written, in ms since the epoch; 0 when it does not exist.</summary>
     long LastModifiedMs(string path);
 

@@ -29,8 +29,11 @@ public sealed record ControllerOptions(SettingReader Read = default) : TopicDefa
     /// <summary>The replication factor for a <c>__consumer_offsets</c> that has no target of its own; 0 keeps its replicas.</summary>
     public short OffsetsTargetReplicationFactor { get; init; }
 
-    /// <summary>Whether the user chose default.replication.factor. Otherwise a topic gets fewer replicas if there are fewer brokers.</summary>
-    public bool IsReplicationFactorSet { get; init; } = true;
+    /// <summary>Whether a topic needs all replicas of default.replication.factor. Otherwise it gets fewer if there are fewer brokers.</summary>
+    public bool RequiresDefaultReplicas { get; init; } = true;
+
+    /// <summary>Whether the user has set neither default.replication.factor nor min.insync.replicas for this node.</summary>
+    public bool ChoosesReplication { get; init; }
 
     /// <summary>The rules of delegation tokens; null if tokens are disabled.</summary>
     public DelegationTokenRules? Tokens { get; init; } = DelegationTokenRules.From(Read);

@@ -88,7 +88,7 @@ internal sealed class TopicPartitionPlan(ControllerTurn turn, string topicName)
         short target = topic.TargetReplicationFactor;
         short factor = target > 0 ? (short)Math.Clamp(ReplicaPlacer.UsableOf(turn.Cluster).Count(broker => broker.IsActive), 1, target)
             : topic.ReplicationFactor != -1 ? topic.ReplicationFactor
-            : turn.Options.IsReplicationFactorSet ? turn.Options.DefaultReplicationFactor
+            : turn.Options.RequiresDefaultReplicas ? turn.Options.DefaultReplicationFactor
             : (short)Math.Clamp(ReplicaPlacer.UsableOf(turn.Cluster).Length, 1, turn.Options.DefaultReplicationFactor);
         return Place(count, factor, target > 0 ? target : MissingReplicas.TargetOfChoice(topic.Name), out partitions);
     }

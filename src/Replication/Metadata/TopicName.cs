@@ -17,6 +17,9 @@ public static class TopicName
     /// <summary>The topic that share-group progress is kept in.</summary>
     public const string ShareGroupState = "__share_group_state";
 
+    /// <summary>The topic of the schema registry.</summary>
+    public const string Schemas = "_schemas";
+
     /// <summary>The topics of the coordinators.</summary>
     public static IReadOnlyList<string> Internal => [ConsumerOffsets, TransactionState, ShareGroupState];
 

@@ -202,8 +202,11 @@ internal sealed class TopicApplier
             }
         }
 
+        // The controller gives this minimum to a topic whose replicas it has chosen.
+        bool hasChosenMinimum = topic.Replicas <= 0 && configs.GetValueOrDefault(MinInsyncReplicas) == "2";
         differences.AddRange(configs.Keys
             .Where(name => !plan.Configs.ContainsKey(name) && topic.Inherited.GetValueOrDefault(name) != configs[name])
+            .Where(name => name != MinInsyncReplicas || !hasChosenMinimum)
             .Select(name => $"{name}={configs[name]} (not declared)"));
         if (differences.Count > 0)
         {

@@ -46,6 +46,7 @@ public sealed class PartitionFiller
             throw Failure(result.ErrorMessage ?? $"{result.ErrorCode}");
         }
 
+        Array.ForEach(_replicas, replica => replica.Log.DeferFlushOfSeedData(EndOffset));
         if (!_isEphemeral && (_unflushedBytes += batches.Length) >= WriteBackBytes)
         {
             _unflushedBytes = 0;

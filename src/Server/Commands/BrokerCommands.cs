@@ -32,6 +32,7 @@ internal static class BrokerCommands
     [
         ClusterOptions.From(),
         Option.Flag("dry-run", "check the files of --from, print what would be loaded, and exit"),
+        ClusterOptions.NoFlush(),
         ClusterOptions.Durable(),
         Option.Flag("health", "exit with 0 if the broker with these options is ready, and with 1 if not"),
         Option.Flag("version", "print the version"),

@@ -28,6 +28,8 @@ internal sealed record CommandLine
 
     public bool IsDurable { get; private init; }
 
+    public bool SkipsFlushes { get; private init; }
+
     public bool IsSecure { get; private init; }
 
     public bool HasAwsIam { get; private init; }
@@ -54,6 +56,7 @@ internal sealed record CommandLine
         From = cluster.From,
         IsEphemeral = cluster.IsEphemeral,
         IsDurable = cluster.IsDurable,
+        SkipsFlushes = cluster.SkipsFlushes,
         IsSecure = cluster.IsSecure,
         HasAwsIam = cluster.HasAwsIam,
         UserFiles = cluster.UserFiles,

@@ -64,6 +64,7 @@ internal static class ClusterConfigs
         {
             Host = new HostProfile(IsContainer: false, directory),
             Paths = HostMachine.Paths,
+            IsDataDisposable = true,
             Overrides = [.. settings.Select(setting => new ConfigAssignment(setting.Key, setting.Value, nameof(TestKafka))), .. given],
         };
         inputs = FixedPort.ApplyTo(inputs, options.Port);

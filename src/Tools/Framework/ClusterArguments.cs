@@ -14,6 +14,7 @@ public sealed class ClusterArguments
         From = All("from");
         IsEphemeral = Has("ephemeral");
         IsDurable = Has("durable");
+        SkipsFlushes = Has("no-flush");
         IsSecure = Has("secure");
         HasAwsIam = Has("aws-iam");
         Users = All("user");
@@ -46,6 +47,9 @@ public sealed class ClusterArguments
     /// <summary>Whether each write is flushed.</summary>
     public bool IsDurable { get; }
 
+    /// <summary>Whether no write waits for a flush.</summary>
+    public bool SkipsFlushes { get; }
+
     /// <summary>Whether clients need TLS and a login.</summary>
     public bool IsSecure { get; }
 
@@ -68,6 +72,7 @@ public sealed class ClusterArguments
         UsageException.ThrowIf(!IsSecure && UserFiles.Count > 0, "--users-file needs --secure");
         UsageException.ThrowIf(!IsSecure && HasAwsIam, "--aws-iam needs --secure and --user KEYID:SECRET");
         UsageException.ThrowIf(IsDurable && IsEphemeral, "--durable keeps the data and --ephemeral deletes it; use only one of them");
+        UsageException.ThrowIf(IsDurable && SkipsFlushes, "--durable flushes each write and --no-flush none; use only one of them");
         if (Overrides.FirstOrDefault(text => text.IndexOf('=', StringComparison.Ordinal) <= 0) is { } malformed)
         {
             throw UsageException.BadValue("override", "NAME=VALUE", malformed);

@@ -29,7 +29,10 @@ public static class ClusterOptions
     public static Option Ephemeral() => Option.Flag("ephemeral", "the data is in a temporary directory, which the broker removes at exit");
 
     /// <summary><c>--durable</c>.</summary>
-    public static Option Durable() => Option.Flag("durable", "flush to disk before each acknowledgement (log.flush.interval.messages=1)");
+    public static Option Durable() => Option.Flag("durable", "flush before each acknowledgement, the default, even if a file or variable turns that off");
+
+    /// <summary><c>--no-flush</c>.</summary>
+    public static Option NoFlush() => Option.Flag("no-flush", "acknowledge without a flush, as Kafka does; a power failure can lose records");
 
     /// <summary><c>--secure</c> and its users.</summary>
     public static Option[] Security() =>

@@ -133,10 +133,10 @@ public class ConfigEndToEndTests
     public async Task The_start_up_line_says_what_acknowledgements_promise_by_the_cluster_s_setting()
     {
         await using MonitoredBroker broker = await MonitoredBroker.StartAsync();
-        Assert.DoesNotContain("(log.flush.interval.messages=1)", StartLine.Describe(broker.Broker, TimeSpan.Zero), StringComparison.Ordinal);
-        Assert.Equal(ErrorCode.None, await AlterAsync(broker, Broker, "", ("log.flush.interval.messages", Set, "1")));
+        Assert.Contains("(log.flush.interval.messages=1)", StartLine.Describe(broker.Broker, TimeSpan.Zero), StringComparison.Ordinal);
+        Assert.Equal(ErrorCode.None, await AlterAsync(broker, Broker, "", ("log.flush.interval.messages", Set, "5")));
         await using MonitoredBroker again = await broker.RestartAsync();
-        Assert.Contains("(log.flush.interval.messages=1)", StartLine.Describe(again.Broker, TimeSpan.Zero), StringComparison.Ordinal);
+        Assert.Contains("(log.flush.interval.messages=5)", StartLine.Describe(again.Broker, TimeSpan.Zero), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -62,7 +62,7 @@ public class ListeningTests
         await using BrokerFixture fixture = await BrokerFixture.StartAsync(settings);
         Assert.Equal(
             $"compat {StartLine.Version} is ready on PLAINTEXT://localhost:{fixture.Broker.Listeners[0].Port} after 12 ms; "
-                + $"cluster {fixture.Broker.ClusterId}, data in {Path.GetFullPath("/data")}; {DurabilityPromise.Of(fixture.Broker.Config.Topics.Log, isEphemeral: false)}",
+                + $"cluster {fixture.Broker.ClusterId}, data in {Path.GetFullPath("/data")}; {fixture.Broker.Durability.Sentence}",
             StartLine.Describe(fixture.Broker, TimeSpan.FromMilliseconds(12)));
     }
 

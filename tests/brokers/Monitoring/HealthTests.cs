@@ -44,9 +44,9 @@ public class HealthTests
     }
 
     [Theory]
-    [InlineData("log.flush.interval.messages=1", "an acknowledged record survives crashes, and power failures (log.flush.interval.messages=1)")]
-    [InlineData("log.flush.interval.ms=1000", "but power failures only once it is flushed (log.flush.interval.ms=1000)")]
-    [InlineData("log.retention.hours=1", "but only --durable protects it from power failures")]
+    [InlineData("log.flush.interval.ms=1000", "an acknowledged record survives crashes, and power failures (log.flush.interval.messages=1)")]
+    [InlineData("log.flush.interval.messages=1000", "but power failures only once it is flushed (log.flush.interval.messages=1000)")]
+    [InlineData("log.flush.interval.messages=9223372036854775807", "but a power failure can lose it, because flushes are off")]
     public async Task The_page_and_the_start_line_say_what_an_acknowledgement_promises(string setting, string promise)
     {
         await using MonitoredBroker broker = await MonitoredBroker.StartAsync(setting);

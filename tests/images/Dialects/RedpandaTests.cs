@@ -3,6 +3,23 @@ namespace Compat.Images.Tests.Dialects;
 public class RedpandaTests
 {
     [Theory]
+    [InlineData("--smp 1", true)]
+    [InlineData("--mode dev-container", false)]
+    [InlineData("--unsafe-bypass-fsync", false)]
+    [InlineData("--unsafe-bypass-fsync=true", false)]
+    [InlineData("--unsafe-bypass-fsync 1", false)]
+    [InlineData("--unsafe-bypass-fsync=0", true)]
+    [InlineData("--mode dev-container --unsafe-bypass-fsync=false", true)]
+    [InlineData("--set redpanda.write_caching_default=true", false)]
+    [InlineData("--set write_caching_default=disabled", true)]
+    public void Flags_that_skip_flushes_keep_their_meaning(string flags, bool flushes)
+    {
+        var service = new Service { Command = ["redpanda", "start", .. flags.Split(' ')] };
+
+        Assert.Equal(flushes ? 1 : long.MaxValue, service.Config.Topics.Log.FlushMessages);
+    }
+
+    [Theory]
     [InlineData("redpanda start \\|--smp 1|--overprovisioned|--kafka-addr in://0.0.0.0:1,out://0.0.0.0:2|--advertise-kafka-addr in://r:1,out://localhost:3")]
     [InlineData("start|--kafka-addr|in://0.0.0.0:1|--kafka-addr=out://0.0.0.0:2|--advertise-kafka-addr|out://0.0.0.0:3,in://r:1")]
     [InlineData("/usr/bin/rpk|redpanda|start|--kafka-addr 'in://0.0.0.0:1,out://0.0.0.0:2' --advertise-kafka-addr in://r:1,out://localhost:3")]

@@ -60,6 +60,8 @@ public sealed class CommandTests : IDisposable
     [InlineData("--override needs a value", "--override", "a=b", "--override")]
     [InlineData("use only one of them", "--durable", "--ephemeral")]
     [InlineData("sets it to 5; remove one of them", "--durable", "--override", "log.flush.interval.messages=5")]
+    [InlineData("use only one of them", "--durable", "--no-flush")]
+    [InlineData("sets it to 1; remove one of them", "--no-flush", "--override", "log.flush.interval.messages=1")]
     [InlineData("--port needs a value", "--port", "--ephemeral")]
     [InlineData("--config needs a value", "--config=", "--health")]
     [InlineData("got \"65536\"", "--port", "1", "--port", "65536")]

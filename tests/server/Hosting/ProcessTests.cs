@@ -79,14 +79,6 @@ public sealed partial class ProcessTests : IDisposable
     }
 
     [Fact]
-    public async Task The_ready_line_of_a_durable_broker_names_its_setting()
-    {
-        using ServerProcess broker = await ServerProcess.StartReadyAsync([.. AnyPort, "--durable", "--override", $"log.dirs={Data}"]);
-
-        Assert.Contains("and power failures (log.flush.interval.messages=1)", broker.ReadyLine, StringComparison.Ordinal);
-    }
-
-    [Fact]
     public async Task An_ephemeral_directory_is_there_while_it_runs_and_gone_at_exit()
     {
         using ServerProcess broker = await ServerProcess.StartReadyAsync([.. AnyPort, "--ephemeral"]);

@@ -14,6 +14,15 @@ public static class BrokerDefaults
     /// <summary>The setting with the schema registry's URLs.</summary>
     internal const string RegistrySetting = "schema.registry.listeners";
 
+    /// <summary>The setting that decides whether a response waits for a flush.</summary>
+    public const string FlushSetting = "log.flush.interval.messages";
+
+    /// <summary>Its value for a flush before each acknowledgement.</summary>
+    public const string FlushEachRecord = "1";
+
+    /// <summary>Its value in Kafka, which leaves flushes to the operating system.</summary>
+    public const string FlushNever = "9223372036854775807";
+
     private static readonly (string Name, string Value, string Reason)[] MetricsOnLoopback =
         [("metrics.host", "localhost", "the HTTP listener should accept only local connections; in a container, the container's network limits access")];
 
@@ -28,6 +37,7 @@ public static class BrokerDefaults
         (RegistrySetting, host.IsContainer ? "http://:8081" : "http://localhost:8081",
             "serializers expect a schema registry on this port; it is off if listeners, a cluster or an authorizer is configured, or if the port is taken"),
         ("log.dir", host.DataDirectory, "Kafka's /tmp/kafka-logs does not survive a restart of the machine"),
+        (FlushSetting, FlushEachRecord, "an acknowledged record should survive a power failure; with --ephemeral and in test clusters, Kafka's default applies"),
         ("group.initial.rebalance.delay.ms", "0", "a single consumer in development should not wait 3 s for more members"),
         ("group.consumer.assignment.interval.ms", "0",
             "a new member should not wait for its partitions; Kafka's default of 1000 adds up to a second"),

@@ -20,6 +20,12 @@ public sealed record ConfigInputs
     /// <summary>Expands quotes and <c>~</c> in settings that are paths; null takes them literally.</summary>
     public UserPaths? Paths { get; init; }
 
+    /// <summary>Whether the data belongs to a test or is deleted at exit, so that no flush is the default.</summary>
+    public bool IsDataDisposable { get; init; }
+
+    /// <summary>The number of brokers if one process runs the whole cluster; null if the settings describe one node.</summary>
+    internal int? LocalBrokers { get; init; }
+
     /// <summary>The assignments of all sources, the weakest first.</summary>
     internal IEnumerable<ConfigAssignment> All => File.Concat(Environment).Concat(Overrides);
 

@@ -18,6 +18,9 @@ internal sealed record StaticSettings(
     /// <summary>Whether the broker runs in a container.</summary>
     public bool IsContainer { get; private init; }
 
+    /// <summary>Whether one process runs the whole cluster, so that its size is known.</summary>
+    public bool IsLocalCluster { get; private init; }
+
     /// <summary>Whether the listeners' security settings are left unread. No broker may run with such a configuration.</summary>
     public bool SkipsSecurity { get; init; }
 
@@ -55,12 +58,18 @@ internal sealed record StaticSettings(
 
         AddNodeId(given, values, profile);
         AddListeners(given, values, profile, inputs.Host.IsContainer);
-        AddReplicationFactor(values, profile);
+        AddReplicationFactor(values, profile, inputs.LocalBrokers);
+        if (inputs.IsDataDisposable && profile.Remove(BrokerDefaults.FlushSetting))
+        {
+            values.Remove(BrokerDefaults.FlushSetting);
+        }
+
         RemoveDefaultRegistry(given, values, profile);
         return new StaticSettings(values, profile, SettingOrigins.Of(given.Values, profile), warnings)
         {
             UsesZooKeeper = usesZooKeeper,
             IsContainer = inputs.Host.IsContainer,
+            IsLocalCluster = inputs.LocalBrokers is not null,
         };
     }
 
@@ -131,7 +140,7 @@ internal sealed record StaticSettings(
 
     private static string HintFor(string unknown) => unknown switch
     {
-        "flush.messages" => "; it is a topic setting. For all topics, use --durable or log.flush.interval.messages",
+        "flush.messages" => "; it is a topic setting. For all topics, use log.flush.interval.messages",
         "flush.ms" => "; it is a topic setting. For all topics, use log.flush.interval.ms",
         _ => SettingNames.Suggest(unknown) is { } meant ? $"; did you mean {meant}?" : "",
     };
@@ -178,11 +187,12 @@ internal sealed record StaticSettings(
     }
 
     /// <summary>Topics should survive the loss of a broker. A node with both roles assumes that the other controllers are brokers too.</summary>
-    private static void AddReplicationFactor(Dictionary<string, string> values, HashSet<string> profile)
+    private static void AddReplicationFactor(Dictionary<string, string> values, HashSet<string> profile, int? localBrokers)
     {
         const string Name = "default.replication.factor";
-        int nodes = Math.Max(Count("controller.quorum.voters"), Count("controller.quorum.bootstrap.servers"));
-        if (nodes > 1 && Count("process.roles") > 1 && values.TryAdd(Name, $"{Math.Min(nodes, InternalTopic.MaxDefaultReplicas)}"))
+        int controllers = Math.Max(Count("controller.quorum.voters"), Count("controller.quorum.bootstrap.servers"));
+        int brokers = localBrokers ?? (Count("process.roles") > 1 ? controllers : 1);
+        if (brokers > 1 && values.TryAdd(Name, $"{Math.Min(brokers, InternalTopic.MaxDefaultReplicas)}"))
         {
             profile.Add(Name);
         }

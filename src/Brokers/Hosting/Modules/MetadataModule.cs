@@ -30,7 +30,8 @@ internal sealed class MetadataModule : IBrokerIdentity
                 ClusterId = node.ClusterId,
                 IsRemovingSeedData = node.Options.Gate is { } gate ? () => gate.IsRemoving : null,
                 RestoredTopicIds = () => node.Options.Gate?.TopicIds,
-                IsReplicationFactorSet = isFactorSet,
+                RequiresDefaultReplicas = isFactorSet || node.Config.IsLocalCluster,
+                ChoosesReplication = !isFactorSet && !node.Config.Values.IsSet("min.insync.replicas"),
 
                 // The size of a discovered cluster is unknown at the start, and the setting of a single broker should not report three replicas.
                 DefaultReplicationFactor = node.Config.Quorum.IsDiscovered && !isFactorSet ? InternalTopic.MaxDefaultReplicas : node.Config.Topics.DefaultReplicationFactor,

@@ -29,7 +29,7 @@ internal sealed class ReplicationModule
                 HandOver = handover => handovers.Value.Request(handover),
             },
             storage.Logs,
-            (image, topic) => node.Options.AdaptLog(topic, logConfigs.Of(image, topic)),
+            (image, topic) => storage.Prepare(topic, node.Options.AdaptLog(topic, logConfigs.Of(image, topic))),
             _isrKeeper,
             node.Time,
             node.Logger<PartitionRegistry>());

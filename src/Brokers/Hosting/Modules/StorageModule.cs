@@ -1,14 +1,19 @@
 using Compat.Brokers.Configuration;
 using Compat.Log;
+using Compat.Log.Configuration;
+using Compat.Platform.Files;
 
 namespace Compat.Brokers.Hosting.Modules;
 
 /// <summary>The logs of all partitions, in their directories.</summary>
 internal sealed class StorageModule
 {
+    private readonly DisposableStorage? _disposable;
+
     public StorageModule(NodeContext node)
     {
         BrokerOptions options = node.Options;
+        _disposable = options.Storage as DisposableStorage;
         Context = new LogContext(options.Storage, options.Time, options.CreateRandom(), node.Logger<PartitionLog>())
         {
             Flushes = options.StartFlushes(options.Time),
@@ -33,6 +38,18 @@ internal sealed class StorageModule
 
     /// <summary>Closes the logs cleanly, so that the next start needs no recovery.</summary>
     public void Stop(long brokerEpoch) => Logs.Close(brokerEpoch);
+
+    /// <summary>Returns a topic's settings. If they ask for flushes, temporary data gets them too, as a load test of their cost expects.</summary>
+    public LogConfig Prepare(string topic, LogConfig config)
+    {
+        bool asksForFlushes = config.FlushMessages != long.MaxValue || config.FlushMs != long.MaxValue;
+        if (asksForFlushes && topic != SchemasTopic.Name)
+        {
+            _disposable?.EnableFlushes();
+        }
+
+        return config;
+    }
 
     public void Apply(BrokerConfig config)
     {

@@ -1,37 +1,49 @@
 using System.Globalization;
+using Compat.Log;
 using Compat.Log.Configuration;
 
 namespace Compat.Brokers.Hosting;
 
-/// <summary>Describes the durability of acknowledged records, for the ready line and the health page.</summary>
-internal static class DurabilityPromise
+/// <summary>The durability of acknowledged records in topics that set neither <c>flush.messages</c> nor <c>flush.ms</c> themselves.</summary>
+/// <param name="Sentence">The promise for the ready line and the health page.</param>
+/// <param name="Summary">The same in a few words, for a terminal.</param>
+internal sealed record DurabilityPromise(string Sentence, string Summary)
 {
-    /// <summary>The promise for topics that set neither <c>flush.messages</c> nor <c>flush.ms</c> themselves.</summary>
-    public static string Of(LogConfig topicDefaults, bool isEphemeral)
+    public static DurabilityPromise Of(BrokerParts parts, BrokerOptions options)
     {
-        if (isEphemeral)
+        if (options.IsEphemeral)
         {
-            return "all data is deleted at exit";
+            return new("all data is deleted at exit", "deleted at exit");
         }
 
-        string power = (topicDefaults.FlushMessages, topicDefaults.FlushMs) switch
+        if (FindObstacle(parts, options) is { } obstacle)
         {
-            (1, _) => "and power failures (log.flush.interval.messages=1)",
-            (long.MaxValue, long.MaxValue) => "but only --durable protects it from power failures",
-            var (messages, ms) => $"but power failures only once it is flushed ({Settings(messages, ms)})",
+            return OnlyCrashes($"but no power failure, because {obstacle}");
+        }
+
+        LogConfig topics = parts.Config.Current.Topics.Log;
+        return (topics.FlushMessages, topics.FlushMs) switch
+        {
+            (1, _) => new("an acknowledged record survives crashes, and power failures (log.flush.interval.messages=1)", "survives crashes and power failures"),
+            (long.MaxValue, long.MaxValue) => OnlyCrashes("but a power failure can lose it, because flushes are off"),
+            var (messages, ms) => OnlyCrashes($"but power failures only once it is flushed ({Settings(messages, ms)})"),
         };
-        return $"an acknowledged record survives crashes, {power}";
     }
 
-    /// <summary>The same promise in a few words, for a terminal.</summary>
-    public static string Summarize(LogConfig topicDefaults, bool isEphemeral)
+    private static DurabilityPromise OnlyCrashes(string limit) => new($"an acknowledged record survives crashes, {limit}", $"survives crashes, {limit}");
+
+    /// <summary>The reason why flushes protect nothing; null if none is known.</summary>
+    private static string? FindObstacle(BrokerParts parts, BrokerOptions options)
     {
-        if (isEphemeral)
+        if (parts.Storage.Context.LacksFlushes)
         {
-            return "deleted at exit";
+            return "the file system cannot flush";
         }
 
-        return topicDefaults.FlushMessages == 1 ? "survives crashes and power failures" : "survives crashes; add --durable to survive power failures";
+        // The records are of no use without the metadata.
+        StorageConfig storage = options.Config.Storage;
+        string? directory = storage.LogDirs.Append(storage.MetadataLogDir).OfType<string>().FirstOrDefault(options.Storage.IsVolatile);
+        return directory is null ? null : $"{directory} is in memory or on a volatile overlay";
     }
 
     private static string Settings(long messages, long ms) => string.Join(", ", new[]

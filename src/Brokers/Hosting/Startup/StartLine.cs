@@ -23,7 +23,7 @@ internal static class StartLine
     }
 
     private static string DataOf(Broker broker) =>
-        $", data in {string.Join(", ", broker.Config.Storage.LogDirs)}; {DurabilityPromise.Of(broker.Parts.Config.Current.Topics.Log, broker.Options.IsEphemeral)}";
+        $", data in {string.Join(", ", broker.Config.Storage.LogDirs)}; {broker.Durability.Sentence}";
 
     /// <summary>The node's roles and its quorum; empty for a standalone node.</summary>
     private static string RolesOf(Broker broker)
