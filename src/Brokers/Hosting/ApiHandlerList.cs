@@ -5,7 +5,6 @@ using Compat.Brokers.Handlers;
 using Compat.Brokers.Peers;
 using Compat.Brokers.Quotas;
 using Compat.Brokers.Requests;
-using Compat.Brokers.Transport;
 using Compat.Replication.Metadata;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -102,16 +101,12 @@ internal static class ApiHandlerList
             parts.Views.View.CountLocalBacklogsAsync,
             parts.Sharing.Leaders.ConfirmLocalAsync,
             parts.Compaction.ReportAsync);
-        var former = new FormerRequests(parts.Peers, services, HasClusterAction);
-        return handlers.Select(former.Wrap)
+        return handlers
             .Concat(PeerApis.Create(parts.Peers, services))
             .Append(DiagnoseRequest.UpToV0.Serve(async (request, context) => await parts.Console.DiagnoseAsync(request, context)))
 
             // A controller without the broker role has no token, so the ACLs decide, as for a follower's fetch.
             .Append(DescribeReplicasRequest.UpToV0.Serve((request, _) => new(parts.Recovery.Reporter.Describe(request))));
-
-        bool HasClusterAction(ConnectionInfo sender) => parts.Console.Allows(
-            sender.Principal, sender.RemoteEndPoint.Address, AclOperation.ClusterAction, AclResourceType.Cluster, Permission.ClusterName);
     }
 
     private static ListenerChangeCheck? ListenerChanges(BrokerParts parts) => parts.Security is { } security ? new(parts.Config, security.FindProblem) : null;

@@ -14,44 +14,39 @@ internal sealed class PeerClient(PeerDirectory directory) : IAsyncDisposable
 
     public Task<PeerResult<ForwardHttpResponse>> ForwardAsync(
         int brokerId, ForwardHttpRequest request, TimeSpan timeout, CancellationToken cancellation) =>
-        SendAsync(brokerId, request, former => former.ForwardAsync(request), timeout, cancellation);
+        SendAsync(brokerId, request, timeout, cancellation);
 
     public Task<PeerResult<ForwardKafkaResponse>> ForwardAsync(
         int brokerId, ForwardKafkaRequest request, TimeSpan timeout, CancellationToken cancellation) =>
-        SendAsync(brokerId, request, former => former.ForwardAsync(request), timeout, cancellation);
+        SendAsync(brokerId, request, timeout, cancellation);
 
     /// <summary>Kafka has no request that lists connections, so a foreign broker has none.</summary>
     public async Task<PeerResult<DescribeClientsResponse>> DescribeClientsAsync(
         int brokerId, TimeSpan timeout, CancellationToken cancellation)
     {
-        PeerResult<DescribeClientsResponse> answer =
-            await SendAsync(brokerId, new DescribeClientsRequest(), former => former.DescribeClientsAsync(), timeout, cancellation);
+        PeerResult<DescribeClientsResponse> answer = await SendAsync(brokerId, new DescribeClientsRequest(), timeout, cancellation);
         return answer.Failure == PeerFailure.UnsupportedVersion ? PeerResult<DescribeClientsResponse>.Of(new(), version: 0) : answer;
     }
 
     public Task<PeerResult<ReportGroupsResponse>> ReportGroupsAsync(
         int brokerId, List<string> ids, TimeSpan timeout, CancellationToken cancellation) =>
-        SendAsync(brokerId, new ReportGroupsRequest { Ids = ids }, former => former.ReportGroupsAsync(ids), timeout, cancellation);
+        SendAsync(brokerId, new ReportGroupsRequest { Ids = ids }, timeout, cancellation);
 
     public Task<PeerResult<CountBacklogsResponse>> CountBacklogsAsync(
         int brokerId, List<CountBacklogsRequest.BacklogPosition> positions, TimeSpan timeout) =>
-        SendAsync(brokerId, new CountBacklogsRequest { Positions = positions }, sendToFormer: null, timeout, CancellationToken.None);
+        SendAsync(brokerId, new CountBacklogsRequest { Positions = positions }, timeout, CancellationToken.None);
 
     public Task<PeerResult<ConfirmShareStateResponse>> ConfirmShareStateAsync(int brokerId, ConfirmShareStateRequest request, TimeSpan timeout) =>
-        SendAsync(brokerId, request, sendToFormer: null, timeout, CancellationToken.None);
+        SendAsync(brokerId, request, timeout, CancellationToken.None);
 
     public Task<PeerResult<ReportCompactionResponse>> ReportCompactionAsync(int brokerId, ReportCompactionRequest request, TimeSpan timeout) =>
-        SendAsync(brokerId, request, sendToFormer: null, timeout, CancellationToken.None);
+        SendAsync(brokerId, request, timeout, CancellationToken.None);
 
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => Channels.DisposeAsync();
 
     private async Task<PeerResult<TResponse>> SendAsync<TResponse>(
-        int brokerId,
-        IRequest<TResponse> request,
-        Func<FormerProtocol, Task<PeerResult<TResponse>>>? sendToFormer,
-        TimeSpan timeout,
-        CancellationToken cancellation)
+        int brokerId, IRequest<TResponse> request, TimeSpan timeout, CancellationToken cancellation)
         where TResponse : class, IWireMessage<TResponse>
     {
         PeerSupport peer = await directory.FindSupportAsync(brokerId, timeout).WaitAsync(cancellation);
@@ -60,8 +55,6 @@ internal sealed class PeerClient(PeerDirectory directory) : IAsyncDisposable
             case PeerKind.Current:
                 directory.Sign((IPeerRequest)request, brokerId);
                 return await Channels.SendAsync(brokerId, PeerRequest.Of(request, timeout), cancellation);
-            case PeerKind.Former when sendToFormer is not null:
-                return await sendToFormer(new FormerProtocol(Channels, brokerId, timeout, cancellation));
             case PeerKind.Unknown:
                 return PeerResult<TResponse>.Failed(PeerFailure.Unreachable, peer.Reason!);
             default:

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Compat.Brokers.Requests;
 using Compat.Brokers.Transport;
 using Compat.Client.Peers;
@@ -141,21 +140,6 @@ internal sealed class PeerDirectory : IAsyncDisposable
         return ErrorCode.None;
     }
 
-    /// <summary>
-    /// Whether the request's client id names a running broker of the former release. That release cannot prove itself. While it runs, it
-    /// serves the same requests to the same clients, so accepting them here grants nothing more.
-    /// </summary>
-    public async Task<bool> NamesFormerBrokerAsync(RequestContext context)
-    {
-        if (!IsInterBroker(context.Connection) || !int.TryParse(context.ClientId, CultureInfo.InvariantCulture, out int brokerId))
-        {
-            return false;
-        }
-
-        PeerSupport peer = await FindSupportAsync(brokerId, RequestTimeout);
-        return peer.Kind == PeerKind.Former;
-    }
-
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => _channels.DisposeAsync();
 
@@ -199,12 +183,7 @@ internal sealed class PeerDirectory : IAsyncDisposable
             return new PeerSupport(PeerKind.Unknown, answer.Reason ?? answer.Response.ErrorCode.KafkaName());
         }
 
-        if (answer.Response.PrivateApis.Count > 0)
-        {
-            return new PeerSupport(PeerKind.Current);
-        }
-
-        return await new FormerProtocol(_channels, brokerId, RequestTimeout, CancellationToken.None).DetectAsync();
+        return new PeerSupport(answer.Response.PrivateApis.Count > 0 ? PeerKind.Current : PeerKind.Foreign);
     }
 
     /// <summary>One process of another broker.</summary>

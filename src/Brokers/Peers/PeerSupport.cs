@@ -9,10 +9,7 @@ public enum PeerKind
     /// <summary>It announces the private APIs.</summary>
     Current,
 
-    /// <summary>It is the release that carries those calls in tagged fields.</summary>
-    Former,
-
-    /// <summary>It serves only Kafka's APIs: Apache Kafka, or a release without console and registry.</summary>
+    /// <summary>It serves only Kafka's APIs, as Apache Kafka does.</summary>
     Foreign,
 }
 

@@ -55,24 +55,6 @@ public class DenialTests
     }
 
     [Fact]
-    public async Task DescribeCluster_lists_no_clients_even_with_Describe_on_the_cluster()
-    {
-        await using MemoryBroker broker = await MemoryBroker.StartAsync(Authorizer);
-        using TestClient client = await broker.ConnectAsync();
-
-        Assert.Equal((ErrorCode.None, 0), await DescribeAsync(includeClients: false));
-        Assert.Equal((ErrorCode.ClusterAuthorizationFailed, 0), await DescribeAsync(includeClients: true));
-        await AllowAsync(broker, AclResourceType.Cluster, Permission.ClusterName, AclOperation.Describe);
-        Assert.Equal((ErrorCode.ClusterAuthorizationFailed, 0), await DescribeAsync(includeClients: true));
-
-        async Task<(ErrorCode, int)> DescribeAsync(bool includeClients)
-        {
-            DescribeClusterResponse response = await client.AskAsync<DescribeClusterRequest, DescribeClusterResponse>(new() { IncludeClients = includeClients }, 2);
-            return (response.ErrorCode, response.Clients.Count);
-        }
-    }
-
-    [Fact]
     public async Task Verdicts_on_transactions_need_ClusterAction()
     {
         await using MemoryBroker broker = await MemoryBroker.StartAsync(Authorizer);

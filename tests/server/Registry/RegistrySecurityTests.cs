@@ -104,21 +104,6 @@ public class RegistrySecurityTests
         Assert.Equal(HttpStatusCode.Forbidden, (await registry.TryRegisterAsync("salaries-value", Schema("Secret"))).Status);
         Assert.Equal(HttpStatusCode.Forbidden, (await registry.AskAsync(HttpMethod.Delete, "/subjects/orders-key")).Status);
         Assert.Equal(HttpStatusCode.Forbidden, (await registry.AskAsync(HttpMethod.Put, "/config", new { compatibility = "NONE" })).Status);
-
-        using SocketClient alice = await broker.LogInAsync();
-        Assert.Equal(ErrorCode.ClusterAuthorizationFailed, (await ForwardAsync(alice)).ErrorCode);
-        Assert.Equal(ErrorCode.ClusterAuthorizationFailed, (await ForwardAsync(admin)).ErrorCode);
-    }
-
-    [Fact]
-    public async Task A_plaintext_listener_takes_no_forwarded_request_from_a_client()
-    {
-        await using BrokerFixture broker = await SaslBroker.StartAsync(Http, "listeners=PLAINTEXT://localhost:0,SASL_PLAINTEXT://127.0.0.1:0");
-        using var registry = new RegistryHttp(broker.Broker.RegistryUrls[0]);
-        await registry.As("alice", "alice-pw").RegisterAsync("a", Schema("A"));
-        using SocketClient anonymous = await broker.ConnectClientAsync();
-
-        Assert.Empty((await ForwardAsync(anonymous)).RegistryResponses);
     }
 
     [Fact]
@@ -145,9 +130,6 @@ public class RegistrySecurityTests
         Assert.Equal(1, await known.RegisterAsync("a", Schema("A")));
         await Assert.ThrowsAsync<HttpRequestException>(() => unknown.FindAsync(1));
     }
-
-    private static Task<DescribeClusterResponse> ForwardAsync(SocketClient client) => client.AskAsync<DescribeClusterRequest, DescribeClusterResponse>(
-        new() { RegistryRequests = [new() { Method = "GET", Target = "/subjects", User = "admin", ClientAddress = new byte[4] }] }, 2);
 
     private static RegistryHttp OverTls(BrokerFixture broker, X509Certificate2? certificate) => new(broker.Broker.RegistryUrls[0], new SocketsHttpHandler
     {

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Text.Json;
-using Compat.Brokers.Peers;
 using Compat.Client.Admin;
 using Compat.Client.Cluster;
 using Compat.Client.Producing;
@@ -15,7 +14,7 @@ namespace Compat.Web.Tests.Peers;
 /// <summary>The console and the registry in a cluster whose last broker answers as Apache Kafka does.</summary>
 public sealed class ForeignBrokerTests
 {
-    private readonly OtherSoftware _kafka = new(PeerKind.Foreign);
+    private readonly OtherSoftware _kafka = new();
 
     [Fact]
     public async Task Registries_of_two_brokers_assign_distinct_ids_under_a_foreign_leader_and_keep_them_after_it()

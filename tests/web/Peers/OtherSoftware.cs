@@ -1,6 +1,5 @@
 using Compat.Brokers.Faults;
 using Compat.Brokers.Hosting;
-using Compat.Brokers.Peers;
 using Compat.Brokers.Requests;
 using Compat.Brokers.Transport;
 using Compat.Wire;
@@ -8,8 +7,8 @@ using Compat.Wire.Messages;
 
 namespace Compat.Web.Tests.Peers;
 
-/// <summary>Makes a broker answer as Apache Kafka or the former release does.</summary>
-internal sealed class OtherSoftware(PeerKind kind) : IRequestInterceptor
+/// <summary>Makes a broker answer as Apache Kafka does.</summary>
+internal sealed class OtherSoftware : IRequestInterceptor
 {
     /// <summary>Whether a private API has reached the broker.</summary>
     public bool HasGotPrivateApi { get; private set; }
@@ -20,7 +19,7 @@ internal sealed class OtherSoftware(PeerKind kind) : IRequestInterceptor
     /// <summary>If set, a fetch at offset 0 gets this high watermark and no records.</summary>
     public long? EmptyFetchWatermark { get; set; }
 
-    /// <summary>Whether the probe with DescribeCluster fails, so that peers cannot tell what software this is.</summary>
+    /// <summary>Whether the probe with ApiVersions fails, so that peers cannot tell what software this is.</summary>
     public bool HidesKind { get; set; }
 
     /// <summary>How often peers have asked in vain.</summary>
@@ -45,10 +44,10 @@ internal sealed class OtherSoftware(PeerKind kind) : IRequestInterceptor
             return new Changed(handler, request.ErrorResponse(header.Version, ErrorCode.TopicAuthorizationFailed, null));
         }
 
-        if (HidesKind && request is DescribeClusterRequest { RegistryRequests: [_] })
+        if (HidesKind && request is ApiVersionsRequest { ClientSoftwareName: PeerOptions.SoftwareName } && !_connections.Add(arrival.Connection))
         {
             FailedProbes++;
-            return new Changed(handler, new DescribeClusterResponse { ErrorCode = ErrorCode.RequestTimedOut });
+            return new Changed(handler, new ApiVersionsResponse { ErrorCode = ErrorCode.RequestTimedOut });
         }
 
         if (EmptyFetchWatermark is { } watermark && request is FetchRequest { Topics: [{ Partitions: [{ FetchOffset: 0 }] } topic] })
@@ -62,10 +61,6 @@ internal sealed class OtherSoftware(PeerKind kind) : IRequestInterceptor
             _ when Ignores?.Invoke(request) == true => new Ignored(handler),
             DescribeShareGroupOffsetsRequest => new Held(handler, ShareOffsetsGate),
             ApiVersionsRequest => new Changed(handler, null),
-            DescribeClusterRequest { RegistryRequests: [_] } when kind == PeerKind.Foreign =>
-                new Changed(handler, new DescribeClusterResponse()),
-            DescribeClusterRequest { RegistryRequests: [{ ClientAddress.IsEmpty: true }] } =>
-                new Changed(handler, new DescribeClusterResponse { ErrorCode = ErrorCode.InvalidRequest }),
             _ => null,
         };
     }

@@ -165,10 +165,5 @@ public sealed class GroupPageTests
         {
             Assert.Equal((request, HttpStatusCode.Forbidden), (request, (await alice.AskAsync(request.Split(' ')[0], request.Split(' ')[1], new { to = "latest" })).Status));
         }
-
-        // The reports that brokers exchange are not filtered.
-        await fixture.AllowAsync("alice", AclOperation.Describe, AclResourceType.Cluster);
-        ListGroupsResponse refused = await fixture.ClientOf("alice").SendAsync(Destination.Any, new ListGroupsRequest { WantsReports = true });
-        Assert.Equal((ErrorCode.ClusterAuthorizationFailed, 0), (refused.ErrorCode, refused.Reports.Count));
     }
 }
