@@ -15,7 +15,7 @@ public sealed partial class TestKafka
 
     private void OnMemoryFull(string reason)
     {
-        WarnAllFixtures(reason);
+        Warn(reason);
         if (_reachedLimits.Add(reason))
         {
             _options.OnMemoryLimit?.Invoke(reason);

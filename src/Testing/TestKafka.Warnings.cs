@@ -63,13 +63,7 @@ public sealed partial class TestKafka
     }
 
     /// <summary>Adds an advisory warning, which fails no strict test. Every new warning uses this method.</summary>
-    internal void Warn(string message) => AddWarning(new TestWarning(message, FailsStrict: false) { IsAfterVersion06 = true });
-
-    /// <summary>Adds an advisory warning that version 0.6.0 already had, so that its strict fixtures may get it too.</summary>
-    internal void WarnAllFixtures(string message) => AddWarning(new TestWarning(message, FailsStrict: false));
-
-    /// <summary>Whether only the fixed set of warnings fails, with the overrides of <see cref="TakeWarnings(bool?, bool?)"/>.</summary>
-    internal bool IsOnlyStrict(bool? isStrict, bool? areErrors) => (isStrict ?? _options.Strict) && !(areErrors ?? _options.WarningsAsErrors);
+    internal void Warn(string message) => AddWarning(new TestWarning(message, FailsStrict: false));
 
     /// <summary>Adds a warning that fails a strict test. The set of these is fixed, because another one would fail existing tests.</summary>
     internal void WarnStrictly(string message) => AddWarning(new TestWarning(message, FailsStrict: true));

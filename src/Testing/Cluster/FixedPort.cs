@@ -33,7 +33,7 @@ internal static class FixedPort
     {
         if (port > 0 && !kafka.Listeners.Any(listener => HasPort(listener.BootstrapServers.Split(',')[0], port.Value)))
         {
-            kafka.WarnAllFixtures($"Port {port} is not used, because the setting listeners names another port. Write port 0 there, or remove one of them.");
+            kafka.Warn($"Port {port} is not used, because the setting listeners names another port. Write port 0 there, or remove one of them.");
         }
     }
 

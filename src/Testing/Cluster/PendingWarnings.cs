@@ -5,9 +5,6 @@ internal sealed record TestWarning(string Text, bool FailsStrict)
 {
     /// <summary>The release of a held request. The warning fails a strict test that ends without it.</summary>
     public Task? Release { get; init; }
-
-    /// <summary>Whether it is newer than version 0.6.0, whose strict fixtures fail for every warning that they get.</summary>
-    public bool IsAfterVersion06 { get; init; }
 }
 
 /// <summary>The warnings since the last report. It is thread-safe.</summary>

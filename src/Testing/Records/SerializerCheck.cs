@@ -47,7 +47,7 @@ internal sealed class SerializerCheck(TestKafka kafka, TopicRange range, WantedR
         {
             if (FindRefusal(run, decoder, schema.Type) is { } refusal)
             {
-                kafka.WarnAllFixtures($"A deserializer for the {schema.Type} subject {subject} would refuse {refusal} Check the application's serializer.");
+                kafka.Warn($"A deserializer for the {schema.Type} subject {subject} would refuse {refusal} Check the application's serializer.");
                 return;
             }
 

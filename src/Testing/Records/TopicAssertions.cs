@@ -263,7 +263,7 @@ internal sealed class TopicAssertions(TestKafka kafka, TopicRange range, bool de
 
         if (unwanted.JsonDoubt is { } asJson)
         {
-            kafka.WarnAllFixtures($"{assertion} may prove nothing. {asJson}");
+            kafka.Warn($"{assertion} may prove nothing. {asJson}");
         }
     }
 
@@ -277,7 +277,7 @@ internal sealed class TopicAssertions(TestKafka kafka, TopicRange range, bool de
         finality.WarnOfDoubts(assertion);
         if (kafka.StartOffsets.AreStale(range))
         {
-            kafka.WarnAllFixtures($"{assertion} may prove nothing. Its start offsets are from before a restore or a deletion, "
+            kafka.Warn($"{assertion} may prove nothing. Its start offsets are from before a restore or a deletion, "
                 + "so they hide new records. Take them again.");
         }
 

@@ -27,7 +27,7 @@ internal sealed class RequestWarnings(TestKafka kafka)
                 + "The producer has acks=0, so it gets no response and never retries. Set acks=all.";
 
             // A fault with further hits may still affect another producer, so its test may be correct.
-            Action<string> warn = hit.Fault.Times == 1 ? kafka.WarnStrictly : kafka.WarnAllFixtures;
+            Action<string> warn = hit.Fault.Times == 1 ? kafka.WarnStrictly : kafka.Warn;
             warn(text);
         }
     }
@@ -48,7 +48,7 @@ internal sealed class RequestWarnings(TestKafka kafka)
         Commit commit = impossible.Commit;
         if (_reported.Count <= TestKafka.MaxWarnings && _reported.TryAdd((commit.Group, commit.Partition.Topic), true))
         {
-            kafka.WarnAllFixtures($"Group {commit.Group} committed offset {commit.Offset} of {commit.Partition}, which ended at {impossible.End}. "
+            kafka.Warn($"Group {commit.Group} committed offset {commit.Offset} of {commit.Partition}, which ended at {impossible.End}. "
                 + "Its next consumer would skip records or reset its position. Commit the last processed offset plus 1.");
         }
     }

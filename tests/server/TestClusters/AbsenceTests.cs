@@ -180,12 +180,12 @@ public sealed class AbsenceTests(ControlApiTests.SharedServer server) : IClassFi
         Assert.Contains("U+FFFD", await TakeAdvisoryAsync());
     }
 
-    /// <summary>Asks as a strict fixture of 0.6.0 does, which fails for every entry of <c>warnings</c>.</summary>
     private async Task<string> TakeAdvisoryAsync()
     {
         JsonNode reply = await server.Client.PostAsync($"{_cluster}/warnings", "{'strict':true}");
-        Assert.Empty(reply["warnings"]!.AsArray());
-        return (string)Assert.Single(reply["advisory"]!.AsArray())!;
+        string warning = (string)Assert.Single(reply["advisory"]!.AsArray())!;
+        Assert.Equal(warning, (string?)Assert.Single(reply["warnings"]!.AsArray()));
+        return warning;
     }
 
     private async Task<JsonArray> TakeWarningsAsync() => (await server.Client.PostAsync($"{_cluster}/warnings"))["warnings"]!.AsArray();

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Compat.Server.TestClusters.Api;
 using Compat.Server.Tests.Hosting;
 using Compat.Testing;
 
@@ -24,25 +23,6 @@ public class ClusterLifeTests(ControlApiTests.SharedServer server) : IClassFixtu
         await _client.SendAsync(HttpMethod.Delete, cluster, status: 422);
 
         await _client.SendAsync(HttpMethod.Get, cluster, status: 404);
-    }
-
-    [Theory]
-    [InlineData(false, "Python-urllib/3.11", null, 2)]
-    [InlineData(true, "Python-urllib/3.11", null, 1)]
-    [InlineData(true, "Python-urllib/3.11", "17", 2)]
-    [InlineData(false, "Java-http-client/17.0.15", null, 1)]
-    [InlineData(false, "Java-http-client/17.0.15", "17", 2)]
-    public async Task A_strict_fixture_of_0_6_0_does_not_find_a_later_warning_in_its_list(bool isStrict, string agent, string? fixture, int listed)
-    {
-        await using TestKafka kafka = await TestKafka.StartAsync();
-        kafka.WarnAllFixtures("known");
-        kafka.Warn("later");
-        var headers = new Dictionary<string, string?> { ["User-Agent"] = agent, ["Compat-Fixture"] = fixture };
-
-        WarningsReply reply = WarningsReply.Take(kafka, headers.GetValueOrDefault, isStrict);
-
-        Assert.Equal(["known", "later"], reply.Advisory);
-        Assert.Equal(reply.Advisory.Take(listed), reply.Warnings);
     }
 
     [Fact]

@@ -16,7 +16,7 @@ internal sealed class ClusterRoutes(ClusterTable clusters, TestKafkaOptions defa
         routes.Operation("warnings", (cluster, call) =>
         {
             WarningsRequest request = RequestValues.Read<WarningsRequest>(call.Body);
-            return Task.FromResult<Reply>(WarningsReply.Take(cluster.Kafka, call.FindHeader, request.Strict, request.WarningsAsErrors));
+            return Task.FromResult<Reply>(WarningsReply.Take(cluster.Kafka, request.Strict, request.WarningsAsErrors));
         });
     }
 
@@ -61,7 +61,7 @@ internal sealed class ClusterRoutes(ClusterTable clusters, TestKafkaOptions defa
     {
         HostedCluster cluster = clusters.Find(ControlRoutes.IdOf(call));
         await clusters.DeleteAsync(cluster.Id);
-        return WarningsReply.Take(cluster.Kafka, call.FindHeader);
+        return WarningsReply.Take(cluster.Kafka);
     }
 
     private static DeclaredTopic Declare(NewTopicRequest topic)

@@ -20,19 +20,10 @@ internal sealed record ClusterReply(
 
 internal sealed record WarningsReply(IReadOnlyList<string> Warnings, IReadOnlyList<string> Advisory) : Reply
 {
-    private const string JavaAgent = "Java-http-client/";
-
-    public static WarningsReply Take(TestKafka kafka, Func<string, string?> findHeader, bool? isStrict = null, bool? areErrors = null)
+    public static WarningsReply Take(TestKafka kafka, bool? isStrict = null, bool? areErrors = null)
     {
         List<TestWarning> taken = kafka.TakeWarnings(isStrict, areErrors);
-
-        // A strict client that does not name itself may be a fixture of 0.6.0, which fails for every entry of `warnings`.
-        // Java's fixture does not say whether it is strict.
-        bool isJava = findHeader("User-Agent")?.StartsWith(JavaAgent, StringComparison.Ordinal) == true;
-        bool mayBeOld = findHeader(AttachedKafka.FixtureHeader) is null && (isJava || kafka.IsOnlyStrict(isStrict, areErrors));
-        List<TestWarning> withheld = taken.FindAll(each => mayBeOld && each.IsAfterVersion06);
-        Notices.WriteAll(withheld.Select(each => $"warning: {each.Text}"));
-        return new([.. taken.Except(withheld).Select(each => each.Text)], [.. taken.Where(each => !each.FailsStrict).Select(each => each.Text)]);
+        return new([.. taken.Select(each => each.Text)], [.. taken.Where(each => !each.FailsStrict).Select(each => each.Text)]);
     }
 }
 

@@ -37,7 +37,7 @@ internal sealed class SentRecord(TestKafka kafka, SendRequest request)
         line.Key.Subject = OwnSubjectOf(key);
         line.Value.Subject = OwnSubjectOf(value);
         var options = new WriteOptions(new RecordFileOptions(RecordFormat.Json)) { Key = key, Value = value };
-        var warnings = new WriteWarnings((_, text) => kafka.WarnAllFixtures($"A record for {Topic}: {text}"), Spell)
+        var warnings = new WriteWarnings((_, text) => kafka.Warn($"A record for {Topic}: {text}"), Spell)
         {
             ReportStrict = (_, text) => kafka.WarnStrictly($"A record for {Topic}: {text}"),
         };

@@ -25,7 +25,7 @@ internal static class StateRoutes
         ResetRequest request = RequestValues.Read<ResetRequest>(call.Body);
         cluster.Kafka.IsCallStrict.Value ??= request.WarningsAsErrors == true ? true : request.Strict;
         await cluster.Kafka.CleanUpAsync(RequestValues.Texts("keep", request.Keep));
-        return WarningsReply.Take(cluster.Kafka, call.FindHeader, request.Strict, request.WarningsAsErrors);
+        return WarningsReply.Take(cluster.Kafka, request.Strict, request.WarningsAsErrors);
     }
 
     private static ClockReply Advance(KafkaClock clock, long ms)
