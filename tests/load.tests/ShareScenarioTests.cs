@@ -29,7 +29,7 @@ public class ShareScenarioTests
     private static async Task<ScenarioResult> RunAsync(Scenario scenario, int copies, double rate)
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "the packaged librdkafka is looked up for Linux only");
-        await using var broker = await TestBroker.StartAsync();
+        await using var broker = await TestKafka.StartAsync();
         var result = await ScenarioRunner.RunAsync(
             scenario,
             broker.BootstrapServers,

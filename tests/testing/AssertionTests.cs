@@ -90,15 +90,6 @@ public class AssertionTests
 
     /// <summary>Assemblies that were compiled before headers could be given call these.</summary>
     [Fact]
-    public void The_members_of_earlier_versions_are_there()
-    {
-        Type text = typeof(string);
-        Assert.NotNull(typeof(KafkaTopic).GetMethod(nameof(KafkaTopic.ProduceAsync), [text, text, typeof(int)]));
-        Assert.NotNull(typeof(KafkaTopic).GetMethod(nameof(KafkaTopic.ShouldReceiveAsync), [text, text, typeof(Func<KafkaRecord, bool>), typeof(TimeSpan?)]));
-        Assert.NotNull(typeof(KafkaTopic).GetMethod(nameof(KafkaTopic.ShouldNotReceiveAsync), [typeof(TimeSpan), text, text, typeof(Func<KafkaRecord, bool>)]));
-    }
-
-    [Fact]
     public async Task A_topic_with_too_many_records_or_an_unwanted_one_fails()
     {
         await using TestKafka kafka = await TestKafka.StartAsync();

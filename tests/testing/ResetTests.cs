@@ -100,7 +100,7 @@ public class ResetTests
         await kafka.CreateTopicAsync("orders", partitions: 3);
         for (int test = 0; test < 5; test++)
         {
-            await Task.WhenAll(Enumerable.Range(0, 3).Select(partition => kafka.Topic("orders").ProduceAsync("1", "old", partition)));
+            await Task.WhenAll(Enumerable.Range(0, 3).Select(partition => kafka.Topic("orders").ProduceAsync("1", "old", partition: partition)));
 
             // The others fence this broker only after the reset has begun.
             kafka.Controller.Isolate();

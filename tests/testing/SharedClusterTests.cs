@@ -74,10 +74,10 @@ public class SharedClusterTests
         dead.Commit([new TopicPartitionOffset(inherited, 0)]);
         dead.Dispose();
         await kafka.WaitUntilAsync(() => kafka.Consumers.LivenessOf(member) == Liveness.Dead);
-        await kafka.Topic("orders").ProduceAsync("1", "unread", inherited.Partition);
+        await kafka.Topic("orders").ProduceAsync("1", "unread", partition: inherited.Partition);
 
         await kafka.ResetAsync();
-        await kafka.Topic("orders").ProduceAsync("1", "new", inherited.Partition);
+        await kafka.Topic("orders").ProduceAsync("1", "new", partition: inherited.Partition);
 
         await kafka.WaitUntilAsync(() => !application.Values.IsEmpty);
         Assert.Equal(["new"], application.Values);

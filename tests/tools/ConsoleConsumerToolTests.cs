@@ -102,7 +102,7 @@ public sealed class ConsoleConsumerToolTests(SharedKafka shared)
         Assert.Equal(new ToolResult(130, "old\nold\nnew\n", "Processed a total of 3 messages\n"), await one);
         Assert.Equal((130, "new\n"), ((await other).ExitCode, second.Out));
 
-        Task ProduceAsync(string value) => Task.WhenAll(kafka.Topic("orders").ProduceAsync(null, value, 0), kafka.Topic("orders").ProduceAsync(null, value, 1));
+        Task ProduceAsync(string value) => Task.WhenAll(kafka.Topic("orders").ProduceAsync(null, value, partition: 0), kafka.Topic("orders").ProduceAsync(null, value, partition: 1));
     }
 
     [Theory]

@@ -9,8 +9,8 @@ public sealed class EmptyToolTests(SharedKafka shared)
     public async Task Only_the_selected_partitions_are_emptied(string option, string message, string left)
     {
         string topic = await shared.CreateTopicAsync(partitions: 2);
-        await shared.Kafka.Topic(topic).ProduceAsync(null, "a", 0);
-        await shared.Kafka.Topic(topic).ProduceAsync(null, "b", 1);
+        await shared.Kafka.Topic(topic).ProduceAsync(null, "a", partition: 0);
+        await shared.Kafka.Topic(topic).ProduceAsync(null, "b", partition: 1);
 
         Assert.StartsWith(message, (await shared.RunAsync("empty", topic, option)).Succeeded());
         Assert.Equal(left, (await shared.RunAsync("read", topic, "--format", "%s")).Succeeded());

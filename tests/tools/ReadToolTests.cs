@@ -103,13 +103,13 @@ public sealed class ReadToolTests(SharedKafka shared)
     public async Task Follow_continues_after_the_last_records()
     {
         string topic = await CreateTopicAsync(partitions: 2);
-        await shared.Kafka.Topic(topic).ProduceAsync(null, "a", 0);
-        await shared.Kafka.Topic(topic).ProduceAsync(null, "b", 0);
+        await shared.Kafka.Topic(topic).ProduceAsync(null, "a", partition: 0);
+        await shared.Kafka.Topic(topic).ProduceAsync(null, "b", partition: 0);
         using var call = new ToolCall();
         Task<ToolResult> running = call.StartAsync("read", topic, "-b", shared.Address, "--last", "1", "--follow", "--format", "%s");
         await Eventually.True(() => call.Out == "b");
 
-        await shared.Kafka.Topic(topic).ProduceAsync(null, "c", 1);
+        await shared.Kafka.Topic(topic).ProduceAsync(null, "c", partition: 1);
         await Eventually.True(() => call.Out == "bc");
         call.Interrupt();
 

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Text;
 using Compat.Client.Cluster;
 using Compat.Client.Producing;
@@ -22,10 +21,6 @@ public sealed partial class KafkaTopic
 
     // The least that a request adds to its record: its own header and fields, and those of the batch.
     private const int RequestOverhead = RecordBatch.HeaderSize + 40;
-
-    /// <inheritdoc cref="ProduceAsync(string?, string?, IEnumerable{KeyValuePair{string, string?}}?, DateTimeOffset?, int)"/>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public Task<long> ProduceAsync(string? key, string? value, int partition) => ProduceAsync(key, value, headers: null, timestamp: null, partition);
 
     /// <summary>Appends a record without a client of the test's own.</summary>
     /// <param name="key">The key; null for none.</param>

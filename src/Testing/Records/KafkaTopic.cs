@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Compat.Testing.Records;
 
 namespace Compat.Testing;
@@ -43,11 +42,6 @@ public sealed partial class KafkaTopic
     /// <exception cref="TimeoutException">A partition is still unreadable after a wait of 30 seconds for its leader.</exception>
     public async Task<IReadOnlyList<KafkaRecord>> ReadAsync() => (await Assertions.ReadAsync(maxKeptBytes: long.MaxValue)).Kept.ToList();
 
-    /// <inheritdoc cref="ShouldReceiveAsync(string?, string?, Func{KafkaRecord, bool}?, TimeSpan?, IEnumerable{KeyValuePair{string, string?}}?)"/>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public Task<KafkaRecord> ShouldReceiveAsync(string? key, string? value, Func<KafkaRecord, bool>? where, TimeSpan? within) =>
-        ShouldReceiveAsync(key, value, where, within, headers: null);
-
     /// <summary>Waits for an existing or new record. A failure lists the records that did arrive, and the clients' last requests.</summary>
     /// <param name="key">Its key; null matches any.</param>
     /// <param name="value">Its value; null matches any.</param>
@@ -82,11 +76,6 @@ public sealed partial class KafkaTopic
 
         return counted;
     }
-
-    /// <inheritdoc cref="ShouldNotReceiveAsync(TimeSpan, string?, string?, Func{KafkaRecord, bool}?, IEnumerable{KeyValuePair{string, string?}}?)"/>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public Task ShouldNotReceiveAsync(TimeSpan during, string? key, string? value, Func<KafkaRecord, bool>? where) =>
-        ShouldNotReceiveAsync(during, key, value, where, headers: null);
 
     /// <summary>Checks that no matching record arrives. Choose a duration in which it would certainly have arrived.</summary>
     /// <remarks>
