@@ -194,8 +194,7 @@ public sealed partial class TestKafka : IAsyncDisposable
         }
         catch (KafkaAssertionException e) when (earlier is null)
         {
-            // The message stays as released, because a test may compare it. Frameworks also print the inner exception.
-            throw new KafkaAssertionException(e.Message, new KafkaAssertionException(HiddenExceptionAdvice));
+            throw new KafkaAssertionException($"{e.Message}\n\n{HiddenExceptionAdvice}");
         }
     }
 

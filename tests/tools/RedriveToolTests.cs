@@ -20,7 +20,7 @@ public class RedriveToolTests(SharedKafka shared)
     [InlineData("unknown option --dryrun; did you mean --dry-run?", "a", "--dryrun")]
     [InlineData("--dry-run takes no value", "a", "--dry-run=false")]
     [InlineData("--command-config missing.properties", "a", "--command-config", "missing.properties")]
-    [InlineData("there is no topic nowhere", "nowhere", "--limit=x", "--limit:1")]
+    [InlineData("there is no topic nowhere", "nowhere", "--limit=x", "--limit=1")]
     public async Task A_wrong_argument_is_reported_in_one_line(string expected, params string[] arguments)
     {
         ToolResult result = await shared.RunAsync("redrive", arguments);

@@ -32,7 +32,7 @@ public sealed class StateToolsTests
     [Fact]
     public async Task Restore_passes_on_the_address_and_the_options_of_the_broker()
     {
-        (await RunAsync("restore --add a.tar -b 7 --port:9192 --override a=1 --override=b=2 --ephemeral")).Succeeded();
+        (await RunAsync("restore --add a.tar -b 7 --port=9192 --override a=1 --override=b=2 --ephemeral")).Succeeded();
 
         Assert.Equal((StateAction.Add, "a.tar", "7"), (_performed!.Action, _performed.File, _performed.Server));
         Assert.Equal((9192, true), (_performed.Cluster.Port, _performed.Cluster.IsEphemeral));

@@ -22,9 +22,7 @@ internal static class ProcessArguments
         {
             Span<byte> argument = memory[range];
             string text = Encoding.Latin1.GetString(argument);
-
-            // The broker accepts --name:value as well as --name=value.
-            string[] option = previous is "--user" or "--override" ? [previous, text] : text.Split(['=', ':'], 2);
+            string[] option = previous is "--user" or "--override" ? [previous, text] : text.Split('=', 2);
             argument[^(option is [var name, var value] ? SecretLength(name, value) : 0)..].Fill((byte)'*');
             previous = text;
         }

@@ -128,13 +128,8 @@ internal sealed class BrokerFinder
     /// <summary>The broker that runs on the directory of the settings.</summary>
     private FoundBroker? ConnectToOwn(int? port)
     {
-        // --brokers N never means the single broker beside them. A cluster of an earlier release has its control file in the root.
+        // --brokers N never means the single broker beside them.
         List<string> directories = _configs.Count == 1 ? WithBrokers(_root) : [Path.GetFullPath(_configs[0].Storage.LogDirs[0])];
-        if (_configs.Count > 1 && !SharedDirectory.IsUsed(_storage, _root))
-        {
-            directories.Add(_root);
-        }
-
         return directories.Select(directory => Connect(directory, port)).FirstOrDefault(found => found is not null);
     }
 

@@ -49,7 +49,7 @@ internal static class BrokerDialectParser
         }
     }
 
-    private static string[] SplitOption(string word) => word.Split(['=', ':'], 2);
+    private static string[] SplitOption(string word) => word.Split('=', 2);
 
     private static Option? Find(ParsedArguments result, string word) => result.Declared.FirstOrDefault(option => option.IsWrittenAs(word));
 }

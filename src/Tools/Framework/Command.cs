@@ -12,7 +12,7 @@ public enum Dialect
     /// <summary>compat's own commands: the syntax of <see cref="Jopt"/>, usage first in the help, and errors of one line that name the command.</summary>
     Own,
 
-    /// <summary>The texts of <see cref="Own"/> with the broker's syntax: <c>--name:value</c> is accepted, and the last value counts.</summary>
+    /// <summary>The texts of <see cref="Own"/> with the broker's syntax, in which the last value counts.</summary>
     Broker,
 }
 

@@ -21,18 +21,15 @@ internal sealed class LeaderScan(int brokerId) : RowSource(brokerId)
     /// <summary>The last row of a response has this partition, and a <see cref="FieldPresence"/> for each term as its text.</summary>
     private const int PresenceRow = -1;
 
-    /// <summary>An older release cannot read that row, so a request asks for it.</summary>
-    private const string PresenceParameter = "presence";
-
     /// <summary>A row with this partition has a <see cref="ScanRange.Blocked"/> as its offset and rank, and the range's index as its text.</summary>
     private const int BlockedRow = -2;
 
-    /// <summary>A request asks for these rows too.</summary>
-    private const string BlockedParameter = "blocked";
+    /// <summary>Leaders up to 0.10.0 send both kinds of row only on request.</summary>
+    private const string RowParameters = "presence=true&blocked=true";
 
     public List<ScanRange> Ranges { get; } = [];
 
-    /// <summary>What each term has seen; empty if nothing was read, and null if the leader has not reported it.</summary>
+    /// <summary>What each term has seen; empty if nothing was read, and null if the leader has not answered.</summary>
     public byte[]? Presence { get; private set; }
 
     /// <summary>Answers <see cref="AskAsync"/>.</summary>
@@ -59,15 +56,8 @@ internal sealed class LeaderScan(int brokerId) : RowSource(brokerId)
             frontier = await Worker.Compute(() => Read(call, shared, topic, logs, query, ranges, rows, terms));
         }
 
-        if (call.Flag(BlockedParameter))
-        {
-            rows.AddRange(BlockedRowsOf(ranges));
-        }
-
-        if (call.Flag(PresenceParameter))
-        {
-            rows.Add(new Row(PresenceRow, 0, 0, terms.Select(term => (byte)term.Presence).ToArray()));
-        }
+        rows.AddRange(BlockedRowsOf(ranges));
+        rows.Add(new Row(PresenceRow, 0, 0, terms.Select(term => (byte)term.Presence).ToArray()));
 
         var response = new MemoryStream(rows.Sum(row => row.Text.Length + 24) + (16 * ranges.Length) + 16);
         var output = new BinaryWriter(response);
@@ -100,7 +90,7 @@ internal sealed class LeaderScan(int brokerId) : RowSource(brokerId)
         }
 
         int timeoutMs = query.MaxMs + (query.IsLatest ? LatestGraceMs : GraceMs);
-        string path = $"topics/{query.Topic}/{Route}?{query.Decoding.Query}{query.Times.Query}&{PresenceParameter}=true&{BlockedParameter}=true";
+        string path = $"topics/{query.Topic}/{Route}?{query.Decoding.Query}{query.Times.Query}&{RowParameters}";
         BrokerReply reply = await LeaderLogs.AskAsync(call, Id, path, request.ToArray(), timeoutMs);
         if (!reply.IsSuccess)
         {
@@ -134,11 +124,6 @@ internal sealed class LeaderScan(int brokerId) : RowSource(brokerId)
 
             Rows.Enqueue(new Row(partition, offset, rank, bytes.AsMemory((int)response.Position, length)));
             response.Position += length;
-        }
-
-        if (query.Times.IsLimited || query.Decoding.HasFieldColumns)
-        {
-            throw ConsoleException.BadRequest($"Broker {Id} runs an earlier release, which lacks minTime, maxTime and fieldColumns. Upgrade it.");
         }
     }
 

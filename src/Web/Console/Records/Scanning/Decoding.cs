@@ -4,7 +4,7 @@ using Compat.Web.Console.Api;
 
 namespace Compat.Web.Console.Records.Scanning;
 
-/// <summary>How a request wants keys and values decoded. Leaders get it as query parameters, which an older release ignores.</summary>
+/// <summary>How a request wants keys and values decoded. Leaders get it as query parameters.</summary>
 /// <param name="Key">The format of keys.</param>
 /// <param name="Value">The format of values.</param>
 /// <param name="InCsv">Whether CSV has columns for the results.</param>
