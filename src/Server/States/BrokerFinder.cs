@@ -235,7 +235,7 @@ internal sealed class BrokerFinder
             foreach (string directory in WithBrokers(root))
             {
                 string file = Path.Combine(directory, ControlSocket.FileName);
-                bool isExcluded = _configs.Count > 1 && directory == root && SharedDirectory.IsUsed(_storage, root);
+                bool isExcluded = _configs.Count > 1 && directory == root;
                 if (!isExcluded && _storage.FileExists(file) && HostMachine.IsPrivate(file) && Connect(directory, port) is { } found)
                 {
                     return found;

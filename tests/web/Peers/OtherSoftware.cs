@@ -2,6 +2,7 @@ using Compat.Brokers.Faults;
 using Compat.Brokers.Hosting;
 using Compat.Brokers.Requests;
 using Compat.Brokers.Transport;
+using Compat.Client.Peers;
 using Compat.Wire;
 using Compat.Wire.Messages;
 
@@ -44,7 +45,8 @@ internal sealed class OtherSoftware : IRequestInterceptor
             return new Changed(handler, request.ErrorResponse(header.Version, ErrorCode.TopicAuthorizationFailed, null));
         }
 
-        if (HidesKind && request is ApiVersionsRequest { ClientSoftwareName: PeerOptions.SoftwareName } && !_connections.Add(arrival.Connection))
+        // The first ApiVersions of a connection is its handshake, which names the software.
+        if (HidesKind && request is ApiVersionsRequest && arrival.Connection.SoftwareName == PeerOptions.SoftwareName)
         {
             FailedProbes++;
             return new Changed(handler, new ApiVersionsResponse { ErrorCode = ErrorCode.RequestTimedOut });
