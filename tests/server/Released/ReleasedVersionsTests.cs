@@ -48,6 +48,7 @@ public class ReleasedVersionsTests
     [InlineData("cf603b7d")]
     [InlineData("21e2ffc5")]
     [InlineData("7c3d4e8f")]
+    [InlineData("b3a03454")]
     public async Task A_released_version_s_data_is_served_with_the_released_metrics(string release)
     {
         using var directory = new TemporaryDirectory();
@@ -94,6 +95,8 @@ public class ReleasedVersionsTests
     [InlineData("21e2ffc5", true)]
     [InlineData("7c3d4e8f", false)]
     [InlineData("7c3d4e8f", true)]
+    [InlineData("b3a03454", false)]
+    [InlineData("b3a03454", true)]
     public async Task Released_data_directories_and_saved_states_keep_schemas_and_their_ids(string release, bool isSavedState)
     {
         using var directory = new TemporaryDirectory();
