@@ -17,7 +17,7 @@ public class AdvisoryWarningTests
             "poison record of a client",
             "seeded poison record and one of a client",
         ];
-        using var program = new ObservedProgram(binary: null);
+        using var program = new ObservedProgram();
         await program.StartAsync();
 
         await Assert.AllAsync(names, async name =>
@@ -30,7 +30,7 @@ public class AdvisoryWarningTests
     [Fact]
     public async Task A_seeded_record_is_not_blamed_on_the_application()
     {
-        using var program = new ObservedProgram(binary: null);
+        using var program = new ObservedProgram();
         await program.StartAsync();
 
         Assert.Equal("passes", (await StrictCases.RunAsync(program, "seeded poison record", "warningsAsErrors")).Result);

@@ -18,7 +18,7 @@ internal sealed class ObservedCluster(ObservedProgram program, JsonNode descript
     public Task<(int Status, JsonNode Body)> CallAsync(string operation, object body) =>
         program.CallAsync(HttpMethod.Post, $"{_path}/{operation}", body, OwnWait);
 
-    /// <summary>Calls an operation that must succeed in every release.</summary>
+    /// <summary>Calls an operation that must succeed.</summary>
     public async Task<JsonNode> RequireAsync(string operation, object body)
     {
         (int status, JsonNode response) = await CallAsync(operation, body);

@@ -5,42 +5,37 @@ using Compat.Tools.Tests;
 
 namespace Compat.Server.Tests.Released.Behavior;
 
-/// <summary>The current build or a released binary, with its test server. Cases reach it only through the command line and HTTP.</summary>
+/// <summary>The current build, with its test server. Cases reach it only through the command line and HTTP.</summary>
 internal sealed class ObservedProgram : IDisposable
 {
-    private readonly string? _binary;
-    private readonly string[] _command;
+    private const string Dotnet = "dotnet";
+
+    private static readonly string ProgramPath = Path.Combine(Paths.Output, "compat.dll");
+
     private readonly TemporaryDirectory _directory = new();
     private readonly HttpClient _http = new() { Timeout = Timeout.InfiniteTimeSpan };
     private readonly ConcurrentBag<ChildProcess> _servers = [];
     private readonly Lazy<Task<ObservedCluster>> _shared;
     private int _names;
 
-    /// <param name="binary">Null for the current build.</param>
-    public ObservedProgram(string? binary)
-    {
-        _binary = binary;
-        _command = binary is null ? ["dotnet", Path.Combine(Paths.Output, "compat.dll")] : [binary];
-        _shared = new(() => SampleTopics.CreateClusterAsync(this));
-    }
+    public ObservedProgram() => _shared = new(() => SampleTopics.CreateClusterAsync(this));
 
     /// <summary>The cluster for cases that need only a topic of their own.</summary>
     public Task<ObservedCluster> SharedCluster => _shared.Value;
 
-    /// <summary>Starts the test server, and returns the program's version.</summary>
-    public async Task<string> StartAsync()
+    /// <summary>Starts the test server.</summary>
+    public async Task StartAsync()
     {
         JsonNode greeting = JsonNode.Parse(await StartServerAsync("\"token\"", "test-server"))!;
         _http.BaseAddress = new Uri((string)greeting["url"]!);
         _http.DefaultRequestHeaders.Authorization = new("Bearer", (string)greeting["token"]!);
-        return (string)greeting["version"]!;
     }
 
     /// <summary>Starts a process that ends with this object, and returns its first line that contains a text.</summary>
     public async Task<string> StartServerAsync(string ready, params string[] arguments)
     {
         ConcurrentQueue<string> lines = [];
-        var server = ChildProcess.Start(_command[0], [.. _command[1..], .. arguments], lines.Enqueue);
+        var server = ChildProcess.Start(Dotnet, [ProgramPath, .. arguments], lines.Enqueue);
         _servers.Add(server);
         await Wait.UntilAsync(() => lines.Any(IsReady) || server.HasExited, () => server.Evidence);
         return lines.FirstOrDefault(IsReady) ?? throw new InvalidOperationException(await server.DescribeExitAsync());
@@ -65,17 +60,17 @@ internal sealed class ObservedProgram : IDisposable
 
     public string NewFile(string name, string text) => Path.Combine(NewFolder((name, text)), name);
 
-    /// <summary>Runs a client tool. The current build runs in this process, which saves hundreds of process starts.</summary>
+    /// <summary>Runs a client tool in this process, which saves hundreds of process starts.</summary>
     public async Task<ToolResult> RunToolAsync(params string[] arguments)
     {
-        ToolResult result = _binary is null ? await ToolCall.RunAsync(arguments[0], arguments[1..]) : await RunProcessAsync(arguments);
+        ToolResult result = await ToolCall.RunAsync(arguments[0], arguments[1..]);
         return result with { Out = result.Out.TrimEnd('\n') };
     }
 
     public async Task<ToolResult> RunProcessAsync(params string[] arguments)
     {
-        (int exitCode, string output, string error) = await ChildProcess.RunAsync(_command[0], [.. _command[1..], .. arguments])
-            ?? throw new InvalidOperationException($"{_command[0]} cannot be started");
+        (int exitCode, string output, string error) = await ChildProcess.RunAsync(Dotnet, [ProgramPath, .. arguments])
+            ?? throw new InvalidOperationException($"{Dotnet} cannot be started");
         return new ToolResult(exitCode, output, error);
     }
 

@@ -3,59 +3,62 @@ using Compat.Server.Tests.Released.Behavior.Cases;
 
 namespace Compat.Server.Tests.Released.Behavior;
 
-/// <summary>Compares the program with the recordings of its releases, or records a release. The README beside this file has the rules.</summary>
+/// <summary>Compares the program with Recording.tsv. UPDATE_SNAPSHOTS=1 rewrites that file.</summary>
 [Trait("Needs", "Time")]
 public class ReleasedBehaviorTests
 {
     private const int ConcurrentCases = 6;
 
-    internal static IEnumerable<BehaviorCase> AllCases => ToolCases.Concat(CheckCases.All());
+    private static IEnumerable<string> AllNames => ToolCases.Concat(CheckCases.All()).Select(each => each.Name);
 
     private static IEnumerable<BehaviorCase> ToolCases =>
         [.. ControlCases.All(), .. StrictCases.All(), .. CommandCases.All(), .. SeedCases.All(), .. ReadCases.All(), .. WriteCases.All()];
 
     [Fact]
-    public Task Commands_and_the_control_API_behave_as_released() => CompareOrRecordAsync(ToolCases);
+    public Task Commands_and_the_control_API_behave_as_recorded() => CompareAsync(ToolCases);
 
     [Fact]
-    public async Task The_check_behaves_as_released()
+    public async Task The_check_behaves_as_recorded()
     {
         await CheckCases.RequireClientAsync();
-        await CompareOrRecordAsync(CheckCases.All());
+        await CompareAsync(CheckCases.All());
     }
-
-    private static Task CompareOrRecordAsync(IEnumerable<BehaviorCase> cases) =>
-        Environment.GetEnvironmentVariable("COMPAT_RECORD_RELEASE") is { } binary ? RecordAsync(binary, cases) : CompareAsync(cases);
 
     private static async Task CompareAsync(IEnumerable<BehaviorCase> cases)
     {
-        BehaviorRules rules = BehaviorFiles.ReadRules();
-        var firstReleases = AllCases.ToDictionary(each => each.Name, each => each.Since);
-        using var program = new ObservedProgram(Environment.GetEnvironmentVariable("COMPAT_COMPARE_BINARY"));
+        using var program = new ObservedProgram();
         await program.StartAsync();
         (ConcurrentDictionary<string, Observation> observations, List<string> failures) = await RunAsync(program, cases);
+        if (Environment.GetEnvironmentVariable("UPDATE_SNAPSHOTS") == "1")
+        {
+            Record(observations);
+        }
+
+        Dictionary<string, string> recorded = Recording.Read();
+        failures.AddRange(recorded.Keys.Except(AllNames).Select(name => $"{name}\n    is recorded, but there is no such case"));
         foreach ((string name, Observation actual) in observations.OrderBy(each => each.Key, StringComparer.Ordinal))
         {
-            string[] breaks = [.. rules.FindBreaks(name, actual, firstReleases[name])];
-            if (breaks.Length > 0)
+            string expected = recorded.GetValueOrDefault(name, "nothing");
+            string row = Recording.RowOf(actual);
+            if (row != expected)
             {
-                failures.Add(string.Join("\n    ", [name, .. breaks, $"now: {actual.Result}", $"messages: {actual.Messages.ReplaceLineEndings(" ")}"]));
+                failures.Add($"{name}\n    recorded: {expected}\n    now:      {row}\n    messages: {actual.Messages.ReplaceLineEndings(" ")}");
             }
         }
 
-        Assert.True(failures.Count == 0, $"Restore the released behavior, or see tests/server/Released/Behavior/README.md.\n{string.Join('\n', failures)}");
+        Assert.True(failures.Count == 0, $"If a change is intended, record it with UPDATE_SNAPSHOTS=1.\n{string.Join('\n', failures)}");
     }
 
-    /// <summary>Only missing rows are added, so that recording cannot hide a change.</summary>
-    private static async Task RecordAsync(string binary, IEnumerable<BehaviorCase> cases)
+    /// <summary>A case that has not run or finished keeps its row.</summary>
+    private static void Record(ConcurrentDictionary<string, Observation> observations)
     {
-        using var program = new ObservedProgram(binary);
-        var release = Version.Parse(await program.StartAsync());
-        Dictionary<string, Observation> recorded = BehaviorFiles.ReadRecording(release);
-        IEnumerable<BehaviorCase> missing = cases.Where(each => each.AppliesTo(release) && !recorded.ContainsKey(each.Name));
-        (ConcurrentDictionary<string, Observation> added, List<string> failures) = await RunAsync(program, missing);
-        BehaviorFiles.AddToRecording(release, added);
-        Assert.True(failures.Count == 0, $"These cases are not recorded:\n{string.Join('\n', failures)}");
+        Dictionary<string, string> rows = Recording.Read();
+        foreach ((string name, Observation observation) in observations)
+        {
+            rows[name] = Recording.RowOf(observation);
+        }
+
+        Recording.Write(rows.IntersectBy(AllNames, row => row.Key));
     }
 
     private static async Task<(ConcurrentDictionary<string, Observation>, List<string>)> RunAsync(ObservedProgram program, IEnumerable<BehaviorCase> cases)

@@ -39,7 +39,7 @@ internal static class CheckCases
     [
         new("check of a correct application", program => CheckAsync(program, warmUpSeconds: 0)),
         new("check of a slow application that looks for a missing topic", program => CheckAsync(program, warmUpSeconds: 12)),
-        new("check --strict of a correct application", program => CheckAsync(program, warmUpSeconds: 0, "--strict")) { Since = StrictCases.Since },
+        new("check --strict of a correct application", program => CheckAsync(program, warmUpSeconds: 0, "--strict")),
     ];
 
     public static async Task RequireClientAsync()

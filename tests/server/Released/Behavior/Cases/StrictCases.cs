@@ -6,8 +6,6 @@ namespace Compat.Server.Tests.Released.Behavior.Cases;
 /// <summary>Short tests on strict clusters. Each passes, passes with a warning, or fails.</summary>
 internal static class StrictCases
 {
-    public static readonly Version Since = new(0, 6, 0);
-
     private const string SeededPoison = "seeded poison record";
     private const string Count = """expect-count {"topic":"orders","count":1}""";
     private const string Send = """send {"topic":"orders","key":"a","value":{"id":1,"item":"lamp"}}""";
@@ -48,8 +46,8 @@ internal static class StrictCases
 
     public static IEnumerable<BehaviorCase> All() =>
     [
-        .. Steps.Keys.Select(name => new BehaviorCase($"strict {name}", program => RunAsync(program, name, "strict")) { Since = Since }),
-        new("strict read and pull", RunCommandsAsync) { Since = Since },
+        .. Steps.Keys.Select(name => new BehaviorCase($"strict {name}", program => RunAsync(program, name, "strict"))),
+        new("strict read and pull", RunCommandsAsync),
     ];
 
     public static async Task<Observation> RunAsync(ObservedProgram program, string name, string option)
@@ -70,7 +68,7 @@ internal static class StrictCases
         (int status, JsonNode body) = await cluster.CallAsync("warnings", "{}");
         string result = status switch
         {
-            200 when body["warnings"]!.AsArray().Count > 0 => "passes" + Observation.WithWarning,
+            200 when body["warnings"]!.AsArray().Count > 0 => "passes with a warning",
             200 => "passes",
             422 => "fails",
             _ => $"status {status}",
