@@ -106,7 +106,7 @@ public class WaitingFaultTests
         await lenient.DisposeAsync();
         var failure = await Assert.ThrowsAsync<KafkaAssertionException>(() => strict.DisposeAsync().AsTask());
 
-        Assert.Equal(failure.Message, Assert.Single(TestContext.Current.Warnings!));
+        Assert.StartsWith($"{Assert.Single(TestContext.Current.Warnings!)}\n\nUnder `await using`", failure.Message);
         Assert.False(strict.Brokers[0].IsRunning);
 
         // The runner would print the expected warning, and a reader of the output would take it for a real one.

@@ -1,9 +1,7 @@
 using System.Net;
 using System.Text.Json;
 using Compat.Client.Admin;
-using Compat.Client.Cluster;
 using Compat.Wire;
-using Compat.Wire.Messages;
 
 namespace Compat.Web.Tests.Console.Groups;
 
