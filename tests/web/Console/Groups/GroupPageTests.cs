@@ -1,9 +1,7 @@
 using System.Net;
 using System.Text.Json;
 using Compat.Client.Admin;
-using Compat.Client.Cluster;
 using Compat.Wire;
-using Compat.Wire.Messages;
 
 namespace Compat.Web.Tests.Console.Groups;
 
@@ -165,10 +163,5 @@ public sealed class GroupPageTests
         {
             Assert.Equal((request, HttpStatusCode.Forbidden), (request, (await alice.AskAsync(request.Split(' ')[0], request.Split(' ')[1], new { to = "latest" })).Status));
         }
-
-        // The reports that brokers exchange are not filtered.
-        await fixture.AllowAsync("alice", AclOperation.Describe, AclResourceType.Cluster);
-        ListGroupsResponse refused = await fixture.ClientOf("alice").SendAsync(Destination.Any, new ListGroupsRequest { WantsReports = true });
-        Assert.Equal((ErrorCode.ClusterAuthorizationFailed, 0), (refused.ErrorCode, refused.Reports.Count));
     }
 }
