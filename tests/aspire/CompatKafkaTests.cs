@@ -86,7 +86,7 @@ public class CompatKafkaTests
         Assert.Matches("missing cannot start.* compat-is-not-installed .*dotnet tool install", Assert.Single(errors.Lines));
     }
 
-    private static async Task<object[]> ArgumentsOf(IResourceBuilder<CompatKafkaResource> kafka)
+    internal static async Task<object[]> ArgumentsOf(IResourceBuilder<CompatKafkaResource> kafka)
     {
         List<object> arguments = [];
         foreach (CommandLineArgsCallbackAnnotation each in kafka.Resource.Annotations.OfType<CommandLineArgsCallbackAnnotation>())

@@ -61,7 +61,7 @@ public sealed class ApplicationStepTests
         Assert.Equal(0, kafka.PartitionsOf("invoice"));
     }
 
-    private static async Task<TestKafka> StartKafkaAsync()
+    internal static async Task<TestKafka> StartKafkaAsync()
     {
         TestKafka kafka = await TestKafka.StartAsync();
         await kafka.CreateTopicAsync("orders");

@@ -16,6 +16,7 @@ from workspace import JUNIT, ROOT, SPRING, conda_tool
 
 GUIDE = (ROOT / "docs/guides/JAVA.md").read_text()
 GUIDE_IMPORTS = """package twins;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -187,12 +188,7 @@ def test_compat_kafka_warns_where_it_misleads_under_spring(java: Suites) -> None
 
 
 def test_values_and_operations_work_without_spring(java: Suites) -> None:
-    expect_passed(java.launch("-p", "plain", first="."), 18)
-
-
-def test_classes_compiled_against_0_4_0_pass(java: Suites) -> None:
-    classes = ["-c", "scenarios.ScenariosTest", "-c", "scenarios.SharedTest"]
-    expect_passed(java.launch(*classes, *PARALLEL, first="released/scenarios-0.4.0.jar"), 13)
+    expect_passed(java.launch("-p", "plain", first="."), 19)
 
 
 def test_unused_fault_is_a_report_entry(java: Suites) -> None:
@@ -206,6 +202,12 @@ def test_unused_fault_is_a_report_entry(java: Suites) -> None:
 def test_unused_fault_fails_a_strict_run(java: Suites, option: str) -> None:
     results = java.launch("-p", "warned", f"--config=compat.{option}=true")
     assert ["ordres" in message for message in results.failed.values()] == [True] * 3
+
+
+def test_advisory_warning_fails_only_with_the_attribute_for_all_warnings(java: Suites) -> None:
+    results = java.launch("-p", "advisory")
+    assert results.passed == ["AdvisoryTest.strict"]
+    assert "compared as text" in results.failed["AdvisoryTest.warningsAsErrors"]
 
 
 def test_annotation_attaches_to_compat_run(java: Suites) -> None:

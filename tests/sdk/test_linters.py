@@ -10,7 +10,6 @@ from workspace import HERE, JUNIT, NODE_MODULES, QUICK_JVM, ROOT, SPRING, conda_
 
 PYTHON = ["sdk/python", "samples/python", *HERE.glob("*.py"), "tests/sdk/python", *ROOT.glob("scripts/*.py")]
 PYTHON += ROOT.glob("tests/security/Iam/*.py")
-RELEASED = HERE / "released"
 
 
 def run(*command: object, folder: Path = ROOT) -> str:
@@ -29,14 +28,13 @@ def folders(language: str) -> list[Path]:
 
 def test_ruff() -> None:
     options = ["--no-cache", "--config", "sdk/python/ruff.toml"]
-    run(conda_tool("ruff"), "check", *options, *PYTHON, RELEASED)
-    run(conda_tool("ruff"), "format", "--diff", *options, *PYTHON, RELEASED)
+    run(conda_tool("ruff"), "check", *options, *PYTHON)
+    run(conda_tool("ruff"), "format", "--diff", *options, *PYTHON)
 
 
 def test_mypy() -> None:
-    frozen = RELEASED.glob("*/*.py")
     options = ["--config-file", "sdk/python/mypy.ini", "--cache-dir", os.devnull]
-    run(sys.executable, "-m", "mypy", *options, *PYTHON, *frozen)
+    run(sys.executable, "-m", "mypy", *options, *PYTHON)
 
 
 def test_eslint() -> None:
@@ -48,7 +46,7 @@ def test_typescript() -> None:
 
 
 def test_checkstyle() -> None:
-    run("checkstyle", "-c", "sdk/java/checkstyle.xml", *folders("java"), "samples/spring/src", RELEASED)
+    run("checkstyle", "-c", "sdk/java/checkstyle.xml", *folders("java"), "samples/spring/src")
 
 
 def test_javac(tmp_path: Path) -> None:
@@ -58,7 +56,7 @@ def test_javac(tmp_path: Path) -> None:
 
 
 def test_gofmt() -> None:
-    assert run("gofmt", "-d", *folders("go"), RELEASED) == ""
+    assert run("gofmt", "-d", *folders("go")) == ""
 
 
 def test_go_vet() -> None:

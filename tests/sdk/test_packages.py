@@ -123,7 +123,13 @@ def test_node_sample_passes_with_kafkajs(node: Node) -> None:
 
 
 def test_node_features_pass(node: Node) -> None:
-    assert "pass 14" in node.run("node", "features.mjs")
+    assert "pass 19" in node.run("node", "features.mjs")
+
+
+def test_strict_typescript_compiles_and_passes(node: Node) -> None:
+    types = ["--typeRoots", str(NODE_MODULES / "@types"), "--types", "node"]
+    node.run(NODE_MODULES / ".bin/tsc", "--strict", "--module", "nodenext", "--target", "es2022", *types, "typed.ts")
+    assert "pass 1" in node.run("node", "typed.js")
 
 
 @pytest.mark.parametrize("library", ["msw", "nock"])

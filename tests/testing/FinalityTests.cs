@@ -296,6 +296,32 @@ public sealed class FinalityTests : IAsyncLifetime
         }
     }
 
+    [Fact]
+    public async Task A_large_count_outlives_a_restore_and_its_cluster()
+    {
+        const int Records = 40;
+        await using TestKafka kafka = await TestKafka.StartAsync();
+        KafkaMoment empty = await kafka.SnapshotAsync();
+
+        IReadOnlyList<KafkaRecord> restored = await FillAndCountAsync(kafka.Topic("scans"), key: 1);
+        await kafka.RestoreAsync(empty);
+        IReadOnlyList<KafkaRecord> disposed = await FillAndCountAsync(kafka.Topic("scans"), key: 2);
+        await kafka.DisposeAsync();
+
+        Assert.Equal([1], restored[^1].KeyBytes!.Value.ToArray());
+        Assert.Equal([2], disposed[^1].KeyBytes!.Value.ToArray());
+
+        static async Task<IReadOnlyList<KafkaRecord>> FillAndCountAsync(KafkaTopic topic, byte key)
+        {
+            for (int i = 0; i < Records; i++)
+            {
+                await topic.ProduceBytesAsync([key], new byte[1_000_000]);
+            }
+
+            return await topic.ShouldHaveAsync(Records);
+        }
+    }
+
     // The record may arrive during the absence, or after its time.
     private Task<KafkaAssertionException> FailsByTheEndAsync(Task absence) => Assert.ThrowsAsync<KafkaAssertionException>(async () =>
     {

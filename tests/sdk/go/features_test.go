@@ -2,6 +2,7 @@ package scenarios
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"log"
 	"os"
@@ -107,6 +108,15 @@ func TestFeatureTypedNilMatchesWithAWarning(t *testing.T) {
 	kafka.ExpectRecord("users", Match{Value: []byte(nil)})
 	kafka.ExpectRecord("users", Match{Key: "1", Value: []byte(nil)})
 	equal(t, strings.Count(logged.text, `the nil Value matched "active"`), 3)
+}
+
+func TestFeatureErrorMatchesItsJSONForm(t *testing.T) {
+	logged := &logRecorder{TB: t}
+	kafka := useShared(t).For(logged)
+	value := map[string]any{"id": 1, "cause": errors.New("late")}
+	kafka.Send("orders", Message{Value: value})
+	equal(t, kafka.ExpectRecord("orders", Match{Value: value}).Value, `{"cause":{},"id":1}`)
+	equal(t, strings.Contains(logged.text, "Value.cause"), true)
 }
 
 func TestFeatureBytesFormatsAndTimes(t *testing.T) {

@@ -120,6 +120,15 @@ test('a member that JSON shortens does not match other data', () => withKafka(as
     await assert.rejects(kafka.expectRecord('orders', { key: '1', value: null, withinMs: 0 }), /Omit value to match any/);
 }));
 
+test('a member that JSON shortens matches its JSON form', (t) => withKafka({ topics: { orders: 1 } }, async (kafka) => {
+    t.mock.method(console, 'warn', () => {});
+    for (const value of [{ id: 1, tags: new Set() }, { id: 2, describe() {} }, { cause: new Error('late') }]) {
+        await kafka.expectNoRecord('orders', { value, withinMs: 0 });
+        const { offset } = await kafka.send('orders', { value });
+        assert.equal((await kafka.expectRecord('orders', { value })).offset, offset);
+    }
+}));
+
 test('an absence warns of a predicate that returns nothing', () => withKafka({ strict: true }, async (kafka) => {
     await kafka.send('orders', { value: { id: 1 } });
     await kafka.expectNoRecord('orders', { value: (order) => order.error, withinMs: 0 });
@@ -188,11 +197,62 @@ test('a large count reads only the counted records at first use', () => withKafk
     assert.throws(() => unused[0], /are gone/);
 }));
 
-test('a listener has its addresses', () => withKafka((kafka) => {
+test('a large count outlives a restore and its cluster', async () => {
+    const last = await withKafka(async (kafka) => {
+        const fill = async () => {
+            for (let i = 0; i < 35; i++) {
+                await kafka.send('large', { value: 'x'.repeat(1_000_000) });
+            }
+
+            return kafka.expectCount('large', 35);
+        };
+        const empty = await kafka.snapshot();
+        const first = await fill();
+        await kafka.restore(empty);
+        assert.equal(first[34].offset, 34);
+        return fill();
+    });
+    assert.equal(last[34].offset, 34);
+});
+
+const twoListeners = {
+    listeners: 'PLAINTEXT://localhost:0,DOCKER://localhost:0',
+    'advertised.listeners': 'PLAINTEXT://localhost:0,DOCKER://127.0.0.1:0',
+    'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,DOCKER:PLAINTEXT',
+};
+
+test('a listener has its addresses', () => withKafka({ settings: twoListeners }, (kafka) => {
     assert.equal(kafka.listeners.PLAINTEXT.advertised, kafka.bootstrapServers);
+    assert.deepEqual(kafka.addresses, [kafka.bootstrapServers]);
+    assert.match(kafka.listeners.DOCKER.advertised, /^127.0.0.1:/);
+    assert.match(kafka.schemaRegistryUrl, /^http:/);
 }));
 
 test('attaching needs compat run and no options', async () => {
     await assert.rejects(startKafka({ attach: true }), /compat run -- COMMAND/);
     await assert.rejects(startKafka({ attach: true, brokers: 3 }), /only the option strict/);
 });
+
+test('the guide sends and goes back', () => withKafka(async (kafka) => {
+    const schema = { type: 'record', name: 'Order', fields: [{ name: 'id', type: 'int' }] };
+    const order = { id: 1 };
+    await kafka.send('orders', { key: '42', value: order });
+    const before = await kafka.snapshot();
+    await kafka.registerSchema('orders-value', schema);
+    await kafka.send('orders', { value: order, valueSubject: 'orders-value' });
+    assert.deepEqual((await kafka.read('orders')).map((record) => record.valueBytes), [Buffer.from('{"id":1}'), Buffer.from([0, 0, 0, 0, 1, 2])]);
+    await kafka.restore(before);
+    assert.deepEqual((await kafka.read('orders')).map((record) => record.keyBytes), [Buffer.from('42')]);
+}));
+
+test('the guide advances the clock', () => withKafka(async (kafka) => {
+    await kafka.createTopic('prices', { settings: { 'retention.ms': 60_000 } });
+    await kafka.send('prices', { value: 'old' });
+    await kafka.advanceClock(3_600_000);
+    await kafka.expectCount('prices', 0);
+}));
+
+test('the guide kills a leader', () => withKafka({ topics: { orders: 1 } }, async (kafka) => {
+    await kafka.kill(await kafka.leader('orders'));
+    assert.deepEqual((await kafka.brokers()).map((broker) => broker.running), [false]);
+}));

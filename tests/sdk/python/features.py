@@ -5,7 +5,7 @@ import re
 import subprocess
 import sys
 import warnings
-from datetime import datetime
+from datetime import datetime, timedelta
 from types import MappingProxyType
 from typing import Any
 from unittest import mock
@@ -131,6 +131,14 @@ def test_advisory_warning_fails_only_with_warnings_as_errors() -> None:
         compare_text(warnings_as_errors=True)
 
 
+@pytest.mark.kafka(warnings_as_errors=True)
+def test_marker_makes_an_advisory_warning_fail(kafka: TestKafka) -> None:
+    kafka.send("orders", {"id": 1})
+    with pytest.raises(AssertionError, match="compared as text"):
+        kafka.expect_no_record("orders", "{}", within=0)
+        kafka.check_warnings()
+
+
 def test_reset_empties_topics_and_warns(kafka: TestKafka) -> None:
     kafka.send("orders", "old")
     kafka.send("countries", "NL")
@@ -159,6 +167,15 @@ def test_large_count_reads_only_the_counted_records_at_first_use(kafka: TestKafk
     assert len(unused) == 35
     with pytest.raises(CompatError, match="are gone"):
         list(unused)
+
+
+def test_large_count_outlives_a_restore(kafka: TestKafka) -> None:
+    empty = kafka.snapshot()
+    for _ in range(35):
+        kafka.send("large", "x" * 1_000_000)
+    records = kafka.expect_count("large", 35)
+    kafka.restore(empty)
+    assert records[34].offset == 34
 
 
 def test_large_count_outlives_its_cluster() -> None:
@@ -193,3 +210,28 @@ def test_attaching_needs_compat_run_and_no_options() -> None:
         TestKafka(attach=True)
     with pytest.raises(TypeError, match="only the option strict"):
         TestKafka(attach=True, brokers=3)
+
+
+def test_guide_sends_and_goes_back(kafka: TestKafka) -> None:
+    schema = {"type": "record", "name": "Order", "fields": [{"name": "id", "type": "int"}]}
+    kafka.send("orders", {"id": 42}, key="42")
+    before = kafka.snapshot()
+    kafka.register_schema("orders-value", schema)
+    kafka.send("orders", {"id": 1}, value_subject="orders-value")
+    assert [record.value_bytes for record in kafka.read("orders")] == [b'{"id":42}', b"\0\0\0\0\1\2"]
+    assert kafka.schema_registry_url.startswith("http://")
+    kafka.restore(before)
+    assert [record.key_bytes for record in kafka.read("orders")] == [b"42"]
+
+
+def test_guide_advances_the_clock(kafka: TestKafka) -> None:
+    kafka.create_topic("prices", settings={"retention.ms": 60_000})
+    kafka.send("prices", "old")
+    kafka.advance_clock(timedelta(minutes=10))
+    kafka.expect_count("prices", 0)
+
+
+@pytest.mark.kafka(topics={"orders": 1})
+def test_guide_kills_a_leader(kafka: TestKafka) -> None:
+    kafka.kill(kafka.leader("orders"))
+    assert [broker.running for broker in kafka.brokers()] == [False]

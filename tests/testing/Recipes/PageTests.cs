@@ -1,3 +1,5 @@
+using System.Text.RegularExpressions;
+
 namespace Compat.Testing.Tests.Recipes;
 
 /// <summary>Each recipe of the page is a test that runs, line for line.</summary>
@@ -21,7 +23,47 @@ public class PageTests
             page);
     }
 
+    [Theory]
+    [InlineData("docs/reference/TEST-CLUSTERS.md", "../Registry/ReferenceRecipeTests.cs")]
+    [InlineData("src/Aspire/README.md", "../../aspire/ReadmeTests.cs")]
+    public void The_examples_of_a_page_are_those_that_run(string page, string tests) =>
+        Assert.Equal(MarkedIn(tests), CodeOf(page).Select(WithoutUsings));
+
+    [Fact]
+    public void The_program_of_the_first_guide_is_the_one_that_runs()
+    {
+        string program = Assert.Single(CodeOf("docs/guides/GETTING-STARTED.md"));
+
+        Assert.Equal($"const string Servers = \"localhost:9092\";\n\n{Assert.Single(MarkedIn("GettingStartedTests.cs"))}", WithoutUsings(program));
+    }
+
+    // The tests do not restore NBomber, so only the program's other lines run.
+    [Fact]
+    public void The_examples_of_the_load_package_have_the_lines_that_run()
+    {
+        string[] page = CodeOf("src/LoadTesting/README.md");
+        string[] tests = MarkedIn("../../loadtesting/ReadmeTests.cs");
+
+        Assert.All(tests[..^1], lines => Assert.Contains(lines, page[0].Replace("\"localhost:9092\"", "kafka.BootstrapServers")));
+        Assert.Equal(tests[^1..], page[1..]);
+    }
+
+    [Fact]
+    public void Each_page_with_an_example_has_a_test()
+    {
+        IEnumerable<string> pages =
+            from folder in (string[])["docs/guides", "docs/reference"]
+            from file in new DirectoryInfo(Path.Combine(Paths.Repository, folder)).GetFiles("*.md")
+            where CodeOf($"{folder}/{file.Name}").Length > 0
+            select file.Name;
+
+        // tests/compat runs the worker for dead letters.
+        Assert.Equal(["DEAD-LETTERS.md", "GETTING-STARTED.md", "TEST-CLUSTERS.md", "TESTING.md"], pages.Order(StringComparer.Ordinal));
+    }
+
     internal static string[] CodeOf(string page) => [.. Blocks(File.ReadAllLines(Path.Combine(Paths.Repository, page)), "```csharp", "```")];
+
+    private static string WithoutUsings(string code) => Regex.Replace(code, @"\A(using [\w.]+;\n)+\n", "");
 
     private static string[] MarkedIn(string file) => [.. Blocks(File.ReadAllLines(Path.Combine(Paths.SourceFolder(), file)), Begin, End)];
 

@@ -70,6 +70,21 @@ class OperationsTest {
     }
 
     @Test
+    void largeCountOutlivesARestoreAndItsCluster(TestKafka kafka) {
+        String lines = ("x".repeat(900_000) + "\n").repeat(40);
+        TestKafka.Snapshot empty = kafka.snapshot();
+        Shop.kcat(kafka.bootstrapServers(), "-P -t orders", lines);
+        List<KafkaRecord> first = kafka.expectCount("orders", 40);
+        kafka.restore(empty);
+        assertEquals(39, first.get(39).offset());
+
+        Shop.kcat(kafka.bootstrapServers(), "-P -t orders", lines);
+        List<KafkaRecord> second = kafka.expectCount("orders", 40);
+        kafka.close();
+        assertEquals(39, second.get(39).offset());
+    }
+
+    @Test
     @CompatKafka(settings = {"listeners=PLAINTEXT://localhost:0,DOCKER://localhost:0",
         "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,DOCKER:PLAINTEXT"})
     void listenerHasItsOwnAddress(TestKafka kafka) {

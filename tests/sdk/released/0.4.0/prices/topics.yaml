@@ -1,1 +1,0 @@
-topics: {prices: {partitions: 6}}
