@@ -33,7 +33,7 @@ internal static class Layers
         ["Testing"] = ["Wire", "Text", "Platform", "Security", "Client", "Schemas", "Operations", "Log", "Replication", "Coordination", "Brokers", "Seeding", "Web"],
     };
 
-    /// <summary>The projects that may use a project's internals. A released public member must stay for ever, so they share those instead.</summary>
+    /// <summary>The projects that may use a project's internals.</summary>
     public static IReadOnlyDictionary<string, string[]> Friends { get; } = new Dictionary<string, string[]>
     {
         ["Platform"] = ["Log", "Testing", "Server"],

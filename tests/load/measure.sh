@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
 # Measures a native binary on Linux and prints the figures of docs/reference/PERFORMANCE.md as a Markdown table.
 #
-#   tests/load/measure.sh [--baseline BASELINE] [--rounds N] [--quick] PROGRAM [SCENARIO...]
+#   tests/load/measure.sh [--baseline BASELINE] [--rounds N] [--no-flush] [--quick] PROGRAM [SCENARIO...]
 #
 # Each scenario runs in four passes with new brokers, because two processes of one binary can differ. A pass alternates between the brokers,
 # backwards in every other round. A figure is the median of all rounds. A ratio is the median of the rounds' ratios, PROGRAM divided by the
 # other, followed by the 95 % confidence interval of that median.
+# All servers flush before each response, whatever their defaults are, or none with --no-flush.
 # --rounds runs one pass with that number of rounds. --quick only shows that the scenarios work.
 # It needs jq and openssl, and strace for stop-slow-disk. COMPAT_LOAD names a built compat-load; without it, the script builds one.
 set -euo pipefail
@@ -21,18 +22,19 @@ fail() {
 }
 
 declare -A programs addresses pids
-quick='' given_rounds='' wrapper=''
+quick='' given_rounds='' wrapper='' flush_messages=1
 while [[ ${1:-} == --* ]]; do
     case $1 in
         --baseline) programs[baseline]=${2:?--baseline needs a program} && shift ;;
         --rounds) given_rounds=${2:?--rounds needs a number} && shift ;;
+        --no-flush) flush_messages=9223372036854775807 ;;
         --quick) quick=yes ;;
         *) fail "unknown option $1" ;;
     esac
     shift
 done
 
-[ $# -gt 0 ] || fail "usage: measure.sh [--baseline BASELINE] [--rounds N] [--quick] PROGRAM [SCENARIO...]; the scenarios are ${all[*]}"
+[ $# -gt 0 ] || fail "usage: measure.sh [--baseline BASELINE] [--rounds N] [--no-flush] [--quick] PROGRAM [SCENARIO...]; the scenarios are ${all[*]}"
 programs[program]=$1
 shift
 [ $# -gt 0 ] || set -- "${all[@]}"
@@ -52,7 +54,7 @@ passes=4
 trap 'stop_servers; rm -rf "$work"' EXIT
 
 # Deleted topics leave the page cache at once. Brokers that run side by side cannot share the schema registry's port.
-readonly common=(--override log.segment.delete.delay.ms=1 --override schema.registry.listeners=)
+readonly common=(--override log.segment.delete.delay.ms=1 --override schema.registry.listeners= --override "log.flush.interval.messages=$flush_messages")
 
 # either FULL QUICK
 either() { if [ -z "$quick" ]; then echo "$1"; else echo "$2"; fi; }
@@ -104,6 +106,7 @@ start_brokers() {
 }
 
 start_bare() {
+    [ "$flush_messages" != 1 ] || set -- "$@" --flush
     "$load" bare --directory "$work/run/bare" "$@" >"$work/run/bare-$pass.log" 2>&1 &
     pids[bare]=$!
     await '^127' "$work/run/bare-$pass.log"
