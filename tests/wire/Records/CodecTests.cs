@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using System.IO.Hashing;
 using Compat.Wire.Records;
 using Compat.Wire.Records.Codecs;
 using CsCheck;
@@ -250,7 +251,7 @@ public class CodecTests
         byte[] length = new byte[4];
         BinaryPrimitives.WriteUInt32LittleEndian(length, (uint)block.Length | Lz4Framing.StoredBlock);
         byte[] checksum = new byte[4];
-        BinaryPrimitives.WriteUInt32LittleEndian(checksum, K4os.Hash.xxHash.XXH32.DigestOf(block));
+        BinaryPrimitives.WriteUInt32LittleEndian(checksum, XxHash32.HashToUInt32(block));
         byte[] stream =
             [4, 0x22, 0x4D, 0x18, .. descriptor, Lz4Framing.DescriptorChecksum(descriptor), .. length, .. block, .. checksum, 0, 0, 0, 0];
         Assert.Equal(block, Decompress(CompressionType.Lz4, stream));

@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using System.IO.Hashing;
 using K4os.Compression.LZ4;
-using K4os.Hash.xxHash;
 
 namespace Compat.Wire.Records.Codecs;
 
@@ -96,7 +96,7 @@ internal sealed class Lz4FrameReader(ReadOnlyMemory<byte> source, int limit) : C
 
         ReadOnlySpan<byte> block = Take((int)length);
         if (_hasBlockChecksums
-            && BinaryPrimitives.ReadUInt32LittleEndian(Take(sizeof(uint))) != XXH32.DigestOf(block))
+            && BinaryPrimitives.ReadUInt32LittleEndian(Take(sizeof(uint))) != XxHash32.HashToUInt32(block))
         {
             throw new WireFormatException("An lz4 block has a wrong checksum.");
         }

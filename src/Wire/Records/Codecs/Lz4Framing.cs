@@ -1,4 +1,4 @@
-using K4os.Hash.xxHash;
+using System.IO.Hashing;
 
 namespace Compat.Wire.Records.Codecs;
 
@@ -26,5 +26,5 @@ internal static class Lz4Framing
 
     internal static int BlockSize(int code) => 1 << ((2 * code) + 8);
 
-    internal static byte DescriptorChecksum(ReadOnlySpan<byte> descriptor) => (byte)(XXH32.DigestOf(descriptor) >> 8);
+    internal static byte DescriptorChecksum(ReadOnlySpan<byte> descriptor) => (byte)(XxHash32.HashToUInt32(descriptor) >> 8);
 }
