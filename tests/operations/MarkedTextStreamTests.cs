@@ -20,9 +20,7 @@ public sealed class MarkedTextStreamTests
     [Theory]
     [InlineData("")]
     [InlineData("EFBB")]
-    [InlineData("EFBBBFFF0A")]
-    [InlineData("FFFE00010A")]
-    [InlineData("FFFE6162630A")]
+    [InlineData("FF610A")]
     [InlineData("61000A00")]
     public void Read_leaves_binary_input_intact(string hex) => Assert.Equal(hex, Convert.ToHexString(ReadAll(Convert.FromHexString(hex))));
 
@@ -30,10 +28,16 @@ public sealed class MarkedTextStreamTests
     public void Read_throws_for_truncated_UTF16() =>
         Assert.Throws<InvalidDataException>(() => ReadAll(Convert.FromHexString("FFFE61000A0062")));
 
-    private static byte[] ReadAll(byte[] input)
+    [Theory]
+    [InlineData("61000A00")]
+    [InlineData("0061000A")]
+    public void Read_refuses_UTF16_without_a_mark_if_the_input_must_be_text(string hex) =>
+        Assert.Throws<InvalidDataException>(() => ReadAll(Convert.FromHexString(hex), InputKind.Text));
+
+    private static byte[] ReadAll(byte[] input, InputKind kind = InputKind.TextOrBinary)
     {
         var output = new MemoryStream();
-        new MarkedTextStream(new MemoryStream(input)).CopyTo(output);
+        new MarkedTextStream(new MemoryStream(input), kind).CopyTo(output);
         return output.ToArray();
     }
 }

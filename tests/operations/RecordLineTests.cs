@@ -30,14 +30,11 @@ public class RecordLineTests
     [InlineData("value\na,b\n", "-|a,b|||")]
     public void Each_dialect_is_read_in_each_encoding(string text, string expected)
     {
-        foreach (Encoding encoding in (Encoding[])[Encoding.UTF8, Encoding.Unicode, Encoding.BigEndianUnicode])
+        foreach (Encoding encoding in (Encoding[])[new UTF8Encoding(), Encoding.UTF8, Encoding.Unicode, Encoding.BigEndianUnicode])
         {
-            foreach (byte[] mark in (byte[][])[[], encoding.GetPreamble()])
-            {
-                RecordLine line = Assert.Single(ReadAll([.. mark, .. encoding.GetBytes($"\r\n{text}")], isCsv: text[0] is not ('{' or '[')));
-                string headers = string.Join(',', line.Headers?.Select(header => $"{header.Key}={Show(header.Value)}") ?? []);
-                Assert.Equal(expected, $"{Show(line.Key.Bytes)}|{Show(line.Value.Bytes)}|{headers}|{line.Partition}|{line.Timestamp}");
-            }
+            RecordLine line = Assert.Single(ReadAll([.. encoding.Preamble, .. encoding.GetBytes($"\r\n{text}")], isCsv: text[0] is not ('{' or '[')));
+            string headers = string.Join(',', line.Headers?.Select(header => $"{header.Key}={Show(header.Value)}") ?? []);
+            Assert.Equal(expected, $"{Show(line.Key.Bytes)}|{Show(line.Value.Bytes)}|{headers}|{line.Partition}|{line.Timestamp}");
         }
 
         static string Show(ReadOnlyMemory<byte>? bytes) => bytes is { } some ? Encoding.UTF8.GetString(some.Span) : "-";

@@ -51,7 +51,7 @@ internal sealed class Samples
     public bool HasAnyFixedKey => _hasFixedKey.Contains(true);
 
     public static Samples Read(string path, bool needsIds, int maxCount, string? valueMessage) =>
-        new(path, SavedText.Decode(HostMachine.ReadFile("--input", path)), needsIds, maxCount) { ValueMessage = valueMessage };
+        new(path, SavedText.Decode(HostMachine.ReadFile("--input", path), path), needsIds, maxCount) { ValueMessage = valueMessage };
 
     public static string? TextOf(ReadOnlyMemory<byte>? bytes) => bytes is { } known ? Encoding.UTF8.GetString(known.Span) : null;
 

@@ -117,7 +117,7 @@ public sealed partial class ConfigProviders(Func<string, string> fullPath, Func<
     private string AsPrefix(string path) => fullPath(path).TrimEnd(Path.DirectorySeparatorChar) + Path.DirectorySeparatorChar;
 
     private string? ReadProperty(string path, string key) =>
-        JavaProperties.Read(_files.ReadText(fullPath(path))).LastOrDefault(property => property.Name == key).Value;
+        JavaProperties.Read(_files.ReadPropertiesText(fullPath(path))).LastOrDefault(property => property.Name == key).Value;
 
     private string? ReadFileIn(string directory, string name)
     {

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Sources;
 using Compat.Platform;
@@ -41,7 +42,9 @@ public sealed class ContainerStart : IDisposable
     /// <exception cref="IOException">The data cannot be moved.</exception>
     public ConfigInputs AddDataDirectory(ConfigInputs inputs, bool mayMove = true)
     {
-        var volume = new DataVolume(Mount.Parse(_files.ReadText("/proc/self/mountinfo")), Dns.GetHostName(), ContainerSystem.HasData);
+        // The path of an unrelated mount may have any bytes.
+        string mounts = Encoding.UTF8.GetString(_files.Read("/proc/self/mountinfo"));
+        var volume = new DataVolume(Mount.Parse(mounts), Dns.GetHostName(), ContainerSystem.HasData);
         inputs = volume.AddTo(inputs);
         string directory = DataVolume.SettingIn(inputs)!.Value;
         string? target = volume.FindMoveTarget(inputs);

@@ -159,7 +159,7 @@ internal static class Bitnami
         string path = $"{translation.ListOf("log.dirs").FirstOrDefault() ?? DataVolume.Own}/meta.properties";
         if (id is { Value: not "1" } && id.Origin.Contains(Prefix, StringComparison.Ordinal)
             && translation.ListOf("controller.quorum.voters").All(voter => voter.StartsWith($"{id.Value}@", StringComparison.Ordinal))
-            && translation.Files.Exists(path) && JavaProperties.Read(translation.Files.ReadText(path)).Any(entry => entry is { Name: "node.id", Value: "1" }))
+            && translation.Files.Exists(path) && JavaProperties.Read(translation.Files.ReadPropertiesText(path)).Any(entry => entry is { Name: "node.id", Value: "1" }))
         {
             translation.Remove("node.id");
             translation.Remove("broker.id");

@@ -36,12 +36,12 @@ internal static class MountedSettings
     private static bool IsOriginal(Translation translation, string path)
     {
         const string Original = "/usr/lib/compat/kraft.properties";
-        return translation.Files.Exists(Original) && translation.Files.ReadText(Original) == translation.Files.ReadText(path);
+        return translation.Files.Exists(Original) && translation.Files.ReadPropertiesText(Original) == translation.Files.ReadPropertiesText(path);
     }
 
     private static bool Add(Translation translation, string path)
     {
-        IReadOnlyList<ConfigAssignment> settings = PropertiesText.Parse(translation.Files.ReadText(path), path);
+        IReadOnlyList<ConfigAssignment> settings = PropertiesText.Parse(translation.Files.ReadPropertiesText(path), path);
         translation.File.InsertRange(0, settings);
         return settings.Count > 0;
     }

@@ -141,8 +141,7 @@ public sealed class JsonLineReader(Stream input, TimeText times) : RecordLineRea
     {
         while (!Rest.IsEmpty || !IsAtEnd)
         {
-            // Files that were joined have byte order marks between their records.
-            if (Rest.Length < 3 && !IsAtEnd)
+            if (Rest.IsEmpty)
             {
                 Fill();
                 continue;
@@ -152,9 +151,6 @@ public sealed class JsonLineReader(Stream input, TimeText times) : RecordLineRea
             {
                 case [(byte)'{', ..]:
                     return true;
-                case [0xEF, 0xBB, 0xBF, ..]:
-                    Consume(2);
-                    break;
                 case [(byte)'[', ..] when !_isInArray:
                 case [(byte)']', ..] when _isInArray:
                     _isInArray = !_isInArray;

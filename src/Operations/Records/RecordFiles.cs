@@ -1,4 +1,3 @@
-using System.Text;
 using Compat.Text.Times;
 
 namespace Compat.Operations.Records;
@@ -91,11 +90,11 @@ public static class RecordFiles
         ReadOnlySpan<byte> line;
         try
         {
-            line = text.PeekLine().TrimStart("\uFEFF \t"u8);
+            line = text.PeekLine();
         }
-        catch (InvalidDataException e) when (e.InnerException is DecoderFallbackException)
+        catch (InvalidDataException e)
         {
-            throw new LineException(1, RecordLineReader.InvalidUtf16);
+            throw new LineException(1, e.Message);
         }
 
         if (TextLineReader.SeparatorOf(line) is { } separator)

@@ -8,8 +8,8 @@ using Compat.Text.Times;
 namespace Compat.Operations.Records;
 
 /// <summary>
-/// Reads records from text, one at a time, so its memory depends only on the largest record. The text is UTF-8 or UTF-16, with or without
-/// a byte order mark.
+/// Reads records from text, one at a time, so its memory depends only on the largest record. The text is UTF-8, or has a
+/// byte order mark.
 /// </summary>
 /// <param name="input">The text. It stays open.</param>
 /// <param name="times">Reads timestamps.</param>
@@ -17,8 +17,6 @@ public abstract class RecordLineReader(Stream input, TimeText times) : IDisposab
 {
     /// <summary>The text of one record.</summary>
     public const int MaxRecordBytes = 256 << 20;
-
-    internal const string InvalidUtf16 = "The text from here on is not valid UTF-16. Save the file as UTF-8.";
 
     private const int ChunkBytes = 64 << 10;
 
@@ -157,9 +155,9 @@ public abstract class RecordLineReader(Stream input, TimeText times) : IDisposab
             IsAtEnd = count == 0;
             _buffer.Write(_chunk.AsSpan(0, count));
         }
-        catch (InvalidDataException e) when (e.InnerException is DecoderFallbackException)
+        catch (InvalidDataException e)
         {
-            throw Error(InvalidUtf16);
+            throw Error(e.Message);
         }
     }
 }

@@ -1,14 +1,13 @@
 using System.Buffers;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Compat.Text;
 
 namespace Compat.Operations.States;
 
 /// <summary>Reads and writes state.json. Unknown members are ignored, so a later release may add some in the same format.</summary>
 internal static class StateJson
 {
-    private static ReadOnlySpan<byte> ByteOrderMark => [0xEF, 0xBB, 0xBF];
-
     public static void Write(SavedState state, IBufferWriter<byte> output)
     {
         using var json = new Utf8JsonWriter(output, new JsonWriterOptions { Indented = true });
@@ -18,11 +17,7 @@ internal static class StateJson
 
     public static SavedState Read(ReadOnlySpan<byte> text)
     {
-        if (text.StartsWith(ByteOrderMark))
-        {
-            text = text[ByteOrderMark.Length..];
-        }
-
+        text = text[SavedText.LengthOfUtf8Mark(text)..];
         CheckSyntax(text);
         try
         {

@@ -44,9 +44,13 @@ public class SettingFiles
         }
     }
 
-    /// <summary>The text of a file, in whatever encoding an editor has saved it.</summary>
+    /// <summary>The text of a file, by the rules of <see cref="SavedText"/>.</summary>
     /// <exception cref="IOException">It cannot be read; the message is one line for the user.</exception>
-    public string ReadText(string path) => SavedText.Decode(Read(path));
+    public string ReadText(string path) => SavedText.Decode(Read(path), path);
+
+    /// <summary>The text of a properties file, which may also be Latin-1.</summary>
+    /// <exception cref="IOException">It cannot be read; the message is one line for the user.</exception>
+    public string ReadPropertiesText(string path) => SavedText.DecodeProperties(Read(path), path);
 
     /// <summary>Whether there is a file.</summary>
     public virtual bool Exists(string path) => File.Exists(path);

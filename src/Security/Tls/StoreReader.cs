@@ -5,7 +5,6 @@ using System.Text.RegularExpressions;
 using Compat.Platform;
 using Compat.Platform.Files;
 using Compat.Security.Configuration;
-using Compat.Text;
 
 namespace Compat.Security.Tls;
 
@@ -72,8 +71,15 @@ internal static partial class StoreReader
         byte[] bytes = files.Read(store.Location!);
         string text = bytes.Length < MinStoreBytes ? throw new StoreException("it is empty")
             : JksStore.IsJks(bytes) || IsPkcs12(bytes) ? ""
-            : SavedText.Decode(bytes);
+            : ReadLeniently(bytes);
         return (bytes, text.Contains(PemMark, StringComparison.Ordinal) ? Unfold(text) : null);
+    }
+
+    // PEM blocks are ASCII, and any bytes may stand between them.
+    private static string ReadLeniently(byte[] bytes)
+    {
+        using var reader = new StreamReader(new MemoryStream(bytes));
+        return reader.ReadToEnd();
     }
 
     private static KeyAndChain ReadPemKey(StoreConfig store, string pem)

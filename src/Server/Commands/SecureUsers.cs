@@ -26,7 +26,7 @@ internal static class SecureUsers
         (string Name, string Password)[] users =
         [
             .. line.Users,
-            .. line.UserFiles.SelectMany(file => ParseLines(SavedText.Decode(file == "-" ? HostMachine.ReadStandardInput(Option) : HostMachine.ReadFile(Option, file)), $"{Option} {file}")),
+            .. line.UserFiles.SelectMany(ReadFile),
             .. ParseLines(variable, Variable),
         ];
         return users.Length > 0 ? users : throw new FormatException($"--secure needs a user: {Option} FILE, {Variable} or --user NAME:PASSWORD");
@@ -47,4 +47,11 @@ internal static class SecureUsers
         .Where(line => line.Item is not ("" or ['#', ..]))
         .Select(line => Parse(line.Item, $"line {line.Index + 1} of {origin} is malformed; a user"))
         .Select(user => (user.Name.TrimEnd(), user.Password.TrimStart()));
+
+    private static IEnumerable<(string Name, string Password)> ReadFile(string file)
+    {
+        string origin = $"{Option} {file}";
+        byte[] content = file == "-" ? HostMachine.ReadStandardInput(Option) : HostMachine.ReadFile(Option, file);
+        return ParseLines(SavedText.Decode(content, origin), origin);
+    }
 }

@@ -37,5 +37,5 @@ internal static class BrokerSettingsReader
 
     /// <summary>The settings of <c>--config</c>.</summary>
     public static IReadOnlyList<ConfigAssignment> ReadFile(CommandLine line) =>
-        line.ConfigFile is { } file ? PropertiesText.Parse(SavedText.Decode(HostMachine.ReadConfigFile(file)), file) : [];
+        line.ConfigFile is { } file ? PropertiesText.Parse(SavedText.DecodeProperties(HostMachine.ReadConfigFile(file), file), file) : [];
 }

@@ -49,8 +49,16 @@ public sealed partial class YamlReader
             throw new FormatException($"{file}: the file is larger than {MaxBytes / 1024 / 1024} MB; split it");
         }
 
-        // Files that were joined have a byte-order mark at the start of each part.
-        string text = SavedText.Decode(content).Replace("\n\uFEFF", "\n", StringComparison.Ordinal).TrimStart('\uFEFF');
+        string text;
+        try
+        {
+            text = SavedText.Decode(content, file);
+        }
+        catch (IOException e)
+        {
+            throw new FormatException(e.Message, e);
+        }
+
         if (file.EndsWith(".json", StringComparison.OrdinalIgnoreCase))
         {
             // Editors allow comment lines in JSON, whose strings cannot span lines.

@@ -49,14 +49,17 @@ public sealed class ToolFiles(string workingDirectory = "")
     /// <summary>The content of a file.</summary>
     public byte[] ReadBytes(string path) => SettingFiles.Read(path, FullPath(path), () => OpenRead(path), MaxTextBytes);
 
-    /// <summary>The text of a file, in any encoding that an editor saves.</summary>
-    public string ReadText(string path) => SavedText.Decode(ReadBytes(path));
+    /// <summary>The text of a file, by the rules of <see cref="SavedText"/>.</summary>
+    public string ReadText(string path) => SavedText.Decode(ReadBytes(path), path);
+
+    /// <summary>The text of a properties file, which may also be Latin-1.</summary>
+    public string ReadPropertiesText(string path) => SavedText.DecodeProperties(ReadBytes(path), path);
 
     /// <summary>A Java properties file.</summary>
     public Dictionary<string, string> ReadProperties(string path)
     {
         Dictionary<string, string> properties = [];
-        foreach ((_, string name, string value) in JavaProperties.Read(ReadText(path)))
+        foreach ((_, string name, string value) in JavaProperties.Read(ReadPropertiesText(path)))
         {
             properties[name] = value;
         }

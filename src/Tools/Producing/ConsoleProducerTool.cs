@@ -166,7 +166,14 @@ internal sealed class ConsoleProducerTool(ToolRun run, RecordSender sender, Line
         try
         {
             Prompt();
-            await new LineReader(run.Context.Input, sender.MaxLineBytes, Send, Refuse).ReadAsync(run.Interrupted);
+
+            // Kafka's tool sends any bytes. Lines for a schema are JSON text.
+            Stream input = serializer is null ? run.Context.Input : new MarkedTextStream(run.Context.Input);
+            await new LineReader(input, sender.MaxLineBytes, Send, Refuse).ReadAsync(run.Interrupted);
+        }
+        catch (InvalidDataException e)
+        {
+            throw new ToolException(e.Message);
         }
         finally
         {
@@ -183,7 +190,7 @@ internal sealed class ConsoleProducerTool(ToolRun run, RecordSender sender, Line
     private void Send(ReadOnlyMemory<byte> line)
     {
         _lineNumber++;
-        if (serializer is null || RecordSerializer.HasText(ref line))
+        if (serializer is null || RecordSerializer.HasText(line))
         {
             ProducerRecord record = format.Parse(sender.Topic, line, _lineNumber);
             record = serializer?.Serialize(record, _lineNumber) ?? record;

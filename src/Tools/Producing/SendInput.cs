@@ -135,7 +135,7 @@ internal sealed class SendInput
     /// <exception cref="ToolException">The line is invalid.</exception>
     public void SendLine(ReadOnlyMemory<byte> line, long number, Action<ProducerRecord> send)
     {
-        if (!TakesBlankLines && !RecordSerializer.HasText(ref line))
+        if (!TakesBlankLines && !RecordSerializer.HasText(line))
         {
             return;
         }

@@ -262,7 +262,7 @@ internal static class RedriveTool
             byte[] bytes = HostMachine.ReadFile("--command-config", run.Files.Exists(file) ? run.Files.FullPath(file) : file);
             try
             {
-                foreach ((_, string name, string value) in JavaProperties.Read(SavedText.Decode(bytes)))
+                foreach ((_, string name, string value) in JavaProperties.Read(SavedText.DecodeProperties(bytes, file)))
                 {
                     properties[name] = value;
                 }

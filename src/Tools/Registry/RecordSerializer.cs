@@ -38,12 +38,8 @@ internal sealed class RecordSerializer
         }
     }
 
-    /// <summary>Removes the byte-order mark that Windows puts before a first line. False for a blank line, which is no JSON value and is skipped.</summary>
-    public static bool HasText(ref ReadOnlyMemory<byte> line)
-    {
-        line = line.Span.StartsWith("\uFEFF"u8) ? line[3..] : line;
-        return !line.Span.Trim((byte)' ').IsEmpty;
-    }
+    /// <summary>False for a blank line, which is no JSON value and is skipped.</summary>
+    public static bool HasText(ReadOnlyMemory<byte> line) => !line.Span.Trim((byte)' ').IsEmpty;
 
     /// <exception cref="ToolException">The record does not fit, or the registry refuses the schema.</exception>
     public ProducerRecord Serialize(in ProducerRecord record, long lineNumber)

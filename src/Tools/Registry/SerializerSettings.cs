@@ -65,8 +65,6 @@ internal sealed class SerializerSettings(Dictionary<string, string> properties, 
             return null;
         }
 
-        // A shell's $(cat FILE) keeps the byte-order mark.
-        text = text.TrimStart('\uFEFF');
         List<RemoteReference> references = ReadReferences();
         if (Own("refs") is null && Own("schema") is null && Own("schema.file") is { } path)
         {

@@ -49,7 +49,7 @@ internal static class LinksTool
 
     private static bool IsForeign(ToolFiles files, string path, string program) => files.LinkTarget(path) is { } target
         ? target != program && Path.GetFileName(target) != "compat"
-        : files.DirectoryExists(path) || (files.Exists(path) && !files.ReadText(path).Contains(Mark, StringComparison.Ordinal));
+        : files.DirectoryExists(path) || (files.Exists(path) && files.ReadBytes(path).AsSpan().IndexOf(Encoding.UTF8.GetBytes(Mark)) < 0);
 
     private static void Create(ToolFiles files, string path, IReadOnlyList<string> program, string tool)
     {

@@ -84,7 +84,7 @@ internal static class StorageTool
     private static NodeSettings SettingsOf(ToolRun run)
     {
         string file = run.Arguments.Text("config")!;
-        return run.Context.ReadNodeSettings!(file, run.Files.ReadText(file));
+        return run.Context.ReadNodeSettings!(file, run.Files.ReadPropertiesText(file));
     }
 
     private static IStorage StorageOf(ToolRun run) => run.Context.CreateStorage!();

@@ -80,10 +80,10 @@ public class PropertiesTextTests
     {
         const string Text = "broker.rack=Z\u00fcrich";
         Encoding encoding = Encoding.GetEncoding(name);
-        Assert.Equal(Text, SavedText.Decode([.. encoding.Preamble, .. encoding.GetBytes(Text)]));
+        Assert.Equal(Text, SavedText.DecodeProperties([.. encoding.Preamble, .. encoding.GetBytes(Text)], "f"));
         if (name == "utf-8")
         {
-            Assert.Equal(Text, SavedText.Decode(encoding.GetBytes(Text)));
+            Assert.Equal(Text, SavedText.DecodeProperties(encoding.GetBytes(Text), "f"));
         }
     }
 

@@ -1,9 +1,7 @@
-using System.Text;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Sources;
 using Compat.Platform.Processes;
 using Compat.Server.Settings;
-using Compat.Text;
 
 namespace Compat.Brokers.Tests.Configuration;
 
@@ -66,12 +64,6 @@ public class TypedSettingsTests
     [InlineData("log.message.timestamp.difference.max.ms", null)]
     [InlineData("listener.name.", null)]
     public void An_unknown_name_gets_a_suggestion_if_one_is_close(string name, string? expected) => Assert.Equal(expected, SettingNames.Suggest(name));
-
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void A_file_in_UTF_16_needs_no_byte_order_mark(bool isBigEndian) =>
-        Assert.Equal("a=ü", SavedText.Decode(new UnicodeEncoding(isBigEndian, byteOrderMark: false).GetBytes("a=ü")));
 
     [Theory]
     [InlineData(9192, "/home/me/data-9192")]

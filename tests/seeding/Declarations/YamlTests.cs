@@ -30,8 +30,8 @@ public sealed class YamlTests
     [InlineData("utf-8", true, "\r\n")]
     [InlineData("utf-8", false, "\r")]
     [InlineData("utf-16", true, "\r\n")]
-    [InlineData("utf-16BE", false, "\n")]
-    [InlineData("latin1", false, " \n\n")]
+    [InlineData("utf-16BE", true, "\n")]
+    [InlineData("utf-8", false, " \n\n")]
     public void A_file_is_read_however_an_editor_saved_it(string encodingName, bool hasMark, string lineEnd)
     {
         var encoding = Encoding.GetEncoding(encodingName);

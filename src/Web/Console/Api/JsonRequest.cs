@@ -1,4 +1,3 @@
-using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Compat.Text;
@@ -19,11 +18,7 @@ internal static class JsonRequest
     /// <param name="subject">The subject of an error message, such as "Line 3".</param>
     public static JsonElement ParseObject(ReadOnlyMemory<byte> text, string subject)
     {
-        if (text.Span.StartsWith(Encoding.UTF8.Preamble))
-        {
-            text = text[Encoding.UTF8.Preamble.Length..];
-        }
-
+        text = text[SavedText.LengthOfUtf8Mark(text.Span)..];
         JsonElement root;
         try
         {

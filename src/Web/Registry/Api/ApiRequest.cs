@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text;
 using System.Text.Json;
 using Compat.Schemas.Formats;
 using Compat.Schemas.Registry;
@@ -74,7 +73,7 @@ internal sealed class ApiRequest
 
     private JsonElement ParseBody()
     {
-        ReadOnlySpan<byte> text = Content.Span.StartsWith(Encoding.UTF8.Preamble) ? Content.Span[Encoding.UTF8.Preamble.Length..] : Content.Span;
+        ReadOnlySpan<byte> text = Content.Span;
         try
         {
             JsonElement body = text.Trim(" \t\r\n"u8).IsEmpty ? default : SchemaJson.Parse(text, "The request's body", allowTrailingText: true);
