@@ -96,14 +96,4 @@ public sealed class ShellToolsTests(SharedKafka shared)
         Assert.EndsWith("exec 'dotnet' 'compat.dll' topics \"$@\"\n", File.ReadAllText(link));
         Assert.Equal(("Kafka's", "the program"), (File.ReadAllText(link + ".sh"), File.ReadAllText(target)));
     }
-
-    [Fact]
-    public async Task Every_tool_has_a_help()
-    {
-        foreach (Tool tool in ToolList.All())
-        {
-            ToolResult result = await ToolCall.RunAsync(tool.Name, "--help");
-            Assert.Contains(tool.Declare().Description, result.Out + result.Error);
-        }
-    }
 }

@@ -19,6 +19,9 @@ public sealed record StartCommand
     /// <summary>Whether it is part of a shell command.</summary>
     internal bool IsInShell { get; private init; }
 
+    /// <summary>Whether <see cref="FindIn"/> saw a request for the help among its arguments.</summary>
+    private bool IsHelp { get; init; }
+
     /// <summary>The index of the argument that begins such a command; the number of arguments if none does.</summary>
     /// <param name="arguments">The program's arguments.</param>
     /// <param name="takesValue">Whether an argument is an option of the program that takes the next one as its value.</param>
@@ -32,6 +35,23 @@ public sealed record StartCommand
 
         string first = index < arguments.Count ? arguments[index].Split(' ')[0] : "";
         return IsScript(first) || IsServerStart(first) || IsShell(first) || first == "start" || NameOf(first) is "redpanda" or "rpk" ? index : arguments.Count;
+    }
+
+    /// <summary>Whether such a command asks for the help. In a shell's script, the options of other commands do not count.</summary>
+    public static bool AsksForHelp(IReadOnlyList<string> arguments)
+    {
+        if (arguments.Count == 0)
+        {
+            return false;
+        }
+
+        if (!IsShell(arguments[0]))
+        {
+            return HasHelp(WordsOf(arguments));
+        }
+
+        StartCommand? found = FindIn(string.Join(' ', arguments.Skip(1)), new Dictionary<string, string>(), MostShellLevels);
+        return found?.IsHelp ?? HasHelp(arguments);
     }
 
     /// <exception cref="ConfigException">The command starts no broker.</exception>
@@ -49,8 +69,7 @@ public sealed record StartCommand
                 : throw new ConfigException($"the {NameOf(arguments[0])} command names no start script of Kafka, and this program is not a shell; make the shell the entrypoint");
         }
 
-        // Redpanda's entrypoint splits its arguments at white space, so files write "--smp 1" as one.
-        string[] words = IsServerStart(arguments[0]) ? [.. arguments] : Split(string.Join(' ', arguments));
+        string[] words = WordsOf(arguments);
         return words.SkipWhile(word => IsScript(word) || NameOf(word) == "rpk").ToArray() switch
         {
             [] or ["start"] when NameOf(words[0]) != "rpk" => new StartCommand(),
@@ -60,6 +79,8 @@ public sealed record StartCommand
             _ => throw new ConfigException($"this {NameOf(words[0])} command is not supported; use redpanda start, a start script without arguments, or a tool that --help lists"),
         };
     }
+
+    internal static bool HasHelp(IEnumerable<string> words) => words.TakeWhile(word => word != "--").Any(word => word is "--help" or "-h");
 
     /// <summary>The last start command of a script. Earlier commands often name the start script to edit it.</summary>
     private static StartCommand? FindIn(string script, IReadOnlyDictionary<string, string> variables, int levels)
@@ -76,13 +97,16 @@ public sealed record StartCommand
                     : null;
                 if (found is not null)
                 {
-                    return found;
+                    return found with { IsHelp = found.IsHelp || HasHelp(rest) };
                 }
             }
         }
 
         return null;
     }
+
+    // Redpanda's entrypoint splits its arguments at white space, so files write "--smp 1" as one.
+    private static string[] WordsOf(IReadOnlyList<string> arguments) => IsServerStart(arguments[0]) ? [.. arguments] : Split(string.Join(' ', arguments));
 
     // A backslash by itself continues a line of the compose file.
     private static string[] Split(string text) => Array.FindAll(text.Split((char[]?)null), word => word is not ("" or "\\"));

@@ -1,4 +1,5 @@
 using Compat.Brokers.Logging;
+using Compat.Images.Commands;
 using Compat.Images.ZooKeeper;
 using Compat.Images.ZooKeeper.Protocol;
 using Compat.Platform.Network;
@@ -21,9 +22,9 @@ public sealed class LegacyTool(IChannelDialer dialer, TimeProvider time, TextWri
     /// <summary>How long a call waits for ZooKeeper and a broker. It is the tools' default.api.timeout.ms.</summary>
     internal TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(60);
 
-    /// <summary>Whether a call is in the default image and has such an option.</summary>
+    /// <summary>Whether a call is in the default image and has such an option. A call for the help must not reach ZooKeeper.</summary>
     public static bool Applies(string[] arguments, Func<string, string?> variable) =>
-        variable("COMPAT_IMAGE") is { Length: > 0 } && !new LegacyArguments(arguments).Split()[0].SequenceEqual(arguments);
+        variable("COMPAT_IMAGE") is { Length: > 0 } && !StartCommand.HasHelp(arguments) && !new LegacyArguments(arguments).Split()[0].SequenceEqual(arguments);
 
     /// <summary>Runs the call and returns its exit code.</summary>
     /// <param name="tool">The tool's name without <c>kafka-</c>.</param>

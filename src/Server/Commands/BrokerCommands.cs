@@ -12,6 +12,7 @@ internal static class BrokerCommands
     public static Command DeclareBroker(string description = "") => new(Dialect.Broker, description)
     {
         Options = [.. ClusterOptions.Location(), .. ClusterOptions.Security(), .. OtherOptions()],
+        StopsAtFirstWord = true,
     };
 
     // A health check may repeat the broker's whole command line.

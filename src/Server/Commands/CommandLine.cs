@@ -87,7 +87,7 @@ internal sealed record CommandLine
         Command command = isStatus ? BrokerCommands.DeclareStatus() : BrokerCommands.DeclareBroker();
         int own = StartCommand.IndexIn(arguments, command.TakesValue);
         ParsedArguments parsed = command.Parse([.. arguments.Take(own)]);
-        if (parsed.Has("help"))
+        if (parsed.Has("help") || StartCommand.AsksForHelp([.. arguments.Skip(own)]))
         {
             output.Write(isStatus ? command.Help($"compat {BrokerCommands.Status}") : ProgramHelp.Describe());
             return null;

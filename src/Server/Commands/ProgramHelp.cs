@@ -15,7 +15,7 @@ internal static class ProgramHelp
     public static string[] ExpandAliases(string[] arguments) => arguments switch
     {
         ["help"] or ["help", "help" or "start"] => ["--help"],
-        ["help", "tools"] => arguments,
+        ["help", "tools", ..] => ["help", "tools"],
         ["help", .. var command] => ExpandAliases([.. command, "--help"]),
         ["version", .. var rest] => ["--version", .. rest],
         _ => arguments,

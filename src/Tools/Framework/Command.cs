@@ -105,7 +105,21 @@ public sealed class Command
             Dialect.Broker => BrokerDialectParser.Parse,
             _ => JoptParser.Parse,
         };
-        parse(this, result);
+        Option help = result.Declared.First(option => option.Name == "help");
+        bool asksForHelp = HasHelp(result.Raw, help);
+        try
+        {
+            parse(this, result);
+        }
+        catch (UsageException) when (asksForHelp)
+        {
+            // A user who asks for the help has often not finished the other arguments.
+        }
+
+        if (asksForHelp)
+        {
+            result.Add(help);
+        }
     }
 
     /// <summary>The options that a user can write, for this tool or for one of its subcommands.</summary>
@@ -127,5 +141,27 @@ public sealed class Command
         }
 
         return options;
+    }
+
+    /// <summary>Whether the command's own arguments ask for the help. <c>--help</c> counts even where a value is due, so that it never starts work.</summary>
+    private bool HasHelp(IReadOnlyList<string> words, Option help)
+    {
+        bool isValue = false;
+        foreach (string word in words)
+        {
+            if (isValue ? word == "--help" : help.IsWrittenAs(word))
+            {
+                return true;
+            }
+
+            if (!isValue && (word == "--" || (StopsAtFirstWord && !word.StartsWith('-'))))
+            {
+                return false;
+            }
+
+            isValue = !isValue && TakesValue(word);
+        }
+
+        return false;
     }
 }

@@ -67,7 +67,7 @@ public sealed class CommandTests : IDisposable
     [InlineData("unexpected argument \"second\"", "--config", "first", "second")]
     [InlineData("unknown option --", "--version", "--")]
     [InlineData("unexpected argument \"compat\"", "compat", "--version")]
-    [InlineData("unknown option --nothing", "--help", "--nothing")]
+    [InlineData("did you mean compat topics?", "topic", "--help")]
     public Task An_option_takes_exactly_the_next_argument(string expected, params string[] arguments) => AssertRefusedAsync(expected, arguments);
 
     [Fact]
