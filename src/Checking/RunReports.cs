@@ -39,7 +39,7 @@ internal static class RunReports
         try
         {
             IStorage storage = HostMachine.CreateStorage();
-            storage.CreateDirectory(stage.Options.Artifacts);
+            storage.CreateDirectoryDurably(stage.Options.Artifacts);
             using var file = new PendingFile($"{stem}.log");
             await file.Stream.WriteAsync(Encoding.UTF8.GetBytes(log), stage.Cancellation);
             file.Complete();

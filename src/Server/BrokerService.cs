@@ -90,7 +90,7 @@ internal sealed partial class BrokerService : IHostedService
         }
 
         _brokers[0].WarnOfUnknownSettings();
-        if (_secure?.Warning is { } warning)
+        foreach (string warning in _secure?.Warnings ?? [])
         {
             LogWarning(warning);
         }

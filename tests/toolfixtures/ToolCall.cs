@@ -68,7 +68,8 @@ public sealed class ToolCall : IDisposable
         var files = new ToolFiles(Directory);
         foreach ((string name, string text) in Files)
         {
-            files.WriteText(name, text);
+            System.IO.Directory.CreateDirectory(Path.GetDirectoryName(files.FullPath(name))!);
+            File.WriteAllText(files.FullPath(name), text);
         }
 
         int exitCode = await run(new ToolContext

@@ -251,6 +251,19 @@ public sealed class SchemaToolsTests(SharedKafka shared) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Send_refuses_a_schema_in_Windows_1252()
+    {
+        const byte Euro = 0x80;
+        using var call = new ToolCall();
+        File.WriteAllBytes(Path.Combine(call.Directory, "price.avsc"), [.. "{\"type\":\"enum\",\"name\":\"A\",\"symbols\":[\"B\"],\n\"doc\":\""u8, Euro, .. "\"}"u8]);
+
+        ToolResult refused = await call.StartAsync("send", "-b", shared.Address, _topic, "--registry", Url, "--schema", "price.avsc", "\"B\"");
+
+        Assert.Equal(1, refused.ExitCode);
+        Assert.Contains("price.avsc: Line 2 has bytes that are not UTF-8", refused.Error);
+    }
+
+    [Fact]
     public async Task Send_encodes_the_key_of_a_tombstone_if_keys_have_a_schema()
     {
         (await ProduceAsync("avro", "1\t2", "value.schema=\"int\"", "key.schema=\"long\"", "parse.key=true")).Succeeded();

@@ -34,7 +34,7 @@ internal static partial class ContainerSystem
 
     public static bool IsLink(string path) => new FileInfo(path).LinkTarget is not null;
 
-    public static void CreateDirectory(string path) => Directory.CreateDirectory(path);
+    public static void CreateDirectory(string path) => new FileSystemStorage().CreateDirectoryDurably(path);
 
     public static bool IsWriteDenied(string path) => Access(path, WriteAccess) != 0 && Marshal.GetLastPInvokeError() == PermissionDenied;
 

@@ -52,7 +52,8 @@ internal sealed class DataMove(IStorage storage, string source, string target)
                 locks.Add(Lock(directory));
             }
 
-            CreateDurably(target);
+            // The copy must survive a power failure after the source is deleted, and so must the directories above it.
+            storage.CreateDirectoryDurably(target);
             locks.Add(Lock(target));
 
             // Another container may have filled the target before the lock was taken.
@@ -70,19 +71,6 @@ internal sealed class DataMove(IStorage storage, string source, string target)
         {
             locks.ForEach(held => held.Dispose());
         }
-    }
-
-    // The copy must survive a power failure after the source is deleted, and so must the directories above it.
-    private void CreateDurably(string directory)
-    {
-        if (storage.DirectoryExists(directory) || Path.GetDirectoryName(directory) is not { } parent)
-        {
-            return;
-        }
-
-        CreateDurably(parent);
-        storage.CreateDirectory(directory);
-        storage.FlushDirectory(parent);
     }
 
     private IDisposable Lock(string directory) =>

@@ -3,6 +3,7 @@ using Compat.Brokers.Hosting;
 using Compat.Images.ZooKeeper.Protocol;
 using Compat.Log;
 using Compat.Platform.Background;
+using Compat.Platform.Files;
 using Compat.Platform.Network;
 using Compat.Replication.Metadata;
 using Compat.Wire;
@@ -105,7 +106,7 @@ public sealed partial class ZooKeeperDiscovery : IClusterDiscovery
         if (place.Peers.Count > 0)
         {
             // This comes before meta.properties. After a crash, a directory with a cluster id and no peers would found that cluster a second time.
-            _options.Storage.CreateDirectory(_directory);
+            _options.Storage.CreateDirectoryDurably(_directory);
             state.Write(_options.Storage, _directory);
             _saved = state;
         }

@@ -224,8 +224,9 @@ public sealed partial class LogDirectory : IDisposable
     {
         if (!Storage.DirectoryExists(Path))
         {
-            Storage.CreateDirectory(Path);
-            MaybeFlushName(options);
+            // Losing the name of the directory or of a parent would lose all its content.
+            Action<string> create = options.FlushOnClose ? Storage.CreateDirectoryDurably : Storage.CreateDirectory;
+            create(Path);
         }
 
         _lock = Storage.TryLock(PathOf(LockName))
@@ -263,22 +264,6 @@ public sealed partial class LogDirectory : IDisposable
         {
             WasCleanlyShutDown = true;
             CleanShutdownEpoch = _restart.BrokerEpoch;
-        }
-    }
-
-    // Losing the directory's entry would lose all its content. The entry cannot be flushed without read permission on the parent.
-    private void MaybeFlushName(LogManagerOptions options)
-    {
-        try
-        {
-            if (options.FlushOnClose && System.IO.Path.GetDirectoryName(System.IO.Path.GetFullPath(Path)) is { } parent)
-            {
-                Storage.FlushDirectory(parent);
-            }
-        }
-        catch (IOException)
-        {
-            // The directory is usable anyway.
         }
     }
 

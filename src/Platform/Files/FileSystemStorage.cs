@@ -21,7 +21,7 @@ public sealed partial class FileSystemStorage : IStorage
     // F_FULLFSYNC. On macOS fsync leaves what it writes in the cache of the device.
     private const int MacFullFlush = 51;
 
-    private long _journalFlushes;
+    private static long _journalFlushes;
 
     /// <summary>
     /// Files with handles from this one on are closed again, as if there were none left: the operating system gives the lowest that is free, and
@@ -310,9 +310,10 @@ public sealed partial class FileSystemStorage : IStorage
 
     // Windows has no call for a directory. But NTFS writes what happens to names into one journal, in order, and a flushed file has it on the
     // device up to its own creation.
-    private void FlushJournal(string directory)
+    private static void FlushJournal(string directory)
     {
-        string path = Path.Combine(directory, $".{Interlocked.Increment(ref _journalFlushes)}.tmp");
+        // Other storages and other processes may flush the same directory at the same time.
+        string path = Path.Combine(directory, $".{Environment.ProcessId}-{Interlocked.Increment(ref _journalFlushes)}.tmp");
         using SafeFileHandle file = File.OpenHandle(path, FileMode.Create, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete, FileOptions.DeleteOnClose);
         RandomAccess.Write(file, [1], 0);
         RandomAccess.FlushToDisk(file);

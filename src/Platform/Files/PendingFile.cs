@@ -37,11 +37,15 @@ public sealed class PendingFile : IDisposable
     /// <summary>The content. It has no buffer.</summary>
     public Stream Stream => _file;
 
+    /// <summary>Flushes the directory.</summary>
+    internal IStorage Storage { get; init; } = new FileSystemStorage();
+
     /// <summary>Creates an empty file that only its owner may read.</summary>
     /// <exception cref="IOException">It exists, or cannot be created.</exception>
     public static void CreateEmpty(string path) => Create(path).Dispose();
 
-    /// <summary>Flushes the file and gives it its name, which replaces an earlier file. Returns its length.</summary>
+    /// <summary>Gives the file its name, which replaces an earlier file. Both then survive a power failure. Returns its length.</summary>
+    /// <exception cref="IOException">It cannot be renamed, or a flush failed.</exception>
     public long Complete()
     {
         long length = _file.Length;
@@ -56,6 +60,7 @@ public sealed class PendingFile : IDisposable
 
         _file.Dispose();
         File.Move(_temporary, _path, overwrite: true);
+        Storage.FlushName(_path);
         return length;
     }
 

@@ -10,6 +10,12 @@ public class SettingFiles
 {
     private const int MostBytes = 16 * 1024 * 1024;
 
+    /// <summary>Whether <see cref="Write"/> flushes. Only a file that is useless after this process ends can do without.</summary>
+    public bool IsDurable { get; init; } = true;
+
+    /// <summary>Creates and flushes directories.</summary>
+    internal IStorage Storage { get; init; } = new FileSystemStorage();
+
     /// <summary>The content of a file.</summary>
     /// <exception cref="IOException">It cannot be read; the message is one line for the user.</exception>
     public virtual byte[] Read(string path) => Read(path, path, () => File.OpenRead(path), MostBytes);
@@ -59,7 +65,7 @@ public class SettingFiles
     /// <param name="path">The file's path.</param>
     /// <param name="content">The new content.</param>
     /// <param name="isSecret">Whether only its owner may read it.</param>
-    /// <exception cref="IOException">It cannot be written.</exception>
+    /// <exception cref="IOException">It cannot be written, or a flush failed.</exception>
     public virtual void Write(string path, ReadOnlySpan<byte> content, bool isSecret)
     {
         string temporary = $"{path}.tmp";
@@ -67,16 +73,24 @@ public class SettingFiles
         using (FileStream file = new(temporary, OptionsOf(FileMode.CreateNew, isSecret)))
         {
             file.Write(content);
+            if (IsDurable)
+            {
+                FileSystemStorage.Flush(file.SafeFileHandle, path);
+            }
         }
 
         File.Move(temporary, path, overwrite: true);
+        if (IsDurable)
+        {
+            Storage.FlushName(path);
+        }
     }
 
     /// <summary>Takes an exclusive lock on a file, and creates its directory if necessary; null if another process holds the lock.</summary>
     /// <exception cref="IOException">The directory cannot be created.</exception>
     public virtual IDisposable? TryLock(string path)
     {
-        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        Storage.CreateDirectoryDurably(Path.GetDirectoryName(path)!);
         try
         {
             return new FileStream(path, OptionsOf(FileMode.OpenOrCreate, isSecret: true));
@@ -89,7 +103,7 @@ public class SettingFiles
 
     private static FileStreamOptions OptionsOf(FileMode mode, bool isSecret)
     {
-        FileStreamOptions options = new() { Mode = mode, Access = FileAccess.Write, Share = FileShare.None };
+        FileStreamOptions options = new() { Mode = mode, Access = FileAccess.Write, Share = FileShare.None, BufferSize = 0 };
         if (!OperatingSystem.IsWindows())
         {
             options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite | (isSecret ? UnixFileMode.None : UnixFileMode.GroupRead | UnixFileMode.OtherRead);

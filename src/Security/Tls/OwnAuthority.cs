@@ -43,6 +43,9 @@ public sealed class OwnAuthority(SettingFiles files, string directory, TimeProvi
     /// <summary>The key store of the broker.</summary>
     public string ServerFile => Path.Combine(directory, ServerName);
 
+    /// <summary>Says that <see cref="PrepareAsync"/> has replaced an authority that clients may trust; null if it has not.</summary>
+    public string? Warning { get; private set; }
+
     private string KeyFile => Path.Combine(directory, "ca.key");
 
     private string LockFile => Path.Combine(directory, "ca.lock");
@@ -62,17 +65,19 @@ public sealed class OwnAuthority(SettingFiles files, string directory, TimeProvi
             return;
         }
 
+        // New files look complete even if their flush has failed.
+        bool wasUsable = IsComplete(names, RequiredLife);
         try
         {
             // Several brokers may start at once, and they must share one authority.
             using IDisposable alone = await LockAsync();
-            using X509Certificate2 authority = ReadAuthority(WantedLife) ?? MakeAuthority();
+            using X509Certificate2 authority = ReadAuthority(WantedLife) ?? ReplaceAuthority();
             if (!IsGood(authority, names, WantedLife))
             {
                 MakeServer(authority, names);
             }
         }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException && IsComplete(names, RequiredLife))
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException && wasUsable && IsComplete(names, RequiredLife))
         {
             // A read-only directory must not prevent a start with valid certificates.
         }
@@ -129,6 +134,21 @@ public sealed class OwnAuthority(SettingFiles files, string directory, TimeProvi
         {
             return null;
         }
+    }
+
+    private X509Certificate2 ReplaceAuthority()
+    {
+        // A key alone remains of a first start that was interrupted, so no client has its certificate.
+        if (!files.Exists(AuthorityFile) && !files.Exists(ServerFile))
+        {
+            return MakeAuthority();
+        }
+
+        using X509Certificate2? former = ReadAuthority(TimeSpan.Zero);
+        string cause = former is null ? "was damaged, incomplete or expired" : "was about to expire";
+        X509Certificate2 authority = MakeAuthority();
+        Warning = $"--secure has created a new certificate authority, because the former one {cause}. Clients with a copy of {AuthorityFile} need the new file";
+        return authority;
     }
 
     private X509Certificate2 MakeAuthority()

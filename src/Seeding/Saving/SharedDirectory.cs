@@ -74,7 +74,7 @@ public static class SharedDirectory
         string undo = Path.Combine(Has(root, RestoreFiles.UndoName) ? root : first, RestoreFiles.UndoName);
         if (!hasSingleBroker || (isOfEarlierRelease && cluster.IsSavedIn(undo, CancellationToken.None)))
         {
-            storage.CreateDirectory(first);
+            storage.CreateDirectoryDurably(first);
             files.MoveTo(first);
         }
 

@@ -30,6 +30,7 @@ internal sealed class SecureStart
     private readonly TimeProvider _time;
     private readonly string _nodePassword = Convert.ToHexString(RandomNumberGenerator.GetBytes(32));
     private OwnAuthority? _authority;
+    private string? _listenerWarning;
 
     public SecureStart(IReadOnlyList<(string Name, string Password)> users, SettingFiles files, TimeProvider time)
     {
@@ -44,8 +45,8 @@ internal sealed class SecureStart
     /// <summary>NAME:PASSWORD for this process's own HTTP requests, which are exempt from ACLs.</summary>
     public string NodeLogin => $"{NodeUser}:{_nodePassword}";
 
-    /// <summary>Names the listeners of the file or the environment that were replaced; null if there are none.</summary>
-    public string? Warning { get; private set; }
+    /// <summary>Name what was replaced: listeners of the file or the environment, and the certificate authority.</summary>
+    public IEnumerable<string> Warnings => new[] { _listenerWarning, _authority?.Warning }.OfType<string>();
 
     public OwnAuthority Authority => _authority ?? throw new InvalidOperationException("There are no settings yet.");
 
@@ -140,7 +141,7 @@ internal sealed class SecureStart
 
         if (!keeps && listeners is not null && Corrected(listeners) is { } meant)
         {
-            Warning = $"--secure ignores listeners={listeners.Value} ({listeners.Origin}); write {meant} to listen there";
+            _listenerWarning = $"--secure ignores listeners={listeners.Value} ({listeners.Origin}); write {meant} to listen there";
         }
 
         return keeps;

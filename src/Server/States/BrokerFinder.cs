@@ -99,7 +99,7 @@ internal sealed class BrokerFinder
 
             if (creates)
             {
-                _storage.CreateDirectory(_configs[0].Storage.LogDirs[0]);
+                _storage.CreateDirectoryDurably(_configs[0].Storage.LogDirs[0]);
             }
 
             if (StoppedCluster.TryFind(_storage, _configs) is { } stopped)

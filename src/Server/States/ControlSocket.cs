@@ -46,7 +46,7 @@ internal sealed class ControlSocket : IDisposable
             control._socket.Listen(MaxConnections);
             address = usesPort ? $"{((IPEndPoint)control._socket.LocalEndPoint!).Port}" : address;
             string text = $"{address} {control._secret} {string.Join(',', clientPorts)}";
-            new SettingFiles().Write(control._path, Encoding.UTF8.GetBytes(text), isSecret: true);
+            new SettingFiles { IsDurable = false }.Write(control._path, Encoding.UTF8.GetBytes(text), isSecret: true);
         }
         catch
         {

@@ -91,6 +91,11 @@ internal sealed class SecureCluster(ClusterArguments arguments)
         }
 
         await _secure.PrepareAsync(configs);
+        if (_secure.Authority.Warning is { } warning)
+        {
+            Notices.Write(warning);
+        }
+
         return secured;
     }
 

@@ -14,6 +14,8 @@ public sealed class ToolFiles(string workingDirectory = "")
 {
     private const int MaxTextBytes = 256 * 1024 * 1024;
 
+    private readonly FileSystemStorage _storage = new();
+
     /// <summary>The absolute path, with the home directory for a leading <c>~</c>.</summary>
     public string FullPath(string path)
     {
@@ -67,8 +69,8 @@ public sealed class ToolFiles(string workingDirectory = "")
         return properties;
     }
 
-    /// <summary>Writes or replaces a file, and creates its directory.</summary>
-    public void WriteText(string path, string text) => File.WriteAllBytes(WithDirectory(path), Encoding.UTF8.GetBytes(text));
+    /// <summary>Writes or replaces a file, and creates its directory. Both survive a power failure.</summary>
+    public void WriteText(string path, string text) => DurableFiles.Write(_storage, FullPath(path), Encoding.UTF8.GetBytes(text));
 
     /// <summary>Makes a file executable for all users. It does nothing on Windows.</summary>
     public void MakeExecutable(string path) => HostMachine.MakeExecutable(FullPath(path));
@@ -77,7 +79,14 @@ public sealed class ToolFiles(string workingDirectory = "")
     public string? LinkTarget(string path) => new FileInfo(FullPath(path)).LinkTarget;
 
     /// <summary>Creates a symbolic link and its directory.</summary>
-    public void Link(string path, string target) => File.CreateSymbolicLink(WithDirectory(path), target);
+    public void Link(string path, string target)
+    {
+        _storage.CreateDirectoryDurably(Path.GetDirectoryName(FullPath(path))!);
+        File.CreateSymbolicLink(FullPath(path), target);
+    }
+
+    /// <summary>Makes a link survive a power failure, with all others in its directory.</summary>
+    public void FlushLinksBeside(string path) => _storage.FlushName(FullPath(path));
 
     /// <summary>Deletes a file or a link, if it exists.</summary>
     public void Delete(string path)
@@ -86,11 +95,5 @@ public sealed class ToolFiles(string workingDirectory = "")
         {
             File.Delete(FullPath(path));
         }
-    }
-
-    private string WithDirectory(string path)
-    {
-        Directory.CreateDirectory(Path.GetDirectoryName(FullPath(path))!);
-        return FullPath(path);
     }
 }

@@ -26,7 +26,8 @@ internal static class LinksTool
             run.Error.WriteLine("The program's path is not ASCII, so the commands need chcp 65001. A directory beside the program avoids that.");
         }
 
-        int created = 0, kept = 0;
+        List<string> created = [];
+        int kept = 0;
         foreach (Tool tool in ToolList.All().Where(tool => tool.IsKafkaTool))
         {
             foreach (string path in suffixes.Select(suffix => Path.Combine(directory, tool.Program + suffix)))
@@ -39,11 +40,16 @@ internal static class LinksTool
                 }
 
                 Create(run.Files, path, program, tool.Name);
-                created++;
+                created.Add(path);
             }
         }
 
-        run.Out.WriteLine($"Created {created} commands in {run.Files.FullPath(directory)}.");
+        if (created is [var first, ..])
+        {
+            run.Files.FlushLinksBeside(first);
+        }
+
+        run.Out.WriteLine($"Created {created.Count} commands in {run.Files.FullPath(directory)}.");
         return Task.FromResult(kept == 0 ? 0 : 1);
     }
 

@@ -78,7 +78,7 @@ internal sealed class StorageFormatter(ToolRun run, NodeSettings node, IStorage 
         Voter? self = hasMetadata ? voters.Voters.FirstOrDefault(voter => voter.NodeId == node.NodeId) : null;
         string kind = !hasMetadata ? "data" : voters.Voters.IsEmpty ? "metadata" : self is null ? "dynamic metadata" : "dynamic metadata voter";
         run.Out.WriteLine($"Formatting {kind} directory {node.Directories[path]} with metadata.version {FeatureVersions.ReleaseName(records.MetadataLevel)}.");
-        storage.CreateDirectory(path);
+        storage.CreateDirectoryDurably(path);
         if (hasMetadata && node.IsController)
         {
             BootstrapSnapshot.Write(storage, path, voters, records.Records, run.Time);

@@ -27,6 +27,31 @@ public sealed class OwnAuthorityTests : IDisposable
         }
 
         Assert.Equal(2, authorities.Count);
+        Assert.Contains("about to expire", authority.Warning, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("ca.pem", true)]
+    [InlineData("ca.key", true)]
+    [InlineData("server.pem", false)]
+    public async Task Only_the_replacement_of_an_authority_gives_a_warning(string emptied, bool isReplaced)
+    {
+        var authority = new OwnAuthority(new SettingFiles(), _folder.Path, _time);
+        await authority.PrepareAsync(["localhost"]);
+        Assert.Null(authority.Warning);
+        File.WriteAllText(Path.Combine(_folder.Path, emptied), "");
+
+        await authority.PrepareAsync(["localhost"]);
+
+        Assert.Equal(isReplaced, authority.Warning is not null);
+    }
+
+    [Fact]
+    public async Task A_failed_flush_of_the_last_file_fails_the_first_start()
+    {
+        var authority = new OwnAuthority(new LastFlushFails(), _folder.Path, _time);
+
+        await Assert.ThrowsAsync<IOException>(() => authority.PrepareAsync(["localhost"]));
     }
 
     [Fact]
@@ -40,6 +65,18 @@ public sealed class OwnAuthorityTests : IDisposable
 
         _time.Advance(TimeSpan.FromDays(10));
         await Assert.ThrowsAsync<UnauthorizedAccessException>(() => authority.PrepareAsync(["localhost"]));
+    }
+
+    private sealed class LastFlushFails : SettingFiles
+    {
+        public override void Write(string path, ReadOnlySpan<byte> content, bool isSecret)
+        {
+            base.Write(path, content, isSecret);
+            if (Path.GetFileName(path) == "server.pem")
+            {
+                throw new IOException("The flush failed.");
+            }
+        }
     }
 
     private sealed class ReadOnlyFiles : SettingFiles

@@ -42,6 +42,24 @@ public sealed class SecureStartTests : IDisposable
     }
 
     [Fact]
+    public async Task A_start_that_replaces_the_authority_warns()
+    {
+        Dictionary<string, string> environment = new() { ["COMPAT_DATA_HOME"] = _directory.FullName };
+        string[] arguments = ["--secure", "--user", "alice:secret", "--ephemeral", "--port", "0"];
+        using (ServerProcess first = ServerProcess.Start(arguments, environment))
+        {
+            await first.ReadyAsync();
+        }
+
+        string authority = Assert.Single(Directory.GetFiles(_directory.FullName, "ca.pem", SearchOption.AllDirectories));
+        await File.WriteAllTextAsync(authority, "", TestContext.Current.CancellationToken);
+        using ServerProcess second = ServerProcess.Start(arguments, environment);
+        await second.ReadyAsync();
+
+        Assert.Contains(second.Output, line => line.Contains($"Clients with a copy of {authority} need the new file", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task Users_come_from_a_file_and_a_variable_and_no_password_stays_in_the_process_list()
     {
         string file = Path.Combine(_directory.FullName, "users");
