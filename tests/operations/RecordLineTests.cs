@@ -41,6 +41,19 @@ public class RecordLineTests
     }
 
     [Theory]
+    [InlineData(RecordFormat.Csv, "key,value\n")]
+    [InlineData(RecordFormat.Lines, "")]
+    public void The_mark_of_an_appended_file_does_not_become_data(RecordFormat format, string header)
+    {
+        byte[] file = Encoding.UTF8.GetBytes($"\uFEFF{header}a,b\n");
+
+        List<RecordLine> records = [.. RecordFiles.Read(new MemoryStream([.. file, .. file]), format, Times)];
+
+        Assert.Equal(2, records.Count);
+        Assert.Equal(records[0].Value.Bytes!.Value.ToArray(), records[1].Value.Bytes!.Value.ToArray());
+    }
+
+    [Theory]
     [InlineData("{}\n\n{\"value\":\"ÿ\"}", "value_base64")]
     [InlineData("{\n}\n{\"value\":1\n{}", "shows on line 4")]
     [InlineData("{}\n{}\n{\"value\":\"\\ud800\"}", "surrogate")]
