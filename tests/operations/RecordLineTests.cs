@@ -40,17 +40,16 @@ public class RecordLineTests
         static string Show(ReadOnlyMemory<byte>? bytes) => bytes is { } some ? Encoding.UTF8.GetString(some.Span) : "-";
     }
 
-    [Theory]
-    [InlineData(RecordFormat.Csv, "key,value\n")]
-    [InlineData(RecordFormat.Lines, "")]
-    public void The_mark_of_an_appended_file_does_not_become_data(RecordFormat format, string header)
+    [Fact]
+    public void The_mark_of_an_appended_file_does_not_become_data()
     {
-        byte[] file = Encoding.UTF8.GetBytes($"\uFEFF{header}a,b\n");
+        byte[] joined = "\uFEFFid,name\n1,a\n\uFEFFid,name\n2,b\n"u8.ToArray();
 
-        List<RecordLine> records = [.. RecordFiles.Read(new MemoryStream([.. file, .. file]), format, Times)];
+        List<RecordLine> lines = [.. RecordFiles.Read(new MemoryStream(joined), RecordFormat.Lines, Times)];
+        LineException error = Assert.Throws<LineException>(() => RecordFiles.Read(new MemoryStream(joined), RecordFormat.Csv, Times).ToList());
 
-        Assert.Equal(2, records.Count);
-        Assert.Equal(records[0].Value.Bytes!.Value.ToArray(), records[1].Value.Bytes!.Value.ToArray());
+        Assert.Equal("id,name"u8, lines[2].Value.Bytes!.Value.Span);
+        Assert.Contains("repeats the names", error.Reason);
     }
 
     [Theory]

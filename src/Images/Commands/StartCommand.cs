@@ -106,7 +106,8 @@ public sealed record StartCommand
     }
 
     // Redpanda's entrypoint splits its arguments at white space, so files write "--smp 1" as one.
-    private static string[] WordsOf(IReadOnlyList<string> arguments) => IsServerStart(arguments[0]) ? [.. arguments] : Split(string.Join(' ', arguments));
+    private static string[] WordsOf(IReadOnlyList<string> arguments) =>
+        IsServerStart(arguments[0]) ? [.. arguments] : Split(string.Join(' ', arguments));
 
     // A backslash by itself continues a line of the compose file.
     private static string[] Split(string text) => Array.FindAll(text.Split((char[]?)null), word => word is not ("" or "\\"));

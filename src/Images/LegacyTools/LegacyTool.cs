@@ -24,7 +24,8 @@ public sealed class LegacyTool(IChannelDialer dialer, TimeProvider time, TextWri
 
     /// <summary>Whether a call is in the default image and has such an option. A call for the help must not reach ZooKeeper.</summary>
     public static bool Applies(string[] arguments, Func<string, string?> variable) =>
-        variable("COMPAT_IMAGE") is { Length: > 0 } && !StartCommand.HasHelp(arguments) && !new LegacyArguments(arguments).Split()[0].SequenceEqual(arguments);
+        variable("COMPAT_IMAGE") is { Length: > 0 } && !StartCommand.HasHelp(arguments)
+        && !new LegacyArguments(arguments).Split()[0].SequenceEqual(arguments);
 
     /// <summary>Runs the call and returns its exit code.</summary>
     /// <param name="tool">The tool's name without <c>kafka-</c>.</param>

@@ -147,7 +147,8 @@ public sealed class OwnAuthority(SettingFiles files, string directory, TimeProvi
         using X509Certificate2? former = ReadAuthority(TimeSpan.Zero);
         string cause = former is null ? "was damaged, incomplete or expired" : "was about to expire";
         X509Certificate2 authority = MakeAuthority();
-        Warning = $"--secure has created a new certificate authority, because the former one {cause}. Clients with a copy of {AuthorityFile} need the new file";
+        Warning = $"--secure has created a new certificate authority, because the former one {cause}. "
+            + $"Clients with a copy of {AuthorityFile} need the new file";
         return authority;
     }
 

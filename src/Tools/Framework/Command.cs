@@ -143,7 +143,9 @@ public sealed class Command
         return options;
     }
 
-    /// <summary>Whether the command's own arguments ask for the help. <c>--help</c> counts even where a value is due, so that it never starts work.</summary>
+    /// <summary>
+    /// Whether the command's own arguments ask for the help. <c>--help</c> counts even where a value is due, so that it never starts work.
+    /// </summary>
     private bool HasHelp(IReadOnlyList<string> words, Option help)
     {
         bool isValue = false;
