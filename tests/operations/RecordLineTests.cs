@@ -30,17 +30,29 @@ public class RecordLineTests
     [InlineData("value\na,b\n", "-|a,b|||")]
     public void Each_dialect_is_read_in_each_encoding(string text, string expected)
     {
-        foreach (Encoding encoding in (Encoding[])[Encoding.UTF8, Encoding.Unicode, Encoding.BigEndianUnicode])
+        foreach (Encoding encoding in (Encoding[])[new UTF8Encoding(), Encoding.UTF8, Encoding.Unicode, Encoding.BigEndianUnicode])
         {
-            foreach (byte[] mark in (byte[][])[[], encoding.GetPreamble()])
-            {
-                RecordLine line = Assert.Single(ReadAll([.. mark, .. encoding.GetBytes($"\r\n{text}")], isCsv: text[0] is not ('{' or '[')));
-                string headers = string.Join(',', line.Headers?.Select(header => $"{header.Key}={Show(header.Value)}") ?? []);
-                Assert.Equal(expected, $"{Show(line.Key.Bytes)}|{Show(line.Value.Bytes)}|{headers}|{line.Partition}|{line.Timestamp}");
-            }
+            RecordLine line = Assert.Single(ReadAll([.. encoding.Preamble, .. encoding.GetBytes($"\r\n{text}")], isCsv: text[0] is not ('{' or '[')));
+            string headers = string.Join(',', line.Headers?.Select(header => $"{header.Key}={Show(header.Value)}") ?? []);
+            Assert.Equal(expected, $"{Show(line.Key.Bytes)}|{Show(line.Value.Bytes)}|{headers}|{line.Partition}|{line.Timestamp}");
         }
 
         static string Show(ReadOnlyMemory<byte>? bytes) => bytes is { } some ? Encoding.UTF8.GetString(some.Span) : "-";
+    }
+
+    [Fact]
+    public void The_mark_of_an_appended_file_does_not_become_data()
+    {
+        byte[] joinedJson = "\uFEFF{\"id\":1}\n\uFEFF{\"id\":2}\n"u8.ToArray();
+        Assert.Equal(2, RecordFiles.Read(new MemoryStream(joinedJson), RecordFormat.Json, Times).Count());
+
+        byte[] joined = "\uFEFFid,name\n1,a\n\uFEFFid,name\n2,b\n"u8.ToArray();
+
+        List<RecordLine> lines = [.. RecordFiles.Read(new MemoryStream(joined), RecordFormat.Lines, Times)];
+        LineException error = Assert.Throws<LineException>(() => RecordFiles.Read(new MemoryStream(joined), RecordFormat.Csv, Times).ToList());
+
+        Assert.Equal("id,name"u8, lines[2].Value.Bytes!.Value.Span);
+        Assert.Contains("repeats the names", error.Reason);
     }
 
     [Theory]

@@ -20,7 +20,7 @@ internal static class ConfigurationDocument
 
         | source | example | notes |
         |---|---|---|
-        | file | `--config server.properties` | UTF-8, UTF-16 or Latin-1 |
+        | file | `--config server.properties` | UTF-8, Latin-1, or UTF-16 with a byte order mark |
         | environment | `KAFKA_LOG_RETENTION_MS=1000` | as in Apache Kafka's image: `_` is a dot, `__` an underscore and `___` a hyphen. `CLUSTER_ID` sets `cluster.id` |
         | command line | `--override log.retention.ms=1000` | |
 
