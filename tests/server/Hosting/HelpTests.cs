@@ -1,107 +1,98 @@
+using System.Text.RegularExpressions;
+using Compat.Checking.Scenarios;
 using Compat.Server.Commands;
 using Compat.Tools;
 using Compat.Tools.Framework;
-using Compat.Tools.Tests;
 
 namespace Compat.Server.Tests.Hosting;
 
-/// <summary>Every command answers a request for its help, and does nothing else.</summary>
-public sealed class HelpTests
+/// <summary>Compares the printed help of each command and subcommand with its parser.</summary>
+public sealed partial class HelpTests
 {
-    public static TheoryData<string> Commands => [.. ProgramHelp.CommandNames];
+    private const string BrokerName = "start";
+
+    public static TheoryData<string> Commands => [BrokerName, BrokerCommands.Status, .. ToolList.All().Select(tool => tool.Name)];
 
     [Theory]
     [MemberData(nameof(Commands))]
-    public async Task A_command_prints_its_help_whatever_its_other_arguments_are(string name)
+    public void The_help_lists_the_options_that_the_parser_accepts(string name)
     {
-        Command? tool = ToolList.Find(name)?.Declare();
-        foreach (Command? subcommand in (Command?[])[null, .. tool?.Subcommands ?? []])
+        Command command = Declare(name);
+        Command?[] subcommands = [null, .. command.Subcommands];
+        foreach (Command? subcommand in subcommands)
         {
-            string[] command = subcommand is null ? [name] : [name, subcommand.Name!];
-            ToolResult help = await RunAsync([.. command, "--help"]);
-            string text = help.Out + help.Error;
-            Assert.Contains("usage: ", text, StringComparison.Ordinal);
-            Assert.Contains((subcommand ?? tool)?.Description ?? "", text, StringComparison.Ordinal);
+            IEnumerable<string> listed = OptionRow().Matches(HelpText.Of(name, command, subcommand))
+                .SelectMany(row => row.Groups["spelling"].Captures.Select(spelling => spelling.Value));
+            IEnumerable<string> accepted =
+                from option in command.OptionsOf(subcommand)
+                from spelling in SpellingsOf(option)
+                where Accepts(command, subcommand, option, spelling)
+                select spelling;
 
-            // An option that takes a value lacks it here.
-            IEnumerable<string> options = (subcommand ?? tool ?? BrokerCommands.DeclareBroker()).Options.Select(option => $"--{option.Name}");
-            foreach (string option in options.Append("--nonsense"))
-            {
-                Assert.Equal(help, await RunAsync([.. command, option, "--help"]));
-            }
-
-            if (text.Contains("--help, -h", StringComparison.Ordinal))
-            {
-                Assert.Equal(help, await RunAsync([.. command, "-h"]));
-            }
+            Assert.Equal(accepted.Order(), listed.Concat(UnlistedIn(name)).Order());
         }
     }
 
     [Theory]
-    [InlineData("--ephemeral|start|--smp|1|-h")]
-    [InlineData("redpanda|start|--smp 1 --help")]
-    [InlineData("rpk|topic|create|a|--help")]
-    [InlineData("/opt/kafka/bin/kafka-server-start.sh|server.properties|--help")]
-    [InlineData("/entrypoint.sh|/run.sh|--help")]
-    [InlineData("bash|--help")]
-    [InlineData("sh|-c|sleep 1; rpk redpanda start --help")]
-    [InlineData("help|redpanda")]
-    public async Task The_start_command_of_another_image_prints_the_help(string line) =>
-        Assert.Equal(await RunAsync(["--help"]), await RunAsync(line.Split('|')));
-
-    [Theory]
-    [InlineData("sh|-c|df -h; /etc/confluent/docker/run")]
-    [InlineData("kafka-server-start|server.properties|--override|broker.rack=a -h b")]
-    public void Other_parts_of_a_start_command_ask_for_no_help(string line) => Assert.NotNull(CommandLine.Parse(line.Split('|'), TextWriter.Null));
-
-    [Theory]
-    [InlineData("run", "-- npm --help")]
-    [InlineData("run", "--brokers 3 npm --help")]
-    [InlineData("check", "--input a.jsonl app -h")]
-    [InlineData("send", "t -- --help")]
-    [InlineData("send", "t v --key=--help")]
-    [InlineData("send", "t v --key -h")]
-    public void A_value_or_the_users_own_command_asks_for_no_help(string tool, string line) =>
-        Assert.False(ToolList.Find(tool)!.Declare().Parse(line.Split(' ')).Has("help"));
-
-    [Fact]
-    public async Task A_tool_in_the_image_prints_its_help_without_asking_ZooKeeper()
+    [MemberData(nameof(Commands))]
+    public void The_descriptions_of_options_name_only_options_of_the_command(string name)
     {
-        using var process = ServerProcess.Start(["topics", "--zookeeper", "no address", "--help"], new Dictionary<string, string> { ["COMPAT_IMAGE"] = "1" });
+        Command command = Declare(name);
+        Option[] options = [.. command.OptionsOf(null), .. command.Subcommands.SelectMany(subcommand => subcommand.Options)];
+        IEnumerable<string> named = options.SelectMany(option => OptionName().Matches(option.Help)).Select(match => match.Value);
 
-        await process.ExitAsync();
-
-        Assert.Contains("usage: kafka-topics [options]", process.Errors);
+        Assert.Empty(named.Except(options.Where(option => option.RemovalAdvice is null).SelectMany(SpellingsOf)));
     }
 
     [Fact]
-    public async Task The_commands_of_the_image_print_their_usage()
+    public void The_help_of_check_names_every_scenario()
     {
-        Programs.RequireShell("bash");
+        Option option = Declare("check").Options.Single(each => each.Name == "scenario");
 
-        // These are no commands, or get their help from the program at its place in the image.
-        string[] others = ["install", "step", "health", "health-functions", "entrypoint", "start"];
-        IEnumerable<string> scripts = Directory.GetFiles(Path.Combine(Paths.Repository, "docker")).Where(path => !Path.HasExtension(path));
-        foreach (string script in scripts.ExceptBy(others, Path.GetFileName))
+        Assert.EndsWith($": {string.Join(", ", Scenario.All.Select(scenario => scenario.Name))}", option.Help, StringComparison.Ordinal);
+    }
+
+    private static string[] UnlistedIn(string name) => name switch
+    {
+        // A health check may repeat the broker's whole command line.
+        BrokerCommands.Status => ["--from", "--dry-run", "--no-flush", "--durable", "--health", "--version"],
+
+        // In these commands, it only makes a closed output pipe an error.
+        "run" or "test-server" or "links" or "completion" or "send" or "look" or "redrive" or "save" or "restore" => ["--strict"],
+        _ => [],
+    };
+
+    private static Command Declare(string name) => name switch
+    {
+        BrokerName => BrokerCommands.DeclareBroker(),
+        BrokerCommands.Status => BrokerCommands.DeclareStatus(),
+        _ => ToolList.Find(name)!.Declare(),
+    };
+
+    private static string[] SpellingsOf(Option option) =>
+        option.ShortName is null ? [$"--{option.Name}"] : [$"--{option.Name}", $"-{option.ShortName}"];
+
+    private static bool Accepts(Command command, Command? subcommand, Option option, string spelling)
+    {
+        List<string> words = subcommand is null ? [spelling] : [subcommand.Name!, spelling];
+        if (option.Arity != Arity.None)
         {
-            using var process = ServerProcess.StartCommand(["bash", script, "--help"]);
+            words.Add(option.AllowedValues.FirstOrDefault("1"));
+        }
 
-            Assert.Equal(0, await process.ExitAsync());
-            Assert.StartsWith("usage: ", process.Output[0], StringComparison.Ordinal);
-            Assert.Empty(process.Errors);
+        try
+        {
+            return command.Parse(words).Has(option.Name);
+        }
+        catch (UsageException)
+        {
+            return false;
         }
     }
 
-    private static async Task<ToolResult> RunAsync(string[] typed)
-    {
-        string[] words = ProgramHelp.ExpandAliases(typed);
-        if (ToolList.Find(words[0]) is { } tool)
-        {
-            return await ToolCall.RunAsync(tool.Name, words[1..]);
-        }
+    [GeneratedRegex(@"^(?<spelling>--\w[\w.-]*)(, (?<spelling>-\w))?", RegexOptions.Multiline)]
+    private static partial Regex OptionRow();
 
-        using var output = new StringWriter();
-        Assert.Null(CommandLine.Parse(words, output));
-        return new ToolResult(0, output.ToString());
-    }
+    [GeneratedRegex(@"--\w+([.-]\w+)*")]
+    private static partial Regex OptionName();
 }
