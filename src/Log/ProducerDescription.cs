@@ -44,7 +44,5 @@ public readonly record struct ProducerDescription(
         ProducerEpoch,
         CoordinatorEpoch,
         TransactionStartOffset < startOffset ? TransactionStartOffset : ProducerState.NoOffset,
-        DeletedSequence < 0
-            ? new ProducerBatch(RecordBatch.NoSequence, ProducerState.NoOffset, 0, nowMs)
-            : ProducerBatch.UpTo(DeletedSequence, nowMs));
+        DeletedSequence < 0 ? ProducerBatch.Unknown(nowMs) : ProducerBatch.UpTo(DeletedSequence, nowMs));
 }

@@ -130,6 +130,44 @@ public sealed class CopiedProducerTests
         Assert.Equal((5L, 6L), (fixture.Log.LogStartOffset, fixture.Log.LogEndOffset));
     }
 
+    [Theory]
+    [InlineData("running")]
+    [InlineData("restarted")]
+    [InlineData("killed")]
+    [InlineData("copied by a new replica")]
+    public void A_forgotten_producer_continues_after_its_marker(string state)
+    {
+        // As after a crash on a full disk, the log starts within a transaction and has no snapshot.
+        _fixture.Log.TruncateFullyAndStartAt(5);
+        Copy(_fixture.Log, Batches.Marker(commit: true, ProducerId, epoch: 0), offset: 5);
+        _fixture.Log.Roll();
+        if (state == "restarted")
+        {
+            _fixture.Restart();
+        }
+        else if (state == "killed")
+        {
+            _fixture.Crash();
+        }
+        else if (state != "running")
+        {
+            _fixture.Log.TruncateFullyAndStartAt(9, producers: _fixture.Log.ActiveProducers());
+        }
+
+        Assert.Equal(ErrorCode.None, Send(sequence: 3).ErrorCode);
+        Assert.Equal(ErrorCode.OutOfOrderSequenceNumber, Send(sequence: 5).ErrorCode);
+    }
+
+    [Fact]
+    public void A_known_producer_must_begin_the_epoch_of_its_marker_at_zero()
+    {
+        Copy(_fixture.Log, Batches.FromProducer(ProducerId, epoch: 0, sequence: 0), offset: 0);
+        Copy(_fixture.Log, Batches.Marker(commit: true, ProducerId, epoch: 1), offset: 1);
+        _fixture.Restart();
+
+        Assert.Equal(ErrorCode.OutOfOrderSequenceNumber, _fixture.Append(Batches.FromProducer(ProducerId, epoch: 1, sequence: 1)).ErrorCode);
+    }
+
     private static void Copy(PartitionLog log, byte[] batch, long offset)
     {
         RecordBatchPatch.SetBaseOffset(batch, offset);

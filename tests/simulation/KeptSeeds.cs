@@ -45,5 +45,11 @@ internal static class KeptSeeds
             + "leader.imbalance.check.interval.seconds=5,log.flush.start.offset.checkpoint.interval.ms=3000,log.retention.check.interval.ms=3000,"
             + "log.roll.ms=300,max.incremental.fetch.session.cache.slots=0,no-classic-group=on,no-consumer-group=on,no-readers=on,recreated=on,"
             + "segment.bytes=200,strike-gap=6,transformers-in-group=on,unclean=setting"),
+
+        // A full disk and a power loss made a follower forget a producer. After the next marker, it expected sequence number 0.
+        (411618813, "crash-points=on,delete.retention.ms=2000,diverging=on,flush=on,haste=4,log.flush.interval.ms=2000,"
+            + "log.flush.offset.checkpoint.interval.ms=3000,log.index.size.max.bytes=240,log.retention.check.interval.ms=100,no-consumer-group=on,"
+            + "no-transformers=on,no-workers=on,one-disk=on,retention.bytes=0,retention.ms=1,segment.bytes=4000,"
+            + "share.coordinator.snapshot.update.records.per.snapshot=5,share.coordinator.state.topic.prune.interval.ms=3000,trimmed=on,unclean=request"),
     ];
 }

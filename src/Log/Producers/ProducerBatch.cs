@@ -24,6 +24,9 @@ public readonly record struct ProducerBatch(int LastSequence, long LastOffset, i
     /// <summary>An entry that covers all appends up to a sequence number.</summary>
     internal static ProducerBatch UpTo(int lastSequence, long timestamp) => new(lastSequence, LastOffset: 0, UnknownDelta, timestamp);
 
+    /// <summary>An entry for a producer of which no batch is known, although it may have appended some. Kafka ignores an entry without an offset.</summary>
+    internal static ProducerBatch Unknown(long timestamp) => new(RecordBatch.NoSequence, ProducerState.NoOffset, UnknownDelta, timestamp);
+
     /// <summary>Whether a batch with these sequence numbers repeats it.</summary>
     internal bool IsRepeatedBy(int firstSequence, int lastSequence) => IsExact
         ? FirstSequence == firstSequence && LastSequence == lastSequence

@@ -72,7 +72,8 @@ internal static class ProducerSnapshot
             rest = rest[EntrySize..];
         }
 
-        WriteEntry(rest, producer, producer.LastBatch, producer.LastAppendMs, producer.TransactionFirstOffset);
+        ProducerBatch? last = producer is { HasBatches: false, MayHaveMissed: true } ? ProducerBatch.Unknown(producer.LastAppendMs) : producer.LastBatch;
+        WriteEntry(rest, producer, last, producer.LastAppendMs, producer.TransactionFirstOffset);
         return rest[EntrySize..];
     }
 

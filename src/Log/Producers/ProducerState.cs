@@ -15,6 +15,9 @@ internal sealed class ProducerState(long producerId)
     private byte _oldest;
     private byte _count;
 
+    // Applies while there is no batch: a marker has told the epoch, but that epoch may have batches that this log has forgotten.
+    private bool _isSequenceUnknown;
+
     public long ProducerId => producerId;
 
     /// <summary>The latest epoch seen; no epoch when nothing but the id is known.</summary>
@@ -43,7 +46,7 @@ internal sealed class ProducerState(long producerId)
     public int BatchCount => _count;
 
     /// <summary>Whether the producer may have appended unknown batches, so that any later sequence number is accepted.</summary>
-    public bool MayHaveMissed => LastBatch is { IsExact: false };
+    public bool MayHaveMissed => LastBatch is { } last ? !last.IsExact : _isSequenceUnknown;
 
     /// <summary>Whether the last batch has the time of its append instead of its own, as in a snapshot. A replica may have copied it much later.</summary>
     public bool LacksBatchTimestamp { get; private set; }
@@ -71,6 +74,7 @@ internal sealed class ProducerState(long producerId)
             LastAppendMs = last.Timestamp,
             LacksBatchTimestamp = true,
             TransactionFirstOffset = transactionFirstOffset,
+            _isSequenceUnknown = !last.IsExact,
         };
         for (int index = 0; earlier?.Epoch == epoch && index < earlier.BatchCount; index++)
         {
@@ -226,6 +230,7 @@ internal sealed class ProducerState(long producerId)
     /// <summary>Applies an appended marker, which ends the open transaction.</summary>
     public void EndTransaction(short epoch, int coordinatorEpoch, long timestamp, long appendedMs)
     {
+        _isSequenceUnknown = Epoch == RecordBatch.NoProducerEpoch || MayHaveMissed;
         SetEpoch(epoch);
         CoordinatorEpoch = coordinatorEpoch;
         LastTimestamp = timestamp;

@@ -71,12 +71,6 @@ internal sealed class ProducerHistory(SimulationContext context)
             return null;
         }
 
-        // A marker after the expiry makes the producer known again without a batch, as in Kafka.
-        if (!state.HasBatches && context.Plan.ExpiryMs is not null)
-        {
-            return null;
-        }
-
         bool isMissed = last.Batch.LastOffset < replica.Log.HighWatermark && state.Epoch <= last.Epoch && state.LastOffset < last.Batch.LastOffset;
         return isMissed ? last.Batch : null;
     }

@@ -94,7 +94,7 @@ internal sealed class ReplicaComparison(PartitionLog leader, PartitionLog follow
 
         // Each replica lets a producer expire by its own clock, from the time at which it got the last batch.
         // Afterwards it knows nothing, or a later marker, or an earlier batch and that others may have followed.
-        bool hasForgotten = behind is null or { HasBatches: false } or { MayHaveMissed: true };
+        bool hasForgotten = behind is null or { MayHaveMissed: true };
         return hasForgotten && MayBeForgotten(ahead);
     }
 
