@@ -47,21 +47,7 @@ public sealed partial class PartitionLog
     /// </summary>
     /// <returns>The number of segments deleted.</returns>
     /// <exception cref="IOException">The device fails.</exception>
-    public int DeleteOldSegments()
-    {
-        long start = LogStartOffset;
-        try
-        {
-            return ApplyRetention();
-        }
-        finally
-        {
-            if (LogStartOffset != start)
-            {
-                OnSegmentsDeleted?.Invoke();
-            }
-        }
-    }
+    public int DeleteOldSegments() => DeleteOldSegments(_context.FreesAtOnce);
 
     /// <summary>Deletes the segments below the log start offset if they are in memory. On a disk, the next retention check does that.</summary>
     public void FreeDeletedRecords()
@@ -98,17 +84,46 @@ public sealed partial class PartitionLog
             count = Math.Max(0, _segments.FloorIndex(_logStartOffset));
         }
 
-        DeleteFirst(count);
+        DeleteFirst(count, _context.FreesAtOnce);
     }
 
-    private int ApplyRetention()
+    // Frees the space without waiting for the next retention check and for file.delete.delay.ms.
+    private void FreeOldSegments()
+    {
+        try
+        {
+            DeleteOldSegments(atOnce: true);
+        }
+        catch (StorageFullException)
+        {
+            // The active segment stays, because there is no room for its successor.
+        }
+    }
+
+    private int DeleteOldSegments(bool atOnce)
+    {
+        long start = LogStartOffset;
+        try
+        {
+            return ApplyRetention(atOnce);
+        }
+        finally
+        {
+            if (LogStartOffset != start)
+            {
+                OnSegmentsDeleted?.Invoke();
+            }
+        }
+    }
+
+    private int ApplyRetention(bool atOnce)
     {
         using Lock.Scope maintenance = _maintenanceLock.EnterScope();
         (int count, long end, bool isAll) = CountOldSegments();
 
         // A log always has a segment, because that records its end offset. A full disk has no space for a new segment until the others are
         // deleted.
-        DeleteFirst(isAll ? count - 1 : count);
+        DeleteFirst(isAll ? count - 1 : count, atOnce);
         if (!isAll)
         {
             return count;
@@ -119,7 +134,7 @@ public sealed partial class PartitionLog
             return count - 1;
         }
 
-        DeleteFirst(1);
+        DeleteFirst(1, atOnce);
         return count;
     }
 
@@ -150,7 +165,7 @@ public sealed partial class PartitionLog
         }
     }
 
-    private void DeleteFirst(int count)
+    private void DeleteFirst(int count, bool atOnce)
     {
         if (count == 0)
         {
@@ -164,7 +179,7 @@ public sealed partial class PartitionLog
             MoveStartTo(_segments[count].BaseOffset);
             Volatile.Write(ref _segments, _segments.Without(removed));
             LogMessages.SegmentsDeleted(_context.Logger, count, TopicPartition, _logStartOffset);
-            DeleteLater(removed);
+            DeleteLater(removed, atOnce);
 
             // The snapshots go last. After a crash, any of these segments may be the first, and only its snapshot knows the earlier producers.
             HashSet<long> bases = [.. removed.Select(segment => segment.BaseOffset)];
@@ -203,14 +218,14 @@ public sealed partial class PartitionLog
     }
 
     // Responses in flight may still read the segments.
-    private void DeleteLater(Segment[] removed)
+    private void DeleteLater(Segment[] removed, bool atOnce)
     {
         foreach (Segment segment in removed)
         {
             segment.RenameFiles(LogFileNames.DeletedSuffix);
         }
 
-        DeleteFiles(removed, _context.FreesAtOnce);
+        DeleteFiles(removed, atOnce);
     }
 
     private void DeleteFiles(IReadOnlyList<Segment> removed, bool atOnce)

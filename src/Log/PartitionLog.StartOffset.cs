@@ -12,8 +12,11 @@ public sealed partial class PartitionLog
     private volatile bool _isStartWithdrawn;
     private volatile bool _mayHaveFormerStart;
 
+    /// <summary>The highest start offset that is known to survive a power failure. Only deletions up to it may be confirmed.</summary>
+    public long StoredStartOffset => Volatile.Read(ref _storedStartOffset);
+
     /// <summary>Whether the log start offset may be confirmed without <see cref="StoreStartOffsets"/>.</summary>
-    public bool IsStartOffsetStored => Volatile.Read(ref _storedStartOffset) == LogStartOffset;
+    public bool IsStartOffsetStored => StoredStartOffset == LogStartOffset;
 
     /// <summary>Whether the checkpoint of start offsets needs an entry for this log.</summary>
     internal bool NeedsStartCheckpoint => !_isStartWithdrawn && (_keepsStartCheckpoint || LogStartOffset > FirstSegmentOffset);
@@ -80,8 +83,12 @@ public sealed partial class PartitionLog
     // After a crash, the former start offset would hide the records that are appended below it. An emptied log would restart there without its producers.
     private void WithdrawStartOffset()
     {
-        _isStartWithdrawn = true;
-        Volatile.Write(ref _storedStartOffset, 0);
+        lock (_lock)
+        {
+            _isStartWithdrawn = true;
+            Volatile.Write(ref _storedStartOffset, 0);
+        }
+
         _mayHaveFormerStart = true;
         RemoveFormerStart();
     }
@@ -108,18 +115,16 @@ public sealed partial class PartitionLog
 
     private static void StoreStartOffsetsIn(string directory, List<PartitionLog> logs, HashSet<PartitionLog> failed)
     {
-        List<long> offsets = logs.ConvertAll(log => log.LogStartOffset);
-        logs.ForEach(log => log._keepsStartCheckpoint = true);
+        List<StartToStore> starts = logs.ConvertAll(log => log.BeginStoringStart());
         LogContext context = logs[0]._context;
         try
         {
-            context.StoreStartOffsets?.Invoke(logs);
+            WriteStartCheckpoint(context, logs);
         }
         catch (StorageFullException exception)
         {
-            // Deleting records frees a full disk, so it fails only where durability was promised. The periodic checkpoint stores the offsets later.
             context.RefusedWrites.Note(directory, logs[0].TopicPartition, exception);
-            failed.UnionWith(logs.Where(log => log.Config.FlushMessages == 1));
+            failed.UnionWith(logs);
             return;
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
@@ -129,17 +134,52 @@ public sealed partial class PartitionLog
             return;
         }
 
-        for (int index = 0; index < logs.Count; index++)
+        foreach ((PartitionLog log, StartToStore start) in logs.Zip(starts))
         {
-            PartitionLog log = logs[index];
-            if (log.IsClosed || log.IsFailed || log._flusher.DeviceDirectory != directory)
+            if (!log.TryFinishStoringStart(directory, start))
             {
                 failed.Add(log);
             }
-            else
-            {
-                Volatile.Write(ref log._storedStartOffset, offsets[index]);
-            }
         }
     }
+
+    private static void WriteStartCheckpoint(LogContext context, List<PartitionLog> logs)
+    {
+        try
+        {
+            context.StoreStartOffsets?.Invoke(logs);
+        }
+        catch (StorageFullException)
+        {
+            // Users delete records to free a full disk, so the deleted segments make room for the checkpoint.
+            logs.ForEach(log => context.Try(log, log.FreeOldSegments));
+            context.StoreStartOffsets?.Invoke(logs);
+        }
+    }
+
+    private StartToStore BeginStoringStart()
+    {
+        lock (_lock)
+        {
+            _keepsStartCheckpoint = true;
+            return new StartToStore(_logStartOffset, _cuts);
+        }
+    }
+
+    // False if the checkpoint may lack the offset, because the log has moved or a truncation has withdrawn it meanwhile.
+    private bool TryFinishStoringStart(string directory, StartToStore start)
+    {
+        lock (_lock)
+        {
+            if (IsClosed || IsFailed || _flusher.DeviceDirectory != directory || _isStartWithdrawn || _cuts != start.Cuts)
+            {
+                return false;
+            }
+
+            Volatile.Write(ref _storedStartOffset, Math.Max(_storedStartOffset, start.Offset));
+            return true;
+        }
+    }
+
+    private readonly record struct StartToStore(long Offset, int Cuts);
 }

@@ -181,6 +181,7 @@ public sealed partial class PartitionLog
         SetEnd(new LogOffsetMetadata(end, last.BaseOffset, position));
         Volatile.Write(ref _segments, _segments.Without(removed));
         Volatile.Write(ref _logStartOffset, Math.Min(_logStartOffset, end));
+        Volatile.Write(ref _storedStartOffset, Math.Min(_storedStartOffset, end));
         DeleteFromTheEnd(removed);
         if (removed.Length > 0 && Config.CleanupCompact)
         {
@@ -205,6 +206,7 @@ public sealed partial class PartitionLog
         SetEnd(new LogOffsetMetadata(offset, offset, 0));
         Volatile.Write(ref _segments, new SegmentList([next]));
         Volatile.Write(ref _logStartOffset, logStartOffset);
+        Volatile.Write(ref _storedStartOffset, Math.Min(_storedStartOffset, logStartOffset));
         Volatile.Write(ref _highWatermark, _end);
         _epochs.Clear();
         _snapshots.DeleteWhere(each => each != offset);

@@ -166,6 +166,30 @@ public sealed class DeletedRecordsTests : IDisposable
     }
 
     [Fact]
+    public void A_deletion_frees_a_full_disk_to_store_its_start_offset()
+    {
+        _log.Roll();
+        AppendRecords(_log, ProducerId + 1);
+        _log.Flush();
+        _disk.CapacityBytes = _disk.UsedBytes;
+        _log.DeleteRecordsBefore(Deleted + 1);
+
+        Assert.Empty(PartitionLog.StoreStartOffsets([_log]));
+
+        AfterEachPowerCut(log => Assert.Equal(Deleted + 1, log.LogStartOffset));
+    }
+
+    [Fact]
+    public void A_deletion_that_cannot_free_a_full_disk_is_not_stored()
+    {
+        _disk.CapacityBytes = _disk.UsedBytes;
+        _log.DeleteRecordsBefore(1);
+
+        Assert.Single(PartitionLog.StoreStartOffsets([_log]));
+        Assert.False(_log.IsFailed);
+    }
+
+    [Fact]
     public void Compaction_first_stores_a_deletion_that_a_full_disk_has_refused()
     {
         var disk = new SimulatedDisk(_time);
@@ -214,14 +238,14 @@ public sealed class DeletedRecordsTests : IDisposable
     private static StorageFullException? RefuseStartOffsets(StorageOperation operation, string path) =>
         operation == StorageOperation.Write && path.Contains("log-start-offset", StringComparison.Ordinal) ? new StorageFullException("full") : null;
 
-    private static void AppendRecords(PartitionLog log)
+    private static void AppendRecords(PartitionLog log, long producerId = ProducerId)
     {
         for (int sequence = 0; sequence < Deleted; sequence++)
         {
-            log.AppendAsLeader(Batches.FromProducer(ProducerId, epoch: 0, sequence), leaderEpoch: 0);
+            log.AppendAsLeader(Batches.FromProducer(producerId, epoch: 0, sequence), leaderEpoch: 0);
         }
 
-        log.AdvanceHighWatermark(Deleted);
+        log.AdvanceHighWatermark(log.LogEndOffset);
     }
 
     private void AfterEachPowerCut(Action<PartitionLog> check, SimulatedDisk? disk = null)

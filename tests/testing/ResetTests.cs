@@ -1,5 +1,6 @@
 using Compat.Testing.Tests.Clients;
 using Confluent.Kafka;
+using Confluent.Kafka.Admin;
 
 namespace Compat.Testing.Tests;
 
@@ -91,6 +92,22 @@ public class ResetTests
         await kafka.EmptyTopicAsync("orders");
         kafka.ReportWarnings();
         Assert.Contains("no valid position in orders-0", Assert.Single(warnings));
+    }
+
+    [Fact]
+    public async Task A_stopped_eligible_replica_makes_a_deletion_time_out_but_does_not_delay_emptying()
+    {
+        await using TestKafka kafka = await TestKafka.StartAsync(brokers: 3);
+        await kafka.CreateTopicAsync("orders", replicas: 3, settings: new Dictionary<string, string> { ["min.insync.replicas"] = "3" });
+        await kafka.Topic("orders").ProduceAsync("1", "old");
+        await kafka.Brokers[2].StopAsync();
+        using IAdminClient admin = new AdminClientBuilder(new AdminClientConfig { BootstrapServers = kafka.BootstrapServers }).Build();
+
+        DeleteRecordsException failure = await Assert.ThrowsAsync<DeleteRecordsException>(() =>
+            admin.DeleteRecordsAsync([new TopicPartitionOffset("orders", 0, Offset.End)], new() { OperationTimeout = TimeSpan.FromMilliseconds(1) }));
+
+        Assert.Equal(ErrorCode.RequestTimedOut, Assert.Single(failure.Results).Error.Code);
+        await kafka.EmptyTopicAsync("orders");
     }
 
     [Fact]

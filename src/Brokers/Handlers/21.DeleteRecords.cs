@@ -11,7 +11,7 @@ namespace Compat.Brokers.Handlers;
 
 /// <summary>
 /// DeleteRecords: advances the log start offset (KIP-107); -1 means the high watermark. Readers lose the records immediately, and
-/// the disk space is freed by whole segments. The response waits until all live replicas have stored the new offset.
+/// the disk space is freed by whole segments. The response waits until every replica that is live or may lead next has stored the new offset.
 /// </summary>
 internal sealed class DeleteRecordsHandler(PartitionLookup partitions)
     : ApiHandler<DeleteRecordsRequest, DeleteRecordsResponse>(DeleteRecordsRequest.UpToV2)
@@ -54,15 +54,7 @@ internal sealed class DeleteRecordsHandler(PartitionLookup partitions)
     private static async Task FinishAsync(Deletion deletion, bool isStored, TimeSpan timeout, CancellationToken cancellation)
     {
         (Partition partition, long start, DeleteRecordsResponse.DeleteRecordsPartitionResult result) = deletion;
-        if (!isStored)
-        {
-            result.ErrorCode = ErrorCode.KafkaStorageError;
-        }
-        else if (partition.LowWatermark < start || !partition.IsLeader)
-        {
-            result.ErrorCode = await partition.WaitUntilDeletedAsync(start, timeout, cancellation);
-        }
-
+        result.ErrorCode = isStored ? await partition.WaitUntilDeletedAsync(start, timeout, cancellation) : ErrorCode.KafkaStorageError;
         result.LowWatermark = result.ErrorCode == ErrorCode.None ? start : -1;
     }
 

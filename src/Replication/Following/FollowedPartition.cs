@@ -52,12 +52,6 @@ internal sealed class FollowedPartition(Partition partition, int leaderEpoch)
     /// <summary>The flush or truncation that must finish before the next fetch; null for none.</summary>
     public Task<ErrorCode>? DiskWork { get; set; }
 
-    /// <summary>The log start offset that fetches may report while a later one is being stored.</summary>
-    public long StoredStartOffset { get; set; }
-
-    /// <summary>Whether the log start offset must be stored before a fetch may report it.</summary>
-    public bool HasUnstoredStartOffset => ReportedStartOffset < Partition.Log.LogStartOffset;
-
     /// <summary>Whether it can be fetched now.</summary>
     public bool IsReady => ReadyAtMs is null && !IsOutOfRange && DiskWork is null;
 
@@ -70,17 +64,8 @@ internal sealed class FollowedPartition(Partition partition, int leaderEpoch)
     /// <summary>Whether the log is unchanged since the last fetch was sent.</summary>
     public bool IsAtSentPosition => _sent == Position;
 
-    private FetchPosition Position => new(Partition.Log.LogEndOffset, Partition.Log.LatestEpoch, ReportedStartOffset);
-
-    private long ReportedStartOffset
-    {
-        get
-        {
-            // Read first, because retention may advance it after the check.
-            long start = Partition.Log.LogStartOffset;
-            return Partition.Log.IsStartOffsetStored ? start : Math.Min(start, StoredStartOffset);
-        }
-    }
+    // The leader takes the start offset of a fetch as a confirmation, so it is the stored one.
+    private FetchPosition Position => new(Partition.Log.LogEndOffset, Partition.Log.LatestEpoch, Partition.Log.StoredStartOffset);
 
     /// <summary>Whether it still belongs to a fetcher of this pace, judging by the responses.</summary>
     public bool Keeps(FollowerPace pace) => pace == FollowerPace.InStep ? _responsesBehind < MaxResponsesBehind : _responsesBehind > 0;
@@ -99,7 +84,6 @@ internal sealed class FollowedPartition(Partition partition, int leaderEpoch)
     public FetchRequest.FetchPartition Ask(int maxBytes)
     {
         _sent = Position;
-        StoredStartOffset = _sent.LogStartOffset;
         IsInSession = true;
         return new FetchRequest.FetchPartition
         {

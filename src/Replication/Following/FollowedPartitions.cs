@@ -63,6 +63,7 @@ internal sealed partial class FollowedPartitions(ReplicaFetchOptions options, Fo
             }
             _partitions[followed.Key] = followed;
             _moved.Add(followed);
+            _startOffsets.AddIfUnstored(followed);
             if (!partition.FollowerDiskWork.IsCompleted)
             {
                 HoldUntil(followed, SucceedAfterAsync(partition.FollowerDiskWork));

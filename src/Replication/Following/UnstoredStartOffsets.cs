@@ -10,7 +10,7 @@ namespace Compat.Replication.Following;
 internal sealed class UnstoredStartOffsets(long retryMs)
 {
     private readonly HashSet<FollowedPartition> _unstored = [];
-    private readonly Dictionary<FollowedPartition, long> _batch = [];
+    private readonly HashSet<FollowedPartition> _batch = [];
     private Task<HashSet<PartitionLog>>? _storing;
     private long _retryAtMs;
 
@@ -20,7 +20,7 @@ internal sealed class UnstoredStartOffsets(long retryMs)
     /// <summary>Adds a partition to the next batch if its start offset has advanced.</summary>
     public void AddIfUnstored(FollowedPartition followed)
     {
-        if (followed.HasUnstoredStartOffset)
+        if (!followed.Partition.Log.IsStartOffsetStored)
         {
             _unstored.Add(followed);
         }
@@ -48,26 +48,22 @@ internal sealed class UnstoredStartOffsets(long retryMs)
         {
             return;
         }
-        foreach (FollowedPartition followed in _unstored)
-        {
-            _batch[followed] = followed.Partition.Log.LogStartOffset;
-        }
+        _batch.UnionWith(_unstored);
         _storing = PartitionLog.StoreStartOffsetsAsync([.. _unstored.Select(followed => followed.Partition.Log)]);
         _storing.ConfigureAwait(false).GetAwaiter().OnCompleted(onDone);
     }
 
     private void Finish(HashSet<PartitionLog> failed, long nowMs, HashSet<FollowedPartition> stored)
     {
-        foreach ((FollowedPartition followed, long offset) in _batch)
+        foreach (FollowedPartition followed in _batch)
         {
             if (failed.Contains(followed.Partition.Log))
             {
                 _retryAtMs = nowMs + retryMs;
                 continue;
             }
-            followed.StoredStartOffset = offset;
             stored.Add(followed);
-            if (!followed.HasUnstoredStartOffset)
+            if (followed.Partition.Log.IsStartOffsetStored)
             {
                 _unstored.Remove(followed);
             }

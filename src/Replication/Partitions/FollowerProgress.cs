@@ -39,8 +39,8 @@ internal sealed class FollowerProgress(int brokerId, bool isInSync, long knownSi
     /// <summary>The end of its log, -1 while not known.</summary>
     public long LogEndOffset { get; private set; } = Unknown;
 
-    /// <summary>The start of its log, -1 while not known.</summary>
-    public long LogStartOffset { get; private set; } = Unknown;
+    /// <summary>The start offset that it has stored, 0 while not known.</summary>
+    public long LogStartOffset { get; private set; }
 
     /// <summary>The broker epoch that it fetched with, -1 while not known.</summary>
     public long BrokerEpoch { get; private set; } = Unknown;
@@ -103,7 +103,7 @@ internal sealed class FollowerProgress(int brokerId, bool isInSync, long knownSi
         _repeatedResponses = fetch.FetchOffset != LogEndOffset ? 0 : _repeatedResponses;
         _repeatedResponses += fetch.HasRecords ? 1 : 0;
         LogEndOffset = fetch.FetchOffset;
-        LogStartOffset = fetch.LogStartOffset;
+        LogStartOffset = Math.Max(0, fetch.LogStartOffset);
         BrokerEpoch = fetch.ReplicaEpoch;
         _lastFetchLeaderEndOffset = leaderEndOffset;
         _followedUntilMs = Math.Max(knownSinceMs, fetch.ConnectionId == _lastConnectionId ? _lastFetchTimeMs : _followedUntilMs);

@@ -54,7 +54,7 @@ internal sealed partial class LeaderRole
             {
                 return ErrorCode.NotLeaderOrFollower;
             }
-            bool hasDeleted = follower.LogStartOffset != fetch.LogStartOffset;
+            bool hasDeleted = follower.LogStartOffset < fetch.LogStartOffset;
 
             // A late fetch from outside the session overwrites the progress. The session must then read the partition again to correct it.
             bool replacesSession = follower.Skipped is not null && follower.Skipped != fetch.Skipped;
@@ -131,26 +131,16 @@ internal sealed partial class LeaderRole
         }
     }
 
-    /// <summary>The lowest log start offset of the leader and all live followers. Records below it are deleted everywhere (KIP-107).</summary>
-    public long LowWatermark(PartitionLog log)
-    {
-        lock (_lock)
-        {
-            return _followers
-                .Where(follower => _environment.Cluster.IsActive(follower.BrokerId))
-                .Aggregate(log.LogStartOffset, (lowest, follower) => Math.Min(lowest, follower.LogStartOffset));
-        }
-    }
-
     /// <summary>
     /// A follower may join when it has all committed records and has reached this leader's epoch. Before that, the high watermark
-    /// may be below records that the previous leader acknowledged.
+    /// may be below records that the previous leader acknowledged. It must also have stored every confirmed deletion, because it may then lead.
     /// </summary>
     private bool MayJoin(FollowerProgress follower, PartitionLog log) =>
         _mayGrowIsr
         && !follower.IsStuck
         && follower.LogEndOffset >= log.HighWatermark
         && follower.LogEndOffset >= StartOffset
+        && follower.LogStartOffset >= _requiredStartOffset
         && _environment.Cluster.MayJoinIsr(Registration, follower.BrokerId, follower.BrokerEpoch);
 
     private IsrProposal Propose(Partition partition, ImmutableArray<int> isr)

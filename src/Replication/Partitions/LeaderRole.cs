@@ -23,13 +23,14 @@ internal sealed partial class LeaderRole : PartitionRole
     private volatile IsrState _isr;
     private bool _mayGrowIsr = true;
 
-    public LeaderRole(PartitionRegistration registration, PartitionEnvironment environment, long startOffset)
+    public LeaderRole(PartitionRegistration registration, PartitionEnvironment environment, PartitionLog log)
         : base(registration)
     {
         _environment = environment;
         _mayStartAt = (partition, batch) => _environment.Refused.MayStartAt(partition, batch, mayAwaitOtherBroker: false);
         _mayStartAtWithOtherBrokers = (partition, batch) => _environment.Refused.MayStartAt(partition, batch, mayAwaitOtherBroker: true);
-        StartOffset = startOffset;
+        StartOffset = log.LogEndOffset;
+        _requiredStartOffset = log.LogStartOffset;
         _isr = new IsrState(registration.Isr, registration.PartitionEpoch);
         _followers = FollowersOf(registration, []);
     }

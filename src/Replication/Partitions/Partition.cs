@@ -298,7 +298,7 @@ public sealed partial class Partition
         if (leads)
         {
             Log.AssignEpoch(registration.LeaderEpoch);
-            var leader = new LeaderRole(registration, _environment, Log.LogEndOffset);
+            var leader = new LeaderRole(registration, _environment, Log);
             leader.AdvanceHighWatermark(Log);
             _role = leader;
         }

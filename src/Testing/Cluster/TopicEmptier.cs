@@ -97,16 +97,24 @@ internal sealed class TopicEmptier(TestKafka kafka, IReadOnlyList<TopicImage> to
 
     private bool TryDelete(Partition leader) => discarder.DeleteBefore(leader, LimitEnd(leader)) == ErrorCode.None;
 
-    // The low watermark leaves out a fenced broker, which may become the leader as soon as it is back.
+    // Unlike DeleteRecords, this waits for no stopped broker, and for no full disk to store the offset. It does wait for a fenced broker that runs.
     private bool IsDeletedEverywhere(Partition leader)
     {
         long end = _ends[leader.TopicPartition];
-        return leader.LowWatermark >= end && !kafka.Brokers.Any(KeepsRecords);
+        List<int> unreported = leader.FindLiveFollowersKeeping(end);
+        return !kafka.Brokers.Any(KeepsRecords);
 
-        bool KeepsRecords(KafkaBroker broker) =>
-            broker is { Awake: { } awake, IsIsolated: false, Machine.Disk: { IsBroken: false, IsFull: false }, HasOfflineDisk: false }
-            && awake.Parts.Partitions.TryGet(leader.TopicId, leader.TopicPartition.Partition, out Partition? replica)
-            && replica.Log.LogStartOffset < end;
+        bool KeepsRecords(KafkaBroker broker)
+        {
+            bool isUnreported = unreported.Contains(broker.Id);
+            if (broker.Awake is not { } awake || !awake.Parts.Partitions.TryGet(leader.TopicId, leader.TopicPartition.Partition, out Partition? replica))
+            {
+                return isUnreported;
+            }
+
+            bool isHealthy = broker is { IsIsolated: false, Machine.Disk: { IsBroken: false, IsFull: false }, HasOfflineDisk: false };
+            return (isUnreported || isHealthy) && replica.Log.LogStartOffset < end;
+        }
     }
 
     private Func<Task<T>> WithSpace<T>(Func<T> poll) => () =>

@@ -180,17 +180,17 @@ public class DurabilityTests
     }
 
     [Theory]
-    [InlineData(false, false, ErrorCode.KafkaStorageError)]
-    [InlineData(true, true, ErrorCode.KafkaStorageError)]
-    [InlineData(false, true, ErrorCode.None)]
-    public async Task A_deletion_is_confirmed_after_its_checkpoint(bool isDurable, bool isFull, ErrorCode withoutCheckpoint)
+    [InlineData(false, false)]
+    [InlineData(true, true)]
+    [InlineData(false, true)]
+    public async Task A_deletion_is_confirmed_after_its_checkpoint(bool isDurable, bool isFull)
     {
         await using MemoryBroker broker = await MemoryBroker.StartAsync(isDurable ? Durable : Default);
         using TestClient client = await broker.ConnectAsync();
         await ProduceAsync(client, Orders, 1);
         IOException failure = isFull ? new StorageFullException("full") : new IOException("EIO");
         broker.Faults.Fault = (operation, path) => operation == StorageOperation.Flush && path.Contains(StartOffsets, StringComparison.Ordinal) ? failure : null;
-        Assert.Equal(withoutCheckpoint, await DeleteAsync());
+        Assert.Equal(ErrorCode.KafkaStorageError, await DeleteAsync());
 
         broker.Faults.Heal();
 

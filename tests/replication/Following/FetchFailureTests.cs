@@ -99,7 +99,6 @@ public sealed class FetchFailureTests : IDisposable
     public void A_deletion_is_not_confirmed_until_its_checkpoint_succeeds()
     {
         _partition.Log.Flush();
-        _partition.Log.Config = _partition.Log.Config with { FlushMessages = 1 };
         _fixture.FillDisk();
         Fetch(new() { HighWatermark = 1, LogStartOffset = 1 });
 

@@ -81,6 +81,26 @@ public sealed class SlowDiskTests : IDisposable
     }
 
     [Fact]
+    public async Task A_start_offset_that_a_truncation_has_withdrawn_is_reported_only_after_its_next_checkpoint()
+    {
+        Answer(new() { ErrorCode = ErrorCode.OffsetOutOfRange });
+        _followed.OnOffsets(Assert.Single(_followed.OutOfRange), ErrorCode.None, startOffset: 1, endOffset: 2, nowMs: 0);
+        FetchSlow();
+        await FinishDiskWorkAsync();
+        FetchSlow();
+        await FinishDiskWorkAsync();
+        Assert.True(FetchSlow() is { FetchOffset: 1, LogStartOffset: 1 });
+
+        Answer(new() { Records = PartitionFixture.Batch("deleted", "kept"), HighWatermark = 2, LogStartOffset = 1 });
+        FetchSlow();
+        await FinishDiskWorkAsync();
+
+        Assert.True(FetchSlow() is { FetchOffset: 2, LogStartOffset: 0 });
+        await FinishDiskWorkAsync();
+        Assert.True(FetchSlow() is { FetchOffset: 2, LogStartOffset: 1 });
+    }
+
+    [Fact]
     public async Task Another_fetcher_waits_for_a_pending_truncation()
     {
         Diverge();

@@ -474,6 +474,7 @@ public sealed class LeadingTests : IDisposable
         Fetch(partition, 2, 5, logStart: 3);
         Assert.Equal(0, partition.LowWatermark);
         _fixture.Apply(Broker(3, fenced: true));
+        ChangeIsr(1, 2);
         Fetch(partition, 2, 5, logStart: 3);
         Assert.Equal(3, partition.LowWatermark);
         Fetch(partition, 2, 5, logStart: 4);
