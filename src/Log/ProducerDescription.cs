@@ -1,5 +1,4 @@
 using Compat.Log.Producers;
-using Compat.Wire.Records;
 
 namespace Compat.Log;
 
