@@ -86,7 +86,8 @@ public static class AdminRequests
 
         DeleteRecordsRequest Build(ILookup<string, TopicPartition> topics)
         {
-            var request = new DeleteRecordsRequest { TimeoutMs = client.RequestTimeoutMs };
+            // The broker may wait for a stopped replica. Its error must arrive before this client gives up on the connection.
+            var request = new DeleteRecordsRequest { TimeoutMs = client.RequestTimeoutMs / 2 };
             request.Topics.AddRange(topics.Select(topic => new DeleteRecordsRequest.DeleteRecordsTopic
             {
                 Name = topic.Key,
