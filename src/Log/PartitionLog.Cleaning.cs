@@ -119,7 +119,8 @@ public sealed partial class PartitionLog
 
             try
             {
-                // The cleaned segments are only sure to contain each producer's last batch.
+                // The cleaned segments are only sure to contain each producer's last batch. Even a snapshot without producers is
+                // needed, because an earlier one may have an open transaction whose marker goes now.
                 EnsureProducerSnapshotAt(Segments[Segments.FloorIndex(old[^1].BaseOffset) + 1].BaseOffset);
                 Replace(old, cleaned);
             }

@@ -172,7 +172,11 @@ public sealed partial class PartitionLog
             return;
         }
 
-        EnsureProducerSnapshotAt(_segments[count].BaseOffset);
+        if (ProducerCount > 0)
+        {
+            EnsureProducerSnapshotAt(_segments[count].BaseOffset);
+        }
+
         lock (_lock)
         {
             Segment[] removed = [.. _segments.AsSpan()[..count]];
@@ -195,11 +199,6 @@ public sealed partial class PartitionLog
         {
             lock (_lock)
             {
-                if (_producers.Count == 0)
-                {
-                    return;
-                }
-
                 if (!_snapshots.IsWhole(offset))
                 {
                     ProducerStates producers = new();

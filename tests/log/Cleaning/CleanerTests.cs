@@ -180,6 +180,36 @@ public class CleanerTests
     }
 
     [Fact]
+    public void A_power_failure_reopens_no_transaction_whose_producer_has_expired_and_whose_marker_is_gone()
+    {
+        var disk = new SimulatedDisk(TimeProvider.System);
+        byte[] large = Keyed.Batch(0, ("large", new string('x', 2000)));
+        LogConfig config = Compacted with { SegmentBytes = large.Length };
+        CleaningFixture fixture = new(config, disk);
+        disk.FlushVolume("/");
+
+        // The large record keeps its segment apart, so the snapshot within the transaction stays.
+        fixture.Append(Keyed.FromProducer(7, 0, fixture.NowMs, transactional: true, ("a", "aborted")));
+        fixture.Append(large);
+        fixture.Roll();
+        fixture.Marker(commit: false, producerId: 7);
+        fixture.Log.RemoveIdleProducers();
+        while (fixture.Log.ReadBatches(0).Any(batch => batch.IsControl))
+        {
+            fixture.Advance(config.DeleteRetentionMs + 1);
+            fixture.Append(("b", "1"));
+            fixture.Log.Flush();
+            Assert.True(fixture.RollAndClean());
+        }
+
+        for (int seed = 0; seed < 30; seed++)
+        {
+            LogFixture survivor = new(disk.AfterPowerLoss(new Random(seed)), config, isClean: false);
+            Assert.False(survivor.Log.HasOpenTransaction(7));
+        }
+    }
+
+    [Fact]
     public void A_producer_goes_on_where_it_was_after_a_cleaning_and_a_crash()
     {
         CleaningFixture fixture = new();
