@@ -1,5 +1,4 @@
 using Compat.Log.Producers;
-using Compat.Wire.Records;
 
 namespace Compat.Log;
 
@@ -44,7 +43,5 @@ public readonly record struct ProducerDescription(
         ProducerEpoch,
         CoordinatorEpoch,
         TransactionStartOffset < startOffset ? TransactionStartOffset : ProducerState.NoOffset,
-        DeletedSequence < 0
-            ? new ProducerBatch(RecordBatch.NoSequence, ProducerState.NoOffset, 0, nowMs)
-            : ProducerBatch.UpTo(DeletedSequence, nowMs));
+        DeletedSequence < 0 ? ProducerBatch.Unknown(nowMs) : ProducerBatch.UpTo(DeletedSequence, nowMs));
 }
