@@ -21,6 +21,9 @@ public static class Capabilities
     /// <summary>Whether a part of a file can be flushed.</summary>
     public static bool HasRangeFlush => UsesShortcuts && Environment.Is64BitProcess;
 
+    /// <summary>Whether <c>lseek</c> can skip the holes of a sparse file.</summary>
+    public static bool CanFindHoles => UsesShortcuts && Environment.Is64BitProcess;
+
     /// <summary>Whether files can be opened without the runtime's advisory lock.</summary>
     public static bool HasDirectOpen => UsesShortcuts;
 

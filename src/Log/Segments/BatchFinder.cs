@@ -11,7 +11,7 @@ internal static class BatchFinder
     private const int MagicPosition = 16;
 
     /// <summary>
-    /// Searches byte by byte for the first complete batch with a valid checksum and a base offset in a range. Returns its position, or -1.
+    /// Searches for the first complete batch with a valid checksum and a base offset in a range. Returns its position, or -1.
     /// </summary>
     /// <param name="file">The file.</param>
     /// <param name="from">The first position to check.</param>
@@ -24,13 +24,12 @@ internal static class BatchFinder
         try
         {
             int step = WindowBytes - RecordBatch.HeaderSize + 1;
-            for (int at = from; at <= end - RecordBatch.HeaderSize; at = (int)Math.Min((long)at + step, end))
+            for (int at = from; at <= end - RecordBatch.HeaderSize; at = SkipHole(file, (long)at + step, end))
             {
-                int read = file.Read(window.AsSpan(0, Math.Min(WindowBytes, end - at)), at);
-                for (int index = 0; index <= read - RecordBatch.HeaderSize; index++)
+                ReadOnlySpan<byte> bytes = window.AsSpan(0, file.Read(window.AsSpan(0, Math.Min(WindowBytes, end - at)), at));
+                for (int index = FindMagic(bytes, 0); index >= 0; index = FindMagic(bytes, index + 1))
                 {
-                    if (window[index + MagicPosition] == RecordBatch.CurrentMagic
-                        && IsBatch(file, window.AsSpan(index), at + index, end, minOffset, maxOffset))
+                    if (IsBatch(file, bytes[index..], at + index, end, minOffset, maxOffset))
                     {
                         return at + index;
                     }
@@ -43,6 +42,18 @@ internal static class BatchFinder
         {
             ArrayPool<byte>.Shared.Return(window);
         }
+    }
+
+    // Kafka's preallocation leaves a hole of up to a gigabyte. A batch may begin within a hole, but its magic byte is not zero.
+    private static int SkipHole(IStorageFile file, long position, int end) =>
+        position >= end ? end : (int)Math.Min(file.FindData(position + MagicPosition) - MagicPosition, end);
+
+    // The first position from which a whole header with the current magic follows, or -1.
+    private static int FindMagic(ReadOnlySpan<byte> bytes, int from)
+    {
+        int count = bytes.Length - RecordBatch.HeaderSize + 1 - from;
+        int found = count <= 0 ? -1 : bytes.Slice(from + MagicPosition, count).IndexOf((byte)RecordBatch.CurrentMagic);
+        return found < 0 ? -1 : from + found;
     }
 
     private static bool IsBatch(IStorageFile file, ReadOnlySpan<byte> bytes, int position, int end, long minOffset, long maxOffset)

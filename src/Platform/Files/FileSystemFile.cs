@@ -1,12 +1,13 @@
 // The one place of the product that talks to the file system.
 #pragma warning disable RS0030
 
+using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 
 namespace Compat.Platform.Files;
 
 /// <summary>A file of the operating system, by <c>pread</c> and <c>pwrite</c>.</summary>
-internal sealed class FileSystemFile(SafeFileHandle handle, string path) : IStorageFile
+internal sealed partial class FileSystemFile(SafeFileHandle handle, string path) : IStorageFile
 {
     private const long NothingWritten = long.MaxValue;
 
@@ -36,6 +37,18 @@ internal sealed class FileSystemFile(SafeFileHandle handle, string path) : IStor
         }
 
         return total;
+    }
+
+    public long FindData(long position)
+    {
+        const int SeekData = 3, NoMoreData = 6;
+        if (!Capabilities.CanFindHoles)
+        {
+            return position;
+        }
+
+        long found = Seek(handle, position, SeekData);
+        return found < 0 && Marshal.GetLastPInvokeError() == NoMoreData ? Math.Max(position, Length) : Math.Max(position, found);
     }
 
     public void Write(ReadOnlySpan<byte> source, long position)
@@ -78,4 +91,7 @@ internal sealed class FileSystemFile(SafeFileHandle handle, string path) : IStor
     public void StartFlush(long position, long length) => FileSystemStorage.StartFlush(handle, position, length);
 
     public void Dispose() => handle.Dispose();
+
+    [LibraryImport("libc", EntryPoint = "lseek", SetLastError = true)]
+    private static partial long Seek(SafeFileHandle file, long position, int origin);
 }

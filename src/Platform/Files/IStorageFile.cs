@@ -16,6 +16,9 @@ public interface IStorageFile : IDisposable
     /// <summary>Reads at a position until the destination is full or the file ends; returns the bytes read.</summary>
     int Read(Span<byte> destination, long position);
 
+    /// <summary>Skips a hole of a sparse file: all bytes from a position up to the result are zero. The result may be that position.</summary>
+    long FindData(long position) => position;
+
     /// <summary>Writes all the bytes at a position; on an error an unknown part of them may have been written.</summary>
     void Write(ReadOnlySpan<byte> source, long position);
 
