@@ -23,6 +23,10 @@ public sealed class LogContext(IStorage storage, TimeProvider time, Random rando
     private ConcurrentDictionary<string, DeviceFlushes>? _deviceFlushes;
     private int _hasWarnedOfFlush;
 
+    // Counts the directories that were moved aside. Each log directory has the count at its last flush.
+    private long _removals;
+    private ConcurrentDictionary<string, long>? _flushedRemovals;
+
     /// <summary>The file system.</summary>
     public IStorage Storage { get; } = new NameTrackingStorage(storage);
 
@@ -72,9 +76,12 @@ public sealed class LogContext(IStorage storage, TimeProvider time, Random rando
     public Action<PartitionLog>? OnRecordsDeleted { get; set; }
 
     /// <summary>
-    /// Called when a log was truncated below its recovery point or its cleaned offset, before more is appended. Set once, before logs are opened.
+    /// Called before a log is truncated below its recovery point, and after a truncation below that or its cleaned offset. Set once, before logs are opened.
     /// </summary>
     public Action<PartitionLog>? OnTruncatedBelowCheckpoint { get; set; }
+
+    /// <summary>Called after a log's flush with about as many bytes as it has covered. Set once, before logs are opened.</summary>
+    internal Action<int>? OnBytesFlushed { get; set; }
 
     /// <summary>Called on any thread when a read has failed, with its offset if that is known. Set once, before logs are opened.</summary>
     internal Action<PartitionLog, long?>? OnDamageSuspected { get; set; }
@@ -141,19 +148,23 @@ public sealed class LogContext(IStorage storage, TimeProvider time, Random rando
     /// Deletes a directory after a delay, and retries until it is gone. Where open files keep their names, the deletion has to wait for the
     /// responses that still read them. The next startup deletes any leftovers.
     /// </summary>
-    internal void DeleteLater(TimeSpan delay, string path, Action? delete = null, Action? whenGone = null) => Later.AddDeletion(delay, () =>
+    internal void DeleteLater(TimeSpan delay, string path, Action? delete = null, Action? whenGone = null)
     {
-        FlushNameOf(path);
-        DeleteUnlessInUse(delete ?? (() => Storage.DeleteDirectory(path)));
-        if (Storage.DirectoryExists(path))
+        long removal = Interlocked.Increment(ref _removals);
+        Later.AddDeletion(delay, () =>
         {
-            DeleteLater(DeletionPause, path, delete, whenGone);
-        }
-        else
-        {
-            whenGone?.Invoke();
-        }
-    });
+            FlushNameOf(path, removal);
+            DeleteUnlessInUse(delete ?? (() => Storage.DeleteDirectory(path)));
+            if (Storage.DirectoryExists(path))
+            {
+                DeleteLater(DeletionPause, path, delete, whenGone);
+            }
+            else
+            {
+                whenGone?.Invoke();
+            }
+        });
+    }
 
     /// <summary>Runs the deletion of a directory. The directory stays if it is in use, which is no failure of the device.</summary>
     internal static void DeleteUnlessInUse(Action delete)
@@ -202,11 +213,21 @@ public sealed class LogContext(IStorage storage, TimeProvider time, Random rando
     }
 
     // A power failure could otherwise bring a renamed directory back under its log's name, without its topic id or some segments.
-    private void FlushNameOf(string directory)
+    // One flush serves all earlier removals.
+    private void FlushNameOf(string directory, long removal)
     {
+        string parent = Path.GetDirectoryName(directory)!;
+        ConcurrentDictionary<string, long> flushed = LazyInitializer.EnsureInitialized(ref _flushedRemovals, static () => new());
+        if (flushed.GetValueOrDefault(parent) >= removal)
+        {
+            return;
+        }
+
         try
         {
-            Storage.FlushDirectory(Path.GetDirectoryName(directory)!);
+            long removals = Interlocked.Read(ref _removals);
+            Storage.FlushDirectory(parent);
+            flushed[parent] = removals;
         }
         catch (Exception exception) when (exception is StorageFullException or DirectoryNotFoundException)
         {

@@ -17,6 +17,9 @@ public sealed partial class PartitionLog
     /// <summary>The end offset that the checkpoints had for a log whose directory was missing; otherwise 0.</summary>
     internal long FormerEndOffset { get; set; }
 
+    /// <summary>Whether the log is new although its log directory shows that it has existed. A crash can also precede a log's creation.</summary>
+    internal bool HasLostFiles { get; set; }
+
     /// <summary>Like <see cref="ReadBatches"/>. A wrong checksum is also reported, so that the replica can be healed.</summary>
     /// <exception cref="IOException">The device fails.</exception>
     public IEnumerable<RecordBatch> ReplayBatches(long fromOffset)

@@ -7,6 +7,7 @@ namespace Compat.Log;
 public sealed partial class PartitionLog
 {
     private volatile bool _isOutOfSync;
+    private long _truncatingTo = long.MaxValue;
 
     /// <summary>
     /// Called when a flush succeeds or fails and when the log fails, because the acknowledgeable offset may have changed. It runs on a
@@ -39,6 +40,9 @@ public sealed partial class PartitionLog
         get => _isOutOfSync;
         set => _isOutOfSync = value;
     }
+
+    /// <summary>The recovery point for the checkpoint. A start reports a log that ends below it, so it drops before a truncation.</summary>
+    internal long RecoveryPointToStore => Math.Min(Volatile.Read(ref _truncatingTo), RecoveryPoint);
 
     /// <summary>Whether requests may be waiting for this log's flushes.</summary>
     internal bool MayAwaitFlushes => AcknowledgeableOffset != long.MaxValue;

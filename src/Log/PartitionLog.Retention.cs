@@ -172,6 +172,20 @@ public sealed partial class PartitionLog
         }
     }
 
+    // The next retention check must not repeat a failed flush, because that would succeed without writing the file.
+    private void FlushSnapshot(long offset)
+    {
+        try
+        {
+            _snapshots.Flush(offset);
+        }
+        catch (IOException exception) when (exception is not StorageFullException)
+        {
+            Fail(exception);
+            throw;
+        }
+    }
+
     // After the records below an offset are deleted, only the snapshot at that offset can detect their producers' retries. Appends wait
     // only if the snapshot has to be rebuilt, for example after a power failure.
     private void EnsureProducerSnapshotAt(long offset)
@@ -193,7 +207,7 @@ public sealed partial class PartitionLog
                 }
             }
 
-            _snapshots.Flush(offset);
+            FlushSnapshot(offset);
             _context.Storage.FlushDirectory(_folder.Path);
         }
         catch (StorageFullException)

@@ -110,6 +110,12 @@ public sealed partial class PartitionLog
             WithdrawStartOffset();
         }
 
+        if (offset < recoveryPoint)
+        {
+            Volatile.Write(ref _truncatingTo, offset);
+            _context.OnTruncatedBelowCheckpoint?.Invoke(this);
+        }
+
         try
         {
             lock (_lock)
@@ -118,6 +124,7 @@ public sealed partial class PartitionLog
                 LogMessages.Truncated(_context.Logger, TopicPartition, offset, _end.Offset, _highWatermark.Offset);
                 truncate();
                 _isStartWithdrawn = false;
+                Volatile.Write(ref _truncatingTo, long.MaxValue);
             }
 
             // A power failure must not restore truncated records among or after newly appended ones.

@@ -79,6 +79,7 @@ public sealed partial class PartitionLog
         _flusher = new LogFlusher(this, context, folder, _lock, _epochs, _snapshots, options.IsReadWhole)
         {
             RecoveryPoint = Math.Max(loaded.RecoveryPoint, _logStartOffset),
+            NeedsRewrite = loaded.NeedsRewrite,
         };
         _cleanedOffset = Math.Min(options.CleanedOffset ?? NeverCleaned, loaded.NextOffset);
         _end = new LogOffsetMetadata(loaded.NextOffset, _segments.Active.BaseOffset, _segments.Active.Size);

@@ -133,7 +133,7 @@ internal static class BrokerProcess
             throw new BrokerStartException($"{e.Message.TrimEnd('.')}. To run a second broker, use --port {other}: each port has its own data directory unless log.dirs is set", e);
         }
 
-        return service.Failure is null;
+        return service.Failure is null && !service.Brokers.Any(broker => broker.HasFailedLastFlush);
     }
 
     private static IHost CreateHost(Func<IHostApplicationLifetime, SignalLifetime, BrokerService> createService)

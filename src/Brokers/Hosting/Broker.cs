@@ -54,6 +54,9 @@ public sealed partial class Broker : IAsyncDisposable
     /// <summary>The configuration it was started with.</summary>
     public BrokerConfig Config => _options.Config;
 
+    /// <summary>Whether its stop could not flush all records.</summary>
+    public bool HasFailedLastFlush { get; private set; }
+
     /// <summary>The client listeners with their bound ports; empty before the start.</summary>
     public IReadOnlyList<ListenerEndpoint> Listeners => [.. _listeners.Select(listener => listener.Endpoint)];
 
@@ -304,6 +307,7 @@ public sealed partial class Broker : IAsyncDisposable
         {
             stopped.Quorum.StopsWithOthers = isWholeCluster;
             await stopped.DisposeAsync();
+            HasFailedLastFlush = stopped.Logs.HasFailedToClose;
         }
 
         Interlocked.Exchange(ref _network, null)?.Dispose();

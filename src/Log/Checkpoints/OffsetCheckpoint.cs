@@ -15,10 +15,19 @@ internal sealed class OffsetCheckpoint(LogContext context, string path, Func<Par
     /// <summary>The offsets in the file at startup, except those of logs that were deleted or moved since.</summary>
     public Dictionary<TopicPartition, long> Loaded { get; } = [];
 
+    /// <summary>Whether the file existed and was whole at startup.</summary>
+    public bool WasLoaded { get; private set; }
+
     /// <summary>Reads the file. A damaged file costs time but loses no records: recovery then reads the whole logs.</summary>
     public void Load()
     {
-        List<KeyValuePair<TopicPartition, long>>? entries = context.Storage.FileExists(path) ? CheckpointFile.Read(context.Storage, path, ParseLine) : [];
+        if (!context.Storage.FileExists(path))
+        {
+            return;
+        }
+
+        List<KeyValuePair<TopicPartition, long>>? entries = CheckpointFile.Read(context.Storage, path, ParseLine);
+        WasLoaded = entries is not null;
         if (entries is null)
         {
             LogMessages.CheckpointDamaged(context.Logger, path);

@@ -15,6 +15,9 @@ public sealed partial class LogDirectory
         System.IO.Path.TrimEndingDirectorySeparator(System.IO.Path.GetFullPath(path)) == FullPath
         || (_lockIdentity is { Length: > 0 } && Storage.IdentityOf(System.IO.Path.Combine(path, LockName)) == _lockIdentity);
 
+    /// <summary>Whether its path has its lock file and <c>meta.properties</c> at this moment.</summary>
+    internal bool HasOwnFiles() => HasOwnLock() && Storage.FileExists(PathOf(MetaProperties.FileName));
+
     /// <summary>Prevents creating a log in a removed directory. That would recreate the directory, and the next start would find only this log.</summary>
     /// <exception cref="IOException">The directory is gone.</exception>
     internal void ThrowIfGone()
@@ -33,7 +36,7 @@ public sealed partial class LogDirectory
     /// <exception cref="IOException">The directory is gone, or its device fails.</exception>
     internal void Watch(Func<IEnumerable<string>> names)
     {
-        bool isInPlace = HasOwnLock() && Storage.FileExists(PathOf(MetaProperties.FileName));
+        bool isInPlace = HasOwnFiles();
         if (isInPlace || !_isSuspect)
         {
             // A directory is removed one file at a time, so the decision waits for the next check.

@@ -23,7 +23,7 @@ public sealed partial class LogDirectory : IDisposable
     {
         _context = context;
         Path = path;
-        RecoveryPoints = new(context, PathOf(RecoveryPointsName), log => log.RecoveryPoint);
+        RecoveryPoints = new(context, PathOf(RecoveryPointsName), log => log.RecoveryPointToStore);
         LogStartOffsets = new(context, PathOf(StartOffsetsName), log => log.NeedsStartCheckpoint ? log.LogStartOffset : null);
         HighWatermarks = new(context, PathOf("replication-offset-checkpoint"), log => log.HighWatermark);
         CleanedOffsets = new(context, PathOf("cleaner-offset-checkpoint"), log => log.CleanedOffset);
@@ -64,6 +64,9 @@ public sealed partial class LogDirectory : IDisposable
 
     /// <summary>Whether a log was moved aside and the directory not yet flushed, so that a power loss could bring the log back.</summary>
     internal bool HasUnflushedRemoval { get; set; }
+
+    /// <summary>Whether a write or flush of its metadata log has failed. A clean shutdown marker would declare that log flushed.</summary>
+    internal bool HasFailedMetadata { get; set; }
 
     /// <summary>The offsets below which logs are flushed.</summary>
     internal OffsetCheckpoint RecoveryPoints { get; }
@@ -160,6 +163,10 @@ public sealed partial class LogDirectory : IDisposable
     internal long CheckpointedEndOf(TopicPartition partition) =>
         Math.Max(RecoveryPoints.Loaded.GetValueOrDefault(partition), HighWatermarks.Loaded.GetValueOrDefault(partition));
 
+    /// <summary>Whether a missing log counts as lost: a checkpoint lists it, or the files that would list it are gone too.</summary>
+    internal bool MustHaveHad(TopicPartition partition) =>
+        IsUnknown || Array.Exists(Checkpoints, checkpoint => checkpoint.Loaded.ContainsKey(partition)) || (WasCleanlyShutDown && !RecoveryPoints.WasLoaded);
+
     /// <summary>Whether a partition's offsets were dropped, but may still be in the checkpoint files.</summary>
     internal bool HasForgotten(TopicPartition partition) => _forgotten.Contains(partition);
 
@@ -196,7 +203,7 @@ public sealed partial class LogDirectory : IDisposable
     /// <summary>Restores the previous clean shutdown marker when nothing has changed since. If the write fails, the next start recovers as after a crash.</summary>
     internal void RestoreCleanShutdown(bool flush)
     {
-        if (!WasCleanlyShutDown)
+        if (!WasCleanlyShutDown || HasFailedMetadata)
         {
             return;
         }

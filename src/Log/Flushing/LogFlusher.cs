@@ -29,6 +29,9 @@ internal sealed class LogFlusher(
     private bool _isFlushRefused;
     private bool _isRetryWaiting;
 
+    // The active segment at the last flush, and its size then.
+    private (long BaseOffset, int Size) _counted = (-1, 0);
+
     // The order matters: a request adds 1. A request during a flush needs another flush, because it may concern later records.
     private enum FlushRequest
     {
@@ -50,6 +53,9 @@ internal sealed class LogFlusher(
         get => Volatile.Read(ref _recoveryPoint);
         set => Volatile.Write(ref _recoveryPoint, value);
     }
+
+    /// <summary>Whether the bytes above the recovery point must be written again before a flush can confirm them.</summary>
+    public bool NeedsRewrite { get; set; }
 
     /// <summary>Whether the last flush found no disk space.</summary>
     public bool IsRefused => Volatile.Read(ref _isFlushRefused);
@@ -95,6 +101,8 @@ internal sealed class LogFlusher(
 
             try
             {
+                RewriteIfNeeded();
+
                 // The segment list is published before the end offset, so it covers everything below the offset.
                 FlushSegments(log.Segments, from, offset);
             }
@@ -119,6 +127,7 @@ internal sealed class LogFlusher(
             }
 
             AdvanceRecoveryPoint(offset, cuts);
+            ReportFlushedBytes();
         }
     }
 
@@ -136,6 +145,7 @@ internal sealed class LogFlusher(
 
         try
         {
+            RewriteIfNeeded();
             List<Action> files = [];
             long newest = PlanRecords(files, log.Segments, from, end, batch);
             files.ForEach(file => file());
@@ -218,6 +228,29 @@ internal sealed class LogFlusher(
         TryFlushIndexes(closed);
         context.OnSegmentFlushed?.Invoke(log);
     });
+
+    private void RewriteIfNeeded()
+    {
+        if (!NeedsRewrite)
+        {
+            return;
+        }
+
+        // The lock keeps a truncation and later appends from changing the bytes.
+        using Lock.Scope writers = logLock.EnterScope();
+        SegmentList segments = log.Segments;
+        foreach (Segment segment in segments.AsSpan()[Math.Max(0, segments.FloorIndex(_recoveryPoint))..])
+        {
+            if (segment.Size > 0)
+            {
+                segment.RewriteFrom(_recoveryPoint);
+            }
+        }
+
+        snapshots.RewriteFrom(_recoveryPoint);
+        UnconfirmedFiles.Rewrite(context.Storage, folder);
+        NeedsRewrite = false;
+    }
 
     // Adds the flush of each file to a list. Returns the base offset of the newest segment among them, or -1.
     private long PlanRecords(List<Action> files, SegmentList segments, long from, long to, FlushBatch? batch)
@@ -388,6 +421,16 @@ internal sealed class LogFlusher(
 
             Volatile.Write(ref _isFlushRefused, false);
         }
+    }
+
+    // An estimate is enough, and closed segments are reported by FlushRolled.
+    private void ReportFlushedBytes()
+    {
+        Segment active = log.Segments.Active;
+        int size = active.Size;
+        int before = active.BaseOffset == _counted.BaseOffset ? _counted.Size : 0;
+        _counted = (active.BaseOffset, size);
+        context.OnBytesFlushed?.Invoke(Math.Max(0, size - before));
     }
 
     private void ScheduleRequestedFlush()

@@ -42,6 +42,12 @@ public sealed record LogLoadOptions
     /// <summary>Whether the last close flushed all of the log.</summary>
     internal bool IsDurable => IsClean && !IsLeftUnflushed;
 
+    /// <summary>The offset below which a log that is read whole is known to be flushed, or 0. It only limits what recovery writes again.</summary>
+    internal long FlushedOffset { get; init; }
+
+    /// <summary>The offset from which the files may have bytes that a failed flush has left only in memory.</summary>
+    internal long ConfirmedOffset => IsDurable || IsKnownFlushed ? long.MaxValue : Math.Max(RecoveryPoint, FlushedOffset);
+
     /// <summary>
     /// Whether corruption that is followed by valid records fails the load. Otherwise those records are moved aside.
     /// They are moved aside in any case if each notes that the corrupt part was still unflushed at its append.

@@ -16,7 +16,7 @@ namespace Compat.Log.Loading;
 /// <summary>
 /// Loads a log from its directory. After a clean shutdown it lists the directory, reads the small files and the end of the last segment.
 /// Otherwise it reads the segments from the recovery point on in full: the longest valid prefix stays, and indexes, leader epochs and
-/// producers are rebuilt from it.
+/// producers are rebuilt from it. What no flush has confirmed is written again.
 /// </summary>
 internal sealed partial class LogLoader(LogContext context, LogFolder folder, LogLoadOptions options)
 {
@@ -41,6 +41,9 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
     public long LogStartOffset => Math.Max(options.LogStartOffset, _segments[0].BaseOffset);
 
     public long RecoveryPoint => options.IsDurable ? NextOffset : Math.Min(Math.Min(options.RecoveryPoint, NextOffset), _flushedTo);
+
+    /// <summary>Whether a full disk has refused to write unconfirmed bytes again, so that the first flush must do it.</summary>
+    public bool NeedsRewrite { get; private set; }
 
     private LogConfig Config => options.Config;
 
@@ -216,6 +219,7 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
         _recoveredTo = from;
         HashSet<long> kept = FindIrreplaceableSnapshots(first);
         Snapshots.DeleteWhere(offset => offset > from && !kept.Contains(offset));
+        RewriteUnlessFull(() => Snapshots.RewriteFrom(Math.Max(from, options.ConfirmedOffset)));
         ProducerReplay.Load(Producers, Snapshots, CollectionsMarshal.AsSpan(_segments), from, context);
         for (int index = first; index < _segments.Count; index++)
         {
@@ -244,11 +248,12 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
             }
 
             long writtenMs = Math.Min(segment.LastModifiedMs, context.NowMs);
-            if (segment.Recover(Config.IndexIntervalBytes, batch => Recovered(batch, segment, writtenMs), options.RecoveryPoint) is { } end)
+            if (segment.Recover(Config.IndexIntervalBytes, batch => Recovered(batch, segment, writtenMs), options.RecoveryPoint, options.ConfirmedOffset) is { } end)
             {
                 CutOff(index, end);
             }
 
+            NeedsRewrite |= segment.WasRewriteRefused;
             if (segment.HasKnownDamage)
             {
                 NoteLoss(LogLoss.Middle);
@@ -269,6 +274,23 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
             {
                 WriteUnlessFull(segment.OnBecomeInactive);
             }
+        }
+
+        if (_recoveredTo > options.ConfirmedOffset && !options.IsReadWhole)
+        {
+            RewriteUnlessFull(() => UnconfirmedFiles.Rewrite(context.Storage, folder));
+        }
+    }
+
+    private void RewriteUnlessFull(Action rewrite)
+    {
+        try
+        {
+            rewrite();
+        }
+        catch (StorageFullException)
+        {
+            NeedsRewrite = true;
         }
     }
 

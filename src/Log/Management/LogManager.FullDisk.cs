@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Compat.Log.Checkpoints;
 using Compat.Platform.Files;
 using Compat.Wire;
 
@@ -46,13 +45,9 @@ public sealed partial class LogManager
             return false;
         }
 
-        string path = directory.PathOfLog(partition);
-        directory.Forget(partition);
-        directory.HasUnflushedRemoval = true;
-        string aside = directory.AsidePathOf(partition);
         try
         {
-            _context.Storage.MoveAside(path, aside, PartitionMetadataFile.FileName);
+            DeleteFolder(directory, partition);
         }
         catch (Exception exception) when (IsFailure(exception))
         {
@@ -60,7 +55,7 @@ public sealed partial class LogManager
             throw AsIOException(exception);
         }
 
-        _context.DeleteLater(TimeSpan.Zero, aside);
+        directory.Forget(partition);
         return true;
     }
 }

@@ -15,8 +15,8 @@ public sealed partial class LogManager
     private const int MinRecoveredBytesToRoll = 4 << 20;
 
     /// <summary>
-    /// Opens all logs that are not open yet. A log that belongs to no topic is moved aside and kept. Deletions from before the
-    /// last shutdown are completed.
+    /// Opens all logs that are not open yet. A log that belongs to no topic is moved aside and kept, unless its topic is known to be deleted.
+    /// Deletions from before the last shutdown are completed.
     /// </summary>
     /// <param name="configOf">
     /// The settings of a log by its topic and id, or null when the metadata has no such partition for this broker.
@@ -25,9 +25,10 @@ public sealed partial class LogManager
     /// <param name="onlyCopies">
     /// The ids of the log directories that, by the metadata, have a partition that no other broker leads, each with one such partition.
     /// </param>
+    /// <param name="isDeleted">Whether the metadata has the deletion of the topic with an id. Called from several threads.</param>
     /// <exception cref="IOException">The last directory that was online has failed.</exception>
     /// <exception cref="LogDirectoryException">Two directories have a log of the same partition.</exception>
-    public void LoadLogs(Func<FoundLog, LogConfig?> configOf, IReadOnlyDictionary<Uuid, TopicPartition>? onlyCopies = null)
+    public void LoadLogs(Func<FoundLog, LogConfig?> configOf, IReadOnlyDictionary<Uuid, TopicPartition>? onlyCopies = null, Predicate<Uuid>? isDeleted = null)
     {
         foreach ((Uuid id, TopicPartition partition) in onlyCopies ?? new Dictionary<Uuid, TopicPartition>())
         {
@@ -60,8 +61,10 @@ public sealed partial class LogManager
         _hasStartedLoading = true;
         if (found.Count > 0)
         {
-            LoadInParallel(found, duplicates, log => outdated.Contains(log) ? null : configOf(log));
+            LoadInParallel(found, duplicates, log => outdated.Contains(log) ? null : configOf(log), isDeleted ?? (_ => false));
         }
+
+        found.ForEach(each => ForgetIfRemoved(each.Directory, each.Name));
 
         foreach ((LogDirectory directory, string name) in found)
         {
@@ -80,6 +83,21 @@ public sealed partial class LogManager
         if (found.Count > 0)
         {
             RollLargeSegments();
+        }
+    }
+
+    // The checkpointed offsets are those of the removed log. Its successor has lost none of them.
+    private void ForgetIfRemoved(LogDirectory directory, string name)
+    {
+        if (!LogDirectoryName.TryParse(name, out TopicPartition partition, out LogDirectoryKind kind) || kind is not (LogDirectoryKind.Current or LogDirectoryKind.Deleted))
+        {
+            return;
+        }
+
+        bool isInUse = DirectoryOf(partition) == directory || _awaitingSpace.GetValueOrDefault(partition) == directory;
+        if (!isInUse && directory.MayHaveCheckpointOf(partition))
+        {
+            directory.Forget(partition);
         }
     }
 
@@ -142,10 +160,11 @@ public sealed partial class LogManager
     }
 
     // A separate method, so that a start without logs does not load the assembly of Parallel.
-    private void LoadInParallel(List<(LogDirectory Directory, string Name)> found, HashSet<string> duplicates, Func<FoundLog, LogConfig?> configOf)
+    private void LoadInParallel(
+        List<(LogDirectory Directory, string Name)> found, HashSet<string> duplicates, Func<FoundLog, LogConfig?> configOf, Predicate<Uuid> isDeleted)
     {
         ParallelOptions parallel = new() { MaxDegreeOfParallelism = Math.Max(1, RecoveryThreadsPerDataDir) * Directories.Count };
-        Parallel.ForEach(found, parallel, each => Load(each.Directory, each.Name, duplicates.Contains(UsualName(each.Name)), configOf));
+        Parallel.ForEach(found, parallel, each => Load(each.Directory, each.Name, duplicates.Contains(UsualName(each.Name)), configOf, isDeleted));
     }
 
     // Data written to an empty mount point would be hidden when the disk is mounted again.
@@ -211,7 +230,7 @@ public sealed partial class LogManager
         };
     }
 
-    private void Load(LogDirectory directory, string name, bool isDuplicate, Func<FoundLog, LogConfig?> configOf)
+    private void Load(LogDirectory directory, string name, bool isDuplicate, Func<FoundLog, LogConfig?> configOf, Predicate<Uuid> isDeleted)
     {
         if (!LogDirectoryName.TryParse(name, out TopicPartition partition, out LogDirectoryKind kind))
         {
@@ -230,7 +249,7 @@ public sealed partial class LogManager
                 _context.DeleteLater(TimeSpan.Zero, Path.Combine(directory.Path, name));
                 break;
             case LogDirectoryKind.Current when _directoryOf.GetValueOrDefault(partition) != directory && directory.IsOnline:
-                LoadCurrent(directory, partition, isDuplicate, configOf);
+                LoadCurrent(directory, partition, isDuplicate, configOf, isDeleted);
                 break;
             case LogDirectoryKind.Stray:
                 LogMessages.DirectoryLeftAlone(_context.Logger, directory.Path, name);
@@ -242,7 +261,19 @@ public sealed partial class LogManager
     private bool IsExpectedFolder(LogDirectory directory, string name) =>
         name is "lost+found" or ".snapshot" || _context.Storage.FileExists(Path.Combine(directory.Path, name, MetaProperties.FileName));
 
-    private void LoadCurrent(LogDirectory directory, TopicPartition partition, bool isDuplicate, Func<FoundLog, LogConfig?> configOf)
+    // A power failure leaves this of a log that was never flushed.
+    private bool HasOnlyEmptyFiles(string path) => _context.Storage.List(path)
+        .All(entry => !entry.IsDirectory && _context.Storage.CurrentLength(Path.Combine(path, entry.Name), entry.Length) == 0);
+
+    private void DeleteFolder(LogDirectory directory, TopicPartition partition)
+    {
+        directory.HasUnflushedRemoval = true;
+        string aside = directory.AsidePathOf(partition);
+        _context.Storage.MoveAside(directory.PathOfLog(partition), aside, PartitionMetadataFile.FileName);
+        _context.DeleteLater(TimeSpan.Zero, aside);
+    }
+
+    private void LoadCurrent(LogDirectory directory, TopicPartition partition, bool isDuplicate, Func<FoundLog, LogConfig?> configOf, Predicate<Uuid> isDeleted)
     {
         try
         {
@@ -254,6 +285,12 @@ public sealed partial class LogManager
             }
 
             string path = directory.PathOfLog(partition);
+            if (found.TopicId == Uuid.Zero ? !isDuplicate && HasOnlyEmptyFiles(path) : isDeleted(found.TopicId))
+            {
+                DeleteFolder(directory, partition);
+                return;
+            }
+
             string aside = directory.AsidePathOf(partition, LogDirectoryKind.Stray);
             _context.Storage.Rename(path, aside);
             directory.HasUnflushedRemoval = true;

@@ -21,6 +21,10 @@ public sealed partial class LogManager
     private int _isClosed;
     private volatile bool _hasStartedLoading;
     private volatile bool _hasLoaded;
+    private volatile bool _hasFailedToClose;
+
+    /// <summary>Whether <see cref="Close(long)"/> has left records unflushed that it should have flushed, or no directory was online for it.</summary>
+    public bool HasFailedToClose => _hasFailedToClose;
 
     /// <summary>Starts the background tasks: retention, checkpoints, producer expiration and compaction.</summary>
     public void Start()
@@ -104,6 +108,7 @@ public sealed partial class LogManager
             directory.Dispose();
         }
 
+        _hasFailedToClose |= MetadataDirectory.HasFailedMetadata || !Directories.Any(directory => directory.IsOnline);
         _context.Flushes.Dispose();
         MetadataDirectory.Dispose();
     }
@@ -136,8 +141,11 @@ public sealed partial class LogManager
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
+            _hasFailedToClose |= exception is not StorageFullException;
             LogMessages.TaskFailed(_context.Logger, directory.Path, exception);
         }
+
+        _hasFailedToClose |= !directory.IsOnline;
 
         // The order is: flush the files, rename them, flush the renames, write the clean shutdown marker.
         bool TryPutAllInPlace()
@@ -162,6 +170,12 @@ public sealed partial class LogManager
 
     private void MarkClosed(LogDirectory directory, List<PartitionLog> logs, long brokerEpoch, bool isUnflushed)
     {
+        if (directory.HasFailedMetadata)
+        {
+            WriteAllCheckpoints(directory);
+            return;
+        }
+
         if (isUnflushed)
         {
             WriteAllCheckpoints(directory);
@@ -191,6 +205,10 @@ public sealed partial class LogManager
                 if (!_context.Try(log, () => action(log)))
                 {
                     Interlocked.Increment(ref failed);
+                    if (_options.FlushOnClose && log.RecoveryPoint < log.LogEndOffset)
+                    {
+                        _hasFailedToClose = true;
+                    }
                 }
             }
         }

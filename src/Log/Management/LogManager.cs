@@ -46,6 +46,7 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
         context.OnFailure = OnLogFailure;
         context.OnSegmentFlushed = Coalesced(RecoveryPointDelay, WriteRecoveryPoints);
         context.OnSegmentFlushed += Cleaner.OnRolled;
+        context.OnBytesFlushed = CountFlushed;
         context.OnTruncatedBelowCheckpoint = _ =>
         {
             WriteRecoveryPoints();
@@ -218,6 +219,7 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
 
             long delayMs = _context.FreesAtOnce ? 0 : Math.Min(log.Config.FileDeleteDelayMs, int.MaxValue);
             _context.DeleteLater(TimeSpan.FromMilliseconds(delayMs), log.DirectoryPath, log.Delete, () => _deleted.TryRemove(log, out _));
+            CheckpointEarly();
             return true;
         }
     }
@@ -260,7 +262,9 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
             LogDirectory directory = ChooseDirectory(partition, topicId, directoryId, isCopied);
             try
             {
-                return OpenLog(directory, partition, topicId, config, isFound: false);
+                PartitionLog log = OpenLog(directory, partition, topicId, config, isFound: false);
+                CheckpointEarly();
+                return log;
             }
             catch (IOException) when (!directory.IsOnline && Directories.Any(other => other.IsOnline)
                 && directoryId == Uuid.Zero && !_context.Storage.DirectoryExists(directory.PathOfLog(partition)))
@@ -302,7 +306,8 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
                 directory.ThrowIfGone();
             }
 
-            long formerEnd = isNew ? directory.CheckpointedEndOf(partition) : 0;
+            long formerEnd = directory.CheckpointedEndOf(partition);
+            bool hadFolder = isNew && directory.MustHaveHad(partition);
 
             // A deleted log's folder can remain, if one of its files was open.
             if (isNew ? directory.MayHaveCheckpointOf(partition) : !isFound && directory.HasForgotten(partition))
@@ -326,7 +331,8 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
                 IsClean = directory.WasCleanlyShutDown,
                 IsLeftUnflushed = directory.WasLeftUnflushed,
             });
-            log.FormerEndOffset = formerEnd;
+            log.FormerEndOffset = isNew ? formerEnd : 0;
+            log.HasLostFiles = hadFolder || (log.IsNew && formerEnd > log.LogEndOffset);
             if (log.NeedsStartCheckpoint)
             {
                 MarkTrimmed(log);
@@ -428,6 +434,11 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
 
     private void OnLogFailure(PartitionLog log, Exception exception)
     {
+        if (log.TopicPartition.Topic == ClusterMetadataTopic)
+        {
+            MetadataDirectory.HasFailedMetadata = true;
+        }
+
         // A late failure of a deleted log must not take the directory of its successor offline.
         if (_logs.GetValueOrDefault(log.TopicPartition) == log && _directoryOf.TryGetValue(log.TopicPartition, out LogDirectory? directory))
         {

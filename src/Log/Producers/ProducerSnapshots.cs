@@ -107,6 +107,9 @@ internal sealed class ProducerSnapshots(IStorage storage, LogFolder folder)
         file?.Flush();
     }
 
+    /// <summary>Writes the snapshots from an offset on again, because their flush may have failed.</summary>
+    public void RewriteFrom(long offset) => _offsets.FindAll(each => each >= offset).ForEach(each => storage.Rewrite(PathOf(each)));
+
     private void Delete(long offset)
     {
         _offsets.Remove(offset);

@@ -6,21 +6,26 @@ namespace Compat.Log.Segments;
 /// <summary>Crash recovery of a segment.</summary>
 internal sealed partial class Segment
 {
-    /// <summary>Reads the batches up to the first incomplete or invalid one, and rebuilds the indexes. The file is not changed.</summary>
+    /// <summary>Whether a full disk has kept <see cref="Recover"/> from writing batches again.</summary>
+    public bool WasRewriteRefused { get; private set; }
+
+    /// <summary>Reads the batches up to the first incomplete or invalid one, and rebuilds the indexes. The file keeps its content.</summary>
     /// <param name="indexIntervalBytes">Bytes of records between two index entries.</param>
     /// <param name="onBatch">Called for each valid batch, in order; the batch is valid during the call.</param>
     /// <param name="flushedOffset">Damage that ends at or below this offset is skipped, because no incomplete write can have caused it.</param>
+    /// <param name="confirmedOffset">The valid batches from this offset on are written again, so that the next flush covers them.</param>
     /// <returns>Where and why the valid prefix ends; null when that is the end of the file.</returns>
     /// <exception cref="IOException">The device fails, or the segment has batches of the formats before magic 2.</exception>
-    public InvalidEnd? Recover(int indexIntervalBytes, Action<RecordBatch> onBatch, long flushedOffset = 0)
+    public InvalidEnd? Recover(int indexIntervalBytes, Action<RecordBatch> onBatch, long flushedOffset = 0, long confirmedOffset = long.MaxValue)
     {
         using SharedFile file = Records.Acquire();
+        using BatchRewriter rewriter = new(file.File, confirmedOffset);
         ResetIndexes();
         ForgetDamage();
         TransactionIndex.Reset();
         int validBytes = 0;
         long nextOffset = BaseOffset;
-        while (Walk(file.File, indexIntervalBytes, onBatch, ref validBytes, ref nextOffset) is { } problem)
+        while (Walk(file.File, rewriter, indexIntervalBytes, onBatch, ref validBytes, ref nextOffset) is { } problem)
         {
             DamagedRange damage = MeasureDamage(file.File, validBytes, nextOffset, Size);
             if (damage.ToOffset > flushedOffset)
@@ -32,6 +37,35 @@ internal sealed partial class Segment
         }
 
         return null;
+    }
+
+    /// <summary>Writes the batches from an offset on again, so that the next flush covers them.</summary>
+    /// <exception cref="IOException">The device fails or is full, or the system has dropped the pages of a failed flush.</exception>
+    public void RewriteFrom(long offset)
+    {
+        using SharedFile file = Records.Acquire();
+        using BatchRewriter rewriter = new(file.File, offset);
+        using BatchReader reader = OpenReader(offset, Size);
+        string? problem = null;
+        while (problem is null && reader.MoveNext())
+        {
+            problem = FindProblem(reader.Current, BaseOffset, BaseOffset);
+            if (problem is null)
+            {
+                rewriter.Add(reader.Current, reader.Position);
+            }
+        }
+
+        if ((problem ?? reader.Problem) is { } loss)
+        {
+            throw new IOException($"{this} has lost unflushed records: {loss}.");
+        }
+
+        rewriter.Write();
+        if (rewriter.IsRefused)
+        {
+            throw new StorageFullException($"No room left to write the unflushed records of {this} again.");
+        }
     }
 
     /// <summary>Why a batch cannot be the next one of a segment; null if it can.</summary>
@@ -102,7 +136,7 @@ internal sealed partial class Segment
         _files.EmptyIndexFiles();
     }
 
-    private string? Walk(IStorageFile file, int indexIntervalBytes, Action<RecordBatch> onBatch, ref int validBytes, ref long nextOffset)
+    private string? Walk(IStorageFile file, BatchRewriter rewriter, int indexIntervalBytes, Action<RecordBatch> onBatch, ref int validBytes, ref long nextOffset)
     {
         using BatchReader reader = new(file, validBytes, Size);
         while (reader.MoveNext())
@@ -110,9 +144,11 @@ internal sealed partial class Segment
             RecordBatch batch = reader.Current;
             if (FindProblem(batch, BaseOffset, nextOffset) is { } problem)
             {
+                Finish(rewriter);
                 return problem;
             }
 
+            rewriter.Add(batch, reader.Position);
             Index(batch.Header, reader.Position, indexIntervalBytes);
             onBatch(batch);
             nextOffset = batch.NextOffset;
@@ -124,7 +160,14 @@ internal sealed partial class Segment
             throw new IOException($"{this} has record batches of a format before magic 2, which are not supported.");
         }
 
+        Finish(rewriter);
         return reader.Problem;
+    }
+
+    private void Finish(BatchRewriter rewriter)
+    {
+        rewriter.Write();
+        WasRewriteRefused = rewriter.IsRefused;
     }
 }
 

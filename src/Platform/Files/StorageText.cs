@@ -91,6 +91,16 @@ public static class StorageText
         }
     }
 
+    /// <summary>Overwrites a file with its own content, if there is one. After a failed flush, no later flush writes the file otherwise.</summary>
+    public static void Rewrite(this IStorage storage, string path)
+    {
+        if (storage.FileExists(path) && storage.ReadAllBytes(path) is { Length: > 0 } bytes)
+        {
+            using IStorageFile file = storage.Open(path, StorageOpenMode.Existing);
+            file.Write(bytes, 0);
+        }
+    }
+
     /// <summary>Makes a file durable, if there is one.</summary>
     public static void FlushFile(this IStorage storage, string path)
     {

@@ -13,6 +13,7 @@ public sealed class MetadataDelta(MetadataImage before)
     private MetadataImage _after = before;
     private HashSet<int>? _fenced;
     private Dictionary<int, long>? _replacedEpochs;
+    private Dictionary<int, long>? _servedEpochs;
 
     /// <summary>The image that the records are applied to.</summary>
     public MetadataImage Before { get; } = before;
@@ -32,6 +33,7 @@ public sealed class MetadataDelta(MetadataImage before)
     {
         var delta = new MetadataDelta(before) { _after = after };
         delta.NoteFencedSince(before.Cluster);
+        delta.NoteServedSince(MetadataImage.Empty.Cluster);
         delta.TopicsDelta.ReplayDifference(after.Topics);
         delta.ConfigsDelta.ReplayDifference(after.Configs);
         return delta;
@@ -69,6 +71,7 @@ public sealed class MetadataDelta(MetadataImage before)
                 NoteReplacedEpoch(record);
                 _after = ApplyOther(_after, record);
                 NoteFencedSince(cluster);
+                NoteServedSince(cluster);
                 break;
         }
     }
@@ -83,6 +86,26 @@ public sealed class MetadataDelta(MetadataImage before)
 
     /// <summary>The epoch of the process that a broker's last registration among the records has replaced; null if there is none.</summary>
     internal long? ReplacedEpochOf(int brokerId) => _replacedEpochs?.TryGetValue(brokerId, out long epoch) == true ? epoch : null;
+
+    /// <summary>The last epoch in which a broker may have been unfenced, according to the records; null if they show none.</summary>
+    internal long? ServedEpochOf(int brokerId) => _servedEpochs?.TryGetValue(brokerId, out long epoch) == true ? epoch : null;
+
+    // A broker's first registration may come from a snapshot, which does not tell whether it was unfenced before.
+    private void NoteServedSince(ClusterImage earlier)
+    {
+        if (ReferenceEquals(earlier, _after.Cluster))
+        {
+            return;
+        }
+        foreach (BrokerRegistration broker in _after.Cluster.Brokers.Values)
+        {
+            if (!broker.Fenced || !earlier.TryGetBroker(broker.Id, out _))
+            {
+                _servedEpochs ??= [];
+                _servedEpochs[broker.Id] = broker.Epoch;
+            }
+        }
+    }
 
     private void NoteReplacedEpoch(MetadataRecord record)
     {

@@ -9,12 +9,16 @@ public sealed class TopicsDelta(TopicsImage before)
     private readonly Dictionary<Uuid, TopicDelta> _changed = [];
     private readonly Dictionary<Uuid, TopicImage> _deleted = [];
     private readonly Dictionary<string, Uuid> _createdByName = [];
+    private readonly HashSet<Uuid> _removed = [];
 
     /// <summary>Topics that are new or changed, in the order of their first record.</summary>
     public IReadOnlyCollection<TopicDelta> Changed => _changed.Values;
 
     /// <summary>The deleted topics, in their previous state. A topic created and deleted within the delta is in neither list.</summary>
     public IReadOnlyCollection<TopicImage> Deleted => _deleted.Values;
+
+    /// <summary>Whether a record has deleted a topic, even one that was created within the delta, and no later one has restored it.</summary>
+    internal bool HasRemoved(Uuid id) => _removed.Contains(id) && !_changed.ContainsKey(id);
 
     internal void Replay(TopicRecord record)
     {
@@ -25,6 +29,7 @@ public sealed class TopicsDelta(TopicsImage before)
     internal void Remove(TopicDelta removed)
     {
         _changed.Remove(removed.Id);
+        _removed.Add(removed.Id);
         if (before.TryGet(removed.Id, out TopicImage? topic))
         {
             _deleted[removed.Id] = topic;

@@ -140,7 +140,7 @@ public sealed partial class PartitionRegistry(
 
     private void ApplyLocked(MetadataDelta delta, MetadataImage image)
     {
-        Load(image);
+        Load(delta, image);
         bool haveBrokersChanged = !ReferenceEquals(_environment.Cluster, image.Cluster);
         _environment.Cluster = image.Cluster;
         if (!_isRegistered && IsRegistered(image.Cluster))
@@ -199,7 +199,7 @@ public sealed partial class PartitionRegistry(
         }
     }
 
-    private void Load(MetadataImage image)
+    private void Load(MetadataDelta delta, MetadataImage image)
     {
         if (_isLoaded)
         {
@@ -207,7 +207,8 @@ public sealed partial class PartitionRegistry(
         }
         ThrowIfRemote(image);
         _isLoaded = true;
-        logs.LoadLogs(found => IsOurs(found, image) ? configOf(image, found.TopicPartition.Topic) : null, OnlyCopies(image));
+        logs.LoadLogs(
+            found => IsOurs(found, image) ? configOf(image, found.TopicPartition.Topic) : null, OnlyCopies(image), id => delta.Topics?.HasRemoved(id) == true);
     }
 
     /// <summary>The log directories with records that no other broker can lead, each with one of the partitions.</summary>

@@ -13,7 +13,7 @@ using Compat.Wire.Records;
 namespace Compat.Replication.Quorum;
 
 /// <summary>The log of the partition <c>__cluster_metadata-0</c>, with its snapshots.</summary>
-internal sealed class MetadataLog(MetadataQuorumOptions options, LogContext context, PartitionLog log, MetadataSnapshots snapshots)
+internal sealed class MetadataLog(MetadataQuorumOptions options, LogContext context, PartitionLog log, MetadataSnapshots snapshots, FlushedOffsetFile flushed)
 {
     public static TopicPartition TopicPartition { get; } = new(TopicName.ClusterMetadata, 0);
 
@@ -36,7 +36,8 @@ internal sealed class MetadataLog(MetadataQuorumOptions options, LogContext cont
 
         // If the directory's entry were lost, the vote stored in it would be lost too.
         context.Storage.FlushDirectory(options.LogDirectory);
-        PartitionLog log = OpenRecords(options, context, directory);
+        var flushed = new FlushedOffsetFile(context.Storage, directory);
+        PartitionLog log = OpenRecords(options, context, directory, flushed.Offset);
         var snapshots = new MetadataSnapshots(context.Storage, directory);
         try
         {
@@ -47,7 +48,8 @@ internal sealed class MetadataLog(MetadataQuorumOptions options, LogContext cont
             log.Abandon();
             throw;
         }
-        var metadataLog = new MetadataLog(options, context, log, snapshots);
+        var metadataLog = new MetadataLog(options, context, log, snapshots, flushed);
+        flushed.LimitTo(log.LogEndOffset);
         metadataLog.TruncateToLatestSnapshot();
         return metadataLog;
     }
@@ -76,7 +78,11 @@ internal sealed class MetadataLog(MetadataQuorumOptions options, LogContext cont
     /// <summary>Flushes all appended records to disk.</summary>
     /// <exception cref="StorageFullException">The disk is full; the flush may be retried.</exception>
     /// <exception cref="IOException">The device fails.</exception>
-    public void Flush() => log.Flush();
+    public void Flush()
+    {
+        log.Flush();
+        flushed.Advance(Math.Min(log.HighWatermark, log.RecoveryPoint));
+    }
 
     public void AdvanceHighWatermark(long offset) => log.AdvanceHighWatermark(offset);
 
@@ -100,7 +106,11 @@ internal sealed class MetadataLog(MetadataQuorumOptions options, LogContext cont
     }
 
     /// <summary>Truncates the log to an offset, which must be the start of a batch.</summary>
-    public void TruncateTo(long offset) => log.TruncateTo(offset);
+    public void TruncateTo(long offset)
+    {
+        log.TruncateTo(offset);
+        flushed.LimitTo(log.LogEndOffset);
+    }
 
     /// <summary>Reads whole batches from an offset, at least one.</summary>
     public ReadOnlyMemory<byte> Read(long fromOffset, int maxBytes)
@@ -218,7 +228,7 @@ internal sealed class MetadataLog(MetadataQuorumOptions options, LogContext cont
         }
     }
 
-    private static PartitionLog OpenRecords(MetadataQuorumOptions options, LogContext context, string directory)
+    private static PartitionLog OpenRecords(MetadataQuorumOptions options, LogContext context, string directory, long flushedOffset)
     {
         try
         {
@@ -232,6 +242,7 @@ internal sealed class MetadataLog(MetadataQuorumOptions options, LogContext cont
                 IsDamageRefused = options.CanBeVoter,
                 IsKnownFlushed = options.WasCleanlyShutDown,
                 IsReadWhole = true,
+                FlushedOffset = flushedOffset,
             });
         }
         catch (LogDamagedException damage) when (!options.HasOtherCopies)

@@ -87,6 +87,7 @@ internal sealed class ReplicaLosses(int brokerId, Uuid incarnationId, StartLosse
         lock (_lock)
         {
             _image = image;
+            start.Observe(delta);
             if (!_isRegistered && image.Cluster.Brokers.GetValueOrDefault(brokerId)?.IncarnationId == incarnationId)
             {
                 _isRegistered = true;

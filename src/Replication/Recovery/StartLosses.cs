@@ -13,6 +13,11 @@ namespace Compat.Replication.Recovery;
 /// <param name="logger">Logs the losses that only this comparison shows.</param>
 internal sealed partial class StartLosses(int brokerId, LogManager logs, long metadataEndOffset, ILogger logger)
 {
+    private long _servedEpoch = long.MaxValue;
+
+    /// <summary>Call it with every change of the metadata, before <see cref="Find"/>.</summary>
+    public void Observe(MetadataDelta delta) => _servedEpoch = delta.ServedEpochOf(brokerId) ?? _servedEpoch;
+
     /// <summary>The replicas with a loss.</summary>
     /// <param name="image">The first image that has this process's registration.</param>
     /// <param name="previousEpoch">The broker epoch of the previous process, if it is known.</param>
@@ -57,7 +62,7 @@ internal sealed partial class StartLosses(int brokerId, LogManager logs, long me
         {
             LogDirectoryMissing(log.TopicPartition, log.FormerEndOffset);
         }
-        else if (log is { IsNew: true, LossAtOpen: LogLoss.None } && state.Replicas.Length == 1)
+        else if (log is { HasLostFiles: true, LossAtOpen: LogLoss.None } && state.Replicas.Length == 1)
         {
             LogOnlyLogMissing(log.TopicPartition);
         }
@@ -79,9 +84,11 @@ internal sealed partial class StartLosses(int brokerId, LogManager logs, long me
         return isUsable || assigned == DirectoryIds.Lost ? LogLoss.End : LogLoss.None;
     }
 
-    // A broker epoch is the offset of the registration, which the previous process had in its metadata log before it served.
+    // A broker epoch is the offset of the registration, which a process has in its metadata log before it serves. One that crashes
+    // during its start may lack it.
     private bool IsOlderCopy(LogDirectory directory, long? previousEpoch) =>
-        (directory.CleanShutdownEpoch is >= 0 and var stopped && stopped < previousEpoch) || (metadataEndOffset > 0 && metadataEndOffset <= previousEpoch);
+        (directory.CleanShutdownEpoch is >= 0 and var stopped && stopped < previousEpoch)
+        || (metadataEndOffset > 0 && metadataEndOffset <= previousEpoch && metadataEndOffset <= _servedEpoch);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "The log of {Partition} is missing, so this broker has lost its offsets below {EndOffset} and any later ones")]
     private partial void LogDirectoryMissing(TopicPartition partition, long endOffset);

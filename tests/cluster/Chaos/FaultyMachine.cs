@@ -21,6 +21,9 @@ internal sealed class FaultyMachine(BrokerOptions onMachine)
     /// <summary>A line by which the disk has no room.</summary>
     public const string FullDisk = "full-disk";
 
+    /// <summary>A line by which the flushes fail of the files whose path contains its second word. The process then prints it.</summary>
+    public const string FailingFlushes = "failing-flushes";
+
     /// <summary>A line by which the disk is good again.</summary>
     public const string GoodDisk = "good-disk";
 
@@ -54,6 +57,11 @@ internal sealed class FaultyMachine(BrokerOptions onMachine)
                     break;
                 case FullDisk:
                     _storage.Fault = (operation, path) => operation == StorageOperation.Write ? new StorageFullException($"{path}: no room") : null;
+                    break;
+                case FailingFlushes:
+                    _storage.Fault = (operation, path) =>
+                        operation == StorageOperation.Flush && path.Contains(words[1], StringComparison.Ordinal) ? new IOException($"{path}: EIO") : null;
+                    Console.WriteLine(line);
                     break;
                 case GoodDisk:
                     _storage.Heal();

@@ -41,6 +41,30 @@ public class SimulatedDiskTests
     }
 
     [Fact]
+    public void The_bytes_of_a_failed_flush_stay_readable_but_reach_the_device_only_if_they_are_written_again()
+    {
+        Write("/d/f", [1], flush: true);
+        _disk.FlushDirectory("/d");
+        var storage = new FaultyStorage(_disk) { Fault = (operation, _) => operation == StorageOperation.Flush ? new IOException("EIO") : null };
+        using (IStorageFile file = storage.Open("/d/f", StorageOpenMode.Existing))
+        {
+            file.Write([2, 3], 1);
+            Assert.Throws<IOException>(file.Flush);
+        }
+
+        SimulatedDisk restarted = _disk.AfterKill();
+        using (IStorageFile file = restarted.Open("/d/f", StorageOpenMode.Existing))
+        {
+            file.Write([3, 4], 2);
+            file.Flush();
+        }
+
+        Assert.Equal([1, 2, 3, 4], restarted.ReadAllBytes("/d/f"));
+        Assert.Equal([1, 0, 3, 4], restarted.AfterReboot().ReadAllBytes("/d/f"));
+        Assert.Equal([1, 0, 3, 4], restarted.AfterPowerLoss(new Random(1)).ReadAllBytes("/d/f"));
+    }
+
+    [Fact]
     public void A_later_write_may_survive_an_earlier_one_and_zeros_fill_the_hole()
     {
         Write("/d/f", [], flush: true);

@@ -10,6 +10,7 @@ public class CrashModelTests
     [InlineData(Ending.PowerLoss, false)]
     [InlineData(Ending.Kill, true)]
     [InlineData(Ending.PowerLoss, true)]
+    [InlineData(Ending.FailedFlush, false)]
     internal void Whatever_is_left_after_an_end_at_any_change_is_what_the_model_allows(Ending ending, bool isOnWindows)
     {
         if (isOnWindows)
@@ -29,6 +30,7 @@ public class CrashModelTests
     [Theory]
     [InlineData(Ending.Kill)]
     [InlineData(Ending.PowerLoss)]
+    [InlineData(Ending.FailedFlush)]
     internal void A_compacted_replica_keeps_a_prefix_without_holes(Ending ending) => TestSeeds.Run(quick: 40, all: 500, seed =>
     {
         if (Failure(seed, ending, LogMutant.None, isCompactedReplica: true) is { } failure)

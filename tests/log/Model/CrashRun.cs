@@ -19,6 +19,9 @@ internal enum Ending
 
     /// <summary>The power goes: what was flushed stays.</summary>
     PowerLoss,
+
+    /// <summary>It is killed after a failed flush, and a later one loses its power.</summary>
+    FailedFlush,
 }
 
 /// <summary>A mistake to be found.</summary>
@@ -48,12 +51,13 @@ internal sealed class CrashRun
 
     private readonly FakeTimeProvider _time = new(DateTimeOffset.FromUnixTimeMilliseconds(1_700_000_000_000));
     private readonly Random _random;
-    private readonly Ending _ending;
+    private readonly bool _failsFlushes;
     private readonly LogMutant _mutant;
     private readonly bool _isCompactedReplica;
     private readonly LogConfig _config;
     private readonly List<(long Offset, string Value)> _model = [];
     private readonly List<string> _done = [];
+    private Ending _ending;
     private SimulatedDisk _disk;
     private FaultyStorage _storage = null!;
     private QueuedFlushes _flushes = null!;
@@ -79,6 +83,7 @@ internal sealed class CrashRun
     {
         _random = new Random(seed);
         _ending = ending;
+        _failsFlushes = ending == Ending.FailedFlush;
         _mutant = mutant;
         _isCompactedReplica = isCompactedReplica;
 
@@ -117,6 +122,11 @@ internal sealed class CrashRun
                 _storage.KilledAtChange = _storage.Changes + 1 + _random.Next(8);
             }
 
+            if (_failsFlushes && _random.Next(8) == 0)
+            {
+                FailLaterFlush(skipped: _random.Next(4));
+            }
+
             Step(_random.Next(100));
             if (!_storage.IsKilled)
             {
@@ -130,6 +140,16 @@ internal sealed class CrashRun
             }
         }
     }
+
+    private void FailLaterFlush(int skipped) => _storage.Before = (operation, _) =>
+    {
+        if (operation == StorageOperation.Flush && skipped-- == 0)
+        {
+            // A later power failure may still undo a truncation that has not returned, which the model cannot follow.
+            _ending = _cutTo == long.MaxValue ? Ending.Kill : Ending.PowerLoss;
+            _storage.Kill();
+        }
+    };
 
     private void Step(int choice)
     {
@@ -307,6 +327,7 @@ internal sealed class CrashRun
         _end = _log.LogEndOffset;
         RecoverProducer(_ending == Ending.Kill ? _end : _config.FlushMessages == 1 ? Math.Min(recoveryPoint, _end) : flushed);
         _mostDeleted = Math.Min(_mostDeleted, _end);
+        _ending = _failsFlushes ? Ending.PowerLoss : _ending;
         Verify();
         Retry();
     }

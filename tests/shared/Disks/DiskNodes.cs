@@ -20,6 +20,7 @@ internal sealed class DiskFile : DiskNode
     private readonly List<(int Position, byte[]? Written, int Length)> _changes = [];
     private byte[] _bytes = [];
     private byte[] _durable = [];
+    private bool _hasFailedPages;
 
     public int Length { get; private set; }
 
@@ -53,8 +54,21 @@ internal sealed class DiskFile : DiskNode
     {
         if (_changes.Count > 0)
         {
-            _durable = _bytes.AsSpan(0, Length).ToArray();
+            _durable = _hasFailedPages ? ApplyChanges() : _bytes.AsSpan(0, Length).ToArray();
             _changes.Clear();
+        }
+    }
+
+    /// <summary>As on Linux, the written bytes stay readable, but only the file's length will ever reach the device.</summary>
+    public void FailFlush()
+    {
+        for (int index = 0; index < _changes.Count; index++)
+        {
+            if (_changes[index] is (int position, { } written, _))
+            {
+                _changes[index] = (position + written.Length, [], 0);
+                _hasFailedPages = true;
+            }
         }
     }
 
@@ -62,6 +76,7 @@ internal sealed class DiskFile : DiskNode
     {
         var copy = new DiskFile { _bytes = _bytes.AsSpan(0, Length).ToArray(), _durable = _durable, Length = Length, LastModifiedMs = LastModifiedMs };
         copy._changes.AddRange(_changes);
+        copy._hasFailedPages = _hasFailedPages;
         return copy;
     }
 
@@ -90,6 +105,24 @@ internal sealed class DiskFile : DiskNode
         }
 
         return Of(bytes.AsSpan(0, length).ToArray());
+    }
+
+    private byte[] ApplyChanges()
+    {
+        var device = Of([.. _durable]);
+        foreach ((int position, byte[]? written, int cut) in _changes)
+        {
+            if (written is null)
+            {
+                device.Truncate(cut);
+            }
+            else
+            {
+                device.Write(written, position);
+            }
+        }
+
+        return device._bytes[..device.Length];
     }
 
     private DiskFile Of(byte[] bytes) =>

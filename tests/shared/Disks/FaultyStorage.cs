@@ -27,6 +27,7 @@ internal sealed class ProcessKilledException() : IOException("The process was ki
 /// <summary>
 /// A storage that fails where a test or a seed says so: reads, writes and flushes with an error, writes torn at any
 /// byte, a device without room, a device that is slow, and the end of the process at any change of a file or name.
+/// A flush that throws, or at which the process is killed, has failed on a <see cref="SimulatedDisk"/> too.
 /// </summary>
 internal sealed class FaultyStorage(IStorage inner) : IStorage
 {
@@ -304,14 +305,28 @@ internal sealed class FaultyStorage(IStorage inner) : IStorage
             file.StartFlush(position, length);
         }
 
-        public void Flush() => storage.FlushFully(StorageOperation.Flush, path, file.Flush);
+        public void Flush() => FlushOrFail(() => storage.FlushFully(StorageOperation.Flush, path, file.Flush));
 
-        public void WriteBack() => storage.Flush(StorageOperation.Flush, path, file.WriteBack);
+        public void WriteBack() => FlushOrFail(() => storage.Flush(StorageOperation.Flush, path, file.WriteBack));
 
         public void Dispose()
         {
             storage._open.TryRemove(this, out _);
             file.Dispose();
+        }
+
+        private void FlushOrFail(Action flush)
+        {
+            storage.ThrowIfKilled();
+            try
+            {
+                flush();
+            }
+            catch (IOException exception) when (exception is not StorageFullException)
+            {
+                SimulatedDisk.FailFlush(file);
+                throw;
+            }
         }
     }
 }

@@ -36,6 +36,7 @@ internal sealed class DiskMishapRun(Plan plan) : MishapRun(plan, $"log.dirs={Sim
         FailedDeletion,
         FullAtStart,
         NoFlushes,
+        FailedFlush,
     }
 
     private static string Folder => $"/{Events}/";
@@ -53,6 +54,7 @@ internal sealed class DiskMishapRun(Plan plan) : MishapRun(plan, $"log.dirs={Sim
         Mishap.FailedCreation => FailCreationAsync(),
         Mishap.FailedDeletion => FailDeletionAsync(),
         Mishap.FullAtStart => StartOnFullDiskAsync(),
+        Mishap.FailedFlush => FailFlushAsync(),
         _ => RunWithoutFlushesAsync(),
     };
 
@@ -272,6 +274,40 @@ internal sealed class DiskMishapRun(Plan plan) : MishapRun(plan, $"log.dirs={Sim
         Broker.Kill();
         await StartAsync();
         await CheckRecordsAsync(flushed);
+    }
+
+    // The next process finds the bytes of the failed flush in the page cache, and appends to them.
+    private async Task FailFlushAsync()
+    {
+        var flushed = new TopicPartition(Application.Replicated, 0);
+        bool isOfMetadata = Random.Next(2) == 0;
+        string folder = isOfMetadata ? "/__cluster_metadata-0/" : $"/{flushed}/";
+        await WriteAsync(flushed, Random.Next(1, 4));
+        bool hasFailed = false;
+        Broker.Storage.Fault = (operation, path) =>
+        {
+            hasFailed |= operation == StorageOperation.Flush && path.Contains(folder, StringComparison.Ordinal) && path.EndsWith(".log", StringComparison.Ordinal);
+            return hasFailed && operation == StorageOperation.Flush ? new IOException(SimulatedBroker.DeviceError) : null;
+        };
+        Broker.IsProvoked = _ => hasFailed;
+        var writer = new Application(Context);
+        long value = Context.NextValue();
+        Task retried = isOfMetadata ? writer.CreateAsync("during", replicas: 1, isFlushed: true) : writer.ProduceAsync(flushed, [Clients.PartitionReader.Encode(value)]);
+        await UntilAsync(() => hasFailed, "a flush had failed");
+        Broker.Kill();
+        hasFailed = false;
+        await StartAsync();
+        await CompleteAsync(retried, "the request was repeated");
+        await CompleteAsync(Application.CreateAsync("later", replicas: 1, isFlushed: true), "a topic was created");
+        await WriteAsync(flushed, 2);
+        List<ConsumedRecord> before = await ResultAsync(Application.ReadAsync(flushed), "the topic was read");
+
+        Broker.LosePower();
+        await StartAsync();
+        Written.Clear();
+        Written.AddRange(before.Select(record => record.Value));
+        await CheckRecordsAsync(flushed);
+        Require(Broker.Ready!.Parts.Image.Topics.TryGet("later", out _), "a confirmed topic is lost");
     }
 
     private void BreakDiskAt(StorageOperation trigger, string suffix = "") => Broker.Storage.Before = (operation, path) =>

@@ -1,0 +1,43 @@
+namespace Compat.Log;
+
+/// <summary>Checkpoints the recovery points before their period ends, so that a start after a crash has little to do and to guess.</summary>
+public sealed partial class LogManager
+{
+    /// <summary>Recovery writes everything above the checkpoint again, so this limits its work for logs that flush.</summary>
+    internal const long MaxBytesBetweenCheckpoints = 32 << 20;
+
+    /// <summary>Long enough that one checkpoint covers the partitions of a topic, or many flushes.</summary>
+    internal static readonly TimeSpan EarlyCheckpointDelay = TimeSpan.FromMilliseconds(100);
+
+    private long _bytesSinceCheckpoint;
+    private int _isEarlyCheckpointPending;
+
+    private void CountFlushed(int bytes)
+    {
+        if (Interlocked.Add(ref _bytesSinceCheckpoint, bytes) >= MaxBytesBetweenCheckpoints)
+        {
+            CheckpointEarly();
+        }
+    }
+
+    // The checkpoint also lists the logs that exist. A start tells a lost log from one that was not created yet by that list.
+    private void CheckpointEarly()
+    {
+        if (!_options.FlushOnClose || Interlocked.Exchange(ref _isEarlyCheckpointPending, 1) != 0)
+        {
+            return;
+        }
+
+        _context.Later.Add(EarlyCheckpointDelay, () =>
+        {
+            Interlocked.Exchange(ref _bytesSinceCheckpoint, 0);
+            Interlocked.Exchange(ref _isEarlyCheckpointPending, 0);
+
+            // No file may be created in the place of a directory that was moved or unmounted.
+            if (Directories.All(directory => !directory.IsOnline || directory.HasOwnFiles()))
+            {
+                WriteRecoveryPoints();
+            }
+        });
+    }
+}
