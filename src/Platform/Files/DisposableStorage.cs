@@ -91,6 +91,8 @@ public sealed class DisposableStorage(IStorage files) : IStorage
 
         public int Read(Span<byte> destination, long position) => file.Read(destination, position);
 
+        public long FindData(long position) => file.FindData(position);
+
         public void Write(ReadOnlySpan<byte> source, long position) => file.Write(source, position);
 
         public void Truncate(long length) => file.Truncate(length);
