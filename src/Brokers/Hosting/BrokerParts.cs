@@ -46,7 +46,7 @@ internal sealed class BrokerParts : IAsyncDisposable
             new TelemetrySubscriptions(() => Metadata.Image), options.Config.Metrics.Port is not null, options.Config.Metrics.MaxTelemetryBytes, options.Time, options.CreateRandom());
         Authorizer = options.Config.Authorizer is { } authorizer ? new Authorizer(() => Metadata.Image, authorizer) { Own = options.Gate?.Principal } : null;
         Membership = new MembershipModule(_node, Storage, Metadata);
-        Replication = new ReplicationModule(_node, Storage, Metadata, Lifecycle);
+        Replication = new ReplicationModule(_node, Storage, Metadata, Lifecycle, Membership.Run);
         Recovery = new RecoveryModule(_node, Storage, Metadata, Membership, Replication);
         Requests = new RequestModule(_node, Metadata, Partitions);
         Coordination = new CoordinationModule(_node, Storage, Metadata, Lifecycle, Lookup, Partitions, changed => Sharing!.Leaders.NotifyAsync(changed));
@@ -76,7 +76,7 @@ internal sealed class BrokerParts : IAsyncDisposable
         IMetadataPublisher?[] publishers =
         [
             Membership.Registrar, Membership.Voters, Config, Partitions, Recovery.IsOn ? Recovery.Losses : null, Replication.Directories, Coordinators,
-            Metadata.Snapshots, Lifecycle, Metadata.Events, Recovery.Leaders,
+            Metadata.Snapshots, Membership.Run, Lifecycle, Metadata.Events, Recovery.Leaders,
         ];
         foreach (IMetadataPublisher publisher in publishers.OfType<IMetadataPublisher>())
         {

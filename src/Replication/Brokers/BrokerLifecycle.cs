@@ -314,6 +314,9 @@ public sealed partial class BrokerLifecycle(
         Rack = options.Rack,
         LogDirs = [.. options.Directories],
         PreviousBrokerEpoch = options.PreviousBrokerEpoch,
+        FlushedBrokerEpoch = options.LastRun?.BrokerEpoch ?? -1,
+        HasFlushedUnlisted = options.LastRun?.Flushed.HasUnlisted ?? false,
+        ListedTopics = [.. options.LastRun?.Flushed.Listed ?? Enumerable.Empty<string>()],
     };
 
     private BrokerHeartbeatRequest Heartbeat(short version, long offset, bool wantsShutdown, bool wantsFence, Uuid[] offline) => new()

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Compat.Client.Peers;
+using Compat.Log.Checkpoints;
 using Compat.Text.Settings;
 using Compat.Wire;
 using static Compat.Text.Settings.ConfigTime;
@@ -31,6 +32,9 @@ public sealed record BrokerLifecycleOptions(SettingReader Read = default) : Sett
 
     /// <summary>The broker epoch of the previous process if that shut down cleanly; otherwise -1.</summary>
     public long PreviousBrokerEpoch { get; init; } = -1;
+
+    /// <summary>What the previous process has flushed; null if that is unknown.</summary>
+    internal LastRun? LastRun { get; init; }
 
     public TimeSpan RegistrationTimeout { get; init; } = Milliseconds(Read.Int("initial.broker.registration.timeout.ms", 60_000, null,
         "Timeout in milliseconds for a broker's registration at startup."));

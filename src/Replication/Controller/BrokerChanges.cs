@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Compat.Log.Checkpoints;
 using Compat.Replication.Metadata;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -27,9 +28,13 @@ internal static class BrokerChanges
             turn,
             [
                 unfence,
-                .. Update(turn.After(unfence), partition => partition.Leader == PartitionRegistration.NoLeader, change => { }),
+                .. ElectMissingLeaders(turn.After(unfence)),
             ]);
     }
+
+    /// <summary>Elects a leader for each partition that has none, where a replica may lead now.</summary>
+    public static List<MetadataRecord> ElectMissingLeaders(ControllerTurn turn) =>
+        Update(turn, partition => partition.Leader == PartitionRegistration.NoLeader, (_, _) => { });
 
     /// <summary>Begins a controlled shutdown, which moves the broker's leaderships to others.</summary>
     public static List<MetadataRecord> BeginControlledShutdown(ControllerTurn turn, BrokerRegistration broker)
@@ -50,16 +55,19 @@ internal static class BrokerChanges
         new MetadataRecord(new UnregisterBrokerRecord { BrokerId = broker.Id, BrokerEpoch = broker.Epoch }, 0),
     ];
 
-    /// <summary>Ends a broker's previous process. After an unclean shutdown the broker may have lost unflushed records, and is not eligible to lead (KIP-966).</summary>
-    public static List<MetadataRecord> EndIncarnation(ControllerTurn turn, int brokerId, bool isClean) =>
+    /// <summary>
+    /// Ends a broker's previous process. After an unclean shutdown the broker may have lost unflushed records, and is not eligible to lead (KIP-966).
+    /// It stays eligible for the topics that it flushed before it acknowledged.
+    /// </summary>
+    public static List<MetadataRecord> EndIncarnation(ControllerTurn turn, int brokerId, bool isClean, FlushedTopics flushed) =>
         turn.HasEligibleLeaderReplicas && !isClean
             ? Update(
                 turn,
                 partition => partition.Isr.Contains(brokerId) || partition.EligibleLeaderReplicas.Contains(brokerId),
-                change =>
+                (topic, change) =>
                 {
-                    change.Isr = change.Isr.Remove(brokerId);
-                    change.UncleanShutdown = brokerId;
+                    Leave(turn, change, brokerId);
+                    change.UncleanShutdown = flushed.Contains(topic.Name) && change.Replicas.Length > 1 ? null : brokerId;
                 })
             : LeaveIsr(turn, brokerId);
 
@@ -86,13 +94,22 @@ internal static class BrokerChanges
     private static List<MetadataRecord> LeaveIsr(ControllerTurn turn, int brokerId, Func<PartitionRegistration, bool>? isConcerned = null) => Update(
         turn,
         isConcerned ?? (partition => partition.Isr.Contains(brokerId)),
-        change =>
-        {
-            change.Isr = change.Isr.Remove(brokerId);
-            change.Excluded = brokerId;
-        });
+        (_, change) => Leave(turn, change, brokerId));
 
-    private static List<MetadataRecord> Update(ControllerTurn turn, Func<PartitionRegistration, bool> isConcerned, Action<PartitionChange> want)
+    /// <summary>
+    /// After an outage, the other members of the ISR may be dead too. If they left one by one, only the last ones would stay eligible, and those may never
+    /// return. So they leave together, unless the controller has heard from one.
+    /// </summary>
+    private static void Leave(ControllerTurn turn, PartitionChange change, int brokerId)
+    {
+        ImmutableArray<int> others = change.Isr.Remove(brokerId);
+        bool leaveTogether = turn.HasEligibleLeaderReplicas && change.Election != Election.Unclean
+            && change.Isr.Contains(brokerId) && others.All(turn.Sessions.SilentSinceOutage.Contains);
+        change.Isr = leaveTogether ? [] : others;
+        change.Excluded = brokerId;
+    }
+
+    private static List<MetadataRecord> Update(ControllerTurn turn, Func<PartitionRegistration, bool> isConcerned, Action<TopicImage, PartitionChange> want)
     {
         var records = new List<MetadataRecord>();
         foreach ((TopicImage topic, int index, PartitionRegistration partition) in turn.Image.Topics.AllPartitions())
@@ -100,7 +117,7 @@ internal static class BrokerChanges
             if (isConcerned(partition))
             {
                 PartitionChange change = new PartitionChange(turn, topic, index).WithTopicElection();
-                want(change);
+                want(topic, change);
                 change.AddTo(records);
             }
         }

@@ -39,9 +39,14 @@ public sealed record BrokerSessions(SortedMap<int, BrokerSession> ByBroker)
     public static BrokerSessions None { get; } = new(SortedMap<int, BrokerSession>.Empty);
 
     /// <summary>
+    /// The unfenced brokers that have sent no heartbeat yet, if this controller's own process is new. The quorum was down then, so they may all have ended with it.
+    /// </summary>
+    public ImmutableHashSet<int> SilentSinceOutage { get; init; } = [];
+
+    /// <summary>
     /// The initial sessions of a controller. It assumes that unfenced brokers are alive. The exception is its own node id, whose registered process must have ended.
     /// </summary>
-    public static BrokerSessions Begin(MetadataImage image, int nodeId, TimeSpan now)
+    public static BrokerSessions Begin(MetadataImage image, int nodeId, TimeSpan now, bool followsOutage = false)
     {
         BrokerSessions sessions = None;
         foreach (BrokerRegistration broker in image.Cluster.Brokers.Values)
@@ -52,7 +57,7 @@ public sealed record BrokerSessions(SortedMap<int, BrokerSession> ByBroker)
             }
         }
 
-        return sessions;
+        return followsOutage ? sessions with { SilentSinceOutage = [.. image.Cluster.Brokers.Values.Where(broker => !broker.Fenced).Select(broker => broker.Id)] } : sessions;
     }
 
     /// <summary>The session of a broker's epoch, or null.</summary>
@@ -60,14 +65,17 @@ public sealed record BrokerSessions(SortedMap<int, BrokerSession> ByBroker)
         ByBroker.TryGetValue(brokerId, out BrokerSession? session) && session.BrokerEpoch == brokerEpoch ? session : null;
 
     /// <summary>The sessions with a broker's session added or replaced.</summary>
-    public BrokerSessions With(int brokerId, BrokerSession session) => new(ByBroker.SetItem(brokerId, session));
+    public BrokerSessions With(int brokerId, BrokerSession session) => this with { ByBroker = ByBroker.SetItem(brokerId, session) };
 
     /// <summary>The sessions without a broker's.</summary>
-    public BrokerSessions Without(int brokerId) => new(ByBroker.Remove(brokerId));
+    public BrokerSessions Without(int brokerId) => EndSilenceOf(brokerId) with { ByBroker = ByBroker.Remove(brokerId) };
+
+    /// <summary>The sessions once the controller knows whether a broker runs.</summary>
+    public BrokerSessions EndSilenceOf(int brokerId) => SilentSinceOutage.Contains(brokerId) ? this with { SilentSinceOutage = SilentSinceOutage.Remove(brokerId) } : this;
 
     /// <summary>Restarts all sessions, after a time in which the controller could not receive heartbeats.</summary>
     public BrokerSessions Renew(TimeSpan now) =>
-        ByBroker.Aggregate(None, (renewed, entry) => renewed.With(entry.Key, entry.Value with { LastContact = now }));
+        ByBroker.Aggregate(this, (renewed, entry) => renewed.With(entry.Key, entry.Value with { LastContact = now }));
 
     /// <summary>When the first session expires without further heartbeats; null if there is none.</summary>
     public TimeSpan? FirstExpiry(TimeSpan timeout) =>

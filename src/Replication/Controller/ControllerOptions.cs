@@ -14,6 +14,9 @@ public sealed record ControllerOptions(SettingReader Read = default) : TopicDefa
     /// <summary>node.id.</summary>
     public required int NodeId { get; init; }
 
+    /// <summary>The id with which this process registers as a broker and as a controller.</summary>
+    public Uuid? IncarnationId { get; init; }
+
     /// <summary>Whether this process is removing seed data that no client has seen. delete.topic.enable does not protect that.</summary>
     public Func<bool>? IsRemovingSeedData { get; init; }
 

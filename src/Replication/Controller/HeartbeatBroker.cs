@@ -24,17 +24,22 @@ internal sealed class HeartbeatBroker(ControllerTurn turn, BrokerHeartbeatReques
     /// <param name="connectionId">The request's connection; null if it came from this process.</param>
     public static Decision<BrokerHeartbeatResponse> Decide(ControllerTurn turn, BrokerHeartbeatRequest request, long? connectionId) =>
         turn.Image.Cluster.BrokerInEpoch(request.BrokerId, request.BrokerEpoch) is { } broker
-            ? new HeartbeatBroker(turn, request, broker).Decide(connectionId)
+            ? new HeartbeatBroker(turn with { Sessions = turn.Sessions.EndSilenceOf(broker.Id) }, request, broker)
+                .Decide(connectionId, wasSilent: turn.Sessions.SilentSinceOutage.Contains(broker.Id))
             : Decision<BrokerHeartbeatResponse>.Unchanged(new BrokerHeartbeatResponse { ErrorCode = ErrorCode.StaleBrokerEpoch });
 
     private bool IsCaughtUp => request.CurrentMetadataOffset >= broker.Epoch;
 
-    private Decision<BrokerHeartbeatResponse> Decide(long? connectionId)
+    private Decision<BrokerHeartbeatResponse> Decide(long? connectionId, bool wasSilent)
     {
         State current = broker.Fenced ? State.Fenced : broker.InControlledShutdown ? State.ControlledShutdown : State.Unfenced;
         State next = Next(current);
         List<MetadataRecord> records = current == next ? [] : RecordsOf(next);
         AddDirectoryChanges(records);
+        if (wasSilent && next == State.Unfenced)
+        {
+            records.AddRange(BrokerChanges.ElectMissingLeaders(turn.After(records)));
+        }
         var response = new BrokerHeartbeatResponse
         {
             IsCaughtUp = IsCaughtUp,

@@ -3,8 +3,8 @@ using Compat.Wire;
 
 namespace Compat.Replication.Controller;
 
-/// <summary>A replicated partition without a leader, of which no replica is known to have all committed records.</summary>
-internal sealed record LeaderlessPartition(TopicImage Topic, int Index, PartitionRegistration State)
+/// <summary>A replicated partition without a leader, of which no replica is known to have all committed records, or of which a replica runs.</summary>
+internal sealed record LeaderlessPartition(TopicImage Topic, int Index, PartitionRegistration State, bool HasWholeReplica)
 {
     public ReplicaId Id => new(Topic.Id, Index);
 
@@ -14,8 +14,10 @@ internal sealed record LeaderlessPartition(TopicImage Topic, int Index, Partitio
     public static List<LeaderlessPartition> FindAll(MetadataImage image) =>
     [
         .. from each in image.Topics.AllPartitions()
-           where image.Cluster.HasNoWholeReplica(each.Partition)
-           select new LeaderlessPartition(each.Topic, each.Index, each.Partition),
+           where each.Partition is { Leader: PartitionRegistration.NoLeader, Replicas.Length: > 1 }
+           let hasWholeReplica = !image.Cluster.HasNoWholeReplica(each.Partition)
+           where !hasWholeReplica || each.Partition.Replicas.Any(image.Cluster.IsActive)
+           select new LeaderlessPartition(each.Topic, each.Index, each.Partition, hasWholeReplica),
     ];
 
     /// <summary>

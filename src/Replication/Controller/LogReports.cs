@@ -34,4 +34,23 @@ internal sealed class LogReports(IReadOnlyDictionary<ReplicaId, List<LogReport>>
 
         return best;
     }
+
+    /// <summary>
+    /// The best log of some eligible replicas, or another log that continues it; null if none of them has answered. They should have all
+    /// committed records, so a damaged log wins only if it has committed more.
+    /// </summary>
+    /// <param name="eligible">The eligible replicas without known damage.</param>
+    /// <param name="reports">The answers of all replicas.</param>
+    /// <param name="lastLeader">The replica that led last, if that is known.</param>
+    public static LogReport? FindBestBeside(int[] eligible, List<LogReport> reports, int? lastLeader)
+    {
+        if (FindBest(reports.FindAll(report => eligible.Contains(report.BrokerId)), lastLeader) is not { } trusted)
+        {
+            return null;
+        }
+
+        List<LogReport> better = reports.FindAll(report =>
+            report.IsBetterThan(trusted, isOtherTrusted: true) && (!report.Log.MayLackRecords || report.Log.HighWatermark > trusted.Log.EndOffset));
+        return FindBest(better, lastLeader: null) ?? trusted;
+    }
 }

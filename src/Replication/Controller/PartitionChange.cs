@@ -14,6 +14,9 @@ internal enum Election
     /// <summary>The first replica if it may lead.</summary>
     Preferred,
 
+    /// <summary>Like <see cref="Online"/>, but the replicas have been asked, so an eligible replica may lead although its broker has crashed.</summary>
+    Surveyed,
+
     /// <summary>Elects a replica that may lack records if there is no other.</summary>
     Unclean,
 }
@@ -116,6 +119,8 @@ internal sealed class PartitionChange
 
     private bool HasEligible => _turn.HasEligibleLeaderReplicas;
 
+    private bool AsksReplicas => _turn.LogReports is not null && Replicas.Length > 1;
+
     private void CompleteReassignment()
     {
         if (new Reassignment(Replicas, RemovingReplicas, AddingReplicas).Complete(Isr) is not { } completed)
@@ -186,18 +191,33 @@ internal sealed class PartitionChange
                 return (replica, false);
             }
         }
+        if (Election is Election.Surveyed or Election.Unclean && ChooseAfterCrash() is { } best)
+        {
+            return (best, !_eligible.Contains(best));
+        }
         if (Election == Election.Unclean)
         {
             return ChooseUncleanLeader() is { } chosen ? (chosen, true) : (PartitionRegistration.NoLeader, false);
         }
-        bool asksReplicas = _turn.LogReports is not null && Replicas.Length > 1;
-        return !asksReplicas && FindLastKnownLeader() is { } last ? (last, true) : (PartitionRegistration.NoLeader, false);
+        return !AsksReplicas && FindLastKnownLeader() is { } last ? (last, true) : (PartitionRegistration.NoLeader, false);
+    }
+
+    /// <summary>An eligible replica, or a replica whose log continues the best eligible one; null if no eligible replica runs.</summary>
+    private int? ChooseAfterCrash()
+    {
+        List<LogReport> reports = FindReports();
+        int[] eligible = [.. Replicas.Where(replica => IsEligibleCandidate(replica) && !reports.Exists(report => report.BrokerId == replica && report.Log.MayLackRecords))];
+        if (LogReports.FindBestBeside(eligible, reports, _before.LastKnownLeader) is not { } best)
+        {
+            return eligible.Cast<int?>().FirstOrDefault();
+        }
+        SetDirectory(best.BrokerId, best.Directory);
+        return best.BrokerId;
     }
 
     private int? ChooseUncleanLeader()
     {
-        List<LogReport> reports = _turn.LogReports?.Of(new ReplicaId(_topic.Id, _record.PartitionId), _before, _turn.Image.Cluster) ?? [];
-        reports.RemoveAll(report => report.BrokerId == Excluded || report.BrokerId == UncleanShutdown || !Replicas.Contains(report.BrokerId));
+        List<LogReport> reports = FindReports();
         int? last = FindLastKnownLeader();
         if (last is not null && !reports.Exists(report => report.BrokerId == last))
         {
@@ -212,8 +232,20 @@ internal sealed class PartitionChange
         return Replicas.Where(MayLead).Cast<int?>().FirstOrDefault();
     }
 
-    private bool IsCleanCandidate(int replica) =>
-        (Isr.Contains(replica) || (Isr.IsEmpty && _eligible.Contains(replica))) && MayLead(replica);
+    private List<LogReport> FindReports()
+    {
+        List<LogReport> reports = _turn.LogReports?.Of(new ReplicaId(_topic.Id, _record.PartitionId), _before, _turn.Image.Cluster) ?? [];
+        reports.RemoveAll(report => report.BrokerId == Excluded || report.BrokerId == UncleanShutdown || !Replicas.Contains(report.BrokerId));
+        return reports;
+    }
+
+    /// <summary>After a crash, a log can lack its end without any sign of damage. So the other replicas are asked before it leads.</summary>
+    private bool IsCleanCandidate(int replica) => Isr.Contains(replica)
+        ? MayLead(replica)
+        : IsEligibleCandidate(replica) && !(AsksReplicas && _turn.Image.Cluster.Brokers[replica].FollowsCrash);
+
+    private bool IsEligibleCandidate(int replica) =>
+        Isr.IsEmpty && _eligible.Contains(replica) && MayLead(replica) && !_turn.Sessions.SilentSinceOutage.Contains(replica);
 
     private bool MayLead(int replica) =>
         replica != Excluded

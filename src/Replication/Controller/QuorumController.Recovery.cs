@@ -1,4 +1,5 @@
 using Compat.Replication.Metadata;
+using Compat.Wire;
 
 namespace Compat.Replication.Controller;
 
@@ -11,6 +12,18 @@ public sealed partial class QuorumController
     internal bool AsksReplicas
     {
         init => _logReports = value ? LogReports.None : null;
+    }
+
+    /// <summary>What the controller knows of the brokers' processes.</summary>
+    internal BrokerSessions Sessions
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _sessions;
+            }
+        }
     }
 
     /// <summary>Whether a topic's settings allow an unclean election.</summary>
@@ -34,5 +47,14 @@ public sealed partial class QuorumController
             _logReports = reports;
         }
         return due.Count == 0 ? new([]) : SubmitAsync(turn => RecoveryElections.Decide(turn, due, asked), _ => [], NoTimeout, cancellation);
+    }
+
+    // A node that is elected before any controller has registered its process has started without a quorum.
+    private bool FollowsOutage()
+    {
+        Uuid? registered = _options.IsBroker
+            ? _image.Cluster.Brokers.GetValueOrDefault(_options.NodeId)?.IncarnationId
+            : _image.Cluster.Controllers.GetValueOrDefault(_options.NodeId)?.IncarnationId;
+        return _options.IncarnationId is { } own && registered != own;
     }
 }

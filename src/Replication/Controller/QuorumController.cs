@@ -85,7 +85,7 @@ public sealed partial class QuorumController : IDisposable
         {
             _epoch = leader.IsLeader(_quorum.NodeId) ? leader.Epoch : -1;
             _image = _loader.Image;
-            _sessions = _epoch < 0 ? BrokerSessions.None : BrokerSessions.Begin(_image, _options.IsBroker ? _quorum.NodeId : -1, Now);
+            _sessions = _epoch < 0 ? BrokerSessions.None : BrokerSessions.Begin(_image, _options.IsBroker ? _quorum.NodeId : -1, Now, FollowsOutage());
             _activation = _epoch < 0 ? [] : ActivationRecords();
             SetTimers();
             Activate();

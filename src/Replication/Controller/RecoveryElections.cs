@@ -6,7 +6,8 @@ namespace Compat.Replication.Controller;
 /// <summary>A leader that was elected by the replicas' answers.</summary>
 internal sealed record RecoveredLeader(LeaderlessPartition Partition, int BrokerId)
 {
-    public bool WasLastLeader => Partition.State.LastKnownLeader == BrokerId;
+    /// <summary>Whether the metadata alone would have named it too.</summary>
+    public bool WasExpected => Partition.State.LastKnownLeader == BrokerId || Partition.State.EligibleLeaderReplicas.Contains(BrokerId);
 }
 
 /// <summary>Decides the elections of partitions whose replicas have been asked.</summary>
@@ -21,9 +22,10 @@ internal static class RecoveryElections
         List<RecoveredLeader> elected = [];
         foreach (LeaderlessPartition partition in due)
         {
+            Election election = partition.HasWholeReplica ? Election.Surveyed : Election.Unclean;
             if (turn.Image.Topics.TryGet(partition.Topic.Id, out TopicImage? topic)
                 && IsUnchanged(partition, topic, turn.Image.Cluster, asked)
-                && new PartitionChange(turn, topic, partition.Index) { Election = Election.Unclean }.Build() is { Message: PartitionChangeRecord { Leader: >= 0 } change } record)
+                && new PartitionChange(turn, topic, partition.Index) { Election = election }.Build() is { Message: PartitionChangeRecord { Leader: >= 0 } change } record)
             {
                 records.Add(record);
                 elected.Add(new RecoveredLeader(partition, change.Leader));

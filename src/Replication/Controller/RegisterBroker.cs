@@ -1,4 +1,5 @@
 using Compat.Client.Peers;
+using Compat.Log.Checkpoints;
 using Compat.Replication.Metadata;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -86,14 +87,17 @@ internal sealed class RegisterBroker(ControllerTurn turn, BrokerRegistrationRequ
     {
         bool isSameProcess = _existing?.IncarnationId == request.IncarnationId;
         var records = new List<MetadataRecord>();
+        bool isClean = version >= 3 && _existing?.Epoch == request.PreviousBrokerEpoch;
+        // Another epoch belongs to an older copy of the directories, or another process has run since.
+        bool knowsFlushes = !isClean && _existing?.Epoch == request.FlushedBrokerEpoch;
         if (!isSameProcess)
         {
-            bool isClean = version >= 3 && _existing?.Epoch == request.PreviousBrokerEpoch;
-            records.AddRange(BrokerChanges.EndIncarnation(turn, request.BrokerId, isClean));
+            FlushedTopics flushed = knowsFlushes ? new(request.HasFlushedUnlisted, request.ListedTopics.ToHashSet()) : FlushedTopics.None;
+            records.AddRange(BrokerChanges.EndIncarnation(turn, request.BrokerId, isClean, flushed));
         }
         // The registration comes last: if the records are split and the rest is lost, the broker registers again.
         long epoch = isSameProcess ? _existing!.Epoch : turn.NextOffset + records.Count;
-        records.Add(Describe(epoch, isSameProcess ? _existing : null).ToRecord(turn.MetadataVersion));
+        records.Add(Describe(epoch, isSameProcess ? _existing : null, knowsFlushes).ToRecord(turn.MetadataVersion));
         return new Decision<BrokerRegistrationResponse>(records, new BrokerRegistrationResponse { BrokerEpoch = epoch })
         {
             MayBeSplit = true,
@@ -101,7 +105,7 @@ internal sealed class RegisterBroker(ControllerTurn turn, BrokerRegistrationRequ
         };
     }
 
-    private BrokerRegistration Describe(long epoch, BrokerRegistration? amended) => new()
+    private BrokerRegistration Describe(long epoch, BrokerRegistration? amended, bool followsCrash) => new()
     {
         Id = request.BrokerId,
         Epoch = epoch,
@@ -118,5 +122,6 @@ internal sealed class RegisterBroker(ControllerTurn turn, BrokerRegistrationRequ
         Fenced = amended?.Fenced ?? true,
         InControlledShutdown = amended?.InControlledShutdown ?? false,
         Directories = [.. request.LogDirs],
+        FollowsCrash = amended?.FollowsCrash ?? followsCrash,
     };
 }

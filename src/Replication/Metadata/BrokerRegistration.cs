@@ -38,6 +38,9 @@ public sealed record BrokerRegistration
     /// <summary>The ids of the log directories that take no new partitions; null if the broker did not report them.</summary>
     public ImmutableArray<Uuid>? CordonedDirectories { get; init; }
 
+    /// <summary>Whether the previous process ended uncleanly, and its replicas of flushed topics have stayed eligible to lead.</summary>
+    public bool FollowsCrash { get; init; }
+
     /// <summary>True if the broker may lead partitions and be given new ones.</summary>
     public bool IsActive => !Fenced && !InControlledShutdown;
 
@@ -65,6 +68,7 @@ public sealed record BrokerRegistration
         Fenced = record.Fenced,
         InControlledShutdown = record.InControlledShutdown,
         Directories = [.. record.LogDirs],
+        FollowsCrash = record.FollowsCrash,
         CordonedDirectories = record.CordonedLogDirs is { } cordoned ? [.. cordoned] : null,
     };
 
@@ -97,6 +101,7 @@ public sealed record BrokerRegistration
             Rack = Rack,
             Fenced = Fenced,
             InControlledShutdown = InControlledShutdown,
+            FollowsCrash = FollowsCrash,
             EndPoints = [.. Endpoints.Select(ToRecordEndpoint)],
             Features = [.. Features.Select(feature => new RegisterBrokerRecord.BrokerFeature
             {

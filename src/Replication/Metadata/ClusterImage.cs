@@ -41,6 +41,10 @@ public sealed record ClusterImage(
         && !partition.Isr.Concat(partition.EligibleLeaderReplicas)
             .Any(replica => DirectoryIds.IsOnline(partition.DirectoryOf(replica), Brokers.GetValueOrDefault(replica)?.Directories ?? []));
 
+    /// <summary>The eligible leader replicas that could lead a partition without an ISR now.</summary>
+    public IEnumerable<int> FindRunningEligible(PartitionRegistration partition) =>
+        partition.EligibleLeaderReplicas.Where(replica => partition.Isr.IsEmpty && MayJoinIsr(partition, replica, brokerEpoch: -1));
+
     /// <summary>The image after a record; the same image if the record is not about nodes.</summary>
     internal ClusterImage Apply(object record) => record switch
     {

@@ -8,8 +8,8 @@ using Microsoft.Extensions.Logging;
 namespace Compat.Replication.Recovery;
 
 /// <summary>
-/// Finds leaders for partitions of which no replica is known to be whole (the unclean recovery that KIP-966 plans). The active controller asks
-/// the replicas, and elects the best log once it has the answers that matter.
+/// Finds leaders for partitions of which no replica is known to be whole (the unclean recovery that KIP-966 plans), or whose eligible replicas
+/// have crashed. The active controller asks the replicas, and elects the best log once it has the answers that matter.
 /// </summary>
 /// <param name="controller">This node's controller.</param>
 /// <param name="loader">Supplies the committed metadata.</param>
@@ -25,10 +25,13 @@ internal sealed partial class LeaderRecovery(QuorumController controller, Metada
     private int _rounds;
 
     /// <summary>
-    /// How long a last leader without known damage waits for the other replicas. Its directory may be an older copy that looks like one after
-    /// a crash. Brokers that start together answer within this time.
+    /// How long an eligible replica or a last leader without known damage waits for the others. Its directory may be an older copy that looks like
+    /// one after a crash. Brokers that start together answer within this time.
     /// </summary>
     private static TimeSpan Grace => TimeSpan.FromSeconds(3);
+
+    /// <summary>How long it waits for a broker that has registered and still recovers its logs.</summary>
+    private static TimeSpan StartGrace => TimeSpan.FromSeconds(30);
 
     // A broker opens its port a moment after it is unfenced.
     private static Backoff Pauses => Backoff.FromMilliseconds(5, 500);
@@ -80,7 +83,7 @@ internal sealed partial class LeaderRecovery(QuorumController controller, Metada
         _electableSince = [];
         ILookup<bool, LeaderlessPartition> byDue = partitions.ToLookup(partition => IsDue(partition, survey, image, earlier));
         List<RecoveredLeader> elected = await controller.RecoverAsync(survey.Reports, [.. byDue[true]], image.Cluster, stopping).ConfigureAwait(false);
-        foreach (RecoveredLeader leader in elected.Where(leader => !leader.WasLastLeader))
+        foreach (RecoveredLeader leader in elected.Where(leader => !leader.WasExpected))
         {
             LogElected(leader.BrokerId, leader.Partition.Name);
         }
@@ -93,14 +96,25 @@ internal sealed partial class LeaderRecovery(QuorumController controller, Metada
     {
         List<LogReport> reports = survey.Reports.Of(partition.Id, partition.State, image.Cluster);
         int[] silent = [.. partition.State.Replicas.Except(reports.Select(report => report.BrokerId))];
+        BrokerSessions sessions = controller.Sessions;
+        bool hasLog = reports.Exists(report => report.HasLog);
         int? leader = partition.FindUndamagedLeader(reports);
-        if (silent.Length == 0)
+        bool isElectable;
+        if (partition.HasWholeReplica)
         {
-            return reports.Exists(report => report.HasLog);
+            isElectable = image.Cluster.FindRunningEligible(partition.State).Except(sessions.SilentSinceOutage).Any();
+        }
+        else if (silent.Length == 0)
+        {
+            return hasLog;
+        }
+        else
+        {
+            isElectable = (leader is { } last && image.Cluster.MayJoinIsr(partition.State, last, brokerEpoch: -1))
+                || (hasLog && controller.AllowsUncleanElection(partition.Topic.Name));
         }
 
-        bool isElectable = leader is { } last && image.Cluster.MayJoinIsr(partition.State, last, brokerEpoch: -1);
-        if (!isElectable && !(reports.Exists(report => report.HasLog) && controller.AllowsUncleanElection(partition.Topic.Name)))
+        if (!isElectable)
         {
             return false;
         }
@@ -108,7 +122,9 @@ internal sealed partial class LeaderRecovery(QuorumController controller, Metada
         (ReplicaId, int) key = (partition.Id, partition.State.LeaderEpoch);
         long since = _electableSince[key] = earlier.GetValueOrDefault(key, time.GetTimestamp());
         bool isNothingToLearn = silent.All(survey.CannotAnswer) || (leader is { } unable && survey.CannotAnswer(unable));
-        return isNothingToLearn || time.GetElapsedTime(since) >= Grace;
+        return isNothingToLearn || time.GetElapsedTime(since) >= (silent.Any(IsStarting) ? StartGrace : Grace);
+
+        bool IsStarting(int brokerId) => image.Cluster.TryGetBroker(brokerId, out BrokerRegistration? broker) && broker.Fenced && sessions.Of(brokerId, broker.Epoch) is not null;
     }
 
     private void WarnOfWaits(List<LeaderlessPartition> waiting, ReplicaSurvey survey, ClusterImage cluster)
@@ -134,7 +150,8 @@ internal sealed partial class LeaderRecovery(QuorumController controller, Metada
     {
         IEnumerable<int> answered = survey.Reports.Of(partition.Id, partition.State, cluster).Select(report => report.BrokerId);
         string[] reasons = [.. partition.State.Replicas.Except(answered).Select(Describe)];
-        return reasons.Length == 0 ? "no replica has a log" : string.Join(", and ", reasons);
+        return reasons.Length > 0 ? string.Join(", and ", reasons)
+            : partition.HasWholeReplica ? "the controller has had no heartbeat from the eligible ones" : "no replica has a log";
 
         string Describe(int broker)
         {
@@ -150,7 +167,7 @@ internal sealed partial class LeaderRecovery(QuorumController controller, Metada
     [LoggerMessage(Level = LogLevel.Information, Message = "Broker {BrokerId} leads {Partition}: no replica was known to have all records, and it has the most")]
     private partial void LogElected(int brokerId, TopicPartition partition);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "{Partition} waits without a leader: no replica is known to have all records, and {Reason}. "
+    [LoggerMessage(Level = LogLevel.Warning, Message = "{Partition} waits without a leader: no running replica is known to have all records, and {Reason}. "
         + "To elect a running replica and accept the loss of what it lacks, run: {Command}{Others}")]
     private partial void LogWaiting(TopicPartition partition, string reason, string command, string others);
 }

@@ -139,7 +139,8 @@ public class MissingReplicasTests
     public void A_partition_grows_after_an_election_by_the_answers_of_its_replicas()
     {
         LoseLeadersAndJoinThird();
-        List<LeaderlessPartition> due = [.. _given.Image.Topics.AllPartitions().Select(each => new LeaderlessPartition(each.Topic, each.Index, each.Partition))];
+        List<LeaderlessPartition> due =
+            [.. _given.Image.Topics.AllPartitions().Select(each => new LeaderlessPartition(each.Topic, each.Index, each.Partition, HasWholeReplica: false))];
 
         _given.Then(RecoveryElections.Decide(_given.Turn, due, _given.Image.Cluster));
 

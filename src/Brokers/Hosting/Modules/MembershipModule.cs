@@ -1,6 +1,7 @@
 using System.Runtime.ExceptionServices;
 using Compat.Platform.Background;
 using Compat.Replication.Brokers;
+using Compat.Replication.Recovery;
 
 namespace Compat.Brokers.Hosting.Modules;
 
@@ -23,6 +24,7 @@ internal sealed class MembershipModule
             : new ControllerRegistrar(
                 node.NodeId, node.IncarnationId, node.ControllerEndpoints, metadata.Channel, node.Time, node.Logger<ControllerRegistrar>());
         Voters = node.Config.Quorum.IsDiscovered ? new VoterKeeper(metadata.Quorum, metadata.Loader, node.Time, node.Logger<VoterKeeper>()) : null;
+        Run = new RunRecorder(node.NodeId, node.IncarnationId, storage.Logs, () => node.Settings.Current.Topics.Log, node.Time, node.Logger<RunRecorder>());
         Lifecycle = new BrokerLifecycle(
             new BrokerLifecycleOptions(node.Config.Read)
             {
@@ -33,6 +35,7 @@ internal sealed class MembershipModule
                 Directories = [.. storage.Logs.Directories.Where(directory => directory.IsOnline).Select(directory => directory.DirectoryId)],
                 Rack = node.Config.Node.Rack,
                 PreviousBrokerEpoch = storage.Logs.PreviousBrokerEpoch,
+                LastRun = Run.Previous,
             },
             metadata.Heartbeats,
             () => [.. storage.Logs.Directories.Where(directory => !directory.IsOnline).Select(directory => directory.DirectoryId)],
@@ -54,6 +57,9 @@ internal sealed class MembershipModule
 
     public BrokerLifecycle Lifecycle { get; }
 
+    /// <summary>Records what this process flushes, for the registration of the next one.</summary>
+    public RunRecorder Run { get; }
+
     /// <summary>Joins the cluster. A broker waits until it is unfenced.</summary>
     public async Task StartAsync(CancellationToken cancellation)
     {
@@ -73,6 +79,13 @@ internal sealed class MembershipModule
     public async Task StopAsync()
     {
         await Lifecycle.DisposeAsync();
+        await Run.DisposeAsync();
+        if (Lifecycle.HasUnreportedLoss())
+        {
+            // The next start may not notice the loss again.
+            _storage.Logs.DeleteLastRun();
+        }
+
         if (Registrar is not null)
         {
             await Registrar.DisposeAsync();

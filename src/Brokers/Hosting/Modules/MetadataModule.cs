@@ -26,6 +26,7 @@ internal sealed class MetadataModule : IBrokerIdentity
             new ControllerOptions(node.Config.Read)
             {
                 NodeId = node.NodeId,
+                IncarnationId = node.IncarnationId,
                 IsBroker = node.Config.Node.IsBroker,
                 ClusterId = node.ClusterId,
                 IsRemovingSeedData = node.Options.Gate is { } gate ? () => gate.IsRemoving : null,

@@ -2,6 +2,7 @@ using Compat.Brokers.Configuration;
 using Compat.Replication.Brokers;
 using Compat.Replication.Following;
 using Compat.Replication.Partitions;
+using Compat.Replication.Recovery;
 using Compat.Replication.Throttling;
 
 namespace Compat.Brokers.Hosting.Modules;
@@ -12,7 +13,7 @@ internal sealed class ReplicationModule
     private readonly NodeContext _node;
     private readonly IsrKeeper _isrKeeper;
 
-    public ReplicationModule(NodeContext node, StorageModule storage, MetadataModule metadata, BrokerLifecycle lifecycle)
+    public ReplicationModule(NodeContext node, StorageModule storage, MetadataModule metadata, BrokerLifecycle lifecycle, RunRecorder run)
     {
         _node = node;
         ReplicationConfig config = node.Config.Replication;
@@ -29,7 +30,7 @@ internal sealed class ReplicationModule
                 HandOver = handover => handovers.Value.Request(handover),
             },
             storage.Logs,
-            (image, topic) => node.Options.AdaptLog(topic, logConfigs.Of(image, topic)),
+            (image, topic) => run.Observe(topic, node.Options.AdaptLog(topic, logConfigs.Of(image, topic))),
             _isrKeeper,
             node.Time,
             node.Logger<PartitionRegistry>());

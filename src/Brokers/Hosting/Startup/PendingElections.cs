@@ -26,5 +26,5 @@ internal static class PendingElections
     }
 
     private static bool AreIn(MetadataImage image) => image.Cluster.Brokers.Count > 1 && image.Topics.AllPartitions()
-        .Any(each => image.Cluster.HasNoWholeReplica(each.Partition) && each.Partition.Replicas.All(image.Cluster.IsActive));
+        .Any(each => each.Partition is { Leader: PartitionRegistration.NoLeader, Replicas.Length: > 1 } && each.Partition.Replicas.All(image.Cluster.IsActive));
 }
