@@ -1,5 +1,6 @@
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Listeners;
+using Compat.Platform.Network;
 
 namespace Compat.Brokers.Health;
 
@@ -18,18 +19,35 @@ public static class HealthCommand
         var check = new HealthCheck(Ready, cancellation => config.Metrics.Port is > 0 and { } port
             ? AskPageAsync(KafkaProbe.HostToDial(config.Metrics.Host), port, cancellation)
             : AskListenersAsync(config, cancellation));
-        return RunAsync(check, output, time);
+        return RunAsync(check, config.Node.IsBroker ? config.Listeners.Listeners : [], output, time);
     }
 
     /// <summary>Returns whether the brokers at all these listeners are ready, and writes the result to <paramref name="output"/>.</summary>
     public static Task<bool> RunAsync(IReadOnlyList<ListenerEndpoint> listeners, TextWriter output, TimeProvider time) =>
-        RunAsync(new HealthCheck(Ready, cancellation => ListenersCheck.RunAsync(listeners, isBroker: true, cancellation)), output, time);
+        RunAsync(new HealthCheck(Ready, cancellation => ListenersCheck.RunAsync(listeners, isBroker: true, cancellation)), listeners, output, time);
 
-    private static async Task<bool> RunAsync(HealthCheck check, TextWriter output, TimeProvider time)
+    private static async Task<bool> RunAsync(HealthCheck check, IReadOnlyList<ListenerEndpoint> listeners, TextWriter output, TimeProvider time)
     {
         string? problem = await HealthReport.RunAsync(check, Limit, time, CancellationToken.None);
-        await output.WriteLineAsync(problem ?? check.Name);
+        await output.WriteLineAsync(problem ?? await DescribeReadyAsync(listeners, time));
         return problem is null;
+    }
+
+    // The broker counts as ready, because a restart or its removal from a load balancer would only take its other partitions too.
+    private static async Task<string> DescribeReadyAsync(IReadOnlyList<ListenerEndpoint> listeners, TimeProvider time)
+    {
+        if (listeners.FirstOrDefault(listener => listener is { Protocol: SecurityProtocol.Plaintext, Port: not 0 }) is not { } open)
+        {
+            return Ready;
+        }
+
+        var leaders = new HealthCheck("leaders", async cancellation => await KafkaProbe.CountLeaderlessAsync(open, cancellation) switch
+        {
+            0 => null,
+            1 => "1 partition has no leader; compat look says why",
+            var count => $"{count} partitions have no leader; compat look says why",
+        });
+        return await HealthReport.RunAsync(leaders, Limit, time, CancellationToken.None) is { } problem ? $"{Ready}, but {problem}" : Ready;
     }
 
     /// <summary>Probes a broker's client listeners. A controller listener serves other APIs and does not show the state of the broker role.</summary>

@@ -25,8 +25,8 @@ internal static class KafkaProbe
     public static async Task<string?> TryAsync(ListenerEndpoint listener, CancellationToken cancellation, bool isBroker = true)
     {
         using var dialer = new SocketChannelDialer(new SocketOptions(-1, -1, 0));
-        var peers = new PeerNetwork(dialer, new PeerOptions { ClientId = "health", Software = KafkaClient.SoftwareName, SoftwareVersion = "1" }, HostMachine.Time);
-        var endpoint = new BrokerEndpoint("", HostToDial(listener.Host), listener.Port, 0);
+        PeerNetwork peers = PeersOf(dialer);
+        BrokerEndpoint endpoint = EndpointOf(listener);
         await using IPeerConnection connection = peers.Open(endpoint, observer: null);
         string? problem = listener.Protocol switch
         {
@@ -37,8 +37,22 @@ internal static class KafkaProbe
         return problem is null ? null : $"{listener} {problem}";
     }
 
+    /// <summary>The number of partitions without a leader, among those that a client without credentials may see; 0 without an answer.</summary>
+    public static async Task<int> CountLeaderlessAsync(ListenerEndpoint listener, CancellationToken cancellation)
+    {
+        using var dialer = new SocketChannelDialer(new SocketOptions(-1, -1, 0));
+        await using IPeerConnection connection = PeersOf(dialer).Open(EndpointOf(listener), observer: null);
+        using PeerResult<MetadataResponse> answer = await connection.SendAsync(PeerRequest.Of(new MetadataRequest { Topics = null }, Timeout.InfiniteTimeSpan), cancellation);
+        return answer.IsAnswered ? answer.Response.Topics.Sum(topic => topic.Partitions.Count(partition => partition.LeaderId < 0)) : 0;
+    }
+
     /// <summary>The host by which a listener on this machine can be reached.</summary>
     public static string HostToDial(string? host) => host is null or "0.0.0.0" or "::" ? "localhost" : host;
+
+    private static PeerNetwork PeersOf(SocketChannelDialer dialer) =>
+        new(dialer, new PeerOptions { ClientId = "health", Software = KafkaClient.SoftwareName, SoftwareVersion = "1" }, HostMachine.Time);
+
+    private static BrokerEndpoint EndpointOf(ListenerEndpoint listener) => new("", HostToDial(listener.Host), listener.Port, 0);
 
     private static string? Unusable(string? reason) => reason is null ? null : $"cannot be used: {reason}";
 

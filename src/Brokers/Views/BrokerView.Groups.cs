@@ -38,9 +38,9 @@ public sealed partial class BrokerView
             {
                 coordinators.Add(partition.Leader);
             }
-            else if (!reports.Unanswered.Exists(broker => broker.Id == partition.Replicas[0]))
+            else if (BlameForMissingLeader(partition) is var blamed && !reports.Unanswered.Exists(broker => broker.Id == blamed.Id))
             {
-                reports.Unanswered.Add(new UnansweredBroker(partition.Replicas[0], "it is down, and no other broker has taken over its groups"));
+                reports.Unanswered.Add(blamed);
             }
         }
 
@@ -76,4 +76,9 @@ public sealed partial class BrokerView
             return null;
         }
     }
+
+    private UnansweredBroker BlameForMissingLeader(PartitionRegistration partition) =>
+        partition.Replicas.RemoveAll(_metadata.Image.Cluster.IsActive) is [var absent, ..]
+            ? new UnansweredBroker(absent, "it is down, and no other broker has taken over its groups")
+            : new UnansweredBroker(partition.Replicas[0], $"a partition of {TopicName.ConsumerOffsets} has no leader");
 }

@@ -93,7 +93,7 @@ internal sealed class TopicProblems
 
     private static string DescribeRecovery(ConsoleCall call, List<Trouble> found) =>
         found.OrderBy(trouble => trouble.IsInternal).Select(trouble => trouble.Unrecovered).FirstOrDefault(partition => partition is not null) is { } first
-            ? $" No replica of {first} is known to have all records, so its election waits for each one. "
+            ? $" No running replica of {first} is known to have all records, so its election waits for the others. "
                 + $"To accept a loss of records instead, run: {UncleanElectionCommand.For(first)}"
             : "";
 
@@ -122,7 +122,7 @@ internal sealed class TopicProblems
 
         public int Partitions { get; set; }
 
-        /// <summary>The first of them without a replica that is known to be whole.</summary>
+        /// <summary>The first of them without a running replica that is known to be whole.</summary>
         public TopicPartition? Unrecovered { get; set; }
     }
 
@@ -167,7 +167,7 @@ internal sealed class TopicProblems
                     _ when partition.Isr.Length < config.MinInsyncReplicas => Damage.BelowMinimum,
                     _ => Damage.UnderReplicated,
                 };
-                int[] absent = [.. partition.Replicas.Where(id => partition.Leader < 0 || !partition.Isr.Contains(id)).Order()];
+                int[] absent = [.. FindAbsent(call.Image.Cluster, partition).Order()];
                 Trouble? trouble = found.Find(each => each.Damage == damage && each.Absent.AsSpan().SequenceEqual(absent));
                 if (trouble is null)
                 {
@@ -176,7 +176,7 @@ internal sealed class TopicProblems
                 }
 
                 trouble.Partitions++;
-                if (call.Image.Cluster.HasNoWholeReplica(partition))
+                if (NeedsUncleanElection(call.Image.Cluster, partition))
                 {
                     trouble.Unrecovered ??= new TopicPartition(topic.Name, index);
                 }
@@ -184,5 +184,19 @@ internal sealed class TopicProblems
 
             return found;
         }
+
+        private static IEnumerable<int> FindAbsent(ClusterImage cluster, PartitionRegistration partition)
+        {
+            if (partition.Leader >= 0)
+            {
+                return partition.Replicas.Except(partition.Isr);
+            }
+
+            return partition.Replicas.All(cluster.IsActive) ? partition.Replicas : partition.Replicas.RemoveAll(cluster.IsActive);
+        }
+
+        private static bool NeedsUncleanElection(ClusterImage cluster, PartitionRegistration partition) =>
+            cluster.HasNoWholeReplica(partition)
+            || (partition is { Leader: < 0, Replicas.Length: > 1 } && partition.Replicas.Any(cluster.IsActive) && !cluster.FindRunningEligible(partition).Any());
     }
 }

@@ -32,8 +32,27 @@ public class LeaderlessPartitionTests
 
         Assert.Contains("1 partition of orders has no leader", whileStopped, StringComparison.Ordinal);
         Assert.DoesNotContain(Command, whileStopped, StringComparison.Ordinal);
-        Assert.Contains("No replica of orders-0 is known to have all records", afterLoss, StringComparison.Ordinal);
+        Assert.Contains("No running replica of orders-0 is known to have all records", afterLoss, StringComparison.Ordinal);
         Assert.Contains(Command, afterLoss, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_overview_names_only_the_stopped_broker_while_a_replica_that_is_behind_runs()
+    {
+        await using ConsoleFixture fixture = await ConsoleFixture.StartAsync(5);
+        await CreateTopicAsync(fixture);
+        await fixture.Brokers[Follower - 1].DisposeAsync();
+        await Eventually.True(() => StateOf(fixture).Isr is [Leader]);
+        await fixture.Brokers[Leader - 1].DisposeAsync();
+        await Eventually.True(() => StateOf(fixture).Leader == PartitionRegistration.NoLeader);
+        fixture.Brokers[Follower - 1] = new KafkaBroker(fixture.Brokers[Follower - 1].Options);
+        await fixture.Brokers[Follower - 1].StartAsync();
+        await Eventually.True(() => fixture.Brokers[0].Parts.Image.Cluster.IsActive(Follower));
+
+        string overview = await OverviewAsync(fixture);
+
+        Assert.Contains($"Start or check broker {Leader}.", overview, StringComparison.Ordinal);
+        Assert.Contains(Command, overview, StringComparison.Ordinal);
     }
 
     private static async Task CreateTopicAsync(ConsoleFixture fixture)
