@@ -66,6 +66,9 @@ internal enum Mutant
     /// <summary>Replicas hide their losses, and the controller asks none before it elects the last leader, as in 0.9.0.</summary>
     BlindElection,
 
+    /// <summary>A broker that has not flushed says after its crash that it has.</summary>
+    FalseFlushClaim,
+
     /// <summary>Committed offsets are not flushed.</summary>
     UnflushedOffsets,
 
@@ -113,6 +116,7 @@ internal static class Mutants
         ["no-transaction-repair"] = Mutant.NoTransactionRepair,
         ["no-epoch-repair"] = Mutant.NoEpochRepair,
         ["blind-election"] = Mutant.BlindElection,
+        ["false-flush-claim"] = Mutant.FalseFlushClaim,
         ["unflushed-offsets"] = Mutant.UnflushedOffsets,
         ["unflushed-transactions"] = Mutant.UnflushedTransactions,
         ["unflushed-schemas"] = Mutant.UnflushedSchemas,

@@ -34,6 +34,11 @@ internal static class Parts
             yield return new DiskMoves(context);
         }
 
+        if (FlushChanges.IsChosen(context.Plan))
+        {
+            yield return new FlushChanges(context);
+        }
+
         if (VoterChanges.IsChosen(context.Plan))
         {
             context.Voters = new VoterChanges(context);

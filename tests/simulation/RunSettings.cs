@@ -44,7 +44,6 @@ internal static class RunSettings
         "metadata.max.retention.bytes=10000",
         // A batch an answer: one broker is behind for long, as others are only after gigabytes.
         .. id == 1 ? ["replica.fetch.max.bytes=1", "replica.fetch.response.max.bytes=1"] : Array.Empty<string>(),
-        .. plan.IsFlushed ? ["log.flush.interval.messages=1"] : Array.Empty<string>(),
     ];
 
     private static string[] ExpirySettings(Plan plan) => plan.ExpiryMs is not { } expiryMs ? [] :

@@ -6,7 +6,8 @@ internal sealed class Plan(int seed, Arguments arguments)
     /// <summary>A scripted scenario. The other seeds have random faults.</summary>
     public static readonly Choice Script = new(
         "scenario", 25, PowerCuts, PowerCuts, PowerCuts, PowerCuts, FalseAlarms, Lossless, TornTransactions, TornTransactions,
-        DiskMishaps, DiskMishaps, CoordinatorMishaps, CoordinatorMishaps, ClusterMishaps, Damage, Damage, Damage, Damage, Damage, DoubleDamage);
+        DiskMishaps, DiskMishaps, CoordinatorMishaps, CoordinatorMishaps, ClusterMishaps, Damage, Damage, Damage, Damage, Damage, DoubleDamage,
+        TotalOutages, TotalOutages, TotalOutages);
 
     /// <summary>A quarter of the seeds have one broker, and a tenth have five. The others have three.</summary>
     public static readonly Choice Size = new("brokers", 35, "1", "1", "1", "1", "1", "5", "5");
@@ -23,6 +24,7 @@ internal sealed class Plan(int seed, Arguments arguments)
     public const string ClusterMishaps = "cluster-mishaps";
     public const string Damage = "damage";
     public const string DoubleDamage = "double-damage";
+    public const string TotalOutages = "total-outages";
     public const string FlushedTopic = "topic";
     public const string FlushedTopics = "all-topics";
 
@@ -50,6 +52,7 @@ internal sealed class Plan(int seed, Arguments arguments)
     {
         null => Size,
         PowerCuts or TornTransactions => Size with { Percent = 40, Values = ["1"] },
+        TotalOutages => Size with { Percent = 20, Values = ["5"] },
         _ => Size with { Percent = 0 },
     }) ?? UsualBrokers;
 
@@ -69,6 +72,7 @@ internal sealed class Plan(int seed, Arguments arguments)
     {
         null => OneInSync,
         Damage => OneInSync with { Percent = 70 },
+        TotalOutages => OneInSync with { Percent = 50 },
         _ => OneInSync with { Percent = 0 },
     }) ? 1 : 2;
 

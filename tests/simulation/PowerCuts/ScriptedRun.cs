@@ -135,6 +135,5 @@ internal abstract class ScriptedRun : ISeedRun
         "offsets.topic.num.partitions=3",
         "share.coordinator.state.topic.num.partitions=2",
         "transaction.state.log.num.partitions=3",
-        .. plan.IsFlushed ? ["log.flush.interval.messages=1"] : Array.Empty<string>(),
     ];
 }
