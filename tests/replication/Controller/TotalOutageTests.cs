@@ -16,7 +16,16 @@ public class TotalOutageTests
         _given.Join(1);
         _given.Join(2);
         _given.Join(3);
-        PartitionRecord whole = new() { TopicId = Id(1), PartitionId = 0, Replicas = [3, 1, 2], Isr = [3, 1, 2], Directories = [Id(2_003), Id(2_001), Id(2_002)], Leader = 3 };
+        PartitionRecord whole = new()
+        {
+            TopicId = Id(1),
+            PartitionId = 0,
+            Replicas = [3, 1, 2],
+            Isr = [3, 1, 2],
+            Directories = [Id(2_003), Id(2_001), Id(2_002)],
+            Leader = 3,
+            LeaderEpoch = 0,
+        };
         _given.Happened(Topic("t", Id(1)), new MetadataRecord(whole, 2));
         _given.Sessions = BrokerSessions.Begin(_given.Image, nodeId: 1, TimeSpan.Zero, followsOutage: true);
     }
