@@ -1,4 +1,5 @@
 using Compat.Log.Checkpoints;
+using Compat.Replication.Metadata;
 using Compat.Simulation.Choosing;
 using Compat.Simulation.Mishaps;
 using Compat.Simulation.Nodes;
@@ -54,6 +55,10 @@ internal sealed class TotalOutageRun(Plan plan) : MishapRun(plan)
         }
     }
 
+    // Of five brokers, only three have a replica of the group's offsets.
+    private static bool HasOffsets(SimulatedBroker broker) =>
+        broker.Ready!.Parts.Partitions.TryGet(TopicName.ConsumerOffsets, broker.Ready.Parts.Groups.PartitionFor(Group), out _);
+
     private bool FlushesByDefault(SimulatedBroker broker) => _ofAllBrokers ?? _startedWithFlushes[broker];
 
     private bool FlushesRecords(SimulatedBroker broker) => _ofTopic ?? FlushesByDefault(broker);
@@ -92,7 +97,7 @@ internal sealed class TotalOutageRun(Plan plan) : MishapRun(plan)
         SimulatedBroker[] order = [.. Context.Brokers.OrderBy(_ => Random.Next())];
         SimulatedBroker[] returning = order[..((order.Length / 2) + 1)];
         bool hasRecords = returning.Any(FlushesRecords);
-        bool hasOffsets = returning.Any(FlushesOffsets);
+        bool hasOffsets = returning.Any(broker => HasOffsets(broker) && FlushesOffsets(broker));
         int expectedLines = order.Count(broker => !FlushesRecords(broker));
         List<string> told = [];
         Story.OnTold = told.Add;
