@@ -18,8 +18,6 @@ public sealed class RealPowerCutTests : IDisposable
     private const int Cuts = 2;
     private const int StepsBeforeCut = 20;
 
-    private static readonly string[] BrokerOptions = ["--durable"];
-
     private readonly LoopVolume _volume = new();
     private readonly HeldPorts _ports = new(1);
     private readonly ConcurrentQueue<string> _records = [];
@@ -186,7 +184,7 @@ public sealed class RealPowerCutTests : IDisposable
         [
             $"log.dirs={_volume.Path}/data", $"listeners=PLAINTEXT://127.0.0.1:{_ports[0]}", "offsets.topic.num.partitions=2", "transaction.state.log.num.partitions=2",
         ];
-        _broker = ServerProcess.StartCommand([.. _volume.Enter, file, .. arguments, .. BrokerOptions, .. settings.SelectMany(setting => new[] { "--override", setting })]);
+        _broker = ServerProcess.StartCommand([.. _volume.Enter, file, .. arguments, .. settings.SelectMany(setting => new[] { "--override", setting })]);
         await _broker.ReadyAsync();
     }
 }
