@@ -3,7 +3,6 @@ using Compat.Brokers.Tests.Transport;
 using Compat.Log.Checkpoints;
 using Compat.Log.Tests.Faults;
 using Compat.Platform.Files;
-using Compat.Wire;
 using Compat.Wire.Messages;
 
 namespace Compat.Brokers.Tests.Data;
