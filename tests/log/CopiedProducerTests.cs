@@ -158,6 +158,23 @@ public sealed class CopiedProducerTests
         Assert.Equal(ErrorCode.OutOfOrderSequenceNumber, Send(sequence: 5).ErrorCode);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_producer_continues_in_an_epoch_of_which_compaction_has_left_only_markers(bool isMarkerBeforeGap)
+    {
+        byte[] marker = Batches.Marker(commit: false, ProducerId, epoch: 1);
+        Copy(_fixture.Log, Batches.FromProducer(ProducerId, epoch: 0, sequence: 0, timestamp: ExpiredMs), offset: 0);
+        if (isMarkerBeforeGap)
+        {
+            Copy(_fixture.Log, marker, offset: 1);
+        }
+
+        Copy(_fixture.Log, marker, offset: 5);
+
+        Assert.Equal(ErrorCode.None, _fixture.Append(Batches.FromProducer(ProducerId, epoch: 1, sequence: 2)).ErrorCode);
+    }
+
     [Fact]
     public void A_known_producer_must_begin_the_epoch_of_its_marker_at_zero()
     {

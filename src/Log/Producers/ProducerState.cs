@@ -216,6 +216,7 @@ internal sealed class ProducerState(long producerId)
     /// <summary>Sets <see cref="MayHaveMissed"/>. The last offset stays, so that compaction still keeps that batch.</summary>
     public void AllowMissedBatches()
     {
+        _isSequenceUnknown = true;
         if (LastBatch is { } last)
         {
             Remember(ProducerBatch.UpTo(last.LastSequence, last.Timestamp) with { LastOffset = last.LastOffset });

@@ -123,6 +123,13 @@ internal sealed class ProducerStates
         long expiredMs = context.NowMs - context.ProducerIdExpirationMs;
         foreach (ProducerState state in _producers.Values)
         {
+            // Only a marker tells of its epoch, whose batches may have been in the gap.
+            if (!state.HasBatches)
+            {
+                state.AllowMissedBatches();
+                continue;
+            }
+
             if (state.LastBatch is not { IsExact: true } last || last.LastOffset >= gapEnd)
             {
                 continue;
