@@ -103,7 +103,10 @@ internal static class BrokerChanges
     private static void Leave(ControllerTurn turn, PartitionChange change, int brokerId)
     {
         ImmutableArray<int> others = change.Isr.Remove(brokerId);
-        bool leaveTogether = turn.HasEligibleLeaderReplicas && change.Election != Election.Unclean
+
+        // The restart of the only controller says nothing about the other brokers, whose leaders must stay.
+        bool suggestsOutage = turn.Options.HasOtherControllers || brokerId != turn.Options.NodeId;
+        bool leaveTogether = suggestsOutage && turn.HasEligibleLeaderReplicas && change.Election != Election.Unclean
             && change.Isr.Contains(brokerId) && others.All(turn.Sessions.SilentSinceOutage.Contains);
         change.Isr = leaveTogether ? [] : others;
         change.Excluded = brokerId;

@@ -26,6 +26,9 @@ public sealed record ControllerOptions(SettingReader Read = default) : TopicDefa
     /// <summary>Whether the node is also a broker. That broker's previous process has ended when this one starts.</summary>
     public bool IsBroker { get; init; } = true;
 
+    /// <summary>Whether the settings name other controllers.</summary>
+    public bool HasOtherControllers { get; init; } = true;
+
     /// <summary>The id of the cluster, which a registering broker must name.</summary>
     public required string ClusterId { get; init; }
 

@@ -46,6 +46,16 @@ public class TotalOutageTests
         Assert.Equal((1, "1", 0), (State.Leader, Given.Show(State.Isr), State.LeaderRecoveryState));
     }
 
+    [Fact]
+    public void The_restart_of_the_only_controller_keeps_the_leader()
+    {
+        _given.Options = _given.Options with { HasOtherControllers = false };
+
+        Return(1);
+
+        Assert.Equal((3, "3,2"), (State.Leader, Given.Show(State.Isr)));
+    }
+
     [Theory]
     [InlineData("another epoch")]
     [InlineData("all but this topic")]

@@ -28,6 +28,7 @@ internal sealed class MetadataModule : IBrokerIdentity
                 NodeId = node.NodeId,
                 IncarnationId = node.IncarnationId,
                 IsBroker = node.Config.Node.IsBroker,
+                HasOtherControllers = node.Config.Quorum.HasOthers,
                 ClusterId = node.ClusterId,
                 IsRemovingSeedData = node.Options.Gate is { } gate ? () => gate.IsRemoving : null,
                 RestoredTopicIds = () => node.Options.Gate?.TopicIds,
