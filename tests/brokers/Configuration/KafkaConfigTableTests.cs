@@ -28,6 +28,8 @@ public class KafkaConfigTableTests
         ["group.streams.initial.rebalance.delay.ms"] = ["value"],
         ["streams.initial.rebalance.delay.ms"] = ["value"],
         ["socket.send.buffer.bytes"] = ["value"],
+        ["log.flush.interval.messages"] = ["value"],
+        ["flush.messages"] = ["value"],
     };
 
     // Its default and its place among the topic settings are not Kafka's yet.
