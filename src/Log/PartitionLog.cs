@@ -78,7 +78,8 @@ public sealed partial class PartitionLog
         _keepsStartCheckpoint = options.LogStartOffset > (options.IsDurable ? _segments.First.BaseOffset : 0);
         _flusher = new LogFlusher(this, context, folder, _lock, _epochs, _snapshots, options.IsReadWhole)
         {
-            RecoveryPoint = Math.Max(loaded.RecoveryPoint, _logStartOffset),
+            // Deleted records need a flush too, because recovery reads them and ends the log at a torn one.
+            RecoveryPoint = Math.Max(loaded.RecoveryPoint, _segments.First.BaseOffset),
             NeedsRewrite = loaded.NeedsRewrite,
         };
         _cleanedOffset = Math.Min(options.CleanedOffset ?? NeverCleaned, loaded.NextOffset);
