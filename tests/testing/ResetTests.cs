@@ -100,7 +100,9 @@ public class ResetTests
         await using TestKafka kafka = await TestKafka.StartAsync(brokers: 3);
         await kafka.CreateTopicAsync("orders", replicas: 3, settings: new Dictionary<string, string> { ["min.insync.replicas"] = "3" });
         await kafka.Topic("orders").ProduceAsync("1", "old");
-        await kafka.Brokers[2].StopAsync();
+
+        // A new leader might not know the high watermark, and would then have nothing to delete.
+        await kafka.Brokers.First(broker => broker != kafka.LeaderOf("orders")).StopAsync();
         using IAdminClient admin = new AdminClientBuilder(new AdminClientConfig { BootstrapServers = kafka.BootstrapServers }).Build();
 
         DeleteRecordsException failure = await Assert.ThrowsAsync<DeleteRecordsException>(() =>
