@@ -106,7 +106,8 @@ public sealed record BrokerOptions
     };
 
     /// <summary>Starts the scheduler of background flushes.</summary>
-    internal Func<TimeProvider, IFlushScheduler> StartFlushes { get; init; } = static time => new FlushThreads { Time = time };
+    internal Func<BrokerOptions, IFlushScheduler> StartFlushes { get; init; } =
+        static options => new FlushThreads { Time = options.Time, MaxOpenFiles = options.MaxOpenFiles };
 
     /// <summary>Changes a topic's log configuration where no setting can, so that the simulation's small logs roll.</summary>
     internal Func<string, LogConfig, LogConfig> AdaptLog { get; init; } = static (_, config) => config;

@@ -19,6 +19,9 @@ public sealed class FlushThreads : IFlushScheduler
     /// <summary>The same for other flushes. Those of rolled segments are large, and many at once would delay appends.</summary>
     public const int BackgroundThreadsPerDirectory = 4;
 
+    // Clients and segments may use all but an eighth of the handles, and the runtime needs most of that.
+    private const int OpenFilesPerThread = 64;
+
     private readonly Lock _lock = new();
     private readonly Dictionary<string, DirectoryQueue> _queues = new(StringComparer.Ordinal);
     private readonly Dictionary<string, DirectoryQueue> _backgroundQueues = new(StringComparer.Ordinal);
@@ -27,11 +30,16 @@ public sealed class FlushThreads : IFlushScheduler
     /// <summary>The clock of the node that stops if a flush throws.</summary>
     public TimeProvider Time { get; init; } = HostMachine.Time;
 
+    /// <summary>The broker's limit on open files. Each running flush holds a handle or two, so a low limit allows fewer threads.</summary>
+    public int MaxOpenFiles { get; init; } = int.MaxValue;
+
     /// <summary>The time without work after which a thread ends.</summary>
     internal TimeSpan IdleTime { get; init; } = TimeSpan.FromSeconds(30);
 
+    private int MaxThreads => Math.Clamp(MaxOpenFiles / OpenFilesPerThread, BackgroundThreadsPerDirectory, ThreadsPerDirectory);
+
     /// <inheritdoc/>
-    public void Schedule(string directory, Action flush) => FindQueue(_queues, directory, ThreadsPerDirectory)?.Add(flush);
+    public void Schedule(string directory, Action flush) => FindQueue(_queues, directory, MaxThreads)?.Add(flush);
 
     /// <inheritdoc/>
     public void ScheduleInBackground(string directory, Action flush) => FindQueue(_backgroundQueues, directory, BackgroundThreadsPerDirectory)?.Add(flush);
@@ -40,7 +48,7 @@ public sealed class FlushThreads : IFlushScheduler
     public void RunTogether(string directory, List<Action> flushes)
     {
         var group = new FlushGroup(flushes);
-        for (int threads = 1; threads < Math.Min(flushes.Count, ThreadsPerDirectory); threads++)
+        for (int threads = 1; threads < Math.Min(flushes.Count, MaxThreads); threads++)
         {
             Schedule(directory, group.Work);
         }

@@ -16,7 +16,7 @@ internal sealed class StorageModule
         _disposable = options.Storage as DisposableStorage;
         Context = new LogContext(options.Storage, options.Time, options.CreateRandom(), node.Logger<PartitionLog>())
         {
-            Flushes = options.StartFlushes(options.Time),
+            Flushes = options.StartFlushes(options),
             // Clients may use half of the file descriptors. The last eighth is for the runtime, other brokers and briefly opened files.
             MaxOpenSegments = options.MaxOpenFiles / 8 * 3,
         };
