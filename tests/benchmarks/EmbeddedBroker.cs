@@ -47,6 +47,9 @@ internal sealed class EmbeddedBroker : IAsyncDisposable
             Config = BrokerConfig.Load(new ConfigInputs
             {
                 Host = new HostProfile(IsContainer: false, directory.Path),
+
+                // The benchmarks measure the work of one thread, without the hand-over to a flush.
+                IsDataDisposable = true,
                 Overrides = OverrideSource.Parse([$"log.dirs={directory.Path}", "offsets.topic.replication.factor=1", "offsets.topic.num.partitions=1"]),
             }),
             Storage = HostMachine.CreateStorage(),

@@ -72,8 +72,9 @@ public sealed class UnflushedFolderTests
     public async Task Creating_and_deleting_many_partitions_takes_few_flushes()
     {
         const int Partitions = 400;
-        await using InProcessBroker broker = await InProcessBroker.StartAsync(["log.segment.delete.delay.ms=0"]);
-        broker.Storage.Before = (operation, _) => Thread.Sleep(operation == StorageOperation.FlushDirectory ? 20 : 0);
+
+        // One flush covers the folders that were moved aside during this delay.
+        await using InProcessBroker broker = await InProcessBroker.StartAsync(["log.segment.delete.delay.ms=1000"]);
         long before = broker.Storage.FullFlushes;
 
         await CreateAsync(broker, Partitions);

@@ -21,8 +21,6 @@ public sealed partial class FileSystemStorage : IStorage
     // F_FULLFSYNC. On macOS fsync leaves what it writes in the cache of the device.
     private const int MacFullFlush = 51;
 
-    private static long _journalFlushes;
-
     /// <summary>
     /// Files with handles from this one on are closed again, as if there were none left: the operating system gives the lowest that is free, and
     /// a runtime that finds no handle for itself ends the process.
@@ -316,7 +314,7 @@ public sealed partial class FileSystemStorage : IStorage
     private static void FlushJournal(string directory)
     {
         // Other storages and other processes may flush the same directory at the same time.
-        string path = Path.Combine(directory, $".{Environment.ProcessId}-{Interlocked.Increment(ref _journalFlushes)}.tmp");
+        string path = Path.Combine(directory, $".{Path.GetRandomFileName()}.tmp");
         using SafeFileHandle file = File.OpenHandle(path, FileMode.Create, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete, FileOptions.DeleteOnClose);
         RandomAccess.Write(file, [1], 0);
         RandomAccess.FlushToDisk(file);
