@@ -176,6 +176,14 @@ public sealed class CopiedProducerTests
     }
 
     [Fact]
+    public void A_producer_that_has_only_a_marker_in_a_whole_log_must_begin_at_zero()
+    {
+        Copy(_fixture.Log, Batches.Marker(commit: true, ProducerId, epoch: 0), offset: 0);
+
+        Assert.Equal(ErrorCode.OutOfOrderSequenceNumber, Send(sequence: 1).ErrorCode);
+    }
+
+    [Fact]
     public void A_known_producer_must_begin_the_epoch_of_its_marker_at_zero()
     {
         Copy(_fixture.Log, Batches.FromProducer(ProducerId, epoch: 0, sequence: 0), offset: 0);

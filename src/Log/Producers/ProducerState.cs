@@ -231,7 +231,7 @@ internal sealed class ProducerState(long producerId)
     /// <summary>Applies an appended marker, which ends the open transaction.</summary>
     public void EndTransaction(short epoch, int coordinatorEpoch, long timestamp, long appendedMs)
     {
-        _isSequenceUnknown = Epoch == RecordBatch.NoProducerEpoch || MayHaveMissed;
+        _isSequenceUnknown = MayHaveMissed;
         SetEpoch(epoch);
         CoordinatorEpoch = coordinatorEpoch;
         LastTimestamp = timestamp;

@@ -15,6 +15,9 @@ internal sealed class ProducerStates
     private readonly OpenTransactions _transactions = new();
     private long? _gapEnd;
 
+    // False while these states reflect every batch since offset 0. An unknown producer has then written none.
+    private bool _mayHaveForgotten;
+
     /// <summary>The transaction verifications in progress.</summary>
     public TransactionVerifications Verifications { get; } = new();
 
@@ -104,6 +107,7 @@ internal sealed class ProducerStates
         if (offset > EndOffset)
         {
             _gapEnd = offset;
+            _mayHaveForgotten = true;
             EndOffset = offset;
         }
     }
@@ -163,7 +167,7 @@ internal sealed class ProducerStates
         {
             if (IsExpired(state, now, expirationMs))
             {
-                _producers.Remove(state.ProducerId);
+                Forget(state);
             }
         }
     }
@@ -173,7 +177,7 @@ internal sealed class ProducerStates
     {
         foreach (ProducerState state in _producers.Values.Where(state => !state.IsInTransaction))
         {
-            _producers.Remove(state.ProducerId);
+            Forget(state);
         }
     }
 
@@ -207,6 +211,7 @@ internal sealed class ProducerStates
         _transactions.Clear();
         Verifications.Clear();
         _gapEnd = null;
+        _mayHaveForgotten = offset > 0;
         EndOffset = offset;
     }
 
@@ -247,6 +252,12 @@ internal sealed class ProducerStates
         }
     }
 
+    private void Forget(ProducerState state)
+    {
+        _producers.Remove(state.ProducerId);
+        _mayHaveForgotten = true;
+    }
+
     private static bool IsExpired(ProducerState state, RetentionTime now, long expirationMs) =>
         !state.IsInTransaction && now.AgeOf(state.LastAppendMs) >= expirationMs;
 
@@ -273,7 +284,13 @@ internal sealed class ProducerStates
             return null;
         }
 
+        bool mayBeForgotten = _mayHaveForgotten && Find(batch.ProducerId) is null;
         ProducerState state = GetOrAdd(batch.ProducerId);
+        if (mayBeForgotten)
+        {
+            state.AllowMissedBatches();
+        }
+
         long firstOffset = state.TransactionFirstOffset;
         state.EndTransaction(batch.ProducerEpoch, marker.CoordinatorEpoch, marker.Timestamp, appendedMs);
         if (firstOffset == ProducerState.NoOffset)
