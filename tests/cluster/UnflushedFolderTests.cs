@@ -41,6 +41,22 @@ public sealed class UnflushedFolderTests
         Assert.Contains("any records that it had are lost", Assert.Single(Alarms(broker)), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_deleted_log_leaves_all_checkpoints_before_its_folder_goes()
+    {
+        const string HighWatermarks = "/data/replication-offset-checkpoint";
+        await using InProcessBroker broker = await InProcessBroker.StartAsync([$"replica.high.watermark.checkpoint.interval.ms={int.MaxValue}"]);
+        await CreateAsync(broker);
+        LogOf(broker).TruncateFullyAndStartAt(1);
+        broker.Broker.Parts.Logs.WriteHighWatermarks();
+        Assert.Contains(Topic, broker.Disk.ReadAllText(HighWatermarks), StringComparison.Ordinal);
+
+        await broker.Broker.Parts.Controller.HandleAsync(new DeleteTopicsRequest { Topics = [new() { Name = Topic }] });
+
+        // A start would otherwise report the missing log of a recreated topic as lost.
+        await Eventually.True(() => broker.Disk.AfterPowerLoss(new Random(1)).ReadAllText(HighWatermarks)?.Contains(Topic, StringComparison.Ordinal) == false);
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

@@ -11,6 +11,7 @@ public sealed partial class LogManager
 
     private long _bytesSinceCheckpoint;
     private int _isEarlyCheckpointPending;
+    private int _hasDeletedLogs;
 
     private void CountFlushed(int bytes)
     {
@@ -37,7 +38,27 @@ public sealed partial class LogManager
             if (Directories.All(directory => !directory.IsOnline || directory.HasOwnFiles()))
             {
                 WriteRecoveryPoints();
+                DropDeletedFromCheckpoints();
             }
         });
+    }
+
+    private void CheckpointDeletion()
+    {
+        Interlocked.Exchange(ref _hasDeletedLogs, 1);
+        CheckpointEarly();
+    }
+
+    // Once a deleted log's folder is gone, a start would take its entries for those of a recreated topic, and report a loss.
+    private void DropDeletedFromCheckpoints()
+    {
+        if (Interlocked.Exchange(ref _hasDeletedLogs, 0) == 0)
+        {
+            return;
+        }
+
+        WriteCheckpoints(directory => directory.HighWatermarks, flush: true);
+        WriteCleanedOffsets();
+        WriteLogStartOffsets();
     }
 }

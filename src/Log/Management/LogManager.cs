@@ -219,7 +219,7 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
 
             long delayMs = _context.FreesAtOnce ? 0 : Math.Min(log.Config.FileDeleteDelayMs, int.MaxValue);
             _context.DeleteLater(TimeSpan.FromMilliseconds(delayMs), log.DirectoryPath, log.Delete, () => _deleted.TryRemove(log, out _));
-            CheckpointEarly();
+            CheckpointDeletion();
             return true;
         }
     }

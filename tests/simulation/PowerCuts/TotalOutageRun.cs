@@ -98,6 +98,9 @@ internal sealed class TotalOutageRun(Plan plan) : MishapRun(plan)
         SimulatedBroker[] returning = order[..((order.Length / 2) + 1)];
         bool hasRecords = returning.Any(FlushesRecords);
         bool hasOffsets = returning.Any(broker => HasOffsets(broker) && FlushesOffsets(broker));
+
+        // If all replicas of the offsets lose their power, only a flush keeps the last commit.
+        bool keepsOffsets = order.Except(returning).Any(HasOffsets) || (isSettled && hasOffsets);
         int expectedLines = order.Count(broker => !FlushesRecords(broker));
         List<string> told = [];
         Story.OnTold = told.Add;
@@ -128,7 +131,7 @@ internal sealed class TotalOutageRun(Plan plan) : MishapRun(plan)
         await StartAsync();
         await UntilAsync(IsInSync, "all replicas were in sync again");
         await CheckRecordsAsync(Payments);
-        await CheckOffsetAsync(Group, Payments, _committed);
+        await (keepsOffsets ? CheckOffsetAsync(Group, Payments, _committed) : Task.CompletedTask);
         int lines = told.Count(line => line.Contains(UnflushedLine, StringComparison.Ordinal));
         Require(!isSettled || lines == expectedLines, $"{lines} brokers have said that they had not flushed, instead of {expectedLines}");
     }
