@@ -13,6 +13,7 @@ namespace Compat.Cluster.Tests;
 public class PowerLossTests
 {
     private const string FlushEachRecord = "log.flush.interval.messages=1";
+    private const string FlushNever = "log.flush.interval.messages=9223372036854775807";
 
     [Fact]
     public async Task With_a_flush_before_each_answer_nothing_acknowledged_is_lost()
@@ -46,7 +47,7 @@ public class PowerLossTests
     private static async Task<string[]> HolesAsync(int seed, bool isBatchTakenOut)
     {
         const int Records = 60;
-        await using InProcessBroker broker = await InProcessBroker.StartAsync([]);
+        await using InProcessBroker broker = await InProcessBroker.StartAsync([FlushNever]);
         using (IProducer<Null, string> producer = new ProducerBuilder<Null, string>(new ProducerConfig { BootstrapServers = broker.Bootstrap, LingerMs = 0 })
             .SetLogHandler((_, _) => { }).SetErrorHandler((_, _) => { }).Build())
         {
@@ -108,6 +109,12 @@ public class PowerLossTests
         {
             await workload.ProgressAsync();
             await broker.LosePowerAsync(seed);
+            if (mutant == Mutant.LyingFlush)
+            {
+                // Recovery keeps a torn batch below the recovery point, and the workload's consumer could not read past it.
+                broker.Disk.DeleteFile("/data/recovery-point-offset-checkpoint");
+            }
+
             broker.Storage.LiesAbout = LiesAbout(mutant);
             await broker.StartAsync();
         }
