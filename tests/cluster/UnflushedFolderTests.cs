@@ -49,7 +49,10 @@ public sealed class UnflushedFolderTests
         await CreateAsync(broker);
         LogOf(broker).TruncateFullyAndStartAt(1);
         broker.Broker.Parts.Logs.WriteHighWatermarks();
-        Assert.Contains(Topic, broker.Disk.ReadAllText(HighWatermarks), StringComparison.Ordinal);
+
+        // The power loss below would otherwise remove the unflushed entry by itself.
+        broker.Disk.FlushVolume("/");
+        Assert.Contains(Topic, broker.Disk.AfterPowerLoss(new Random(1)).ReadAllText(HighWatermarks), StringComparison.Ordinal);
 
         await broker.Broker.Parts.Controller.HandleAsync(new DeleteTopicsRequest { Topics = [new() { Name = Topic }] });
 
