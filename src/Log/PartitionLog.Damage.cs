@@ -5,9 +5,19 @@ using Compat.Wire.Records;
 
 namespace Compat.Log;
 
-/// <summary>Finds damage, and keeps the records that a replica gives up.</summary>
+/// <summary>Finds damage.</summary>
 public sealed partial class PartitionLog
 {
+    /// <summary>Whether damage in this log would stay, because no other replica can be whole.</summary>
+    public bool IsDamageFinal => !HasOtherReplicas || IsDamageTolerated;
+
+    /// <summary>Whether the replica serves with damage, because no whole copy exists.</summary>
+    internal bool IsDamageTolerated
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
     /// <summary>What the log lacked when it was opened.</summary>
     internal LogLoss LossAtOpen { get; }
 
@@ -88,62 +98,9 @@ public sealed partial class PartitionLog
     /// <exception cref="IOException">The device fails.</exception>
     internal bool HasBatchIn(long from, long to) => FindHeaderFrom(Math.Max(from, LogStartOffset))?.BaseOffset < to;
 
-    /// <summary>Like <see cref="TruncateTo"/>. Committed records are first copied to <c>.damaged</c> files, with a warning.</summary>
-    /// <exception cref="IOException">The device fails. If it is only full, the log is unchanged.</exception>
-    internal void TruncateAndKeepCommitted(long offset)
-    {
-        using Lock.Scope maintenance = _maintenanceLock.EnterScope();
-        long highWatermark = HighWatermark;
-        long first = Math.Max(offset, LogStartOffset);
-        if (first < highWatermark && CopyFrom(first).Paths is [string file, ..])
-        {
-            LogMessages.CommittedTruncated(_context.Logger, TopicPartition, first, highWatermark - 1, file);
-        }
-
-        TruncateTo(offset);
-    }
-
-    /// <summary>Copies all readable records to <c>.damaged</c> files.</summary>
-    /// <exception cref="IOException">The device fails or is full.</exception>
-    internal DamagedFiles KeepAll()
-    {
-        using Lock.Scope maintenance = _maintenanceLock.EnterScope();
-        return CopyFrom(FirstSegmentOffset);
-    }
-
-    /// <summary>Deletes the files of <see cref="KeepAll"/>. A failure is only logged.</summary>
-    internal void DeleteKept(DamagedFiles files) => _context.Try(this, files.Delete);
-
     private bool Contains(Segment segment)
     {
         SegmentList segments = Segments;
         return segments.FloorIndex(segment.BaseOffset) is >= 0 and var index && segments[index] == segment;
-    }
-
-    // The maintenance lock is held.
-    private DamagedFiles CopyFrom(long offset)
-    {
-        ThrowIfClosed();
-        DamagedFiles copies = new(_context, _folder);
-        SegmentList segments = Segments;
-        for (int index = Math.Max(0, segments.FloorIndex(offset)); index < segments.Count; index++)
-        {
-            Segment segment = segments[index];
-            (int position, long first) = offset > segment.BaseOffset ? segment.FindTruncationPoint(offset) : (0, segment.BaseOffset);
-            try
-            {
-                if (position < segment.Size)
-                {
-                    copies.Add(segment, first, position);
-                }
-            }
-            catch (IOException exception) when (exception is not StorageFullException && SegmentCheck.FindDamage(segment, segment.Size) is not null)
-            {
-                // The segment's file is gone or unreadable, so its copy has all that can be kept.
-            }
-        }
-
-        copies.Flush();
-        return copies;
     }
 }

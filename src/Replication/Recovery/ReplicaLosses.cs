@@ -75,6 +75,10 @@ internal sealed class ReplicaLosses(int brokerId, Uuid incarnationId, StartLosse
         {
             bool isWithdrawn = _entries.GetValueOrDefault(id)?.IsWithdrawn ?? false;
             _entries[id] = new Entry(loss) { IsTolerated = isTolerated, IsWithdrawn = isWithdrawn };
+            if (partitions.TryGet(id.TopicId, id.Partition, out Partition? partition))
+            {
+                partition.Log.IsDamageTolerated = isTolerated;
+            }
         }
 
         Review();
