@@ -14,8 +14,11 @@ internal sealed partial class LeaderRole : PartitionRole
 {
     public const short AllInSync = -1;
 
+    private const string EarlierBatchFirst = "An earlier batch of this producer was rejected and must be retried first.";
+
     private readonly Lock _lock = new();
     private readonly PartitionEnvironment _environment;
+    private readonly long _sinceMs;
     private readonly SequenceDoubts _doubts = new();
     private readonly SequenceStartCheck _mayStartAt;
     private readonly SequenceStartCheck _mayStartAtWithOtherBrokers;
@@ -27,6 +30,7 @@ internal sealed partial class LeaderRole : PartitionRole
         : base(registration)
     {
         _environment = environment;
+        _sinceMs = environment.NowMs;
         _mayStartAt = (partition, batch) => _environment.Refused.MayStartAt(partition, batch, mayAwaitOtherBroker: false);
         _mayStartAtWithOtherBrokers = (partition, batch) => _environment.Refused.MayStartAt(partition, batch, mayAwaitOtherBroker: true);
         StartOffset = log.LogEndOffset;
@@ -57,7 +61,7 @@ internal sealed partial class LeaderRole : PartitionRole
         ErrorCode reason = _environment.Refused.ReasonToWait(log.TopicPartition, batch);
         if (reason != ErrorCode.None)
         {
-            return Failed(log, reason, "An earlier batch of this producer was rejected and must be retried first.");
+            return Failed(log, reason, EarlierBatchFirst);
         }
         return result.ErrorCode == ErrorCode.OutOfOrderSequenceNumber && IsCertain(batch) ? result : NotLeading(log);
     }
@@ -75,6 +79,10 @@ internal sealed partial class LeaderRole : PartitionRole
                 ErrorCode.NotEnoughReplicas,
                 $"The size of the current ISR {_isr.MinimalCount} is insufficient to satisfy the min.isr requirement of "
                     + $"{MinIsr(log)} for partition {log.TopicPartition}");
+        }
+        if (requiredAcks == AllInSync && _environment.Refused.FollowsReplicaShortage(log.TopicPartition, batches.Span, _sinceMs))
+        {
+            return Failed(log, ErrorCode.NotEnoughReplicas, EarlierBatchFirst);
         }
         int leaderEpoch = Registration.LeaderEpoch;
         SequenceStartCheck mayStartAt = mayAwaitOtherBroker ? _mayStartAtWithOtherBrokers : _mayStartAt;

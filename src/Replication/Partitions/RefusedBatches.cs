@@ -67,6 +67,26 @@ internal sealed class RefusedBatches(PartitionEnvironment environment)
         }
     }
 
+    /// <summary>
+    /// Whether a batch follows one that was refused for too few in-sync replicas. If that one was the retry of a stored batch, the log would
+    /// accept this one. librdkafka would then confirm the earlier records without their offsets.
+    /// </summary>
+    /// <param name="partition">The partition.</param>
+    /// <param name="bytes">The batch.</param>
+    /// <param name="sinceMs">The start of the leadership. Another leader may have answered the retry of an earlier refusal.</param>
+    public bool FollowsReplicaShortage(TopicPartition partition, ReadOnlySpan<byte> bytes, long sinceMs)
+    {
+        if (!_expectsRetries || ReadIdempotent(bytes) is not { } batch)
+        {
+            return false;
+        }
+
+        lock (_lock)
+        {
+            return FindEarlier(partition, batch) is { Reason: ErrorCode.NotEnoughReplicas } earlier && earlier.AtMs >= sinceMs && !IsExpired(earlier.AtMs);
+        }
+    }
+
     /// <summary>Records the result of a client's batch.</summary>
     public void Note(TopicPartition partition, ReadOnlySpan<byte> bytes, ErrorCode result)
     {
@@ -75,8 +95,7 @@ internal sealed class RefusedBatches(PartitionEnvironment environment)
             return;
         }
 
-        // It may have been refused before it was validated.
-        if (bytes.Length < RecordBatch.HeaderSize || RecordBatchHeader.Read(bytes) is not { Magic: RecordBatch.CurrentMagic, HasProducerId: true } batch)
+        if (ReadIdempotent(bytes) is not { } batch)
         {
             return;
         }
@@ -95,6 +114,10 @@ internal sealed class RefusedBatches(PartitionEnvironment environment)
             _expectsRetries = _refusals.Count > 0 && !IsExpired(_lastRefusalMs);
         }
     }
+
+    // The batch may not have been validated.
+    private static RecordBatchHeader? ReadIdempotent(ReadOnlySpan<byte> bytes) =>
+        bytes.Length >= RecordBatch.HeaderSize && RecordBatchHeader.Read(bytes) is { Magic: RecordBatch.CurrentMagic, HasProducerId: true } batch ? batch : null;
 
     private static bool IsAfter(int sequence, int other) => RecordBatch.DecrementSequence(sequence, other) is > 0 and < int.MaxValue / 2;
 

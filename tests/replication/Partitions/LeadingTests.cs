@@ -693,6 +693,20 @@ public sealed class LeadingTests : IDisposable
     }
 
     [Fact]
+    public void What_follows_the_refused_retry_of_a_stored_batch_waits_too()
+    {
+        Partition partition = Lead([1, 2], [1], minIsr: 2);
+        Assert.Equal(ErrorCode.None, AppendOf(partition, sequence: 0));
+        Assert.Equal(ErrorCode.NotEnoughReplicas, AppendOf(partition, sequence: 0, All));
+        ChangeIsr(1, 2);
+
+        Assert.Equal(ErrorCode.NotEnoughReplicas, AppendOf(partition, sequence: 1, All));
+
+        Assert.Equal(ErrorCode.None, AppendOf(partition, sequence: 0, All));
+        Assert.Equal(ErrorCode.None, AppendOf(partition, sequence: 1, All));
+    }
+
+    [Fact]
     public void A_refused_batch_that_does_not_come_again_is_missing()
     {
         Partition partition = Lead([1], [1]);
