@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Compat.Replication.Metadata;
 using Compat.Wire;
 
@@ -20,18 +21,17 @@ internal sealed record LeaderlessPartition(TopicImage Topic, int Index, Partitio
            select new LeaderlessPartition(each.Topic, each.Index, each.Partition, hasWholeReplica),
     ];
 
-    /// <summary>
-    /// The last leader, if the partition returns to it unless another replica has more. It is null if that replica is known to have lost
-    /// records, because each other replica may then be the best.
-    /// </summary>
-    public int? FindUndamagedLeader(List<LogReport> reports)
+    /// <summary>The partition with the state of its brokers.</summary>
+    public Vacancy ToVacancy(ClusterImage cluster, BrokerSessions sessions)
     {
-        if (State is not { Isr: [], EligibleLeaderReplicas: [], LastKnownLeader: { } leader })
+        ImmutableArray<int> running = [.. State.Replicas.Where(replica => cluster.MayJoinIsr(State, replica, brokerEpoch: -1))];
+        return new Vacancy(State.Replicas, State.Isr, State.EligibleLeaderReplicas, State.LastKnownLeader, running)
         {
-            return null;
-        }
+            HasWholeReplica = HasWholeReplica,
+            Unheard = sessions.SilentSinceOutage,
+            Starting = [.. State.Replicas.Where(IsStarting)],
+        };
 
-        bool isDamaged = State.DirectoryOf(leader) == DirectoryIds.Lost || reports.Exists(report => report.BrokerId == leader && report.Log.MayLackRecords);
-        return isDamaged ? null : leader;
+        bool IsStarting(int id) => cluster.TryGetBroker(id, out BrokerRegistration? broker) && broker.Fenced && sessions.Of(id, broker.Epoch) is not null;
     }
 }

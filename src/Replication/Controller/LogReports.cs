@@ -16,41 +16,4 @@ internal sealed class LogReports(IReadOnlyDictionary<ReplicaId, List<LogReport>>
            orderby partition.Replicas.IndexOf(report.BrokerId)
            select report,
     ];
-
-    /// <summary>The best of some logs; null if no replica has one.</summary>
-    /// <param name="reports">The answers.</param>
-    /// <param name="lastLeader">The replica that led last, if that is known.</param>
-    public static LogReport? FindBest(List<LogReport> reports, int? lastLeader)
-    {
-        LogReport? trusted = reports.Find(report => report.BrokerId == lastLeader && !report.Log.MayLackRecords);
-        LogReport? best = trusted;
-        foreach (LogReport report in reports.Where(report => report.HasLog))
-        {
-            if (best is null || report.IsBetterThan(best, isOtherTrusted: ReferenceEquals(best, trusted)))
-            {
-                best = report;
-            }
-        }
-
-        return best;
-    }
-
-    /// <summary>
-    /// The best log of some eligible replicas, or another log that continues it; null if none of them has answered. They should have all
-    /// committed records, so a damaged log wins only if it has committed more.
-    /// </summary>
-    /// <param name="eligible">The eligible replicas without known damage.</param>
-    /// <param name="reports">The answers of all replicas.</param>
-    /// <param name="lastLeader">The replica that led last, if that is known.</param>
-    public static LogReport? FindBestBeside(int[] eligible, List<LogReport> reports, int? lastLeader)
-    {
-        if (FindBest(reports.FindAll(report => eligible.Contains(report.BrokerId)), lastLeader) is not { } trusted)
-        {
-            return null;
-        }
-
-        List<LogReport> better = reports.FindAll(report =>
-            report.IsBetterThan(trusted, isOtherTrusted: true) && (!report.Log.MayLackRecords || report.Log.HighWatermark > trusted.Log.EndOffset));
-        return FindBest(better, lastLeader: null) ?? trusted;
-    }
 }

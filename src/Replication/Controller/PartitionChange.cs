@@ -191,46 +191,38 @@ internal sealed class PartitionChange
                 return (replica, false);
             }
         }
-        if (Election is Election.Surveyed or Election.Unclean && ChooseAfterCrash() is { } best)
+        if (Election is Election.Surveyed or Election.Unclean)
         {
-            return (best, !_eligible.Contains(best));
+            return ChooseByLogs();
         }
-        if (Election == Election.Unclean)
-        {
-            return ChooseUncleanLeader() is { } chosen ? (chosen, true) : (PartitionRegistration.NoLeader, false);
-        }
-        return !AsksReplicas && FindLastKnownLeader() is { } last ? (last, true) : (PartitionRegistration.NoLeader, false);
+        // Without answers to wait for, the last leader returns as it does in Kafka.
+        return !AsksReplicas && Succession.FindTrustedLeader(ToVacancy(), reports: []) is { } last ? (last, true) : (PartitionRegistration.NoLeader, false);
     }
 
-    /// <summary>An eligible replica, or a replica whose log continues the best eligible one; null if no eligible replica runs.</summary>
-    private int? ChooseAfterCrash()
+    private (int Leader, bool IsUnclean) ChooseByLogs()
     {
         List<LogReport> reports = FindReports();
-        int[] eligible = [.. Replicas.Where(replica => IsEligibleCandidate(replica) && !reports.Exists(report => report.BrokerId == replica && report.Log.MayLackRecords))];
-        if (LogReports.FindBestBeside(eligible, reports, _before.LastKnownLeader) is not { } best)
+        Vacancy vacancy = ToVacancy();
+        // Whoever asks for such an election has waited long enough.
+        Successor successor = Succession.Decide(vacancy, reports, waited: TimeSpan.MaxValue);
+        if (successor.Leader is not { } leader)
         {
-            return eligible.Cast<int?>().FirstOrDefault();
+            return vacancy is { AcceptsLoss: true, Running: [var first, ..] } ? (first, true) : (PartitionRegistration.NoLeader, false);
         }
-        SetDirectory(best.BrokerId, best.Directory);
-        return best.BrokerId;
-    }
-
-    private int? ChooseUncleanLeader()
-    {
-        List<LogReport> reports = FindReports();
-        int? last = FindLastKnownLeader();
-        if (last is not null && !reports.Exists(report => report.BrokerId == last))
-        {
-            return last;
-        }
-        if (LogReports.FindBest(reports, last) is { } best)
+        if (reports.Find(report => report.BrokerId == leader) is { } answer)
         {
             // The replica may have withdrawn itself, or have its log on a new disk.
-            SetDirectory(best.BrokerId, best.Directory);
-            return best.BrokerId;
+            SetDirectory(leader, answer.Directory);
         }
-        return Replicas.Where(MayLead).Cast<int?>().FirstOrDefault();
+        return (leader, successor.IsUnclean);
     }
+
+    private Vacancy ToVacancy() => new(Replicas, Isr, _eligible, HasEligible ? _before.LastKnownLeader : null, [.. Replicas.Where(MayLead)])
+    {
+        HasWholeReplica = Election == Election.Surveyed,
+        AcceptsLoss = Election == Election.Unclean,
+        Unheard = _turn.Sessions.SilentSinceOutage,
+    };
 
     private List<LogReport> FindReports()
     {
@@ -253,10 +245,6 @@ internal sealed class PartitionChange
         && _turn.Image.Cluster.TryGetBroker(replica, out BrokerRegistration? broker)
         && broker.IsActive
         && DirectoryIds.IsOnline(DirectoryOf(replica), broker.Directories);
-
-    /// <summary>If no replica is known to have all records, the last leader has the most, unless its disk has lost some.</summary>
-    private int? FindLastKnownLeader() =>
-        HasEligible && Isr.IsEmpty && _eligible.IsEmpty && _before.LastKnownLeader is { } last && Replicas.Contains(last) && MayLead(last) ? last : null;
 
     /// <summary>Removed replicas keep fetching until they learn of the change. A new leader epoch fences them.</summary>
     private void RaiseLeaderEpochIfReplicasLeave()

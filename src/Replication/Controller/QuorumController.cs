@@ -85,8 +85,14 @@ public sealed partial class QuorumController : IDisposable
         {
             _epoch = leader.IsLeader(_quorum.NodeId) ? leader.Epoch : -1;
             _image = _loader.Image;
-            _sessions = _epoch < 0 ? BrokerSessions.None : BrokerSessions.Begin(_image, _options.IsBroker ? _quorum.NodeId : -1, Now, FollowsOutage());
-            _activation = _epoch < 0 ? [] : ActivationRecords();
+            _sessions = BrokerSessions.None;
+            _activation = [];
+            if (_epoch >= 0)
+            {
+                int ownBrokerId = _options.IsBroker ? _quorum.NodeId : -1;
+                _sessions = BrokerSessions.Begin(_image, ownBrokerId, Now, FollowsOutage());
+                _activation = ActivationRecords();
+            }
             SetTimers();
             Activate();
         }

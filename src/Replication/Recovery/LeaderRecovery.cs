@@ -9,7 +9,7 @@ namespace Compat.Replication.Recovery;
 
 /// <summary>
 /// Finds leaders for partitions of which no replica is known to be whole (the unclean recovery that KIP-966 plans), or whose eligible replicas
-/// have crashed. The active controller asks the replicas, and elects the best log once it has the answers that matter.
+/// have crashed. The active controller asks the replicas and keeps the time, and <see cref="Succession"/> decides.
 /// </summary>
 /// <param name="controller">This node's controller.</param>
 /// <param name="loader">Supplies the committed metadata.</param>
@@ -23,15 +23,6 @@ internal sealed partial class LeaderRecovery(QuorumController controller, Metada
     private readonly RepeatedFailure _waiting = new(time);
     private Dictionary<(ReplicaId Id, int LeaderEpoch), long> _electableSince = [];
     private int _rounds;
-
-    /// <summary>
-    /// How long an eligible replica or a last leader without known damage waits for the others. Its directory may be an older copy that looks like
-    /// one after a crash. Brokers that start together answer within this time.
-    /// </summary>
-    private static TimeSpan Grace => TimeSpan.FromSeconds(3);
-
-    /// <summary>How long it waits for a broker that has registered and still recovers its logs.</summary>
-    private static TimeSpan StartGrace => TimeSpan.FromSeconds(30);
 
     // A broker opens its port a moment after it is unfenced.
     private static Backoff Pauses => Backoff.FromMilliseconds(5, 500);
@@ -79,79 +70,64 @@ internal sealed partial class LeaderRecovery(QuorumController controller, Metada
         }
 
         ReplicaSurvey survey = await ReplicaSurvey.RunAsync(partitions, image.Cluster, send, stopping).ConfigureAwait(false);
-        Dictionary<(ReplicaId, int), long> earlier = _electableSince;
-        _electableSince = [];
-        ILookup<bool, LeaderlessPartition> byDue = partitions.ToLookup(partition => IsDue(partition, survey, image, earlier));
-        List<RecoveredLeader> elected = await controller.RecoverAsync(survey.Reports, [.. byDue[true]], image.Cluster, stopping).ConfigureAwait(false);
+        long now = time.GetTimestamp();
+        List<Outcome> outcomes = partitions.ConvertAll(partition => Decide(partition, survey, image.Cluster, now));
+        _electableSince = outcomes.Where(each => !each.Successor.IsBlocked).ToDictionary(each => KeyOf(each.Partition), each => each.Since);
+        List<LeaderlessPartition> due = [.. outcomes.Where(each => each.Successor.Leader is not null).Select(each => each.Partition)];
+        List<RecoveredLeader> elected = await controller.RecoverAsync(survey.Reports, due, image.Cluster, stopping).ConfigureAwait(false);
         foreach (RecoveredLeader leader in elected.Where(leader => !leader.WasExpected))
         {
             LogElected(leader.BrokerId, leader.Partition.Name);
         }
 
-        WarnOfWaits([.. byDue[false]], survey, image.Cluster);
+        WarnOfWaits(outcomes.FindAll(each => each.Successor.IsBlocked), survey, image.Cluster);
         return Pauses.After(Interlocked.Increment(ref _rounds));
     }
 
-    private bool IsDue(LeaderlessPartition partition, ReplicaSurvey survey, MetadataImage image, Dictionary<(ReplicaId, int), long> earlier)
+    private static (ReplicaId Id, int LeaderEpoch) KeyOf(LeaderlessPartition partition) => (partition.Id, partition.State.LeaderEpoch);
+
+    private Outcome Decide(LeaderlessPartition partition, ReplicaSurvey survey, ClusterImage cluster, long now)
     {
-        List<LogReport> reports = survey.Reports.Of(partition.Id, partition.State, image.Cluster);
-        int[] silent = [.. partition.State.Replicas.Except(reports.Select(report => report.BrokerId))];
-        BrokerSessions sessions = controller.Sessions;
-        bool hasLog = reports.Exists(report => report.HasLog);
-        int? leader = partition.FindUndamagedLeader(reports);
-        bool isElectable;
-        if (partition.HasWholeReplica)
+        Vacancy vacancy = partition.ToVacancy(cluster, controller.Sessions) with
         {
-            isElectable = image.Cluster.FindRunningEligible(partition.State).Except(sessions.SilentSinceOutage).Any();
-        }
-        else if (silent.Length == 0)
-        {
-            return hasLog;
-        }
-        else
-        {
-            isElectable = (leader is { } last && image.Cluster.MayJoinIsr(partition.State, last, brokerEpoch: -1))
-                || (hasLog && controller.AllowsUncleanElection(partition.Topic.Name));
-        }
-
-        if (!isElectable)
-        {
-            return false;
-        }
-
-        (ReplicaId, int) key = (partition.Id, partition.State.LeaderEpoch);
-        long since = _electableSince[key] = earlier.GetValueOrDefault(key, time.GetTimestamp());
-        bool isNothingToLearn = silent.All(survey.CannotAnswer) || (leader is { } unable && survey.CannotAnswer(unable));
-        return isNothingToLearn || time.GetElapsedTime(since) >= (silent.Any(IsStarting) ? StartGrace : Grace);
-
-        bool IsStarting(int brokerId) => image.Cluster.TryGetBroker(brokerId, out BrokerRegistration? broker) && broker.Fenced && sessions.Of(brokerId, broker.Epoch) is not null;
+            // The controller's periodic election gives up an absent whole replica.
+            AcceptsLoss = !partition.HasWholeReplica && controller.AllowsUncleanElection(partition.Topic.Name),
+            Unable = [.. partition.State.Replicas.Where(survey.CannotAnswer)],
+        };
+        List<LogReport> reports = survey.Reports.Of(partition.Id, partition.State, cluster);
+        long since = _electableSince.GetValueOrDefault(KeyOf(partition), now);
+        return new Outcome(partition, Succession.Decide(vacancy, reports, time.GetElapsedTime(since, now)), since);
     }
 
-    private void WarnOfWaits(List<LeaderlessPartition> waiting, ReplicaSurvey survey, ClusterImage cluster)
+    private void WarnOfWaits(List<Outcome> waiting, ReplicaSurvey survey, ClusterImage cluster)
     {
-        // A partition that is about to be elected needs no operator.
-        waiting.RemoveAll(partition => _electableSince.ContainsKey((partition.Id, partition.State.LeaderEpoch)));
         if (waiting.Count == 0)
         {
             _waiting.End();
             return;
         }
 
-        LeaderlessPartition first = waiting.MinBy(partition => (TopicName.IsInternal(partition.Topic.Name), partition.Topic.Name.Length, partition.Index))!;
+        Outcome first = waiting.MinBy(each => (TopicName.IsInternal(each.Partition.Topic.Name), each.Partition.Topic.Name.Length, each.Partition.Index))!;
+        TopicPartition name = first.Partition.Name;
         string reason = DescribeWait(first, survey, cluster);
-        if (_waiting.ShouldLog($"{first.Name} {reason}", Grace))
+        if (_waiting.ShouldLog($"{name} {reason}", Succession.Grace))
         {
             string others = waiting.Count > 1 ? $". {waiting.Count - 1} more partitions wait too, and --all-topic-partitions selects them all" : "";
-            LogWaiting(first.Name, reason, UncleanElectionCommand.For(first.Name), others);
+            LogWaiting(name, reason, UncleanElectionCommand.For(name), others);
         }
     }
 
-    private static string DescribeWait(LeaderlessPartition partition, ReplicaSurvey survey, ClusterImage cluster)
+    private static string DescribeWait(Outcome outcome, ReplicaSurvey survey, ClusterImage cluster)
     {
+        LeaderlessPartition partition = outcome.Partition;
         IEnumerable<int> answered = survey.Reports.Of(partition.Id, partition.State, cluster).Select(report => report.BrokerId);
         string[] reasons = [.. partition.State.Replicas.Except(answered).Select(Describe)];
-        return reasons.Length > 0 ? string.Join(", and ", reasons)
-            : partition.HasWholeReplica ? "the controller has had no heartbeat from the eligible ones" : "no replica has a log";
+        if (reasons.Length > 0)
+        {
+            return string.Join(", and ", reasons);
+        }
+
+        return outcome.Successor.Wait == WaitReason.NoLog ? "no replica has a log" : "the controller has had no heartbeat from the eligible ones";
 
         string Describe(int broker)
         {
@@ -170,4 +146,6 @@ internal sealed partial class LeaderRecovery(QuorumController controller, Metada
     [LoggerMessage(Level = LogLevel.Warning, Message = "{Partition} waits without a leader: no running replica is known to have all records, and {Reason}. "
         + "To elect a running replica and accept the loss of what it lacks, run: {Command}{Others}")]
     private partial void LogWaiting(TopicPartition partition, string reason, string command, string others);
+
+    private sealed record Outcome(LeaderlessPartition Partition, Successor Successor, long Since);
 }

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Globalization;
 using Compat.Replication.Controller;
 using Compat.Wire.Messages;
@@ -27,13 +28,15 @@ public class LogChoiceTests
     public void The_best_log_leads(string rule, int? expected, params string[] logs)
     {
         List<LogReport> reports = [.. logs.Select((log, index) => Parse(index + 1, log))];
+        ImmutableArray<int> replicas = [.. reports.Select(report => report.BrokerId)];
+        var partition = new Vacancy(replicas, Isr: [], Eligible: [], LastLeader: 1, Running: replicas);
 
-        Assert.True(expected == LogReports.FindBest(reports, lastLeader: 1)?.BrokerId, rule);
+        Assert.True(expected == Succession.Decide(partition, reports, TimeSpan.Zero).Leader, rule);
         reports.Reverse();
-        Assert.True(expected == LogReports.FindBest(reports, lastLeader: 1)?.BrokerId, $"{rule}, in the other order");
+        Assert.True(expected == Succession.Decide(partition, reports, TimeSpan.Zero).Leader, $"{rule}, in the other order");
     }
 
-    private static LogReport Parse(int broker, string text)
+    internal static LogReport Parse(int broker, string text)
     {
         string[] words = text.TrimEnd('!', ' ').Split(' ');
         return new LogReport(broker, BrokerEpoch: 0, new DescribeReplicasResponse.ReplicaLog
