@@ -80,6 +80,7 @@ internal sealed partial class LeaderRecovery(QuorumController controller, Metada
             LogElected(leader.BrokerId, leader.Partition.Name);
         }
 
+        WarnOfUnasked(elected, survey);
         WarnOfWaits(outcomes.FindAll(each => each.Successor.IsBlocked), survey, image.Cluster);
         return Pauses.After(Interlocked.Increment(ref _rounds));
     }
@@ -99,6 +100,14 @@ internal sealed partial class LeaderRecovery(QuorumController controller, Metada
         return new Outcome(partition, Succession.Decide(vacancy, reports, time.GetElapsedTime(since, now)), since);
     }
 
+    private void WarnOfUnasked(List<RecoveredLeader> elected, ReplicaSurvey survey)
+    {
+        if (elected.Find(leader => leader.Partition.State.Replicas.Any(survey.HasFailed)) is { } first)
+        {
+            LogElectedUnasked(first.BrokerId, first.Partition.Name, string.Join(", and ", survey.DescribeFailures(first.Partition.State.Replicas)));
+        }
+    }
+
     private void WarnOfWaits(List<Outcome> waiting, ReplicaSurvey survey, ClusterImage cluster)
     {
         if (waiting.Count == 0)
@@ -107,45 +116,21 @@ internal sealed partial class LeaderRecovery(QuorumController controller, Metada
             return;
         }
 
-        Outcome first = waiting.MinBy(each => (TopicName.IsInternal(each.Partition.Topic.Name), each.Partition.Topic.Name.Length, each.Partition.Index))!;
-        TopicPartition name = first.Partition.Name;
-        string reason = DescribeWait(first, survey, cluster);
-        if (_waiting.ShouldLog($"{name} {reason}", Succession.Grace))
+        var warning = WaitWarning.Of(waiting.ConvertAll(each => (each.Partition, each.Successor.Wait)), survey, cluster);
+        if (_waiting.ShouldLog($"{warning.Partition} {warning.Reason}", Succession.Grace))
         {
-            string others = waiting.Count > 1 ? $". {waiting.Count - 1} more partitions wait too, and --all-topic-partitions selects them all" : "";
-            LogWaiting(name, reason, UncleanElectionCommand.For(name), others);
-        }
-    }
-
-    private static string DescribeWait(Outcome outcome, ReplicaSurvey survey, ClusterImage cluster)
-    {
-        LeaderlessPartition partition = outcome.Partition;
-        IEnumerable<int> answered = survey.Reports.Of(partition.Id, partition.State, cluster).Select(report => report.BrokerId);
-        string[] reasons = [.. partition.State.Replicas.Except(answered).Select(Describe)];
-        if (reasons.Length > 0)
-        {
-            return string.Join(", and ", reasons);
-        }
-
-        return outcome.Successor.Wait == WaitReason.NoLog ? "no replica has a log" : "the controller has had no heartbeat from the eligible ones";
-
-        string Describe(int broker)
-        {
-            if (!cluster.IsActive(broker))
-            {
-                return $"broker {broker} does not run";
-            }
-
-            return survey.CannotAnswer(broker) ? $"broker {broker} is Apache Kafka or an earlier release, which cannot describe its log" : $"broker {broker} has not described its log";
+            LogWaiting(warning.Partition, warning.Reason, warning.Remedy);
         }
     }
 
     [LoggerMessage(Level = LogLevel.Information, Message = "Broker {BrokerId} leads {Partition}: no replica was known to have all records, and it has the most")]
     private partial void LogElected(int brokerId, TopicPartition partition);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "{Partition} waits without a leader: no running replica is known to have all records, and {Reason}. "
-        + "To elect a running replica and accept the loss of what it lacks, run: {Command}{Others}")]
-    private partial void LogWaiting(TopicPartition partition, string reason, string command, string others);
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Broker {BrokerId} leads {Partition} without a comparison of all running replicas, because {Reason}")]
+    private partial void LogElectedUnasked(int brokerId, TopicPartition partition, string reason);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "{Partition} waits without a leader: no running replica is known to have all records, and {Reason}. {Remedy}")]
+    private partial void LogWaiting(TopicPartition partition, string reason, string remedy);
 
     private sealed record Outcome(LeaderlessPartition Partition, Successor Successor, long Since);
 }

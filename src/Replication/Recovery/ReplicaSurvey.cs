@@ -11,6 +11,7 @@ internal sealed class ReplicaSurvey
 {
     private readonly Dictionary<ReplicaId, List<LogReport>> _reports = [];
     private readonly HashSet<int> _unsupported = [];
+    private readonly SortedDictionary<int, string> _failures = [];
 
     private ReplicaSurvey() => Reports = new LogReports(_reports);
 
@@ -35,6 +36,16 @@ internal sealed class ReplicaSurvey
     /// <summary>Whether a broker does not know the request, as Apache Kafka and releases up to 0.9.0.</summary>
     public bool CannotAnswer(int brokerId) => _unsupported.Contains(brokerId);
 
+    /// <summary>Whether a broker has not answered, although it is active and may know the request.</summary>
+    public bool HasFailed(int brokerId) => _failures.ContainsKey(brokerId);
+
+    /// <summary>Why the requests to some brokers have failed; empty if none has.</summary>
+    public IEnumerable<string> DescribeFailures(IReadOnlyCollection<int> brokerIds) =>
+        from failure in _failures
+        where brokerIds.Contains(failure.Key)
+        group failure.Key by failure.Value into alike
+        select $"the controller cannot ask broker {string.Join(" or ", alike)} for its log: {alike.Key}";
+
     private async Task AskAsync(int brokerId, IEnumerable<ReplicaId> replicas, Send send, CancellationToken cancellation)
     {
         foreach (ReplicaId[] chunk in replicas.Chunk(ReplicaReporter.MaxPerRequest))
@@ -47,10 +58,12 @@ internal sealed class ReplicaSurvey
                 if (answer.Failure == PeerFailure.UnsupportedVersion)
                 {
                     _unsupported.Add(brokerId);
+                    return;
                 }
 
                 if (!answer.IsAnswered || answer.Response.ErrorCode != ErrorCode.None)
                 {
+                    _failures[brokerId] = answer.Reason ?? $"it returned {answer.Response.ErrorCode}";
                     return;
                 }
 

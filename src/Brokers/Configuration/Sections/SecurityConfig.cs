@@ -33,7 +33,9 @@ internal sealed class SecurityConfig(SettingReader read)
     public static SecurityConfig? From(ConfigValues values, ListenerConfig listeners, QuorumConfig quorum, Func<string, bool> isFromEnvironment)
     {
         string[] own = [.. listeners.Listeners.Concat(listeners.ControllerListeners).Select(listener => listener.Name)];
-        string[] names = quorum.HasOthers ? [.. own, listeners.InterBrokerListenerName, quorum.ListenerName] : own;
+
+        // Even the only controller connects to the brokers, to ask for their logs.
+        string[] names = quorum.HasOthers ? [.. own, listeners.InterBrokerListenerName, quorum.ListenerName] : [.. own, listeners.InterBrokerListenerName];
         SecurityConfig? config = null;
         foreach (string name in names.Distinct())
         {
@@ -44,7 +46,7 @@ internal sealed class SecurityConfig(SettingReader read)
                 config ??= new SecurityConfig(values.Read);
                 TlsConfig? tls = protocol is SecurityProtocol.Ssl or SecurityProtocol.SaslSsl ? TlsOf(values, name, protocol) : null;
                 SaslConfig? sasl = protocol is SecurityProtocol.SaslPlaintext or SecurityProtocol.SaslSsl
-                    ? SaslConfig.From(values, name, own.Contains(name), enabled => isOfNodes ? config.MechanismOfNodes(name, enabled, quorum) : null, isFromEnvironment)
+                    ? SaslConfig.From(values, name, own.Contains(name), enabled => isOfNodes ? config.MechanismOfNodes(name, own.Contains(name), enabled, quorum) : null, isFromEnvironment)
                     : null;
                 config.ByListener[name] = new ListenerSecurityConfig(name, protocol, isOfNodes, isOfNodes && quorum.HasOthers, tls, sasl);
             }
@@ -61,12 +63,12 @@ internal sealed class SecurityConfig(SettingReader read)
     }
 
     /// <summary>The mechanism for logins to other nodes; null if the settings name no other node and the listener does not offer the mechanism.</summary>
-    private string? MechanismOfNodes(string listener, IReadOnlyList<string> enabled, QuorumConfig quorum)
+    private string? MechanismOfNodes(string listener, bool isServed, IReadOnlyList<string> enabled, QuorumConfig quorum)
     {
         (string setting, string mechanism) = listener == quorum.ListenerName ? (ControllerMechanismSetting, _controllerMechanism) : (BrokerMechanismSetting, _brokerMechanism);
         if (!quorum.HasOthers)
         {
-            return enabled.Contains(mechanism) ? mechanism : null;
+            return (isServed ? enabled : SaslConfig.Mechanisms).Contains(mechanism) ? mechanism : null;
         }
 
         // GSSAPI is the default, so it is usually an oversight. It must therefore be enabled explicitly.

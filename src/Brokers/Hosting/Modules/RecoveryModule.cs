@@ -22,7 +22,7 @@ internal sealed class RecoveryModule
         Losses = new ReplicaLosses(node.NodeId, node.IncarnationId, start, replication.Partitions, replication.Directories);
         var checks = new LogChecks(replication.Partitions, Losses);
         Reporter = new ReplicaReporter(node.NodeId, () => membership.Lifecycle.BrokerEpoch, () => metadata.Image, replication.Partitions, storage.Logs, Losses, checks);
-        Leaders = new LeaderRecovery(metadata.Controller, metadata.Loader, SendAsync, node.Time, node.Logger<LeaderRecovery>());
+        Leaders = new LeaderRecovery(metadata.Controller, metadata.Loader, SurveyAsync, node.Time, node.Logger<LeaderRecovery>());
         _healer = new ReplicaHealer(node.NodeId, replication.Partitions, Losses, checks, SendAsync, node.Time, node.Logger<ReplicaHealer>());
         if (!IsOn)
         {
@@ -69,6 +69,11 @@ internal sealed class RecoveryModule
     // A controller without the broker role may not know the name of the inter-broker listener.
     private BrokerEndpoint? AddressOf(int brokerId) =>
         _metadata.AddressOfBroker(brokerId) ?? (_metadata.Image.Cluster.TryGetBroker(brokerId, out BrokerRegistration? broker) ? broker.Endpoints.FirstOrDefault() : null);
+
+    private ValueTask<PeerResult<DescribeReplicasResponse>> SurveyAsync(int brokerId, DescribeReplicasRequest request, CancellationToken cancellation) =>
+        MissingLogin.Describe(AddressOf(brokerId), _node.Security) is { } problem
+            ? new(PeerResult<DescribeReplicasResponse>.Failed(PeerFailure.Unreachable, problem))
+            : SendAsync(brokerId, request, cancellation);
 
     private ValueTask<PeerResult<DescribeReplicasResponse>> SendAsync(int brokerId, DescribeReplicasRequest request, CancellationToken cancellation) =>
         brokerId == _node.NodeId

@@ -57,6 +57,13 @@ internal sealed partial class SecurityModule
             }
             catch (Exception e) when (e is StoreException or FormatException or IOException)
             {
+                if (!served.Contains(name) && !listener.NeedsOwnLogin)
+                {
+                    // The only controller may share its file with the brokers, whose stores are on other machines.
+                    LogNoLogin(name, e.Message);
+                    continue;
+                }
+
                 throw new BrokerStartException($"listener {name} uses {SecurityProtocols.NameOf(listener.Protocol)}, which cannot be set up: {e.Message}", e);
             }
         }
@@ -158,6 +165,9 @@ internal sealed partial class SecurityModule
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "{Listener} refuses Kerberos logins until this is fixed: {Problem}")]
     private partial void LogNoKerberos(string listener, string problem);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "This controller has no login for the brokers' listener {Listener}, so it cannot compare their logs after damage: {Problem}")]
+    private partial void LogNoLogin(string listener, string problem);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "{Listener} keeps its previous security settings, because the new settings cannot be used: {Problem}")]
     private partial void LogNotApplied(string listener, string problem);
