@@ -42,6 +42,7 @@ public sealed partial class BrokerLifecycle(
     private readonly TaskCompletionSource _serving = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _released = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly RepeatedFailure _failure = new(time);
+    private readonly IdConflicts _conflicts = new(options, time);
     private int _failures;
     private volatile string? _idConflict;
     private MetadataImage _image = MetadataImage.Empty;
@@ -81,7 +82,7 @@ public sealed partial class BrokerLifecycle(
     /// <summary>True once a controller has unfenced this process. Before that it leads nothing.</summary>
     public bool IsAdmitted => _serving.Task.IsCompletedSuccessfully;
 
-    /// <summary>A message for the user while another running node has this broker's id; otherwise null.</summary>
+    /// <summary>A message for the user while another process holds this broker's id; otherwise null.</summary>
     public string? IdConflict => _idConflict;
 
     /// <summary>Whether a controller has been told that a log directory failed.</summary>
@@ -205,8 +206,8 @@ public sealed partial class BrokerLifecycle(
         using PeerResult<BrokerRegistrationResponse> answer = await controller.SendAsync(
             PeerRequest.Of(Registration(), options.HeartbeatInterval), stopping).ConfigureAwait(false);
         ErrorCode? error = answer.IsAnswered ? answer.Response.ErrorCode : null;
-        bool isIdTaken = error == ErrorCode.DuplicateBrokerRegistration || (error != ErrorCode.None && HasControllerWithSameId());
-        _idConflict = isIdTaken ? DescribeIdConflict() : null;
+        bool hasControllerWithSameId = error != ErrorCode.None && HasControllerWithSameId();
+        _idConflict = _conflicts.Describe(error == ErrorCode.DuplicateBrokerRegistration, hasControllerWithSameId, Volatile.Read(ref _image).Cluster);
         switch (error)
         {
             case ErrorCode.None:
@@ -223,13 +224,6 @@ public sealed partial class BrokerLifecycle(
                 break;
         }
         return Failed("register", error, answer.Reason);
-    }
-
-    private string DescribeIdConflict()
-    {
-        BrokerRegistration? other = Volatile.Read(ref _image).Cluster.Brokers.GetValueOrDefault(options.BrokerId);
-        string address = other is { Endpoints: [var first, ..] } ? $" at {first.Host}:{first.Port}" : "";
-        return $"node.id={options.BrokerId} is in use by another node{address}; give each node its own id, or stop the other node";
     }
 
     private void Refuse(string reason) =>

@@ -58,6 +58,36 @@ public sealed class ConflictTests
         Assert.StartsWith($"Broker 1 could not register: {Expected}", Assert.Single(logger.Lines), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("its address")]
+    [InlineData("its directory")]
+    [InlineData("no metadata")]
+    public async Task A_broker_that_may_wait_for_its_previous_session_reports_a_duplicate_only_when_the_refusals_last(string evidence)
+    {
+        var logger = new ListLogger<BrokerLifecycle>();
+        var controller = new ScriptedController { OnRegistration = () => new() { ErrorCode = ErrorCode.DuplicateBrokerRegistration } };
+        var options = new BrokerLifecycleOptions
+        {
+            BrokerId = 1,
+            ClusterId = "c",
+            IncarnationId = Id(5),
+            Endpoints = [new("PLAINTEXT", evidence == "its address" ? "host1" : "host2", 9092, 0)],
+            Directories = [Id(evidence == "its directory" ? 7 : 8)],
+            RegistrationTimeout = TimeSpan.FromDays(1),
+        };
+        await using var lifecycle = new BrokerLifecycle(options, controller, () => [], _time, logger);
+        if (evidence != "no metadata")
+        {
+            Publish(lifecycle, Of(new RegisterBrokerRecord { BrokerId = 1, EndPoints = [new() { Name = "PLAINTEXT", Host = "host1", Port = 9092 }], LogDirs = [Id(7)] }, 3));
+        }
+
+        _ = lifecycle.StartAsync();
+
+        await Eventually.True(() => lifecycle.IdConflict is not null);
+        Assert.StartsWith("the controller still has the session of an earlier process with node.id=1", lifecycle.IdConflict, StringComparison.Ordinal);
+        await Eventually.True(() => logger.Lines.Any(line => line.Contains("node.id=1 is in use by another node", StringComparison.Ordinal)), _time, TimeSpan.FromSeconds(1));
+    }
+
     [Fact]
     public async Task A_controller_whose_registration_is_replaced_warns_and_pauses_before_it_registers_again()
     {
