@@ -18,14 +18,17 @@ public sealed partial class KRaftQuorum
     private long _confirmations;
     private long _ownIdReportedUntilMs = long.MinValue;
 
-    /// <summary>Whether other nodes report a leader with this node's id, which is then another process.</summary>
+    /// <summary>
+    /// Whether other nodes report a leader with this node's id, which is then another process. Apache Kafka's voters also name a leader that
+    /// has ended, but they ask its successor at that address for its vote.
+    /// </summary>
     public bool HasLeaderWithSameId
     {
         get
         {
             lock (_gate)
             {
-                return !_core.IsLeader && Now.ElapsedMs < _ownIdReportedUntilMs;
+                return !_core.IsLeader && !_core.WasAskedToVote && Now.ElapsedMs < _ownIdReportedUntilMs;
             }
         }
     }
@@ -38,6 +41,18 @@ public sealed partial class KRaftQuorum
             lock (_gate)
             {
                 return _core.HasHadMetadata && _core.Log.EndOffset == 0;
+            }
+        }
+    }
+
+    /// <summary>A controller that has metadata and asks for this node's vote, while this node may lack records; null if none is known.</summary>
+    internal int? CandidateWithMetadata
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _core.CandidateWithRecords;
             }
         }
     }

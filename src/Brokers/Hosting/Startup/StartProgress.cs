@@ -68,14 +68,18 @@ internal sealed partial class StartProgress(BrokerParts parts, IChannelDialer di
         if (parts.Quorum.HasLostMetadata)
         {
             string unreachable = missing.Length == 0 ? "" : $"; these cannot be reached: {string.Join(", ", missing)}";
-            return $"the other controllers, because this one has lost its metadata{unreachable}. If none of them has it either, restore one node "
-                + "from a backup, or empty the log directories of all nodes to begin a new cluster";
+            return $"the other controllers, because this one has lost its metadata{unreachable}. {AdviseOnLostMetadata(parts.Quorum.CandidateWithMetadata)}";
         }
 
         return missing.Length == 0
             ? "the controllers to elect a leader"
             : $"a majority of the controllers; these cannot be reached: {string.Join(", ", missing)}";
     }
+
+    private static string AdviseOnLostMetadata(int? candidate) => candidate is null
+        ? "If none of them has it either, restore one node from a backup, or empty the log directories of all nodes to begin a new cluster"
+        : $"Controller {candidate} has it, and is elected once all voters run. If that node is Apache Kafka or a release before 0.10.0, "
+            + "run this release on its directories until all nodes are ready";
 
     /// <summary>Dials the other controllers: the known voters, or else the bootstrap servers. Each result names the controller and its problem, or is null.</summary>
     private IEnumerable<Task<string?>> DialControllers(CancellationToken cancellation)

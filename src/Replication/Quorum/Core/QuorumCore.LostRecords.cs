@@ -6,6 +6,8 @@ namespace Compat.Replication.Quorum.Core;
 /// </summary>
 internal sealed partial class QuorumCore
 {
+    // Until when each voter counts as empty. Its requests renew that.
+    private readonly Dictionary<int, long> _emptyUntilMs = [];
     private long _firstCommitted = long.MaxValue;
 
     /// <summary>Whether this node may have lost records or votes, and has not caught up with a leader since.</summary>
@@ -16,6 +18,12 @@ internal sealed partial class QuorumCore
 
     /// <summary>Whether this node's log shows that another node has had the record at an offset. Only an election with a shorter log asks.</summary>
     public Func<int, long, bool> HasReached { get; init; } = (_, _) => false;
+
+    /// <summary>The candidate that has last got this node's doubtful vote, and so has metadata; null if none has.</summary>
+    public int? CandidateWithRecords { get; private set; }
+
+    /// <summary>Whether another node has asked for this node's vote. The quorum then knows this process's address as that of its id.</summary>
+    public bool WasAskedToVote { get; private set; }
 
     /// <summary>Whether this process has started with a log that may lack records, as on a new disk.</summary>
     internal bool HasStartedWithLoss { get; private set; }
@@ -37,6 +45,25 @@ internal sealed partial class QuorumCore
     {
         bool hasLostRecords = hasDoubts ? HasReached(voter, 0) : Rules.IsDoubtful(endOffset >= 0 && HasReached(voter, endOffset));
         return hasLostRecords ? Ballot.Doubtful : Ballot.Granted;
+    }
+
+    /// <summary>
+    /// Whether all voters but the candidate and this node are known to be empty, so that they all would agree. Apache Kafka reads no doubtful
+    /// vote, and needs a plain one then. A voter set with directory ids is in the log, so this node's set may be out of date.
+    /// </summary>
+    private bool AreOthersEmpty(VoteRequest request) =>
+        !request.Voter.IsWhole
+        && Voters.NodeIds.Contains(request.Candidate.Id)
+        && Voters.NodeIds.All(voter => voter == Self.Id || voter == request.Candidate.Id || NowMs < _emptyUntilMs.GetValueOrDefault(voter, long.MinValue));
+
+    // A voter without a leader fetches from the others or asks for their votes, and either request has the end of its log.
+    private void NoteLogEnd(int nodeId, long endOffset)
+    {
+        if (MayLackRecords && Voters.NodeIds.Contains(nodeId))
+        {
+            // A voter that follows a former leader asks nobody else for one fetch timeout.
+            _emptyUntilMs[nodeId] = endOffset == 0 ? NowMs + (2L * Options.FetchTimeoutMs) : long.MinValue;
+        }
     }
 
     private bool WouldBeginAgain(long candidateEndOffset) => HasHadMetadata && candidateEndOffset == 0;

@@ -46,6 +46,8 @@ internal sealed partial class QuorumCore
         {
             return AnswerVote(ErrorCode.InvalidRequest, isGranted: false);
         }
+        WasAskedToVote = true;
+        NoteLogEnd(request.Candidate.Id, request.LogEnd.Offset);
         if (RefuseForEpoch(request.Candidate.Id, request.Epoch) is { } error)
         {
             return AnswerVote(error, isGranted: false);
@@ -64,7 +66,11 @@ internal sealed partial class QuorumCore
             Become(_state.WithVote(request.Candidate));
         }
         bool isDoubtful = isGranted && HasDoubts(request.LogEnd.Offset);
-        return AnswerVote(ErrorCode.None, isGranted && !isDoubtful) with
+        if (isDoubtful)
+        {
+            CandidateWithRecords = request.Candidate.Id;
+        }
+        return AnswerVote(ErrorCode.None, isGranted && (!isDoubtful || AreOthersEmpty(request))) with
         {
             IsDoubtful = isDoubtful,
             LogEndOffset = isGranted && Log.EndOffset < request.LogEnd.Offset ? Log.EndOffset : -1,
@@ -100,6 +106,7 @@ internal sealed partial class QuorumCore
         {
             return RefuseFetch(ErrorCode.InvalidRequest);
         }
+        NoteLogEnd(request.Replica.Id, request.Offset);
         return RefuseUnlessLeader(request.Epoch) is { } error ? RefuseFetch(error) : ((LeaderState)_state).OnFetch(token, request);
     }
 
