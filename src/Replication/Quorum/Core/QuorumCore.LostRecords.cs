@@ -8,6 +8,7 @@ internal sealed partial class QuorumCore
 {
     // Until when each voter counts as empty. Its requests renew that.
     private readonly Dictionary<int, long> _emptyUntilMs = [];
+    private long _recordsOfferedUntilMs = long.MinValue;
     private long _firstCommitted = long.MaxValue;
 
     /// <summary>Whether this node may have lost records or votes, and has not caught up with a leader since.</summary>
@@ -30,6 +31,9 @@ internal sealed partial class QuorumCore
 
     /// <summary>Whether this node has found its id among the voters with another directory, so that it replaces that entry.</summary>
     internal bool ReplacesOwnEntry { get; set; }
+
+    // How long a request tells the state of its sender's log. A voter that follows a former leader asks nobody else for one fetch timeout.
+    private long EvidenceEndMs => NowMs + (2L * Options.FetchTimeoutMs);
 
     /// <summary>Whether this node's vote for a log is doubtful. Among two voters, the other one has every committed record.</summary>
     internal bool HasDoubts(long candidateEndOffset) => Rules.IsDoubtful(MayLackRecords) && candidateEndOffset > 0 && Voters.Voters.Length is not (1 or 2);
@@ -61,12 +65,18 @@ internal sealed partial class QuorumCore
     {
         if (MayLackRecords && Voters.NodeIds.Contains(nodeId))
         {
-            // A voter that follows a former leader asks nobody else for one fetch timeout.
-            _emptyUntilMs[nodeId] = endOffset == 0 ? NowMs + (2L * Options.FetchTimeoutMs) : long.MinValue;
+            _emptyUntilMs[nodeId] = endOffset == 0 ? EvidenceEndMs : long.MinValue;
         }
     }
 
-    private bool WouldBeginAgain(long candidateEndOffset) => HasHadMetadata && candidateEndOffset == 0;
+    private void NoteDoubtfulVote(int candidateId)
+    {
+        CandidateWithRecords = candidateId;
+        _recordsOfferedUntilMs = EvidenceEndMs;
+    }
+
+    // A node on a new disk learns from a candidate that its cluster is not new. That expires, because at a first start the candidate may fail for good.
+    private bool WouldBeginAgain(long candidateEndOffset) => candidateEndOffset == 0 && (HasHadMetadata || NowMs < _recordsOfferedUntilMs);
 
     // The leader forgot this node's earlier acknowledgements at its first fetch, so they have committed nothing beyond that response's high watermark.
     private void EndDoubtsIfCaughtUp()

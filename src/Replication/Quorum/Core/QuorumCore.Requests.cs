@@ -68,7 +68,7 @@ internal sealed partial class QuorumCore
         bool isDoubtful = isGranted && HasDoubts(request.LogEnd.Offset);
         if (isDoubtful)
         {
-            CandidateWithRecords = request.Candidate.Id;
+            NoteDoubtfulVote(request.Candidate.Id);
         }
         return AnswerVote(ErrorCode.None, isGranted && (!isDoubtful || AreOthersEmpty(request))) with
         {

@@ -58,6 +58,21 @@ public class PlainVoteTests
         Assert.False(AskForVote(node, change == "the voters are in the log" ? node.Self.DirectoryId : Uuid.Zero).IsGranted);
     }
 
+    [Theory]
+    [InlineData(3_000, false)]
+    [InlineData(4_000, true)]
+    public void A_node_on_a_new_disk_begins_no_cluster_while_a_candidate_has_metadata(long silenceMs, bool isGranted)
+    {
+        var node = new CoreScript(new QuorumRules(), remembered: QuorumState.Initial with { MayLackRecords = true });
+        AskForVote(node);
+
+        node.Pass(silenceMs);
+        var reply = (VoteReply)node.Ask(new VoteRequest(3, Key(3), node.Self, new OffsetAndEpoch(0, 0), IsPreVote: false))!;
+
+        Assert.Equal(isGranted, reply.IsGranted);
+        Assert.True(isGranted || !node.Effects.OfType<SendRequest>().Any(send => send.Request is VoteRequest));
+    }
+
     private static CoreScript Emptied(int voters = 3) =>
         new(new QuorumRules(), voters: voters, remembered: QuorumState.Initial with { MayLackRecords = true }, hasHadMetadata: true);
 
