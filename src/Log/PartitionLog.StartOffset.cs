@@ -1,3 +1,4 @@
+using Compat.Log.Checkpoints;
 using Compat.Platform.Files;
 
 namespace Compat.Log;
@@ -5,6 +6,7 @@ namespace Compat.Log;
 /// <summary>Stores the log start offset, so that a confirmed deletion survives a crash.</summary>
 public sealed partial class PartitionLog
 {
+    private readonly StartOffsetCopy _startCopy;
     private long _storedStartOffset;
 
     // A confirmed offset stays in the checkpoint after retention has removed its segments, because that removal is not flushed.
@@ -20,6 +22,12 @@ public sealed partial class PartitionLog
 
     /// <summary>Whether the checkpoint of start offsets needs an entry for this log.</summary>
     internal bool NeedsStartCheckpoint => !_isStartWithdrawn && (_keepsStartCheckpoint || LogStartOffset > FirstSegmentOffset);
+
+    /// <summary>Whether the checkpoint may have lost this log's start offset before the log was opened.</summary>
+    internal bool WasStartInDoubt { get; }
+
+    // As with the checkpoint, the deleted records must be durable first.
+    private bool NeedsStartCopy => NeedsStartCheckpoint && LogStartOffset > _startCopy.Offset && RecoveryPoint >= LogStartOffset;
 
     /// <summary>Makes the start offsets of one broker's logs durable, with one checkpoint per log directory.</summary>
     /// <returns>The logs whose start offset must not be confirmed.</returns>
@@ -77,6 +85,47 @@ public sealed partial class PartitionLog
         if (LogStartOffset > FirstSegmentOffset && !IsStartOffsetStored)
         {
             _context.StoreStartOffsets?.Invoke([this]);
+        }
+    }
+
+    /// <summary>Updates the copy of the start offset. The directory must have a durable checkpoint, or a crash would look like damage.</summary>
+    internal void CopyStartOffset()
+    {
+        if (NeedsStartCopy)
+        {
+            _context.Try(this, WriteStartCopy);
+        }
+    }
+
+    private void WriteStartCopy()
+    {
+        using Lock.Scope scope = _lock.EnterScope();
+        try
+        {
+            if (NeedsStartCopy && !IsDeleted && !IsFailed)
+            {
+                _startCopy.Write(_logStartOffset);
+            }
+        }
+        catch (StorageFullException)
+        {
+            // The checkpoint has the offset, and its next period repeats this write.
+        }
+    }
+
+    // The copy must be gone before the log ends below it, for the same reasons as the checkpoint's entry.
+    private void WithdrawStartCopy(long offset)
+    {
+        bool isDeleted;
+        lock (_lock)
+        {
+            ThrowIfClosed();
+            isDeleted = _startCopy.DeleteIfAbove(offset);
+        }
+
+        if (isDeleted)
+        {
+            _context.Storage.FlushDirectory(_folder.Path);
         }
     }
 

@@ -118,11 +118,15 @@ public sealed partial class PartitionLog
 
         try
         {
+            WithdrawStartCopy(offset);
             lock (_lock)
             {
                 ThrowIfClosed();
                 LogMessages.Truncated(_context.Logger, TopicPartition, offset, _end.Offset, _highWatermark.Offset);
                 truncate();
+
+                // The log can start below the requested offset, for example if that lies within a batch.
+                _startCopy.DeleteIfAbove(_logStartOffset);
                 _isStartWithdrawn = false;
                 Volatile.Write(ref _truncatingTo, long.MaxValue);
             }

@@ -72,10 +72,12 @@ public sealed partial class PartitionLog
         _snapshots = loaded.Snapshots;
         _segments = new SegmentList(loaded.Segments);
         _logStartOffset = loaded.LogStartOffset;
+        _startCopy = loaded.StartCopy;
+        WasStartInDoubt = loaded.IsStartInDoubt;
 
         // A killed process leaves its removals of segments and its checkpoint unflushed, so a power cut can still undo this start offset.
         _storedStartOffset = options.IsDurable ? _logStartOffset : 0;
-        _keepsStartCheckpoint = options.LogStartOffset > (options.IsDurable ? _segments.First.BaseOffset : 0);
+        _keepsStartCheckpoint = loaded.StoredStartOffset > (options.IsDurable ? _segments.First.BaseOffset : 0);
         _flusher = new LogFlusher(this, context, folder, _lock, _epochs, _snapshots, options.IsReadWhole)
         {
             // Deleted records need a flush too, because recovery reads them and ends the log at a torn one.

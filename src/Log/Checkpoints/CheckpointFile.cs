@@ -27,13 +27,12 @@ internal static class CheckpointFile
 
     /// <summary>Reads the entries; null if the file is missing, incomplete or of another version. An empty file has no entries.</summary>
     public static List<T>? Read<T>(IStorage storage, string path, Func<string[], T?> parse)
+        where T : struct => storage.ReadAllText(path) is { } text ? Parse(text, parse) : null;
+
+    /// <summary>Like <see cref="Read"/>, for the text of a file.</summary>
+    public static List<T>? Parse<T>(string text, Func<string[], T?> parse)
         where T : struct
     {
-        if (storage.ReadAllText(path) is not { } text)
-        {
-            return null;
-        }
-
         string[] lines = text.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         if (lines.Length < 2)
         {

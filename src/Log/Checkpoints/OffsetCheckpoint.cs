@@ -1,10 +1,9 @@
-using System.Globalization;
 using Compat.Platform.Files;
 using Compat.Wire;
 
 namespace Compat.Log.Checkpoints;
 
-/// <summary>A file with one offset per partition of a log directory, in Kafka's format: lines of <c>topic partition offset</c>.</summary>
+/// <summary>An <see cref="OffsetFile"/> of a log directory.</summary>
 /// <param name="context">Storage and logger.</param>
 /// <param name="path">The file.</param>
 /// <param name="offsetOf">The offset of a log; null if the log needs no entry.</param>
@@ -15,25 +14,32 @@ internal sealed class OffsetCheckpoint(LogContext context, string path, Func<Par
     /// <summary>The offsets in the file at startup, except those of logs that were deleted or moved since.</summary>
     public Dictionary<TopicPartition, long> Loaded { get; } = [];
 
+    /// <summary>Whether these are the log start offsets, which have a checksum because the records cannot restore them.</summary>
+    public bool HasStartOffsets { get; init; }
+
+    /// <summary>The file's condition at startup.</summary>
+    public CheckpointState State { get; private set; } = CheckpointState.Missing;
+
     /// <summary>Whether the file existed and was whole at startup.</summary>
-    public bool WasLoaded { get; private set; }
+    public bool WasLoaded => State is not (CheckpointState.Missing or CheckpointState.Damaged);
 
-    /// <summary>Reads the file. A damaged file costs time but loses no records: recovery then reads the whole logs.</summary>
-    public void Load()
+    /// <summary>Whether this process has written the file.</summary>
+    public bool WasWritten
     {
-        if (!context.Storage.FileExists(path))
-        {
-            return;
-        }
+        get => Volatile.Read(ref field);
+        private set => Volatile.Write(ref field, value);
+    }
 
-        List<KeyValuePair<TopicPartition, long>>? entries = CheckpointFile.Read(context.Storage, path, ParseLine);
-        WasLoaded = entries is not null;
-        if (entries is null)
+    /// <summary>Reads the file. Damage loses no records, because none of the file's offsets is used then.</summary>
+    public void Load(bool wasCleanlyShutDown)
+    {
+        OffsetFile file = HasStartOffsets ? OffsetFile.ReadStartOffsets(context.Storage, path, wasCleanlyShutDown) : OffsetFile.Read(context.Storage, path);
+        State = file.State;
+        file.Offsets.ForEach(entry => Loaded[entry.Key] = entry.Value);
+        if (State == CheckpointState.Damaged && !HasStartOffsets)
         {
             LogMessages.CheckpointDamaged(context.Logger, path);
         }
-
-        entries?.ForEach(entry => Loaded[entry.Key] = entry.Value);
     }
 
     /// <summary>Replaces the file, unless its content is the same as at the last write.</summary>
@@ -66,8 +72,9 @@ internal sealed class OffsetCheckpoint(LogContext context, string path, Func<Par
         {
             // After a failed write the file may have either content.
             _writtenHash = null;
-            context.Storage.ReplaceAllText(path, CheckpointFile.Text(offsets, FormatLine), flush);
+            context.Storage.ReplaceAllText(path, OffsetFile.Text(offsets, withChecksum: HasStartOffsets), flush);
             _writtenHash = content;
+            WasWritten = true;
         }
 
         void Add(TopicPartition partition, long? offset)
@@ -80,14 +87,4 @@ internal sealed class OffsetCheckpoint(LogContext context, string path, Func<Par
             }
         }
     }
-
-    private static string FormatLine(KeyValuePair<TopicPartition, long> entry) =>
-        string.Create(CultureInfo.InvariantCulture, $"{entry.Key.Topic} {entry.Key.Partition} {entry.Value}");
-
-    public static KeyValuePair<TopicPartition, long>? ParseLine(string[] fields) =>
-        fields.Length == 3
-        && int.TryParse(fields[1], CultureInfo.InvariantCulture, out int partition)
-        && long.TryParse(fields[2], CultureInfo.InvariantCulture, out long offset)
-            ? new KeyValuePair<TopicPartition, long>(new TopicPartition(fields[0], partition), offset)
-            : null;
 }

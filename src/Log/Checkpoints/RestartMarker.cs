@@ -34,7 +34,7 @@ internal sealed record RestartMarker(long BrokerEpoch, Dictionary<TopicPartition
         Dictionary<TopicPartition, long> ends = [];
         foreach (string line in lines)
         {
-            if (OffsetCheckpoint.ParseLine(line.Split(' ')) is not (TopicPartition partition, long end))
+            if (OffsetFile.ParseLine(line.Split(' ')) is not (TopicPartition partition, long end))
             {
                 return null;
             }

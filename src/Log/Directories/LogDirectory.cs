@@ -24,7 +24,7 @@ public sealed partial class LogDirectory : IDisposable
         _context = context;
         Path = path;
         RecoveryPoints = new(context, PathOf(RecoveryPointsName), log => log.RecoveryPointToStore);
-        LogStartOffsets = new(context, PathOf(StartOffsetsName), log => log.NeedsStartCheckpoint ? log.LogStartOffset : null);
+        LogStartOffsets = new(context, PathOf(StartOffsetsName), log => log.NeedsStartCheckpoint ? log.LogStartOffset : null) { HasStartOffsets = true };
         HighWatermarks = new(context, PathOf("replication-offset-checkpoint"), log => log.HighWatermark);
         CleanedOffsets = new(context, PathOf("cleaner-offset-checkpoint"), log => log.CleanedOffset);
     }
@@ -255,7 +255,7 @@ public sealed partial class LogDirectory : IDisposable
         }
 
         TakeRestartMarker();
-        Array.ForEach(Checkpoints, checkpoint => checkpoint.Load());
+        Array.ForEach(Checkpoints, checkpoint => checkpoint.Load(WasCleanlyShutDown));
     }
 
     private void TakeRestartMarker()

@@ -1,3 +1,4 @@
+using Compat.Log.Checkpoints;
 using Compat.Log.Cleaning;
 using Compat.Log.Segments;
 using Compat.Platform.Files;
@@ -114,7 +115,7 @@ internal sealed class LogDirectoryContent(IStorage storage, LogFolder folder)
             }
         }
 
-        IEnumerable<string> deleted = NamesWith(LogFileNames.DeletedSuffix).Where(name => name != CleaningLimitFile.FileName);
+        IEnumerable<string> deleted = NamesWith(LogFileNames.DeletedSuffix).Where(name => name is not (CleaningLimitFile.FileName or StartOffsetCopy.FileName));
         foreach (string name in (string[])[.. NamesWith(LogFileNames.CleanedSuffix), .. deleted, .. NamesWith(".tmp")])
         {
             Delete(name);

@@ -1,3 +1,4 @@
+using Compat.Log.Checkpoints;
 using Compat.Log.Configuration;
 using Compat.Wire;
 
@@ -23,6 +24,9 @@ public sealed record LogLoadOptions
 
     /// <summary>The checkpointed log start offset, or 0.</summary>
     public long LogStartOffset { get; init; }
+
+    /// <summary>The condition of the checkpoint that <see cref="LogStartOffset"/> is from.</summary>
+    internal CheckpointState StartCheckpoint { get; init; }
 
     /// <summary>The offset below which the log is known to be flushed, or 0.</summary>
     public long RecoveryPoint { get; init; }

@@ -13,7 +13,7 @@ internal sealed partial class LogLoader
     private void VerifyIndexesBefore(int end)
     {
         ProducerStates? producers = null;
-        for (int index = FloorIndex(options.LogStartOffset); index < end; index++)
+        for (int index = FloorIndex(StoredStartOffset); index < end; index++)
         {
             Segment segment = _segments[index];
             if (!segment.WasIndexMissing && segment.TransactionIndex.Verify())

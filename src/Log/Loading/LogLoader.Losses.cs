@@ -1,3 +1,4 @@
+using Compat.Log.Checkpoints;
 using Compat.Log.Damage;
 using Compat.Log.Segments;
 
@@ -14,6 +15,9 @@ internal sealed partial class LogLoader
     /// <summary>Whether the directory had no segment.</summary>
     public bool IsNew { get; private set; }
 
+    /// <summary>Whether the checkpoint may have lost the log's start offset.</summary>
+    public bool IsStartInDoubt { get; private set; }
+
     private void NoteLoss(LogLoss loss) => Loss = loss > Loss ? loss : Loss;
 
     private void ReportMissing(long from, long to, LogLoss loss, string evidence)
@@ -22,10 +26,27 @@ internal sealed partial class LogLoader
         LogMessages.RecordsMissing(context.Logger, options.TopicPartition, folder.Path, from, to - 1, evidence);
     }
 
+    private void CheckStartCheckpoint()
+    {
+        if (IsNew || options.StartCheckpoint == CheckpointState.Verified)
+        {
+            return;
+        }
+
+        // A copy proves that this release has written a checkpoint, and that no other program has opened the log since.
+        bool lacksCopiedOffset = StartCopy.Offset > Math.Max(options.LogStartOffset, _segments[0].BaseOffset);
+        IsStartInDoubt = lacksCopiedOffset || options.StartCheckpoint == CheckpointState.Damaged;
+        if (IsStartInDoubt)
+        {
+            // The records are whole, but the copy can be too low. As with a short log, following a leader repairs that.
+            NoteLoss(LogLoss.End);
+        }
+    }
+
     private void CheckStart()
     {
         // The metadata log has snapshots in place of its start.
-        if (options.IsReadWhole || options.LogStartOffset >= _segments[0].BaseOffset)
+        if (options.IsReadWhole || StoredStartOffset >= _segments[0].BaseOffset)
         {
             return;
         }
@@ -36,13 +57,13 @@ internal sealed partial class LogLoader
         long formerStart = _missingSegments.Append(startOfEpochs).Min();
         if (formerStart < start)
         {
-            ReportMissing(Math.Max(formerStart, options.LogStartOffset), start, LogLoss.Middle, "its first segment is gone");
+            ReportMissing(Math.Max(formerStart, StoredStartOffset), start, LogLoss.Middle, "its first segment is gone");
         }
     }
 
     private void CheckSegmentsBefore(int end)
     {
-        for (int index = FloorIndex(options.LogStartOffset); index < Math.Min(end, _segments.Count - 1); index++)
+        for (int index = FloorIndex(StoredStartOffset); index < Math.Min(end, _segments.Count - 1); index++)
         {
             Segment segment = _segments[index];
             long nextBase = _segments[index + 1].BaseOffset;
@@ -63,7 +84,7 @@ internal sealed partial class LogLoader
     private void CheckEnd(long next, long latestSnapshot)
     {
         // A log that ends below its start has lost only deleted records, unless it was flushed beyond that start.
-        long end = Math.Max(next, options.LogStartOffset);
+        long end = Math.Max(next, StoredStartOffset);
         if (end < options.RecoveryPoint)
         {
             ReportMissing(end, options.RecoveryPoint, LogLoss.End, "it ends below the offset up to which it was flushed");

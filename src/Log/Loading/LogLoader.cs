@@ -38,7 +38,12 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
 
     public long NextOffset { get; private set; }
 
-    public long LogStartOffset => Math.Max(options.LogStartOffset, _segments[0].BaseOffset);
+    public StartOffsetCopy StartCopy { get; } = new(context.Storage, folder);
+
+    /// <summary>The log start offset according to the checkpoint and the log's own copy, or 0.</summary>
+    public long StoredStartOffset => Math.Max(options.LogStartOffset, StartCopy.Offset);
+
+    public long LogStartOffset => Math.Max(StoredStartOffset, _segments[0].BaseOffset);
 
     public long RecoveryPoint => options.IsDurable ? NextOffset : Math.Min(Math.Min(options.RecoveryPoint, NextOffset), _flushedTo);
 
@@ -63,12 +68,13 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
 
         IsNew = _segments.Count == 0;
         long latestSnapshot = Snapshots.Latest;
+        CheckStartCheckpoint();
         long next = FindEnd();
         CheckEnd(next, latestSnapshot);
         if (_segments.Count == 0)
         {
-            _segments.Add(NewSegment(options.LogStartOffset));
-            next = options.LogStartOffset;
+            _segments.Add(NewSegment(StoredStartOffset));
+            next = StoredStartOffset;
             if (next > 0 || options.IsReadWhole)
             {
                 _segments[0].Records.Create(Config);
@@ -107,6 +113,11 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
         foreach (long offset in content.OffsetsOf(LogFileNames.ProducerSnapshotSuffix))
         {
             Snapshots.Add(offset);
+        }
+
+        if (content.Has(StartOffsetCopy.FileName))
+        {
+            StartCopy.Load();
         }
 
         if (content.Has(LeaderEpochCache.FileName))
@@ -169,11 +180,11 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
     {
         if (_segments.Count == 0)
         {
-            return options.LogStartOffset;
+            return StoredStartOffset;
         }
 
         // Segments below the log start are logically deleted, so damage in them does not matter.
-        int firstUnflushed = options.IsClean ? _segments.Count : FloorIndex(Math.Max(options.RecoveryPoint, options.LogStartOffset));
+        int firstUnflushed = options.IsClean ? _segments.Count : FloorIndex(Math.Max(options.RecoveryPoint, StoredStartOffset));
         CheckStart();
         CheckSegmentsBefore(firstUnflushed);
         VerifyIndexesBefore(firstUnflushed);
@@ -188,13 +199,13 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
             _ = _segments[^1].TryReadNextOffset(out next);
         }
 
-        if (next < options.LogStartOffset)
+        if (next < StoredStartOffset)
         {
-            LogMessages.LogEndsBelowStart(context.Logger, folder.Path, next, options.LogStartOffset);
+            LogMessages.LogEndsBelowStart(context.Logger, folder.Path, next, StoredStartOffset);
             KeepProducersOf(next);
             DeleteSegmentsFrom(0);
             Epochs.Clear();
-            Snapshots.DeleteWhere(offset => offset != options.LogStartOffset);
+            Snapshots.DeleteWhere(offset => offset != StoredStartOffset);
         }
 
         return next;
@@ -208,7 +219,7 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
             ProducerReplay.Load(Producers, Snapshots, CollectionsMarshal.AsSpan(_segments), end, context);
         }
 
-        Producers.RestartAt(options.LogStartOffset, end);
+        Producers.RestartAt(StoredStartOffset, end);
         WriteUnlessFull(() => Snapshots.Replace(Producers));
     }
 

@@ -10,7 +10,14 @@ public sealed partial class LogManager
     private readonly ConcurrentDictionary<TopicPartition, bool> _trimmed = new(StableOrder.Instance);
 
     /// <summary>Checkpoints the log start offsets that differ from their first segment's base offset.</summary>
-    public void WriteLogStartOffsets() => WriteCheckpoints(directory => directory.LogStartOffsets, _options.FlushOnClose, FlushTrimmedLogsIn);
+    public void WriteLogStartOffsets()
+    {
+        WriteCheckpoints(directory => directory.LogStartOffsets, _options.FlushOnClose, FlushTrimmedLogsIn);
+        foreach (LogDirectory directory in Directories)
+        {
+            CopyStartOffsetsIn(directory);
+        }
+    }
 
     private void StoreStartOffsets(List<PartitionLog> logs)
     {
@@ -23,6 +30,7 @@ public sealed partial class LogManager
             }
 
             WriteStartOffsetsIn(directory);
+            CopyStartOffsetsIn(directory);
         }
     }
 
@@ -37,6 +45,19 @@ public sealed partial class LogManager
 
     private void WriteStartOffsetsIn(LogDirectory directory) =>
         directory.Write(directory.LogStartOffsets, UnopenedIn(directory), FlushTrimmedLogsIn(directory), _options.FlushOnClose);
+
+    private void CopyStartOffsetsIn(LogDirectory directory)
+    {
+        if (!_options.FlushOnClose || !directory.IsOnline || !directory.LogStartOffsets.WasWritten)
+        {
+            return;
+        }
+
+        foreach (PartitionLog log in TrimmedLogsIn(directory))
+        {
+            log.CopyStartOffset();
+        }
+    }
 
     private IEnumerable<PartitionLog> FlushTrimmedLogsIn(LogDirectory directory)
     {

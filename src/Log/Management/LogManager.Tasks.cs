@@ -186,6 +186,7 @@ public sealed partial class LogManager
 
         logs.ForEach(log => log.MarkFlushed());
         WriteAllCheckpoints(directory);
+        CopyStartOffsetsIn(directory);
         directory.WriteCleanShutdown(brokerEpoch, _options.FlushOnClose);
     }
 

@@ -325,6 +325,7 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
                 IsNew = isNew,
                 Config = config,
                 LogStartOffset = directory.LogStartOffsets.Loaded.GetValueOrDefault(partition),
+                StartCheckpoint = directory.LogStartOffsets.State,
                 RecoveryPoint = directory.RecoveryPoints.Loaded.GetValueOrDefault(partition),
                 HighWatermark = directory.HighWatermarks.Loaded.GetValueOrDefault(partition),
                 CleanedOffset = directory.CleanedOffsets.Loaded.TryGetValue(partition, out long cleanedOffset) ? cleanedOffset : null,
@@ -333,6 +334,11 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
             });
             log.FormerEndOffset = isNew ? formerEnd : 0;
             log.HasLostFiles = hadFolder || (log.IsNew && formerEnd > log.LogEndOffset);
+            if (log.WasStartInDoubt)
+            {
+                directory.WarnOfStartOffsets();
+            }
+
             if (log.NeedsStartCheckpoint)
             {
                 MarkTrimmed(log);

@@ -277,7 +277,8 @@ internal sealed class LogCopy(IStorage storage, PartitionLog log, string path)
         [.. LogFileNames.SegmentSuffixes.Where(kind => kind != LogFileNames.LogSuffix), LogFileNames.ProducerSnapshotSuffix];
 
     private static bool IsTemporary(string name) =>
-        name.EndsWith(LogFileNames.DeletedSuffix, StringComparison.Ordinal) || name.EndsWith(LogFileNames.CleanedSuffix, StringComparison.Ordinal)
+        (name.EndsWith(LogFileNames.DeletedSuffix, StringComparison.Ordinal) && name != StartOffsetCopy.FileName)
+        || name.EndsWith(LogFileNames.CleanedSuffix, StringComparison.Ordinal)
         || name.EndsWith(LogFileNames.SwapSuffix, StringComparison.Ordinal) || name.EndsWith(StorageText.TemporarySuffix, StringComparison.Ordinal);
 
     private sealed class CopiedSegment

@@ -49,6 +49,9 @@ public sealed class FrozenLog : IDisposable
     /// <summary>Whether an enumeration has missed records. A write at the end that a kill has interrupted does not count.</summary>
     public bool IsDamaged { get; private set; }
 
+    /// <summary>Whether damage has taken the log start offset, so that the batches may include deleted records.</summary>
+    public bool IsStartUnknown { get; internal set; }
+
     /// <summary>The offset that the batches must reach; 0 if it is unknown.</summary>
     internal long KnownEndOffset { get; init; }
 

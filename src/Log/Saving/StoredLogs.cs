@@ -16,9 +16,11 @@ public static class StoredLogs
     /// <exception cref="IOException">The device fails.</exception>
     public static List<FrozenLog> Read(IStorage storage, string directory, int nodeId, Uuid directoryId = default)
     {
-        Dictionary<TopicPartition, long> starts = ReadOffsets(storage, Path.Combine(directory, LogDirectory.StartOffsetsName));
+        var checkpoint = OffsetFile.ReadStartOffsets(storage, Path.Combine(directory, LogDirectory.StartOffsetsName), WasCleanlyShutDown(storage, directory));
+        Dictionary<TopicPartition, long> starts = OffsetsAboveZero(checkpoint);
         Dictionary<TopicPartition, long> ends = ReadEndOffsets(storage, directory);
         List<FrozenLog> logs = [];
+        bool hasStartCopies = false;
         foreach (StorageEntry entry in storage.List(directory))
         {
             if (!entry.IsDirectory || !LogDirectoryName.TryParse(entry.Name, out TopicPartition partition, out LogDirectoryKind kind) || kind != LogDirectoryKind.Current)
@@ -42,7 +44,9 @@ public static class StoredLogs
                 segments.Add(new FrozenSegment(storage, folder.File(name), (int)Math.Min(content.LengthOf(name), int.MaxValue)));
             }
 
-            long start = Math.Max(starts.GetValueOrDefault(partition), offsets.Count > 0 ? offsets[0] : 0);
+            long copiedStart = content.Has(StartOffsetCopy.FileName) ? new StartOffsetCopy(storage, folder).Load() : 0;
+            long start = Math.Max(Math.Max(starts.GetValueOrDefault(partition), copiedStart), offsets.Count > 0 ? offsets[0] : 0);
+            hasStartCopies |= copiedStart > 0;
             Uuid topicId = PartitionMetadataFile.Read(storage, folder.File(PartitionMetadataFile.FileName));
 
             // Compaction may have removed the last batches before an empty segment.
@@ -56,6 +60,8 @@ public static class StoredLogs
             });
         }
 
+        // Apache Kafka and earlier releases leave no copies.
+        logs.ForEach(log => log.IsStartUnknown = checkpoint.State == CheckpointState.Damaged && !hasStartCopies);
         return logs;
     }
 
@@ -63,8 +69,8 @@ public static class StoredLogs
     /// The end offsets above 0 at a clean shutdown. After a kill there are none, because the checkpoint may be outdated.
     /// </summary>
     public static Dictionary<TopicPartition, long> ReadEndOffsets(IStorage storage, string directory) =>
-        storage.FileExists(Path.Combine(directory, CleanShutdownFile.FileName))
-            ? ReadOffsets(storage, Path.Combine(directory, LogDirectory.RecoveryPointsName))
+        WasCleanlyShutDown(storage, directory)
+            ? OffsetsAboveZero(OffsetFile.Read(storage, Path.Combine(directory, LogDirectory.RecoveryPointsName)))
             : RestartMarker.Read(storage, directory)?.EndOffsets ?? [];
 
     /// <summary>Removes the files of deleted logs. The caller holds the directory's lock.</summary>
@@ -80,15 +86,12 @@ public static class StoredLogs
         }
     }
 
-    private static Dictionary<TopicPartition, long> ReadOffsets(IStorage storage, string checkpoint)
+    private static bool WasCleanlyShutDown(IStorage storage, string directory) => storage.FileExists(Path.Combine(directory, CleanShutdownFile.FileName));
+
+    private static Dictionary<TopicPartition, long> OffsetsAboveZero(OffsetFile checkpoint)
     {
         Dictionary<TopicPartition, long> offsets = [];
-        if (!storage.FileExists(checkpoint))
-        {
-            return offsets;
-        }
-
-        foreach ((TopicPartition partition, long offset) in CheckpointFile.Read(storage, checkpoint, OffsetCheckpoint.ParseLine) ?? [])
+        foreach ((TopicPartition partition, long offset) in checkpoint.Offsets)
         {
             if (offset > 0)
             {

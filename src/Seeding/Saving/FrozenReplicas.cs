@@ -55,6 +55,13 @@ internal sealed class FrozenReplicas(MetadataImage image, List<FrozenLog> logs, 
             lines.Add($"The log of {SeedText.List(damaged, MaxNames)} is damaged. The unreadable records are missing.");
         }
 
+        string[] untrimmed = [.. _selected.Where(log => log.IsStartUnknown).Select(log => log.Partition.ToString())];
+        if (untrimmed.Length > 0)
+        {
+            lines.Add($"The start offsets of {SeedText.List(untrimmed, MaxNames)} are unknown, so deleted records may be included: "
+                + "log-start-offset-checkpoint is damaged or missing. A start of the broker writes it again.");
+        }
+
         return lines;
     }
 

@@ -191,7 +191,7 @@ public sealed class LogCleanerTests : IDisposable
                 Eventually.Holds(() =>
                 {
                     _time.Advance(TimeSpan.FromMinutes(1));
-                    return !_storage.List("/data/t-0").Any(file => file.Name.EndsWith(".deleted", StringComparison.Ordinal));
+                    return !_storage.List("/data/t-0").Any(file => file.Name.EndsWith(".log.deleted", StringComparison.Ordinal));
                 });
             }
         };
@@ -223,7 +223,7 @@ public sealed class LogCleanerTests : IDisposable
                 Eventually.Holds(() =>
                 {
                     _time.Advance(TimeSpan.FromMinutes(1));
-                    return !_storage.List("/data/t-0").Any(file => file.Name.EndsWith(".deleted", StringComparison.Ordinal));
+                    return !_storage.List("/data/t-0").Any(file => file.Name.EndsWith(".log.deleted", StringComparison.Ordinal));
                 });
             }
         };
