@@ -10,18 +10,8 @@ public sealed partial class PartitionLog
     /// <summary>Called without locks held after retention has advanced the log start offset.</summary>
     public Action? OnSegmentsDeleted { get; set; }
 
-    /// <summary>Records the current time as the time of loading seed data, from which its retention counts.</summary>
-    /// <exception cref="IOException">The device fails.</exception>
-    public void MarkLoaded()
-    {
-        lock (_lock)
-        {
-            _retention.MarkLoaded();
-        }
-    }
-
     /// <summary>
-    /// Returns when the records of some logs and their loading times are durable. The recovery points stay, so a start after a power loss
+    /// Returns when the records of some logs are durable. The recovery points stay, so a start after a power loss
     /// rebuilds the other files.
     /// </summary>
     /// <exception cref="IOException">The device fails.</exception>
@@ -34,7 +24,6 @@ public sealed partial class PartitionLog
             loaded[0]._context.Flushes.RunTogether(directory.Key.Path, loaded.ConvertAll<Action>(log => () =>
             {
                 log._flusher.AddRecordsTo(batch, withTopicId: false);
-                log._retention.AddLoadedTo(batch);
                 batch.AddDirectory(log._folder.Path);
             }));
             batch.Complete();

@@ -155,16 +155,12 @@ public sealed class BatchedFlushTests
     {
         using LogManager manager = Open(_storage);
         Append(manager, partitions: 20, epoch: 0);
-        manager.Logs.ToList().ForEach(log => log.MarkLoaded());
         long before = _storage.FullFlushes;
 
         PartitionLog.FlushLoaded(manager.Logs);
 
         Assert.Equal(1, _storage.FullFlushes - before);
         AfterPowerLoss(_disk, found => AssertRecords(found, partitions: 20, records: 1));
-        SimulatedDisk survivor = _disk.AfterPowerLoss(new Random(1));
-        string now = $"{_time.GetUtcNow().ToUnixTimeMilliseconds()}";
-        Assert.All(manager.Logs, log => Assert.Equal(now, survivor.ReadAllText(Path.Combine(log.DirectoryPath, "loaded-at"))));
     }
 
     [Fact]

@@ -27,6 +27,11 @@ public sealed partial class TopicLogConfigs(DynamicBrokerConfig broker, ILogger<
             config = config with { KeepsAllRecords = true };
         }
 
+        if (image.Topics.TryGet(topic, out TopicImage? found) && found.LoadedAtMs > 0)
+        {
+            config = config with { LoadedAtMs = found.LoadedAtMs };
+        }
+
         // A schema id that a power failure has lost would be given to another schema. The internal topics have the offsets and
         // transactions of durable topics, and each of their records may depend on any earlier one.
         bool isDurable = topic == SchemasTopic.Name || (TopicName.IsInternal(topic) && image.Configs.HasDurableTopic);

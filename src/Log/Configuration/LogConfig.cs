@@ -135,6 +135,9 @@ public sealed record LogConfig(SettingReader Read = default) : SettingSet
     /// <summary>Suspends retention and compaction, because a stored setting that decides them cannot be read.</summary>
     internal bool KeepsAllRecords { get; init; }
 
+    /// <summary>The time at which seed data was loaded, in ms since 1970, or 0. It is no setting. No record's age counts from an earlier time.</summary>
+    internal long LoadedAtMs { get; init; }
+
     /// <summary>A size below <see cref="SegmentBytes"/> at which the active segment is closed. It is no setting, and does not limit batches.</summary>
     internal int? EarlyRollBytes { get; init; }
 

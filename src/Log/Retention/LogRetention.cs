@@ -9,20 +9,11 @@ namespace Compat.Log;
 /// <remarks>Seed data keeps its timestamps, so its age counts from the time of loading.</remarks>
 internal sealed class LogRetention(LogContext context, LogFolder folder)
 {
+    // Releases up to 0.10.0 stored the time of loading in this file of each replica.
     private const string LoadedFile = "loaded-at";
     private const long NotRead = -1;
 
     private long _loadedMs = NotRead;
-
-    /// <summary>Records the current time as the time of loading seed data.</summary>
-    public void MarkLoaded()
-    {
-        _loadedMs = context.NowMs;
-        context.Storage.ReplaceAllText(folder.File(LoadedFile), _loadedMs.ToString(CultureInfo.InvariantCulture), flush: false);
-    }
-
-    /// <summary>Adds the time of loading to a batch. It needs no lock.</summary>
-    public void AddLoadedTo(FlushBatch batch) => batch.AddFile(folder.File(LoadedFile));
 
     /// <summary>The number of segments to delete from the start of the log. It may include the active segment.</summary>
     /// <param name="segments">The segments.</param>
@@ -118,14 +109,14 @@ internal sealed class LogRetention(LogContext context, LogFolder folder)
             return false;
         }
 
-        return IsOld(LoadedMs()) && IsOld(segment.ConfirmedRetentionTimestamp());
+        return IsOld(config.LoadedAtMs > 0 ? config.LoadedAtMs : LoadedMsOfFile()) && IsOld(segment.ConfirmedRetentionTimestamp());
 
         // The retention time starts when consumers can see the records.
         bool IsOld(long timestampMs) => now.AgeOf(timestampMs) - Math.Max(0, config.DeliveryDelayMs) > config.RetentionMs;
     }
 
-    // 0 for a log without seed data. The file is read only when a segment is old enough for deletion, not at startup.
-    private long LoadedMs()
+    // 0 without the file. It is read only when a segment is old enough for deletion, not at startup.
+    private long LoadedMsOfFile()
     {
         if (_loadedMs == NotRead)
         {

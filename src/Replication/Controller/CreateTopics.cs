@@ -68,7 +68,7 @@ internal sealed class CreateTopics(ControllerTurn turn, CreateTopicsRequest requ
         {
             configs.TryAdd(TopicSettings.MinInsyncReplicasName, "2");
         }
-        return Succeed(topic.Name, configs, partitions);
+        return Succeed(topic.Name, topic.LoadedAtMs, configs, partitions);
     }
 
     /// <summary>
@@ -130,11 +130,12 @@ internal sealed class CreateTopics(ControllerTurn turn, CreateTopicsRequest requ
 
     private CreateTopicsResponse.CreatableTopicResult Succeed(
         string name,
+        long loadedAtMs,
         SortedDictionary<string, string> configs,
         IReadOnlyList<PartitionRegistration> partitions)
     {
         Uuid id = ChooseId(name);
-        _records.Add(new MetadataRecord(new TopicRecord { Name = name, TopicId = id }, 0));
+        _records.Add(new MetadataRecord(new TopicRecord { Name = name, TopicId = id, LoadedAtMs = loadedAtMs }, 0));
         // Configurations come before the partitions, so that a partition begins with them.
         foreach ((string key, string value) in configs)
         {

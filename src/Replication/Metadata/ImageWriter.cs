@@ -30,7 +30,7 @@ internal static class ImageWriter
     {
         foreach (TopicImage topic in image.Topics.ById.Values.OrderBy(topic => topic.Name, StringComparer.Ordinal))
         {
-            yield return new MetadataRecord(new TopicRecord { Name = topic.Name, TopicId = topic.Id }, 0);
+            yield return new MetadataRecord(new TopicRecord { Name = topic.Name, TopicId = topic.Id, LoadedAtMs = topic.LoadedAtMs }, 0);
             for (int i = 0; i < topic.Partitions.Length; i++)
             {
                 yield return topic.Partitions[i].ToRecord(topic.Id, i, image.Features.EffectiveMetadataVersion);

@@ -22,6 +22,9 @@ public sealed class TopicDelta(string name, Uuid id, TopicImage? before)
     /// <summary>The new and changed partitions, as they are now, by index.</summary>
     public IReadOnlyDictionary<int, PartitionRegistration> ChangedPartitions => _changed;
 
+    /// <inheritdoc cref="TopicImage.LoadedAtMs"/>
+    internal long LoadedAtMs { get; init; } = before?.LoadedAtMs ?? 0;
+
     internal int PartitionCount
     {
         get
@@ -68,6 +71,6 @@ public sealed class TopicDelta(string name, Uuid id, TopicImage? before)
         {
             throw new MetadataException($"Partition {Name}-{missing} is missing, although a higher partition exists.");
         }
-        return new TopicImage(Name, Id, ImmutableCollectionsMarshal.AsImmutableArray(partitions));
+        return new TopicImage(Name, Id, ImmutableCollectionsMarshal.AsImmutableArray(partitions)) { LoadedAtMs = LoadedAtMs };
     }
 }

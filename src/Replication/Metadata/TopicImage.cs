@@ -15,6 +15,9 @@ public sealed class TopicImage(string name, Uuid id, ImmutableArray<PartitionReg
     /// <summary>The partitions by index.</summary>
     public ImmutableArray<PartitionRegistration> Partitions { get; } = partitions;
 
+    /// <summary>The time at which seed data was loaded, in ms since 1970, or 0. Such records keep their timestamps, so retention counts from it.</summary>
+    public long LoadedAtMs { get; init; }
+
     /// <summary>True for the topics of coordinators.</summary>
     public bool IsInternal { get; } = TopicName.IsInternal(name);
 

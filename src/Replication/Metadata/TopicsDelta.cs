@@ -22,7 +22,7 @@ public sealed class TopicsDelta(TopicsImage before)
 
     internal void Replay(TopicRecord record)
     {
-        _changed[record.TopicId] = new TopicDelta(record.Name, record.TopicId, null);
+        _changed[record.TopicId] = new TopicDelta(record.Name, record.TopicId, null) { LoadedAtMs = record.LoadedAtMs };
         _createdByName[record.Name] = record.TopicId;
     }
 
@@ -87,7 +87,7 @@ public sealed class TopicsDelta(TopicsImage before)
         }
         foreach (TopicImage topic in after.ById.Values)
         {
-            var delta = new TopicDelta(topic.Name, topic.Id, before.ById.GetValueOrDefault(topic.Id));
+            var delta = new TopicDelta(topic.Name, topic.Id, before.ById.GetValueOrDefault(topic.Id)) { LoadedAtMs = topic.LoadedAtMs };
             for (int i = 0; i < topic.Partitions.Length; i++)
             {
                 if (!ReferenceEquals(delta.Before?.Partition(i), topic.Partitions[i]))

@@ -34,6 +34,9 @@ public sealed class DeclarationSet
     /// <summary>The listed record files, by their full paths.</summary>
     internal Dictionary<string, DeclaredFile> Files { get; } = [];
 
+    /// <summary>The topics that files or states have records for. They are created with the time of loading.</summary>
+    internal HashSet<string> FilledTopics { get; } = [];
+
     /// <summary>The users.</summary>
     public IReadOnlyCollection<DeclaredUser> Users => _users.Values;
 

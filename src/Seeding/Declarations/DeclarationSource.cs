@@ -14,7 +14,7 @@ public sealed class DeclarationSource : ISeedSource
     public DeclarationSource(DeclarationSet set, SeedContext context)
     {
         _set = set;
-        _topics = new TopicApplier(set.Topics, context);
+        _topics = new TopicApplier(set.Topics, context) { FilledTopics = set.FilledTopics };
         _settings = new SettingsApplier(set.Settings, context);
     }
 

@@ -42,6 +42,9 @@ internal sealed class TopicApplier
         }
     }
 
+    /// <inheritdoc cref="DeclarationSet.FilledTopics"/>
+    public HashSet<string> FilledTopics { get; init; } = [];
+
     /// <summary>Reports the settings that a new topic does not get.</summary>
     public static void ReportUnusable(string origin, string topic, IReadOnlyDictionary<string, string> settings, bool isFromState, SeedContext context)
     {
@@ -75,12 +78,13 @@ internal sealed class TopicApplier
             }
         }
 
+        long nowMs = target.Brokers[0].Options.Time.GetUtcNow().ToUnixTimeMilliseconds();
         Dictionary<string, Plan> byName = missing.ToDictionary(plan => plan.Topic.Name);
         await Batches.SendAsync<Plan, CreateTopicsResponse>(
             target,
             missing,
             plan => 1 + plan.Configs.Count + (plan.Topic.Partitions > 0 ? plan.Topic.Partitions : _context.Config.Topics.DefaultPartitions),
-            batch => new CreateTopicsRequest { Topics = [.. batch.Select(plan => Describe(plan, brokers))] },
+            batch => new CreateTopicsRequest { Topics = [.. batch.Select(plan => Describe(plan, brokers, nowMs))] },
             (_, response) => response.Topics.Exists(result => Batches.MustRepeat(result.ErrorCode, result.ErrorMessage, byName[result.Name].Topic.Origin)),
             isApplied: null,
             cancellation);
@@ -95,12 +99,13 @@ internal sealed class TopicApplier
 
     private static int ActiveBrokers(MetadataImage image) => image.Cluster.Brokers.Values.Count(broker => broker.IsActive && broker.TakesReplicas);
 
-    private static CreateTopicsRequest.CreatableTopic Describe(Plan plan, int brokers) => new()
+    private CreateTopicsRequest.CreatableTopic Describe(Plan plan, int brokers, long nowMs) => new()
     {
         Name = plan.Topic.Name,
         NumPartitions = plan.Topic.Partitions,
         ReplicationFactor = (short)Math.Min(plan.Topic.Replicas, brokers),
         TargetReplicationFactor = (short)(plan.Topic.Replicas > brokers ? plan.Topic.Replicas : 0),
+        LoadedAtMs = FilledTopics.Contains(plan.Topic.Name) ? nowMs : 0,
         Configs = [.. plan.Configs.Keys.Select(name => new CreateTopicsRequest.CreatableTopicConfig { Name = name, Value = plan.Configs[name] })],
     };
 

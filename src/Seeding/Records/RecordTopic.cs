@@ -46,6 +46,7 @@ internal sealed class RecordTopic
     /// <summary>Declares the topic, with the partitions that its records need, unless something else does.</summary>
     public void Declare(DeclarationSet declarations)
     {
+        declarations.FilledTopics.Add(Name);
         if (_declared.IsImplied)
         {
             declarations.Add(new DeclaredTopic(Name, _declared.Origin) { IsImplied = true, Partitions = _partitions, Configs = _declared.Configs });

@@ -22,9 +22,6 @@ public sealed class PartitionFiller
     internal PartitionFiller(Partition leader, Partition[] replicas, bool isEphemeral)
     {
         (_leader, _replicas, _isEphemeral) = (leader, replicas, isEphemeral);
-
-        // Before the first record, because retention may look at any time.
-        Array.ForEach(replicas, replica => replica.Log.MarkLoaded());
     }
 
     /// <summary>The offset after the last batch.</summary>

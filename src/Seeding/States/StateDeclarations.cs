@@ -18,6 +18,11 @@ internal sealed class StateDeclarations(DeclarationSet set, SeedContext context)
     /// <summary>Declares a state's topic. An earlier declaration wins where it names a value, and the state supplies the rest.</summary>
     public void AddTopic(SavedTopic topic, string file, Dictionary<string, string> inherited)
     {
+        if (topic.Partitions.Exists(partition => partition.End > 0 || partition.Segments.Count > 0))
+        {
+            set.FilledTopics.Add(topic.Name);
+        }
+
         int saved = topic.Partitions.Count;
         Dictionary<string, string> settings = Protect(topic, file);
         if (set.Find(topic.Name) is not { } declared)

@@ -90,6 +90,7 @@ internal sealed class GatedCluster(Broker[] brokers) : IAsyncDisposable
         public async Task CreateTopicsAsync(SeedTarget target, CancellationToken cancellation)
         {
             var request = new CreateTopicsRequest { Topics = [new() { Name = "orders", NumPartitions = 1, ReplicationFactor = (short)target.Brokers.Count }] };
+            request.Topics[0].LoadedAtMs = target.Brokers[0].Options.Time.GetUtcNow().ToUnixTimeMilliseconds();
             await target.AskControllerAsync(request, response => response.Topics[0].ErrorCode == Wire.ErrorCode.NotController, cancellation);
             await target.WaitUntilAsync(image => image.Topics.ByName.ContainsKey("orders"), cancellation);
         }
