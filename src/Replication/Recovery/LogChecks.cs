@@ -68,7 +68,7 @@ internal sealed class LogChecks(PartitionRegistry partitions, ReplicaLosses loss
     // Null unless the records are intact.
     private OffsetGaps? Check(ReplicaId id, long? offset, CancellationToken cancellation)
     {
-        if (losses.Of(id) == LogLoss.Middle || !partitions.TryGet(id.TopicId, id.Partition, out Partition? partition))
+        if (losses.StateOf(id) is ReplicaState.Damaged or ReplicaState.Tolerated || !partitions.TryGet(id.TopicId, id.Partition, out Partition? partition))
         {
             return null;
         }
@@ -79,7 +79,7 @@ internal sealed class LogChecks(PartitionRegistry partitions, ReplicaLosses loss
         bool? hasDamage = log.HasDamage(offset, isCompacted ? null : gaps, cancellation);
         if (hasDamage == true)
         {
-            losses.Set(id, LogLoss.Middle);
+            losses.Set(id, ReplicaState.Damaged);
         }
 
         return hasDamage == false ? gaps : null;

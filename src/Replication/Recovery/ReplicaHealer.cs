@@ -63,7 +63,12 @@ internal sealed partial class ReplicaHealer(
         List<Partition> stuck = TakeStuck();
         List<Partition> damaged = [.. losses.FindDamaged().Select(FindFollowing).OfType<Partition>()];
         await Task.WhenAll(damaged.Union(stuck).GroupBy(partition => partition.LeaderId).Select(group => AskAsync(group.Key, group, damaged, stopping))).ConfigureAwait(false);
-        _copying.RemoveAll(IsDone);
+        foreach ((Partition Partition, DamagedFiles? Files) copy in _copying.FindAll(IsDone))
+        {
+            _copying.Remove(copy);
+            losses.EndCopy(IdOf(copy.Partition));
+        }
+
         if (!hasChecked && _copying.Count == 0 && !losses.HasWithdrawn)
         {
             return Timeout.InfiniteTimeSpan;
@@ -134,7 +139,7 @@ internal sealed partial class ReplicaHealer(
     private void Tolerate(Partition partition)
     {
         LogNoWholeCopy(partition.TopicPartition);
-        losses.Set(IdOf(partition), LogLoss.Middle, isTolerated: true);
+        losses.Set(IdOf(partition), ReplicaState.Tolerated);
     }
 
     /// <param name="partition">The damaged replica.</param>
@@ -165,7 +170,7 @@ internal sealed partial class ReplicaHealer(
             }
 
             _failures.End();
-            losses.Set(IdOf(partition), LogLoss.End);
+            losses.Set(IdOf(partition), ReplicaState.Copying);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or ObjectDisposedException)
         {

@@ -1,4 +1,3 @@
-using Compat.Log.Damage;
 using Compat.Replication.Metadata;
 using Compat.Replication.Partitions;
 using Compat.Wire;
@@ -38,21 +37,21 @@ internal sealed class ReplicaLosses(int brokerId, Uuid incarnationId, StartLosse
         }
     }
 
-    /// <summary>What a replica is known to lack.</summary>
-    public LogLoss Of(ReplicaId id)
+    /// <summary>The state of a replica.</summary>
+    public ReplicaState StateOf(ReplicaId id)
     {
         lock (_lock)
         {
-            return _entries.GetValueOrDefault(id)?.Loss ?? LogLoss.None;
+            return _entries.GetValueOrDefault(id)?.State ?? ReplicaState.Whole;
         }
     }
 
-    /// <summary>Whether a replica serves with damage, because no whole copy exists.</summary>
-    public bool IsTolerated(ReplicaId id)
+    /// <summary>Whether a replica may lack records that its place in the metadata promises.</summary>
+    public bool MayLackRecords(ReplicaId id)
     {
         lock (_lock)
         {
-            return _entries.GetValueOrDefault(id)?.IsTolerated ?? false;
+            return _entries.GetValueOrDefault(id) is { HasReturned: false };
         }
     }
 
@@ -61,23 +60,32 @@ internal sealed class ReplicaLosses(int brokerId, Uuid incarnationId, StartLosse
     {
         lock (_lock)
         {
-            return [.. _entries.Where(each => each.Value is { IsWithdrawn: true, Loss: LogLoss.Middle }).Select(each => each.Key)];
+            return [.. _entries.Where(each => each.Value is { IsWithdrawn: true, State: ReplicaState.Damaged }).Select(each => each.Key)];
         }
     }
 
-    /// <summary>Records what a replica lacks now.</summary>
-    /// <param name="id">The replica.</param>
-    /// <param name="loss">The loss.</param>
-    /// <param name="isTolerated">Whether it serves nevertheless, because no whole copy exists.</param>
-    public void Set(ReplicaId id, LogLoss loss, bool isTolerated = false)
+    /// <summary>Makes a copying replica whole.</summary>
+    public void EndCopy(ReplicaId id)
+    {
+        lock (_lock)
+        {
+            if (_entries.GetValueOrDefault(id) is { HasReturned: true })
+            {
+                _entries.Remove(id);
+            }
+        }
+    }
+
+    /// <summary>Changes the state of a replica.</summary>
+    public void Set(ReplicaId id, ReplicaState state)
     {
         lock (_lock)
         {
             bool isWithdrawn = _entries.GetValueOrDefault(id)?.IsWithdrawn ?? false;
-            _entries[id] = new Entry(loss) { IsTolerated = isTolerated, IsWithdrawn = isWithdrawn };
+            _entries[id] = new Entry(state) { IsWithdrawn = isWithdrawn };
             if (partitions.TryGet(id.TopicId, id.Partition, out Partition? partition))
             {
-                partition.Log.IsDamageTolerated = isTolerated;
+                partition.Log.IsDamageTolerated = state == ReplicaState.Tolerated;
             }
         }
 
@@ -95,9 +103,9 @@ internal sealed class ReplicaLosses(int brokerId, Uuid incarnationId, StartLosse
             if (!_isRegistered && image.Cluster.Brokers.GetValueOrDefault(brokerId)?.IncarnationId == incarnationId)
             {
                 _isRegistered = true;
-                foreach ((ReplicaId id, LogLoss loss) in start.Find(image, delta.ReplacedEpochOf(brokerId)))
+                foreach ((ReplicaId id, ReplicaState state) in start.Find(image, delta.ReplacedEpochOf(brokerId)))
                 {
-                    _entries.TryAdd(id, new Entry(loss));
+                    _entries.TryAdd(id, new Entry(state));
                 }
             }
 
@@ -140,21 +148,27 @@ internal sealed class ReplicaLosses(int brokerId, Uuid incarnationId, StartLosse
             return;
         }
 
-        bool mustWithdraw = state.Replicas.Length > 1 && (entry.Loss == LogLoss.Middle ? IsDamageAvoidable(entry, state) : CouldLeadTooEarly(id, state));
+        bool mustWithdraw = state.Replicas.Length > 1 && MustWithdraw(id, entry, state);
         if (mustWithdraw != entry.IsWithdrawn)
         {
             entry.IsWithdrawn = mustWithdraw;
             directories.SetLost(new TopicPartition(topic.Name, id.Partition), id, mustWithdraw, state.DirectoryOf(brokerId));
         }
 
-        if (!mustWithdraw && entry.Loss != LogLoss.Middle)
+        entry.HasReturned = !mustWithdraw && entry.State is ReplicaState.Short or ReplicaState.Copying;
+        if (entry is { HasReturned: true, State: ReplicaState.Short })
         {
             _entries.Remove(id);
         }
     }
 
-    // A leader without a follower in sync stays, because it may have records that no other replica has.
-    private bool IsDamageAvoidable(Entry entry, PartitionRegistration state) => !entry.IsTolerated && (state.Leader != brokerId || state.Isr.Length > 1);
+    private bool MustWithdraw(ReplicaId id, Entry entry, PartitionRegistration state) => entry.State switch
+    {
+        // A leader without a follower in sync stays, because it may have records that no other replica has.
+        ReplicaState.Damaged => state.Leader != brokerId || state.Isr.Length > 1,
+        ReplicaState.Short or ReplicaState.Copying => !entry.HasReturned && CouldLeadTooEarly(id, state),
+        _ => false,
+    };
 
     // Under another leader, a short log is like that of any follower that lags. If it leads, the controller has found no better one.
     private bool CouldLeadTooEarly(ReplicaId id, PartitionRegistration state)
@@ -181,12 +195,13 @@ internal sealed class ReplicaLosses(int brokerId, Uuid incarnationId, StartLosse
         return state.EligibleLeaderReplicas.Contains(brokerId) && partition is not { HasReachedLeader: true };
     }
 
-    private sealed class Entry(LogLoss loss)
+    private sealed class Entry(ReplicaState state)
     {
-        public LogLoss Loss => loss;
-
-        public bool IsTolerated { get; init; }
+        public ReplicaState State => state;
 
         public bool IsWithdrawn { get; set; }
+
+        /// <summary>Whether a short or copying replica has become an ordinary follower that lags.</summary>
+        public bool HasReturned { get; set; }
     }
 }

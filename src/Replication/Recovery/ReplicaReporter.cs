@@ -57,8 +57,8 @@ internal sealed class ReplicaReporter(
             ],
             IsVerified = verdict is not null,
             Gaps = verdict?.Ranges.ConvertAll(gap => new DescribeReplicasResponse.OffsetGap { FromOffset = gap.From, ToOffset = gap.To }) ?? [],
-            MayLackRecords = losses.Of(id) != LogLoss.None,
-            IsTolerated = losses.IsTolerated(id),
+            MayLackRecords = losses.MayLackRecords(id),
+            IsTolerated = losses.StateOf(id) == ReplicaState.Tolerated,
         };
     }
 

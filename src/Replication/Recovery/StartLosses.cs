@@ -21,9 +21,9 @@ internal sealed partial class StartLosses(int brokerId, LogManager logs, long me
     /// <summary>The replicas with a loss.</summary>
     /// <param name="image">The first image that has this process's registration.</param>
     /// <param name="previousEpoch">The broker epoch of the previous process, if it is known.</param>
-    public List<(ReplicaId Id, LogLoss Loss)> Find(MetadataImage image, long? previousEpoch)
+    public List<(ReplicaId Id, ReplicaState State)> Find(MetadataImage image, long? previousEpoch)
     {
-        List<(ReplicaId, LogLoss)> losses = [];
+        List<(ReplicaId, ReplicaState)> losses = [];
         HashSet<LogDirectory> olderCopies = [];
         foreach ((TopicImage topic, int index, PartitionRegistration state) in image.Topics.AllPartitions())
         {
@@ -33,18 +33,18 @@ internal sealed partial class StartLosses(int brokerId, LogManager logs, long me
             }
 
             var name = new TopicPartition(topic.Name, index);
-            LogLoss loss = logs.TryGet(name, out PartitionLog? log) ? Inspect(log, state) : InspectUnopened(state);
-            if (loss != LogLoss.Middle && state.Replicas.Length > 1 && logs.DirectoryOf(name) is { } directory && IsOlderCopy(directory, previousEpoch))
+            ReplicaState found = logs.TryGet(name, out PartitionLog? log) ? Inspect(log, state) : InspectUnopened(state);
+            if (found != ReplicaState.Damaged && state.Replicas.Length > 1 && logs.DirectoryOf(name) is { } directory && IsOlderCopy(directory, previousEpoch))
             {
                 olderCopies.Add(directory);
 
                 // An old compacted log can have keys whose tombstones the other replicas have removed since.
-                loss = log is { Config.CleanupCompact: true, Size: > 0 } ? LogLoss.Middle : LogLoss.End;
+                found = log is { Config.CleanupCompact: true, Size: > 0 } ? ReplicaState.Damaged : ReplicaState.Short;
             }
 
-            if (loss != LogLoss.None)
+            if (found != ReplicaState.Whole)
             {
-                losses.Add((new ReplicaId(topic.Id, index), loss));
+                losses.Add((new ReplicaId(topic.Id, index), found));
             }
         }
 
@@ -56,7 +56,7 @@ internal sealed partial class StartLosses(int brokerId, LogManager logs, long me
         return losses;
     }
 
-    private LogLoss Inspect(PartitionLog log, PartitionRegistration state)
+    private ReplicaState Inspect(PartitionLog log, PartitionRegistration state)
     {
         if (log.FormerEndOffset > 0)
         {
@@ -70,18 +70,23 @@ internal sealed partial class StartLosses(int brokerId, LogManager logs, long me
         // The previous process has withdrawn the replica, and its reason is not stored.
         if (state.DirectoryOf(brokerId) == DirectoryIds.Lost)
         {
-            return log.IsNew || log.Size == 0 ? LogLoss.End : LogLoss.Middle;
+            return log.IsNew || log.Size == 0 ? ReplicaState.Short : ReplicaState.Damaged;
         }
 
-        return log is { IsNew: true, LossAtOpen: LogLoss.None } ? LogLoss.End : log.LossAtOpen;
+        return log switch
+        {
+            { LossAtOpen: LogLoss.Middle } => ReplicaState.Damaged,
+            { LossAtOpen: LogLoss.End } or { IsNew: true } => ReplicaState.Short,
+            _ => ReplicaState.Whole,
+        };
     }
 
     // A log that waits for disk space is new or needs a repair. One in an offline or replaced directory cannot be elected anyway.
-    private LogLoss InspectUnopened(PartitionRegistration state)
+    private ReplicaState InspectUnopened(PartitionRegistration state)
     {
         Uuid assigned = state.DirectoryOf(brokerId);
         bool isUsable = logs.Directories.Any(directory => directory.IsOnline && directory.DirectoryId == assigned);
-        return isUsable || assigned == DirectoryIds.Lost ? LogLoss.End : LogLoss.None;
+        return isUsable || assigned == DirectoryIds.Lost ? ReplicaState.Short : ReplicaState.Whole;
     }
 
     // A broker epoch is the offset of the registration, which a process has in its metadata log before it serves. One that crashes
