@@ -22,17 +22,6 @@ public sealed partial class PartitionLog
         TruncateTo(offset);
     }
 
-    /// <summary>Copies all readable records to <c>.damaged</c> files.</summary>
-    /// <exception cref="IOException">The device fails or is full.</exception>
-    internal DamagedFiles KeepAll()
-    {
-        using Lock.Scope maintenance = _maintenanceLock.EnterScope();
-        return CopyFrom(FirstSegmentOffset);
-    }
-
-    /// <summary>Deletes the files of <see cref="KeepAll"/>. A failure is only logged.</summary>
-    internal void DeleteKept(DamagedFiles files) => _context.Try(this, files.Delete);
-
     // The maintenance lock is held.
     private DamagedFiles CopyFrom(long offset)
     {

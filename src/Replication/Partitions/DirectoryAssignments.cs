@@ -87,7 +87,7 @@ public sealed class DirectoryAssignments(
             {
                 if (registration.Replicas.Contains(brokerId))
                 {
-                    Compare(topic.Name, topic.Id, index, registration.DirectoryOf(brokerId));
+                    Compare(topic.Name, topic.Id, index, registration);
                 }
             }
         }
@@ -101,7 +101,7 @@ public sealed class DirectoryAssignments(
         {
             if (image.Topics.TryGet(topicId, out TopicImage? topic) && topic.Partition(index) is { } registration && registration.Replicas.Contains(brokerId))
             {
-                Compare(topic.Name, topicId, index, registration.DirectoryOf(brokerId));
+                Compare(topic.Name, topicId, index, registration);
             }
         }
         MaybeReport();
@@ -134,8 +134,8 @@ public sealed class DirectoryAssignments(
     /// <param name="partition">The partition's name.</param>
     /// <param name="id">The partition.</param>
     /// <param name="isLost">Whether it is lost.</param>
-    /// <param name="assigned">Its directory in the metadata.</param>
-    internal void SetLost(TopicPartition partition, ReplicaId id, bool isLost, Uuid assigned)
+    /// <param name="registration">The partition in the metadata.</param>
+    internal void SetLost(TopicPartition partition, ReplicaId id, bool isLost, PartitionRegistration registration)
     {
         lock (_lock)
         {
@@ -144,7 +144,7 @@ public sealed class DirectoryAssignments(
             {
                 _lost.Add((id.TopicId, id.Partition));
             }
-            Compare(partition.Topic, id.TopicId, id.Partition, assigned);
+            Compare(partition.Topic, id.TopicId, id.Partition, registration);
         }
     }
 
@@ -170,16 +170,17 @@ public sealed class DirectoryAssignments(
         }
     }
 
-    private void Compare(string topic, Uuid topicId, int index, Uuid assigned)
+    private void Compare(string topic, Uuid topicId, int index, PartitionRegistration registration)
     {
         var partition = new TopicPartition(topic, index);
+        Uuid assigned = registration.DirectoryOf(brokerId);
         lock (_lock)
         {
             // The metadata may predate an unreported move, so it is compared with the move's target.
             LogDirectory? directory = logs.Mover.AssignedDirectoryOf(partition);
             if (_lost.Contains((topicId, index)))
             {
-                CompareLost(partition, topicId, assigned);
+                CompareLost(partition, topicId, registration);
             }
             else if (directory is null)
             {
@@ -198,9 +199,11 @@ public sealed class DirectoryAssignments(
         }
     }
 
-    private void CompareLost(TopicPartition partition, Uuid topicId, Uuid assigned)
+    private void CompareLost(TopicPartition partition, Uuid topicId, PartitionRegistration registration)
     {
-        if (assigned == DirectoryIds.Lost)
+        // Kafka adds a lost replica to the ISR like any other. Each report removes it again.
+        bool countsAsInSync = registration.Leader != PartitionRegistration.NoLeader && registration.Leader != brokerId && registration.Isr.Contains(brokerId);
+        if (registration.DirectoryOf(brokerId) == DirectoryIds.Lost && !countsAsInSync)
         {
             _unreported.Remove((topicId, partition.Partition));
         }

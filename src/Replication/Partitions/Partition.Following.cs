@@ -1,4 +1,5 @@
 using Compat.Log;
+using Compat.Log.Damage;
 using Compat.Log.Epochs;
 using Compat.Replication.Metadata;
 using Compat.Wire;
@@ -15,6 +16,7 @@ public sealed partial class Partition
 {
     private volatile bool _hasStoppedFollowing;
     private volatile int _reachedLeaderEpoch = NoLeaderEpoch;
+    private volatile int _heldLeaderEpoch = NoLeaderEpoch;
     private volatile FormerEnd? _beforeEmptying;
 
     /// <summary>Whether this follower has agreed with the current leader up to that leader's high watermark.</summary>
@@ -25,6 +27,16 @@ public sealed partial class Partition
     /// at the leader or in the network, until the leader epoch ends.
     /// </summary>
     internal bool HasClaimedMore => _beforeEmptying is { } former && Follows(former.LeaderEpoch) && Log.LogEndOffset < former.Offset;
+
+    /// <summary>Whether an emptied log has all records again that its fetches have ever claimed from the current leader.</summary>
+    internal bool HasRegainedEnd => _beforeEmptying is { } former && Follows(former.LeaderEpoch) && Log.LogEndOffset >= former.Offset;
+
+    /// <summary>Whether no fetcher may serve this follower. That ends with the leader epoch.</summary>
+    internal bool IsHeld
+    {
+        get => Follows(_heldLeaderEpoch);
+        set => _heldLeaderEpoch = value ? LeaderEpoch : NoLeaderEpoch;
+    }
 
     /// <summary>
     /// The latest flush or truncation that a fetcher has started. It is kept here because the partition can move to another fetcher, whose
@@ -168,16 +180,16 @@ public sealed partial class Partition
     }
 
     /// <summary>Removes all records of a follower that no fetcher serves at the moment.</summary>
-    /// <exception cref="IOException">The device fails.</exception>
-    internal void Empty()
+    /// <exception cref="IOException">The device fails. If it is only full, the replica is unchanged.</exception>
+    internal void Empty(OldRecords old)
     {
-        _reachedLeaderEpoch = NoLeaderEpoch;
         WaitForWork();
         if (!HasClaimedMore)
         {
             _beforeEmptying = new FormerEnd(LeaderEpoch, Log.LogEndOffset);
         }
-        Log.TruncateFullyAndStartAt(0);
+        Log.StartCopy(old);
+        _reachedLeaderEpoch = NoLeaderEpoch;
         _waiters.Notify(this);
     }
 

@@ -40,6 +40,9 @@ public sealed partial class Partition
     /// <summary>The topic's id.</summary>
     public Uuid TopicId { get; }
 
+    /// <summary>The topic's id and the index.</summary>
+    internal ReplicaId Id => new(TopicId, TopicPartition.Partition);
+
     /// <summary>The log. Append through the partition, because only it knows whether it leads.</summary>
     public PartitionLog Log { get; }
 

@@ -102,32 +102,6 @@ public sealed partial class PartitionRegistry(
     public void NoteRefused(string? topic, int partition, ReadOnlySpan<byte> batch, ErrorCode reason) =>
         _environment.Refused.Note(new TopicPartition(topic ?? RefusedBatches.UnknownTopic, partition), batch, reason);
 
-    /// <summary>Empties a follower's log, so that it is copied from its start. False if the leader has changed.</summary>
-    /// <exception cref="IOException">The device fails.</exception>
-    internal bool TryEmpty(Partition partition, int leaderEpoch)
-    {
-        lock (_gate)
-        {
-            if (_isDisposed || partition.LeaderEpoch != leaderEpoch || !partition.HasReachedLeader)
-            {
-                return false;
-            }
-
-            // A response to an earlier fetch must not reach the emptied log.
-            _listeners.ForEach(listener => listener.OnReplicaRemoved(partition));
-            try
-            {
-                partition.Empty();
-            }
-            finally
-            {
-                _listeners.ForEach(listener => listener.OnFollowing(partition));
-                _listeners.ForEach(listener => listener.OnImageApplied(_latest));
-            }
-            return true;
-        }
-    }
-
     /// <inheritdoc/>
     public void OnMetadataUpdate(MetadataDelta delta, MetadataImage image)
     {
@@ -326,7 +300,10 @@ public sealed partial class PartitionRegistry(
             {
                 _listeners.ForEach(listener => listener.OnNotLeading(partition));
             }
-            _listeners.ForEach(listener => listener.OnFollowing(partition));
+            if (!partition.IsHeld)
+            {
+                _listeners.ForEach(listener => listener.OnFollowing(partition));
+            }
         }
     }
 

@@ -1,40 +1,61 @@
-using Compat.Client.Peers;
-using Compat.Log.Damage;
 using Compat.Platform;
 using Compat.Replication.Brokers;
 using Compat.Replication.Metadata;
 using Compat.Replication.Partitions;
 using Compat.Wire;
-using Compat.Wire.Messages;
 using Microsoft.Extensions.Logging;
 
 namespace Compat.Replication.Recovery;
 
 /// <summary>
-/// Copies damaged logs again. A withdrawn replica first catches up, and has its leader verify its own log. Only then does it empty itself, and
-/// it keeps the old records on its disk until it is in sync.
+/// Moves the local replicas through the states of healing. A damaged replica first catches up, and has its leader verify its own log. Only
+/// then does it empty itself. Each round asks the other replicas, and then acts on their answers.
 /// </summary>
-/// <param name="brokerId">node.id.</param>
-/// <param name="partitions">The replicas.</param>
-/// <param name="losses">The replicas that lack records.</param>
-/// <param name="checks">The checks of local logs, which this loop runs too.</param>
-/// <param name="send">Asks a broker.</param>
-/// <param name="time">For pauses.</param>
-/// <param name="logger">Logs each step.</param>
-internal sealed partial class ReplicaHealer(
-    int brokerId, PartitionRegistry partitions, ReplicaLosses losses, LogChecks checks, ReplicaSurvey.Send send, TimeProvider time, ILogger logger)
-    : IAsyncDisposable
+internal sealed partial class ReplicaHealer : IAsyncDisposable
 {
-    private readonly RequestLoop _loop = new(time);
-    private readonly RepeatedFailure _failures = new(time);
-    private readonly List<(Partition Partition, DamagedFiles? Files)> _copying = [];
+    private readonly int _brokerId;
+    private readonly PartitionRegistry _partitions;
+    private readonly ReplicaLosses _losses;
+    private readonly ReplicaSurvey.Send _send;
+    private readonly TimeProvider _time;
+    private readonly ILogger _logger;
+    private readonly RequestLoop _loop;
+    private readonly RepeatedFailure _failures;
+    private readonly RepeatedFailure _waits;
+    private readonly HealingPauses _pauses;
+    private readonly ReplicaCopies _copies;
+    private readonly DamageTolerance _tolerance;
     private readonly Lock _lock = new();
     private readonly HashSet<Partition> _stuck = [];
 
+    /// <param name="brokerId">node.id.</param>
+    /// <param name="partitions">The replicas.</param>
+    /// <param name="losses">Their states.</param>
+    /// <param name="cluster">The current brokers.</param>
+    /// <param name="send">Asks a broker.</param>
+    /// <param name="time">For pauses.</param>
+    /// <param name="logger">Logs each step.</param>
+    public ReplicaHealer(
+        int brokerId, PartitionRegistry partitions, ReplicaLosses losses, Func<ClusterImage> cluster, ReplicaSurvey.Send send, TimeProvider time, ILogger logger)
+    {
+        _brokerId = brokerId;
+        _partitions = partitions;
+        _losses = losses;
+        _send = send;
+        _time = time;
+        _logger = logger;
+        _loop = new RequestLoop(time);
+        _failures = new RepeatedFailure(time);
+        _waits = new RepeatedFailure(time);
+        _pauses = new HealingPauses(time);
+        _copies = new ReplicaCopies(partitions, time, logger);
+        _tolerance = new DamageTolerance(brokerId, partitions, losses, cluster, time, logger);
+    }
+
     private static TimeSpan Pause => TimeSpan.FromMilliseconds(100);
 
-    // A damaged leader hands over within this time if it can.
-    private static TimeSpan Patience => TimeSpan.FromSeconds(5);
+    // A replica can stay tolerated for good.
+    private static TimeSpan ToleratedPause => TimeSpan.FromSeconds(1);
 
     /// <summary>Starts the loop.</summary>
     public void Start() => _loop.Start("replica healing", RunRoundAsync);
@@ -58,169 +79,203 @@ internal sealed partial class ReplicaHealer(
 
     private async Task<TimeSpan> RunRoundAsync(CancellationToken stopping)
     {
-        bool hasChecked = checks.Run(stopping);
-        losses.Review();
-        List<Partition> stuck = TakeStuck();
-        List<Partition> damaged = [.. losses.FindDamaged().Select(FindFollowing).OfType<Partition>()];
-        await Task.WhenAll(damaged.Union(stuck).GroupBy(partition => partition.LeaderId).Select(group => AskAsync(group.Key, group, damaged, stopping))).ConfigureAwait(false);
-        foreach ((Partition Partition, DamagedFiles? Files) copy in _copying.FindAll(IsDone))
+        _losses.Review();
+        List<(Partition Partition, ReplicaState State)> replicas = _losses.FindHealing();
+        CleanUp();
+        List<Step> steps = [.. TakeStuck().Select(PlanStuck).OfType<Step>()];
+        foreach ((Partition partition, ReplicaState state) in replicas)
         {
-            _copying.Remove(copy);
-            losses.EndCopy(IdOf(copy.Partition));
+            Try(partition, () => steps.AddRange(Plan(partition, state, stopping) is { } step ? [step] : []));
         }
 
-        if (!hasChecked && _copying.Count == 0 && !losses.HasWithdrawn)
+        await PeerQuestion.AskAsync(steps.SelectMany(step => step.Questions), _send, stopping).ConfigureAwait(false);
+        foreach (Step step in steps.Where(each => each.Partition.LeaderEpoch == each.LeaderEpoch))
         {
-            return Timeout.InfiniteTimeSpan;
+            Try(step.Partition, step.Act);
         }
 
-        // No event ends this pause, so that reads that keep failing cause few checks.
-        await Task.Delay(Pause, time, stopping).ConfigureAwait(false);
+        if (!_losses.HasWithdrawn && replicas.TrueForAll(each => each.State == ReplicaState.Tolerated || !each.Partition.Log.HasOtherReplicas))
+        {
+            _waits.End();
+            return replicas.Exists(each => each.State == ReplicaState.Tolerated) ? ToleratedPause : Timeout.InfiniteTimeSpan;
+        }
+
+        // No event ends this pause, so that a busy controller causes few requests.
+        await Task.Delay(Pause, _time, stopping).ConfigureAwait(false);
         return TimeSpan.Zero;
+    }
+
+    // It runs after the states were read, so that the end of an earlier copy cannot follow the start of the next one.
+    private void CleanUp()
+    {
+        foreach ((Partition partition, bool isInSync) in _losses.TakeEndedCopies())
+        {
+            Try(partition, () => _copies.End(partition, isInSync));
+        }
+
+        _copies.DropDeleted();
+        _tolerance.DropHealed();
+        _pauses.Expire();
     }
 
     private List<Partition> TakeStuck()
     {
         lock (_lock)
         {
-            List<Partition> stuck = [.. _stuck.Where(partition => partition.LeaderId >= 0 && !partition.IsLeader)];
+            List<Partition> stuck = [.. _stuck];
             _stuck.Clear();
             return stuck;
         }
     }
 
-    // The controller must know before the log is emptied, and the leader must have all that this replica has.
-    private Partition? FindFollowing(ReplicaId id) =>
-        partitions.TryGet(id.TopicId, id.Partition, out Partition? partition) && partition.HasReachedLeader && !partition.Log.IsFailed
-        && partition.Registration is var state && state.DirectoryOf(brokerId) == DirectoryIds.Lost && !state.Isr.Contains(brokerId)
-            ? partition
-            : null;
+    // The question makes the leader find its damage.
+    private Step? PlanStuck(Partition partition) => AskLeader(partition, partition.Registration, _ => { });
 
-    private async Task AskAsync(int leaderId, IEnumerable<Partition> all, List<Partition> damaged, CancellationToken stopping)
+    private Step? Plan(Partition partition, ReplicaState own, CancellationToken stopping)
     {
-        (Partition Partition, PartitionRegistration State)[] asked = [.. all.Take(ReplicaReporter.MaxPerRequest).Select(each => (each, each.Registration))];
-        var request = new DescribeReplicasRequest { Verify = true };
-        request.Partitions.AddRange(asked.Select(each => new DescribeReplicasRequest.ReplicaId { Topic = each.Partition.TopicId, Partition = each.Partition.TopicPartition.Partition }));
-        using PeerResult<DescribeReplicasResponse> answer = await send(leaderId, request, stopping).ConfigureAwait(false);
-        List<DescribeReplicasResponse.ReplicaLog> logs = answer.IsAnswered ? answer.Response.Replicas : [];
-        for (int index = 0; index < asked.Length; index++)
+        PartitionRegistration state = partition.Registration;
+        if (partition.Log.IsFailed || partition.Log.IsClosed)
         {
-            (Partition partition, PartitionRegistration state) = asked[index];
-            if (state.Leader != leaderId || !damaged.Contains(partition))
+            return null;
+        }
+
+        if (own == ReplicaState.Copying)
+        {
+            return _copies.LacksRoom(partition) ? AskLeader(partition, state, MakeRoom) : null;
+        }
+
+        if (own == ReplicaState.Tolerated)
+        {
+            List<PeerQuestion> questions = _tolerance.AskAsTolerated(partition, state);
+            return new Step(partition, state.LeaderEpoch, questions, () => _tolerance.DecideAsTolerated(partition, state, questions, stopping));
+        }
+
+        if (partition.IsLeader && state is { Isr.Length: 1, Replicas.Length: > 1 })
+        {
+            List<PeerQuestion> questions = _tolerance.AskAsDamagedLeader(partition, state);
+            return new Step(partition, state.LeaderEpoch, questions, () => _tolerance.DecideAsDamagedLeader(partition, state, questions, stopping));
+        }
+
+        return PlanDamagedFollower(partition, state);
+    }
+
+    private Step? PlanDamagedFollower(Partition partition, PartitionRegistration state)
+    {
+        // The controller must know before the log is emptied, and the leader must have all that this replica has.
+        if (!partition.HasReachedLeader || state.DirectoryOf(_brokerId) != DirectoryIds.Lost)
+        {
+            return null;
+        }
+
+        // Kafka's leader adds a lost replica to the ISR at each fetch from its end. The repeated report removes it for good only without fetches.
+        if (state.Isr.Contains(_brokerId))
+        {
+            _partitions.Hold(partition, state.LeaderEpoch);
+            return null;
+        }
+
+        return AskLeader(partition, state, Heal);
+    }
+
+    private Step? AskLeader(Partition partition, PartitionRegistration state, Action<PeerQuestion> act)
+    {
+        if (state.Leader == PartitionRegistration.NoLeader || state.Leader == _brokerId || !_pauses.IsOver(partition))
+        {
+            return null;
+        }
+
+        var question = new PeerQuestion(partition, state, state.Leader, verify: true);
+        return new Step(partition, state.LeaderEpoch, [question], () =>
+        {
+            if (question.Answer is { IsVerified: true })
             {
-                continue;
+                _pauses.Add(partition);
             }
 
-            // Apache Kafka and earlier releases cannot verify their logs.
-            DescribeReplicasResponse.ReplicaLog? leader = logs.ElementAtOrDefault(index);
-            if (leader is { MayLackRecords: true })
-            {
-                OnDamagedLeader(partition, state, leader.IsTolerated);
-            }
-            else if (leader is { IsVerified: true } || answer.Failure == PeerFailure.UnsupportedVersion)
-            {
-                CopyAgain(partition, state, leader?.Gaps);
-            }
+            act(question);
+        });
+    }
+
+    private void Heal(PeerQuestion leader)
+    {
+        Partition partition = leader.Partition;
+        if (leader.Answer is { IsTolerated: true } || leader.LacksLocalRecords())
+        {
+            _tolerance.Tolerate(partition);
+        }
+        else if (leader.Answer is { MayLackRecords: true })
+        {
+            WarnOfDamagedLeader(leader);
+        }
+        else if (leader.Answer is { IsVerified: true })
+        {
+            // A compacted log reports no gaps, so it can hide a hole that it has copied from a tolerated one.
+            CopyAgain(leader, isLeaderVerified: !(partition.Log.Config.CleanupCompact && _tolerance.WasTolerated(partition)));
+        }
+        else if (leader.IsUnsupported && !partition.IsHeld)
+        {
+            // The last fetch may still bring this replica into the ISR, which a later round shows.
+            _partitions.Hold(partition, leader.State.LeaderEpoch);
+        }
+        else if (leader.IsUnsupported)
+        {
+            _pauses.Add(partition);
+            CopyAgain(leader, isLeaderVerified: false);
         }
     }
 
-    private void OnDamagedLeader(Partition partition, PartitionRegistration state, bool isTolerated)
+    private void WarnOfDamagedLeader(PeerQuestion leader)
     {
-        if (isTolerated || state.Replicas.All(replica => replica == state.Leader || state.DirectoryOf(replica) == DirectoryIds.Lost))
+        if (_waits.ShouldLog($"{leader.Partition.TopicPartition}", DamageTolerance.Patience))
         {
-            Tolerate(partition);
-        }
-        else if (_failures.ShouldLog($"{partition.TopicPartition}", Patience))
-        {
-            LogLeaderDamaged(partition.TopicPartition, state.Leader);
+            LogLeaderDamaged(leader.Partition.TopicPartition, leader.BrokerId);
         }
     }
 
-    private void Tolerate(Partition partition)
+    private void CopyAgain(PeerQuestion leader, bool isLeaderVerified)
     {
-        LogNoWholeCopy(partition.TopicPartition);
-        losses.Set(IdOf(partition), ReplicaState.Tolerated);
+        Partition partition = leader.Partition;
+        if (!partition.Registration.Isr.Contains(_brokerId) && _copies.TryStart(partition, leader.State.LeaderEpoch, isLeaderVerified))
+        {
+            _losses.Set(partition.Id, ReplicaState.Copying);
+        }
     }
 
-    /// <param name="partition">The damaged replica.</param>
-    /// <param name="state">Its partition when the leader was asked.</param>
-    /// <param name="gaps">The gaps of the leader's verified log; null if the leader cannot verify it.</param>
-    private void CopyAgain(Partition partition, PartitionRegistration state, List<DescribeReplicasResponse.OffsetGap>? gaps)
+    // The old log is no longer open, so nothing tells whether it has records in a gap.
+    private void MakeRoom(PeerQuestion leader)
+    {
+        if (leader.Answer is { IsVerified: true, MayLackRecords: false, Gaps: [] } && _losses.StateOf(leader.Partition.Id) == ReplicaState.Copying)
+        {
+            _copies.MakeRoom(leader.Partition);
+        }
+    }
+
+    private void Try(Partition partition, Action action)
     {
         try
         {
-            // The leader may have copied another replica's hole.
-            if (gaps?.Exists(gap => partition.Log.HasBatchIn(gap.FromOffset, gap.ToOffset)) == true)
-            {
-                Tolerate(partition);
-                return;
-            }
-
-            DamagedFiles files = partition.Log.KeepAll();
-            if (!partitions.TryEmpty(partition, state.LeaderEpoch))
-            {
-                partition.Log.DeleteKept(files);
-                return;
-            }
-
-            LogCopying(partition.TopicPartition, state.Leader, partition.Log.DirectoryPath, gaps is null ? "you delete them" : "it is in sync");
-            lock (_lock)
-            {
-                _copying.Add((partition, gaps is null ? null : files));
-            }
-
-            _failures.End();
-            losses.Set(IdOf(partition), ReplicaState.Copying);
+            action();
         }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or ObjectDisposedException)
+        catch (ObjectDisposedException)
+        {
+            // The log or a segment was deleted meanwhile.
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
             if (!partition.IsDeleted && _failures.ShouldLog(exception.Message))
             {
-                LogNotEmptied(partition.TopicPartition, exception.Message);
+                LogFailed(partition.TopicPartition, exception.Message);
             }
         }
     }
-
-    private bool IsDone((Partition Partition, DamagedFiles? Files) copy)
-    {
-        Partition partition = copy.Partition;
-
-        // If this replica was elected before it had caught up, the old files may have records that no log has.
-        if (partition.IsDeleted || partition.Log.IsClosed || (partition.Registration.Isr is [var only] && only == brokerId))
-        {
-            return true;
-        }
-
-        if (!partition.Registration.Isr.Contains(brokerId))
-        {
-            return false;
-        }
-
-        if (copy.Files is not null)
-        {
-            partition.Log.DeleteKept(copy.Files);
-        }
-
-        LogHealed(partition.TopicPartition);
-        return true;
-    }
-
-    private static ReplicaId IdOf(Partition partition) => new(partition.TopicId, partition.TopicPartition.Partition);
-
-    [LoggerMessage(Level = LogLevel.Warning, Message = "Copying the damaged log of {Partition} again from broker {LeaderId}. "
-        + "Its old records are kept in .damaged files in {Directory} until {Condition}")]
-    private partial void LogCopying(TopicPartition partition, int leaderId, string directory, string condition);
-
-    [LoggerMessage(Level = LogLevel.Information, Message = "The log of {Partition} is whole again")]
-    private partial void LogHealed(TopicPartition partition);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "The damaged log of {Partition} stays out of sync, because that of its leader {LeaderId} is damaged too. "
         + "It is copied again once another replica leads: start or check the other replicas")]
     private partial void LogLeaderDamaged(TopicPartition partition, int leaderId);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "Every replica of {Partition} is damaged, so each keeps what it has. Consumers get only the records that the leader can read")]
-    private partial void LogNoWholeCopy(TopicPartition partition);
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Healing the log of {Partition} failed: {Reason}")]
+    private partial void LogFailed(TopicPartition partition, string reason);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "The damaged log of {Partition} cannot be copied again yet, because its old records must be kept first: {Reason}")]
-    private partial void LogNotEmptied(TopicPartition partition, string reason);
+    /// <summary>What a replica asks in one round, and what it then does unless its leader has changed.</summary>
+    private sealed record Step(Partition Partition, int LeaderEpoch, List<PeerQuestion> Questions, Action Act);
 }

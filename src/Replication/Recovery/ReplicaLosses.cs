@@ -19,6 +19,7 @@ internal sealed class ReplicaLosses(int brokerId, Uuid incarnationId, StartLosse
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<ReplicaId, Entry> _entries = [];
+    private readonly List<(Partition Partition, bool IsInSync)> _endedCopies = [];
     private MetadataImage _image = MetadataImage.Empty;
     private bool _isRegistered;
 
@@ -55,24 +56,51 @@ internal sealed class ReplicaLosses(int brokerId, Uuid incarnationId, StartLosse
         }
     }
 
-    /// <summary>The withdrawn replicas that have damage before their end.</summary>
-    public List<ReplicaId> FindDamaged()
+    /// <summary>
+    /// Whether a tolerated leader has found no whole replica in its epoch. If its followers adopted the tolerance earlier, it could hand over to
+    /// one of them instead of the whole replica.
+    /// </summary>
+    public bool IsToleranceConfirmed(ReplicaId id, int leaderEpoch)
     {
         lock (_lock)
         {
-            return [.. _entries.Where(each => each.Value is { IsWithdrawn: true, State: ReplicaState.Damaged }).Select(each => each.Key)];
+            return _entries.GetValueOrDefault(id)?.ConfirmedLeaderEpoch == leaderEpoch;
         }
     }
 
-    /// <summary>Makes a copying replica whole.</summary>
-    public void EndCopy(ReplicaId id)
+    /// <summary>Makes <see cref="IsToleranceConfirmed"/> true until the state or the epoch changes.</summary>
+    public void ConfirmTolerance(ReplicaId id, int leaderEpoch)
     {
         lock (_lock)
         {
-            if (_entries.GetValueOrDefault(id) is { HasReturned: true })
-            {
-                _entries.Remove(id);
-            }
+            _entries.GetValueOrDefault(id)?.ConfirmedLeaderEpoch = leaderEpoch;
+        }
+    }
+
+    /// <summary>The open replicas that are damaged, copying or tolerated.</summary>
+    public List<(Partition Partition, ReplicaState State)> FindHealing()
+    {
+        lock (_lock)
+        {
+            return
+            [
+                .. from each in _entries
+                   where each.Value.State is ReplicaState.Damaged or ReplicaState.Copying or ReplicaState.Tolerated
+                   let partition = Find(each.Key)
+                   where partition is not null
+                   select (partition, each.Value.State),
+            ];
+        }
+    }
+
+    /// <summary>The replicas that may have files of a copy that has ended since the last call.</summary>
+    public List<(Partition Partition, bool IsInSync)> TakeEndedCopies()
+    {
+        lock (_lock)
+        {
+            List<(Partition, bool)> ended = [.. _endedCopies];
+            _endedCopies.Clear();
+            return ended;
         }
     }
 
@@ -81,12 +109,7 @@ internal sealed class ReplicaLosses(int brokerId, Uuid incarnationId, StartLosse
     {
         lock (_lock)
         {
-            bool isWithdrawn = _entries.GetValueOrDefault(id)?.IsWithdrawn ?? false;
-            _entries[id] = new Entry(state) { IsWithdrawn = isWithdrawn };
-            if (partitions.TryGet(id.TopicId, id.Partition, out Partition? partition))
-            {
-                partition.Log.IsDamageTolerated = state == ReplicaState.Tolerated;
-            }
+            Enter(id, state);
         }
 
         Review();
@@ -105,7 +128,10 @@ internal sealed class ReplicaLosses(int brokerId, Uuid incarnationId, StartLosse
                 _isRegistered = true;
                 foreach ((ReplicaId id, ReplicaState state) in start.Find(image, delta.ReplacedEpochOf(brokerId)))
                 {
-                    _entries.TryAdd(id, new Entry(state));
+                    if (!_entries.ContainsKey(id))
+                    {
+                        Enter(id, state);
+                    }
                 }
             }
 
@@ -139,6 +165,26 @@ internal sealed class ReplicaLosses(int brokerId, Uuid incarnationId, StartLosse
         directories.MaybeReport();
     }
 
+    private Partition? Find(ReplicaId id) => partitions.TryGet(id.TopicId, id.Partition, out Partition? partition) ? partition : null;
+
+    private void Enter(ReplicaId id, ReplicaState state)
+    {
+        _entries[id] = new Entry(state) { IsWithdrawn = _entries.GetValueOrDefault(id)?.IsWithdrawn ?? false };
+        Find(id)?.Log.IsDamageTolerated = state == ReplicaState.Tolerated;
+        if (state == ReplicaState.Damaged)
+        {
+            EndCopy(id, isInSync: false);
+        }
+    }
+
+    private void EndCopy(ReplicaId id, bool isInSync)
+    {
+        if (Find(id) is { } partition)
+        {
+            _endedCopies.Add((partition, isInSync));
+        }
+    }
+
     private void Review(ReplicaId id, Entry entry)
     {
         if (!_image.Topics.TryGet(id.TopicId, out TopicImage? topic) || topic.Partition(id.Partition) is not { } state || !state.Replicas.Contains(brokerId))
@@ -152,13 +198,24 @@ internal sealed class ReplicaLosses(int brokerId, Uuid incarnationId, StartLosse
         if (mustWithdraw != entry.IsWithdrawn)
         {
             entry.IsWithdrawn = mustWithdraw;
-            directories.SetLost(new TopicPartition(topic.Name, id.Partition), id, mustWithdraw, state.DirectoryOf(brokerId));
+            directories.SetLost(new TopicPartition(topic.Name, id.Partition), id, mustWithdraw, state);
         }
 
-        entry.HasReturned = !mustWithdraw && entry.State is ReplicaState.Short or ReplicaState.Copying;
-        if (entry is { HasReturned: true, State: ReplicaState.Short })
+        entry.HasReturned = !mustWithdraw && entry.State is not (ReplicaState.Damaged or ReplicaState.Tolerated);
+        if (!entry.HasReturned)
+        {
+            return;
+        }
+
+        if (entry.State != ReplicaState.Copying)
         {
             _entries.Remove(id);
+        }
+        else if (state.Leader != PartitionRegistration.NoLeader && state.Isr.Contains(brokerId))
+        {
+            // A leader that was not seen in sync may have been elected before it had caught up.
+            _entries.Remove(id);
+            EndCopy(id, isInSync: state.Leader != brokerId);
         }
     }
 
@@ -184,11 +241,17 @@ internal sealed class ReplicaLosses(int brokerId, Uuid incarnationId, StartLosse
             return !state.Replicas.All(replica => state.DirectoryOf(replica) == DirectoryIds.Lost && _image.Cluster.IsActive(replica));
         }
 
-        // The leader would add an emptied replica to the ISR for one of its earlier fetches.
-        _ = partitions.TryGet(id.TopicId, id.Partition, out Partition? partition);
-        if (state.Isr.Contains(brokerId) || partition is { HasClaimedMore: true })
+        // The leader would add an emptied replica to the ISR for one of its earlier fetches. In a later epoch, it may have done so already.
+        Partition? partition = Find(id);
+        if (partition is { HasClaimedMore: true } || partition?.LeaderEpoch > state.LeaderEpoch)
         {
             return true;
+        }
+
+        // Kafka adds a withdrawn replica too. Unless it has what it has claimed, it must leave the ISR first.
+        if (state.Isr.Contains(brokerId))
+        {
+            return partition is not { HasRegainedEnd: true };
         }
 
         // Kafka's controller leaves a lost replica among the eligible ones.
@@ -203,5 +266,7 @@ internal sealed class ReplicaLosses(int brokerId, Uuid incarnationId, StartLosse
 
         /// <summary>Whether a short or copying replica has become an ordinary follower that lags.</summary>
         public bool HasReturned { get; set; }
+
+        public int? ConfirmedLeaderEpoch { get; set; }
     }
 }

@@ -58,7 +58,8 @@ internal sealed class ReplicaReporter(
             IsVerified = verdict is not null,
             Gaps = verdict?.Ranges.ConvertAll(gap => new DescribeReplicasResponse.OffsetGap { FromOffset = gap.From, ToOffset = gap.To }) ?? [],
             MayLackRecords = losses.MayLackRecords(id),
-            IsTolerated = losses.StateOf(id) == ReplicaState.Tolerated,
+            IsTolerated = losses.IsToleranceConfirmed(id, leaderEpoch),
+            IsDamaged = losses.StateOf(id) is ReplicaState.Damaged or ReplicaState.Tolerated,
         };
     }
 

@@ -39,7 +39,7 @@ internal sealed partial class StartLosses(int brokerId, LogManager logs, long me
                 olderCopies.Add(directory);
 
                 // An old compacted log can have keys whose tombstones the other replicas have removed since.
-                found = log is { Config.CleanupCompact: true, Size: > 0 } ? ReplicaState.Damaged : ReplicaState.Short;
+                found = log is { Config.CleanupCompact: true, Size: > 0 } ? ReplicaState.Damaged : Shorten(found);
             }
 
             if (found != ReplicaState.Whole)
@@ -56,6 +56,8 @@ internal sealed partial class StartLosses(int brokerId, LogManager logs, long me
         return losses;
     }
 
+    private static ReplicaState Shorten(ReplicaState state) => state == ReplicaState.Whole ? ReplicaState.Short : state;
+
     private ReplicaState Inspect(PartitionLog log, PartitionRegistration state)
     {
         if (log.FormerEndOffset > 0)
@@ -67,10 +69,16 @@ internal sealed partial class StartLosses(int brokerId, LogManager logs, long me
             LogOnlyLogMissing(log.TopicPartition);
         }
 
+        if (log.LossAtOpen != LogLoss.Middle && log is { IsNew: false, IsBeingCopied: true })
+        {
+            return ReplicaState.Copying;
+        }
+
         // The previous process has withdrawn the replica, and its reason is not stored.
         if (state.DirectoryOf(brokerId) == DirectoryIds.Lost)
         {
-            return log.IsNew || log.Size == 0 ? ReplicaState.Short : ReplicaState.Damaged;
+            // An empty log may be a copy whose start was interrupted.
+            return log.Size == 0 ? ReplicaState.Copying : ReplicaState.Damaged;
         }
 
         return log switch

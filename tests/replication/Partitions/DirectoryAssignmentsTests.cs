@@ -121,13 +121,14 @@ public sealed class DirectoryAssignmentsTests : IControllerChannel, IDisposable
     {
         Apply([Broker(1), .. TopicOf("t", Id(1), 1, 1)]);
         var id = new ReplicaId(Id(1), 0);
-        Uuid directory = _logs.DirectoryOf(_partition)!.DirectoryId;
-        _assignments.SetLost(_partition, id, isLost: true, directory);
+        Assert.True(_registry.TryGet(_partition, out Partition? replica));
+        PartitionRegistration state = replica.Registration;
+        _assignments.SetLost(_partition, id, isLost: true, state);
         _beforeNextAnswer = () =>
         {
             // The controller has elected the replica, and a follower has caught up with it.
-            _assignments.SetLost(_partition, id, isLost: false, directory);
-            _assignments.SetLost(_partition, id, isLost: true, directory);
+            _assignments.SetLost(_partition, id, isLost: false, state);
+            _assignments.SetLost(_partition, id, isLost: true, state);
         };
 
         _assignments.Start();

@@ -139,12 +139,9 @@ internal sealed class DoubleDamageRun : MishapRun
     {
         await StopAsync(Broker);
         RemoveOwnSegment(Broker);
-        bool isFull = true;
-        Broker.Storage.Fault = (_, path) => isFull && path.Contains(".damaged", StringComparison.Ordinal) ? new StorageFullException("No space left on device") : null;
+        Broker.Storage.Fault = (_, path) => path.Contains(".damaged", StringComparison.Ordinal) ? new StorageFullException("No space left on device") : null;
         await StartAsync();
-        await UntilLoggedAsync("cannot be copied again yet");
-        Require(CountOf(Broker) == Written.Count - PerSegment, "the replica gave up records that it could not keep");
-        isFull = false;
+        await UntilLoggedAsync("this disk has no room for both");
         await UntilAsync(() => IsInSync() && CountOf(Broker) == Written.Count && Files.Find(".damaged") is [], "the replica was whole, without its old files");
     }
 

@@ -11,6 +11,7 @@ internal sealed class RecoveryModule
     private readonly NodeContext _node;
     private readonly MetadataModule _metadata;
     private readonly BrokerChannels _channels;
+    private readonly LogChecks _checks;
     private readonly ReplicaHealer _healer;
 
     public RecoveryModule(NodeContext node, StorageModule storage, MetadataModule metadata, MembershipModule membership, ReplicationModule replication)
@@ -20,18 +21,17 @@ internal sealed class RecoveryModule
         _channels = new BrokerChannels(node.Peers, AddressOf);
         var start = new StartLosses(node.NodeId, storage.Logs, metadata.Quorum.FlushedEndAtOpen, node.Logger<StartLosses>());
         Losses = new ReplicaLosses(node.NodeId, node.IncarnationId, start, replication.Partitions, replication.Directories);
-        var checks = new LogChecks(replication.Partitions, Losses);
-        Reporter = new ReplicaReporter(node.NodeId, () => membership.Lifecycle.BrokerEpoch, () => metadata.Image, replication.Partitions, storage.Logs, Losses, checks);
+        _checks = new LogChecks(replication.Partitions, Losses, node.Time);
+        Reporter = new ReplicaReporter(node.NodeId, () => membership.Lifecycle.BrokerEpoch, () => metadata.Image, replication.Partitions, storage.Logs, Losses, _checks);
         Leaders = new LeaderRecovery(metadata.Controller, metadata.Loader, SendAsync, node.Time, node.Logger<LeaderRecovery>());
-        _healer = new ReplicaHealer(node.NodeId, replication.Partitions, Losses, checks, SendAsync, node.Time, node.Logger<ReplicaHealer>());
+        _healer = new ReplicaHealer(node.NodeId, replication.Partitions, Losses, () => metadata.Image.Cluster, SendAsync, node.Time, node.Logger<ReplicaHealer>());
         if (!IsOn)
         {
             return;
         }
 
         Losses.OnChanged = _healer.Wake;
-        checks.OnAdded = _healer.Wake;
-        storage.Context.OnDamageSuspected = checks.Suspect;
+        storage.Context.OnDamageSuspected = _checks.Suspect;
         replication.CorruptFetch += _healer.OnCorruptFetch;
         membership.Lifecycle.HasUnreportedLoss = () => replication.Directories.HasUnreportedLoss;
         metadata.LeaderChanged += Leaders.Wake;
@@ -55,6 +55,7 @@ internal sealed class RecoveryModule
         if (IsOn)
         {
             Leaders.Start();
+            _checks.Start();
             _healer.Start();
         }
     }
@@ -63,6 +64,7 @@ internal sealed class RecoveryModule
     {
         await Leaders.DisposeAsync();
         await _healer.DisposeAsync();
+        await _checks.DisposeAsync();
         await _channels.DisposeAsync();
     }
 
