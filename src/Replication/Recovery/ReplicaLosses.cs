@@ -1,4 +1,3 @@
-using Compat.Log.Damage;
 using Compat.Replication.Metadata;
 using Compat.Replication.Partitions;
 using Compat.Wire;
@@ -20,6 +19,7 @@ internal sealed class ReplicaLosses(int brokerId, Uuid incarnationId, StartLosse
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<ReplicaId, Entry> _entries = [];
+    private readonly List<(Partition Partition, bool IsInSync)> _endedCopies = [];
     private MetadataImage _image = MetadataImage.Empty;
     private bool _isRegistered;
 
@@ -38,47 +38,78 @@ internal sealed class ReplicaLosses(int brokerId, Uuid incarnationId, StartLosse
         }
     }
 
-    /// <summary>What a replica is known to lack.</summary>
-    public LogLoss Of(ReplicaId id)
+    /// <summary>The state of a replica.</summary>
+    public ReplicaState StateOf(ReplicaId id)
     {
         lock (_lock)
         {
-            return _entries.GetValueOrDefault(id)?.Loss ?? LogLoss.None;
+            return _entries.GetValueOrDefault(id)?.State ?? ReplicaState.Whole;
         }
     }
 
-    /// <summary>Whether a replica serves with damage, because no whole copy exists.</summary>
-    public bool IsTolerated(ReplicaId id)
+    /// <summary>Whether a replica may lack records that its place in the metadata promises.</summary>
+    public bool MayLackRecords(ReplicaId id)
     {
         lock (_lock)
         {
-            return _entries.GetValueOrDefault(id)?.IsTolerated ?? false;
+            return _entries.GetValueOrDefault(id) is { HasReturned: false };
         }
     }
 
-    /// <summary>The withdrawn replicas that have damage before their end.</summary>
-    public List<ReplicaId> FindDamaged()
+    /// <summary>
+    /// Whether a tolerated leader has found no whole replica in its epoch. If its followers adopted the tolerance earlier, it could hand over to
+    /// one of them instead of the whole replica.
+    /// </summary>
+    public bool IsToleranceConfirmed(ReplicaId id, int leaderEpoch)
     {
         lock (_lock)
         {
-            return [.. _entries.Where(each => each.Value is { IsWithdrawn: true, Loss: LogLoss.Middle }).Select(each => each.Key)];
+            return _entries.GetValueOrDefault(id)?.ConfirmedLeaderEpoch == leaderEpoch;
         }
     }
 
-    /// <summary>Records what a replica lacks now.</summary>
-    /// <param name="id">The replica.</param>
-    /// <param name="loss">The loss.</param>
-    /// <param name="isTolerated">Whether it serves nevertheless, because no whole copy exists.</param>
-    public void Set(ReplicaId id, LogLoss loss, bool isTolerated = false)
+    /// <summary>Makes <see cref="IsToleranceConfirmed"/> true until the state or the epoch changes.</summary>
+    public void ConfirmTolerance(ReplicaId id, int leaderEpoch)
     {
         lock (_lock)
         {
-            bool isWithdrawn = _entries.GetValueOrDefault(id)?.IsWithdrawn ?? false;
-            _entries[id] = new Entry(loss) { IsTolerated = isTolerated, IsWithdrawn = isWithdrawn };
-            if (partitions.TryGet(id.TopicId, id.Partition, out Partition? partition))
-            {
-                partition.Log.IsDamageTolerated = isTolerated;
-            }
+            _entries.GetValueOrDefault(id)?.ConfirmedLeaderEpoch = leaderEpoch;
+        }
+    }
+
+    /// <summary>The open replicas that are damaged, copying or tolerated.</summary>
+    public List<(Partition Partition, ReplicaState State)> FindHealing()
+    {
+        lock (_lock)
+        {
+            return
+            [
+                .. from each in _entries
+                   where each.Value.State is ReplicaState.Damaged or ReplicaState.Copying or ReplicaState.Tolerated
+                   let partition = Find(each.Key)
+                   where partition is not null
+                   select (partition, each.Value.State),
+            ];
+        }
+    }
+
+    /// <summary>The replicas that may have files of a copy that has ended since the last call.</summary>
+    public List<(Partition Partition, bool IsInSync)> TakeEndedCopies()
+    {
+        lock (_lock)
+        {
+            List<(Partition, bool)> ended = [.. _endedCopies];
+            _endedCopies.Clear();
+            return ended;
+        }
+    }
+
+    /// <summary>Changes the state of a replica.</summary>
+    public void Set(ReplicaId id, ReplicaState state)
+    {
+        lock (_lock)
+        {
+            Enter(id, state);
         }
 
         Review();
@@ -95,9 +126,12 @@ internal sealed class ReplicaLosses(int brokerId, Uuid incarnationId, StartLosse
             if (!_isRegistered && image.Cluster.Brokers.GetValueOrDefault(brokerId)?.IncarnationId == incarnationId)
             {
                 _isRegistered = true;
-                foreach ((ReplicaId id, LogLoss loss) in start.Find(image, delta.ReplacedEpochOf(brokerId)))
+                foreach ((ReplicaId id, ReplicaState state) in start.Find(image, delta.ReplacedEpochOf(brokerId)))
                 {
-                    _entries.TryAdd(id, new Entry(loss));
+                    if (!_entries.ContainsKey(id))
+                    {
+                        Enter(id, state);
+                    }
                 }
             }
 
@@ -131,6 +165,26 @@ internal sealed class ReplicaLosses(int brokerId, Uuid incarnationId, StartLosse
         directories.MaybeReport();
     }
 
+    private Partition? Find(ReplicaId id) => partitions.TryGet(id.TopicId, id.Partition, out Partition? partition) ? partition : null;
+
+    private void Enter(ReplicaId id, ReplicaState state)
+    {
+        _entries[id] = new Entry(state) { IsWithdrawn = _entries.GetValueOrDefault(id)?.IsWithdrawn ?? false };
+        Find(id)?.Log.IsDamageTolerated = state == ReplicaState.Tolerated;
+        if (state == ReplicaState.Damaged)
+        {
+            EndCopy(id, isInSync: false);
+        }
+    }
+
+    private void EndCopy(ReplicaId id, bool isInSync)
+    {
+        if (Find(id) is { } partition)
+        {
+            _endedCopies.Add((partition, isInSync));
+        }
+    }
+
     private void Review(ReplicaId id, Entry entry)
     {
         if (!_image.Topics.TryGet(id.TopicId, out TopicImage? topic) || topic.Partition(id.Partition) is not { } state || !state.Replicas.Contains(brokerId))
@@ -140,21 +194,38 @@ internal sealed class ReplicaLosses(int brokerId, Uuid incarnationId, StartLosse
             return;
         }
 
-        bool mustWithdraw = state.Replicas.Length > 1 && (entry.Loss == LogLoss.Middle ? IsDamageAvoidable(entry, state) : CouldLeadTooEarly(id, state));
+        bool mustWithdraw = state.Replicas.Length > 1 && MustWithdraw(id, entry, state);
         if (mustWithdraw != entry.IsWithdrawn)
         {
             entry.IsWithdrawn = mustWithdraw;
-            directories.SetLost(new TopicPartition(topic.Name, id.Partition), id, mustWithdraw, state.DirectoryOf(brokerId));
+            directories.SetLost(new TopicPartition(topic.Name, id.Partition), id, mustWithdraw, state);
         }
 
-        if (!mustWithdraw && entry.Loss != LogLoss.Middle)
+        entry.HasReturned = !mustWithdraw && entry.State is not (ReplicaState.Damaged or ReplicaState.Tolerated);
+        if (!entry.HasReturned)
+        {
+            return;
+        }
+
+        if (entry.State != ReplicaState.Copying)
         {
             _entries.Remove(id);
         }
+        else if (state.Leader != PartitionRegistration.NoLeader && state.Isr.Contains(brokerId))
+        {
+            // A leader that was not seen in sync may have been elected before it had caught up.
+            _entries.Remove(id);
+            EndCopy(id, isInSync: state.Leader != brokerId);
+        }
     }
 
-    // A leader without a follower in sync stays, because it may have records that no other replica has.
-    private bool IsDamageAvoidable(Entry entry, PartitionRegistration state) => !entry.IsTolerated && (state.Leader != brokerId || state.Isr.Length > 1);
+    private bool MustWithdraw(ReplicaId id, Entry entry, PartitionRegistration state) => entry.State switch
+    {
+        // A leader without a follower in sync stays, because it may have records that no other replica has.
+        ReplicaState.Damaged => state.Leader != brokerId || state.Isr.Length > 1,
+        ReplicaState.Short or ReplicaState.Copying => !entry.HasReturned && CouldLeadTooEarly(id, state),
+        _ => false,
+    };
 
     // Under another leader, a short log is like that of any follower that lags. If it leads, the controller has found no better one.
     private bool CouldLeadTooEarly(ReplicaId id, PartitionRegistration state)
@@ -170,23 +241,32 @@ internal sealed class ReplicaLosses(int brokerId, Uuid incarnationId, StartLosse
             return !state.Replicas.All(replica => state.DirectoryOf(replica) == DirectoryIds.Lost && _image.Cluster.IsActive(replica));
         }
 
-        // The leader would add an emptied replica to the ISR for one of its earlier fetches.
-        _ = partitions.TryGet(id.TopicId, id.Partition, out Partition? partition);
-        if (state.Isr.Contains(brokerId) || partition is { HasClaimedMore: true })
+        // The leader would add an emptied replica to the ISR for one of its earlier fetches. In a later epoch, it may have done so already.
+        Partition? partition = Find(id);
+        if (partition is { HasClaimedMore: true } || partition?.LeaderEpoch > state.LeaderEpoch)
         {
             return true;
+        }
+
+        // Kafka adds a withdrawn replica too. Unless it has what it has claimed, it must leave the ISR first.
+        if (state.Isr.Contains(brokerId))
+        {
+            return partition is not { HasRegainedEnd: true };
         }
 
         // Kafka's controller leaves a lost replica among the eligible ones.
         return state.EligibleLeaderReplicas.Contains(brokerId) && partition is not { HasReachedLeader: true };
     }
 
-    private sealed class Entry(LogLoss loss)
+    private sealed class Entry(ReplicaState state)
     {
-        public LogLoss Loss => loss;
-
-        public bool IsTolerated { get; init; }
+        public ReplicaState State => state;
 
         public bool IsWithdrawn { get; set; }
+
+        /// <summary>Whether a short or copying replica has become an ordinary follower that lags.</summary>
+        public bool HasReturned { get; set; }
+
+        public int? ConfirmedLeaderEpoch { get; set; }
     }
 }
