@@ -45,7 +45,7 @@ public sealed partial class KRaftQuorum
             }
             StopIfFailing(() =>
             {
-                _core.CanDecide = _feed.BusyFor.TotalMilliseconds < _options.FetchTimeoutMs;
+                _core.CanDecide = _feed.BusyFor.TotalMilliseconds < _options.FetchTimeoutMs && CanServeLog && !_hasHungDisk;
                 input(_core);
                 Execute();
             });
@@ -72,6 +72,7 @@ public sealed partial class KRaftQuorum
             return;
         }
         PublishCurrentUntil();
+        _isOnlyVoter = _core.IsOnlyVoter;
         if (_wantsFlush)
         {
             _wantsFlush = false;
@@ -130,7 +131,10 @@ public sealed partial class KRaftQuorum
                 _wantsFlush = true;
                 break;
             case TruncateLog truncate:
-                _log.TruncateTo(truncate.Offset);
+                Truncate(truncate.Offset);
+                break;
+            case ReportRejected rejected:
+                ReportLeaderDamage(_leader.LeaderId, $"its batch at offset {rejected.Offset} is corrupt", RejectionGrace);
                 break;
             case Commit commit:
                 Commit(commit.HighWatermark);
@@ -174,14 +178,17 @@ public sealed partial class KRaftQuorum
         Interlocked.Exchange(ref _highWatermark, highWatermark);
         _waiters.Reach(highWatermark);
         _feed.Commit(highWatermark);
+        _rejections.End();
     }
 
-    private QuorumReply Fill(QuorumReply answer) => answer switch
+    private void Truncate(long offset)
     {
-        FetchLogReply { ReadFrom: { } from } fetch => fetch with { Records = _log.Read(from, fetch.MaxBytes) },
-        FetchSnapshotReply { Error: ErrorCode.None } piece => _log.ReadSnapshot(piece),
-        _ => answer,
-    };
+        _log.TruncateTo(offset);
+        if (offset <= _damage?.Offset)
+        {
+            EndDamage();
+        }
+    }
 
     private void Store(StoreSnapshotPiece piece)
     {
@@ -195,12 +202,14 @@ public sealed partial class KRaftQuorum
             VoterSet voters = _log.InstallSnapshot(piece.Id);
             Interlocked.Exchange(ref _highWatermark, piece.Id.Offset);
             _core.SnapshotInstalled(piece.Id, voters, Now);
+            EndDamage();
         }
         catch (MetadataException)
         {
             // The transfer was corrupt, so the snapshot is fetched again.
             _log.DiscardSnapshot(piece.Id);
             _core.SnapshotRejected(Now);
+            ReportLeaderDamage(_leader.LeaderId, $"its snapshot {piece.Id} is corrupt");
         }
     }
 
@@ -237,6 +246,10 @@ public sealed partial class KRaftQuorum
     {
         core.Receive(from, correlationId, answer, Now);
         NoteReportedLeader(answer.Leader);
+        if (answer.Error == ErrorCode.CorruptMessage)
+        {
+            ReportLeaderDamage(answer.Leader.LeaderId, answer is FetchSnapshotReply ? "it cannot read its snapshot" : $"it cannot read offset {core.Log.EndOffset}");
+        }
     });
 
     private void OnFailure(int nodeId, long correlationId, RequestFailure failure) => Step(core => core.Fail(nodeId, correlationId, failure, Now));

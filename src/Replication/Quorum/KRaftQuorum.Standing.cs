@@ -17,6 +17,10 @@ public sealed partial class KRaftQuorum
 
     private long _confirmations;
     private long _ownIdReportedUntilMs = long.MinValue;
+    private volatile bool _isOnlyVoter;
+
+    /// <summary>Whether this node is the only voter. It takes no lock.</summary>
+    internal bool IsOnlyVoter => _isOnlyVoter;
 
     /// <summary>Whether other nodes report a leader with this node's id, which is then another process.</summary>
     public bool HasLeaderWithSameId

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Compat.Client.Peers;
 using Compat.Log;
+using Compat.Platform;
 using Compat.Platform.Files;
 using Compat.Replication.Metadata;
 using Compat.Replication.Quorum.Core;
@@ -56,10 +57,13 @@ public sealed partial class KRaftQuorum : IMetadataQuorum
         _stateFile = new QuorumStateFile(context.Storage, _log.DirectoryPath);
         BootstrapRecords = files.Formatting.BootstrapRecords;
         FlushedEndAtOpen = options.CanBeVoter ? _log.EndOffset : 0;
+        _damageReports = new RepeatedFailure(context.Time);
+        _rejections = new RepeatedFailure(context.Time);
+        var registered = new RegisteredNodes(_log);
         _core = new QuorumCore(options, _log.Index(), files.Voters, random)
         {
             HasHadMetadata = files.IsLost,
-            HasReached = new RegisteredNodes(_log).HasReached,
+            HasReached = (nodeId, offset) => HasReached(registered, nodeId, offset),
         };
         _highWatermark = _core.HighWatermark;
         _feed = new CommittedFeed(_log, context.Time) { Failed = Stop };
@@ -247,13 +251,18 @@ public sealed partial class KRaftQuorum : IMetadataQuorum
             throw new ArgumentException($"A snapshot up to {id.Offset} would pass the high watermark {HighWatermark}.", nameof(id));
         }
         VoterSet voters;
+        Damage? covered;
         lock (_gate)
         {
             voters = _core.VoterHistory.Before(id.Offset);
+            covered = id.Offset > _damage?.Offset ? _damage : null;
         }
-        return LatestSnapshot is { } latest && latest.CompareTo(id) >= 0
-            ? null
-            : _log.CreateSnapshot(id, lastContainedLogTimestampMs, voters, OnSnapshotCreated);
+
+        // The latest snapshot may be the damaged file, so it is written again.
+        bool isNeeded = LatestSnapshot is not { } latest || latest.CompareTo(id) < 0 || (latest == id && covered is { IsReplaced: false });
+        return isNeeded
+            ? _log.CreateSnapshot(id, lastContainedLogTimestampMs, voters, covered is null ? OnSnapshotCreated : created => Heal(covered, created))
+            : null;
     }
 
     /// <inheritdoc/>

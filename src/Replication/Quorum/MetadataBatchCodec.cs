@@ -1,5 +1,6 @@
 using System.Buffers;
 using Compat.Replication.Metadata;
+using Compat.Wire;
 using Compat.Wire.Records;
 
 namespace Compat.Replication.Quorum;
@@ -57,12 +58,34 @@ public static class MetadataBatchCodec
         return records;
     }
 
+    /// <summary>The batches before the first one that is incomplete, or has a broken header or a wrong checksum.</summary>
+    internal static List<RecordBatch> IntactBatches(ReadOnlyMemory<byte> records)
+    {
+        var intact = new List<RecordBatch>();
+        try
+        {
+            foreach (RecordBatch batch in new RecordBatches(records))
+            {
+                if (!batch.IsCrcValid())
+                {
+                    break;
+                }
+                intact.Add(batch);
+            }
+        }
+        catch (WireFormatException)
+        {
+            // The header has an impossible length or magic.
+        }
+        return intact;
+    }
+
     /// <summary>Checks a batch's CRC. Nothing may be served from a corrupt log.</summary>
     internal static void ThrowIfDamaged(RecordBatch batch)
     {
         if (!batch.IsCrcValid())
         {
-            throw new MetadataException($"The metadata batch at offset {batch.BaseOffset} has a wrong checksum.");
+            throw MetadataException.OfDamage($"The metadata batch at offset {batch.BaseOffset} has a wrong checksum.");
         }
     }
 }

@@ -13,7 +13,7 @@ using Compat.Wire.Records;
 namespace Compat.Replication.Quorum;
 
 /// <summary>The log of the partition <c>__cluster_metadata-0</c>, with its snapshots.</summary>
-internal sealed class MetadataLog(MetadataQuorumOptions options, LogContext context, PartitionLog log, MetadataSnapshots snapshots, FlushedOffsetFile flushed)
+internal sealed partial class MetadataLog(MetadataQuorumOptions options, LogContext context, PartitionLog log, MetadataSnapshots snapshots, FlushedOffsetFile flushed)
 {
     public static TopicPartition TopicPartition { get; } = new(TopicName.ClusterMetadata, 0);
 
@@ -24,6 +24,9 @@ internal sealed class MetadataLog(MetadataQuorumOptions options, LogContext cont
     public long StartOffset => log.LogStartOffset;
 
     public long EndOffset => log.LogEndOffset;
+
+    /// <summary>The first offset that is still in a file. A start reads the log from there.</summary>
+    public long FirstStoredOffset => log.FirstSegmentOffset;
 
     /// <summary>Whether the log was longer at its clean close. After a crash, the same signs can come from a power failure that has cost no flushed record.</summary>
     public bool HasLostEnd => options.WasCleanlyShutDown && log.LossAtOpen != LogLoss.None;
@@ -86,9 +89,6 @@ internal sealed class MetadataLog(MetadataQuorumOptions options, LogContext cont
 
     public void AdvanceHighWatermark(long offset) => log.AdvanceHighWatermark(offset);
 
-    /// <summary>The batches from an offset to the end of the log as it is now.</summary>
-    public IEnumerable<RecordBatch> ReadBatches(long fromOffset) => log.ReadBatches(fromOffset);
-
     /// <summary>The first start of an epoch at or after an offset; <see cref="long.MaxValue"/> if there is none.</summary>
     /// <remarks>The log's start counts for the offsets below it, whose epochs are unknown.</remarks>
     public long FindEpochStartFrom(long offset) => log.Epochs
@@ -110,41 +110,6 @@ internal sealed class MetadataLog(MetadataQuorumOptions options, LogContext cont
     {
         log.TruncateTo(offset);
         flushed.LimitTo(log.LogEndOffset);
-    }
-
-    /// <summary>Reads whole batches from an offset, at least one.</summary>
-    public ReadOnlyMemory<byte> Read(long fromOffset, int maxBytes)
-    {
-        using LogReadResult result = log.Read(fromOffset, maxBytes, FetchIsolation.LogEnd, minOneBatch: true);
-        // A snapshot has replaced records that were just deleted, and the next response names it.
-        return result.ErrorCode == ErrorCode.None ? result.Records.Memory
-            : fromOffset < StartOffset ? ReadOnlyMemory<byte>.Empty
-            : throw new IOException($"The metadata log cannot be read at offset {fromOffset}: {result.ErrorCode}");
-    }
-
-    /// <summary>Fills a response with its chunk of the snapshot, or with an error.</summary>
-    public FetchSnapshotReply ReadSnapshot(FetchSnapshotReply answer)
-    {
-        if (Snapshots.SizeOf(answer.SnapshotId) is not { } size)
-        {
-            return answer with { Error = ErrorCode.SnapshotNotFound };
-        }
-        if (answer.Position < 0 || answer.Position >= size)
-        {
-            return answer with { Error = ErrorCode.PositionOutOfRange };
-        }
-        try
-        {
-            using IStorageFile file = context.Storage.Open(Snapshots.PathOf(answer.SnapshotId), StorageOpenMode.Existing);
-            byte[] bytes = new byte[Math.Min(size - answer.Position, Math.Max(1, answer.MaxBytes))];
-            int read = file.Read(bytes, answer.Position);
-            return answer with { Size = size, Bytes = bytes.AsMemory(0, read) };
-        }
-        catch (FileNotFoundException)
-        {
-            // A newer snapshot has just replaced it.
-            return answer with { Error = ErrorCode.SnapshotNotFound };
-        }
     }
 
     /// <summary>Adds a piece to the temporary file of a snapshot that is fetched; position 0 begins it.</summary>
@@ -203,6 +168,19 @@ internal sealed class MetadataLog(MetadataQuorumOptions options, LogContext cont
                     onCreated(frozen);
                 }
             });
+
+    /// <summary>Starts a new segment, unless the active one is empty.</summary>
+    /// <exception cref="IOException">The device fails or is full.</exception>
+    public void Roll() => log.Roll();
+
+    /// <summary>Deletes the older snapshots, and the records that the newest one contains.</summary>
+    /// <exception cref="IOException">The device fails or is full.</exception>
+    public void DeleteBeforeLatestSnapshot()
+    {
+        Snapshots.DeleteOldest(_ => true);
+        DeleteRecordsBefore(Snapshots.Latest!.Value);
+        context.Storage.FlushDirectory(DirectoryPath);
+    }
 
     /// <summary>Closes the files without a write.</summary>
     public void Abandon() => log.Abandon();
@@ -280,9 +258,14 @@ internal sealed class MetadataLog(MetadataQuorumOptions options, LogContext cont
             || (options.MaxRetentionMs >= 0 && IsOlder(oldest, oldestMs)));
         if (start is { } snapshot)
         {
-            log.DeleteRecordsBefore(snapshot.Offset);
-            log.DeleteOldSegments();
+            DeleteRecordsBefore(snapshot);
         }
+    }
+
+    private void DeleteRecordsBefore(OffsetAndEpoch snapshot)
+    {
+        log.DeleteRecordsBefore(snapshot.Offset);
+        log.DeleteOldSegments();
     }
 
     // An unreadable snapshot counts as old, and a newer one exists.

@@ -1,3 +1,4 @@
+using Compat.Platform;
 using Compat.Replication.Metadata;
 using Microsoft.Extensions.Logging;
 
@@ -15,6 +16,7 @@ public sealed partial class SnapshotGenerator : IMetadataPublisher
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly SerialWorker _worker;
+    private readonly RepeatedFailure _failure;
     private MetadataImage? _wanted;
     private long _lastSnapshotAt;
 
@@ -32,6 +34,7 @@ public sealed partial class SnapshotGenerator : IMetadataPublisher
         _time = time;
         _logger = logger;
         _worker = new SerialWorker("metadata snapshot", time, Emit);
+        _failure = new RepeatedFailure(time);
         _lastSnapshotAt = time.GetTimestamp();
     }
 
@@ -50,6 +53,16 @@ public sealed partial class SnapshotGenerator : IMetadataPublisher
     /// <summary>Finishes the snapshot being written, if any.</summary>
     public Task StopAsync() => _worker.DrainAsync();
 
+    /// <summary>Takes a snapshot of the current image in the background, although none is due.</summary>
+    internal void Request()
+    {
+        if (_loader.Image is { Provenance: { IsOffsetBatchAligned: true, LastContainedOffset: >= 0 } } image)
+        {
+            Interlocked.CompareExchange(ref _wanted, image, null);
+            _worker.Signal();
+        }
+    }
+
     private bool IsDue() => _loader.BytesSinceSnapshot >= _options.MaxBytesBetweenSnapshots
         || (_options.MaxInterval > TimeSpan.Zero && _time.GetElapsedTime(_lastSnapshotAt) >= _options.MaxInterval);
 
@@ -66,6 +79,7 @@ public sealed partial class SnapshotGenerator : IMetadataPublisher
             using IMetadataSnapshotWriter? writer = _quorum.CreateSnapshot(id, provenance.LastContainedLogTimeMs);
             writer?.Append(image.ToRecords());
             writer?.Freeze();
+            _failure.End();
         }
         catch (ObjectDisposedException)
         {
@@ -73,8 +87,11 @@ public sealed partial class SnapshotGenerator : IMetadataPublisher
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // The log is still whole, so nothing is lost; the next one is due as usual.
-            LogFailed(id, e);
+            // The log is unchanged, so nothing is lost; the next one is due as usual.
+            if (_failure.ShouldLog(e.GetType().Name))
+            {
+                LogFailed(id, e);
+            }
         }
     }
 

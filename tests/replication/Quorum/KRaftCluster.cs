@@ -6,7 +6,6 @@ using Compat.Replication.Quorum;
 using Compat.Replication.Tests.Peers;
 using Compat.Wire;
 using Compat.Wire.Messages;
-using Microsoft.Extensions.Logging.Abstractions;
 using static Compat.Replication.Tests.Metadata.Records;
 
 namespace Compat.Replication.Tests.Quorum;
@@ -28,6 +27,9 @@ internal sealed class KRaftCluster : IAsyncDisposable
     /// <summary>What stands between the nodes and their disks.</summary>
     public Dictionary<int, LeverStorage> Storages { get; } = [];
 
+    /// <summary>What each node has logged since its last start.</summary>
+    public Dictionary<int, ListLogger<SnapshotGenerator>> Logs { get; } = [];
+
     public SimulatedNetwork Network => _network;
 
     /// <summary>Whether new disks have the voters, as after <c>kafka-storage format --initial-controllers</c>, and the settings do not.</summary>
@@ -38,6 +40,9 @@ internal sealed class KRaftCluster : IAsyncDisposable
 
     /// <summary>Whether controllers that do not vote ask to.</summary>
     public bool JoinByThemselves { get; init; }
+
+    /// <summary>A long timeout keeps the leader on a busy machine, until it resigns or its connections break.</summary>
+    public int FetchTimeoutMs { get; init; } = 1_000;
 
     /// <summary>What a listener does with a batch, from the first one on.</summary>
     public Action<CommittedBatch>? OnBatch { get; set; }
@@ -50,8 +55,9 @@ internal sealed class KRaftCluster : IAsyncDisposable
         {
             MemoryStorage disk = _disks.TryGetValue(id, out MemoryStorage? left) ? left : _disks[id] = NewDisk(id);
             Storages[id] = new LeverStorage(disk);
+            Logs[id] = new ListLogger<SnapshotGenerator>();
             var quorum = new KRaftQuorum(
-                OptionsOf(id), new LogContext(Storages[id], SteadyClock.Shared, new Random(id), NullLogger.Instance), new Random(id), _network.From(Host(id)));
+                OptionsOf(id), new LogContext(Storages[id], SteadyClock.Shared, new Random(id), Logs[id]), new Random(id), _network.From(Host(id)));
             var listener = new RecordingListener { OnBatch = OnBatch };
             Running[id] = (quorum, listener);
             Serve(id, quorum);
@@ -201,7 +207,7 @@ internal sealed class KRaftCluster : IAsyncDisposable
         BootstrapServers = IsFormattedWithVoters ? [.. Enumerable.Range(1, _voters).Select(voter => (Host(voter), Port))] : [],
         HasUnknownVoters = IsFormattedWithVoters,
         Endpoints = IsController(id) ? [EndpointOf(id)] : [],
-        FetchTimeoutMs = 1_000,
+        FetchTimeoutMs = FetchTimeoutMs,
         ElectionTimeoutMs = 500,
         FetchSnapshotMaxBytes = 100,
     };

@@ -49,6 +49,7 @@ internal sealed class MetadataModule : IBrokerIdentity
             AsksReplicas = node.Options.Repairs.HasFlag(Repairs.Replicas),
         };
         Snapshots = new SnapshotGenerator(Quorum, Loader, new SnapshotOptions(node.Config.Read), node.Time, node.Logger<SnapshotGenerator>());
+        Quorum.RequestSnapshot = Snapshots.Request;
         Events = new MetadataEvents(node.NodeId, () => Controller.IsActive, node.Time);
         DeletedTopics = new DeletedTopics(node.Logger<AutoTopicCreator>());
         Heartbeats = new ControllerChannel(Controller, Quorum.GuessLeader, AddressOfController, node.Peers);

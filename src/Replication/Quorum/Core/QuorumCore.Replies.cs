@@ -55,11 +55,11 @@ internal sealed partial class QuorumCore
         var batches = new List<RecordBatch>();
         long end = Log.EndOffset;
         int epoch = Log.LastEpoch;
-        foreach (RecordBatch batch in new RecordBatches(records))
+        foreach (RecordBatch batch in MetadataBatchCodec.IntactBatches(records))
         {
             bool continues = batch.BaseOffset == end && batch.LastOffsetDelta >= 0
                 && batch.PartitionLeaderEpoch >= epoch && batch.PartitionLeaderEpoch <= Epoch;
-            if (!continues || !batch.IsCrcValid())
+            if (!continues)
             {
                 break;
             }
@@ -75,6 +75,10 @@ internal sealed partial class QuorumCore
             {
                 Emit(new FlushLog());
             }
+        }
+        else if (!records.IsEmpty)
+        {
+            Emit(new ReportRejected(end));
         }
         return length > 0 || records.IsEmpty;
     }

@@ -16,6 +16,9 @@ internal sealed record AppendToLog(ReadOnlyMemory<byte> Batches, int Epoch) : Qu
 /// <summary>Flush the log to its end, and report that with <see cref="QuorumCore.Flushed"/>. It may run asynchronously.</summary>
 internal sealed record FlushLog : QuorumEffect;
 
+/// <summary>The leader's batch at an offset is corrupt, or does not continue the log. It is fetched again.</summary>
+internal sealed record ReportRejected(long Offset) : QuorumEffect;
+
 /// <summary>Truncate the log to an offset.</summary>
 internal sealed record TruncateLog(long Offset) : QuorumEffect;
 
