@@ -87,6 +87,8 @@ public sealed class DisposableStorage(IStorage files) : IStorage
 
         public bool IsFlushUnsupported => file.IsFlushUnsupported;
 
+        public int FlushProgress => file.FlushProgress;
+
         public bool IsDeleted => file.IsDeleted;
 
         public int Read(Span<byte> destination, long position) => file.Read(destination, position);

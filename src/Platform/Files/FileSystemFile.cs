@@ -13,6 +13,7 @@ internal sealed partial class FileSystemFile(SafeFileHandle handle, string path)
 
     // The lowest position that this handle has written since its last flush. It only paces the flush, so a lost update is harmless.
     private long _writtenFrom = NothingWritten;
+    private int _flushedSlices;
 
     public long Length => RandomAccess.GetLength(handle);
 
@@ -21,6 +22,8 @@ internal sealed partial class FileSystemFile(SafeFileHandle handle, string path)
     public bool IsDeleted => FileStatus.IsDeleted(handle, path);
 
     public bool IsFlushUnsupported { get; private set; }
+
+    public int FlushProgress => Volatile.Read(ref _flushedSlices);
 
     public int Read(Span<byte> destination, long position)
     {
@@ -70,7 +73,7 @@ internal sealed partial class FileSystemFile(SafeFileHandle handle, string path)
     {
         if (Interlocked.Exchange(ref _writtenFrom, NothingWritten) is not NothingWritten and long from)
         {
-            SlicedFlush.Run(handle, path, from, Length);
+            SlicedFlush.Run(handle, path, from, Length, () => Interlocked.Increment(ref _flushedSlices));
         }
 
         IsFlushUnsupported |= !FileSystemStorage.Flush(handle, path);

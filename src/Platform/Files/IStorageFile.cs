@@ -31,6 +31,9 @@ public interface IStorageFile : IDisposable
     /// <summary>Whether a flush had no effect, because the file system cannot flush files.</summary>
     bool IsFlushUnsupported => false;
 
+    /// <summary>A count that grows while a long flush makes progress; constant if the platform cannot tell.</summary>
+    int FlushProgress => 0;
+
     /// <summary>A flush for <see cref="FlushBatch"/>, which may leave the data in the device's cache.</summary>
     void WriteBack() => Flush();
 

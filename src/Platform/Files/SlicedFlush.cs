@@ -15,7 +15,7 @@ internal static partial class SlicedFlush
     /// <summary>Flushes all but the last slice of a range, which is left to the caller's <c>fsync</c>.</summary>
     /// <returns>The position at which the part for the <c>fsync</c> begins.</returns>
     /// <exception cref="IOException">The device fails. Linux reports that only once, so the <c>fsync</c> would succeed.</exception>
-    public static long Run(SafeFileHandle file, string path, long from, long to)
+    public static long Run(SafeFileHandle file, string path, long from, long to, Action? onSlice = null)
     {
         if (!Capabilities.HasRangeFlush || to - from <= SliceBytes)
         {
@@ -26,6 +26,7 @@ internal static partial class SlicedFlush
         while (position + SliceBytes < to && TryFlushSlice(file, path, position))
         {
             position += SliceBytes;
+            onSlice?.Invoke();
         }
 
         return Math.Max(from, position);

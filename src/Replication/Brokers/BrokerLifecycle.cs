@@ -50,6 +50,7 @@ public sealed partial class BrokerLifecycle(
     private volatile bool _wantsShutdown;
     private volatile Uuid[] _reported = [];
     private volatile bool _isFencedForSpace;
+    private volatile bool _hasHungDisk;
 
     /// <summary>Raised when <see cref="IsWithdrawn"/> has become true.</summary>
     public event Action? Withdrawn;
@@ -68,15 +69,19 @@ public sealed partial class BrokerLifecycle(
 
     /// <summary>
     /// True while this node is suspended and a controller has fenced it. The cluster continues without it, so its answers would be out of date.
-    /// Without a controller, as when all disks are full, the broker keeps serving reads.
+    /// Without a controller, as when all disks are full, the broker keeps serving reads. Also true after <see cref="SetDiskHung"/>.
     /// </summary>
-    public bool IsWithdrawn => _isFencedForSpace && IsSuspended();
+    public bool IsWithdrawn => _hasHungDisk || (_isFencedForSpace && IsSuspended());
 
     /// <summary>The registration's epoch, which fences the requests of earlier processes; -1 before the registration.</summary>
     public long BrokerEpoch => Interlocked.Read(ref _brokerEpoch);
 
     /// <summary>True if other active brokers could take over this one's leaderships.</summary>
     public bool HasSuccessors => Volatile.Read(ref _image).Cluster.Brokers.Values.Any(broker => broker.IsActive && broker.Id != options.BrokerId);
+
+    /// <summary>Whether this broker is in the ISR of a partition together with another one.</summary>
+    internal bool SharesIsr => Volatile.Read(ref _image).Topics.AllPartitions()
+        .Any(each => each.Partition.Isr.Length > 1 && each.Partition.Isr.Contains(options.BrokerId));
 
     /// <summary>True once a controller has unfenced this process. Before that it leads nothing.</summary>
     public bool IsAdmitted => _serving.Task.IsCompletedSuccessfully;
@@ -144,6 +149,20 @@ public sealed partial class BrokerLifecycle(
 
     /// <summary>Sends a heartbeat at once, for example after a directory failure or a controller change.</summary>
     public void SendNow() => _loop.Wake();
+
+    /// <summary>
+    /// Asks to be fenced and refuses clients while a disk hangs. It waits for no confirmation, because the hang can block the heartbeats too. The session
+    /// then expires.
+    /// </summary>
+    internal void SetDiskHung(bool isHung)
+    {
+        _hasHungDisk = isHung;
+        _loop.Wake();
+        if (isHung)
+        {
+            Withdrawn?.Invoke();
+        }
+    }
 
     /// <inheritdoc/>
     public void OnMetadataUpdate(MetadataDelta delta, MetadataImage image)
@@ -238,8 +257,8 @@ public sealed partial class BrokerLifecycle(
     private async Task<TimeSpan> HeartbeatAsync(CancellationToken stopping)
     {
         bool wantsShutdown = _wantsShutdown;
-        bool wantsFence = IsSuspended();
-        _isFencedForSpace &= wantsFence;
+        bool lacksSpace = IsSuspended();
+        _isFencedForSpace &= lacksSpace;
         if (_isFencedForSpace && !wantsShutdown)
         {
             // A fenced broker stays fenced without heartbeats.
@@ -249,7 +268,7 @@ public sealed partial class BrokerLifecycle(
 
         // The offset is read first, because the losses are known once the image has the registration.
         long offset = Volatile.Read(ref _image).Provenance.LastContainedOffset;
-        bool staysFenced = wantsFence || (!IsAdmitted && HasUnreportedLoss());
+        bool staysFenced = lacksSpace || _hasHungDisk || (!IsAdmitted && HasUnreportedLoss());
         using PeerResult<BrokerHeartbeatResponse> answer = await controller.SendAsync(
             PeerRequest.From(ApiKey.BrokerHeartbeat, 0, options.HeartbeatInterval, version => Heartbeat(version, offset, wantsShutdown, staysFenced, offline)),
             stopping).ConfigureAwait(false);
@@ -258,7 +277,7 @@ public sealed partial class BrokerLifecycle(
             return Failed("send a heartbeat", answer.IsAnswered ? answer.Response.ErrorCode : null, answer.Reason);
         }
         _reported = offline;
-        if (wantsFence && answer.Response.IsFenced && !_isFencedForSpace)
+        if (lacksSpace && answer.Response.IsFenced && !_isFencedForSpace)
         {
             _isFencedForSpace = true;
             LogWithdrawn(options.BrokerId);

@@ -65,6 +65,26 @@ public sealed class BrokerLifecycleTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_broker_with_a_hung_disk_refuses_clients_and_asks_to_be_fenced_until_the_disk_responds()
+    {
+        Task start = _lifecycle.StartAsync();
+        Publish(Broker(1, epoch: 7));
+        await start;
+        int withdrawals = 0;
+        _lifecycle.Withdrawn += () => withdrawals++;
+
+        _lifecycle.SetDiskHung(true);
+        Assert.Equal((true, 1), (_lifecycle.IsWithdrawn, withdrawals));
+        await HeartbeatAsync(wantsFence: true);
+
+        _lifecycle.SetDiskHung(false);
+        Assert.False(_lifecycle.IsWithdrawn);
+        await HeartbeatAsync(wantsFence: false);
+
+        Task HeartbeatAsync(bool wantsFence) => Eventually.True(() => _controller.Heartbeats is [.., var last] && last.WantFence == wantsFence);
+    }
+
+    [Fact]
     public async Task A_former_process_in_the_image_is_not_this_one()
     {
         MetadataRecord other = Broker(1, epoch: 4);

@@ -12,6 +12,7 @@ internal sealed class MembershipModule
     private readonly MetadataModule _metadata;
     private readonly StorageModule _storage;
     private readonly BrokerProbe _probe;
+    private readonly HungDiskMonitor _disks;
 
     public MembershipModule(NodeContext node, StorageModule storage, MetadataModule metadata)
     {
@@ -46,6 +47,19 @@ internal sealed class MembershipModule
             IsSuspended = () => metadata.Quorum.IsSuspended,
             HasControllerWithSameId = () => metadata.Quorum.HasLeaderWithSameId,
         };
+        string metadataDirectory = storage.Logs.MetadataDirectory.Path;
+        _disks = new HungDiskMonitor(
+            storage.FileOperations,
+            [.. storage.Logs.Directories.Select(directory => directory.Path), metadataDirectory],
+            metadata.Controller.SessionTimeout,
+            node.Time,
+            node.Logger<HungDiskMonitor>())
+        {
+            // The only controller cannot elect other leaders without its disk.
+            CanBeReplaced = directory => Lifecycle.SharesIsr && !(directory == metadataDirectory && metadata.Quorum.IsOnlyVoter),
+            SetHung = metadata.Quorum.SetDiskHung,
+            SetWithdrawn = Lifecycle.SetDiskHung,
+        };
         metadata.LeaderChanged += OnLeaderChange;
     }
 
@@ -63,6 +77,7 @@ internal sealed class MembershipModule
     /// <summary>Joins the cluster. A broker waits until it is unfenced.</summary>
     public async Task StartAsync(CancellationToken cancellation)
     {
+        _disks.Start();
         Registrar?.Start();
         Voters?.Start();
         if (Voters is not null && _node.Config.Quorum.HasOthers)
@@ -78,6 +93,7 @@ internal sealed class MembershipModule
 
     public async Task StopAsync()
     {
+        _disks.Dispose();
         await Lifecycle.DisposeAsync();
         await Run.DisposeAsync();
         if (Lifecycle.HasUnreportedLoss())

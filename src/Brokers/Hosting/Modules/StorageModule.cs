@@ -14,7 +14,7 @@ internal sealed class StorageModule
     {
         BrokerOptions options = node.Options;
         _disposable = options.Storage as DisposableStorage;
-        Context = new LogContext(options.Storage, options.Time, options.CreateRandom(), node.Logger<PartitionLog>())
+        Context = new LogContext(new WatchedStorage(options.Storage, FileOperations), options.Time, options.CreateRandom(), node.Logger<PartitionLog>())
         {
             Flushes = options.StartFlushes(options),
             // Clients may use half of the file descriptors. The last eighth is for the runtime, other brokers and briefly opened files.
@@ -28,6 +28,9 @@ internal sealed class StorageModule
             FlushOnClose = !options.IsEphemeral,
         });
     }
+
+    /// <summary>The operations on the log directories that are in progress.</summary>
+    public PendingOperations FileOperations { get; } = new();
 
     public LogContext Context { get; }
 
