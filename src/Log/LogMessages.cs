@@ -24,6 +24,11 @@ internal static partial class LogMessages
     [LoggerMessage(Level = LogLevel.Error, Message = "{Segment} is damaged: offsets from {FromOffset} to the end of the segment cannot be read (from position {Position})")]
     public static partial void EndDamaged(ILogger logger, Segment segment, long fromOffset, int position);
 
+    [LoggerMessage(Level = LogLevel.Error, Message = "Consumers of {Partition} get CORRUPT_MESSAGE at the offsets {FromOffset} to {ToOffset}, and no replica has a whole copy. "
+        + "Restore the log from a backup, or stop each group and move it past the damage: {SkipCommand}. "
+        + "If cleanup.policy includes delete, you can instead delete all records up to there: {DeleteCommand}")]
+    public static partial void ConsumersFail(ILogger logger, TopicPartition partition, long fromOffset, long toOffset, string skipCommand, string deleteCommand);
+
     [LoggerMessage(Level = LogLevel.Error, Message = "{Segment} is damaged: {Problem}")]
     public static partial void DamageFound(ILogger logger, Segment segment, string problem);
 

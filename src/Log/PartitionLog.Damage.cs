@@ -1,6 +1,7 @@
 using Compat.Log.Damage;
 using Compat.Log.Segments;
 using Compat.Platform.Files;
+using Compat.Wire;
 using Compat.Wire.Records;
 
 namespace Compat.Log;
@@ -8,6 +9,11 @@ namespace Compat.Log;
 /// <summary>Finds damage.</summary>
 public sealed partial class PartitionLog
 {
+    private static readonly TimeSpan RemedyInterval = TimeSpan.FromMinutes(1);
+
+    // The timestamp of the last remedy in the broker's log; long.MinValue if there was none.
+    private long _remedyLoggedAt = long.MinValue;
+
     /// <summary>Whether damage in this log would stay, because no other replica can be whole.</summary>
     public bool IsDamageFinal => !HasOtherReplicas || IsDamageTolerated;
 
@@ -45,9 +51,21 @@ public sealed partial class PartitionLog
         }
     }
 
-    /// <summary>Reports that a read has failed. A concurrent truncation can cause that too, so only <see cref="HasDamage"/> is proof.</summary>
+    /// <summary>
+    /// Reports that a read has failed. A concurrent truncation can cause that too, so only <see cref="HasDamage"/> is proof. Later reads verify
+    /// the suspected segments again.
+    /// </summary>
     /// <param name="offset">The offset that was read; null if it is unknown.</param>
-    internal void SuspectDamage(long? offset) => _context.OnDamageSuspected?.Invoke(this, offset);
+    internal void SuspectDamage(long? offset)
+    {
+        SegmentList segments = Segments;
+        foreach (Segment segment in offset is { } known ? segments.AsSpan().Slice(Math.Max(0, segments.FloorIndex(known)), 1) : segments.AsSpan())
+        {
+            segment.Verified.Clear();
+        }
+
+        _context.OnDamageSuspected?.Invoke(this, offset);
+    }
 
     /// <summary>Reads segments with their checksums, and logs the first damage.</summary>
     /// <param name="offset">An offset of the one segment to read; null for all segments.</param>
@@ -67,7 +85,7 @@ public sealed partial class PartitionLog
             Segment segment = segments[index];
             try
             {
-                string? damage = SegmentCheck.FindDamage(segment, LimitOf(segment, end), gaps);
+                string? damage = SegmentCheck.FindDamage(segment, BoundsOf(segments, index, end), gaps);
                 if (cuts != Cuts || IsClosed)
                 {
                     return null;
@@ -75,6 +93,7 @@ public sealed partial class PartitionLog
 
                 if (damage is not null && Contains(segment))
                 {
+                    segment.Verified.Clear();
                     LogMessages.DamageFound(_context.Logger, segment, damage);
                     return true;
                 }
@@ -97,6 +116,50 @@ public sealed partial class PartitionLog
     /// <param name="to">The offset after the range.</param>
     /// <exception cref="IOException">The device fails.</exception>
     internal bool HasBatchIn(long from, long to) => FindHeaderFrom(Math.Max(from, LogStartOffset))?.BaseOffset < to;
+
+    private LogReadResult Refuse(long offset, DamagedRange damage, SegmentBounds bounds, FetchIsolation isolation, LogOffsetMetadata end)
+    {
+        long from = Math.Min(damage.FromOffset, offset);
+        long to = Math.Max(offset + 1, Math.Min(damage.ToOffset, bounds.EndOffset));
+        bool isFinal = ReportDamage(damage, bounds);
+        bool isConsumer = isolation != FetchIsolation.LogEnd;
+        if (isConsumer && isFinal)
+        {
+            LogRemedy(from, to);
+        }
+
+        // At this error, every client asks for the leader again and retries without telling its application.
+        ErrorCode code = isConsumer && !isFinal ? ErrorCode.NotLeaderOrFollower : ErrorCode.CorruptMessage;
+        return Result(code, RecordsPayload.Empty, end, null) with { DamagedOffsets = (from, to) };
+    }
+
+    // Returns whether the damage stays. The verified ranges remain valid, because none of them covers it.
+    private bool ReportDamage(DamagedRange damage, SegmentBounds bounds)
+    {
+        if (damage.IsOldFormat)
+        {
+            return true;
+        }
+
+        _context.OnDamageSuspected?.Invoke(this, bounds.BaseOffset);
+        return IsDamageFinal;
+    }
+
+    private void LogRemedy(long from, long to)
+    {
+        long last = Volatile.Read(ref _remedyLoggedAt);
+        bool isDue = last == long.MinValue || _context.Time.GetElapsedTime(last) >= RemedyInterval;
+        if (!isDue || Interlocked.CompareExchange(ref _remedyLoggedAt, _context.Time.GetTimestamp(), last) != last)
+        {
+            return;
+        }
+
+        (string topic, int partition) = (TopicPartition.Topic, TopicPartition.Partition);
+        string skip = $"compat consumer-groups --bootstrap-server HOST:PORT --group GROUP --topic {topic}:{partition} --reset-offsets --to-offset {to} --execute";
+        string delete = $$"""echo '{"version":1,"partitions":[{"topic":"{{topic}}","partition":{{partition}},"offset":{{to}}}]}'"""
+            + " | compat delete-records --bootstrap-server HOST:PORT --offset-json-file /dev/stdin";
+        LogMessages.ConsumersFail(_context.Logger, TopicPartition, from, to - 1, skip, delete);
+    }
 
     private bool Contains(Segment segment)
     {

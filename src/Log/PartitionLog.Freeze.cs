@@ -22,7 +22,7 @@ public sealed partial class PartitionLog
         {
             if (segment.Size > 0)
             {
-                segments.Add(new FrozenSegment(segment.Records));
+                segments.Add(new FrozenSegment(segment.Records, segment.BaseOffset));
             }
         }
 

@@ -43,15 +43,25 @@ public sealed partial class PartitionLog
 
     /// <summary>The first record at or after a timestamp, or null. The result is exact, because the record's batch is read.</summary>
     /// <param name="timestamp">ms since 1970.</param>
-    /// <exception cref="IOException">The device fails.</exception>
+    /// <exception cref="IOException">The device fails, or the search meets damage while another replica may be whole.</exception>
     public OffsetByTimestamp? OffsetForTimestamp(long timestamp)
     {
+        LogOffsetMetadata end = Volatile.Read(ref _end);
         SegmentList segments = Volatile.Read(ref _segments);
         long start = LogStartOffset;
         for (int index = 0; index < segments.Count; index++)
         {
             Segment segment = segments[index];
-            if (segment.SettledMaximum.Timestamp >= timestamp && FirstAtOrAfter(segment, timestamp, start) is { } found)
+
+            // A rebuilt index lacks the timestamps of damaged batches.
+            if (segment.SettledMaximum.Timestamp < timestamp && (IsDamageFinal || !segment.HasKnownDamage))
+            {
+                continue;
+            }
+
+            // The time index gives an offset below which all timestamps are lower. The scan of the batches starts there.
+            long from = Math.Max(segment.OffsetBelowTimestamp(timestamp), start);
+            if (FirstInBatches(segment, BoundsOf(segments, index, end), from, timestamp, start) is { } found)
             {
                 return found;
             }
@@ -67,14 +77,19 @@ public sealed partial class PartitionLog
     /// <exception cref="IOException">The device fails.</exception>
     public OffsetByTimestamp? OffsetOfMaxTimestamp()
     {
-        Segment? latest = null;
-        foreach (Segment segment in Volatile.Read(ref _segments).AsSpan())
+        SegmentList segments = Volatile.Read(ref _segments);
+        int latest = 0;
+        for (int index = 1; index < segments.Count; index++)
         {
-            latest = latest is null || segment.SettledMaximum.Timestamp > latest.SettledMaximum.Timestamp ? segment : latest;
+            latest = segments[index].SettledMaximum.Timestamp > segments[latest].SettledMaximum.Timestamp ? index : latest;
         }
 
-        TimestampOffset maximum = latest!.SettledMaximum;
-        return maximum.Timestamp < 0 ? null : FirstInBatches(latest, maximum.Offset, maximum.Timestamp, start: 0);
+        TimestampOffset maximum = segments[latest].SettledMaximum;
+
+        // The maximum can belong to a batch whose append has not published the log end yet.
+        SegmentBounds bounds = BoundsOf(segments, latest, Volatile.Read(ref _end));
+        bounds = latest + 1 < segments.Count ? bounds : bounds with { EndOffset = long.MaxValue };
+        return maximum.Timestamp < 0 ? null : FirstInBatches(segments[latest], bounds with { Size = segments[latest].Size }, maximum.Offset, maximum.Timestamp, start: 0);
     }
 
     /// <summary>The end offset of a leader epoch (KIP-101).</summary>
@@ -83,34 +98,39 @@ public sealed partial class PartitionLog
     /// <summary>The leader epoch of the record at an offset, -1 when it is not known.</summary>
     public int EpochForOffset(long offset) => _epochs.EpochFor(offset);
 
-    // The time index gives an offset below which all timestamps are lower. The scan of the batches starts there.
-    private static OffsetByTimestamp? FirstAtOrAfter(Segment segment, long timestamp, long start) =>
-        FirstInBatches(segment, Math.Max(segment.OffsetBelowTimestamp(timestamp), start), timestamp, start);
-
-    private static OffsetByTimestamp? FirstInBatches(Segment segment, long fromOffset, long timestamp, long start)
+    private OffsetByTimestamp? FirstInBatches(Segment segment, SegmentBounds bounds, long fromOffset, long timestamp, long start)
     {
-        int size = segment.Size;
-        if (size == 0)
+        int cuts = segment.Records.Cuts;
+        int limit = Math.Min(bounds.Size, segment.Size);
+        if (limit == 0)
         {
             return null;
         }
 
         using SharedFile file = segment.Records.Acquire();
-        // Scan the headers, and read a whole batch only if it can contain the record.
-        Span<byte> buffer = stackalloc byte[BatchHeaderScanner.BufferSize];
-        BatchHeaderScanner scanner = new(file.File, segment.StartOfSearch(fromOffset, size), size, buffer);
-        while (scanner.MoveNext() || segment.TryPassDamage(file.File, size, buffer, ref scanner))
+        IntactSearch search = new(segment, file.File, bounds, limit, cuts);
+        for (long next = fromOffset; next < bounds.EndOffset && search.Find(next, maxBytes: 0, timestamp) is { } batches;)
         {
-            if (scanner.Current.MaxTimestamp < timestamp || scanner.Current.LastOffset < start)
+            if (batches.Damage is { } damage)
             {
+                // Another replica may have an earlier record of that time than those that follow here.
+                next = ReportDamage(damage, bounds) ? damage.ToOffset : throw new LogDamagedException($"{segment} is damaged from offset {damage.FromOffset} on.");
                 continue;
             }
 
-            using BatchReader reader = new(file.File, scanner.Position, scanner.NextPosition);
-            if (reader.MoveNext() && FirstInBatch(reader.Current, timestamp, start) is { } found)
+            using BatchReader reader = new(file.File, batches.Position, batches.Position + batches.FirstSize);
+            if (!reader.MoveNext() || !reader.Current.IsCrcValid())
+            {
+                SuspectDamage(segment.BaseOffset);
+                throw new LogDamagedException($"A batch of {segment} has changed since it was written or verified.");
+            }
+
+            if (FirstInBatch(reader.Current, timestamp, start) is { } found)
             {
                 return found;
             }
+
+            next = reader.Current.NextOffset;
         }
 
         return null;

@@ -7,7 +7,7 @@ namespace Compat.Log;
 /// <summary>Reading.</summary>
 public sealed partial class PartitionLog
 {
-    /// <summary>Reads batches, starting with the one that contains an offset.</summary>
+    /// <summary>Reads batches, starting with the one that contains an offset. They end before the first damaged one.</summary>
     /// <param name="offset">The offset of the first record wanted; the batch that holds it may begin before it.</param>
     /// <param name="maxBytes">The size limit. As in Kafka, it may cut off the last batch.</param>
     /// <param name="isolation">Determines the offset at which the read ends.</param>
@@ -16,8 +16,9 @@ public sealed partial class PartitionLog
     /// Whether to end before the batch that would be cut off, if the index knows a place. The reader would discard that part and fetch it again.
     /// </param>
     /// <returns>
-    /// OffsetOutOfRange for an offset below the log start or above the log end. CorruptMessage for a corrupt record, because the
-    /// reader must decide whether to skip it. No records and no error if there are none below the isolation level's bound.
+    /// OffsetOutOfRange for an offset below the log start or above the log end. CorruptMessage if the first batch is damaged, because the
+    /// reader must decide whether to skip it. Consumers get NotLeaderOrFollower instead while another replica may be whole. No records and no
+    /// error if there are none below the isolation level's bound.
     /// </returns>
     public LogReadResult Read(long offset, int maxBytes, FetchIsolation isolation, bool minOneBatch, bool endsAtBatch = false)
     {
@@ -31,12 +32,7 @@ public sealed partial class PartitionLog
 
             // Retention moves the start before it removes segments. If it did so during the read, the result may begin with later records.
             result.Dispose();
-            return result with { ErrorCode = ErrorCode.OffsetOutOfRange, Records = RecordsPayload.Empty, AbortedTransactions = null };
-        }
-        catch (LogDamagedException)
-        {
-            SuspectDamage(offset);
-            return Result(ErrorCode.CorruptMessage, RecordsPayload.Empty, Volatile.Read(ref _end), null);
+            return result with { ErrorCode = ErrorCode.OffsetOutOfRange, Records = RecordsPayload.Empty, AbortedTransactions = null, DamagedOffsets = null };
         }
         catch (Exception exception) when (exception is IOException or ObjectDisposedException or UnauthorizedAccessException)
         {
@@ -129,15 +125,18 @@ public sealed partial class PartitionLog
         return segment.BaseOffset == bound.SegmentBaseOffset ? Math.Min(bound.Position, segment.Size) : 0;
     }
 
+    private SegmentBounds BoundsOf(SegmentList segments, int index, LogOffsetMetadata end) => new(
+        segments[index].BaseOffset, LimitOf(segments[index], end), index + 1 < segments.Count ? segments[index + 1].BaseOffset : end.Offset, _epochs);
+
     private LogReadResult ReadWithRetry(long offset, int maxBytes, FetchIsolation isolation, bool minOneBatch, bool endsAtBatch)
     {
         try
         {
             return ReadOnce(offset, maxBytes, isolation, minOneBatch, endsAtBatch);
         }
-        catch (Exception exception) when (!IsClosed && exception is ObjectDisposedException or FileNotFoundException)
+        catch (Exception exception) when (!IsClosed && exception is ObjectDisposedException or FileNotFoundException or RecordsGoneException)
         {
-            // The segment was deleted after the segment list was read. A truncation replaces that list only later, but within the lock.
+            // The segment was deleted or truncated after the segment list was read. A truncation replaces that list only later, but within the lock.
             lock (_lock)
             {
                 ThrowIfClosed();
@@ -174,63 +173,95 @@ public sealed partial class PartitionLog
         // The first segment may begin above the log start, where compaction has left nothing.
         for (int index = Math.Max(0, segments.FloorIndex(offset)); index < segments.Count; index++)
         {
-            if (TrySlice(segments[index], offset, LimitOf(segments[index], bound), maxBytes, minOneBatch, endsAtBatch, out SegmentSlice? slice, out int sliceEnd))
-            {
-                if (aborted is not null)
-                {
-                    CollectAborted(segments, index, offset, sliceEnd, end.Offset, aborted);
-                }
+            Segment segment = segments[index];
+            SegmentBounds bounds = BoundsOf(segments, index, end);
 
-                return Result(ErrorCode.None, slice is null ? RecordsPayload.Empty : new RecordsPayload(slice), end, aborted, highWatermark);
+            // Read the count first: a concurrent truncation then shows in the size now, or in the count when the slice is read.
+            int cuts = segment.Records.Cuts;
+            if (Search(segment, bounds, offset, LimitOf(segment, bound), maxBytes, isolation, cuts) is not { } found)
+            {
+                continue;
             }
+
+            if (found.Damage is { } damage)
+            {
+                return Refuse(offset, damage, bounds, isolation, end);
+            }
+
+            int length = LengthOf(segment, found, maxBytes, minOneBatch, endsAtBatch);
+            if (aborted is not null)
+            {
+                CollectAborted(segments, index, offset, length == 0 ? 0 : found.Position + length, end.Offset, aborted);
+            }
+
+            return Result(ErrorCode.None, Slice(segment, cuts, found.Position, length), end, aborted, highWatermark);
         }
 
         return Result(ErrorCode.None, RecordsPayload.Empty, end, aborted, highWatermark);
     }
 
-    // False if the segment has no record at or after the offset, so that the caller tries the next segment.
-    private static bool TrySlice(
-        Segment segment, long offset, int limit, int maxBytes, bool minOneBatch, bool endsAtBatch, out SegmentSlice? slice, out int sliceEnd)
+    // Null if the segment has no record at or after the offset.
+    private FoundBatches? Search(Segment segment, SegmentBounds bounds, long offset, int limit, int maxBytes, FetchIsolation isolation, int cuts)
     {
-        slice = null;
-        sliceEnd = 0;
         if (limit == 0)
         {
-            return false;
+            return null;
         }
 
-        // Read the count first: a concurrent truncation then shows in the size now, or in the count when the slice is read.
-        int cuts = segment.Records.Cuts;
         using SharedFile file = segment.Records.Acquire();
-        limit = Math.Min(limit, segment.Size);
-        int batchSize = 0;
-        bool isInTail = segment.TryFindInTail(offset, out int position) && position < limit;
-        if (!(isInTail && limit - position <= maxBytes) && !segment.TryFindBatch(file.File, offset, limit, out position, out batchSize))
+
+        // A follower that keeps up needs no header from the file, because it verifies what it gets.
+        if (isolation == FetchIsolation.LogEnd && segment.TryFindInTail(offset, out int tail)
+            && tail >= segment.Verified.TrustedFrom && tail < limit && limit - tail <= maxBytes)
         {
-            return false;
+            return new FoundBatches(tail, FirstSize: 0, limit);
         }
 
-        if (batchSize == 0 && !isInTail)
+        if (!_flusher.IsReadWhole)
         {
-            throw new LogDamagedException($"The offset {offset} is in a damaged part of {segment}.");
+            return new IntactSearch(segment, file.File, bounds, limit, cuts).Find(offset, maxBytes);
         }
 
-        int length = Math.Min(limit - position, minOneBatch ? Math.Max(maxBytes, batchSize) : maxBytes);
-        if (length > 0 && length >= batchSize)
+        // No client reads the metadata log. The nodes verify what they fetch, and the quorum handles what they reject.
+        if (!segment.TryFindBatch(file.File, offset, limit, out int position, out int size))
         {
-            if (endsAtBatch && length < limit - position)
-            {
-                // The first batch is never cut off, regardless of the index.
-                int whole = segment.OffsetIndex.FloorPosition((long)position + length) - position;
-                length = whole > 0 && whole >= batchSize ? whole : length;
-            }
-
-            segment.Records.AddResponse();
-            slice = new SegmentSlice(segment.Records, cuts, position, length);
-            sliceEnd = position + length;
+            return null;
         }
 
-        return true;
+        return size > 0
+            ? new FoundBatches(position, size, limit)
+            : FoundBatches.Of(segment.DamageAt(file.File, position, offset, limit) ?? throw new RecordsGoneException($"{segment} is being truncated"));
+    }
+
+    // Zero if the first batch does not fit.
+    private static int LengthOf(Segment segment, FoundBatches found, int maxBytes, bool minOneBatch, bool endsAtBatch)
+    {
+        int available = found.End - found.Position;
+        int length = Math.Min(available, minOneBatch ? Math.Max(maxBytes, found.FirstSize) : maxBytes);
+        if (length <= 0 || length < found.FirstSize)
+        {
+            return 0;
+        }
+
+        if (!endsAtBatch || length == available)
+        {
+            return length;
+        }
+
+        // The first batch is never cut off, regardless of the index.
+        int whole = segment.OffsetIndex.FloorPosition((long)found.Position + length) - found.Position;
+        return whole > 0 && whole >= found.FirstSize ? Math.Min(whole, length) : length;
+    }
+
+    private static RecordsPayload Slice(Segment segment, int cuts, int position, int length)
+    {
+        if (length == 0)
+        {
+            return RecordsPayload.Empty;
+        }
+
+        segment.Records.AddResponse();
+        return new RecordsPayload(new SegmentSlice(segment.Records, cuts, position, length));
     }
 
     private static void CollectAborted(
@@ -301,10 +332,16 @@ public sealed partial class PartitionLog
                 continue;
             }
 
-            using SharedFile file = segment.Records.Acquire();
-            if (segment.TryFindInTail(offset, out int position) || segment.TryFindBatch(file.File, offset, limit, out position, out _))
+            if (segment.TryFindInTail(offset, out int position))
             {
                 return new LogOffsetMetadata(offset, segment.BaseOffset, position);
+            }
+
+            if (Search(segment, BoundsOf(segments, index, end), offset, limit, maxBytes: 0, FetchIsolation.LogEnd, segment.Records.Cuts) is { } found)
+            {
+                // The readers of earlier offsets within damage must reach it, or they would wait without an error.
+                int place = found.Damage is { } damage && damage.FromOffset < offset ? Math.Min(damage.End, limit) : found.Position;
+                return new LogOffsetMetadata(offset, segment.BaseOffset, place);
             }
         }
 

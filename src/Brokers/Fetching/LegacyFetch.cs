@@ -24,6 +24,7 @@ internal static class LegacyFetch
         int partitionBytes = Math.Max(target.MaxBytes, 0);
         int maxBytes = Math.Min(partitionBytes, left);
         long offset = target.FetchOffset;
+        bool isSuspected = false;
         while (true)
         {
             // The first messages of a batch may fit even if the batch does not.
@@ -42,6 +43,14 @@ internal static class LegacyFetch
             }
 
             messages.Dispose();
+            if (error == ErrorCode.CorruptMessage && !isSuspected)
+            {
+                // The batch may have changed since it was written or verified. The log then verifies it again, and chooses the error.
+                log.SuspectDamage(offset);
+                isSuspected = true;
+                continue;
+            }
+
             if (error != ErrorCode.None || messages.FirstMessageBytes > 0 || messages.NextOffset <= offset)
             {
                 return read with { ErrorCode = error, Records = RecordsPayload.Empty };

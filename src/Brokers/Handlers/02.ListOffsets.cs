@@ -81,7 +81,16 @@ internal sealed class ListOffsetsHandler(PartitionLookup partitions) : ApiHandle
                 : new(ErrorCode.None, Listed: [.. ListSegments(log, wanted.Timestamp, bound).Take(wanted.MaxNumOffsets)]);
         }
 
-        OffsetByTimestamp? found = Find(log, wanted.Timestamp, bound, partition.LeaderEpoch);
+        OffsetByTimestamp? found;
+        try
+        {
+            found = Find(log, wanted.Timestamp, bound, partition.LeaderEpoch);
+        }
+        catch (LogDamagedException)
+        {
+            // The client retries, and a whole replica takes over meanwhile.
+            return new(ErrorCode.NotLeaderOrFollower);
+        }
 
         // A new leader's high watermark may be stale. An error is better than an end offset that moves backward (KIP-207).
         bool isBeyond = wanted.Timestamp == Latest || (found is null && wanted.Timestamp is >= 0 or MaxTimestamp);

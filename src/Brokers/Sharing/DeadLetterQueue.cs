@@ -213,12 +213,12 @@ internal sealed partial class DeadLetterQueue(
     }
 
     /// <summary>A dead letter with a copy of the record; null if the log no longer has the record.</summary>
-    /// <exception cref="IOException">The device fails.</exception>
+    /// <exception cref="IOException">The device fails, or the record is damaged and may still be healed.</exception>
     private static byte[]? Copy(Partition source, long offset, long timestamp, ShareGroupConfig config, List<RecordHeader> headers)
     {
         // The record was delivered, so it is committed even if a new leader's high watermark is still below it.
         using LogReadResult read = source.Log.Read(offset, 1, FetchIsolation.LogEnd, minOneBatch: true);
-        if (read.ErrorCode == ErrorCode.KafkaStorageError)
+        if (read.ErrorCode == ErrorCode.KafkaStorageError || (read.DamagedOffsets is not null && !source.Log.IsDamageFinal))
         {
             throw new IOException(read.ErrorCode.Message());
         }
@@ -229,6 +229,13 @@ internal sealed partial class DeadLetterQueue(
         }
 
         RecordBatch batch = new(read.Records.Memory);
+        if (!batch.IsCrcValid())
+        {
+            // The copy would give the changed bytes a valid checksum. The next attempt gets the log's verdict.
+            source.Log.SuspectDamage(offset);
+            throw new IOException(ErrorCode.CorruptMessage.Message());
+        }
+
         foreach (Record record in batch.Records())
         {
             if (record.Offset != offset)

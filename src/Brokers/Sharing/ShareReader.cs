@@ -100,6 +100,11 @@ internal sealed class ShareReader(ShareSupport support)
 
         if (acquired.Count == 0)
         {
+            if (result.DamagedOffsets is not null)
+            {
+                read.Fail(target, WithoutRecords(target, result.ErrorCode));
+            }
+
             return;
         }
 

@@ -17,11 +17,13 @@ internal static class SegmentWalk
 
         using BatchReader reader = Reading(segment, () => segment.OpenReader(fromOffset, segment.Size, chunkBytes));
         Func<bool> moveNext = reader.MoveNext;
+        Func<string?> verify = () => reader.Verify(segment.BaseOffset);
         while (Reading(segment, moveNext))
         {
-            if (!reader.Current.IsCrcValid())
+            // The cleaner's output counts as verified.
+            if (Reading(segment, verify) is { } problem)
             {
-                throw new LogCleaningException($"The batch at offset {reader.Current.BaseOffset} of {segment} has a wrong checksum.");
+                throw new LogCleaningException($"{segment} is damaged: {problem}.");
             }
 
             if (reader.Current.LastOffset >= fromOffset)

@@ -1,23 +1,24 @@
 using Compat.Log.Segments;
 using Compat.Platform.Files;
-using Compat.Wire.Records;
 
 namespace Compat.Log.Damage;
 
-/// <summary>Reads a whole segment and verifies its checksums.</summary>
+/// <summary>Verifies a whole segment, including the batches that this process has written or verified before.</summary>
 internal static class SegmentCheck
 {
     /// <summary>The first damage, as a phrase for the log; null if there is none. Batches of the formats before magic 2 are no damage.</summary>
     /// <param name="segment">The segment.</param>
     /// <param name="end">The position at which the check ends.</param>
-    /// <param name="gaps">Gets the valid batches.</param>
     /// <exception cref="StorageFullException">The process has no file handle left.</exception>
     /// <exception cref="ObjectDisposedException">The segment was closed.</exception>
-    public static string? FindDamage(Segment segment, int end, OffsetGaps? gaps = null)
+    public static string? FindDamage(Segment segment, int end) => FindDamage(segment, new SegmentBounds(segment.BaseOffset, end), gaps: null);
+
+    /// <summary>The same with all that an open log knows. It finds whatever a read finds. The valid batches are added to the gaps.</summary>
+    public static string? FindDamage(Segment segment, SegmentBounds bounds, OffsetGaps? gaps)
     {
         try
         {
-            return end == 0 ? null : ReadAll(segment, end, gaps);
+            return bounds.Size == 0 ? null : ReadAll(segment, bounds, gaps);
         }
         catch (IOException exception) when (exception is not StorageFullException)
         {
@@ -25,23 +26,25 @@ internal static class SegmentCheck
         }
     }
 
-    private static string? ReadAll(Segment segment, int end, OffsetGaps? gaps)
+    private static string? ReadAll(Segment segment, SegmentBounds bounds, OffsetGaps? gaps)
     {
         using SharedFile file = segment.Records.Acquire();
-        using BatchReader reader = new(file.File, 0, end);
-        long next = segment.BaseOffset;
-        while (reader.MoveNext())
+        BatchPlace place = bounds.Start;
+        while (true)
         {
-            RecordBatch batch = reader.Current;
-            if (Segment.FindProblem(batch, segment.BaseOffset, next) is { } problem)
+            using BatchVerifier verifier = new(file.File, bounds, place);
+            while (verifier.MoveNext())
             {
-                return problem;
+                gaps?.Add(verifier.Current.BaseOffset, verifier.Current.NextOffset);
             }
 
-            next = batch.NextOffset;
-            gaps?.Add(batch.BaseOffset, next);
-        }
+            place = verifier.Place;
+            if (verifier.Problem is null || !LegacyMessage.IsAt(file.File, place.Position, bounds.Size))
+            {
+                return verifier.Problem;
+            }
 
-        return reader.Problem is null || reader.IsOldMagic ? null : $"{reader.Problem} at offset {next}";
+            place = segment.MeasureDamage(file.File, place.Position, place.NextOffset, bounds.Size).After;
+        }
     }
 }

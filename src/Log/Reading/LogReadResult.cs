@@ -9,7 +9,7 @@ namespace Compat.Log;
 /// </summary>
 public readonly struct LogReadResult : IDisposable
 {
-    /// <summary>None, OffsetOutOfRange, or KafkaStorageError.</summary>
+    /// <summary>None, OffsetOutOfRange, KafkaStorageError, or for damage CorruptMessage or NotLeaderOrFollower.</summary>
     public ErrorCode ErrorCode { get; init; }
 
     /// <summary>Batches, starting with the one that contains or follows the requested offset. The last may be incomplete. Never null.</summary>
@@ -29,6 +29,9 @@ public readonly struct LogReadResult : IDisposable
 
     /// <summary>The aborted transactions among the records; null unless the read is <c>read_committed</c>.</summary>
     public IReadOnlyList<AbortedTransaction>? AbortedTransactions { get; init; }
+
+    /// <summary>The first offset of the damage that has failed the read, and the offset after it; null without damage.</summary>
+    public (long From, long To)? DamagedOffsets { get; init; }
 
     /// <summary>Releases the records, which are then unreadable. Idempotent.</summary>
     public void Dispose() => (Records.Source as IDisposable)?.Dispose();

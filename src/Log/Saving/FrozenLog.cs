@@ -68,7 +68,7 @@ public sealed class FrozenLog : IDisposable
             while (reader.MoveNext())
             {
                 RecordBatch batch = reader.Current;
-                if (batch.BaseOffset < next || !batch.IsCrcValid())
+                if (reader.Verify(segment.BaseOffset) is not null || batch.BaseOffset < next)
                 {
                     hasSkipped = true;
                     continue;
@@ -84,7 +84,12 @@ public sealed class FrozenLog : IDisposable
                 }
             }
 
-            hasSkipped |= reader.Problem is not null;
+            if (reader.Problem is not null)
+            {
+                // No batch follows an interrupted write.
+                hasSkipped = true;
+                IsDamaged |= BatchFinder.Find(file, reader.NextPosition + 1, segment.Size, next, segment.BaseOffset + int.MaxValue) >= 0;
+            }
         }
 
         IsDamaged |= hasSkipped && !MayBeTorn;

@@ -11,15 +11,18 @@ internal sealed class FrozenSegment : IDisposable
     private readonly string? _path;
 
     /// <summary>A segment of an open log, whose lock is held.</summary>
-    public FrozenSegment(RecordFile file)
+    public FrozenSegment(RecordFile file, long baseOffset)
     {
+        BaseOffset = baseOffset;
         file.AddResponse();
         Size = file.Size;
         _slice = new SegmentSlice(file, file.Cuts, 0, Size);
     }
 
     /// <summary>A segment in the directory of a stopped broker.</summary>
-    public FrozenSegment(IStorage storage, string path, int size) => (_storage, _path, Size) = (storage, path, size);
+    public FrozenSegment(IStorage storage, string path, long baseOffset, int size) => (_storage, _path, BaseOffset, Size) = (storage, path, baseOffset, size);
+
+    public long BaseOffset { get; }
 
     public int Size { get; }
 

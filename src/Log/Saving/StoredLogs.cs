@@ -39,7 +39,7 @@ public static class StoredLogs
             foreach (long offset in offsets)
             {
                 string name = LogFileNames.Name(offset, LogFileNames.LogSuffix);
-                segments.Add(new FrozenSegment(storage, folder.File(name), (int)Math.Min(content.LengthOf(name), int.MaxValue)));
+                segments.Add(new FrozenSegment(storage, folder.File(name), offset, (int)Math.Min(content.LengthOf(name), int.MaxValue)));
             }
 
             long start = Math.Max(starts.GetValueOrDefault(partition), offsets.Count > 0 ? offsets[0] : 0);

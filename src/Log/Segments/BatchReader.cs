@@ -21,6 +21,7 @@ internal sealed class BatchReader(IStorageFile file, int position, int end, int 
     private int _bufferStart;
     private int _bufferLength;
     private int _next = position;
+    private BatchOrder? _order;
 
     /// <summary>The current batch.</summary>
     public RecordBatch Current { get; private set; }
@@ -68,6 +69,18 @@ internal sealed class BatchReader(IStorageFile file, int position, int end, int 
         }
 
         return TryFill((int)header.SizeInBytes) ? Take((int)header.SizeInBytes) : Stop("a batch is cut off");
+    }
+
+    /// <summary>Why the current batch is corrupt, or null. Call it once for each batch, because it compares neighbors.</summary>
+    /// <param name="baseOffset">The lowest offset of the segment.</param>
+    public string? Verify(long baseOffset)
+    {
+        if (_order?.Place.Position != Position)
+        {
+            _order = new BatchOrder(file, new SegmentBounds(baseOffset, end), new BatchPlace(Position, _order?.Place.NextOffset ?? baseOffset));
+        }
+
+        return _order.Verify(Current);
     }
 
     public void Dispose()

@@ -5,6 +5,9 @@ namespace Compat.Log.Segments;
 /// <summary>Damaged ranges. The first read that reaches one logs it, and reads of later offsets skip it.</summary>
 internal sealed partial class Segment
 {
+    // Further ranges are measured at each read, and not logged.
+    private const int MaxDamages = 1_000;
+
     // Replaced, never changed; nearly always empty.
     private DamagedRange[] _damages = [];
 
@@ -16,8 +19,9 @@ internal sealed partial class Segment
     /// <param name="position">Where the batch cannot be read.</param>
     /// <param name="fromOffset">The offset that should follow.</param>
     /// <param name="end">Where the segment ends for the caller.</param>
+    /// <param name="resumePosition">The first position at which an intact batch can begin, if that is not the next byte.</param>
     /// <returns>Null if the segment was truncated meanwhile, which explains the failed read.</returns>
-    public DamagedRange? DamageAt(IStorageFile file, int position, long fromOffset, int end)
+    public DamagedRange? DamageAt(IStorageFile file, int position, long fromOffset, int end, int resumePosition = 0)
     {
         if (end > Size)
         {
@@ -25,7 +29,13 @@ internal sealed partial class Segment
         }
 
         DamagedRange? known = Array.Find(Volatile.Read(ref _damages), damage => damage.Position <= position && position < damage.End);
-        return known ?? Remember(MeasureDamage(file, position, fromOffset, end));
+        if (known is { ToOffset: long.MaxValue } && known.End < end)
+        {
+            // Batches were appended after a damaged end.
+            return Remember(MeasureDamage(file, known.Position, known.FromOffset, end, known.End));
+        }
+
+        return known ?? Remember(MeasureDamage(file, position, fromOffset, end, resumePosition));
     }
 
     /// <summary>The same for callers without an open file.</summary>
@@ -35,18 +45,29 @@ internal sealed partial class Segment
         return DamageAt(file.File, position, fromOffset, end);
     }
 
-    // A search for an offset after known damage begins after it.
-    private int PastDamage(int position, long offset)
+    /// <summary>The place after the last known damage below an offset; the segment's start if there is none.</summary>
+    public BatchPlace PlaceAfterDamage(long offset)
     {
+        BatchPlace place = new(0, BaseOffset);
         foreach (DamagedRange damage in Volatile.Read(ref _damages))
         {
-            if (damage.ToOffset <= offset)
+            if (damage.ToOffset <= offset && damage.End > place.Position)
             {
-                position = Math.Max(position, damage.End);
+                place = damage.After;
             }
         }
 
-        return position;
+        return place;
+    }
+
+    /// <summary>Like <see cref="DamageAt(IStorageFile, int, long, int, int)"/>, but the range is neither remembered nor logged.</summary>
+    public DamagedRange MeasureDamage(IStorageFile file, int position, long fromOffset, int end, int resumePosition = 0)
+    {
+        int next = BatchFinder.Find(file, Math.Max(position + 1, resumePosition), end, fromOffset, BaseOffset + int.MaxValue);
+        bool isOldFormat = LegacyMessage.IsAt(file, position, end);
+        return next < 0
+            ? new DamagedRange(position, end, fromOffset, long.MaxValue, isOldFormat)
+            : new DamagedRange(position, next, fromOffset, ReadHeader(file, next).BaseOffset, isOldFormat);
     }
 
     // A search may have started within the damage, without seeing the batch before it. Only a scan from the segment's start is exact.
@@ -63,24 +84,22 @@ internal sealed partial class Segment
         return end;
     }
 
-    private DamagedRange MeasureDamage(IStorageFile file, int position, long fromOffset, int end)
-    {
-        int next = BatchFinder.Find(file, position + 1, end, fromOffset, BaseOffset + int.MaxValue);
-        return next < 0
-            ? new DamagedRange(position, end, fromOffset, long.MaxValue)
-            : new DamagedRange(position, next, fromOffset, ReadHeader(file, next).BaseOffset);
-    }
-
     private DamagedRange Remember(DamagedRange found)
     {
         lock (_indexLock)
         {
-            if (Array.Find(_damages, damage => damage.Position == found.Position) is { } known)
+            DamagedRange[] others = Array.FindAll(_damages, damage => damage.Position != found.Position);
+            if (others.Length == MaxDamages)
             {
-                return known;
+                return found;
             }
 
-            Volatile.Write(ref _damages, [.. _damages, found]);
+            bool isKnown = others.Length < _damages.Length;
+            Volatile.Write(ref _damages, [.. others, found]);
+            if (isKnown)
+            {
+                return found;
+            }
         }
 
         if (found.ToOffset == long.MaxValue)

@@ -152,6 +152,7 @@ internal sealed partial class Segment
         }
 
         Records.TruncateAt(position, isUncommitted);
+        Verified.TrustFrom(position);
         ResetCount();
         ForgetDamage();
         TransactionIndex.TruncateTo(offset);
@@ -208,20 +209,7 @@ internal sealed partial class Segment
     {
         LogMessages.IndexRebuilt(_context.Logger, this);
         ResetIndexes();
-        long next = BaseOffset;
-        for (int position = 0; position < Size;)
-        {
-            position = ScanHeaders(position, (header, at) =>
-            {
-                Index(header, at, RebuildIntervalBytes);
-                next = header.NextOffset;
-            });
-            if (position < Size)
-            {
-                position = ResumeAfterDamage(position, next);
-            }
-        }
-
+        IndexIntactBatches();
         try
         {
             PersistIndexes();
@@ -232,11 +220,28 @@ internal sealed partial class Segment
         }
     }
 
+    // The offset or timestamp of a damaged batch would misdirect the searches for intact ones.
+    private void IndexIntactBatches()
+    {
+        SegmentBounds bounds = new(BaseOffset, Size);
+        for (BatchPlace place = bounds.Start; place.Position < bounds.Size;)
+        {
+            using SharedFile file = Records.Acquire();
+            using BatchVerifier verifier = new(file.File, bounds, place);
+            while (verifier.MoveNext())
+            {
+                Index(verifier.Current, verifier.Position, RebuildIntervalBytes);
+            }
+
+            place = verifier.Problem is null ? verifier.Place : ResumeAfterDamage(file.File, verifier.Place, verifier.ResumePosition);
+        }
+    }
+
     // The first batch after the damage gets an index entry, so that lookups need not scan the damage.
-    private int ResumeAfterDamage(int position, long nextOffset)
+    private BatchPlace ResumeAfterDamage(IStorageFile file, BatchPlace place, int resumePosition)
     {
         _bytesSinceIndexEntry = int.MaxValue;
-        return DamageAt(position, nextOffset, Size)?.End ?? Size;
+        return DamageAt(file, place.Position, place.NextOffset, Size, resumePosition)?.After ?? place with { Position = int.MaxValue };
     }
 
     // Kafka 3 writes one entry for all batches of an append, as on a follower or in compaction: the last batch's offset and the first

@@ -23,19 +23,24 @@ internal sealed partial class Segment
         ResetIndexes();
         ForgetDamage();
         TransactionIndex.Reset();
-        int validBytes = 0;
-        long nextOffset = BaseOffset;
-        while (Walk(file.File, rewriter, indexIntervalBytes, onBatch, ref validBytes, ref nextOffset) is { } problem)
+        SegmentBounds bounds = new(BaseOffset, Size);
+        BatchPlace start = bounds.Start;
+        BatchOrder order = new(file.File, bounds, start);
+        while (Walk(file.File, order, rewriter, indexIntervalBytes, onBatch) is { } problem)
         {
-            DamagedRange damage = MeasureDamage(file.File, validBytes, nextOffset, Size);
+            BatchPlace valid = order.Place;
+            DamagedRange damage = MeasureDamage(file.File, valid.Position, valid.NextOffset, Size, order.ResumePosition);
             if (damage.ToOffset > flushedOffset)
             {
-                return new InvalidEnd(validBytes, nextOffset, problem, IsFollowedByBatch: damage.End < Size);
+                Verified.Add(start.Position, valid, Records.Cuts);
+                return new InvalidEnd(valid.Position, valid.NextOffset, problem, IsFollowedByBatch: damage.End < Size || order.IsNextSuspect);
             }
 
-            validBytes = ResumeAfterDamage(validBytes, nextOffset);
+            start = ResumeAfterDamage(file.File, valid, order.ResumePosition);
+            order = new BatchOrder(file.File, bounds, start);
         }
 
+        Verified.TrustFrom(start.Position);
         return null;
     }
 
@@ -49,7 +54,7 @@ internal sealed partial class Segment
         string? problem = null;
         while (problem is null && reader.MoveNext())
         {
-            problem = FindProblem(reader.Current, BaseOffset, BaseOffset);
+            problem = reader.Verify(BaseOffset);
             if (problem is null)
             {
                 rewriter.Add(reader.Current, reader.Position);
@@ -66,20 +71,6 @@ internal sealed partial class Segment
         {
             throw new StorageFullException($"No room left to write the unflushed records of {this} again.");
         }
-    }
-
-    /// <summary>Why a batch cannot be the next one of a segment; null if it can.</summary>
-    /// <param name="batch">The batch.</param>
-    /// <param name="baseOffset">The segment's base offset.</param>
-    /// <param name="nextOffset">The offset after the previous batch.</param>
-    public static string? FindProblem(in RecordBatch batch, long baseOffset, long nextOffset)
-    {
-        if (batch.BaseOffset < nextOffset || batch.LastOffsetDelta < 0 || batch.LastOffset - baseOffset > int.MaxValue)
-        {
-            return $"a batch has the offsets {batch.BaseOffset} to {batch.LastOffset} where {nextOffset} is next";
-        }
-
-        return batch.IsCrcValid() ? null : $"the batch at offset {batch.BaseOffset} has a wrong checksum";
     }
 
     /// <summary>Reads all batches without using an index, and skips damaged ranges. A batch is valid during its call.</summary>
@@ -132,17 +123,18 @@ internal sealed partial class Segment
         }
 
         Records.Flush();
+        Verified.TrustFrom(end.Position);
         ResetCount();
         _files.EmptyIndexFiles();
     }
 
-    private string? Walk(IStorageFile file, BatchRewriter rewriter, int indexIntervalBytes, Action<RecordBatch> onBatch, ref int validBytes, ref long nextOffset)
+    private string? Walk(IStorageFile file, BatchOrder order, BatchRewriter rewriter, int indexIntervalBytes, Action<RecordBatch> onBatch)
     {
-        using BatchReader reader = new(file, validBytes, Size);
+        using BatchReader reader = new(file, order.Place.Position, Size);
         while (reader.MoveNext())
         {
             RecordBatch batch = reader.Current;
-            if (FindProblem(batch, BaseOffset, nextOffset) is { } problem)
+            if (order.Verify(batch) is { } problem)
             {
                 Finish(rewriter);
                 return problem;
@@ -151,8 +143,6 @@ internal sealed partial class Segment
             rewriter.Add(batch, reader.Position);
             Index(batch.Header, reader.Position, indexIntervalBytes);
             onBatch(batch);
-            nextOffset = batch.NextOffset;
-            validBytes = reader.NextPosition;
         }
 
         if (reader.IsOldMagic)

@@ -97,7 +97,7 @@ internal sealed partial class Segment
             position = inTail;
         }
 
-        return PastDamage(position, offset);
+        return Math.Max(position, PlaceAfterDamage(offset).Position);
     }
 
     /// <summary>
@@ -136,7 +136,7 @@ internal sealed partial class Segment
     /// <summary>
     /// The offset after the segment's last batch, found by reading only its end; the base offset when it is empty.
     /// </summary>
-    /// <returns>False when the file does not end with a whole batch, so that it has to be recovered.</returns>
+    /// <returns>False when the file does not end with a whole batch that follows the one before it, so that it has to be recovered.</returns>
     public bool TryReadNextOffset(out long nextOffset)
     {
         nextOffset = BaseOffset;
@@ -148,9 +148,14 @@ internal sealed partial class Segment
         IndexEntry? last = HasNoIndexEntries && !OffsetIndex.IsInMemory ? null : OffsetIndex.Last();
         int from = last is { } entry && MatchesRecords(entry) ? entry.Position : 0;
         long next = BaseOffset;
-        int end = ScanHeaders(from, (header, _) => next = header.NextOffset);
+        bool isInOrder = true;
+        int end = ScanHeaders(from, (header, _) =>
+        {
+            isInOrder = header.BaseOffset >= next && header.LastOffsetDelta >= 0 && header.LastOffset - BaseOffset <= int.MaxValue;
+            next = header.NextOffset;
+        });
         nextOffset = next;
-        return end == Size;
+        return end == Size && isInOrder;
     }
 
     private static RecordBatchHeader ReadHeader(IStorageFile file, int position)

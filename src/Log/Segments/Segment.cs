@@ -29,11 +29,12 @@ internal sealed partial class Segment
         _context = context;
         _files = new SegmentFiles(context.Storage, folder, baseOffset, suffix);
         Records = new RecordFile(context, _files, size);
+        Verified = new VerifiedRanges(Records);
         _sizeBeforeAppends = size;
         CreatedMs = context.NowMs;
         OffsetIndex = new OffsetIndex(_files);
         TimeIndex = new TimeIndex(_files);
-        TransactionIndex = new TransactionIndex(_files, hasTransactionIndex);
+        TransactionIndex = new TransactionIndex(_files, hasTransactionIndex, () => LogMessages.TransactionIndexRebuilt(context.Logger, this));
         if (isNew)
         {
             ResetIndexes();
@@ -60,6 +61,9 @@ internal sealed partial class Segment
 
     /// <summary>The file of the batches.</summary>
     public RecordFile Records { get; }
+
+    /// <summary>The batches that may be served without a verification.</summary>
+    public VerifiedRanges Verified { get; }
 
     /// <summary>Where batches begin, by offset.</summary>
     public OffsetIndex OffsetIndex { get; }
@@ -138,6 +142,7 @@ internal sealed partial class Segment
     public void DeleteFiles()
     {
         Records.Close();
+        TransactionIndex.Close();
         _files.DeleteAll();
     }
 

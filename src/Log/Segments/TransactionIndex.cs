@@ -9,12 +9,16 @@ namespace Compat.Log.Segments;
 /// immediately. On a full disk the write is deferred, because the marker is already in the log and cannot be undone. The segment is not
 /// durable until the write succeeds.
 /// </summary>
-/// <remarks>A lost file looks like a segment without aborts, and the format has no checksum. A second file therefore stores one.</remarks>
-internal sealed class TransactionIndex(SegmentFiles files, bool mayExist)
+/// <remarks>
+/// A lost file looks like a segment without aborts, and the format has no checksum. A second file therefore stores one. While the log is
+/// open, readers use the entries in memory, and a file that has lost some is written again from them.
+/// </remarks>
+internal sealed class TransactionIndex(SegmentFiles files, bool mayExist, Action onRebuilt)
 {
     // The number of trailing entries that a full disk rejected. Appends, flushes and truncations lock the files to access it.
     private int _unwritten;
     private bool _isChecksumStale = mayExist;
+    private bool _isClosed;
 
     // Replaced, never changed: readers hold no lock. Null until the file was read.
     private AbortedTransactions? _entries = mayExist ? null : AbortedTransactions.None;
@@ -49,6 +53,12 @@ internal sealed class TransactionIndex(SegmentFiles files, bool mayExist)
     {
         lock (files)
         {
+            if (_isChecksumStale && !IsEmpty && files.ReadAllBytes(LogFileNames.TransactionIndexSuffix) is var stored
+                && !stored.AsSpan().StartsWith(Serialize(Entries.Span[..^_unwritten])))
+            {
+                ForgetFile();
+            }
+
             Write();
             if (!_isChecksumStale)
             {
@@ -144,7 +154,7 @@ internal sealed class TransactionIndex(SegmentFiles files, bool mayExist)
             if (keep < written)
             {
                 using IStorageFile file = files.OpenOrCreate(LogFileNames.TransactionIndexSuffix);
-                file.Truncate((long)keep * AbortedTransaction.EntrySize);
+                file.Truncate(Math.Min(file.Length, (long)keep * AbortedTransaction.EntrySize));
             }
 
             _unwritten = Math.Max(0, keep - written);
@@ -170,13 +180,17 @@ internal sealed class TransactionIndex(SegmentFiles files, bool mayExist)
     {
         if (!IsEmpty)
         {
-            lock (files)
-            {
-                Write();
-            }
-
-            using IStorageFile file = files.Open(LogFileNames.TransactionIndexSuffix);
+            using IStorageFile file = OpenWritten();
             file.Flush();
+        }
+    }
+
+    /// <summary>Keeps a flush that is under way from creating the file again, because the segment is being deleted.</summary>
+    public void Close()
+    {
+        lock (files)
+        {
+            _isClosed = true;
         }
     }
 
@@ -217,19 +231,52 @@ internal sealed class TransactionIndex(SegmentFiles files, bool mayExist)
 
     private void Write()
     {
-        if (_unwritten == 0)
+        if (_unwritten > 0)
         {
-            return;
+            OpenWritten().Dispose();
         }
+    }
 
+    // Opens the file, and writes the entries that it lacks.
+    private IStorageFile OpenWritten()
+    {
+        lock (files)
+        {
+            IStorageFile file = _isClosed ? files.Open(LogFileNames.TransactionIndexSuffix) : files.OpenOrCreate(LogFileNames.TransactionIndexSuffix);
+            try
+            {
+                WriteMissing(file);
+                return file;
+            }
+            catch
+            {
+                file.Dispose();
+                throw;
+            }
+        }
+    }
+
+    private void WriteMissing(IStorageFile file)
+    {
         ReadOnlySpan<AbortedTransaction> entries = Entries.Span;
-        int written = entries.Length - _unwritten;
-        using (IStorageFile file = files.OpenOrCreate(LogFileNames.TransactionIndexSuffix))
+        if (!_isClosed && file.Length < (long)(entries.Length - _unwritten) * AbortedTransaction.EntrySize)
         {
-            file.Write(Serialize(entries[written..]), (long)written * AbortedTransaction.EntrySize);
+            ForgetFile();
         }
 
-        _unwritten = 0;
+        if (_unwritten > 0)
+        {
+            int written = entries.Length - _unwritten;
+            file.Write(Serialize(entries[written..]), (long)written * AbortedTransaction.EntrySize);
+            _unwritten = 0;
+        }
+    }
+
+    private void ForgetFile()
+    {
+        _unwritten = Entries.Count;
+        _isChecksumStale = true;
+        onRebuilt();
     }
 
     // Reading stops at an incomplete entry or an unknown version. Verify detects both.

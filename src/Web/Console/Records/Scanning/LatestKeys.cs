@@ -66,7 +66,7 @@ internal sealed class LatestKeys(Uuid topicId)
                     cancellation.ThrowIfCancellationRequested();
                     int before = Count;
                     using LogReadResult read = log.Read(next, (int)Math.Min(ChunkBytes / 1024, end - next) * 1024);
-                    next = read.ErrorCode == ErrorCode.None && read.Records.Size == 0 ? end : next + 1;
+                    next = read.ErrorCode == ErrorCode.None && read.Records.Size == 0 ? end : read.DamagedOffsets?.To ?? next + 1;
                     foreach (RecordBatch batch in new RecordBatches(buffer.Load(read)))
                     {
                         next = Math.Max(next, batch.NextOffset);

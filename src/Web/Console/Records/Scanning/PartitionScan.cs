@@ -119,16 +119,17 @@ internal sealed class PartitionScan(Scan scan, IRecordLog log, ScanRange range, 
         {
             _keys?.Extend(log, from, scan.Buffer, scan.Cancellation);
             using LogReadResult read = log.Read(from, _chunkBytes);
-            long end = _query.IsBackward ? range.Position : range.Bound, reached = from + 1;
+            long end = _query.IsBackward ? range.Position : range.Bound, reached = read.DamagedOffsets?.To ?? from + 1;
             if (read.ErrorCode == ErrorCode.OffsetOutOfRange)
             {
                 Resolve(_query, log, range);
                 return;
             }
 
-            if (read.ErrorCode == ErrorCode.CorruptMessage && (!_query.IsBackward || reached == end))
+            if (read.DamagedOffsets is { } damaged && (!_query.IsBackward || reached >= end))
             {
-                AddProblem(from, from + 1, "The segment file is damaged at this offset.");
+                string problem = $"The offsets {damaged.From} to {damaged.To - 1} cannot be read. Their segment file is damaged.";
+                AddProblem(_query.IsBackward ? Math.Max(damaged.From, range.Bound) : from, Math.Min(reached, end), problem);
                 return;
             }
 

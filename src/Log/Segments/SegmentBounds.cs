@@ -1,0 +1,14 @@
+using Compat.Log.Epochs;
+
+namespace Compat.Log.Segments;
+
+/// <summary>What a log knows about the batches of a segment without reading them.</summary>
+/// <param name="BaseOffset">The segment's base offset.</param>
+/// <param name="Size">The position at which the batches end.</param>
+/// <param name="EndOffset">The base offset of the next segment, or the log end offset.</param>
+/// <param name="Epochs">The log's leader epochs, if they are loaded.</param>
+internal readonly record struct SegmentBounds(long BaseOffset, int Size, long EndOffset = long.MaxValue, LeaderEpochCache? Epochs = null)
+{
+    /// <summary>The place of the first batch.</summary>
+    public BatchPlace Start => new(0, BaseOffset);
+}
