@@ -20,6 +20,9 @@ internal sealed class BacklogCounter(PartitionRegistry partitions)
     /// <summary>A step of <see cref="RecordCount"/> reads about this many headers.</summary>
     private const int HeadersPerCountStep = 256;
 
+    /// <summary>The log verifies all that a read returns, so a read should not reach far beyond the wanted headers.</summary>
+    private const int ReadBytesPerHeader = 4096;
+
     private const int MaxDecodedBytes = 1 << 20;
 
     private readonly Dictionary<PartitionLog, bool> _isDense = [];
@@ -92,10 +95,10 @@ internal sealed class BacklogCounter(PartitionRegistry partitions)
 
     private static RecordBatchHeader? ReadHeader(PartitionLog log, long offset) => ReadHeaders(log, offset, 1) is [var only] ? only : null;
 
-    /// <summary>The headers from the batch at an offset on, at most to the end of its segment.</summary>
+    /// <summary>The headers from the batch at an offset on, as far as one read returns them.</summary>
     private static List<RecordBatchHeader> ReadHeaders(PartitionLog log, long offset, int limit)
     {
-        using LogReadResult read = log.Read(offset, int.MaxValue, FetchIsolation.HighWatermark, minOneBatch: true);
+        using LogReadResult read = log.Read(offset, limit * ReadBytesPerHeader, FetchIsolation.HighWatermark, minOneBatch: true);
         if (read.ErrorCode != ErrorCode.None)
         {
             throw new IOException(read.ErrorCode.Message());
