@@ -85,6 +85,7 @@ public sealed partial class PartitionLog
             return WriteFailed(failure);
         }
 
+        ForgetLostEnds();
         AppendResult result;
         lock (_lock)
         {

@@ -1,7 +1,6 @@
 using Compat.Log.Damage;
 using Compat.Log.Segments;
 using Compat.Platform.Files;
-using Compat.Wire.Records;
 
 namespace Compat.Log;
 
@@ -29,21 +28,6 @@ public sealed partial class PartitionLog
 
     /// <summary>Whether the log is new although its log directory shows that it has existed. A crash can also precede a log's creation.</summary>
     internal bool HasLostFiles { get; set; }
-
-    /// <summary>Like <see cref="ReadBatches"/>. A wrong checksum is also reported, so that the replica can be healed.</summary>
-    /// <exception cref="IOException">The device fails.</exception>
-    public IEnumerable<RecordBatch> ReplayBatches(long fromOffset)
-    {
-        foreach (RecordBatch batch in ReadBatches(fromOffset))
-        {
-            if (!batch.IsCrcValid())
-            {
-                SuspectDamage(batch.BaseOffset);
-            }
-
-            yield return batch;
-        }
-    }
 
     /// <summary>Reports that a read has failed. A concurrent truncation can cause that too, so only <see cref="HasDamage"/> is proof.</summary>
     /// <param name="offset">The offset that was read; null if it is unknown.</param>

@@ -308,6 +308,7 @@ public sealed partial class PartitionLog
         _flusher.RecoveryPoint = Math.Min(RecoveryPoint, end.Offset);
         Volatile.Write(ref _seededEnd, Math.Min(_seededEnd, end.Offset));
         Volatile.Write(ref _cleanedOffset, Math.Min(_cleanedOffset, end.Offset));
+        ForgetLossesAfter(end.Offset);
         _cuts++;
     }
 

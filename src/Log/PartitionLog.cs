@@ -66,6 +66,8 @@ public sealed partial class PartitionLog
         TopicId = loaded.TopicId;
         LossAtOpen = loaded.Loss;
         IsNew = loaded.IsNew;
+        _holes = [.. loaded.Holes];
+        _lostEnds = [.. loaded.LostEnds];
         _config = options.Config;
         _epochs = loaded.Epochs;
         _producers = loaded.Producers;

@@ -171,7 +171,7 @@ public sealed class LostRecordsTests
         Assert.False(Log.HasDamage(offset: null));
         Corrupt(10, batch: 3);
 
-        Assert.Equal(End, Log.ReplayBatches(0).Count());
+        Assert.Equal(End - 1, Log.ReplayBatches(0).Count());
 
         Assert.Equal([13], suspected);
         Assert.Equal([false, true, true], ((long?[])[3, 13, null]).Select(offset => Log.HasDamage(offset)));

@@ -26,7 +26,11 @@ public sealed partial class GroupCoordinator(
     : Coordinator(
         CoordinatorType.Group,
         new CoordinatorTopic(TopicName.ConsumerOffsets, config.OffsetsTopicPartitions, metadata),
-        new RuntimeOptions("Group coordinator", config.CommitTimeoutMs, config.OffsetsTopicCompression),
+        new RuntimeOptions("Group coordinator", config.CommitTimeoutMs, config.OffsetsTopicCompression)
+        {
+            EffectOfLoss = "A group whose latest commit was among them has its previous offset, or none, and deleted groups can return. "
+                + "Check the offsets with kafka-consumer-groups.",
+        },
         time,
         random,
         logger)

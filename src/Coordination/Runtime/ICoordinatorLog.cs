@@ -1,3 +1,5 @@
+using Compat.Log;
+using Compat.Log.Damage;
 using Compat.Replication.Partitions;
 using Compat.Wire;
 using Compat.Wire.Records;
@@ -18,6 +20,9 @@ internal interface ICoordinatorLog
 
     /// <summary>The offset of the next record.</summary>
     long EndOffset { get; }
+
+    /// <summary>Whether the log has no record and has lost none.</summary>
+    bool IsEmpty { get; }
 
     /// <summary>The offset below which everything is committed; -1 once another leader may have written at the same offsets.</summary>
     long HighWatermark { get; }
@@ -42,9 +47,14 @@ internal interface ICoordinatorLog
     /// <summary>Appends the marker that ends a transaction.</summary>
     ErrorCode EndTransaction(in TransactionEnd end);
 
-    /// <summary>All batches up to the log end at the start of the enumeration. A batch is valid until the next one is read.</summary>
+    /// <summary>Whether a producer has records without a marker.</summary>
+    bool HasOpenTransaction(long producerId);
+
+    /// <summary>All valid batches up to the log end at the start of the enumeration. A batch is valid until the next one is read.</summary>
+    /// <param name="onLost">Gets each loss that no other replica can make up for, at its place among the batches.</param>
+    /// <exception cref="LogDamagedException">Records are missing or corrupt, and another replica may have them.</exception>
     /// <exception cref="IOException">The disk failed.</exception>
-    IEnumerable<RecordBatch> ReadBatches();
+    IEnumerable<RecordBatch> ReadBatches(Action<LostOffsets> onLost);
 
     /// <summary>Calls <paramref name="changed"/>, on any thread, whenever the high watermark or the ISR may have changed. Null unsubscribes.</summary>
     void OnChanged(Action? changed);

@@ -21,6 +21,12 @@ internal interface ICoordinatorShard
     {
     }
 
+    /// <summary>Notes that records are lost for good. They were written after all records that were applied so far.</summary>
+    /// <param name="isCertain">False if they may be an incomplete write, which no client knows of.</param>
+    void ApplyLoss(bool isCertain)
+    {
+    }
+
     /// <summary>After a load, restarts the timers and the post-commit work that may be unfinished.</summary>
     void ResumeAfterLoad(Turn turn);
 

@@ -1,4 +1,5 @@
 using Compat.Log;
+using Compat.Log.Damage;
 using Compat.Replication.Partitions;
 using Compat.Wire;
 using Compat.Wire.Records;
@@ -24,6 +25,9 @@ internal sealed class PartitionCoordinatorLog(Partition partition) : ICoordinato
 
     /// <inheritdoc/>
     public long EndOffset => partition.Log.LogEndOffset;
+
+    /// <inheritdoc/>
+    public bool IsEmpty => StartOffset == EndOffset && !partition.Log.HasKnownLosses;
 
     /// <inheritdoc/>
     public long HighWatermark => partition.HighWatermarkIn(Leadership.Epoch);
@@ -52,7 +56,10 @@ internal sealed class PartitionCoordinatorLog(Partition partition) : ICoordinato
     public ErrorCode EndTransaction(in TransactionEnd end) => partition.EndTransaction(end, Leadership.Epoch).ErrorCode;
 
     /// <inheritdoc/>
-    public IEnumerable<RecordBatch> ReadBatches() => partition.Log.ReplayBatches(partition.Log.LogStartOffset);
+    public bool HasOpenTransaction(long producerId) => partition.Log.HasOpenTransaction(producerId);
+
+    /// <inheritdoc/>
+    public IEnumerable<RecordBatch> ReadBatches(Action<LostOffsets> onLost) => partition.Log.ReplayBatches(partition.Log.LogStartOffset, onLost);
 
     /// <inheritdoc/>
     public void OnChanged(Action? changed)

@@ -1,3 +1,4 @@
+using Compat.Log.Damage;
 using Compat.Wire;
 using Microsoft.Extensions.Logging;
 
@@ -27,9 +28,15 @@ internal static partial class RuntimeLog
     [LoggerMessage(LogLevel.Error, "{Coordinator} {Partition}: loading failed; retrying.")]
     public static partial void LoadFailed(ILogger logger, Exception exception, string coordinator, int partition);
 
+    [LoggerMessage(LogLevel.Warning, "{Coordinator} {Partition}: clients must wait for a whole replica. {Reason}")]
+    public static partial void AwaitingWholeReplica(ILogger logger, string coordinator, int partition, string reason);
+
+    [LoggerMessage(LogLevel.Error, "{Coordinator} {Partition}: loading without the {Offsets}, which no replica can read. {Effect}")]
+    public static partial void RecordsLost(ILogger logger, string coordinator, int partition, LostOffsets offsets, string effect);
+
     [LoggerMessage(LogLevel.Error, "{Coordinator} {Partition}: skipped the record at offset {Offset}, which cannot be read.")]
     public static partial void RecordUnreadable(ILogger logger, Exception exception, string coordinator, int partition, long offset);
 
     [LoggerMessage(LogLevel.Error, "{Coordinator} {Partition}: skipped the corrupt batch with offsets {FirstOffset} to {LastOffset}.")]
-    public static partial void BatchCorrupt(ILogger logger, Exception? exception, string coordinator, int partition, long firstOffset, long lastOffset);
+    public static partial void BatchCorrupt(ILogger logger, Exception exception, string coordinator, int partition, long firstOffset, long lastOffset);
 }

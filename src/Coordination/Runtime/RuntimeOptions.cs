@@ -9,6 +9,9 @@ namespace Compat.Coordination.Runtime;
 /// <param name="Compression">How batches are compressed (offsets.topic.compression.codec).</param>
 internal sealed record RuntimeOptions(string Name, int CommitTimeoutMs, CompressionType Compression)
 {
+    /// <summary>What lost records mean for this coordinator's clients, as sentences for the log.</summary>
+    public string EffectOfLoss { get; init; } = "";
+
     /// <summary>The delay before failed work is repeated. A disk or peer that refuses everything must not be asked at the rate of requests.</summary>
     public static Backoff Retries => Backoff.FromMilliseconds(100, 5_000);
 }

@@ -122,7 +122,7 @@ internal sealed partial class ShardHost
     {
         ICoordinatorLog log = _log!;
         ICoordinatorShard shard = _environment.NewShard();
-        if (log.StartOffset == log.EndOffset)
+        if (log.IsEmpty)
         {
             Install(shard);
             return;

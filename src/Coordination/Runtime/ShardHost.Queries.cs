@@ -20,7 +20,7 @@ internal sealed partial class ShardHost
         {
             return _snapshot is { HasFailed: false } known && known.Log == log && known.EndOffset == endOffset
                 ? known
-                : _snapshot = new ShardSnapshot(_environment, log, _partition, endOffset);
+                : _snapshot = new ShardSnapshot(_environment, log, _partition, endOffset, _loadFailures);
         }
     }
 

@@ -1,3 +1,5 @@
+using Compat.Log;
+using Compat.Log.Damage;
 using Compat.Platform;
 using Compat.Wire;
 using Compat.Wire.Records;
@@ -6,15 +8,22 @@ using Microsoft.Extensions.Logging;
 namespace Compat.Coordination.Runtime;
 
 /// <summary>
-/// Applies a log to a shard. Unreadable records are logged and skipped, so that one bad record does not make the partition's other groups unavailable.
+/// Applies a log to a shard. Damage fails the load while another replica may be whole. Records that no replica can read are logged and skipped,
+/// so that they do not make the partition's other groups unavailable.
 /// </summary>
 internal sealed class ShardLoader(ICoordinatorLog log, ICoordinatorShard shard, RuntimeOptions options, int partition, ILogger logger)
 {
     // Far above any batch that a coordinator writes, so a larger batch is corrupt.
     private const int MaxDecompressedBytes = 256 << 20;
 
-    /// <summary>Limits the log lines of a load that is retried; null logs every failure.</summary>
-    public RepeatedFailure? Failures { get; init; }
+    // The producers with records that no marker has ended, and whether a loss followed those records.
+    private readonly Dictionary<long, bool> _openTransactions = [];
+
+    /// <summary>Limits the log lines of a load that is retried.</summary>
+    public required RepeatedFailure Failures { get; init; }
+
+    /// <summary>Whether the load has failed at damage that another replica may not have.</summary>
+    public bool HasMetDamage { get; private set; }
 
     /// <summary>The records applied.</summary>
     public long Records { get; private set; }
@@ -28,7 +37,7 @@ internal sealed class ShardLoader(ICoordinatorLog log, ICoordinatorShard shard, 
         try
         {
             long startOffset = log.StartOffset;
-            foreach (RecordBatch batch in log.ReadBatches().TakeWhile(batch => batch.BaseOffset < endOffset))
+            foreach (RecordBatch batch in log.ReadBatches(ApplyLoss).TakeWhile(batch => batch.BaseOffset < endOffset))
             {
                 if (!isWanted())
                 {
@@ -38,15 +47,26 @@ internal sealed class ShardLoader(ICoordinatorLog log, ICoordinatorShard shard, 
                 TryApply(batch);
             }
 
-            Failures?.End();
+            AbortWithLostMarkers();
+            Failures.End();
 
             // A deletion during the load may have taken the tombstones of applied records. Compaction may have dropped records in favor of
             // committed ones after the end offset.
             return log.StartOffset == startOffset && log.HighWatermark <= endOffset;
         }
+        catch (LogDamagedException damage)
+        {
+            HasMetDamage = true;
+            if (Failures.ShouldLog(damage.Message))
+            {
+                RuntimeLog.AwaitingWholeReplica(logger, options.Name, partition, damage.Message);
+            }
+
+            return false;
+        }
         catch (Exception failure)
         {
-            if (Failures is null || Failures.ShouldLog(failure.Message))
+            if (Failures.ShouldLog(failure.Message))
             {
                 RuntimeLog.LoadFailed(logger, failure, options.Name, partition);
             }
@@ -55,12 +75,55 @@ internal sealed class ShardLoader(ICoordinatorLog log, ICoordinatorShard shard, 
         }
     }
 
+    private void ApplyLoss(LostOffsets lost)
+    {
+        shard.ApplyLoss(lost.IsCertain);
+        if (!lost.IsCertain)
+        {
+            return;
+        }
+
+        RuntimeLog.RecordsLost(logger, options.Name, partition, lost, options.EffectOfLoss);
+        foreach (long producerId in _openTransactions.Keys.ToArray())
+        {
+            _openTransactions[producerId] = true;
+        }
+    }
+
+    // No further marker will come for a transaction that the log knows to be over. Its offsets would stay unstable for good.
+    private void AbortWithLostMarkers()
+    {
+        foreach ((long producerId, bool isBeforeLoss) in _openTransactions)
+        {
+            if (isBeforeLoss && !log.HasOpenTransaction(producerId))
+            {
+                shard.ApplyTransactionEnd(producerId, committed: false);
+            }
+        }
+    }
+
+    private void TrackTransaction(RecordBatch batch)
+    {
+        if (batch.IsControl)
+        {
+            _openTransactions.Remove(batch.ProducerId);
+            return;
+        }
+
+        // If the loss has hidden an abort, this transaction's commit would make the group skip records.
+        if (_openTransactions.GetValueOrDefault(batch.ProducerId))
+        {
+            shard.ApplyTransactionEnd(batch.ProducerId, committed: false);
+        }
+
+        _openTransactions[batch.ProducerId] = false;
+    }
+
     private void TryApply(RecordBatch batch)
     {
-        if (!batch.IsCrcValid())
+        if (batch.IsTransactional)
         {
-            RuntimeLog.BatchCorrupt(logger, null, options.Name, partition, batch.BaseOffset, batch.LastOffset);
-            return;
+            TrackTransaction(batch);
         }
 
         try

@@ -19,7 +19,10 @@ public sealed class ShareCoordinator(ShareCoordinatorConfig config, MetadataLoad
     : Coordinator(
         CoordinatorType.Share,
         new CoordinatorTopic(TopicName.ShareGroupState, config.TopicPartitions, metadata),
-        new RuntimeOptions("Share coordinator", config.WriteTimeoutMs, config.Compression),
+        new RuntimeOptions("Share coordinator", config.WriteTimeoutMs, config.Compression)
+        {
+            EffectOfLoss = "Share groups can get records again that they have acknowledged, and a reset can be undone. Check them with kafka-share-groups.",
+        },
         time,
         random,
         logger)

@@ -38,7 +38,7 @@ public sealed class OnePhaseCommits(Func<TopicPartition, Partition?> findReplica
             return null;
         }
 
-        foreach (RecordBatch batch in log.ReadBatches(Math.Max(open.OnePhaseStartOffset, log.LogStartOffset)))
+        foreach (RecordBatch batch in log.ReplayBatches(Math.Max(open.OnePhaseStartOffset, log.LogStartOffset)))
         {
             if (IsMarkerOf(open, batch))
             {

@@ -29,7 +29,10 @@ public sealed partial class TransactionCoordinator(
     : Coordinator(
         CoordinatorType.Transaction,
         new CoordinatorTopic(TopicName.TransactionState, config.TopicPartitions, metadata),
-        new RuntimeOptions("Transaction coordinator", config.CommitTimeoutMs, CompressionType.None),
+        new RuntimeOptions("Transaction coordinator", config.CommitTimeoutMs, CompressionType.None)
+        {
+            EffectOfLoss = "Each transactional id without a later record has its producer fenced and its open transaction aborted. Restart those producers.",
+        },
         time,
         random,
         logger)

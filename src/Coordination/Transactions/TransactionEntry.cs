@@ -25,6 +25,12 @@ internal sealed class TransactionEntry(TransactionShard shard, string transactio
     /// <summary>Whether a partition has a later epoch of the producer than the coordinator.</summary>
     public bool HasLostEpochs => HighestInLogs is { } highest && highest.ProducerId == State.ProducerId && highest.Epoch > State.ProducerEpoch;
 
+    /// <summary>Whether lost records may have changed the state. Its producer is fenced as soon as no transaction is ending.</summary>
+    public bool PrecedesLoss { get; set; }
+
+    /// <summary>Whether a torn end of the log may have given out a later epoch. The next process then gets a new producer id.</summary>
+    public bool PrecedesTornEnd { get; set; }
+
     /// <summary>The verifications that leaders have requested from this coordinator.</summary>
     public VerifiedPartitions Verified => field ??= new();
 

@@ -65,7 +65,7 @@ internal sealed partial class TransactionShard
         bool isCurrent = !isSameProcess || request.ProducerEpoch == state.ProducerEpoch;
 
         // Partitions would reject an epoch that is given out again, or drop its records as duplicates.
-        if (isCurrent && (state.IsEpochExhausted || entry.HasLostEpochs))
+        if (isCurrent && (state.IsEpochExhausted || entry.HasLostEpochs || (entry.PrecedesTornEnd && !isSameProcess)))
         {
             if (!producerIds.TryGenerate(out long producerId))
             {

@@ -45,6 +45,7 @@ internal sealed partial class TransactionShard(
 
         _counts[state.Status] = _counts.GetValueOrDefault(state.Status) + 1;
         entry ??= _transactions[change.TransactionalId] = new TransactionEntry(this, change.TransactionalId, state);
+        ForgetLossIfReplaced(entry, state);
         entry.State = state;
     }
 
@@ -52,19 +53,12 @@ internal sealed partial class TransactionShard(
     public void ResumeAfterLoad(Turn turn)
     {
         Search?.Invalidate();
+        _isLoaded = true;
         foreach (TransactionEntry entry in _transactions.Values)
         {
             entry.Search = SearchStatus.Due;
             entry.LoadedPartitions = entry.State.Partitions;
-            if (entry.State.IsEnding)
-            {
-                WriteMarkers(entry, turn);
-            }
-            else if (entry.State.Status == TransactionStatus.Ongoing && !TryRecoverCommit(entry, turn))
-            {
-                // The previous coordinator's clock may have differed.
-                SetTimeout(entry, Math.Clamp(entry.State.StartMs + entry.State.TimeoutMs - turn.NowMs, 0, entry.State.TimeoutMs), turn);
-            }
+            Resume(entry, turn);
         }
 
         turn.Repeat(config.IdExpirationCheckIntervalMs, RemoveExpired);
@@ -79,8 +73,41 @@ internal sealed partial class TransactionShard(
         if (ReferenceEquals(entry.State, ended))
         {
             entry.Markers = null;
-            Change(entry.TransactionalId, ended.Complete(turn.NowMs), turn);
+            if (entry.PrecedesLoss)
+            {
+                FenceAfterLoss(entry, ended.Complete(turn.NowMs), turn);
+            }
+            else
+            {
+                Change(entry.TransactionalId, ended.Complete(turn.NowMs), turn);
+            }
+
             entry.Resume(turn);
+        }
+    }
+
+    private void Resume(TransactionEntry entry, Turn turn)
+    {
+        if (entry.State.IsEnding)
+        {
+            WriteMarkers(entry, turn);
+            return;
+        }
+
+        bool isOpen = entry.State.Status == TransactionStatus.Ongoing;
+        if (isOpen && TryRecoverCommit(entry, turn))
+        {
+            return;
+        }
+
+        if (entry.PrecedesLoss)
+        {
+            FenceAfterLoss(entry, entry.State, turn);
+        }
+        else if (isOpen)
+        {
+            // The previous coordinator's clock may have differed.
+            SetTimeout(entry, Math.Clamp(entry.State.StartMs + entry.State.TimeoutMs - turn.NowMs, 0, entry.State.TimeoutMs), turn);
         }
     }
 

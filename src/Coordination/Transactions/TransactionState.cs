@@ -99,6 +99,9 @@ internal sealed record TransactionState
     public TransactionState SameEpoch(int timeoutMs, long nowMs) =>
         Begin(ProducerId, ProducerEpoch, PreviousEpoch, timeoutMs, nowMs) with { IsCommitForbidden = IsCommitForbidden };
 
+    /// <summary>Ends a producer id without an open transaction. No client has the new epoch, and the next one gets another producer id.</summary>
+    public TransactionState Retire(long nowMs) => Begin(ProducerId, short.MaxValue, RecordBatch.NoProducerEpoch, TimeoutMs, nowMs);
+
     /// <summary>Adds partitions to the transaction, and opens one if necessary.</summary>
     public TransactionState Add(IEnumerable<TopicPartition> partitions, short clientVersion, long nowMs) => this with
     {

@@ -19,6 +19,7 @@ internal sealed partial class LogLoader
     private void ReportMissing(long from, long to, LogLoss loss, string evidence)
     {
         NoteLoss(loss);
+        KeepMissing(from, to, loss);
         LogMessages.RecordsMissing(context.Logger, options.TopicPartition, folder.Path, from, to - 1, evidence);
     }
 
@@ -71,6 +72,7 @@ internal sealed partial class LogLoader
         else if (_missingSegments.Exists(missing => missing >= end))
         {
             NoteLoss(LogLoss.End);
+            KeepLostEnd(new LostOffsets(end, LostOffsets.UnknownEnd));
             LogMessages.LastSegmentMissing(context.Logger, options.TopicPartition, folder.Path, end);
         }
         else if (options.IsKnownFlushed && end < latestSnapshot)

@@ -99,6 +99,7 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
     {
         LogDirectoryContent content = LogDirectoryContent.Read(context.Storage, folder);
         _missingSegments = content.MissingSegments;
+        ReadLostEnds(content);
         foreach (long offset in content.OffsetsOf(LogFileNames.LogSuffix))
         {
             _segments.Add(OpenSegment(content, offset));
@@ -323,6 +324,7 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
             throw Refusal(segment, end, "the last shutdown had flushed these records");
         }
 
+        KeepCutEnd(segment, end, following);
         if (following.Length == 0 && !end.IsFollowedByBatch)
         {
             LogMessages.TornBatchTruncated(context.Logger, segment, segment.Size - end.Position, end.NextOffset, end.Problem);

@@ -92,13 +92,28 @@ internal static class ProducerReplay
         // Records do not store their append time. The file's time is an upper bound, and is close for producers that may still retry.
         long writtenMs = segment.LastModifiedMs;
         long fromOffset = producers.EndOffset;
-        using BatchReader reader = segment.OpenReader(fromOffset, segment.Size);
-        while (reader.MoveNext() && reader.Current.BaseOffset < toOffset)
+        long next = fromOffset;
+        while (next < toOffset)
         {
-            if (reader.Current.LastOffset >= fromOffset)
+            using BatchReader reader = segment.OpenReader(next, segment.Size);
+            while (reader.MoveNext())
             {
+                // A corrupt batch could give a producer another epoch or sequence number, or end its transaction.
+                if (!reader.Current.IsCrcValid() || reader.Current.LastOffset < fromOffset)
+                {
+                    continue;
+                }
+
+                if (reader.Current.BaseOffset >= toOffset)
+                {
+                    return;
+                }
+
                 producers.Apply(reader.Current, writtenMs);
             }
+
+            DamagedRange? damage = reader.Problem is null ? null : segment.DamageAt(reader.NextPosition, Math.Max(producers.EndOffset, segment.BaseOffset), reader.End);
+            next = damage?.ToOffset > next ? damage.ToOffset : toOffset;
         }
     }
 }

@@ -35,6 +35,7 @@ public sealed partial class RegistryState
 
             if (isTombstone)
             {
+                NoteModeChange(read, mode: null);
                 Forget(read);
                 return true;
             }
@@ -51,6 +52,12 @@ public sealed partial class RegistryState
             return false;
         }
     }
+
+    /// <summary>Replays a loss, at its place among the records.</summary>
+    internal void ApplyLoss(LostRecords lost) => Floor.AddLoss(lost, isImporting: _modes.Values.Any(RegistryModes.TakesIds));
+
+    /// <summary>The record that must precede all others after a loss; null if none is due.</summary>
+    internal RegistryRecord? FindDueFloor() => Floor.IsDue ? Floor.ToRecord(_contexts.Values.Select(context => context.MaxId).DefaultIfEmpty().Max()) : null;
 
     private void TrackForm(RecordKey key, ReadOnlySpan<byte> form, bool isTombstone)
     {
@@ -104,6 +111,7 @@ public sealed partial class RegistryState
                 StoredBytes += config.RecordBytes;
                 return true;
             case RecordKey.Mode when value.Text("mode") is { } mode && RegistryModes.IsKnown(mode):
+                NoteModeChange(key, mode);
                 Forget(key);
                 _modes.Add(key.Subject, mode);
                 StoredBytes += SmallRecordBytes + key.Subject.Length;
@@ -119,9 +127,23 @@ public sealed partial class RegistryState
                 return true;
             case RecordKey.Noop:
                 KeepMaxId(ContextOf(key.Subject), value.Number("maxId") ?? 0);
+                if (key == IdFloor.Key && value.Flag(IdFloor.NeedsImportMember) is { } needsImport)
+                {
+                    Floor.Apply(needsImport);
+                }
+
                 return true;
             default:
                 return false;
+        }
+    }
+
+    // A scope returns to READWRITE only from another mode. If the state has none, a loss may have hidden IMPORT.
+    private void NoteModeChange(RecordKey key, string? mode)
+    {
+        if (key.Type == RecordKey.Mode && mode is null or RegistryModes.ReadWrite && _modes.GetValueOrDefault(key.Subject) is null or RegistryModes.ReadWrite)
+        {
+            Floor.AddEndOfUnknownMode();
         }
     }
 

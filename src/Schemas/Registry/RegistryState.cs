@@ -1,6 +1,6 @@
 namespace Compat.Schemas.Registry;
 
-/// <summary>Everything that the records of <c>_schemas</c> say. One thread at a time may use it. Only <see cref="Apply"/> changes it.</summary>
+/// <summary>Everything that the records of <c>_schemas</c> say. One thread at a time may use it. Only its replay changes it.</summary>
 public sealed partial class RegistryState
 {
     private readonly Dictionary<string, Subject> _subjects = [];
@@ -31,6 +31,11 @@ public sealed partial class RegistryState
 
     internal IReadOnlyDictionary<string, string> Modes => _modes;
 
+    internal IdFloor Floor { get; } = new();
+
+    /// <summary>No context may give out an id up to this one, because lost records may have had it; 0 if none were lost.</summary>
+    internal int HighestLostId => FindContext(SubjectNames.GlobalContext)?.MaxId ?? 0;
+
     internal Subject? FindSubject(string name) => _subjects.GetValueOrDefault(name);
 
     internal SchemaContext? FindContext(string prefix) => _contexts.GetValueOrDefault(prefix);
@@ -40,6 +45,8 @@ public sealed partial class RegistryState
 
     internal IEnumerable<SchemaVersion> ReferrersOf(SchemaVersion version) =>
         _referrers.GetValueOrDefault(new(RecordKey.Schema, version.Subject, version.Number)) ?? (IEnumerable<SchemaVersion>)[];
+
+    internal bool HasReferrers(string subject, int version) => _referrers.ContainsKey(new(RecordKey.Schema, subject, version));
 
     internal IEnumerable<byte[]> OldFormsOf(RecordKey key) => _oldKeys.GetValueOrDefault(key) ?? (IEnumerable<byte[]>)[];
 

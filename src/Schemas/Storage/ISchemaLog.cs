@@ -14,6 +14,9 @@ public interface ISchemaTopic
 
     /// <summary>Reports records that the replay has skipped because they are malformed.</summary>
     void ReportSkipped(int count, long firstOffset);
+
+    /// <summary>Reports records that the replay has passed because no replica can read them.</summary>
+    void ReportLost(LostRecords lost);
 }
 
 /// <summary>The log of <c>_schemas</c> in one leader epoch. A failure is a <see cref="RegistryException"/>.</summary>
@@ -22,9 +25,11 @@ public interface ISchemaLog
     /// <summary>The offset up to which the state has to be replayed.</summary>
     long EndOffset { get; }
 
-    /// <summary>The batches from an offset on. Each is valid until the next one is read.</summary>
-    /// <exception cref="IOException">The disk fails.</exception>
-    IEnumerable<RecordBatch> Read(long offset);
+    /// <summary>The valid batches from an offset on. Each is valid until the next one is read.</summary>
+    /// <param name="offset">The offset.</param>
+    /// <param name="onLost">Gets each loss that no other replica can make up for, at its place among the batches.</param>
+    /// <exception cref="IOException">The disk fails, or records are damaged that another replica may have.</exception>
+    IEnumerable<RecordBatch> Read(long offset, Action<LostRecords> onLost);
 
     /// <summary>Appends all records or none. Returns false if the log does not end at <paramref name="offset"/>, because a client has written to it.</summary>
     bool TryAppend(long offset, IReadOnlyList<RegistryRecord> records, long timestamp);

@@ -20,6 +20,8 @@ public sealed class LogStore(ISchemaTopic topic, TimeProvider time) : IRegistryS
     private readonly SemaphoreSlim _lock = new(1);
     private volatile Replay? _replay;
 
+    private long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
+
     /// <inheritdoc/>
     public ValueTask QueryAsync(Action<RegistryState> query, CancellationToken cancellation) => RunAsync(query, decide: null, cancellation);
 
@@ -45,9 +47,15 @@ public sealed class LogStore(ISchemaTopic topic, TimeProvider time) : IRegistryS
                 cancellation.ThrowIfCancellationRequested();
                 Replay replay = CatchUp();
                 (log, seen) = (replay.Log, replay.Offset);
+                RegistryException? floorFailure = WriteFloor(replay);
                 query?.Invoke(replay.State);
                 IReadOnlyList<RegistryRecord>? records = decide?.Invoke(replay.State);
-                if (records is not { Count: > 0 } || (log is not null && replay.TryWrite(records, time.GetUtcNow().ToUnixTimeMilliseconds())))
+                if (records is { Count: > 0 } && floorFailure is not null)
+                {
+                    throw floorFailure;
+                }
+
+                if (records is not { Count: > 0 } || (log is not null && replay.DueFloor is null && replay.TryWrite(records, NowMs)))
                 {
                     seen = replay.Offset;
                     return;
@@ -68,6 +76,24 @@ public sealed class LogStore(ISchemaTopic topic, TimeProvider time) : IRegistryS
         }
 
         throw StoreErrors.Failed("Another program keeps writing to the topic _schemas. Stop it, or try again when it has finished.");
+    }
+
+    // The first request writes it, while the log still shows the loss. Reads continue if the log takes no records.
+    private RegistryException? WriteFloor(Replay replay)
+    {
+        try
+        {
+            if (replay.DueFloor is { } floor)
+            {
+                replay.TryWrite([floor], NowMs);
+            }
+
+            return null;
+        }
+        catch (RegistryException failure)
+        {
+            return failure;
+        }
     }
 
     private Replay CatchUp()

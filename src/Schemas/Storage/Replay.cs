@@ -11,6 +11,7 @@ public sealed class Replay(ISchemaTopic topic, ISchemaLog? log)
 {
     private int _skipped;
     private long _firstSkipped;
+    private bool _hasRead;
 
     internal ISchemaLog? Log => log;
 
@@ -20,17 +21,21 @@ public sealed class Replay(ISchemaTopic topic, ISchemaLog? log)
     /// <summary>The first offset that is not applied.</summary>
     public long Offset { get; private set; }
 
+    /// <summary>The record that keeps lost ids from being given out again; null if none is due. It must be written before any decision's records.</summary>
+    public RegistryRecord? DueFloor => State.FindDueFloor();
+
     /// <summary>Applies the log's records below an offset. After a failure, the next call continues at the failed batch.</summary>
     public void ReadTo(long end)
     {
-        if (Offset >= end)
+        // Even an empty log may have a loss to report.
+        if (log is null || (_hasRead && Offset >= end))
         {
             return;
         }
 
         try
         {
-            foreach (RecordBatch batch in log!.Read(Offset))
+            foreach (RecordBatch batch in log.Read(Offset, ApplyLoss))
             {
                 if (batch.BaseOffset >= end)
                 {
@@ -43,6 +48,7 @@ public sealed class Replay(ISchemaTopic topic, ISchemaLog? log)
 
             // Compaction may have removed the last records.
             Offset = Math.Max(Offset, end);
+            _hasRead = true;
         }
         catch (Exception e) when (e is IOException or ObjectDisposedException)
         {
@@ -56,13 +62,30 @@ public sealed class Replay(ISchemaTopic topic, ISchemaLog? log)
     public void SkipTo(long startOffset) => Offset = Math.Max(Offset, startOffset);
 
     /// <summary>Applies batches that were fetched from <see cref="Offset"/>. Returns false if none is complete.</summary>
-    public bool TryApply(ReadOnlyMemory<byte> batches)
+    /// <param name="batches">The batches, whose checksums the leader has not verified.</param>
+    /// <param name="endOffset">The leader's high watermark.</param>
+    /// <param name="isDamageFinal">Whether the topic has no other replica.</param>
+    public bool TryApply(ReadOnlyMemory<byte> batches, long endOffset, bool isDamageFinal)
     {
         long before = Offset;
         foreach (RecordBatch batch in new RecordBatches(batches))
         {
-            Apply(batch);
-            Offset = batch.NextOffset;
+            if (batch.IsCrcValid())
+            {
+                Apply(batch);
+                Offset = batch.NextOffset;
+                continue;
+            }
+
+            if (!isDamageFinal)
+            {
+                throw StoreErrors.Failed($"The leader of the topic _schemas has a corrupt batch at offset {Offset}, and another replica may be whole. "
+                    + "Stop that broker and delete its folder of _schemas, so that it copies the log again.");
+            }
+
+            // The batch's own offsets cannot be trusted.
+            ApplyLoss(new LostRecords(Offset, endOffset));
+            Offset++;
         }
 
         ReportSkipped();
@@ -93,12 +116,6 @@ public sealed class Replay(ISchemaTopic topic, ISchemaLog? log)
             return;
         }
 
-        if (!batch.IsCrcValid())
-        {
-            Skip(batch.BaseOffset);
-            return;
-        }
-
         try
         {
             foreach (Record record in batch.Records())
@@ -113,6 +130,12 @@ public sealed class Replay(ISchemaTopic topic, ISchemaLog? log)
         {
             Skip(batch.BaseOffset);
         }
+    }
+
+    private void ApplyLoss(LostRecords lost)
+    {
+        State.ApplyLoss(lost);
+        topic.ReportLost(lost);
     }
 
     private void ReportSkipped()

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Compat.Brokers.Configuration;
+using Compat.Log;
 using Compat.Replication.Controller;
 using Compat.Replication.Partitions;
 using Compat.Schemas.Registry;
@@ -14,12 +15,29 @@ namespace Compat.Seeding.States;
 /// <summary>Reads and extends the topic <c>_schemas</c> of brokers that serve no client yet.</summary>
 internal static class SchemasLog
 {
-    /// <summary>The schemas in the leader's log, or in the longest one while there is no leader. Empty without the topic.</summary>
+    /// <summary>
+    /// The schemas in the leader's log, or in the longest one while there is no leader. A damaged log gives way to the next. Empty without the topic.
+    /// </summary>
+    /// <exception cref="SeedException">Every replica here is damaged, and another one may be whole.</exception>
     public static SchemaSet Read(SeedTarget target)
     {
-        Partition[] replicas = target.ReplicasOf(SchemasTopic.Name, 0);
-        Partition? best = Array.Find(replicas, replica => replica.IsLeader) ?? replicas.MaxBy(replica => replica.Log.LogEndOffset);
-        return SchemaSet.Read(best?.Log.ReadBatches(best.Log.LogStartOffset) ?? []);
+        LogDamagedException? damage = null;
+        foreach (Partition replica in target.ReplicasOf(SchemasTopic.Name, 0).OrderByDescending(replica => (replica.IsLeader, replica.Log.LogEndOffset)))
+        {
+            try
+            {
+                return SchemaSet.Read(onLost =>
+                    replica.Log.ReplayBatches(replica.Log.LogStartOffset, lost => onLost(new LostRecords(lost.From, lost.KnownTo, lost.IsCertain))));
+            }
+            catch (LogDamagedException e)
+            {
+                damage = e;
+            }
+        }
+
+        return damage is null
+            ? new SchemaSet()
+            : throw new SeedException($"{damage.Message} Start the brokers without seed data or a restore, and try again when the log is healed.");
     }
 
     /// <summary>Appends records, and returns when they are durable. It creates the topic if that is missing.</summary>

@@ -73,7 +73,7 @@ internal sealed class ClusterSchemas(TestKafka kafka)
             // Earlier records keep the old copy if the log has been replaced, or has lost a schema.
             RegistryCopy copy = _source is { } last && last.TryContinue(replica, epoch, end)
                 ? last.Copy
-                : new RegistryCopy(replica.Log.ReadBatches(replica.Log.LogStartOffset));
+                : new RegistryCopy(replica.Log.ReplayBatches(replica.Log.LogStartOffset));
             _source = new Source(replica, epoch, end, copy);
             return copy;
         }
@@ -83,7 +83,7 @@ internal sealed class ClusterSchemas(TestKafka kafka)
     private sealed record Source(Partition Replica, int Epoch, long End, RegistryCopy Copy)
     {
         public bool TryContinue(Partition replica, int epoch, long end) =>
-            replica == Replica && epoch == Epoch && (end == End || (end > End && Copy.TryExtend(replica.Log.ReadBatches(End))));
+            replica == Replica && epoch == Epoch && (end == End || (end > End && Copy.TryExtend(replica.Log.ReplayBatches(End))));
     }
 
     private sealed class Outage : IRegistryConnection

@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
 using Compat.Coordination.Runtime;
+using Compat.Log;
+using Compat.Log.Damage;
 using Compat.Replication.Partitions;
 using Compat.Wire;
 using Compat.Wire.Records;
@@ -12,6 +14,7 @@ internal sealed class MemoryLog : ICoordinatorLog
     private readonly Lock _lock = new();
     private readonly List<byte[]> _batches = [];
     private Action? _changed;
+    private int _reads;
     private long _end;
     private long _highWatermark;
 
@@ -95,6 +98,21 @@ internal sealed class MemoryLog : ICoordinatorLog
     /// <summary>Why records of transactions may not be appended.</summary>
     public ErrorCode TransactionRefusal { get; set; }
 
+    public bool IsEmpty => StartOffset == EndOffset;
+
+    /// <summary>False while another replica may have the corrupt batches.</summary>
+    public bool IsDamageFinal { get; set; } = true;
+
+    /// <summary>False if corrupt batches stand for a torn end.</summary>
+    public bool IsLossCertain { get; set; } = true;
+
+    /// <summary>How many reads have begun.</summary>
+    public int Reads => Volatile.Read(ref _reads);
+
+    public HashSet<long> OpenTransactions { get; } = [];
+
+    public bool HasOpenTransaction(long producerId) => OpenTransactions.Contains(producerId);
+
     public ErrorCode CheckTransaction(in TransactionalProducer producer) => TransactionRefusal;
 
     public (ErrorCode Error, long BaseOffset) Append(Memory<byte> batch)
@@ -129,8 +147,9 @@ internal sealed class MemoryLog : ICoordinatorLog
 
     public ErrorCode EndTransaction(in TransactionEnd end) => Append(end.ToBatch(0)).Error;
 
-    public IEnumerable<RecordBatch> ReadBatches()
+    public IEnumerable<RecordBatch> ReadBatches(Action<LostOffsets> onLost)
     {
+        Interlocked.Increment(ref _reads);
         Readable.Wait(TimeSpan.FromSeconds(30));
         if (ReadFailure is not null)
         {
@@ -139,6 +158,12 @@ internal sealed class MemoryLog : ICoordinatorLog
 
         foreach (RecordBatch batch in Batches.Select(bytes => new RecordBatch(bytes)).Where(batch => batch.LastOffset >= StartOffset))
         {
+            if (!batch.IsCrcValid())
+            {
+                onLost(IsDamageFinal ? new LostOffsets(batch.BaseOffset, batch.NextOffset, IsLossCertain) : throw new LogDamagedException("A batch is corrupt."));
+                continue;
+            }
+
             yield return batch;
             AfterBatchRead();
         }

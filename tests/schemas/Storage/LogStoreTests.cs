@@ -136,6 +136,8 @@ public class LogStoreTests
         public Task CreateAsync(CancellationToken cancellation) => Task.FromResult(Log = new Log());
 
         public void ReportSkipped(int count, long firstOffset) => Skipped.Add((count, firstOffset));
+
+        public void ReportLost(LostRecords lost) => Assert.Fail("This log loses nothing.");
     }
 
     /// <summary>One batch for each record.</summary>
@@ -160,7 +162,7 @@ public class LogStoreTests
             Batches.Add(new RecordBatch(builder.Build()));
         }
 
-        public IEnumerable<RecordBatch> Read(long offset) => IsBroken ? throw new IOException("broken") : Batches.Skip((int)offset);
+        public IEnumerable<RecordBatch> Read(long offset, Action<LostRecords> onLost) => IsBroken ? throw new IOException("broken") : Batches.Skip((int)offset);
 
         public bool TryAppend(long offset, IReadOnlyList<RegistryRecord> records, long timestamp)
         {

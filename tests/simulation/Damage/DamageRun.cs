@@ -1,3 +1,4 @@
+using Compat.Log;
 using Compat.Log.Cleaning;
 using Compat.Replication.Metadata;
 using Compat.Replication.Partitions;
@@ -91,8 +92,17 @@ internal sealed class DamageRun(Plan plan) : MishapRun(plan, "metadata.log.max.r
     }
 
     // Reading with checksums is also how the broker finds damage that no start has seen.
-    private static List<uint> ChecksumsOf(Partition partition) =>
-        [.. partition.Log.ReplayBatches(partition.Log.LogStartOffset).Where(batch => batch.IsCrcValid()).Select(batch => batch.Crc)];
+    private static List<uint> ChecksumsOf(Partition partition)
+    {
+        try
+        {
+            return [.. partition.Log.ReplayBatches(partition.Log.LogStartOffset).Select(batch => batch.Crc)];
+        }
+        catch (LogDamagedException)
+        {
+            return [];
+        }
+    }
 
     private async Task FillAsync(SimulatedBroker victim, Vandal vandal, Harm harm)
     {

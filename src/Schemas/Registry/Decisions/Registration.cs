@@ -28,7 +28,7 @@ public static class Registration
         }
 
         bool isImport = CheckMode(call, name, request);
-        long next = (subject?.Versions[^1].Number ?? 0) + 1L;
+        long next = NextVersion(call, name, subject);
         content = isImport ? content : Complete(call, subject?.Latest, content, config, next, hasVersion: request.Version != 0);
         Candidate candidate = content.Text.Length > 0
             ? Candidate.Parse(call, name, content, normalize, isNew: !isImport && call.ValidatesNewSchemas(config))
@@ -106,6 +106,19 @@ public static class Registration
         return version => !version.IsDeleted && (number == 0 || version.Number == number) && (takesAnyId || version.Id == request.Id);
     }
 
+    private static long NextVersion(RegistryCall call, string name, Subject? subject)
+    {
+        long next = (subject?.Versions[^1].Number ?? 0) + 1L;
+
+        // A reference to a lost version must not lead to another schema.
+        while (call.State.HighestLostId > 0 && next <= int.MaxValue && call.State.HasReferrers(name, (int)next))
+        {
+            next++;
+        }
+
+        return next;
+    }
+
     /// <summary>Returns whether the request is an import.</summary>
     private static bool CheckMode(RegistryCall call, string name, SchemaRequest request)
     {
@@ -146,9 +159,22 @@ public static class Registration
                 : throw Errors.NotPermitted($"Overwrite new schema with id {requested} is not permitted. Another schema has that id. Import into another context.");
         }
 
-        return context?.Find(content)?.Id ?? (context?.MaxId != int.MaxValue
-            ? (context?.MaxId ?? 0) + 1
-            : throw Errors.NotPermitted($"The context has given out the highest possible id, {int.MaxValue}. Use another context."));
+        if (context?.Find(content) is { } known)
+        {
+            return known.Id;
+        }
+
+        int floor = call.State.HighestLostId;
+        if (call.State.Floor.NeedsImport)
+        {
+            throw Errors.NotPermitted("The topic _schemas has lost records that may have had any id, so the registry gives out no new one. "
+                + $"Set the mode IMPORT on an unused subject, and register a schema there with an id above {floor} and above every id in use. New ids then follow it.");
+        }
+
+        int highest = Math.Max(context?.MaxId ?? 0, floor);
+        return highest != int.MaxValue
+            ? highest + 1
+            : throw Errors.NotPermitted($"The context has given out the highest possible id, {int.MaxValue}. Use another context.");
     }
 
     private static FoundSchema Store(RegistryCall call, Subject? subject, SchemaVersion version)
@@ -172,6 +198,11 @@ public static class Registration
         if (subject?.Find(version.Number, includeDeleted: true) is { } replaced && replaced.Id > version.Id)
         {
             call.KeepId(replaced);
+        }
+
+        if (call.State.Floor.NeedsImport && version.Id > call.State.HighestLostId)
+        {
+            call.Put(IdFloor.Key, IdFloor.ValueOf(version.Id, needsImport: false));
         }
 
         call.Put(new(RecordKey.Schema, version.Subject, version.Number), version.Write(isDeleted: false));

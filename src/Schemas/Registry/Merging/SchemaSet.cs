@@ -41,6 +41,25 @@ public sealed class SchemaSet
         return set;
     }
 
+    /// <summary>Replays a log that may have lost records. The set then has the floor for ids that the registry would write.</summary>
+    /// <param name="read">Reads the batches, and reports each loss at its place among them.</param>
+    /// <inheritdoc cref="Apply(RegistryRecord)" path="/exception"/>
+    public static SchemaSet Read(Func<Action<LostRecords>, IEnumerable<RecordBatch>> read)
+    {
+        var set = new SchemaSet();
+        foreach (RecordBatch batch in read(set.State.ApplyLoss))
+        {
+            set.Apply(batch);
+        }
+
+        if (set.State.FindDueFloor() is { } floor)
+        {
+            set.Apply(floor);
+        }
+
+        return set;
+    }
+
     /// <summary>Replays a batch. It skips what the registry skips.</summary>
     /// <inheritdoc cref="Apply(RegistryRecord)" path="/exception"/>
     public void Apply(RecordBatch batch)

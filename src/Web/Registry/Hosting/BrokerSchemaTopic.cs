@@ -1,6 +1,7 @@
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Hosting;
 using Compat.Replication.Metadata;
+using Compat.Schemas.Registry;
 using Compat.Schemas.Storage;
 using Compat.Wire;
 using Microsoft.Extensions.Logging;
@@ -17,6 +18,9 @@ internal sealed partial class BrokerSchemaTopic(RegistryHost host, ILogger logge
 
     /// <summary>The id of the leader: -1 if there is none, and null if this broker does not know the topic.</summary>
     public int? Leader => Find()?.Partitions[0].Leader;
+
+    /// <summary>Whether the topic has exactly one replica.</summary>
+    public bool HasOneReplica => Find()?.Partitions[0].Replicas.Length == 1;
 
     /// <summary>Identifies the current leadership; null if this broker does not know the topic.</summary>
     public Leadership? Leadership =>
@@ -59,8 +63,21 @@ internal sealed partial class BrokerSchemaTopic(RegistryHost host, ILogger logge
     /// <inheritdoc/>
     public void ReportSkipped(int count, long firstOffset) => LogSkipped(logger, count, firstOffset);
 
+    /// <inheritdoc/>
+    public void ReportLost(LostRecords lost)
+    {
+        if (lost.IsCertain)
+        {
+            LogLost(logger, lost.FirstOffset);
+        }
+    }
+
     private TopicImage? Find() => host.Image.Topics.TryGet(SchemasTopic.Name, out TopicImage? topic) ? topic : null;
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "The schema registry skipped {Count} malformed records of _schemas, the first at offset {Offset}")]
     private static partial void LogSkipped(ILogger logger, int count, long offset);
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "The schema registry lacks records of _schemas from offset {Offset} on, which no replica can read. "
+        + "Schemas, deletions and settings may be missing. New schemas get higher ids than the lost ones. Import lost schemas under their old ids, in the mode IMPORT")]
+    private static partial void LogLost(ILogger logger, long offset);
 }

@@ -17,7 +17,7 @@ namespace Compat.Web.Registry.Hosting;
 /// Each of our brokers has such a store, and Produce cannot demand an offset. So the producer id of a batch is derived from the offset up
 /// to which its writer has read. The leader appends only one first batch of a producer, and the other writers decide again.
 /// </remarks>
-internal sealed class ForeignStore(RegistryHost host, ForeignLeader leader, ISchemaTopic topic, Func<bool> isLeading) : IRegistryStore
+internal sealed class ForeignStore(RegistryHost host, ForeignLeader leader, BrokerSchemaTopic topic, Func<bool> isLeading) : IRegistryStore
 {
     /// <summary>Controllers assign producer ids from 0 up, and never get this far.</summary>
     private const long FirstProducerId = 1L << 62;
@@ -87,7 +87,7 @@ internal sealed class ForeignStore(RegistryHost host, ForeignLeader leader, ISch
                     // A leader returns at least one batch if it has one. So compaction has removed the last records.
                     _replay.SkipTo(end);
                 }
-                else if (!_replay.TryApply(data.Records.Memory))
+                else if (!_replay.TryApply(data.Records.Memory, data.HighWatermark, topic.HasOneReplica))
                 {
                     throw StoreErrors.Failed($"Broker {leader.Id} returned no records of the topic _schemas at offset {_replay.Offset}.");
                 }
@@ -110,8 +110,19 @@ internal sealed class ForeignStore(RegistryHost host, ForeignLeader leader, ISch
             for (int conflicts = 1; ; conflicts++)
             {
                 IReadOnlyList<RegistryRecord> records = [];
-                long offset = await ReadAsync(state => records = decide(state), deadline);
-                if (records.Count == 0 || await TryAppendAsync(offset, records, deadline))
+                RegistryRecord? floor = null;
+                long offset = await ReadAsync(state => (records, floor) = (decide(state), _replay.DueFloor), deadline);
+                if (records.Count == 0)
+                {
+                    return;
+                }
+
+                if (floor is not null)
+                {
+                    // The decision may have chosen a lost id, so it runs again after this record.
+                    await TryAppendAsync(offset, [floor], deadline);
+                }
+                else if (await TryAppendAsync(offset, records, deadline))
                 {
                     return;
                 }

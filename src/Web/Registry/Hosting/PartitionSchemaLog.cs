@@ -39,7 +39,8 @@ internal sealed class PartitionSchemaLog(Partition partition, int epoch) : ISche
     public bool IsOf(Partition current) => current == partition && current.LeaderEpoch == epoch;
 
     /// <inheritdoc/>
-    public IEnumerable<RecordBatch> Read(long offset) => partition.Log.ReplayBatches(Math.Max(offset, partition.Log.LogStartOffset));
+    public IEnumerable<RecordBatch> Read(long offset, Action<LostRecords> onLost) => partition.Log.ReplayBatches(
+        Math.Max(offset, partition.Log.LogStartOffset), lost => onLost(new LostRecords(lost.From, lost.KnownTo, lost.IsCertain)));
 
     /// <inheritdoc/>
     public bool TryAppend(long offset, IReadOnlyList<RegistryRecord> records, long timestamp)
