@@ -1,6 +1,5 @@
 using Compat.Log.Damage;
 using Compat.Log.Segments;
-using Compat.Platform.Files;
 using Compat.Wire.Records;
 
 namespace Compat.Log;
@@ -98,21 +97,22 @@ public sealed partial class PartitionLog
     {
         const long NoOffset = long.MaxValue;
         long next = fromOffset;
-        while (next < end && Suspecting(next, () => NextToWalk(next, Volatile.Read(ref _end))) is { } walked)
+        bool isAfterValid = true;
+        WalkedSegment? rest = null;
+        while (next < end && (rest ?? Suspecting(next, () => NextToWalk(next, Volatile.Read(ref _end)))) is { } walked)
         {
             using BatchReader reader = walked.Reader;
             Func<bool> moveNext = reader.MoveNext;
             long read = walked.Segment.BaseOffset;
-            bool isAfterValid = true;
+            int? corruptAt = null;
             while (Suspecting(read, moveNext))
             {
                 RecordBatch batch = reader.Current;
-                if (!batch.IsCrcValid() || batch.BaseOffset < walked.Segment.BaseOffset)
+                if (!batch.IsCrcValid())
                 {
-                    isAfterValid = false;
-                    SuspectDamageIn(walked, read);
-                    yield return (null, NoOffset);
-                    continue;
+                    // Its length may be wrong too, so the next batch must be searched.
+                    corruptAt = reader.Position;
+                    break;
                 }
 
                 // The checksum does not cover the base offset. If it exceeds the segment, the records are whole and their place is known.
@@ -135,31 +135,41 @@ public sealed partial class PartitionLog
                 }
 
                 isAfterValid = batch.BaseOffset >= read;
-                read = batch.NextOffset;
                 if (!isAfterValid)
                 {
                     SuspectDamageIn(walked, read);
                 }
 
-                yield return isAfterValid ? (batch, NoOffset) : (null, batch.BaseOffset);
+                // An offset below the segment is wrong itself. Otherwise the previous batch may be the wrong one.
+                bool isInSegment = batch.BaseOffset >= walked.Segment.BaseOffset;
+                read = isInSegment ? batch.NextOffset : read;
+                yield return isAfterValid ? (batch, NoOffset) : (null, isInSegment ? batch.BaseOffset : NoOffset);
             }
 
             DamagedRange? damage = null;
-            if (reader.Problem is not null)
+            if (corruptAt is not null || reader.Problem is not null)
             {
-                damage = walked.Segment.DamageAt(reader.NextPosition, read, reader.End);
+                damage = walked.Segment.DamageAt(corruptAt ?? reader.NextPosition, read, reader.End);
 
                 // Every replica has the same batches of a format before magic 2.
                 if (!reader.IsOldMagic)
                 {
+                    isAfterValid = false;
                     SuspectDamageIn(walked, read);
                     yield return (null, NoOffset);
                 }
             }
 
-            // The next search starts after the corrupt range, so the loop always makes progress.
-            next = Math.Min(Math.Max(next, damage?.ToOffset ?? walked.NextOffset), walked.NextOffset);
+            // The range may have been measured while it ended the segment, so only its position tells where later batches begin.
+            rest = damage?.End < reader.End ? walked with { Reader = OpenAt(walked.Segment, damage.End, reader.End) } : null;
+            next = rest is null ? walked.NextOffset : next;
         }
+    }
+
+    private static BatchReader OpenAt(Segment segment, int position, int end)
+    {
+        SharedFile file = segment.Records.Acquire();
+        return new BatchReader(file.File, position, end, onDispose: file.Dispose);
     }
 
     // The offset selects the segment that is checked.

@@ -79,6 +79,19 @@ public sealed class ReplayDamageTests
     }
 
     [Theory]
+    [InlineData(16)]
+    [InlineData(65)]
+    public void Records_that_follow_a_damaged_last_batch_are_replayed(int position)
+    {
+        Flip(29, position, 0x80);
+        Assert.EndsWith("28 [29,30)", Story(), StringComparison.Ordinal);
+
+        Append(30);
+
+        Assert.EndsWith("28 [29,30) 30", Story(), StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData(0, "[0,10) 10")]
     [InlineData(10, "9 [10,20) 20")]
     public void A_hole_from_the_start_stops_the_replay_until_it_is_final_or_healed(int segment, string expected)

@@ -43,8 +43,8 @@ public sealed class LostSchemaTests : ISchemaTopic, ISchemaLog
         for (int id = 1; id <= 5; id++)
         {
             await RegisterAsync($"s{id}");
-            await RunAsync(call => call.DeleteSubject($"s{id}", permanent: false));
-            await RunAsync(call => call.DeleteSubject($"s{id}", permanent: true));
+            await RunAsync(call => call.DeleteSubject($"s{id}", false));
+            await RunAsync(call => call.DeleteSubject($"s{id}", true));
         }
 
         Compact();
