@@ -91,45 +91,13 @@ public sealed partial class PartitionLog
         for (int index = Math.Max(0, segments.FloorIndex(from)); index < segments.Count && from < end.Offset; index++)
         {
             cancellation.ThrowIfCancellationRequested();
-            Segment segment = segments[index];
-            if (FindDamageIn(segment, Math.Max(from, segment.BaseOffset), LimitOf(segment, end)) is { } damage)
+            if (SegmentCheck.FindDamagedOffset(segments[index], BoundsOf(segments, index, end), from) is { } damage)
             {
                 return damage;
             }
         }
 
         return null;
-    }
-
-    private static long? FindDamageIn(Segment segment, long from, int limit)
-    {
-        long next = segment.BaseOffset;
-        try
-        {
-            int position = from > segment.BaseOffset ? segment.FindTruncationPoint(from).Position : 0;
-            if (position >= limit)
-            {
-                return null;
-            }
-
-            using SharedFile file = segment.Records.Acquire();
-            using BatchReader reader = new(file.File, position, limit);
-            while (reader.MoveNext())
-            {
-                if (Segment.FindProblem(reader.Current, segment.BaseOffset, next) is not null)
-                {
-                    return Math.Max(from, next);
-                }
-
-                next = reader.Current.NextOffset;
-            }
-
-            return reader.Problem is null || reader.IsOldMagic ? null : Math.Max(from, next);
-        }
-        catch (IOException exception) when (exception is not StorageFullException)
-        {
-            return Math.Max(from, next);
-        }
     }
 
     private List<StorageEntry> ListReplaced() =>

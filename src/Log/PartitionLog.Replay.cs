@@ -30,12 +30,10 @@ public sealed partial class PartitionLog
         Queue<LostOffsets> known = FindKnownLosses(fromOffset);
         long next = fromOffset;
         bool isAfterDamage = false;
-        foreach ((RecordBatch? valid, long damagedOffset) in WalkChecked(fromOffset, end))
+        foreach (RecordBatch? valid in WalkChecked(fromOffset, end))
         {
             if (valid is not { } batch)
             {
-                // The previous batch may be the one whose offsets are wrong.
-                next = Math.Clamp(damagedOffset, fromOffset, next);
                 isAfterDamage = true;
                 continue;
             }
@@ -92,71 +90,39 @@ public sealed partial class PartitionLog
         return new Queue<LostOffsets>(losses.Where(lost => lost.From >= first).OrderBy(lost => lost.From));
     }
 
-    // Yields each batch that is whole and in order. For anything else, it yields the offset that the damage claims, if any.
-    private IEnumerable<(RecordBatch? Valid, long DamagedOffset)> WalkChecked(long fromOffset, long end)
+    // Yields each intact batch, and null for each damaged range. HasDamage applies the same checks, so it confirms what is reported here.
+    private IEnumerable<RecordBatch?> WalkChecked(long fromOffset, long end)
     {
-        const long NoOffset = long.MaxValue;
         long next = fromOffset;
-        bool isAfterValid = true;
+        long read = 0;
         WalkedSegment? rest = null;
         while (next < end && (rest ?? Suspecting(next, () => NextToWalk(next, Volatile.Read(ref _end)))) is { } walked)
         {
             using BatchReader reader = walked.Reader;
-            Func<bool> moveNext = reader.MoveNext;
-            long read = walked.Segment.BaseOffset;
-            int? corruptAt = null;
+            read = rest is null ? walked.Segment.BaseOffset : read;
+            string? problem = null;
+            Func<bool> moveNext = () => reader.MoveNext() && (problem = reader.Verify(read, walked.NextOffset)) is null;
             while (Suspecting(read, moveNext))
             {
-                RecordBatch batch = reader.Current;
-                if (!batch.IsCrcValid())
-                {
-                    // Its length may be wrong too, so the next batch must be searched.
-                    corruptAt = reader.Position;
-                    break;
-                }
-
-                // The checksum does not cover the base offset. If it exceeds the segment, the records are whole and their place is known.
-                if (batch.BaseOffset >= walked.NextOffset - batch.LastOffsetDelta)
-                {
-                    SuspectDamageIn(walked, read);
-                    if (!isAfterValid)
-                    {
-                        continue;
-                    }
-
-                    byte[] copy = batch.Memory.ToArray();
-                    RecordBatchPatch.SetBaseOffset(copy, read);
-                    batch = new RecordBatch(copy);
-                }
-
-                if (batch.BaseOffset >= end)
+                if (reader.Current.BaseOffset >= end)
                 {
                     yield break;
                 }
 
-                isAfterValid = batch.BaseOffset >= read;
-                if (!isAfterValid)
-                {
-                    SuspectDamageIn(walked, read);
-                }
-
-                // An offset below the segment is wrong itself. Otherwise the previous batch may be the wrong one.
-                bool isInSegment = batch.BaseOffset >= walked.Segment.BaseOffset;
-                read = isInSegment ? batch.NextOffset : read;
-                yield return isAfterValid ? (batch, NoOffset) : (null, isInSegment ? batch.BaseOffset : NoOffset);
+                read = reader.Current.NextOffset;
+                yield return reader.Current;
             }
 
             DamagedRange? damage = null;
-            if (corruptAt is not null || reader.Problem is not null)
+            if (problem is not null || reader.Problem is not null)
             {
-                damage = walked.Segment.DamageAt(corruptAt ?? reader.NextPosition, read, reader.End);
+                damage = walked.Segment.DamageAt(problem is null ? reader.NextPosition : reader.Position, read, reader.End, reader.ResumePosition);
 
                 // Every replica has the same batches of a format before magic 2.
                 if (!reader.IsOldMagic)
                 {
-                    isAfterValid = false;
-                    SuspectDamageIn(walked, read);
-                    yield return (null, NoOffset);
+                    SuspectDamage(walked.Segment.BaseOffset);
+                    yield return null;
                 }
             }
 
@@ -171,9 +137,6 @@ public sealed partial class PartitionLog
         SharedFile file = segment.Records.Acquire();
         return new BatchReader(file.File, position, end, onDispose: file.Dispose);
     }
-
-    // The offset selects the segment that is checked.
-    private void SuspectDamageIn(WalkedSegment walked, long offset) => SuspectDamage(Math.Min(offset, walked.NextOffset - 1));
 
     private T Suspecting<T>(long offset, Func<T> read)
     {

@@ -18,7 +18,7 @@ internal static class SegmentCheck
     {
         try
         {
-            return bounds.Size == 0 ? null : ReadAll(segment, bounds, gaps);
+            return bounds.Size == 0 ? null : ReadAll(segment, bounds, bounds.Start, gaps).Problem;
         }
         catch (IOException exception) when (exception is not StorageFullException)
         {
@@ -26,10 +26,30 @@ internal static class SegmentCheck
         }
     }
 
-    private static string? ReadAll(Segment segment, SegmentBounds bounds, OffsetGaps? gaps)
+    /// <summary>The first offset from which a reader at an offset could not go on; null if all later batches are intact.</summary>
+    /// <inheritdoc cref="FindDamage(Segment, int)" path="/exception"/>
+    public static long? FindDamagedOffset(Segment segment, SegmentBounds bounds, long from)
+    {
+        try
+        {
+            int position = from > segment.BaseOffset ? segment.FindTruncationPoint(from).Position : 0;
+            if (position >= bounds.Size)
+            {
+                return null;
+            }
+
+            (string? problem, BatchPlace end) = ReadAll(segment, bounds, bounds.Start with { Position = position }, gaps: null);
+            return problem is null ? null : Math.Max(from, end.NextOffset);
+        }
+        catch (IOException exception) when (exception is not StorageFullException)
+        {
+            return Math.Max(from, segment.BaseOffset);
+        }
+    }
+
+    private static (string? Problem, BatchPlace End) ReadAll(Segment segment, SegmentBounds bounds, BatchPlace place, OffsetGaps? gaps)
     {
         using SharedFile file = segment.Records.Acquire();
-        BatchPlace place = bounds.Start;
         while (true)
         {
             using BatchVerifier verifier = new(file.File, bounds, place);
@@ -41,7 +61,7 @@ internal static class SegmentCheck
             place = verifier.Place;
             if (verifier.Problem is null || !LegacyMessage.IsAt(file.File, place.Position, bounds.Size))
             {
-                return verifier.Problem;
+                return (verifier.Problem, place);
             }
 
             place = segment.MeasureDamage(file.File, place.Position, place.NextOffset, bounds.Size).After;

@@ -23,6 +23,9 @@ internal sealed class BatchReader(IStorageFile file, int position, int end, int 
     private int _next = position;
     private BatchOrder? _order;
 
+    /// <summary>The first position at which an intact batch can begin, after <see cref="Verify"/> has refused one.</summary>
+    public int ResumePosition => _order?.ResumePosition ?? 0;
+
     /// <summary>The current batch.</summary>
     public RecordBatch Current { get; private set; }
 
@@ -73,11 +76,12 @@ internal sealed class BatchReader(IStorageFile file, int position, int end, int 
 
     /// <summary>Why the current batch is corrupt, or null. Call it once for each batch, because it compares neighbors.</summary>
     /// <param name="baseOffset">The lowest offset of the segment.</param>
-    public string? Verify(long baseOffset)
+    /// <param name="endOffset">The offset after the segment, if it is known.</param>
+    public string? Verify(long baseOffset, long endOffset = long.MaxValue)
     {
         if (_order?.Place.Position != Position)
         {
-            _order = new BatchOrder(file, new SegmentBounds(baseOffset, end), new BatchPlace(Position, _order?.Place.NextOffset ?? baseOffset));
+            _order = new BatchOrder(file, new SegmentBounds(baseOffset, end, endOffset), new BatchPlace(Position, _order?.Place.NextOffset ?? baseOffset));
         }
 
         return _order.Verify(Current);

@@ -39,10 +39,10 @@ internal sealed partial class Segment
     }
 
     /// <summary>The same for callers without an open file.</summary>
-    public DamagedRange? DamageAt(int position, long fromOffset, int end)
+    public DamagedRange? DamageAt(int position, long fromOffset, int end, int resumePosition = 0)
     {
         using SharedFile file = Records.Acquire();
-        return DamageAt(file.File, position, fromOffset, end);
+        return DamageAt(file.File, position, fromOffset, end, resumePosition);
     }
 
     /// <summary>The place after the last known damage below an offset; the segment's start if there is none.</summary>
