@@ -141,8 +141,9 @@ public sealed partial class PartitionLog
             return true;
         }
 
+        bool isFinal = IsDamageFinal;
         _context.OnDamageSuspected?.Invoke(this, bounds.BaseOffset);
-        return IsDamageFinal;
+        return isFinal;
     }
 
     private void LogRemedy(long from, long to)

@@ -100,7 +100,7 @@ internal sealed class ShareReader(ShareSupport support)
 
         if (acquired.Count == 0)
         {
-            if (result.DamagedOffsets is not null)
+            if (result.ErrorCode is not (ErrorCode.None or ErrorCode.OffsetOutOfRange))
             {
                 read.Fail(target, WithoutRecords(target, result.ErrorCode));
             }
