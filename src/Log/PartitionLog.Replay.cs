@@ -121,7 +121,7 @@ public sealed partial class PartitionLog
                 // Every replica has the same batches of a format before magic 2.
                 if (!reader.IsOldMagic)
                 {
-                    SuspectDamage(walked.Segment.BaseOffset);
+                    SuspectDamage(Math.Min(read, walked.NextOffset - 1));
                     yield return null;
                 }
             }
