@@ -126,11 +126,13 @@ public sealed class DamageToleranceTests : IAsyncDisposable
     {
         await TolerateAsync();
 
+        // The bit is flipped back for the start, whose recovery would truncate an unflushed corrupt batch.
+        _cluster.Corrupt(PerSegment);
         await using var restarted = new HealingFixture(leader: 1, earlier: _cluster);
         Assert.False(restarted.Log.IsDamageFinal);
         restarted.Peers[2] = Damaged();
         restarted.Peers[3] = Damaged();
-        restarted.Checks.Suspect(restarted.Log, PerSegment);
+        restarted.Damage();
 
         await restarted.UntilAsync(() => restarted.Log.IsDamageFinal);
     }

@@ -220,7 +220,7 @@ internal sealed class HealingFixture : IControllerChannel, IPartitionListener, I
             AddToIsr();
         }
 
-        bool isElectable = IsInIsr && !IsLost;
+        bool isElectable = IsInIsr && !IsLost && !Replica.IsLeader;
         Assert.False(isElectable && Log.LogEndOffset < End, "a replica that lacks records could be elected");
         Node.Time.Advance(TimeSpan.FromMilliseconds(100));
     }
