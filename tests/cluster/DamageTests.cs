@@ -7,7 +7,8 @@ public class DamageTests
     [Theory]
     [InlineData("damage", 120)]
     [InlineData("double-damage", 30)]
-    public async Task No_record_is_lost_that_another_replica_had(string scenario, int count)
+    [InlineData("single-damage", 60)]
+    public async Task No_answer_is_wrong_and_no_record_is_lost_that_another_replica_had(string scenario, int count)
     {
         int[] seeds = TestSeeds.Select(quick: count / 10, all: FaultScale.Rounds(count), first: 1);
 
@@ -15,6 +16,19 @@ public class DamageTests
 
         Assert.True(exitCode == 0, text);
         Assert.Contains($"{seeds.Length} seeds, 0 failed", text, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("2,7", "scenario=damage,harm=WrongChecksum,harm-topic=_schemas")]
+    [InlineData("9", "scenario=damage,harm=WrongChecksum,harm-topic=__transaction_state")]
+    [InlineData("1", "scenario=damage,harm=UnfetchedSnapshot")]
+    [InlineData("2", "scenario=damage,harm=MissingTransactionIndex,harm-time=Running")]
+    [InlineData("4,6", "scenario=single-damage,single-harm=WrongChecksum,harm-topic=__transaction_state")]
+    public async Task Rare_damage_gives_no_wrong_answer(string seeds, string choices)
+    {
+        (int exitCode, string text) = await SimulationTests.RunAsync(["--set", choices, "--seed", seeds]);
+
+        Assert.True(exitCode == 0, text);
     }
 
     [Fact]

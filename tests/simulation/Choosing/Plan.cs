@@ -7,7 +7,7 @@ internal sealed class Plan(int seed, Arguments arguments)
     public static readonly Choice Script = new(
         "scenario", 25, PowerCuts, PowerCuts, PowerCuts, PowerCuts, FalseAlarms, Lossless, TornTransactions, TornTransactions,
         DiskMishaps, DiskMishaps, CoordinatorMishaps, CoordinatorMishaps, ClusterMishaps, Damage, Damage, Damage, Damage, Damage, DoubleDamage,
-        TotalOutages, TotalOutages, TotalOutages);
+        TotalOutages, TotalOutages, TotalOutages, Damage, SingleDamage, SingleDamage);
 
     /// <summary>A quarter of the seeds have one broker, and a tenth have five. The others have three.</summary>
     public static readonly Choice Size = new("brokers", 35, "1", "1", "1", "1", "1", "5", "5");
@@ -24,6 +24,7 @@ internal sealed class Plan(int seed, Arguments arguments)
     public const string ClusterMishaps = "cluster-mishaps";
     public const string Damage = "damage";
     public const string DoubleDamage = "double-damage";
+    public const string SingleDamage = "single-damage";
     public const string TotalOutages = "total-outages";
     public const string FlushedTopic = "topic";
     public const string FlushedTopics = "all-topics";
@@ -48,7 +49,7 @@ internal sealed class Plan(int seed, Arguments arguments)
     /// <summary>The name of the script; null for random faults.</summary>
     public string? Scenario => Choices.Pick(Script);
 
-    public int Brokers => Scenario is DiskMishaps or CoordinatorMishaps ? 1 : Choices.Number(Scenario switch
+    public int Brokers => Scenario is DiskMishaps or CoordinatorMishaps or SingleDamage ? 1 : Choices.Number(Scenario switch
     {
         null => Size,
         PowerCuts or TornTransactions => Size with { Percent = 40, Values = ["1"] },

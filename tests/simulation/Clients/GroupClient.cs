@@ -41,10 +41,14 @@ internal sealed class GroupClient(ClusterClient client, string group) : Coordina
     public Task<long?> FetchAsync(int partition) => FetchAsync(SimulationContext.Topic, partition, isStable: false);
 
     /// <summary>The committed offset of a partition, -1 for none; null if nobody says, or if a transaction may replace it and it has to be stable.</summary>
-    public async Task<long?> FetchAsync(string topic, int partition, bool isStable)
+    public async Task<long?> FetchAsync(string topic, int partition, bool isStable) =>
+        await TryFetchAsync(topic, partition, isStable) is (ErrorCode.None, var offset) ? offset : null;
+
+    /// <summary>Asks once for the committed offset of a partition.</summary>
+    public async Task<(ErrorCode Error, long Offset)> TryFetchAsync(string topic, int partition, bool isStable)
     {
-        long? offset = null;
-        await AskAsync(
+        long offset = -1;
+        ErrorCode error = await AskAsync(
             ClusterClient.Request(8, new OffsetFetchRequest
             {
                 RequireStable = isStable,
@@ -67,7 +71,7 @@ internal sealed class GroupClient(ClusterClient client, string group) : Coordina
             }),
             response => response.Groups[0] is { ErrorCode: not ErrorCode.None } failed ? failed.ErrorCode : response.Groups[0].Topics[0].Partitions[0].ErrorCode,
             response => offset = response.Groups[0].Topics[0].Partitions[0].CommittedOffset);
-        return offset;
+        return (error, offset);
     }
 
     /// <summary>Asks for all committed offsets.</summary>

@@ -1,36 +1,32 @@
-using Compat.Log.Cleaning;
 using Compat.Replication.Metadata;
 using Compat.Replication.Partitions;
 using Compat.Simulation.Choosing;
 using Compat.Simulation.Mishaps;
 using Compat.Simulation.Nodes;
-using Compat.Simulation.PowerCuts;
+using Compat.Simulation.Time;
 using Compat.Wire;
 using Compat.Wire.Messages;
 
 namespace Compat.Simulation.Damage;
 
-/// <summary>One node's disk is damaged. Every record must survive, and all replicas must be whole again without a command.</summary>
-internal sealed class DamageRun(Plan plan) : MishapRun(plan, "metadata.log.max.record.bytes.between.snapshots=3000", "metadata.max.retention.bytes=10000")
+/// <summary>One node's disk is damaged. No client may get a wrong answer, and all replicas must be whole again without a command.</summary>
+internal sealed class DamageRun(Plan plan) : WitnessedRun(plan, Settings(plan))
 {
-    private const int Rounds = 4;
     private const int LateStartMs = 12_000;
     private const int CheckMs = 500;
     private const int MaxChecks = 40;
-    private const string Group = "readers";
+    private const int Elections = 6;
 
-    private static readonly Choice Kind = new("harm", 100, Enum.GetNames<Harm>());
+    // Flipped bits have the most variants.
+    private static readonly Choice Kind = new(
+        "harm", 100, [.. Enum.GetNames<Harm>(), .. Enumerable.Repeat(nameof(Harm.WrongChecksum), 6), .. Enumerable.Repeat(nameof(Harm.BrokenHeader), 4)]);
+
     private static readonly Choice When = new("harm-time", 100, Enum.GetNames<Moment>());
-    private static readonly Choice Where = new("harm-topic", 40, TopicName.ConsumerOffsets, SchemasLog.Topic);
     private static readonly Choice Killed = new("killed", 50);
 
     // One of the whole nodes starts long after the others.
     private static readonly Choice LateStart = new("late-start", 40);
-
-    private static readonly TopicPartition Payments = new(Application.Replicated, 0);
-
-    private readonly Dictionary<long, string> _schemas = [];
-    private long _committed;
+    private static readonly Choice InterruptedHealing = new("healing-restart", 30);
 
     private enum Moment
     {
@@ -42,86 +38,69 @@ internal sealed class DamageRun(Plan plan) : MishapRun(plan, "metadata.log.max.r
         StoppedLast,
     }
 
-    private static TopicPartition SchemasLog => new("_schemas", 0);
-
     protected override async Task RunMishapAsync()
     {
-        // A record without another replica has no protection.
-        await CompleteAsync(Application.DeleteTopicAsync(Application.Unreplicated), "the unreplicated topic was deleted");
         Harm harm = Pick<Harm>(Kind);
         SimulatedBroker victim = Context.Brokers[Random.Next(Context.Brokers.Count)];
-        var vandal = new Vandal(victim, Random, Story);
-        victim.IsProvoked = exception => exception is LogCleaningException or IOException;
-        await FillAsync(victim, vandal, harm);
+        Vandal vandal = Provoke(victim);
+        await FillAsync(round => AfterRoundAsync(round, victim, vandal, harm));
         TopicPartition damaged = ChoosePartition(harm);
         Dictionary<TopicPartition, List<uint>> before = victim.Ready!.Parts.Partitions.All.ToDictionary(each => each.TopicPartition, ChecksumsOf);
+        Func<Task> restart = () => Task.CompletedTask;
         Moment moment = Pick<Moment>(When);
-        bool isRunning = moment == Moment.Running && Vandal.AffectsRunning(harm);
-        if (isRunning)
+        if (harm is Harm.UnfetchedMetadata or Harm.UnfetchedSnapshot)
         {
-            await LeadAsync(victim, damaged);
-            vandal.Do(harm, damaged);
+            victim = await LeaveNodeBehindAsync(victim, needsSnapshot: harm == Harm.UnfetchedSnapshot);
+            vandal = Provoke(victim);
+            restart = StartAsync;
+        }
+        else if (moment == Moment.Running && Vandal.AffectsRunning(harm))
+        {
+            await PrepareRunningAsync(victim, harm, damaged);
         }
         else
         {
+            await PreferAsync(victim, damaged);
             await EndAsync(victim, moment);
-            vandal.Do(harm, damaged);
-            await StartOthersIfCopyCouldVoteAsync(victim, harm, moment);
-            await RestartAsync(victim, isFound: Vandal.IsFoundAtStart(harm) && (!Context.Choices.Has(Killed) || harm is not (Harm.CutSegment or Harm.ZeroedSegment)));
+            restart = () => RestartAsync(victim, harm, moment);
         }
 
-        // The broker verifies no checksum for consumers, and reads no header of a recent batch.
-        bool reachesConsumers = harm == Harm.WrongChecksum || (isRunning && harm != Harm.CutSegment);
-        if (!reachesConsumers && damaged == Payments)
-        {
-            await CheckRecordsAsync(Payments);
-        }
-
-        await UntilWholeAsync(before);
+        vandal.Do(harm, damaged);
+        await WitnessAsync(damaged, () => HealAsync(victim, damaged, restart, before));
+        await CheckCleanupAsync(victim, harm, damaged);
+        await LeadAsync(victim, damaged);
         await LeadAsync(victim, Payments);
+        await AskAllAsync();
         await WriteAsync(Payments, 1);
         await CheckRecordsAsync(Payments);
-        await CheckOffsetAsync(Group, Payments, _committed);
-        foreach ((long id, string schema) in _schemas)
-        {
-            Require(await ResultAsync(Application.FindSchemaAsync(id), "a schema was read") == schema, $"schema {id} is lost");
-        }
-
         await CheckVoterAsync(victim);
     }
+
+    // The metadata log loses only closed segments.
+    private static string[] Settings(Plan plan) =>
+    [
+        "metadata.log.max.record.bytes.between.snapshots=3000",
+        "metadata.max.retention.bytes=10000",
+        .. plan.Choices.Pick(Kind) == nameof(Harm.UnfetchedSnapshot) ? ["internal.metadata.log.segment.bytes=16384"] : Array.Empty<string>(),
+    ];
+
+    private static ElectLeadersRequest ElectionOf(TopicPartition partition) => new() { TopicPartitions = [new() { Topic = partition.Topic, Partitions = [partition.Partition] }] };
 
     // Reading with checksums is also how the broker finds damage that no start has seen.
     private static List<uint> ChecksumsOf(Partition partition) =>
         [.. partition.Log.ReplayBatches(partition.Log.LogStartOffset).Where(batch => batch.IsCrcValid()).Select(batch => batch.Crc)];
 
-    private async Task FillAsync(SimulatedBroker victim, Vandal vandal, Harm harm)
+    private async Task AfterRoundAsync(int round, SimulatedBroker victim, Vandal vandal, Harm harm)
     {
-        for (int round = 1; round <= Rounds; round++)
+        if (round == 2 && harm is (Harm.StoppedCopy or Harm.RunningCopy))
         {
-            await WriteAsync(Payments, 1 + Random.Next(4));
-            _committed = Written.Count;
-            await CompleteAsync(Application.CommitAsync(Group, Payments, _committed), "an offset was committed");
-            string schema = $$"""{"type":"record","name":"R{{round}}","fields":[]}""";
-            _schemas[await ResultAsync(Application.RegisterAsync($"subject-{round}", schema), "a schema was registered")] = schema;
-            await UntilAsync(IsInSync, "all replicas were in sync");
-            if (round == Rounds)
-            {
-                break;
-            }
-
-            Roll();
-            if (round == 2 && harm is (Harm.StoppedCopy or Harm.RunningCopy))
-            {
-                await CopyAsync(victim, vandal, isStopped: harm == Harm.StoppedCopy);
-            }
-
-            if (Random.Next(2) == 0)
-            {
-                await LeadAsync(Context.Brokers[Random.Next(Context.Brokers.Count)], Payments);
-            }
+            await CopyAsync(victim, vandal, isStopped: harm == Harm.StoppedCopy);
         }
 
-        await PassAsync(Random.Next(2_000));
+        if (Random.Next(2) == 0)
+        {
+            await LeadAsync(Context.Brokers[Random.Next(Context.Brokers.Count)], Payments);
+        }
     }
 
     private async Task CopyAsync(SimulatedBroker victim, Vandal vandal, bool isStopped)
@@ -136,18 +115,75 @@ internal sealed class DamageRun(Plan plan) : MishapRun(plan, "metadata.log.max.r
         await UntilAsync(IsInSync, "all replicas were in sync after the copy");
     }
 
-    private void Roll()
+    /// <summary>Stops a node and changes the metadata. Returns the active controller.</summary>
+    private async Task<SimulatedBroker> LeaveNodeBehindAsync(SimulatedBroker absent, bool needsSnapshot)
     {
-        foreach (SimulatedBroker broker in Context.Brokers)
+        const int MaxChanges = 100;
+        await StopAsync(absent);
+        long fetched = new Vandal(absent, Random, Story).MetadataEnd;
+        for (int change = 1; change <= MaxChanges; change++)
         {
-            ReplicaOf(broker, Payments)!.Log.Roll();
+            // A long value fills the segments quickly.
+            string replicas = string.Join(',', Enumerable.Range(0, 300).Select(partition => $"{partition}:{change}"));
+            await CompleteAsync(Admin.ConfigureAsync(Payments.Topic, "leader.replication.throttled.replicas", replicas), "the metadata had changed");
+            await PassAsync(CheckMs);
+            SimulatedBroker? active = Context.Brokers.Find(broker => broker.Ready?.Parts.Controller.IsActive == true);
+            if (active is not null && (!needsSnapshot || new Vandal(active, Random, Story).MetadataStart > fetched))
+            {
+                return active;
+            }
         }
+
+        throw new SimulationException("the controller has kept its old metadata segments");
     }
 
-    private TopicPartition ChoosePartition(Harm harm)
+    private async Task PrepareRunningAsync(SimulatedBroker victim, Harm harm, TopicPartition damaged)
     {
-        string topic = harm == Harm.MissingSegment ? Payments.Topic : Context.Choices.Pick(Where) ?? Payments.Topic;
-        return Broker.Ready!.Parts.Partitions.All.Where(each => each.TopicPartition.Topic == topic).MaxBy(each => each.Log.LogEndOffset)!.TopicPartition;
+        // A fetch verifies only the headers of the batches that the process has written or served.
+        if (damaged == Payments && harm is (Harm.WrongChecksum or Harm.CutSegment))
+        {
+            await StopAsync(victim);
+            await StartAsync();
+            await UntilAsync(IsInSync, "all replicas were in sync after the restart");
+        }
+
+        // A coordinator reads its log when it is elected.
+        SimulatedBroker leader = Random.Next(2) == 0 ? victim : Context.Brokers.First(broker => broker != victim);
+        await LeadAsync(leader, damaged);
+        await PreferAsync(victim, damaged);
+    }
+
+    private async Task HealAsync(SimulatedBroker victim, TopicPartition damaged, Func<Task> restart, Dictionary<TopicPartition, List<uint>> before)
+    {
+        var interruption = new HealingRestart(Context, victim, Random);
+        if (Context.Choices.Has(InterruptedHealing))
+        {
+            interruption.Arm();
+        }
+
+        await restart();
+
+        // The clients must meet the damage before the comparison of the logs reveals it. The controller may refuse these elections.
+        for (int election = 0; election < Elections; election++)
+        {
+            await CompleteAsync(Application.AskAsync(null, () => ElectionOf(damaged), _ => true), "an election was answered");
+            await PassAsync(CheckMs);
+        }
+
+        await UntilWholeAsync(before);
+        interruption.Disarm();
+        await CompleteAsync(interruption.Restarted, "the healing node had restarted");
+        await UntilWholeAsync(before);
+    }
+
+    // Recovery after a kill and the followers of compacted logs keep such files for good.
+    private async Task CheckCleanupAsync(SimulatedBroker victim, Harm harm, TopicPartition damaged)
+    {
+        if (damaged == Payments && harm is (Harm.WrongChecksum or Harm.BrokenHeader) && !Context.Choices.Has(Killed))
+        {
+            await PassAsync(4 * CheckMs);
+            Require(new BrokerFiles(victim).Find($"/{Payments}/").TrueForAll(path => !path.EndsWith(".damaged", StringComparison.Ordinal)), "the healed log has kept .damaged files");
+        }
     }
 
     private async Task EndAsync(SimulatedBroker victim, Moment moment)
@@ -187,8 +223,10 @@ internal sealed class DamageRun(Plan plan) : MishapRun(plan, "metadata.log.max.r
     }
 
     // A loss that the broker cannot notice is covered only if the other replicas start soon.
-    private async Task RestartAsync(SimulatedBroker victim, bool isFound)
+    private async Task RestartAsync(SimulatedBroker victim, Harm harm, Moment moment)
     {
+        await StartOthersIfCopyCouldVoteAsync(victim, harm, moment);
+        bool isFound = Vandal.IsFoundAtStart(harm) && (!Context.Choices.Has(Killed) || harm is not (Harm.CutSegment or Harm.ZeroedSegment));
         if (isFound && Context.Choices.Has(LateStart) && Context.Brokers.Where(broker => broker != victim && !broker.IsRunning).ToArray() is [_, _] stopped)
         {
             victim.Start();
@@ -221,11 +259,12 @@ internal sealed class DamageRun(Plan plan) : MishapRun(plan, "metadata.log.max.r
         return losses.FirstOrDefault() ?? (IsInSync() ? null : "not all replicas are in sync");
     }
 
-    // Compaction changes the batches. The last checks read what such a log stores.
+    // Compaction changes the batches, and the share coordinator deletes old ones. The last checks read what such a log stores.
     private bool HasAll(Partition replica, List<uint> checksums)
     {
         bool isSame = ChecksumsOf(replica).Take(checksums.Count).SequenceEqual(checksums);
-        bool isCompacted = Context.Brokers.Any(broker => ReplicaOf(broker, replica.TopicPartition)?.Log.CleanedOffset > 0);
+        bool isCompacted = Context.Brokers.Any(broker =>
+            ReplicaOf(broker, replica.TopicPartition)?.Log is { CleanedOffset: > 0 } or { LogStartOffset: > 0, TopicPartition.Topic: TopicName.ShareGroupState });
         return isSame || (isCompacted && replica.Log.HasDamage(offset: null) == false);
     }
 
@@ -241,11 +280,10 @@ internal sealed class DamageRun(Plan plan) : MishapRun(plan, "metadata.log.max.r
 
     private async Task LeadAsync(SimulatedBroker broker, TopicPartition partition)
     {
-        await CompleteAsync(Admin.ReassignAsync(partition, [broker.Id, .. Context.Brokers.Select(each => each.Id).Where(id => id != broker.Id)]), "the replicas were ordered");
-        var election = new ElectLeadersRequest { TopicPartitions = [new() { Topic = partition.Topic, Partitions = [partition.Partition] }] };
-        await CompleteAsync(Application.AskAsync(null, () => election, _ => ReplicaOf(broker, partition) is { IsLeader: true }), $"node {broker.Id} led {partition}");
+        await PreferAsync(broker, partition);
+        await CompleteAsync(Application.AskAsync(null, () => ElectionOf(partition), _ => ReplicaOf(broker, partition) is { IsLeader: true }), $"node {broker.Id} led {partition}");
     }
 
-    private static Partition? ReplicaOf(SimulatedBroker broker, TopicPartition partition) =>
-        broker.Ready is { } ready && ready.Parts.Partitions.TryGet(partition, out Partition? replica) ? replica : null;
+    private Task PreferAsync(SimulatedBroker broker, TopicPartition partition) =>
+        CompleteAsync(Admin.ReassignAsync(partition, [broker.Id, .. Context.Brokers.Select(each => each.Id).Where(id => id != broker.Id)]), "the replicas were ordered");
 }

@@ -18,11 +18,25 @@ internal enum Harm
     MissingSegment,
     CutSegment,
     ZeroedSegment,
+
+    /// <summary>A bit flips in the length or the magic byte of a batch.</summary>
     BrokenHeader,
+
+    /// <summary>A bit flips in the checksum of a batch, or in the bytes that it covers.</summary>
     WrongChecksum,
+
+    /// <summary>A digit changes in log-start-offset-checkpoint.</summary>
+    StartOffset,
+    MissingTransactionIndex,
     MissingMetadata,
     MetadataSegment,
     MetadataSnapshot,
+
+    /// <summary>A bit flips in a batch of the active controller that another node has yet to fetch.</summary>
+    UnfetchedMetadata,
+
+    /// <summary>The same in a snapshot.</summary>
+    UnfetchedSnapshot,
     QuorumState,
     MetaProperties,
 }

@@ -1,5 +1,8 @@
+using System.Globalization;
+using System.Text;
 using Compat.Simulation.Mishaps;
 using Compat.Simulation.Nodes;
+using Compat.Simulation.Time;
 using Compat.Wire;
 using Compat.Wire.Records;
 
@@ -11,11 +14,24 @@ internal sealed class Vandal(SimulatedBroker broker, Random random, Story story)
     private const string Metadata = "/__cluster_metadata-0/";
     private const int MagicPosition = 16;
 
+    // No checksum covers the offset and the leader epoch, and the broker does not promise to notice their change.
+    private static readonly int[] HeaderPositions = [8, 9, 10, 11, 11, MagicPosition, MagicPosition];
+
     private readonly BrokerFiles _files = new(broker);
     private List<(string Path, byte[] Content)> _copy = [];
 
+    /// <summary>The offsets of the batch in which a bit has flipped.</summary>
+    public long[] CorruptOffsets { get; private set; } = [];
+
+    /// <summary>The first offset of the broker's metadata log.</summary>
+    public long MetadataStart => OffsetOf(_files.Find(Metadata).First(path => path.EndsWith(".log", StringComparison.Ordinal)));
+
+    /// <summary>The offset after the broker's metadata log.</summary>
+    public long MetadataEnd => _files.Segments(Metadata) is [.., var last] ? BatchesOf(last)[^1].Batch.NextOffset : OffsetOf(LatestSnapshot());
+
     /// <summary>Whether a running broker meets the damage through its files. It keeps the others in memory, or never reads them again.</summary>
-    public static bool AffectsRunning(Harm harm) => harm is Harm.ZeroedSegment or Harm.BrokenHeader or Harm.WrongChecksum or Harm.CutSegment;
+    public static bool AffectsRunning(Harm harm) =>
+        harm is Harm.ZeroedSegment or Harm.BrokenHeader or Harm.WrongChecksum or Harm.CutSegment or Harm.MissingTransactionIndex;
 
     /// <summary>Whether the next start notices the damage without reading every record.</summary>
     public static bool IsFoundAtStart(Harm harm) => harm is not (Harm.RunningCopy or Harm.BrokenHeader or Harm.WrongChecksum);
@@ -39,7 +55,7 @@ internal sealed class Vandal(SimulatedBroker broker, Random random, Story story)
                 broker.Disk.DeleteDirectory($"{SimulatedBroker.FirstDisk}/{partition}");
                 break;
             case Harm.ForeignTopicId:
-                _files.Write(Pick($"{folder}partition.metadata"), System.Text.Encoding.UTF8.GetBytes($"version: 0\ntopic_id: {Uuid.Create(random)}\n"));
+                _files.Write(Pick($"{folder}partition.metadata"), Encoding.UTF8.GetBytes($"version: 0\ntopic_id: {Uuid.Create(random)}\n"));
                 break;
             case Harm.MissingMetadata:
                 broker.Disk.DeleteDirectory(SimulatedBroker.FirstDisk + Metadata.TrimEnd('/'));
@@ -50,7 +66,19 @@ internal sealed class Vandal(SimulatedBroker broker, Random random, Story story)
 
             // A node that has just fetched a snapshot has all its metadata there.
             case Harm.MetadataSegment or Harm.MetadataSnapshot:
-                Spoil(_files.Find(Metadata).Last(path => path.EndsWith(".checkpoint", StringComparison.Ordinal)));
+                Spoil(LatestSnapshot());
+                break;
+            case Harm.UnfetchedSnapshot:
+                FlipBit(LatestSnapshot(), Harm.WrongChecksum);
+                break;
+            case Harm.UnfetchedMetadata:
+                FlipBit(_files.Segments(Metadata)[^1], random.Next(2) == 0 ? Harm.WrongChecksum : Harm.BrokenHeader, among: ^1..);
+                break;
+            case Harm.StartOffset:
+                ChangeStartOffset(partition);
+                break;
+            case Harm.MissingTransactionIndex:
+                broker.DeleteFiles(path => path.Contains(folder, StringComparison.Ordinal) && path.EndsWith(".txnindex", StringComparison.Ordinal));
                 break;
             case Harm.QuorumState:
                 Zero(Pick($"{Metadata}quorum-state"));
@@ -62,6 +90,18 @@ internal sealed class Vandal(SimulatedBroker broker, Random random, Story story)
                 DamageSegment(harm, folder);
                 break;
         }
+    }
+
+    private static long OffsetOf(string path) => long.Parse(Path.GetFileName(path).Split('-', '.')[0], CultureInfo.InvariantCulture);
+
+    private static string? FirstKeyOf(RecordBatch batch)
+    {
+        foreach (Record record in batch.Records())
+        {
+            return record.Key.IsEmpty || batch.IsControl ? null : Convert.ToHexString(record.Key);
+        }
+
+        return null;
     }
 
     private void DamageSegment(Harm harm, string folder)
@@ -86,10 +126,63 @@ internal sealed class Vandal(SimulatedBroker broker, Random random, Story story)
                 Zero(path);
                 break;
             default:
-                _files.Damage(path, harm == Harm.BrokenHeader ? MagicPosition : RecordBatch.HeaderSize);
+                FlipBit(path, harm);
                 break;
         }
     }
+
+    private void FlipBit(string path, Harm harm, Range? among = null)
+    {
+        (int Position, RecordBatch Batch)[] batches = BatchesOf(path)[among ?? Range.All];
+
+        // Most records of a coordinator are replaced by later ones, so their loss would change no answer.
+        if (random.Next(4) > 0)
+        {
+            batches = [.. batches.GroupBy(each => FirstKeyOf(each.Batch) ?? $"{each.Position}").Select(sameKey => sameKey.Last())];
+        }
+
+        (int start, RecordBatch batch) = batches[random.Next(batches.Length)];
+        int position = harm == Harm.BrokenHeader ? HeaderPositions[random.Next(HeaderPositions.Length)] : random.Next(MagicPosition + 1, batch.SizeInBytes);
+        int bit = random.Next(8);
+        story.Tell("nemesis", $"flips bit {bit} of byte {position} in the batch at offset {batch.BaseOffset} of {path}");
+        CorruptOffsets = [.. Enumerable.Sequence(batch.BaseOffset, batch.LastOffset, 1)];
+        byte[] content = _files.Read(path);
+        content[start + position] ^= (byte)(1 << bit);
+        _files.Write(path, content);
+    }
+
+    private (int Position, RecordBatch Batch)[] BatchesOf(string path)
+    {
+        List<(int, RecordBatch)> batches = [];
+        int position = 0;
+        foreach (RecordBatch batch in new RecordBatches(_files.Read(path)))
+        {
+            batches.Add((position, batch));
+            position += batch.SizeInBytes;
+        }
+
+        return [.. batches];
+    }
+
+    private void ChangeStartOffset(TopicPartition partition)
+    {
+        const int Digits = 10;
+        string path = Pick("/log-start-offset-checkpoint");
+        byte[] content = _files.Read(path);
+        byte[] key = Encoding.UTF8.GetBytes($"\n{partition.Topic} {partition.Partition} ");
+        int entry = content.AsSpan().IndexOf(key);
+        if (entry < 0)
+        {
+            throw new SimulationException($"{path} has no entry for {partition}");
+        }
+
+        ref byte digit = ref content[entry + key.Length];
+        digit = (byte)('0' + ((digit - '0' + random.Next(1, Digits)) % Digits));
+        story.Tell("nemesis", $"the start offset becomes {(char)digit}");
+        _files.Write(path, content);
+    }
+
+    private string LatestSnapshot() => _files.Find(Metadata).Last(path => path.EndsWith(".checkpoint", StringComparison.Ordinal));
 
     private void PutBack()
     {

@@ -71,15 +71,24 @@ internal sealed class Application(SimulationContext context)
         },
         response => response.Topics[0].Partitions[0].ErrorCode == ErrorCode.None);
 
-    public Task ProduceAsync(TopicPartition partition, IReadOnlyList<byte[]> values) => AskAsync(
-        partition,
-        () => new ProduceRequest
-        {
-            Acks = -1,
-            TimeoutMs = TimeoutMs,
-            TopicData = [new() { TopicId = Client.TopicId(partition.Topic), PartitionData = [new() { Index = partition.Partition, Records = ToBatch(values) }] }],
-        },
-        response => response.Responses[0].PartitionResponses[0].ErrorCode == ErrorCode.None);
+    /// <summary>Writes one batch and returns its offset.</summary>
+    /// <param name="partition">The partition.</param>
+    /// <param name="values">The records.</param>
+    /// <param name="isSuccess">Judges the error code of each response.</param>
+    public async Task<long> ProduceAsync(TopicPartition partition, IReadOnlyList<byte[]> values, Func<ErrorCode, bool>? isSuccess = null)
+    {
+        isSuccess ??= error => error == ErrorCode.None;
+        ProduceResponse produced = await AskAsync(
+            partition,
+            () => new ProduceRequest
+            {
+                Acks = -1,
+                TimeoutMs = TimeoutMs,
+                TopicData = [new() { TopicId = Client.TopicId(partition.Topic), PartitionData = [new() { Index = partition.Partition, Records = ToBatch(values) }] }],
+            },
+            response => isSuccess(response.Responses[0].PartitionResponses[0].ErrorCode));
+        return produced.Responses[0].PartitionResponses[0].BaseOffset;
+    }
 
     public async Task<long> ListOffsetAsync(TopicPartition partition, long timestamp)
     {

@@ -14,6 +14,7 @@ internal abstract class ScriptedRun : ISeedRun
 
     private readonly Timeline _timeline = new();
     private readonly SimulatedCleaners _cleaners;
+    private Task? _failedClient;
 
     protected ScriptedRun(Plan plan, params string[] settings)
     {
@@ -83,6 +84,10 @@ internal abstract class ScriptedRun : ISeedRun
         await UntilAsync(() => Context.Brokers.All(broker => broker.Ready is not null), "all brokers were ready");
     }
 
+    /// <summary>Fails the run as soon as a client fails that runs beside the script.</summary>
+    protected void Watch(Task client) =>
+        _ = client.ContinueWith(failed => _failedClient ??= failed, CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
+
     protected Task PassAsync(int milliseconds)
     {
         bool hasPassed = false;
@@ -105,6 +110,8 @@ internal abstract class ScriptedRun : ISeedRun
             {
                 throw new SimulationException($"{Patience.TotalSeconds} s passed before {what}");
             }
+
+            await (_failedClient ?? Task.CompletedTask);
         }
     }
 

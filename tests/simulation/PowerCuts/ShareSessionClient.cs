@@ -8,7 +8,8 @@ namespace Compat.Simulation.PowerCuts;
 /// <summary>Reads as a share group, with one short session for each fetch.</summary>
 internal sealed class ShareSessionClient(Application application)
 {
-    private const string Group = "shared";
+    public const string Group = "shared";
+
     private const int CloseSession = -1;
     private const sbyte Accept = 1;
     private const int MaxRecords = 500;
@@ -33,7 +34,10 @@ internal sealed class ShareSessionClient(Application application)
     }
 
     /// <summary>Acquires and accepts the available records, and returns their offsets.</summary>
-    public async Task<List<long>> ReadAsync(TopicPartition partition)
+    public async Task<List<long>> ReadAsync(TopicPartition partition) => (await ReadAsync(partition, MaxRecords, _ => { })).Offsets;
+
+    /// <summary>Also shows the response to a check, and tells whether the broker has confirmed the acknowledgements.</summary>
+    public async Task<(List<long> Offsets, bool IsAccepted)> ReadAsync(TopicPartition partition, int maxRecords, Action<ShareFetchResponse> check)
     {
         int leader = await Client.FindLeaderAsync(partition.Topic, partition.Partition, again: true);
         Uuid topicId = Client.TopicId(partition.Topic);
@@ -44,10 +48,15 @@ internal sealed class ShareSessionClient(Application application)
             MemberId = member,
             MaxWaitMs = 100,
             MinBytes = 1,
-            MaxRecords = MaxRecords,
-            BatchSize = MaxRecords,
+            MaxRecords = maxRecords,
+            BatchSize = maxRecords,
             Topics = [new() { TopicId = topicId, Partitions = [new() { PartitionIndex = partition.Partition }] }],
         }));
+        if (fetched.IsAnswered)
+        {
+            check(fetched.Response);
+        }
+
         List<ShareAcknowledgeRequest.AcknowledgementBatch> accepted =
         [
             .. from topic in fetched.IsAnswered ? fetched.Response.Responses : []
@@ -61,6 +70,7 @@ internal sealed class ShareSessionClient(Application application)
             ShareSessionEpoch = CloseSession,
             Topics = [new() { TopicId = topicId, Partitions = [new() { PartitionIndex = partition.Partition, AcknowledgementBatches = accepted }] }],
         }));
-        return [.. accepted.SelectMany(batch => Enumerable.Sequence(batch.FirstOffset, batch.LastOffset, 1))];
+        bool isAccepted = closed.IsAnswered && closed.Response is { ErrorCode: ErrorCode.None, Responses: [{ Partitions: [{ ErrorCode: ErrorCode.None }] }] };
+        return ([.. accepted.SelectMany(batch => Enumerable.Sequence(batch.FirstOffset, batch.LastOffset, 1))], isAccepted);
     }
 }

@@ -1,0 +1,44 @@
+using Compat.Simulation.Nodes;
+using Compat.Simulation.Time;
+
+namespace Compat.Simulation.Damage;
+
+/// <summary>Restarts a broker shortly after it has begun to copy a damaged log.</summary>
+internal sealed class HealingRestart(SimulationContext context, SimulatedBroker victim, Random random)
+{
+    private const string Copying = "Copying the damaged log of";
+
+    private readonly NodeClock _clock = new(context.Timeline, "nemesis");
+
+    /// <summary>Completes when the broker runs again. It is complete while no healing has begun.</summary>
+    public Task Restarted { get; private set; } = Task.CompletedTask;
+
+    public void Arm() => context.Story.OnTold = line =>
+    {
+        if (line.Contains(Copying, StringComparison.Ordinal))
+        {
+            Disarm();
+            Restarted = RestartAsync();
+        }
+    };
+
+    public void Disarm() => context.Story.OnTold = _ => { };
+
+    private async Task RestartAsync()
+    {
+        // Most copies take a few milliseconds.
+        await PauseAsync(maxMs: random.Next(2) == 0 ? 10 : 300);
+        Reach.Mark("model: a restart interrupts a healing");
+        context.Story.Tell("nemesis", $"restarts {victim.Id} during its healing");
+        Action end = victim.Ready is null || random.Next(2) == 0 ? victim.Kill : victim.Stop;
+        end();
+        do
+        {
+            await PauseAsync(maxMs: 500);
+        }
+        while (victim.Serving is not null);
+        victim.StartIfStopped();
+    }
+
+    private Task PauseAsync(int maxMs) => Task.Delay(TimeSpan.FromMilliseconds(1 + random.Next(maxMs)), _clock);
+}
