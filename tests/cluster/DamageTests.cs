@@ -21,6 +21,7 @@ public class DamageTests
     [Theory]
     [InlineData("2,7", "scenario=damage,harm=WrongChecksum,harm-topic=_schemas")]
     [InlineData("9", "scenario=damage,harm=WrongChecksum,harm-topic=__transaction_state")]
+    [InlineData("14", "scenario=damage,harm=WrongChecksum,harm-topic=__consumer_offsets,harm-time=StoppedLast,killed=off")]
     [InlineData("1", "scenario=damage,harm=UnfetchedSnapshot")]
     [InlineData("2", "scenario=damage,harm=MissingTransactionIndex,harm-time=Running")]
     [InlineData("4,6", "scenario=single-damage,single-harm=WrongChecksum,harm-topic=__transaction_state")]
