@@ -124,7 +124,7 @@ internal sealed class DamageRun(Plan plan) : WitnessedRun(plan, Settings(plan))
         for (int change = 1; change <= MaxChanges; change++)
         {
             // A long value fills the segments quickly.
-            string replicas = string.Join(',', Enumerable.Range(0, 300).Select(partition => $"{partition}:{change}"));
+            string replicas = string.Join(',', Enumerable.Range(0, needsSnapshot ? 300 : 1).Select(partition => $"{partition}:{change}"));
             await CompleteAsync(Admin.ConfigureAsync(Payments.Topic, "leader.replication.throttled.replicas", replicas), "the metadata had changed");
             await PassAsync(CheckMs);
             SimulatedBroker? active = Context.Brokers.Find(broker => broker.Ready?.Parts.Controller.IsActive == true);

@@ -49,11 +49,16 @@ internal sealed class SingleDamageRun(Plan plan) : WitnessedRun(plan)
     {
         TrimmedLog.MayDeletedReturn = harm == Harm.StartOffset;
 
-        // A producer whose epoch is lost is fenced.
-        Records.HasTransactions = damaged.Topic != TopicName.TransactionState;
+        if (harm is not (Harm.WrongChecksum or Harm.BrokenHeader))
+        {
+            return;
+        }
+
+        // A producer whose epoch or last sequence number is lost has to start again.
+        Records.HasTransactions = damaged != Payments && damaged.Topic != TopicName.TransactionState;
         foreach (Witness witness in Witnesses.Where(witness => witness != TrimmedLog))
         {
-            witness.IsLossAllowed = witness.Topic == damaged.Topic && harm is (Harm.WrongChecksum or Harm.BrokenHeader);
+            witness.IsLossAllowed = witness.Topic == damaged.Topic;
         }
     }
 }

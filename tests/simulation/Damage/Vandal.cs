@@ -68,11 +68,11 @@ internal sealed class Vandal(SimulatedBroker broker, Random random, Story story)
             case Harm.MetadataSegment or Harm.MetadataSnapshot:
                 Spoil(LatestSnapshot());
                 break;
-            case Harm.UnfetchedSnapshot:
-                FlipBit(LatestSnapshot(), Harm.WrongChecksum);
-                break;
-            case Harm.UnfetchedMetadata:
+            case Harm.UnfetchedMetadata when _files.Segments(Metadata).Count > 0:
                 FlipBit(_files.Segments(Metadata)[^1], random.Next(2) == 0 ? Harm.WrongChecksum : Harm.BrokenHeader, among: ^1..);
+                break;
+            case Harm.UnfetchedMetadata or Harm.UnfetchedSnapshot:
+                FlipBit(LatestSnapshot(), Harm.WrongChecksum);
                 break;
             case Harm.StartOffset:
                 ChangeStartOffset(partition);
