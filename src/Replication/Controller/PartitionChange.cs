@@ -121,6 +121,8 @@ internal sealed class PartitionChange
 
     private bool AsksReplicas => _turn.LogReports is not null && Replicas.Length > 1;
 
+    private bool HasEnoughInSync => Isr.Length >= _turn.MinInsyncReplicas(_topic.Name, Replicas.Length);
+
     private void CompleteReassignment()
     {
         if (new Reassignment(Replicas, RemovingReplicas, AddingReplicas).Complete(Isr) is not { } completed)
@@ -143,7 +145,7 @@ internal sealed class PartitionChange
             _eligible = [];
             return;
         }
-        _eligible = Isr.Length >= _turn.MinInsyncReplicas(_topic.Name, Replicas.Length)
+        _eligible = HasEnoughInSync
             ? []
             : [.. _eligible.Union(_before.Isr).Where(replica =>
                 !Isr.Contains(replica) && replica != UncleanShutdown && replica != NewLogOn && Replicas.Contains(replica))];
@@ -169,8 +171,9 @@ internal sealed class PartitionChange
         }
         else if (_eligible.Contains(leader))
         {
+            // A leader that suffices alone commits records that the other eligible replicas lack.
             Isr = [leader];
-            _eligible = _eligible.Remove(leader);
+            _eligible = HasEnoughInSync ? [] : _eligible.Remove(leader);
         }
     }
 

@@ -47,6 +47,16 @@ public class TotalOutageTests
     }
 
     [Fact]
+    public void No_replica_stays_eligible_beside_a_leader_that_commits_alone()
+    {
+        Return(1);
+
+        Hear(3);
+
+        Assert.Equal((3, "3", ""), (State.Leader, Given.Show(State.Isr), Given.Show(State.EligibleLeaderReplicas)));
+    }
+
+    [Fact]
     public void The_restart_of_the_only_controller_keeps_the_leader()
     {
         _given.Options = _given.Options with { HasOtherControllers = false };
