@@ -2,7 +2,6 @@ using Compat.Log.Damage;
 using Compat.Log.Segments;
 using Compat.Platform.Files;
 using Compat.Wire;
-using Compat.Wire.Records;
 
 namespace Compat.Log;
 
