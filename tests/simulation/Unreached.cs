@@ -17,5 +17,7 @@ internal static class Unreached
         ["VoterKeeper.LogAdded"] = "It needs brokers that find each other without listed controllers; the simulation always lists them.",
         ["VoterKeeper.LogRemoved"] = "It needs brokers that find each other without listed controllers; the simulation always lists them.",
         ["KRaftQuorum.LogBusy"] = "A node must win an election while it opens its logs, which takes no virtual time.",
+        ["HungDiskMonitor.LogHung"] = "A file operation must block its thread, and the simulation has only one; HungDiskTests covers it.",
+        ["HungDiskMonitor.LogResponds"] = "A file operation must block its thread, and the simulation has only one; HungDiskTests covers it.",
     };
 }
