@@ -178,6 +178,49 @@ public sealed class LostRecordsTests
     }
 
     [Theory]
+    [InlineData(5, true)]
+    [InlineData(11, true)]
+    [InlineData(16, true)]
+    [InlineData(24, true)]
+    [InlineData(5, false)]
+    [InlineData(24, false)]
+    public void A_changed_header_of_the_last_batch_does_not_set_the_end_of_a_replica(int position, bool isClean)
+    {
+        Reopen(isClean, () => Flip(20, batch: 9, position));
+
+        Assert.Equal((End - 1, LogLoss.End), (Log.LogEndOffset, Log.LossAtOpen));
+    }
+
+    [Theory]
+    [InlineData(5, true)]
+    [InlineData(11, true)]
+    [InlineData(16, true)]
+    [InlineData(24, true)]
+    [InlineData(5, false)]
+    [InlineData(65, false)]
+    public void The_only_replica_keeps_the_offsets_of_a_damaged_last_batch(int position, bool isClean)
+    {
+        _fixture.Config = _fixture.Config with { KeepsDamagedEnd = true };
+        Reopen(isClean, () => Flip(20, batch: 9, position));
+        _fixture.AppendValues("30");
+        _fixture.Restart(End + 1);
+
+        using LogReadResult damaged = Log.Read(End - 1, _batchBytes, FetchIsolation.LogEnd, minOneBatch: true);
+        Assert.Equal((ErrorCode.CorruptMessage, (End - 1L, (long)End)), (damaged.ErrorCode, damaged.DamagedOffsets));
+        Assert.Equal([.. Enumerable.Range(0, End - 1), End], Batches.Values(Log.ReplayBatches(0)).Select(record => (int)record.Offset));
+    }
+
+    [Theory]
+    [InlineData(7)]
+    [InlineData(24)]
+    public void Only_a_follower_before_a_changed_header_would_meet_it(int position)
+    {
+        Flip(10, batch: 3, position);
+
+        Assert.Equal([13, 13, null], ((long[])[0, 13, 14]).Select(offset => Log.FindDamageFrom(offset, CancellationToken.None)));
+    }
+
+    [Theory]
     [InlineData(15, 0)]
     [InlineData(25, 2)]
     public void A_truncation_keeps_and_names_only_committed_records(long highWatermark, int files)
@@ -280,6 +323,15 @@ public sealed class LostRecordsTests
                 _fixture.Storage.DeleteFile(Path.Combine(_fixture.Directory, name));
             }
         }
+    }
+
+    private void Flip(long segment, int batch, int position)
+    {
+        using IStorageFile file = _fixture.Storage.Open(PathOf(segment), StorageOpenMode.Existing);
+        byte[] value = new byte[1];
+        file.Read(value, (batch * _batchBytes) + position);
+        value[0] ^= 1;
+        file.Write(value, (batch * _batchBytes) + position);
     }
 
     private void Corrupt(long segment, int batch)

@@ -32,13 +32,14 @@ internal static class SegmentCheck
     {
         try
         {
-            int position = from > segment.BaseOffset ? segment.FindTruncationPoint(from).Position : 0;
-            if (position >= bounds.Size)
+            if (bounds.Size == 0)
             {
                 return null;
             }
 
-            (string? problem, BatchPlace end) = ReadAll(segment, bounds, bounds.Start with { Position = position }, gaps: null);
+            // No header before the offset is believed, because a changed one could hide the damage or claim later offsets.
+            BatchPlace start = bounds.Start with { Position = segment.StartOfSearch(from, bounds.Size) };
+            (string? problem, BatchPlace end) = ReadAll(segment, bounds, start, gaps: null, from);
             return problem is null ? null : Math.Max(from, end.NextOffset);
         }
         catch (IOException exception) when (exception is not StorageFullException)
@@ -47,7 +48,8 @@ internal static class SegmentCheck
         }
     }
 
-    private static (string? Problem, BatchPlace End) ReadAll(Segment segment, SegmentBounds bounds, BatchPlace place, OffsetGaps? gaps)
+    // It passes over batches of the old formats, and over damage that ends at or below an offset.
+    private static (string? Problem, BatchPlace End) ReadAll(Segment segment, SegmentBounds bounds, BatchPlace place, OffsetGaps? gaps, long from = 0)
     {
         using SharedFile file = segment.Records.Acquire();
         while (true)
@@ -59,12 +61,18 @@ internal static class SegmentCheck
             }
 
             place = verifier.Place;
-            if (verifier.Problem is null || !LegacyMessage.IsAt(file.File, place.Position, bounds.Size))
+            if (verifier.Problem is null)
+            {
+                return (null, place);
+            }
+
+            DamagedRange damage = segment.MeasureDamage(file.File, place.Position, place.NextOffset, bounds.Size, verifier.ResumePosition);
+            if (!damage.IsOldFormat && damage.ToOffset > from)
             {
                 return (verifier.Problem, place);
             }
 
-            place = segment.MeasureDamage(file.File, place.Position, place.NextOffset, bounds.Size).After;
+            place = damage.After;
         }
     }
 }

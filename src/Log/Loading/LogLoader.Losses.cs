@@ -82,6 +82,30 @@ internal sealed partial class LogLoader
         }
     }
 
+    // A truncation would give the offsets of acknowledged records to others, and consumers would never learn of the damage.
+    private bool TryKeepDamagedEnd(Segment segment, InvalidEnd end)
+    {
+        bool wasFlushed = Math.Max(end.NextOffset, StoredStartOffset) < options.RecoveryPoint;
+        if (!Config.KeepsDamagedEnd || !wasFlushed || end.IsFollowedByBatch)
+        {
+            return false;
+        }
+
+        if (!options.IsDurable)
+        {
+            // After a crash, the damage may also cover records above the recovery point.
+            KeepCutEnd(segment, end, following: []);
+        }
+
+        Segment next = NewSegment(options.RecoveryPoint);
+        next.Records.Create(Config);
+        context.Storage.FlushDirectory(folder.Path);
+        _segments.Add(next);
+        _recoveredTo = next.BaseOffset;
+        segment.DamageAt(end.Position, end.NextOffset, segment.Size);
+        return true;
+    }
+
     private void CheckEnd(long next, long latestSnapshot)
     {
         // A log that ends below its start has lost only deleted records, unless it was flushed beyond that start.

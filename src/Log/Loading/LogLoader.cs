@@ -194,7 +194,8 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
             Recover(firstUnflushed);
         }
 
-        if (!_segments[^1].TryReadNextOffset(out long next))
+        // Only unverified headers give the end. After a clean shutdown, the checkpoint must confirm it.
+        if (!_segments[^1].TryReadNextOffset(out long next) || (options is { IsDurable: true, RecoveryPoint: > 0 } && next != options.RecoveryPoint))
         {
             Recover(_segments.Count - 1);
             _ = _segments[^1].TryReadNextOffset(out next);
@@ -260,7 +261,9 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
             }
 
             long writtenMs = Math.Min(segment.LastModifiedMs, context.NowMs);
-            if (segment.Recover(Config.IndexIntervalBytes, batch => Recovered(batch, segment, writtenMs), options.RecoveryPoint, options.ConfirmedOffset) is { } end)
+            bool isLast = index == _segments.Count - 1;
+            InvalidEnd? invalid = segment.Recover(Config.IndexIntervalBytes, batch => Recovered(batch, segment, writtenMs), options.RecoveryPoint, options.ConfirmedOffset, isLast);
+            if (invalid is { } end && !(isLast && TryKeepDamagedEnd(segment, end)))
             {
                 CutOff(index, end);
             }

@@ -9,6 +9,9 @@ namespace Compat.Log.Segments;
 /// <param name="Epochs">The log's leader epochs, if they are loaded.</param>
 internal readonly record struct SegmentBounds(long BaseOffset, int Size, long EndOffset = long.MaxValue, LeaderEpochCache? Epochs = null)
 {
+    /// <summary>An offset at which the log has ended at a flush; 0 if none is known.</summary>
+    public long FlushedOffset { get; init; }
+
     /// <summary>The place of the first batch.</summary>
     public BatchPlace Start => new(0, BaseOffset);
 }
