@@ -126,7 +126,7 @@ public sealed partial class PartitionLog
     }
 
     private SegmentBounds BoundsOf(SegmentList segments, int index, LogOffsetMetadata end) => new(
-        segments[index].BaseOffset, LimitOf(segments[index], end), index + 1 < segments.Count ? segments[index + 1].BaseOffset : end.Offset, _epochs);
+        segments[index].BaseOffset, LimitOf(segments[index], end), index + 1 < segments.Count ? segments[index + 1].BaseOffset : end.Offset, _epochFor);
 
     private LogReadResult ReadWithRetry(long offset, int maxBytes, FetchIsolation isolation, bool minOneBatch, bool endsAtBatch)
     {

@@ -27,6 +27,7 @@ public sealed partial class PartitionLog
     // Taken before _lock while closed segments are removed or replaced, which can be slow.
     private readonly Lock _maintenanceLock = new();
     private readonly LeaderEpochCache _epochs;
+    private readonly Func<long, int> _epochFor;
     private readonly ProducerStates _producers;
     private readonly ProducerSnapshots _snapshots;
     private readonly LogFlusher _flusher;
@@ -70,6 +71,7 @@ public sealed partial class PartitionLog
         _lostEnds = [.. loaded.LostEnds];
         _config = options.Config;
         _epochs = loaded.Epochs;
+        _epochFor = _epochs.EpochFor;
         _producers = loaded.Producers;
         _snapshots = loaded.Snapshots;
         _segments = new SegmentList(loaded.Segments);

@@ -85,7 +85,7 @@ internal sealed class BatchOrder(IStorageFile file, SegmentBounds bounds, BatchP
     private bool HasWrongEpoch(in RecordBatchHeader batch, int end)
     {
         int stored = batch.PartitionLeaderEpoch;
-        int expected = bounds.Epochs?.EpochFor(batch.BaseOffset) ?? RecordBatch.NoPartitionLeaderEpoch;
+        int expected = bounds.EpochFor?.Invoke(batch.BaseOffset) ?? RecordBatch.NoPartitionLeaderEpoch;
         if (expected < 0 || stored == expected || stored == RecordBatch.NoPartitionLeaderEpoch)
         {
             return false;

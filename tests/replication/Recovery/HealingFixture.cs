@@ -87,7 +87,7 @@ internal sealed class HealingFixture : IControllerChannel, IPartitionListener, I
     /// <summary>Whether a fetch from the log end brings the replica into the ISR although it is lost.</summary>
     public bool AddsLostReplica { get; set; }
 
-    /// <summary>The offset at which the leader's responses end for now.</summary>
+    /// <summary>The offset at which the leader's responses end.</summary>
     public long ServedEnd { get; set; } = End;
 
     public Partition Replica => Node["t", 0];

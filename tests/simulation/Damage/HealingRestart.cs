@@ -40,5 +40,9 @@ internal sealed class HealingRestart(SimulationContext context, SimulatedBroker 
         victim.StartIfStopped();
     }
 
-    private Task PauseAsync(int maxMs) => Task.Delay(TimeSpan.FromMilliseconds(1 + random.Next(maxMs)), _clock);
+    private Task PauseAsync(int maxMs)
+    {
+        var pause = TimeSpan.FromMilliseconds(1 + random.Next(maxMs));
+        return Task.Delay(pause, _clock);
+    }
 }

@@ -115,7 +115,7 @@ internal sealed class CoordinatorMishapRun(Plan plan) : MishapRun(plan, "offsets
         Files.Damage(segment, end - 2);
         await StartAsync();
         await CheckOffsetAsync(Later, Events, 1);
-        await UntilLoggedAsync("skipped the corrupt batch");
+        await UntilLoggedAsync("which no replica can read");
     }
 
     // Kafka lets a client of this name write to internal topics.
@@ -183,7 +183,9 @@ internal sealed class CoordinatorMishapRun(Plan plan) : MishapRun(plan, "offsets
         TransactionalProducer producer = await InitAsync(isNewProtocol: Random.Next(2) == 0);
         Written.Add(await WriteInTransactionAsync(producer, Flushed));
         await PassAsync(SettleMs);
-        Action loseDecision = Files.Save(TopicName.TransactionState);
+
+        // A power failure takes nothing below a recovery point. Such a loss would be damage, and would fence the producer.
+        Action loseDecision = Files.Save(TopicName.TransactionState) + Files.Save("recovery-point-offset-checkpoint");
         await EndAsync(producer, isCommit: true);
         await PassAsync(SettleMs);
         Broker.Kill();
