@@ -18,14 +18,13 @@ internal static class ProducerIds
 {
     // Ids stay far below 2^53, so that JavaScript clients can hold them in a number.
     private const int FirstBlocks = 1_000_000_000;
+    private const int MostSkippedBlocks = 10_000_000;
 
     public static Decision<AllocateProducerIdsResponse> Decide(ControllerTurn turn, AllocateProducerIdsRequest request)
     {
-        // A cluster starts at a random block, where Kafka starts at 0. A producer may outlive the previous cluster at the same address, as
-        // with --ephemeral. If a new producer got its id, their sequence numbers would collide and records would be dropped as duplicates.
-        long first = turn.Image.NextProducerId > 0 ? turn.Image.NextProducerId : (long)turn.Random.Next(1, FirstBlocks) * ProducerIdBlock.Size;
+        long first = turn.Image.NextProducerId + ((long)ChooseSkippedBlocks(turn) * ProducerIdBlock.Size);
         ErrorCode error = turn.Image.Cluster.BrokerInEpoch(request.BrokerId, request.BrokerEpoch) is null ? ErrorCode.StaleBrokerEpoch
-            : first > long.MaxValue - ProducerIdBlock.Size ? ErrorCode.UnknownServerError
+            : first is < 0 or > long.MaxValue - ProducerIdBlock.Size ? ErrorCode.UnknownServerError
             : ErrorCode.None;
         if (error != ErrorCode.None)
         {
@@ -40,5 +39,18 @@ internal static class ProducerIds
         return new Decision<AllocateProducerIdsResponse>(
             [new MetadataRecord(record, 0)],
             new AllocateProducerIdsResponse { ProducerIdStart = first, ProducerIdLen = ProducerIdBlock.Size });
+    }
+
+    // If a new producer got the id of a running one, their sequence numbers would collide and records would be dropped as duplicates.
+    private static int ChooseSkippedBlocks(ControllerTurn turn)
+    {
+        // Kafka starts at 0. A producer may outlive the previous cluster at the same address, as with --ephemeral.
+        if (turn.Image.NextProducerId == 0)
+        {
+            return turn.Random.Next(1, FirstBlocks);
+        }
+
+        // Damage to the last batch of the only metadata log looks like an incomplete write, and can hide the latest block.
+        return turn.Options.HasOtherControllers ? 0 : turn.Random.Next(MostSkippedBlocks);
     }
 }

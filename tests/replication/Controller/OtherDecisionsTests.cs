@@ -33,6 +33,20 @@ public class OtherDecisionsTests
         static long FirstId(ControllerTurn turn) => ProducerIds.Decide(turn, new() { BrokerId = 1, BrokerEpoch = 10 }).Response.ProducerIdStart;
     }
 
+    [Fact]
+    public void The_only_controller_repeats_no_block_whose_record_it_has_lost()
+    {
+        var given = Given.OneBroker();
+        given.Options = given.Options with { HasOtherControllers = false };
+        given.Happened(Of(new ProducerIdsRecord { BrokerId = 1, BrokerEpoch = 10, NextProducerId = 3_000 }));
+
+        long[] starts = [.. Enumerable.Range(0, 100).Select(seed =>
+            ProducerIds.Decide(given.Turn with { Random = new Random(seed) }, new() { BrokerId = 1, BrokerEpoch = 10 }).Response.ProducerIdStart)];
+
+        Assert.Equal(100, starts.Distinct().Count());
+        Assert.All(starts, start => Assert.True(start >= 3_000 && start % 1_000 == 0));
+    }
+
     [Theory]
     [InlineData(1, 9)]
     [InlineData(1, 11)]
