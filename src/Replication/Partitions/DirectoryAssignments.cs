@@ -34,8 +34,8 @@ public sealed class DirectoryAssignments(
     // Replicas whose logs are opened once there is disk space.
     private readonly HashSet<(Uuid TopicId, int Partition)> _unopened = [];
 
-    // Replicas that may have lost records, and so are reported as lost.
-    private readonly HashSet<(Uuid TopicId, int Partition)> _lost = [];
+    // Replicas that may have lost records, and so are reported as lost. The value says whether each must also stay out of the ISR.
+    private readonly Dictionary<(Uuid TopicId, int Partition), bool> _lost = [];
     private readonly CancellationTokenSource _stopping = new();
     private bool _isStarted;
     private bool _isReporting;
@@ -60,7 +60,7 @@ public sealed class DirectoryAssignments(
         {
             lock (_lock)
             {
-                return _lost.Count > 0 && !_isUnsupported && _lost.Any(_unreported.ContainsKey);
+                return _lost.Count > 0 && !_isUnsupported && _lost.Keys.Any(_unreported.ContainsKey);
             }
         }
     }
@@ -112,7 +112,7 @@ public sealed class DirectoryAssignments(
     {
         lock (_lock)
         {
-            if (!_lost.Contains((topicId, partition.Partition)))
+            if (!_lost.ContainsKey((topicId, partition.Partition)))
             {
                 _unreported[(topicId, partition.Partition)] = new Assignment(partition, directoryId);
             }
@@ -135,14 +135,15 @@ public sealed class DirectoryAssignments(
     /// <param name="id">The partition.</param>
     /// <param name="isLost">Whether it is lost.</param>
     /// <param name="registration">The partition in the metadata.</param>
-    internal void SetLost(TopicPartition partition, ReplicaId id, bool isLost, PartitionRegistration registration)
+    /// <param name="shunsIsr">Whether the report is repeated when the lost replica is added to the ISR.</param>
+    internal void SetLost(TopicPartition partition, ReplicaId id, bool isLost, PartitionRegistration registration, bool shunsIsr = true)
     {
         lock (_lock)
         {
             Forget(id);
             if (isLost)
             {
-                _lost.Add((id.TopicId, id.Partition));
+                _lost[(id.TopicId, id.Partition)] = shunsIsr;
             }
             Compare(partition.Topic, id.TopicId, id.Partition, registration);
         }
@@ -178,9 +179,9 @@ public sealed class DirectoryAssignments(
         {
             // The metadata may predate an unreported move, so it is compared with the move's target.
             LogDirectory? directory = logs.Mover.AssignedDirectoryOf(partition);
-            if (_lost.Contains((topicId, index)))
+            if (_lost.TryGetValue((topicId, index), out bool shunsIsr))
             {
-                CompareLost(partition, topicId, registration);
+                CompareLost(partition, topicId, registration, shunsIsr);
             }
             else if (directory is null)
             {
@@ -199,11 +200,11 @@ public sealed class DirectoryAssignments(
         }
     }
 
-    private void CompareLost(TopicPartition partition, Uuid topicId, PartitionRegistration registration)
+    private void CompareLost(TopicPartition partition, Uuid topicId, PartitionRegistration registration, bool shunsIsr)
     {
         // Kafka adds a lost replica to the ISR like any other. Each report removes it again.
         bool countsAsInSync = registration.Leader != PartitionRegistration.NoLeader && registration.Leader != brokerId && registration.Isr.Contains(brokerId);
-        if (registration.DirectoryOf(brokerId) == DirectoryIds.Lost && !countsAsInSync)
+        if (registration.DirectoryOf(brokerId) == DirectoryIds.Lost && !(shunsIsr && countsAsInSync))
         {
             _unreported.Remove((topicId, partition.Partition));
         }

@@ -195,10 +195,14 @@ internal sealed class ReplicaLosses(int brokerId, Uuid incarnationId, StartLosse
         }
 
         bool mustWithdraw = state.Replicas.Length > 1 && MustWithdraw(id, entry, state);
-        if (mustWithdraw != entry.IsWithdrawn)
+
+        // A damaged replica keeps fetching until it has reached its leader, so Kafka would add it to the ISR again after each report.
+        bool shunsIsr = mustWithdraw && (entry.State != ReplicaState.Damaged || Find(id) is { HasReachedLeader: true });
+        if (mustWithdraw != entry.IsWithdrawn || (mustWithdraw && shunsIsr != entry.ShunsIsr))
         {
             entry.IsWithdrawn = mustWithdraw;
-            directories.SetLost(new TopicPartition(topic.Name, id.Partition), id, mustWithdraw, state);
+            entry.ShunsIsr = shunsIsr;
+            directories.SetLost(new TopicPartition(topic.Name, id.Partition), id, mustWithdraw, state, shunsIsr);
         }
 
         entry.HasReturned = !mustWithdraw && entry.State is not (ReplicaState.Damaged or ReplicaState.Tolerated);
@@ -263,6 +267,9 @@ internal sealed class ReplicaLosses(int brokerId, Uuid incarnationId, StartLosse
         public ReplicaState State => state;
 
         public bool IsWithdrawn { get; set; }
+
+        /// <summary>Whether its loss is reported again when it is added to the ISR; null before its first review.</summary>
+        public bool? ShunsIsr { get; set; }
 
         /// <summary>Whether a short or copying replica has become an ordinary follower that lags.</summary>
         public bool HasReturned { get; set; }
