@@ -6,10 +6,14 @@ public sealed partial class LogManager
     /// <summary>Recovery writes everything above the checkpoint again, so this limits its work for logs that flush.</summary>
     internal const long MaxBytesBetweenCheckpoints = 32 << 20;
 
-    /// <summary>Long enough that one checkpoint covers the partitions of a topic, or many flushes.</summary>
+    /// <summary>Long enough that one checkpoint covers the deleted partitions of a topic, or many flushes.</summary>
     internal static readonly TimeSpan EarlyCheckpointDelay = TimeSpan.FromMilliseconds(100);
 
+    /// <summary>Long enough that the first writes to a new topic do not share the disk with the checkpoint's flushes.</summary>
+    private static readonly TimeSpan CreationCheckpointDelay = TimeSpan.FromMilliseconds(900);
+
     private long _bytesSinceCheckpoint;
+    private int _isCreationPending;
     private int _isEarlyCheckpointPending;
     private int _hasDeletedLogs;
 
@@ -22,6 +26,20 @@ public sealed partial class LogManager
     }
 
     // The checkpoint also lists the logs that exist. A start tells a lost log from one that was not created yet by that list.
+    private void CheckpointCreation()
+    {
+        if (!_options.FlushOnClose || Interlocked.Exchange(ref _isCreationPending, 1) != 0)
+        {
+            return;
+        }
+
+        _context.Later.Add(CreationCheckpointDelay, () =>
+        {
+            Interlocked.Exchange(ref _isCreationPending, 0);
+            CheckpointEarly();
+        });
+    }
+
     private void CheckpointEarly()
     {
         if (!_options.FlushOnClose || Interlocked.Exchange(ref _isEarlyCheckpointPending, 1) != 0)

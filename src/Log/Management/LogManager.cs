@@ -263,7 +263,7 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
             try
             {
                 PartitionLog log = OpenLog(directory, partition, topicId, config, isFound: false);
-                CheckpointEarly();
+                CheckpointCreation();
                 return log;
             }
             catch (IOException) when (!directory.IsOnline && Directories.Any(other => other.IsOnline)
