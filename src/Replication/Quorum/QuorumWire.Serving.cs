@@ -110,6 +110,7 @@ internal sealed partial class QuorumWire
                         VoteGranted = answer.IsGranted,
                         IsDoubtful = answer.IsDoubtful,
                         LogEndOffset = answer.LogEndOffset,
+                        HighWatermark = answer.HighWatermark,
                     },
                 ],
             },

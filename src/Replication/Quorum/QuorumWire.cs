@@ -246,6 +246,7 @@ internal sealed partial class QuorumWire(string? clusterId)
             {
                 IsDoubtful = partition.IsDoubtful,
                 LogEndOffset = partition.LogEndOffset,
+                HighWatermark = partition.HighWatermark,
             }
             : null;
 

@@ -10,6 +10,7 @@ internal sealed partial class QuorumCore
     private readonly Dictionary<int, long> _emptyUntilMs = [];
     private long _recordsOfferedUntilMs = long.MinValue;
     private long _firstCommitted = long.MaxValue;
+    private long _committedElsewhere;
 
     /// <summary>Whether this node may have lost records or votes, and has not caught up with a leader since.</summary>
     public bool MayLackRecords { get; private set; }
@@ -26,6 +27,9 @@ internal sealed partial class QuorumCore
     /// <summary>Whether another node has asked for this node's vote. The quorum then knows this process's address as that of its id.</summary>
     public bool WasAskedToVote { get; private set; }
 
+    /// <summary>Whether a voter has committed records beyond this node's log. Only a voter that has lost them without knowing it would elect this node.</summary>
+    internal bool LacksCommittedRecords => Log.EndOffset < _committedElsewhere;
+
     /// <summary>Whether this process has started with a log that may lack records, as on a new disk.</summary>
     internal bool HasStartedWithLoss { get; private set; }
 
@@ -34,6 +38,9 @@ internal sealed partial class QuorumCore
 
     // How long a request tells the state of its sender's log. A voter that follows a former leader asks nobody else for one fetch timeout.
     private long EvidenceEndMs => NowMs + (2L * Options.FetchTimeoutMs);
+
+    /// <summary>Notes the high watermark of a voter that has refused this node.</summary>
+    internal void NoteCommittedElsewhere(long highWatermark) => _committedElsewhere = Math.Max(_committedElsewhere, highWatermark);
 
     /// <summary>Whether this node's vote for a log is doubtful. Among two voters, the other one has every committed record.</summary>
     internal bool HasDoubts(long candidateEndOffset) => Rules.IsDoubtful(MayLackRecords) && candidateEndOffset > 0 && Voters.Voters.Length is not (1 or 2);

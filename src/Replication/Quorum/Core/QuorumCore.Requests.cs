@@ -74,6 +74,7 @@ internal sealed partial class QuorumCore
         {
             IsDoubtful = isDoubtful,
             LogEndOffset = isGranted && Log.EndOffset < request.LogEnd.Offset ? Log.EndOffset : -1,
+            HighWatermark = !isGranted && request.LogEnd.Offset < HighWatermark ? HighWatermark : -1,
         };
     }
 

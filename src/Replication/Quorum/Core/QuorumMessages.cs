@@ -71,6 +71,9 @@ internal sealed record VoteReply(ErrorCode Error, LeaderAndEpoch Leader, QuorumN
 
     /// <summary>The end of the voter's log if it grants and that log is shorter than the candidate's; otherwise -1.</summary>
     public long LogEndOffset { get; init; } = -1;
+
+    /// <summary>The voter's high watermark if it refuses and the candidate's log ends below that; otherwise -1.</summary>
+    public long HighWatermark { get; init; } = -1;
 }
 
 /// <summary>Acknowledges a leader.</summary>

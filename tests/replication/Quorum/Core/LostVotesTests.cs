@@ -64,6 +64,36 @@ public class LostVotesTests
         Assert.Equal(doesThirdAgree, node.Core.State is CandidateState);
     }
 
+    [Theory]
+    [InlineData(0, -1)]
+    [InlineData(2, 2)]
+    public void A_refusal_names_the_committed_records_that_the_candidate_lacks(long highWatermark, long expected)
+    {
+        var node = new CoreScript(Rules);
+        node.Begin(leader: 2, epoch: 1);
+        node.Answer(2, node.Fetched(2, highWatermark: 0, Batch(0, 1)));
+        node.Flush();
+        node.Answer(2, node.Fetched(2, highWatermark, Batch(1, 1)));
+        node.Flush();
+
+        var reply = (VoteReply)node.Ask(new VoteRequest(1, Key(3), node.Self, new OffsetAndEpoch(1, 1), IsPreVote: true))!;
+
+        Assert.Equal((false, expected), (reply.IsGranted, reply.HighWatermark));
+    }
+
+    [Theory]
+    [InlineData(-1, true)]
+    [InlineData(9, false)]
+    public void A_node_that_lacks_committed_records_takes_no_vote_from_an_older_copy(long highWatermark, bool isElected)
+    {
+        CoreScript node = Nominee(registeredAt: null);
+
+        node.Answer(3, node.Vote(isGranted: false) with { HighWatermark = highWatermark });
+        node.Answer(2, node.Vote(isGranted: true));
+
+        Assert.Equal(isElected, node.Core.State is CandidateState);
+    }
+
     [Fact]
     public void The_doubts_end_durably_once_the_leaders_first_high_watermark_is_flushed()
     {

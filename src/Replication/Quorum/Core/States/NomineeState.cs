@@ -38,7 +38,9 @@ internal abstract class NomineeState(QuorumCore core, int epoch, ReplicaKey vote
         {
             return false;
         }
-        Election.Record(from, vote.IsGranted || vote.IsDoubtful ? Core.Weigh(from, vote.IsDoubtful, vote.LogEndOffset) : Ballot.Refused);
+        Core.NoteCommittedElsewhere(vote.HighWatermark);
+        bool counts = (vote.IsGranted || vote.IsDoubtful) && !Core.LacksCommittedRecords;
+        Election.Record(from, counts ? Core.Weigh(from, vote.IsDoubtful, vote.LogEndOffset) : Ballot.Refused);
         if (Election.IsLost)
         {
             OnLost();
