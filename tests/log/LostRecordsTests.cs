@@ -200,7 +200,7 @@ public sealed class LostRecordsTests
     [InlineData(65, false)]
     public void The_only_replica_keeps_the_offsets_of_a_damaged_last_batch(int position, bool isClean)
     {
-        _fixture.Config = _fixture.Config with { KeepsDamagedEnd = true };
+        _fixture.Config = _fixture.Config with { IsOnlyReplica = true };
         Reopen(isClean, () => Flip(20, batch: 9, position));
         _fixture.AppendValues("30");
         _fixture.Restart(End + 1);
@@ -208,6 +208,32 @@ public sealed class LostRecordsTests
         using LogReadResult damaged = Log.Read(End - 1, _batchBytes, FetchIsolation.LogEnd, minOneBatch: true);
         Assert.Equal((ErrorCode.CorruptMessage, (End - 1L, (long)End)), (damaged.ErrorCode, damaged.DamagedOffsets));
         Assert.Equal([.. Enumerable.Range(0, End - 1), End], Batches.Values(Log.ReplayBatches(0)).Select(record => (int)record.Offset));
+    }
+
+    [Theory]
+    [InlineData(0, false, true)]
+    [InlineData(1, false, true)]
+    [InlineData(2, false, false)]
+    [InlineData(1, true, false)]
+    public void The_time_index_reveals_a_replica_whose_compacted_segment_is_cut_between_batches(int batches, bool isOnlyReplica, bool isLost)
+    {
+        var fixture = new LogFixture(config: _fixture.Config with { KeepsAllRecords = true, IsOnlyReplica = isOnlyReplica });
+        for (int batch = 0; batch < 2; batch++)
+        {
+            fixture.Time.Advance(TimeSpan.FromSeconds(1));
+            fixture.AppendValues($"{batch:00}");
+        }
+
+        fixture.Log.Roll();
+        fixture.Log.Close();
+        using (IStorageFile file = fixture.Storage.Open(PathOf(0), StorageOpenMode.Existing))
+        {
+            file.Truncate(batches * _batchBytes);
+        }
+
+        fixture.Reopen(isClean: true, recoveryPoint: 2, logStartOffset: 0);
+
+        Assert.Equal(isLost ? LogLoss.Middle : LogLoss.None, fixture.Log.LossAtOpen);
     }
 
     [Theory]

@@ -158,6 +158,9 @@ internal sealed partial class Segment
         return end == Size && isInOrder;
     }
 
+    /// <summary>Whether the file of the time index has an entry at or after an offset.</summary>
+    public bool IsIndexedFrom(long offset) => new TimeIndex(_files).Last is { Timestamp: > 0 } last && last.Offset >= offset;
+
     private static RecordBatchHeader ReadHeader(IStorageFile file, int position)
     {
         Span<byte> header = stackalloc byte[RecordBatch.HeaderSize];

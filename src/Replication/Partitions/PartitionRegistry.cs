@@ -188,7 +188,7 @@ public sealed partial class PartitionRegistry(
     {
         LogConfig config = configOf(image, name.Topic);
         bool isOnlyReplica = image.Topics.TryGet(name.Topic, out TopicImage? topic) && topic.Partition(name.Partition)?.Replicas.Length == 1;
-        return isOnlyReplica ? config with { KeepsDamagedEnd = true } : config;
+        return isOnlyReplica ? config with { IsOnlyReplica = true } : config;
     }
 
     /// <summary>The log directories with records that no other broker can lead, each with one of the partitions.</summary>

@@ -120,7 +120,7 @@ internal sealed class Vandal(SimulatedBroker broker, Random random, Story story)
                 broker.DeleteFiles(file => file.StartsWith(path[..^"log".Length], StringComparison.Ordinal));
                 break;
             case Harm.CutSegment:
-                _files.Write(path, content[..random.Next(content.Length)]);
+                _files.Write(path, content[..ChooseCut(path, content.Length)]);
                 break;
             case Harm.ZeroedSegment:
                 Zero(path);
@@ -129,6 +129,15 @@ internal sealed class Vandal(SimulatedBroker broker, Random random, Story story)
                 FlipBit(path, harm);
                 break;
         }
+    }
+
+    // In a compacted log, only a later timestamp in the index tells a cut between two batches from a gap.
+    private int ChooseCut(string path, int length)
+    {
+        int cut = random.Next(length);
+        ILookup<bool, long> timestamps = BatchesOf(path).ToLookup(each => each.Position < cut, each => each.Batch.MaxTimestamp);
+        bool isBetweenBatches = BatchesOf(path).Any(each => each.Position == cut);
+        return isBetweenBatches && timestamps[true].Any(kept => kept >= timestamps[false].Max()) ? cut + 1 : cut;
     }
 
     private void FlipBit(string path, Harm harm, Range? among = null)
