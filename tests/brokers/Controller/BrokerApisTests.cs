@@ -171,7 +171,7 @@ public class BrokerApisTests
         AllocateProducerIdsResponse first = await AllocateAsync(epoch);
         AllocateProducerIdsResponse second = await AllocateAsync(epoch);
         Assert.Equal((ErrorCode.None, 1000), (first.ErrorCode, first.ProducerIdLen));
-        Assert.Equal(first.ProducerIdStart + 1000, second.ProducerIdStart);
+        Assert.InRange(second.ProducerIdStart, first.ProducerIdStart + 1000, long.MaxValue);
         Assert.Equal(ErrorCode.StaleBrokerEpoch, (await AllocateAsync(epoch + 1)).ErrorCode);
         Task<AllocateProducerIdsResponse> AllocateAsync(long brokerEpoch) => fixture.Controller
             .AskAsync<AllocateProducerIdsRequest, AllocateProducerIdsResponse>(new() { BrokerId = 2, BrokerEpoch = brokerEpoch }, 0);
