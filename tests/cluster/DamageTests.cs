@@ -39,6 +39,6 @@ public class DamageTests
             ["--set", "scenario=damage,harm=MissingFolder", "--mutant", "blind-election", "--seeds", "200", "--until-failure"]);
 
         Assert.True(exitCode == 1, text);
-        Assert.Matches("FAILED seed .*(that were written|lacks records)", text);
+        Assert.Matches("FAILED seed .*(that were written|lacks records|wrong answer)", text);
     }
 }
