@@ -83,11 +83,19 @@ public sealed partial class PartitionLog
         // A lost first segment has moved the log start past its hole.
         long start = LogStartOffset;
         long first = fromOffset <= start ? 0 : fromOffset;
-
-        // A replica with a short log leads only if no other one has more, so its end is that of the partition.
-        LostOffsets[] ends = HasOtherReplicas ? [] : FormerEndOffset > 0 ? [new LostOffsets(0, LostOffsets.UnknownEnd), .. _lostEnds] : _lostEnds;
-        IEnumerable<LostOffsets> losses = _holes.Where(hole => hole.To >= start).Concat(ends.Where(lost => lost.From >= start));
+        IEnumerable<LostOffsets> losses = _holes.Where(hole => hole.To >= start).Concat(FindLostEnds().Where(lost => lost.From >= start));
         return new Queue<LostOffsets>(losses.Where(lost => lost.From >= first).OrderBy(lost => lost.From));
+    }
+
+    private LostOffsets[] FindLostEnds()
+    {
+        // A replica with a short log leads only if no other one has more, so its end is that of the partition.
+        if (HasOtherReplicas)
+        {
+            return [];
+        }
+
+        return FormerEndOffset > 0 ? [new LostOffsets(0, LostOffsets.UnknownEnd), .. _lostEnds] : _lostEnds;
     }
 
     // Yields each intact batch, and null for each damaged range. HasDamage applies the same checks, so it confirms what is reported here.

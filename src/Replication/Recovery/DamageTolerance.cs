@@ -176,7 +176,7 @@ internal sealed partial class DamageTolerance(
 
         private static TimeSpan Standstill => TimeSpan.FromSeconds(30);
 
-        /// <summary>Doubts the intact part of the log once the followers stand still, because they may have met newer damage.</summary>
+        /// <summary>Invalidates the verified part of the log when the followers stall, because they may have met newer damage.</summary>
         public void ObserveProgress(long progress)
         {
             if (progress != _observed.Progress)
