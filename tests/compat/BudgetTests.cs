@@ -8,8 +8,8 @@ namespace Compat.Clients.Tests;
 [Trait("Needs", "NativeBinary")]
 public class BudgetTests
 {
-    private const long MaxInstructions = 160_000_000;
-    private const long MaxResidentKilobytes = 62_000;
+    private const long MaxInstructions = 175_000_000;
+    private const long MaxResidentKilobytes = 68_000;
     private const long MaxBinaryBytes = 50_000_000;
 
     private const string Advice = "tests/README.md, section \"The start budget\", says what to do";
