@@ -57,6 +57,25 @@ public sealed class LostRecordsTests
         Assert.Equal(End - PerSegment, _fixture.ReadAll(Log.LogStartOffset).Count);
     }
 
+    [Theory]
+    [InlineData(".log")]
+    [InlineData(".log", "leader-epoch-checkpoint")]
+    public void A_folder_that_was_emptied_during_a_roll_is_no_whole_log(params string[] keptEndings)
+    {
+        Log.Flush();
+        Delete(0, withIndexes: true);
+        Delete(PerSegment, withIndexes: true);
+        foreach (string name in _fixture.FileNames().Where(name => !keptEndings.Any(ending => name.EndsWith(ending, StringComparison.Ordinal))))
+        {
+            _fixture.Storage.DeleteFile(Path.Combine(_fixture.Directory, name));
+        }
+
+        _fixture.Crash();
+
+        Assert.Equal(LogLoss.Middle, Log.LossAtOpen);
+        Assert.Contains(_fixture.Logger.Lines, line => line.Contains("offsets 0 to 19", StringComparison.Ordinal));
+    }
+
     [Fact]
     public void A_missing_last_segment_is_noticed_without_a_checkpoint()
     {

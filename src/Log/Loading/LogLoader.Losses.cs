@@ -8,6 +8,7 @@ namespace Compat.Log.Loading;
 internal sealed partial class LogLoader
 {
     private List<long> _missingSegments = [];
+    private bool _lacksTopicId;
 
     /// <summary>What the log lacks.</summary>
     public LogLoss Loss { get; private set; }
@@ -52,14 +53,25 @@ internal sealed partial class LogLoader
             return;
         }
 
-        // Only a clean shutdown stores the epochs after the last deletion of segments.
         long start = _segments[0].BaseOffset;
-        long startOfEpochs = options.IsDurable ? Epochs.Earliest?.StartOffset ?? start : start;
-        long formerStart = _missingSegments.Append(startOfEpochs).Min();
+        long formerStart = _missingSegments.Append(FindStartOfEpochs() ?? start).Min();
         if (formerStart < start)
         {
             ReportMissing(Math.Max(formerStart, StoredStartOffset), start, LogLoss.Middle, "its first segment is gone");
         }
+    }
+
+    private long? FindStartOfEpochs()
+    {
+        // Something has emptied the folder, and has missed a segment that the broker began meanwhile. As a leader, the log would make all
+        // replicas delete the earlier records.
+        if (_lacksTopicId)
+        {
+            return Epochs.Earliest?.StartOffset ?? 0;
+        }
+
+        // Only a clean shutdown stores the epochs after the last deletion of segments.
+        return options.IsDurable ? Epochs.Earliest?.StartOffset : null;
     }
 
     private void CheckSegmentsBefore(int end)

@@ -105,6 +105,7 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
     {
         LogDirectoryContent content = LogDirectoryContent.Read(context.Storage, folder);
         _missingSegments = content.MissingSegments;
+        _lacksTopicId = !content.Has(PartitionMetadataFile.FileName);
         ReadLostEnds(content);
         foreach (long offset in content.OffsetsOf(LogFileNames.LogSuffix))
         {
