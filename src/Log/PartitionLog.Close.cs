@@ -15,7 +15,7 @@ public sealed partial class PartitionLog
     /// <summary>Whether this process has put an offset above 0 of this log into a checkpoint file.</summary>
     internal bool WasCheckpointed { get; set; }
 
-    private bool HasUnflushedChanges => _segments.Active.HasUnwrittenIndexes || RecoveryPoint < LogEndOffset;
+    private bool HasUnflushedRecords => RecoveryPoint < LogEndOffset;
 
     /// <summary>
     /// Writes the in-memory state (indexes, producers, leader epochs) and closes the files. After a flush, the next open needs no recovery.
@@ -26,9 +26,8 @@ public sealed partial class PartitionLog
     /// <exception cref="IOException">The device fails; the files are closed nevertheless.</exception>
     public void Close(bool flush = true) => CloseAfter(() =>
     {
-        bool isChanged = HasUnflushedChanges;
         Persist(flush);
-        if (flush && isChanged)
+        if (flush && HasUnflushedRecords)
         {
             Flush();
             _context.Storage.FlushDirectory(_folder.Path);
@@ -41,7 +40,7 @@ public sealed partial class PartitionLog
     /// <exception cref="IOException">The device fails; the files are closed nevertheless.</exception>
     internal void Close(FlushBatch batch, bool flushRecords) => CloseAfter(() =>
     {
-        bool addsRecords = flushRecords && HasUnflushedChanges;
+        bool addsRecords = flushRecords && HasUnflushedRecords;
         Persist(flush: false);
         if (addsRecords)
         {

@@ -142,7 +142,14 @@ public sealed class BatchedFlushTests
         manager.LoadLogs(_ => LogConfig.Default);
         Append(manager, partitions: 200, epoch: 0);
         ConcurrentBag<int> threads = [];
-        _storage.Before = (_, _) => threads.Add(Environment.CurrentManagedThreadId);
+        _storage.Before = (_, path) =>
+        {
+            // The directory's own few files are written together.
+            if (path != Root && Path.GetDirectoryName(path) != Root)
+            {
+                threads.Add(Environment.CurrentManagedThreadId);
+            }
+        };
 
         manager.Close();
 

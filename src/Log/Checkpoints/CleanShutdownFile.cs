@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using System.Text.Json;
 using Compat.Platform.Files;
 
@@ -12,9 +13,17 @@ internal static class CleanShutdownFile
 {
     public const string FileName = ".kafka_cleanshutdown";
 
-    /// <summary>Writes the file and makes it durable.</summary>
-    public static void Write(IStorage storage, string path, long brokerEpoch, bool flush) => storage.ReplaceAllText(
-        path, string.Create(CultureInfo.InvariantCulture, $$"""{"version":0,"brokerEpoch":{{brokerEpoch}}}"""), flush);
+    /// <summary>Writes the file in place. A power failure may keep it without its epoch, which is still true of the logs.</summary>
+    public static void Write(LogContext context, string directory, long brokerEpoch, bool flush)
+    {
+        string path = Path.Combine(directory, FileName);
+        string text = string.Create(CultureInfo.InvariantCulture, $$"""{"version":0,"brokerEpoch":{{brokerEpoch}}}""");
+        context.Storage.WriteAllBytes(path, Encoding.UTF8.GetBytes(text), flush: false);
+        if (flush)
+        {
+            context.Flushes.RunTogether(directory, [() => context.Storage.FlushFile(path), () => context.Storage.FlushDirectory(directory)]);
+        }
+    }
 
     /// <summary>The broker epoch in the file, or null if it has none.</summary>
     public static long? ReadBrokerEpoch(IStorage storage, string path)

@@ -1,3 +1,4 @@
+using System.Text;
 using Compat.Platform.Files;
 using Compat.Wire;
 
@@ -42,12 +43,42 @@ internal sealed class OffsetCheckpoint(LogContext context, string path, Func<Par
         }
     }
 
-    /// <summary>Replaces the file, unless its content is the same as at the last write.</summary>
+    /// <summary>Replaces the files of one directory whose content differs from the last write. Their flushes run together.</summary>
+    /// <param name="context">Storage and flush threads.</param>
+    /// <param name="directory">The log directory.</param>
+    /// <param name="checkpoints">Its checkpoints.</param>
     /// <param name="unopened">Partitions whose logs are still closed; they keep their offsets.</param>
     /// <param name="logs">The open logs, in the same order each time.</param>
-    /// <param name="flush">Whether to return only when the file is durable.</param>
+    /// <param name="flush">Whether to return only when the files are durable.</param>
     /// <exception cref="IOException">The device fails.</exception>
-    public void Write(IEnumerable<TopicPartition> unopened, IEnumerable<PartitionLog> logs, bool flush)
+    public static void Write(
+        LogContext context, string directory, OffsetCheckpoint[] checkpoints, IEnumerable<TopicPartition> unopened, IEnumerable<PartitionLog> logs, bool flush)
+    {
+        List<Replacement> changed = [.. checkpoints.Select(checkpoint => checkpoint.FindReplacement(unopened, logs)).OfType<Replacement>()];
+        List<Action> writes = changed.ConvertAll<Action>(each => () => context.Storage.WriteReplacement(each.Path, each.Content, flush));
+        if (flush)
+        {
+            context.Flushes.RunTogether(directory, writes);
+        }
+        else
+        {
+            writes.ForEach(write => write());
+        }
+
+        changed.ForEach(each => context.Storage.PutReplacementInPlace(each.Path));
+        if (flush && changed.Count > 0)
+        {
+            context.Storage.FlushDirectory(directory);
+        }
+
+        foreach (Replacement each in changed)
+        {
+            each.Checkpoint._writtenHash = each.Hash;
+            each.Checkpoint.WasWritten = true;
+        }
+    }
+
+    private Replacement? FindReplacement(IEnumerable<TopicPartition> unopened, IEnumerable<PartitionLog> logs)
     {
         List<KeyValuePair<TopicPartition, long>> offsets = [];
         HashCode hash = default;
@@ -68,14 +99,14 @@ internal sealed class OffsetCheckpoint(LogContext context, string path, Func<Par
         }
 
         int content = hash.ToHashCode();
-        if (content != _writtenHash)
+        if (content == _writtenHash)
         {
-            // After a failed write the file may have either content.
-            _writtenHash = null;
-            context.Storage.ReplaceAllText(path, OffsetFile.Text(offsets, withChecksum: HasStartOffsets), flush);
-            _writtenHash = content;
-            WasWritten = true;
+            return null;
         }
+
+        // After a failed write the file may have either content.
+        _writtenHash = null;
+        return new Replacement(this, path, Encoding.UTF8.GetBytes(OffsetFile.Text(offsets, withChecksum: HasStartOffsets)), content);
 
         void Add(TopicPartition partition, long? offset)
         {
@@ -87,4 +118,6 @@ internal sealed class OffsetCheckpoint(LogContext context, string path, Func<Par
             }
         }
     }
+
+    private sealed record Replacement(OffsetCheckpoint Checkpoint, string Path, byte[] Content, int Hash);
 }

@@ -145,13 +145,13 @@ public sealed partial class LogDirectory : IDisposable
     /// <summary>Logs why the directory is offline.</summary>
     internal void LogFailure() => LogMessages.DirectoryOffline(_context.Logger, Path, _failure!.Message, _failure);
 
-    /// <summary>Writes a checkpoint. The logs are enumerated under a lock, so that an older offset never overwrites a newer one.</summary>
+    /// <summary>Writes checkpoints. The logs are enumerated under a lock, so that an older offset never overwrites a newer one.</summary>
     /// <exception cref="IOException">The device fails.</exception>
-    internal void Write(OffsetCheckpoint checkpoint, IEnumerable<TopicPartition> unopened, IEnumerable<PartitionLog> logs, bool flush)
+    internal void Write(OffsetCheckpoint[] checkpoints, IEnumerable<TopicPartition> unopened, IEnumerable<PartitionLog> logs, bool flush)
     {
         lock (_checkpointLock)
         {
-            checkpoint.Write(unopened, logs, flush);
+            OffsetCheckpoint.Write(_context, Path, checkpoints, unopened, logs, flush);
         }
     }
 
@@ -198,7 +198,7 @@ public sealed partial class LogDirectory : IDisposable
 
     /// <summary>Writes the marker that all logs were closed cleanly.</summary>
     internal void WriteCleanShutdown(long brokerEpoch, bool flush) =>
-        CleanShutdownFile.Write(Storage, PathOf(CleanShutdownFile.FileName), brokerEpoch, flush);
+        CleanShutdownFile.Write(_context, Path, brokerEpoch, flush);
 
     /// <summary>Restores the previous clean shutdown marker when nothing has changed since. If the write fails, the next start recovers as after a crash.</summary>
     internal void RestoreCleanShutdown(bool flush)

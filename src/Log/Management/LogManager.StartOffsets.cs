@@ -44,7 +44,7 @@ public sealed partial class LogManager
     }
 
     private void WriteStartOffsetsIn(LogDirectory directory) =>
-        directory.Write(directory.LogStartOffsets, UnopenedIn(directory), FlushTrimmedLogsIn(directory), _options.FlushOnClose);
+        directory.Write([directory.LogStartOffsets], UnopenedIn(directory), FlushTrimmedLogsIn(directory), _options.FlushOnClose);
 
     private void CopyStartOffsetsIn(LogDirectory directory)
     {

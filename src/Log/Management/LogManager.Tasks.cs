@@ -217,7 +217,7 @@ public sealed partial class LogManager
 
     private void WriteAllCheckpoints(LogDirectory directory)
     {
-        Array.ForEach(directory.Checkpoints, checkpoint => directory.Write(checkpoint, UnopenedIn(directory), LogsIn(directory), _options.FlushOnClose));
+        directory.Write(directory.Checkpoints, UnopenedIn(directory), LogsIn(directory), _options.FlushOnClose);
         directory.OnCheckpointsWritten();
     }
 
@@ -291,7 +291,7 @@ public sealed partial class LogManager
         {
             try
             {
-                directory.Write(checkpointOf(directory), UnopenedIn(directory), logsIn?.Invoke(directory) ?? LogsIn(directory), flush);
+                directory.Write([checkpointOf(directory)], UnopenedIn(directory), logsIn?.Invoke(directory) ?? LogsIn(directory), flush);
             }
             catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
             {

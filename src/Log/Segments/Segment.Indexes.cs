@@ -17,9 +17,6 @@ internal sealed partial class Segment
     /// <summary>The greatest timestamp of the first batch, ms; no timestamp when there is none.</summary>
     public long RollingTimestamp => _rollingTimestamp >= 0 || Size == 0 ? _rollingTimestamp : _rollingTimestamp = ReadFirstTimestamp();
 
-    /// <summary>Whether the segment was appended to since its indexes were last written.</summary>
-    public bool HasUnwrittenIndexes => Size > 0 && OffsetIndex.IsInMemory;
-
     /// <summary>Clears both indexes in memory; for a segment that is empty or about to be read from its beginning.</summary>
     public void ResetIndexes()
     {

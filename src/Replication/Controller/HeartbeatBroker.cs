@@ -58,12 +58,15 @@ internal sealed class HeartbeatBroker(ControllerTurn turn, BrokerHeartbeatReques
         State.Fenced when request.WantShutDown => State.ShutdownNow,
         State.Fenced => !request.WantFence && IsCaughtUp ? State.Unfenced : State.Fenced,
         State.Unfenced when request.WantFence => request.WantShutDown ? State.ShutdownNow : State.Fenced,
-        State.Unfenced when request.WantShutDown => Leads() ? State.ControlledShutdown : State.ShutdownNow,
+        State.Unfenced when request.WantShutDown => Leads() && HasSuccessors() ? State.ControlledShutdown : State.ShutdownNow,
         State.ControlledShutdown => !Leads() && HaveOthersCaughtUp() ? State.ShutdownNow : State.ControlledShutdown,
         _ => current,
     };
 
     private bool Leads() => turn.Image.Topics.ById.Values.Any(topic => topic.Partitions.Any(partition => partition.Leader == broker.Id));
+
+    // Without one, there is nothing to hand over, and a second step would only cost the stop another flush.
+    private bool HasSuccessors() => turn.Image.Cluster.Brokers.Values.Any(other => other.IsActive && other.Id != broker.Id);
 
     /// <summary>True if all active brokers have replayed the log up to where this one lost its last leadership.</summary>
     private bool HaveOthersCaughtUp() =>

@@ -159,6 +159,8 @@ internal sealed partial class RunRecorder(int brokerId, Uuid incarnationId, LogM
 
     private async Task<TimeSpan> RecordAsync(CancellationToken stopping)
     {
+        // The first round would otherwise run on the thread that applies the metadata, and delay the start by two flushes.
+        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         bool hasUnlisted = Flushes(topicDefaults());
         FlushedTopics wanted;
         FlushedTopics stored;

@@ -110,14 +110,13 @@ public class HeartbeatBrokerTests
     }
 
     [Fact]
-    public void The_only_broker_may_stop_although_nobody_takes_over()
+    public void The_only_broker_may_stop_at_once_because_nobody_takes_over()
     {
         Cluster(1);
         _given.Happened(TopicOf("t", Id(1), 2, 1));
-        Assert.False(Stop(1).ShouldShutDown);
+        Assert.True(Stop(1).ShouldShutDown);
         Assert.Equal(-1, _given.Partition("t").Leader);
         Assert.Equal([1], _given.Partition("t").Isr);
-        Assert.True(Stop(1).ShouldShutDown);
     }
 
     [Fact]
