@@ -8,6 +8,7 @@ namespace Compat.Coordination.Tests.Shares;
 internal sealed class InFlightModel(Random random)
 {
     private const int End = 80;
+    private const string Logging = "log";
 
     private readonly DeliveryLimits _limits = new() { DeliveryCount = random.Next(2, 8), Records = random.Next(10, 40), LockMs = 100 };
     private readonly string?[] _owners = new string?[End];
@@ -59,7 +60,7 @@ internal sealed class InFlightModel(Random random)
                     break;
             }
 
-            Assert.True(_owners.Count(owner => owner is not null) <= _limits.Records + 8, "more records are in hands than the group may have");
+            Assert.True(_owners.Count(owner => owner is not (null or Logging)) <= _limits.Records + 8, "more records are in hands than the group may have");
         }
 
         // In the end everything is done: nobody and nothing is stuck.
@@ -123,7 +124,7 @@ internal sealed class InFlightModel(Random random)
         _open.Add((change, [.. types.Select((type, index) => (first + index, type != 2 || _deliveries[first + index] >= _limits.DeliveryCount))]));
         for (int index = 0; index < count; index++)
         {
-            _owners[first + index] = "log";
+            _owners[first + index] = Logging;
         }
     }
 

@@ -20,7 +20,7 @@ public sealed partial class InFlightRecords
 
         SkipMissing(readFrom, batches, nowMs);
         long left = AcquireReleased(request, batches, limits, nowMs, acquired);
-        AcquireNew(request, batches, limits, nowMs, Math.Min(left, limits.Records - (EndOffset - StartOffset)), acquired);
+        AcquireNew(request, batches, limits, nowMs, Math.Min(left, FindRoom(limits)), acquired);
         Advance();
         return acquired;
     }

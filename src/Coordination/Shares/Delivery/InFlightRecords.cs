@@ -92,7 +92,7 @@ public sealed partial class InFlightRecords
             }
         }
 
-        return EndOffset - StartOffset < limits.Records ? EndOffset : null;
+        return FindRoom(limits) > 0 ? EndOffset : null;
     }
 
     /// <summary>The last offset that must be read to deliver so many records.</summary>
@@ -131,6 +131,16 @@ public sealed partial class InFlightRecords
         StartOffset = offset;
         EndOffset = Math.Max(EndOffset, offset);
         Advance();
+    }
+
+    /// <summary>
+    /// How many new records the limit allows. Records at the start that only wait for the flush of their acknowledgement do not count, or
+    /// the group would finish at most one limit's worth of records with each flush.
+    /// </summary>
+    private long FindRoom(DeliveryLimits limits)
+    {
+        long firstUnfinished = _spans.Find(static span => !span.WillBeFinished)?.FirstOffset ?? EndOffset;
+        return limits.Records - (EndOffset - firstUnfinished);
     }
 
     /// <summary>The first span that ends at an offset or after it.</summary>

@@ -178,6 +178,7 @@ public sealed partial class SharePartition : IDisposable
     {
         StateChange change;
         ShareStateWrite write;
+        bool hasMadeRoom;
         lock (_gate)
         {
             if (_records is null || IsFenced)
@@ -192,23 +193,31 @@ public sealed partial class SharePartition : IDisposable
                 return ErrorCode.InvalidRequest;
             }
 
-            ErrorCode refusal = _records.Acknowledge(memberId, acknowledgements, Limits, NowMs, out change);
+            DeliveryLimits limits = Limits;
+            bool wasFull = _records.FindNext(limits, NowMs) is null;
+            ErrorCode refusal = _records.Acknowledge(memberId, acknowledgements, limits, NowMs, out change);
             if (refusal != ErrorCode.None || change.Batches.Count == 0)
             {
                 return refusal;
             }
 
             write = WriteOf(change);
+            hasMadeRoom = wasFull && _records.FindNext(limits, NowMs) is not null;
         }
 
-        ShareStateResult answer = await _environment.States.WriteAsync(write).ConfigureAwait(false);
+        Task<ShareStateResult> writing = _environment.States.WriteAsync(write);
+        if (hasMadeRoom)
+        {
+            _changed();
+        }
+
+        ShareStateResult answer = await writing.ConfigureAwait(false);
         bool mustWake;
         lock (_gate)
         {
             // If the write failed, the member keeps the records.
             _unlogged--;
             DeliveryLimits limits = Limits;
-            bool wasFull = _records.FindNext(limits, NowMs) is null;
             _records.Complete(change, answer.ErrorCode == ErrorCode.None, limits, NowMs);
             if (answer.ErrorCode == ErrorCode.None)
             {
@@ -218,8 +227,7 @@ public sealed partial class SharePartition : IDisposable
             IsFenced |= IsPermanentFailure(answer.ErrorCode);
             WakeWhenDue();
 
-            // Finished records matter to waiting members only if the in-flight limit was reached.
-            mustWake = IsFenced || wasFull || change.Batches.Any(batch => batch.State == DeliveryState.Available);
+            mustWake = IsFenced || change.Batches.Any(batch => batch.State == DeliveryState.Available);
         }
 
         if (mustWake)
