@@ -5,6 +5,7 @@ using Compat.Brokers.Requests;
 using Compat.Log;
 using Compat.Log.Timing;
 using Compat.Platform.Processes;
+using Compat.Replication.Partitions;
 using Compat.Replication.Quorum;
 using Compat.Replication.Throttling;
 using Compat.Wire;
@@ -59,10 +60,40 @@ internal sealed class FetchHandler(
         }
 
         read.Dispose();
-        return WaitAsync(session, plan, TimeSpan.FromMilliseconds(request.MaxWaitMs), context);
+        return WaitAsync(session, plan, request.MaxWaitMs, context);
     }
 
-    private async ValueTask<FetchResponse?> WaitAsync(FetchContext session, FetchPlan plan, TimeSpan maxWait, RequestContext context)
+    /// <summary>Keeps a consumer that is starting from waiting for its first partitions before it fetches the others. Returns the wait, ms.</summary>
+    private int ShortenFirstWaits(WaitingFetch waiting, IEnumerable<TopicPartition> fetched, int maxWaitMs, RequestContext context)
+    {
+        context.OnNext = next =>
+        {
+            if (next is ApiHandler { Key: ApiKey.ListOffsets })
+            {
+                waiting.End();
+            }
+        };
+        if (context.Connection.Listed!.LimitWait(fetched) is { } limitMs)
+        {
+            return Math.Min(maxWaitMs, limitMs);
+        }
+
+        context.Connection.Listed = null;
+        return maxWaitMs;
+    }
+
+    private IEnumerable<TopicPartition> FindPartitions(FetchContext session, FetchPlan plan)
+    {
+        foreach (FetchTarget target in session.ListAllTargets())
+        {
+            if (_reader.Find(plan, target, out Partition? partition) == ErrorCode.None)
+            {
+                yield return partition!.TopicPartition;
+            }
+        }
+    }
+
+    private async ValueTask<FetchResponse?> WaitAsync(FetchContext session, FetchPlan plan, int maxWaitMs, RequestContext context)
     {
         var waiting = new WaitingFetch(_reader, session, plan, deadlines, deferredWork);
         context.Work = waiting;
@@ -70,10 +101,15 @@ internal sealed class FetchHandler(
         {
             // A follower sends another request only if something has changed, such as a new partition to follow. That request
             // must not wait for this fetch's timeout.
-            context.OnNext = waiting.End;
+            context.OnNext = _ => waiting.End();
+        }
+        else if (context.Connection.Listed is not null && plan.MinBytes <= 1)
+        {
+            // With a higher minimum, an early response could have fewer bytes than that.
+            maxWaitMs = ShortenFirstWaits(waiting, FindPartitions(session, plan), maxWaitMs, context);
         }
 
-        ValueTask<FetchRead> reading = waiting.WaitAsync(maxWait, context.ConnectionClosed);
+        ValueTask<FetchRead> reading = waiting.WaitAsync(TimeSpan.FromMilliseconds(maxWaitMs), context.ConnectionClosed);
         context.Watch?.OnWaiting(context, waiting.End);
         FetchRead read = await reading;
         return Answer(session, plan, read, context);

@@ -41,7 +41,7 @@ internal sealed class ListOffsetsHandler(PartitionLookup partitions) : ApiHandle
             {
                 Result result = duplicates.Contains(new TopicPartition(topic.Name, partition.PartitionIndex))
                     ? new(ErrorCode.InvalidRequest)
-                    : Find(request, topic.Name, partition, context.ApiVersion);
+                    : Find(request, topic.Name, partition, context);
                 results.Partitions.Add(Describe(partition.PartitionIndex, result, context.ApiVersion));
             }
         }
@@ -49,8 +49,9 @@ internal sealed class ListOffsetsHandler(PartitionLookup partitions) : ApiHandle
         return new(response);
     }
 
-    private Result Find(ListOffsetsRequest request, string topic, ListOffsetsRequest.ListOffsetsPartition wanted, short version)
+    private Result Find(ListOffsetsRequest request, string topic, ListOffsetsRequest.ListOffsetsPartition wanted, RequestContext context)
     {
+        short version = context.ApiVersion;
         if (wanted.Timestamp < 0 && version < FirstVersionOf(wanted.Timestamp))
         {
             return new(ErrorCode.UnsupportedVersion);
@@ -90,6 +91,12 @@ internal sealed class ListOffsetsHandler(PartitionLookup partitions) : ApiHandle
         {
             // The client retries, and a whole replica takes over meanwhile.
             return new(ErrorCode.NotLeaderOrFollower);
+        }
+
+        if (isConsumer)
+        {
+            context.Connection.Listed ??= new();
+            context.Connection.Listed.Add(partition.TopicPartition, hasRecords: found is { Offset: >= 0 } start && start.Offset < bound);
         }
 
         // A new leader's high watermark may be stale. An error is better than an end offset that moves backward (KIP-207).

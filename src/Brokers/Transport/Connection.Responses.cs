@@ -156,7 +156,7 @@ internal sealed partial class Connection
     /// <summary>Whether the next request may start, or may be received if it is not buffered yet. The request that blocks it is notified.</summary>
     private bool HasCapacityForRequest(RequestKind? next)
     {
-        Action? onNext;
+        Action<RequestKind>? onNext;
         lock (_lock)
         {
             _next = next;
@@ -168,7 +168,7 @@ internal sealed partial class Connection
             onNext = next is not null ? _tail?.OnNext : null;
         }
 
-        onNext?.Invoke();
+        onNext?.Invoke(next!);
         return false;
     }
 

@@ -73,6 +73,9 @@ public sealed class ConnectionInfo(long id, string listenerName, IPEndPoint loca
     /// <summary>Completes when the latest Produce has appended or rejected its records. The next Produce appends after that.</summary>
     internal Task LastProduce { get; set; } = Task.CompletedTask;
 
+    /// <summary>The partitions that the client is about to fetch. It is null unless the client has looked up offsets since its last full wait.</summary>
+    internal ListedPartitions? Listed { get; set; }
+
     /// <summary>Its requests that Kafka 4 refuses, such as <c>Fetch v3</c>, by API key. The table is replaced and never changed, so any thread may read it.</summary>
     internal Dictionary<int, string>? RemovedVersions { get; set; }
 

@@ -24,7 +24,7 @@ public abstract class PendingRequest
     internal IDisposable? Resources { get; set; }
 
     /// <summary>Called, possibly more than once, when the connection's next request waits for this one. It must be fast. Set by the handler.</summary>
-    internal Action? OnNext { get; set; }
+    internal Action<RequestKind>? OnNext { get; set; }
 
     /// <summary>Whether the handler has finished, with or without a response. Guarded by the connection's lock.</summary>
     internal bool IsComplete { get; set; }

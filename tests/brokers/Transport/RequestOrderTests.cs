@@ -53,7 +53,7 @@ public class RequestOrderTests
         await client.SendAsync(new HeartbeatRequest { GroupId = "first" }, 4);
         HeldHandler.Held first = (await handler.TakeAsync(1))[0];
         var next = new TaskCompletionSource();
-        first.Context.OnNext = () => next.TrySetResult();
+        first.Context.OnNext = _ => next.TrySetResult();
 
         await client.SendAsync(new HeartbeatRequest { GroupId = "second" }, 4);
 
