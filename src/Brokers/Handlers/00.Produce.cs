@@ -5,6 +5,7 @@ using Compat.Brokers.Producing;
 using Compat.Brokers.Requests;
 using Compat.Brokers.Transport;
 using Compat.Log;
+using Compat.Platform.Processes;
 using Compat.Replication.Metadata;
 using Compat.Replication.Partitions;
 using Compat.Wire;
@@ -19,7 +20,7 @@ namespace Compat.Brokers.Handlers;
 /// converted to a batch. v7 allows zstd, v8 adds the errors of single records (KIP-467), v10 the new leader (KIP-951),
 /// v11 knows TRANSACTION_ABORTABLE, v12 adds a partition to the transaction by writing to it (KIP-890), v13 names topics by id (KIP-516).
 /// </summary>
-internal sealed class ProduceHandler(PartitionLookup partitions, TransactionGate transactions, TimestampWarnings timestamps)
+internal sealed class ProduceHandler(PartitionLookup partitions, TransactionGate transactions, BurstWork deferredWork, TimestampWarnings timestamps)
     : ApiHandler<ProduceRequest, ProduceResponse>(ProduceRequest.UpToV13)
 {
     /// <summary>Kafka's own admin client may write to internal topics.</summary>
@@ -70,13 +71,13 @@ internal sealed class ProduceHandler(PartitionLookup partitions, TransactionGate
             appended.SetResult();
         }
 
-        return await answer;
+        return await (request.TransactionalId is { } transactionalId ? _transactions.ConfirmAsync(transactionalId, answer) : answer);
     }
 
     private ValueTask<ProduceResponse?> Append(
         ProduceRequest request, RequestContext context, Dictionary<Partition, ErrorCode>? entered)
     {
-        var append = new ProduceAppend(request.Acks, partitions, context);
+        var append = new ProduceAppend(request.Acks, partitions, deferredWork, context);
         foreach (ProduceRequest.TopicProduceData topic in request.TopicData)
         {
             var results = new ProduceResponse.TopicProduceResponse

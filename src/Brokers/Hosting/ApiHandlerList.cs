@@ -135,7 +135,7 @@ internal static class ApiHandlerList
             () => parts.Partitions.All.Any(partition => partition.IsLeader && !partition.IsSuspended), parts.Options.Time);
         ApiHandler[] all =
         [
-            new ProduceHandler(parts.Lookup, parts.Coordination.TransactionGate, new(parts.Options.Time, parts.Options.Loggers.CreateLogger(typeof(ProduceHandler).FullName!)))
+            new ProduceHandler(parts.Lookup, parts.Coordination.TransactionGate, parts.DeferredWork, new(parts.Options.Time, parts.Options.Loggers.CreateLogger(typeof(ProduceHandler).FullName!)))
                 .Metered(parts.Quotas),
             new ListOffsetsHandler(parts.Lookup),
             new MetadataHandler(

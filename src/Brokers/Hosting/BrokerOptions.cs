@@ -107,7 +107,10 @@ public sealed record BrokerOptions
 
     /// <summary>Starts the scheduler of background flushes.</summary>
     internal Func<BrokerOptions, IFlushScheduler> StartFlushes { get; init; } =
-        static options => new FlushThreads { Time = options.Time, MaxOpenFiles = options.MaxOpenFiles };
+        static options => new FlushThreads { Time = options.Time, MaxOpenFiles = options.MaxOpenFiles, DeferredWork = options.DeferredWork };
+
+    /// <summary>Work that is deferred until the end of a burst of requests, or of a flush.</summary>
+    internal BurstWork DeferredWork { get; init; } = new();
 
     /// <summary>Changes a topic's log configuration where no setting can, so that the simulation's small logs roll.</summary>
     internal Func<string, LogConfig, LogConfig> AdaptLog { get; init; } = static (_, config) => config;

@@ -1,6 +1,7 @@
 using Compat.Brokers.Cluster;
 using Compat.Brokers.Requests;
 using Compat.Log;
+using Compat.Platform.Processes;
 using Compat.Replication.Partitions;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -11,7 +12,7 @@ namespace Compat.Brokers.Producing;
 /// A Produce response under construction, and the appends that it waits for. With acks=all they must be committed. With acks=1
 /// they must be flushed, if <c>flush.messages</c> requires that.
 /// </summary>
-internal sealed class ProduceAppend(short requiredAcks, PartitionLookup partitions, RequestContext context)
+internal sealed class ProduceAppend(short requiredAcks, PartitionLookup partitions, BurstWork deferred, RequestContext context)
 {
     private const short AllInSync = -1;
     private const short FirstWithStorageError = 4;
@@ -29,6 +30,13 @@ internal sealed class ProduceAppend(short requiredAcks, PartitionLookup partitio
         Fail(response, ErrorCode.NotLeaderOrFollower);
         NameLeader(response, topic, topicId);
         return response;
+    }
+
+    /// <summary>Replaces a partition's result with an error.</summary>
+    public static void Fail(ProduceResponse.PartitionProduceResponse response, ErrorCode code)
+    {
+        response.ErrorCode = code;
+        response.ErrorMessage = ErrorCodes.Message(code);
     }
 
     /// <summary>The error code for the request's version. Old clients do not know the storage error and would not retry it.</summary>
@@ -92,12 +100,6 @@ internal sealed class ProduceAppend(short requiredAcks, PartitionLookup partitio
     // Uses the append's leader epoch: after a leader change, other records may be committed at the same offsets.
     private long Reached(Partition partition, int leaderEpoch) => requiredAcks == AllInSync ? partition.HighWatermarkIn(leaderEpoch) : partition.Log.AcknowledgeableOffset;
 
-    private static void Fail(ProduceResponse.PartitionProduceResponse response, ErrorCode code)
-    {
-        response.ErrorCode = code;
-        response.ErrorMessage = ErrorCodes.Message(code);
-    }
-
     private void NameLeader(ProduceResponse.PartitionProduceResponse response, string topic, Uuid topicId)
     {
         if (context.ApiVersion < FirstWithLeader || partitions.FindLeader(topic, topicId, response.Index) is not (int leader, int epoch))
@@ -113,9 +115,7 @@ internal sealed class ProduceAppend(short requiredAcks, PartitionLookup partitio
     }
 
     private ValueTask<ErrorCode> WaitAsync(Unacknowledged append, TimeSpan timeout, CancellationToken cancellationToken) =>
-        requiredAcks == AllInSync
-            ? append.Partition.WaitUntilCommittedAsync(append.Offset, append.LeaderEpoch, timeout, cancellationToken)
-            : append.Partition.WaitUntilFlushedAsync(append.Offset, append.LeaderEpoch, timeout, cancellationToken);
+        append.Partition.WaitUntilAcknowledgeableAsync(append.Offset, append.LeaderEpoch, requiredAcks == AllInSync, timeout, deferred, cancellationToken);
 
     private readonly record struct Unacknowledged(
         Partition Partition, long Offset, int LeaderEpoch, ProduceResponse.PartitionProduceResponse Response);

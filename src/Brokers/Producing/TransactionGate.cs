@@ -94,6 +94,12 @@ internal sealed class TransactionGate(
         return errors;
     }
 
+    /// <summary>
+    /// Completes when a write that has entered may be acknowledged. The coordinator's record of its partition may be flushed while it is, and
+    /// a producer could commit the rest of a transaction whose coordinator has lost a partition.
+    /// </summary>
+    public ValueTask<ErrorCode> WaitUntilAddedAsync(string transactionalId) => participation.WaitUntilAddedAsync(transactionalId);
+
     /// <summary>Adds partitions. It retries while the previous transaction completes, because the client's own backoff would take longer.</summary>
     private async Task<AddPartitionsResult> AddAsync(PartitionsInTransaction request)
     {

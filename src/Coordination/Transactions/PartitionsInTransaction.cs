@@ -1,3 +1,4 @@
+using Compat.Coordination.Runtime;
 using Compat.Wire;
 
 namespace Compat.Coordination.Transactions;
@@ -18,13 +19,16 @@ public sealed record PartitionsInTransaction(
 /// <summary>Whether partitions are part of a transaction.</summary>
 /// <param name="Error">The error for all partitions, or None.</param>
 /// <param name="Missing">Those that are not part of it.</param>
-public sealed record AddPartitionsResult(ErrorCode Error, IReadOnlyCollection<TopicPartition> Missing)
+public sealed record AddPartitionsResult(ErrorCode Error, IReadOnlyCollection<TopicPartition> Missing) : IEarlyResponse
 {
     /// <summary>A result that applies to all partitions.</summary>
     public AddPartitionsResult(ErrorCode error)
         : this(error, [])
     {
     }
+
+    /// <summary>Whether the coordinator's record may not be durable yet. A write then waits for it before its acknowledgement.</summary>
+    public bool IsEarly { get; init; }
 
     /// <summary>The error of one partition.</summary>
     public ErrorCode Of(TopicPartition partition) =>

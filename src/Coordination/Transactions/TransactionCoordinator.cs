@@ -41,8 +41,8 @@ public sealed partial class TransactionCoordinator(
     private const short FencedErrorOfEndTxn = 2;
     private const short EpochBumpOfEndTxn = 5;
 
-    /// <summary>Null if all commits take two phases.</summary>
-    public OnePhaseCommits? OnePhase { get; init; }
+    /// <summary>Null if each step of a transaction waits for its own flush.</summary>
+    public OverlappedFlushes? Overlap { get; init; }
 
     /// <summary>Searches the partitions for loaded producers; null for no comparison.</summary>
     public ProducerSearch? Search { get; init; }
@@ -83,6 +83,9 @@ public sealed partial class TransactionCoordinator(
         ? new ValueTask<AddPartitionsResult>(new AddPartitionsResult(ErrorCode.InvalidRequest))
         : Runtime.RunIfSureAsync(PartitionFor(request.TransactionalId), TransactionShard.VerifyDecision, request);
 
+    /// <inheritdoc cref="ITransactionParticipation.WaitUntilAddedAsync"/>
+    public ValueTask<ErrorCode> WaitUntilAddedAsync(string transactionalId) => Runtime.WaitForEarlyResponsesAsync(PartitionFor(transactionalId));
+
     /// <summary>EndTxn: completes when the result is committed. The markers are written afterwards.</summary>
     public async Task<EndTxnResponse> EndAsync(EndTxnRequest request, short version)
     {
@@ -103,5 +106,5 @@ public sealed partial class TransactionCoordinator(
         error == ErrorCode.ProducerFenced && !knowsFenced ? ErrorCode.InvalidProducerEpoch : error;
 
     private protected override ICoordinatorShard NewShard() =>
-        new TransactionShard(config, producerIds, markers, Metadata, Logger) { OnePhase = OnePhase, Search = Search };
+        new TransactionShard(config, producerIds, markers, Metadata, Logger) { Overlap = Overlap, Search = Search };
 }

@@ -13,6 +13,15 @@ internal sealed class TransactionEntry(TransactionShard shard, string transactio
 
     public TransactionState State { get; set; } = state;
 
+    /// <summary>The offset after the id's latest record in the coordinator's log.</summary>
+    public long EndOffset { get; set; }
+
+    /// <summary>The offset after its latest record that is not <see cref="TransactionRecord.IsRecoverable"/>.</summary>
+    public long RequiredOffset { get; set; }
+
+    /// <summary>Whether the loaded state cannot be used yet, because a partition that may be ahead of it is unavailable.</summary>
+    public bool AwaitsPartitions { get; set; }
+
     /// <summary>The progress of comparing the loaded state, whose latest changes may be lost, with the partitions.</summary>
     public SearchStatus Search { get; set; }
 
@@ -43,7 +52,7 @@ internal sealed class TransactionEntry(TransactionShard shard, string transactio
     /// <summary>The replies to requests that wait for the transaction to end.</summary>
     public IEnumerable<Reply> Waiting => _waiting.Select(request => request.Reply);
 
-    /// <summary>The open transaction has exceeded its timeout, or a delayed completion is due.</summary>
+    /// <summary>The open transaction has exceeded its timeout, or a delayed completion or recovery is due.</summary>
     public override void Ring(Turn turn) => shard.TimeOut(this, turn);
 
     /// <inheritdoc cref="TransactionShard.AwaitsSearch"/>

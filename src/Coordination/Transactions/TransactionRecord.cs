@@ -17,6 +17,9 @@ internal sealed class TransactionRecord(string transactionalId, TransactionState
 
     public TransactionState? State => state;
 
+    /// <summary>Whether a coordinator can do without this record after a power failure, although the producer has gone on. It is not logged.</summary>
+    public bool IsRecoverable { get; init; }
+
     public override bool IsTombstone => state is null;
 
     /// <summary>
@@ -62,7 +65,7 @@ internal sealed class TransactionRecord(string transactionalId, TransactionState
             TransactionLastUpdateTimestampMs = state.LastUpdateMs,
             TransactionStartTimestampMs = state.StartMs,
             ClientTransactionVersion = state.ClientVersion,
-            OnePhaseStartOffset = hasTags ? state.OnePhaseStartOffset : TransactionState.NoOffset,
+            LogEndOffsets = hasTags && state.LogEnds is { } ends ? [.. state.Partitions.Select(partition => ends[partition])] : [],
             PreviousProducerEpoch = hasTags && state.PreviousEpoch != impliedEpoch ? state.PreviousEpoch : RecordBatch.NoProducerEpoch,
             IsCommitForbidden = hasTags && state.IsCommitForbidden,
         }.Write(ref writer, valueVersion);
@@ -80,6 +83,15 @@ internal sealed class TransactionRecord(string transactionalId, TransactionState
             .Select(topic => new TransactionLogValue.PartitionsSchema { Topic = topic.Key, PartitionIds = [.. topic] }),
     ];
 
+    private static IEnumerable<TopicPartition> PartitionsOf(TransactionLogValue value) =>
+        (value.TransactionPartitions ?? []).SelectMany(topic => topic.PartitionIds.Select(partition => new TopicPartition(topic.Topic, partition)));
+
+    private static Dictionary<TopicPartition, long>? LogEndsOf(TransactionLogValue value)
+    {
+        List<long> ends = value.OnlyLogEndOffset >= 0 ? [value.OnlyLogEndOffset] : value.LogEndOffsets;
+        return ends.Count > 0 && ends.Count == PartitionsOf(value).Distinct().Count() ? PartitionsOf(value).Distinct().Zip(ends).ToDictionary() : null;
+    }
+
     public static TransactionState StateOf(TransactionLogValue value) => new()
     {
         ProducerId = value.ProducerId,
@@ -88,12 +100,11 @@ internal sealed class TransactionRecord(string transactionalId, TransactionState
         ProducerEpoch = value.ProducerEpoch,
         TimeoutMs = value.TransactionTimeoutMs,
         Status = (TransactionStatus)value.TransactionStatus,
-        Partitions = TransactionState.NoPartitions.Union(
-            (value.TransactionPartitions ?? []).SelectMany(topic => topic.PartitionIds.Select(partition => new TopicPartition(topic.Topic, partition)))),
+        Partitions = TransactionState.NoPartitions.Union(PartitionsOf(value)),
         StartMs = value.TransactionStartTimestampMs,
         LastUpdateMs = value.TransactionLastUpdateTimestampMs,
         ClientVersion = value.ClientTransactionVersion,
-        OnePhaseStartOffset = value.OnePhaseStartOffset,
+        LogEnds = LogEndsOf(value),
         PreviousEpoch = value.PreviousProducerEpoch != RecordBatch.NoProducerEpoch
             ? value.PreviousProducerEpoch
             : ImpliedPreviousEpoch(value.ClientTransactionVersion, value.ProducerEpoch, (TransactionStatus)value.TransactionStatus),

@@ -29,7 +29,8 @@ internal sealed partial class TransactionShard
             if (entry.State is { Status: TransactionStatus.Ongoing } open)
             {
                 // The timeout starts again, so that its markers do not reach partitions that are still being filled.
-                Change(entry.TransactionalId, open with { Partitions = open.Partitions.Add(LostPartition), StartMs = turn.NowMs }, turn);
+                Change(entry.TransactionalId, open with { Partitions = open.Partitions.Add(LostPartition), StartMs = turn.NowMs, LogEnds = null }, turn);
+                entry.AwaitsPartitions = false;
                 SetTimeout(entry, open.TimeoutMs, turn);
             }
 
@@ -63,7 +64,7 @@ internal sealed partial class TransactionShard
         {
             Partitions = TransactionState.NoPartitions.Add(LostPartition),
             StartMs = turn.NowMs,
-            OnePhaseStartOffset = TransactionState.NoOffset,
+            LogEnds = null,
         };
         Change(transactionalId, lost, turn);
         SetTimeout(_transactions[transactionalId], lost.TimeoutMs, turn);
@@ -73,10 +74,16 @@ internal sealed partial class TransactionShard
     /// <summary>Aborts a transaction that has been open for too long.</summary>
     public void TimeOut(TransactionEntry entry, Turn turn)
     {
-        CompleteIfDelayed(entry, turn);
+        if (entry.AwaitsPartitions)
+        {
+            Resume(entry, turn);
+            return;
+        }
+
         TransactionState open = entry.State;
         if (open.Status != TransactionStatus.Ongoing)
         {
+            CompleteIfDelayed(entry, turn);
             return;
         }
 
@@ -111,7 +118,8 @@ internal sealed partial class TransactionShard
 
         if (step.Error == ErrorCode.None && !step.IsDone)
         {
-            ErrorCode error = Prepare(entry, call.Request.Committed, call.ClientVersion, isFenced: false, turn);
+            Dictionary<TopicPartition, long>? logEnds = call.Request.Committed ? FindEndsOfCommit(entry, turn) : null;
+            ErrorCode error = Prepare(entry, call.Request.Committed, call.ClientVersion, isFenced: false, turn, logEnds);
             if (error != ErrorCode.None)
             {
                 return call.Request.Refuse(error);
@@ -137,7 +145,7 @@ internal sealed partial class TransactionShard
         return Prepare(entry, isCommitted: false, version, isFenced: true, turn);
     }
 
-    private ErrorCode Prepare(TransactionEntry entry, bool isCommitted, short clientVersion, bool isFenced, Turn turn)
+    private ErrorCode Prepare(TransactionEntry entry, bool isCommitted, short clientVersion, bool isFenced, Turn turn, Dictionary<TopicPartition, long>? logEnds = null)
     {
         long nextProducerId = RecordBatch.NoProducerId;
         if (clientVersion >= TransactionState.EpochBumpVersion && entry.State.IsEpochExhausted && !producerIds.TryGenerate(out nextProducerId))
@@ -145,10 +153,10 @@ internal sealed partial class TransactionShard
             return ErrorCode.CoordinatorLoadInProgress;
         }
 
-        bool isOnePhase = isCommitted && OnePhase is not null && OnePhase.Allows(entry.State, turn.Leadership.Partition);
+        TransactionState ending = entry.State.Prepare(isCommitted, clientVersion, isFenced, nextProducerId, turn.NowMs) with { LogEnds = logEnds };
         turn.Cancel(entry);
-        Change(entry.TransactionalId, entry.State.Prepare(isCommitted, clientVersion, isFenced, nextProducerId, turn.NowMs), turn);
-        WriteMarkers(entry, turn, isOnePhase);
+        Change(entry.TransactionalId, ending, turn);
+        WriteMarkers(entry, ending.Partitions, turn, overlapsDecision: logEnds is not null);
         return ErrorCode.None;
     }
 

@@ -38,7 +38,7 @@ internal sealed partial class TransactionShard
         }
 
         TransactionState open = state.Add(request.Partitions, request.ClientVersion, turn.NowMs);
-        if (!TryChange(entry.TransactionalId, state.IsOver ? WithOnePhaseStart(open, turn) : open, turn))
+        if (!TryChange(entry.TransactionalId, open with { LogEnds = FindStarts(state, open, turn) }, turn))
         {
             return new AddPartitionsResult(ErrorCode.RecordListTooLarge);
         }
@@ -49,7 +49,7 @@ internal sealed partial class TransactionShard
             SetTimeout(entry, state.TimeoutMs, turn);
         }
 
-        return new AddPartitionsResult(ErrorCode.None);
+        return new AddPartitionsResult(ErrorCode.None) { IsEarly = MayAnswerEarly(entry, turn) };
     }
 
     private AddPartitionsResult Verify(PartitionsInTransaction request, Turn turn)
@@ -65,7 +65,8 @@ internal sealed partial class TransactionShard
             _transactions[request.TransactionalId].Verified.Add(partition, metadata.Image.Topics.Partition(partition)?.LeaderEpoch);
         }
 
-        return answer;
+        bool isConfirmed = answer is { Error: ErrorCode.None, Missing.Count: 0 };
+        return isConfirmed && MayAnswerEarly(_transactions[request.TransactionalId], turn) ? answer with { IsEarly = true } : answer;
     }
 
     private AddPartitionsResult Verify(PartitionsInTransaction request)

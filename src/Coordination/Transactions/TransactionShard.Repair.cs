@@ -2,6 +2,7 @@ using Compat.Coordination.Logs;
 using Compat.Coordination.Runtime;
 using Compat.Replication.Metadata;
 using Compat.Wire;
+using Microsoft.Extensions.Logging;
 using Question = Compat.Wire.Messages.ListTransactionsRequest.OpenTransaction;
 
 namespace Compat.Coordination.Transactions;
@@ -81,7 +82,7 @@ internal sealed partial class TransactionShard
     private TransactionVerdict Judge(TransactionEntry entry, Question question, Turn turn)
     {
         TransactionState state = entry.State;
-        if (state.IsEnding)
+        if (state.IsEnding || entry.AwaitsPartitions)
         {
             return TransactionVerdict.Undecided;
         }
@@ -120,7 +121,9 @@ internal sealed partial class TransactionShard
         if (!state.IsCommitForbidden)
         {
             Change(entry.TransactionalId, state with { IsCommitForbidden = true }, turn);
-            turn.AfterCommit(new RepairMessage(() => TransactionCoordinatorLog.ForbadeCommit(logger, entry.TransactionalId, state.ProducerId, state.ProducerEpoch)));
+            LogLevel level = OverlappedFlushes.LevelOfRepair(Overlap, new TopicPartition(TopicName.TransactionState, turn.Leadership.Partition));
+            turn.AfterCommit(new RepairMessage(() =>
+                TransactionCoordinatorLog.ForbadeCommit(logger, level, entry.TransactionalId, state.ProducerId, state.ProducerEpoch)));
         }
     }
 

@@ -47,6 +47,11 @@ internal sealed partial class TransactionShard(
         entry ??= _transactions[change.TransactionalId] = new TransactionEntry(this, change.TransactionalId, state);
         ForgetLossIfReplaced(entry, state);
         entry.State = state;
+        entry.EndOffset = position.Offset + 1;
+        if (!change.IsRecoverable)
+        {
+            entry.RequiredOffset = entry.EndOffset;
+        }
     }
 
     /// <inheritdoc/>
@@ -68,7 +73,7 @@ internal sealed partial class TransactionShard(
     public IEnumerable<Reply> Waiting() => _transactions.Values.SelectMany(entry => entry.Waiting);
 
     /// <summary>Completes a transaction after all its markers are written.</summary>
-    public void Complete(TransactionEntry entry, TransactionState ended, Turn turn)
+    public void Complete(TransactionEntry entry, TransactionState ended, Turn turn, bool isRecoverable = false)
     {
         if (ReferenceEquals(entry.State, ended))
         {
@@ -79,7 +84,7 @@ internal sealed partial class TransactionShard(
             }
             else
             {
-                Change(entry.TransactionalId, ended.Complete(turn.NowMs), turn);
+                turn.Append(RecordOf(entry.TransactionalId, ended.Complete(turn.NowMs), isRecoverable));
             }
 
             entry.Resume(turn);
@@ -88,15 +93,16 @@ internal sealed partial class TransactionShard(
 
     private void Resume(TransactionEntry entry, Turn turn)
     {
-        if (entry.State.IsEnding)
+        if (RecoverFromPartitions(entry, turn))
         {
-            WriteMarkers(entry, turn);
             return;
         }
 
-        bool isOpen = entry.State.Status == TransactionStatus.Ongoing;
-        if (isOpen && TryRecoverCommit(entry, turn))
+        if (entry.State.IsEnding)
         {
+            HashSet<TopicPartition> unmarked = FindUnmarked(entry.State);
+            entry.LoadedPartitions = unmarked;
+            WriteMarkers(entry, unmarked, turn);
             return;
         }
 
@@ -104,7 +110,7 @@ internal sealed partial class TransactionShard(
         {
             FenceAfterLoss(entry, entry.State, turn);
         }
-        else if (isOpen)
+        else if (entry.State.Status == TransactionStatus.Ongoing)
         {
             // The previous coordinator's clock may have differed.
             SetTimeout(entry, Math.Clamp(entry.State.StartMs + entry.State.TimeoutMs - turn.NowMs, 0, entry.State.TimeoutMs), turn);
@@ -120,19 +126,20 @@ internal sealed partial class TransactionShard(
         }
     }
 
-    private void WriteMarkers(TransactionEntry entry, Turn turn, bool isOnePhase = false)
+    private void WriteMarkers(TransactionEntry entry, IReadOnlyCollection<TopicPartition> partitions, Turn turn, bool overlapsDecision = false)
     {
-        entry.Markers = new MarkersToWrite(this, entry, turn.Leadership, markers, metadata) { StartsBeforeCommit = isOnePhase };
+        entry.Markers = new MarkersToWrite(this, entry, partitions, turn.Leadership, markers, metadata) { StartsBeforeCommit = overlapsDecision };
         turn.AfterCommit(entry.Markers);
     }
 
     /// <summary>Logs the end or the completion of a transaction. <see cref="TryChange"/> has reserved space for that record.</summary>
     private void Change(string transactionalId, TransactionState state, Turn turn) => turn.Append(RecordOf(transactionalId, state));
 
-    private bool TryChange(string transactionalId, TransactionState state, Turn turn) => turn.TryAppend(RecordOf(transactionalId, state), MaxEndBytes);
+    private bool TryChange(string transactionalId, TransactionState state, Turn turn) =>
+        turn.TryAppend(RecordOf(transactionalId, state, isRecoverable: state.LogEnds is not null), MaxEndBytes);
 
-    private TransactionRecord RecordOf(string transactionalId, TransactionState state) =>
-        new(transactionalId, state, TransactionRecord.ValueVersion(state, TransactionVersion));
+    private TransactionRecord RecordOf(string transactionalId, TransactionState state, bool isRecoverable = false) =>
+        new(transactionalId, state, TransactionRecord.ValueVersion(state, TransactionVersion)) { IsRecoverable = isRecoverable };
 
     /// <summary>
     /// Appends the current state again, so that a response derived from it waits for a commit. Otherwise a coordinator that was replaced without knowing it could report
@@ -152,6 +159,12 @@ internal sealed partial class TransactionShard(
         {
             Confirm(transactionalId, turn);
             turn.Refuse(reply, ErrorCode.InvalidProducerIdMapping);
+            return;
+        }
+
+        if (entry.AwaitsPartitions)
+        {
+            turn.Refuse(reply, ErrorCode.CoordinatorLoadInProgress);
             return;
         }
 

@@ -13,9 +13,6 @@ internal sealed record TransactionState
     /// <summary>The last epoch that a producer is given. The one above is kept for fencing it.</summary>
     public const short LastEpoch = short.MaxValue - 1;
 
-    /// <summary>The <see cref="OnePhaseStartOffset"/> of a transaction that takes two phases.</summary>
-    public const long NoOffset = -1;
-
     private const long NoTimestamp = -1;
 
     /// <summary>No partitions, and the order of those that are added.</summary>
@@ -56,8 +53,11 @@ internal sealed record TransactionState
     /// <summary>The version of the transaction protocol in which the client opened or ended the transaction.</summary>
     public short ClientVersion { get; init; }
 
-    /// <summary>The partition's log end when the open transaction began, if it may commit in one phase. All earlier markers are below it.</summary>
-    public long OnePhaseStartOffset { get; init; } = NoOffset;
+    /// <summary>
+    /// The log end of each partition, if the transaction has <see cref="OverlappedFlushes"/>. While it is open, that is the end when the
+    /// partition was added, so all earlier markers are below it. Then it is the end at the decision, so the next transaction is above it.
+    /// </summary>
+    public IReadOnlyDictionary<TopicPartition, long>? LogEnds { get; init; }
 
     /// <summary>
     /// Whether a part of a transaction of this epoch is lost. It lasts until the next epoch, because the coordinator cannot tell which of
@@ -129,7 +129,7 @@ internal sealed record TransactionState
             ProducerEpoch = isBumped && ProducerEpoch < short.MaxValue ? (short)(ProducerEpoch + 1) : ProducerEpoch,
             PreviousEpoch = clientVersion >= EpochBumpVersion ? ProducerEpoch : isFenced ? RecordBatch.NoProducerEpoch : PreviousEpoch,
             Status = isCommitted ? TransactionStatus.PrepareCommit : TransactionStatus.PrepareAbort,
-            OnePhaseStartOffset = NoOffset,
+            LogEnds = null,
             IsCommitForbidden = IsCommitForbidden && !isBumped,
 
             // A client of version 2 may abort without knowing whether anything was written.
@@ -155,6 +155,7 @@ internal sealed record TransactionState
             ProducerEpoch = isReplaced ? (short)0 : ProducerEpoch,
             Status = Status == TransactionStatus.PrepareCommit ? TransactionStatus.CompleteCommit : TransactionStatus.CompleteAbort,
             Partitions = NoPartitions,
+            LogEnds = null,
             LastUpdateMs = nowMs,
         };
     }

@@ -33,6 +33,9 @@ public sealed class FlushThreads : IFlushScheduler
     /// <summary>The broker's limit on open files. Each running flush holds a handle or two, so a low limit allows fewer threads.</summary>
     public int MaxOpenFiles { get; init; } = int.MaxValue;
 
+    /// <summary>Each flush is a burst, so its thread completes the first request that waits for it, and wakes no other thread for that.</summary>
+    public BurstWork DeferredWork { get; init; } = new();
+
     /// <summary>The time without work after which a thread ends.</summary>
     internal TimeSpan IdleTime { get; init; } = TimeSpan.FromSeconds(30);
 
@@ -80,7 +83,7 @@ public sealed class FlushThreads : IFlushScheduler
 
             if (!queues.TryGetValue(directory, out DirectoryQueue? queue))
             {
-                queue = new DirectoryQueue(directory, maxThreads, IdleTime, Time);
+                queue = new DirectoryQueue(directory, maxThreads, IdleTime, Time, DeferredWork);
                 queues[directory] = queue;
             }
 
@@ -88,7 +91,7 @@ public sealed class FlushThreads : IFlushScheduler
         }
     }
 
-    private sealed class DirectoryQueue(string directory, int maxThreads, TimeSpan idleTime, TimeProvider time)
+    private sealed class DirectoryQueue(string directory, int maxThreads, TimeSpan idleTime, TimeProvider time, BurstWork deferred)
     {
         private readonly object _monitor = new();
         private readonly Queue<Action> _waiting = new();
@@ -147,7 +150,9 @@ public sealed class FlushThreads : IFlushScheduler
         {
             while (Take() is { } flush)
             {
+                deferred.Begin();
                 time.RunOrStopNode("flush", flush);
+                deferred.End(bytes: 0);
             }
         }
 

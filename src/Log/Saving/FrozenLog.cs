@@ -56,7 +56,7 @@ public sealed class FrozenLog : IDisposable
     internal long KnownEndOffset { get; init; }
 
     /// <summary>Whether bytes that are no batch may follow the last one, as after a kill.</summary>
-    internal bool MayBeTorn { get; init; }
+    public bool MayBeTorn { get; internal init; }
 
     /// <summary>The intact batches from the start offset on. A batch is valid until the next one is read.</summary>
     /// <exception cref="IOException">The device fails, or the log was truncated.</exception>

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Compat.Log;
 using Compat.Log.Configuration;
+using Compat.Platform.Processes;
 using Compat.Replication.Metadata;
 using Compat.Wire;
 
@@ -188,18 +189,23 @@ public sealed partial class Partition
     /// <param name="timeout">The longest wait.</param>
     /// <param name="cancellation">Ends the wait early.</param>
     public ValueTask<ErrorCode> WaitUntilCommittedAsync(long offset, int leaderEpoch, TimeSpan timeout, CancellationToken cancellation = default) =>
-        WaitAsync(offset, leaderEpoch, isForAll: true, timeout, cancellation);
+        WaitUntilAcknowledgeableAsync(offset, leaderEpoch, isForAll: true, timeout, deferred: null, cancellation);
 
     /// <summary>
-    /// Waits until this replica alone may acknowledge the records below an offset, which requires a flush if
-    /// <c>flush.messages</c> demands one. KAFKA_STORAGE_ERROR if the flush fails, REQUEST_TIMED_OUT after the timeout.
+    /// Waits until a producer's records below an offset may be acknowledged. For all replicas, that is <see cref="WaitUntilCommittedAsync"/>.
+    /// This replica alone needs only a flush that <c>flush.messages</c> demands, and KAFKA_STORAGE_ERROR means that it has failed.
     /// </summary>
     /// <param name="offset">The offset after the last record waited for.</param>
     /// <param name="leaderEpoch">The epoch in which it was appended.</param>
+    /// <param name="isForAll">Whether the producer has acks=all.</param>
     /// <param name="timeout">The longest wait.</param>
+    /// <param name="deferred">Lets the thread that ends the wait continue the caller.</param>
     /// <param name="cancellation">Ends the wait early.</param>
-    public ValueTask<ErrorCode> WaitUntilFlushedAsync(long offset, int leaderEpoch, TimeSpan timeout, CancellationToken cancellation = default) =>
-        WaitAsync(offset, leaderEpoch, isForAll: false, timeout, cancellation);
+    public ValueTask<ErrorCode> WaitUntilAcknowledgeableAsync(
+        long offset, int leaderEpoch, bool isForAll, TimeSpan timeout, BurstWork? deferred, CancellationToken cancellation) =>
+        FindOutcome(offset, leaderEpoch, isForAll) is { } outcome
+            ? new ValueTask<ErrorCode>(outcome)
+            : new PartitionWait(this, partition => partition.FindOutcome(offset, leaderEpoch, isForAll), deferred).WaitAsync(timeout, _environment.Time, cancellation);
 
     /// <summary>Calls a waiter at every change until it is removed. Check the partition after adding the waiter, not before.</summary>
     public void AddWaiter(IPartitionWaiter waiter) => _waiters.Add(waiter);
@@ -260,11 +266,6 @@ public sealed partial class Partition
         }
         return Log.IsFailed || Log.IsFlushRefused ? ErrorCode.KafkaStorageError : null;
     }
-
-    private ValueTask<ErrorCode> WaitAsync(long offset, int leaderEpoch, bool isForAll, TimeSpan timeout, CancellationToken cancellation) =>
-        FindOutcome(offset, leaderEpoch, isForAll) is { } outcome
-            ? new ValueTask<ErrorCode>(outcome)
-            : new PartitionWait(this, partition => partition.FindOutcome(offset, leaderEpoch, isForAll)).WaitAsync(timeout, _environment.Time, cancellation);
 
     /// <summary>Applies the topic's settings. A lower min.insync.replicas may advance the high watermark.</summary>
     internal void ApplyConfig(LogConfig config)

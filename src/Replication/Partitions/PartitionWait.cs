@@ -1,3 +1,4 @@
+using Compat.Platform.Processes;
 using Compat.Wire;
 
 namespace Compat.Replication.Partitions;
@@ -7,9 +8,14 @@ namespace Compat.Replication.Partitions;
 /// </summary>
 /// <param name="partition">Where to wait.</param>
 /// <param name="findOutcome">The outcome; null while there is none.</param>
-internal sealed class PartitionWait(Partition partition, Func<Partition, ErrorCode?> findOutcome) : IPartitionWaiter
+/// <param name="deferred">Continues the waiting code, which must then be short. Without it, the thread pool does.</param>
+internal sealed class PartitionWait(Partition partition, Func<Partition, ErrorCode?> findOutcome, BurstWork? deferred = null) : IPartitionWaiter, IThreadPoolWorkItem
 {
-    private readonly TaskCompletionSource<ErrorCode> _completion = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<ErrorCode> _completion =
+        new(deferred is null ? TaskCreationOptions.RunContinuationsAsynchronously : TaskCreationOptions.None);
+
+    private ErrorCode _outcome;
+    private bool _hasOutcome;
 
     /// <summary>Waits; REQUEST_TIMED_OUT if it takes too long.</summary>
     public async ValueTask<ErrorCode> WaitAsync(TimeSpan timeout, TimeProvider time, CancellationToken cancellation)
@@ -33,9 +39,21 @@ internal sealed class PartitionWait(Partition partition, Func<Partition, ErrorCo
 
     public void OnChanged(Partition partition)
     {
-        if (findOutcome(partition) is { } outcome)
+        if (findOutcome(partition) is not { } outcome || Interlocked.Exchange(ref _hasOutcome, true))
         {
-            _completion.TrySetResult(outcome);
+            return;
+        }
+
+        _outcome = outcome;
+        if (deferred is null)
+        {
+            Execute();
+        }
+        else
+        {
+            deferred.Add(this);
         }
     }
+
+    public void Execute() => _completion.SetResult(_outcome);
 }

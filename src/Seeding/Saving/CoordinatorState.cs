@@ -1,4 +1,5 @@
 using Compat.Coordination.Shares;
+using Compat.Coordination.Transactions;
 using Compat.Log.Saving;
 using Compat.Operations.States;
 using Compat.Replication.Metadata;
@@ -14,7 +15,6 @@ namespace Compat.Seeding.Saving;
 /// </summary>
 internal sealed class CoordinatorState(SavedState state, MetadataImage image)
 {
-    private const sbyte PrepareCommit = 2;
     private const short LastOffsetKind = 1;
     private const short ShareSnapshotKind = 0;
     private const short ShareUpdateKind = 1;
@@ -23,9 +23,11 @@ internal sealed class CoordinatorState(SavedState state, MetadataImage image)
     private readonly Dictionary<string, Position> _positions = [];
 
     /// <summary>Finds the transactions whose commit is decided, although some partitions may lack the marker.</summary>
-    public void ReadTransactions(FrozenLog log)
+    /// <param name="log">A partition of the transaction coordinator.</param>
+    /// <param name="findLog">Finds the log of any partition.</param>
+    public void ReadTransactions(FrozenLog log, Func<TopicPartition, FrozenLog?> findLog)
     {
-        Dictionary<string, TransactionLogValue> committing = [];
+        Dictionary<string, TransactionLogValue> unfinished = [];
         foreach (RecordBatch batch in log.Batches())
         {
             foreach (Record record in batch.Records())
@@ -34,19 +36,22 @@ internal sealed class CoordinatorState(SavedState state, MetadataImage image)
                 if (!batch.IsControl && key.ReadInt16() == 0)
                 {
                     string id = TransactionLogKey.Read(ref key, 0).TransactionalId;
-                    committing.Remove(id);
-                    if (ValueOf<TransactionLogValue>(record) is { TransactionStatus: PrepareCommit } value)
+                    unfinished.Remove(id);
+                    if (ValueOf<TransactionLogValue>(record) is { TransactionPartitions.Count: > 0 } value)
                     {
-                        committing[id] = value;
+                        unfinished[id] = value;
                     }
                 }
             }
         }
 
-        foreach (TransactionLogValue value in committing.Values)
+        foreach (TransactionLogValue value in unfinished.Values.Where(value => TransactionTraces.IsCommitting(value, BatchesAhead)))
         {
             state.CommittedProducers.Add(value.ProducerId);
         }
+
+        // Only a power failure leaves a partition ahead of its coordinator.
+        IEnumerable<RecordBatch> BatchesAhead(TopicPartition partition) => findLog(partition) is { MayBeTorn: true } torn ? torn.Batches() : [];
     }
 
     /// <summary>Finds the committed offsets. <see cref="ReadTransactions"/> comes first.</summary>

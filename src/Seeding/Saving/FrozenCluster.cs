@@ -5,6 +5,7 @@ using Compat.Log.Saving;
 using Compat.Operations.States;
 using Compat.Replication.Metadata;
 using Compat.Seeding.Declarations;
+using Compat.Wire;
 using Compat.Wire.Messages;
 
 namespace Compat.Seeding.Saving;
@@ -79,7 +80,7 @@ public sealed class FrozenCluster : IDisposable
         }
 
         var coordinators = new CoordinatorState(state, _image);
-        LogsOf(TopicName.TransactionState).ForEach(coordinators.ReadTransactions);
+        LogsOf(TopicName.TransactionState).ForEach(log => coordinators.ReadTransactions(log, FindLog));
         LogsOf(TopicName.ConsumerOffsets).ForEach(coordinators.ReadOffsets);
         LogsOf(TopicName.ShareGroupState).ForEach(coordinators.ReadShares);
         coordinators.AddGroups();
@@ -174,6 +175,11 @@ public sealed class FrozenCluster : IDisposable
     internal List<FrozenLog> LogsOf(string name) => _image.Topics.TryGet(name, out TopicImage? topic)
         ? [.. Enumerable.Range(0, topic.Partitions.Length).Select(index => _replicas.Select(topic, index)).OfType<FrozenLog>()]
         : [];
+
+    private FrozenLog? FindLog(TopicPartition partition) =>
+        _image.Topics.TryGet(partition.Topic, out TopicImage? topic) && partition.Partition < topic.Partitions.Length
+            ? _replicas.Select(topic, partition.Partition)
+            : null;
 
     private void CopySettings(ConfigResource resource, Dictionary<string, string> settings)
     {

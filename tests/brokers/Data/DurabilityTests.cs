@@ -105,7 +105,7 @@ public class DurabilityTests
     }
 
     [Fact]
-    public async Task A_commit_in_one_phase_completes_without_another_request()
+    public async Task An_overlapped_commit_completes_without_another_request()
     {
         await using MemoryBroker broker = await MemoryBroker.StartAsync(Durable);
         using TestClient client = await broker.ConnectAsync();

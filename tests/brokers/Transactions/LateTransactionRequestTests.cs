@@ -184,14 +184,14 @@ public sealed class LateTransactionRequestTests : IAsyncLifetime
             IsolationLevel = ReadCommitted,
             Topics = [new() { Topic = MemoryBroker.Topic, Partitions = [new() { PartitionMaxBytes = MaxFetchBytes }] }],
         };
-        FetchResponse.PartitionData read = new();
         await Wait.UntilAsync(
-            async () =>
-            {
-                read = (await _client.AskAsync<FetchRequest, FetchResponse>(request, FetchVersion)).Responses[0].Partitions[0];
-                return read.LastStableOffset == read.HighWatermark;
-            },
+            async () => await FetchAsync() is var read && read.LastStableOffset == read.HighWatermark,
             () => Task.FromResult("no transaction is open"));
-        return CommittedRecords.Of(read);
+
+        // A response's offsets can be newer than its records.
+        return CommittedRecords.Of(await FetchAsync());
+
+        async Task<FetchResponse.PartitionData> FetchAsync() =>
+            (await _client.AskAsync<FetchRequest, FetchResponse>(request, FetchVersion)).Responses[0].Partitions[0];
     }
 }

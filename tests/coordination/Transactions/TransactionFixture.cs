@@ -50,6 +50,9 @@ internal sealed class TransactionFixture : IDisposable
     /// <summary>Whether the controller gives producer ids.</summary>
     public bool HasProducerIds { get; set; } = true;
 
+    /// <summary>A partition whose replica this broker has not opened.</summary>
+    public TopicPartition? Unavailable { get; set; }
+
     public TransactionCoordinator Coordinator { get; private set; }
 
     /// <summary>Goes on with the log as another broker that is elected, or as this one after a restart.</summary>
@@ -91,11 +94,11 @@ internal sealed class TransactionFixture : IDisposable
     public Task<EndTxnResponse> End(long producerId, short epoch, bool commits, short version) => Coordinator.EndAsync(
         new EndTxnRequest { TransactionalId = Id, ProducerId = producerId, ProducerEpoch = epoch, Committed = commits }, version);
 
-    /// <summary>Ends a transaction in the first partition, without the coordinator.</summary>
-    public void WriteMarker(InitProducerIdResponse producer, bool commits)
+    /// <summary>Ends a transaction in one partition, without the coordinator.</summary>
+    public void WriteMarker(InitProducerIdResponse producer, bool commits, int partition = 0)
     {
         var end = new TransactionEnd(producer.ProducerId, producer.ProducerEpoch, CoordinatorEpoch: 0, commits, TransactionVersion: 0);
-        Assert.Equal(ErrorCode.None, Replicas!.Find(new("orders", 0))!.EndTransaction(end).ErrorCode);
+        Assert.Equal(ErrorCode.None, Replicas!.Find(new("orders", partition))!.EndTransaction(end).ErrorCode);
     }
 
     public async Task<DescribeTransactionsResponse.TransactionStateData> Describe() =>
@@ -139,7 +142,7 @@ internal sealed class TransactionFixture : IDisposable
         new Random(1),
         Logger)
     {
-        OnePhase = Replicas is null ? null : new OnePhaseCommits(Replicas.Find),
+        Overlap = Replicas is null ? null : new OverlappedFlushes(nodeId: 1, partition => partition == Unavailable ? null : Replicas.Find(partition), Metadata.Loader),
         Search = Replicas is null ? null : new ProducerSearch(Replicas.Cluster),
     };
 }

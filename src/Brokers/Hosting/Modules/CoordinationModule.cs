@@ -88,7 +88,7 @@ internal sealed class CoordinationModule
             options.CreateRandom(),
             node.Logger<TransactionCoordinator>())
         {
-            OnePhase = new OnePhaseCommits(partition => replicas.TryGet(partition, out Partition? replica) ? replica : null),
+            Overlap = new OverlappedFlushes(node.NodeId, partition => replicas.TryGet(partition, out Partition? replica) ? replica : null, metadata.Loader),
             Search = options.Repairs.HasFlag(Repairs.ProducerEpochs) ? new ProducerSearch(logs) : null,
         };
         var participation = new TransactionParticipation(node.NodeId, Transactions, _participation, config.Brokers.RequestTimeout);

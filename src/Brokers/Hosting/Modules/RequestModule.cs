@@ -36,7 +36,7 @@ internal sealed class RequestModule
     public DeadlineQueue Deadlines { get; }
 
     /// <summary>Work that is deferred until the responses of a burst are sent.</summary>
-    public BurstWork DeferredWork { get; } = new();
+    public BurstWork DeferredWork => _node.Options.DeferredWork;
 
     /// <summary>Logs which clients ask for features that this broker lacks.</summary>
     public UnsupportedFeatures Unsupported { get; }
