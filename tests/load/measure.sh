@@ -13,7 +13,7 @@ set -euo pipefail
 # shellcheck source=tests/load/slow-disk.sh
 source "$(dirname "$0")/slow-disk.sh"
 
-readonly all=(produce small frames consume fetch fetch-16k fetch-partitions fetch-consumers
+readonly all=(produce partitions small frames consume fetch fetch-16k fetch-partitions fetch-consumers
     roundtrip endtoend transactions commit share groups topics tls replicated replicated-roundtrip start restart stop stop-slow-disk failover)
 
 fail() {
@@ -202,6 +202,11 @@ measure() {
             timed 8 0.5 produce --size 1024
             throughput && peak_memory
             ;;
+        partitions)
+            start_brokers 1
+            timed 8 0.5 produce --size 1024 --partitions 100 --idempotent --acks all
+            throughput
+            ;;
         small)
             start_brokers 1
             timed 14 0.5 produce --size 100
@@ -224,7 +229,7 @@ measure() {
         fetch-partitions) measure_fetch --partitions 100 ;;
         fetch-consumers) measure_fetch --copies 8 ;;
         roundtrip)
-            start_brokers 1
+            start_brokers 1 && start_bare
             timed 24 0.25 roundtrip
             row 'records/s' '.steps[0].ratePerSecond' && latency
             ;;

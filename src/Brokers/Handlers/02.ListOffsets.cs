@@ -93,7 +93,7 @@ internal sealed class ListOffsetsHandler(PartitionLookup partitions) : ApiHandle
             return new(ErrorCode.NotLeaderOrFollower);
         }
 
-        if (isConsumer)
+        if (isConsumer && context.ClientGets(Departures.ShortFirstWaits))
         {
             context.Connection.Listed ??= new();
             context.Connection.Listed.Add(partition.TopicPartition, hasRecords: found is { Offset: >= 0 } start && start.Offset < bound);

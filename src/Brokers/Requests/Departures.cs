@@ -20,4 +20,7 @@ internal enum Departures
 
     /// <summary>A former coordinator closes the connection at a consumer's OffsetFetch. librdkafka does not retry after NOT_COORDINATOR.</summary>
     DisconnectAtFormerCoordinator = 8,
+
+    /// <summary>A consumer's first fetches wait less than it asks. librdkafka fetches some partitions before it knows the offsets of the others.</summary>
+    ShortFirstWaits = 16,
 }

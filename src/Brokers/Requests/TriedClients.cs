@@ -17,7 +17,8 @@ internal static class TriedClients
     {
         "apache-kafka-java" => Departures.RefuseUnknownProducer | Departures.ShortHeartbeats | Departures.ShortShareHeartbeats,
         "kgo" or KafkaClient.SoftwareName => Departures.ShortHeartbeats | Departures.ShortShareHeartbeats,
-        _ when ClientSoftware.IsLibrdkafka(software, version) => Departures.ShortShareHeartbeats | Departures.DisconnectAtFormerCoordinator,
+        _ when ClientSoftware.IsLibrdkafka(software, version) =>
+            Departures.ShortShareHeartbeats | Departures.DisconnectAtFormerCoordinator | Departures.ShortFirstWaits,
         _ => Departures.None,
     };
 }

@@ -74,8 +74,8 @@ public sealed record RedriveOptions
     /// <summary>The transactional id of all runs for this topic, so that they fence each other.</summary>
     public string TransactionalId => $"compat-redrive-{Topic}";
 
-    /// <summary>The maximum number of records in a transaction.</summary>
-    public int TransactionRecords { get; init; } = 500;
+    /// <summary>The maximum number of records in a transaction. Each transaction waits for several flushes.</summary>
+    public int TransactionRecords { get; init; } = 5_000;
 
     /// <summary>Another run counts as ended when it has stored no progress for this long.</summary>
     public TimeSpan QuietTime { get; init; } = TimeSpan.FromSeconds(1);

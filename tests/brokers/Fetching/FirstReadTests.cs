@@ -12,6 +12,7 @@ public sealed class FirstReadTests
     private const short ListVersion = 7;
     private const long Earliest = -2;
     private const long Latest = -1;
+    private const string Librdkafka = "librdkafka";
 
     [Fact]
     public async Task A_further_lookup_of_offsets_ends_the_first_wait()
@@ -47,18 +48,20 @@ public sealed class FirstReadTests
     [InlineData(1, Earliest, 2)]
     [InlineData(1, Latest, 1)]
     [InlineData(0, Earliest, 1)]
-    public async Task A_fetch_keeps_its_wait_with_a_minimum_or_without_listed_records(int partition, long timestamp, int minBytes)
+    [InlineData(1, Earliest, 1, "apache-kafka-java")]
+    public async Task Other_fetches_keep_their_wait(int partition, long timestamp, int minBytes, string software = Librdkafka)
     {
         await using var fixture = new DataFixture();
-        using TestClient client = await ListAsync(fixture, List(partition, timestamp));
+        using TestClient client = await ListAsync(fixture, List(partition, timestamp), software);
 
         await AssertWaitsForRecordAsync(fixture, client, minBytes);
     }
 
-    private static async Task<TestClient> ListAsync(DataFixture fixture, ListOffsetsRequest request)
+    private static async Task<TestClient> ListAsync(DataFixture fixture, ListOffsetsRequest request, string software = Librdkafka)
     {
         fixture.Append(1, "unread");
         TestClient client = await fixture.ConnectAsync();
+        await client.AskAsync<ApiVersionsRequest, ApiVersionsResponse>(new() { ClientSoftwareName = software, ClientSoftwareVersion = "2" }, 3);
         await client.AskAsync<ListOffsetsRequest, ListOffsetsResponse>(request, ListVersion);
         return client;
     }

@@ -104,7 +104,7 @@ public class RedriveTests
             await WriteAsync(client, Topic, 0, [.. chunk.SelectMany(offset => new[] { SpringLetter(0, offset), SpringLetter(1, offset) })]);
         }
 
-        RedriveOptions all = Options with { Headers = LetterFormat.Spring };
+        RedriveOptions all = Options with { Headers = LetterFormat.Spring, TransactionRecords = 500 };
         RedriveOptions half = all with { Reason = "timed out" };
         var clock = new Compat.Testing.KafkaClock(SteadyClock.Shared);
 
