@@ -20,7 +20,9 @@ public sealed class LogCleaner(
 
     // With the number of each log's truncations before the compaction that failed.
     private readonly Dictionary<PartitionLog, int> _uncleanable = [];
-    private readonly HashSet<PartitionLog> _postponed = [];
+
+    // The logs whose last compaction lacked space or memory, by the time of that attempt.
+    private readonly List<PartitionLog> _postponed = [];
     private readonly StaleLogs _stale = new(context);
     private readonly EpochLeftovers _leftovers = new(context);
     private Queue<PartitionLog> _due = [];
@@ -178,6 +180,7 @@ public sealed class LogCleaner(
             {
                 _stale.OnCleaned(dirty);
                 _leftovers.OnCleaned(log);
+                _postponed.Remove(log);
             }
 
             onCleaned(log);
@@ -254,12 +257,10 @@ public sealed class LogCleaner(
         MaxDirtyPercent = dirty.Count == 0 ? 0 : (int)(100 * dirty.Max(each => each.DirtyRatio));
         MaxCompactionDelaySeconds = dirty.Count == 0 ? 0 : (int)(dirty.Max(each => each.MaxDelayMs) / 1000);
         List<PartitionLog> due = [.. dirty.Where(IsDue).OrderByDescending(each => each.DirtyRatio).Select(each => each.Log)];
-        if (due.TrueForAll(_postponed.Contains))
-        {
-            _postponed.Clear();
-        }
 
-        _due = new Queue<PartitionLog>(due.Except(_postponed));
+        // They come last, but in every scan, because another log can stay due without being cleaned.
+        _postponed.RemoveAll(log => log.IsClosed);
+        _due = new Queue<PartitionLog>([.. due.Except(_postponed), .. _postponed.Intersect(due)]);
     }
 
     private void CheckHolds(List<PartitionLog> candidates)
@@ -339,6 +340,7 @@ public sealed class LogCleaner(
     {
         lock (_lock)
         {
+            _postponed.Remove(log);
             _postponed.Add(log);
         }
 

@@ -296,6 +296,24 @@ public sealed class LogCleanerTests : IDisposable
     }
 
     [Fact]
+    public void A_log_that_lacked_space_is_cleaned_while_another_waits_for_its_replicas()
+    {
+        PartitionLog log = Dirty(First);
+        Dirty(new TopicPartition("replicated", 0)).HasOtherReplicas = true;
+        int tries = 0;
+        _storage.Fault = (operation, path) =>
+            operation == StorageOperation.Write && path.EndsWith(".cleaned", StringComparison.Ordinal) && ++tries == 1 ? new StorageFullException("full") : null;
+        _manager.Start();
+
+        Eventually.Holds(() =>
+        {
+            _time.Advance(TimeSpan.FromSeconds(15));
+            return log.CleanedOffset == 2;
+        });
+        Assert.True(tries > 1);
+    }
+
+    [Fact]
     public void The_rate_of_reading_and_writing_is_held()
     {
         CleanerPace pace = new(_time) { MaxBytesPerSecond = 1000 };
