@@ -157,6 +157,12 @@ public sealed partial class PartitionLog
         // Consumers treat an empty response as the end of the log unless its high watermark is higher. So the response reports no higher one than this read used.
         long? highWatermark = isolation == FetchIsolation.LogEnd ? null : Math.Max(before, bound.Offset);
         LogOffsetMetadata end = Volatile.Read(ref _end);
+        if (isolation != FetchIsolation.LogEnd && IsInHealableHole(offset))
+        {
+            // The consumer would skip records that another replica has.
+            return Result(ErrorCode.NotLeaderOrFollower, RecordsPayload.Empty, end, null, highWatermark);
+        }
+
         if (offset < LogStartOffset || offset > end.Offset)
         {
             return Result(ErrorCode.OffsetOutOfRange, RecordsPayload.Empty, end, null, highWatermark);

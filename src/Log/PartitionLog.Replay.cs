@@ -78,6 +78,19 @@ public sealed partial class PartitionLog
         }
     }
 
+    private bool IsInHealableHole(long offset)
+    {
+        foreach (LostOffsets hole in _holes)
+        {
+            if (hole.From <= offset && offset < hole.To && hole.To >= LogStartOffset)
+            {
+                return !IsDamageFinal;
+            }
+        }
+
+        return false;
+    }
+
     private Queue<LostOffsets> FindKnownLosses(long fromOffset)
     {
         // A lost first segment has moved the log start past its hole.

@@ -58,6 +58,26 @@ public sealed class LostRecordsTests
     }
 
     [Theory]
+    [InlineData(0, ErrorCode.OffsetOutOfRange)]
+    [InlineData(PerSegment, ErrorCode.None)]
+    public void A_consumer_passes_a_missing_segment_only_if_no_replica_can_have_it(long segment, ErrorCode whenFinal)
+    {
+        Reopen(isClean: true, () => Delete(segment, withIndexes: true));
+        Log.HasOtherReplicas = true;
+
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, ErrorAt(segment));
+        Assert.Equal(ErrorCode.None, ErrorAt(2 * PerSegment));
+        Log.IsDamageTolerated = true;
+        Assert.Equal(whenFinal, ErrorAt(segment));
+
+        ErrorCode ErrorAt(long offset)
+        {
+            using LogReadResult read = Log.Read(offset, int.MaxValue, FetchIsolation.HighWatermark, minOneBatch: true);
+            return read.ErrorCode;
+        }
+    }
+
+    [Theory]
     [InlineData(".log")]
     [InlineData(".log", "leader-epoch-checkpoint")]
     public void A_folder_that_was_emptied_during_a_roll_is_no_whole_log(params string[] keptEndings)
