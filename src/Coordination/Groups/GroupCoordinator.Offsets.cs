@@ -1,4 +1,5 @@
 using Compat.Coordination.Groups.Common;
+using Compat.Coordination.Groups.Offsets;
 using Compat.Coordination.Runtime;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -10,12 +11,11 @@ public sealed partial class GroupCoordinator
 {
     private static readonly TimeSpan OffsetsTopicWait = TimeSpan.FromSeconds(1);
 
+    private readonly CommitOrder _commits = new();
+
     /// <summary>OffsetCommit: completes when the log has committed the offsets. The empty group id is valid here.</summary>
-    public async ValueTask<OffsetCommitResponse> CommitOffsetsAsync(OffsetCommitRequest request, GroupRequestContext context)
-    {
-        GroupCall<OffsetCommitRequest> call = await PrepareCommitAsync(request, context).ConfigureAwait(false);
-        return await Runtime.RunAsync(PartitionFor(request.GroupId), GroupShard.CommitDecision, call).ConfigureAwait(false);
-    }
+    public ValueTask<OffsetCommitResponse> CommitOffsetsAsync(OffsetCommitRequest request, GroupRequestContext context) => _commits.RunAsync(
+        request.GroupId, PrepareCommitAsync(request, context), call => Runtime.RunAsync(PartitionFor(call.Request.GroupId), GroupShard.CommitDecision, call));
 
     /// <summary>
     /// TxnOffsetCommit: the offsets take effect when the transaction commits. The error is INVALID_TXN_STATE if the group's partition is not part of the transaction, and
@@ -28,12 +28,11 @@ public sealed partial class GroupCoordinator
     public async Task<OffsetCommitResponse> CommitOffsetsInTransactionAsync(
         OffsetCommitRequest request, long producerId, short producerEpoch, GroupRequestContext context)
     {
-        GroupCall<OffsetCommitRequest> call = await PrepareCommitAsync(request, context).ConfigureAwait(false);
-        return await Runtime.RunInTransactionAsync(
-            PartitionFor(request.GroupId),
-            GroupShard.CommitInTransactionDecision,
-            call,
-            new TransactionalProducer(producerId, producerEpoch)).ConfigureAwait(false);
+        var producer = new TransactionalProducer(producerId, producerEpoch);
+        return await _commits.RunAsync(request.GroupId, PrepareCommitAsync(request, context), Submit).ConfigureAwait(false);
+
+        ValueTask<OffsetCommitResponse> Submit(GroupCall<OffsetCommitRequest> call) =>
+            new(Runtime.RunInTransactionAsync(PartitionFor(request.GroupId), GroupShard.CommitInTransactionDecision, call, producer));
     }
 
     /// <summary>OffsetFetch for one group. It returns -1 for a partition without an offset, and for every partition of an unknown group.</summary>

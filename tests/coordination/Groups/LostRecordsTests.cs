@@ -62,6 +62,22 @@ public sealed class LostRecordsTests : IDisposable
     }
 
     [Fact]
+    public async Task A_commit_that_waits_for_another_broker_does_not_replace_a_later_one()
+    {
+        var answered = new TaskCompletionSource();
+        Replicas.MoveAway(CoordinatorFixture.TopicId, 0);
+        Replicas.Other.OnRequest = () => answered.Task;
+        Task first = _fixture.Commit("g", Committed, CoordinatorFixture.TopicId).AsTask();
+
+        // Offset 0 needs no evidence.
+        Task second = _fixture.Commit("g", 0, CoordinatorFixture.TopicId).AsTask();
+        answered.SetResult();
+        await Task.WhenAll(first, second);
+
+        Assert.Equal(0, await _fixture.Fetch("g", 0));
+    }
+
+    [Fact]
     public async Task A_coordinator_that_could_not_check_an_offset_does_not_return_it()
     {
         await CommitAndLoseAsync();
