@@ -53,7 +53,7 @@ internal sealed class DamageRun(Plan plan) : WitnessedRun(plan, Settings(plan))
         {
             victim = await LeaveNodeBehindAsync(victim, needsSnapshot: harm == Harm.UnfetchedSnapshot);
             vandal = Provoke(victim);
-            restart = StartAsync;
+            restart = ReturnAndRestartAsync;
         }
         else if (moment == Moment.Running && Vandal.AffectsRunning(harm))
         {
@@ -161,6 +161,14 @@ internal sealed class DamageRun(Plan plan) : WitnessedRun(plan, Settings(plan))
         SimulatedBroker leader = Random.Next(2) == 0 ? victim : Context.Brokers.First(broker => broker != victim);
         await LeadAsync(leader, damaged);
         await PreferAsync(victim, damaged);
+    }
+
+    // A controller ends if it has not applied the damaged batch itself yet.
+    private async Task ReturnAndRestartAsync()
+    {
+        Context.Brokers.Single(broker => !broker.IsRunning).Start();
+        await PassAsync(CheckMs);
+        await StartAsync();
     }
 
     private async Task HealAsync(SimulatedBroker victim, TopicPartition damaged, Func<Task> restart, Dictionary<TopicPartition, List<uint>> before)
