@@ -11,9 +11,15 @@ public sealed partial class PartitionLog
     public long FirstSegmentOffset => Volatile.Read(ref _segments).First.BaseOffset;
 
     /// <summary>The log start offset and the epoch of its record, as ListOffsets returns for EARLIEST and EARLIEST_LOCAL.</summary>
+    /// <exception cref="LogDamagedException">The first segment is lost, and another replica may have it.</exception>
     public OffsetByTimestamp EarliestOffset()
     {
         long start = LogStartOffset;
+        if (IsInHealableHole(start - 1))
+        {
+            throw new LogDamagedException($"This replica of {TopicPartition} has lost its first records, and another replica may have them.");
+        }
+
         int epoch = _epochs.Earliest is { } earliest && earliest.StartOffset <= start ? earliest.Epoch : RecordBatch.NoPartitionLeaderEpoch;
         return new OffsetByTimestamp(RecordBatch.NoTimestamp, start, epoch);
     }
@@ -46,6 +52,11 @@ public sealed partial class PartitionLog
     /// <exception cref="IOException">The device fails, or the search meets damage while another replica may be whole.</exception>
     public OffsetByTimestamp? OffsetForTimestamp(long timestamp)
     {
+        if (!IsDamageFinal && HasKnownLosses)
+        {
+            throw new LogDamagedException($"This replica of {TopicPartition} has lost records of unknown times, and another replica may have them.");
+        }
+
         LogOffsetMetadata end = Volatile.Read(ref _end);
         SegmentList segments = Volatile.Read(ref _segments);
         long start = LogStartOffset;

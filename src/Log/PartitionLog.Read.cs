@@ -25,7 +25,7 @@ public sealed partial class PartitionLog
         try
         {
             LogReadResult result = ReadWithRetry(offset, maxBytes, isolation, minOneBatch, endsAtBatch);
-            if (offset >= result.LogStartOffset)
+            if (offset >= result.LogStartOffset || result.ErrorCode == ErrorCode.NotLeaderOrFollower)
             {
                 return result;
             }

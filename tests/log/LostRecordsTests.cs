@@ -67,6 +67,8 @@ public sealed class LostRecordsTests
 
         Assert.Equal(ErrorCode.NotLeaderOrFollower, ErrorAt(segment));
         Assert.Equal(ErrorCode.None, ErrorAt(2 * PerSegment));
+        Assert.Throws<LogDamagedException>(() => Log.OffsetForTimestamp(0));
+        Assert.Equal(segment == 0, Xunit.Record.Exception(() => Log.EarliestOffset()) is LogDamagedException);
         Log.IsDamageTolerated = true;
         Assert.Equal(whenFinal, ErrorAt(segment));
 
