@@ -64,7 +64,7 @@ internal sealed class ProduceHandler(PartitionLookup partitions, TransactionGate
         {
             await before;
             answer = Append(
-                request, context, request.TransactionalId is null ? null : await _transactions.EnterAsync(request, context.ApiVersion));
+                request, context, request.TransactionalId is null ? null : await _transactions.EnterAsync(request, context));
         }
         finally
         {

@@ -70,6 +70,7 @@ internal sealed class TxnOffsetCommitHandler(GroupCoordinator groups, PartitionL
 
         TransactionClient client = context.ApiVersion >= AddingVersion ? TransactionClient.AddsByWriting
             : context.ApiVersion >= AbortableVersion ? TransactionClient.KnowsAbortable
+            : context.ClientGets(Departures.AbortAtMissingPartition) ? TransactionClient.AbortsAtUnknownProducer
             : TransactionClient.Old;
         IReadOnlyDictionary<TopicPartition, ErrorCode> errors = await transactions.EnterAsync(
             request.TransactionalId, request.ProducerId, request.ProducerEpoch, [partition!], client);

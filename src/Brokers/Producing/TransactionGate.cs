@@ -121,17 +121,21 @@ internal sealed class TransactionGate(
     {
         ErrorCode.ProducerFenced => ErrorCode.InvalidProducerEpoch,
         ErrorCode.TransactionAbortable when client == TransactionClient.Old => ErrorCode.InvalidTxnState,
+        ErrorCode.TransactionAbortable when client == TransactionClient.AbortsAtUnknownProducer => ErrorCode.UnknownProducerId,
         _ => error,
     };
 }
 
-/// <summary>The capabilities of a transactional producer, derived from its request version.</summary>
+/// <summary>The capabilities of a transactional producer, derived from its request version and its software.</summary>
 internal enum TransactionClient
 {
     /// <summary>It adds partitions to the transaction itself.</summary>
     Old,
 
-    /// <summary>It also knows TRANSACTION_ABORTABLE.</summary>
+    /// <summary>It also aborts after UNKNOWN_PRODUCER_ID, and raises its epoch.</summary>
+    AbortsAtUnknownProducer,
+
+    /// <summary>It adds partitions itself, and knows TRANSACTION_ABORTABLE.</summary>
     KnowsAbortable,
 
     /// <summary>Its writes add partitions to the transaction implicitly.</summary>

@@ -1,4 +1,5 @@
 using Compat.Brokers.Cluster;
+using Compat.Brokers.Requests;
 using Compat.Replication.Partitions;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -15,8 +16,9 @@ internal sealed class TransactionalProduce(PartitionLookup partitions, Transacti
 
     /// <summary>Opens the partitions that a request writes to.</summary>
     /// <returns>The result for each partition that this broker led when the request began.</returns>
-    public async ValueTask<Dictionary<Partition, ErrorCode>> EnterAsync(ProduceRequest request, short version)
+    public async ValueTask<Dictionary<Partition, ErrorCode>> EnterAsync(ProduceRequest request, RequestContext context)
     {
+        short version = context.ApiVersion;
         List<(Partition Partition, ReadOnlyMemory<byte> Batch)> writes = Transactional(request, version);
         if (writes.Count == 0)
         {
@@ -32,6 +34,7 @@ internal sealed class TransactionalProduce(PartitionLookup partitions, Transacti
         Dictionary<Partition, ErrorCode> results = ResultsOf(writes, ErrorCode.None);
         TransactionClient client = version >= AddingVersion ? TransactionClient.AddsByWriting
             : version >= AbortableVersion ? TransactionClient.KnowsAbortable
+            : context.ClientGets(Departures.AbortAtMissingPartition) ? TransactionClient.AbortsAtUnknownProducer
             : TransactionClient.Old;
         IReadOnlyDictionary<TopicPartition, ErrorCode> errors = await gate.EnterAsync(
             request.TransactionalId!, first.ProducerId, first.ProducerEpoch, results.Keys, client);

@@ -23,4 +23,10 @@ internal enum Departures
 
     /// <summary>A consumer's first fetches wait less than it asks. librdkafka fetches some partitions before it knows the offsets of the others.</summary>
     ShortFirstWaits = 16,
+
+    /// <summary>
+    /// A write to a partition that its transaction lacks gets UNKNOWN_PRODUCER_ID. A power failure can cause that, and librdkafka then aborts
+    /// and raises its epoch. After INVALID_TXN_STATE it fails for good.
+    /// </summary>
+    AbortAtMissingPartition = 32,
 }

@@ -252,6 +252,22 @@ public class ProduceTests
         Assert.Equal(expected, Partition(await response).ErrorCode);
     }
 
+    [Theory]
+    [InlineData("librdkafka", ErrorCode.UnknownProducerId)]
+    [InlineData("sarama", ErrorCode.InvalidTxnState)]
+    public async Task A_partition_that_the_transaction_lacks_gives_an_old_version_an_error_that_it_knows(string software, ErrorCode expected)
+    {
+        await using var fixture = new DataFixture();
+        using TestClient client = await fixture.ConnectAsync();
+        await client.AskAsync<ApiVersionsRequest, ApiVersionsResponse>(new() { ClientSoftwareName = software, ClientSoftwareVersion = "2" }, 3);
+        fixture.Participation.Answer = asked => Task.FromResult(new AddPartitionsResult(ErrorCode.None, asked.Partitions));
+        using var builder = new RecordBatchBuilder { IsTransactional = true, ProducerId = 1, ProducerEpoch = 0, BaseSequence = 0 };
+        ProduceRequest request = Request(9, -1, 0, DataFixture.BatchOf(builder, "a"));
+        request.TransactionalId = "t";
+
+        Assert.Equal(expected, Partition(await client.AskAsync<ProduceRequest, ProduceResponse>(request, 9)).ErrorCode);
+    }
+
     [Fact]
     public async Task While_the_coordinator_cannot_be_asked_nothing_of_the_transaction_is_taken()
     {

@@ -66,11 +66,7 @@ internal sealed class PowerCutRun : ScriptedRun
         }
 
         Require(!IsAllDurable || Story.Repairs == 0, "a durable cluster needed a repair");
-
-        // A single broker confirms an added partition before its flush, so the producer may have to abort.
-        bool mayAbort = Context.Brokers.Count == 1
-            && _workload.SurvivorError is ErrorCode.TransactionAbortable or ErrorCode.InvalidTxnState or ErrorCode.UnknownProducerId;
-        Require(!IsAllDurable || mayAbort || _workload.SurvivorError == ErrorCode.None, $"a surviving producer failed with {_workload.SurvivorError}");
+        Require(!IsAllDurable || _workload.SurvivorError == ErrorCode.None, $"a surviving producer failed with {_workload.SurvivorError}");
     }
 
     private bool IsDurable(TopicPartition partition) => IsAllDurable || (Context.Plan.IsTopicFlushed && partition.Topic != Application.Unreplicated);

@@ -93,7 +93,7 @@ internal sealed class Workload(SimulationContext context)
                 continue;
             }
 
-            if (!producer.MayBeFenced)
+            if (!producer.MayBeFenced && !producer.MayHaveLostPartition(error))
             {
                 SurvivorError = error;
             }
