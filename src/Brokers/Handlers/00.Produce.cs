@@ -77,7 +77,7 @@ internal sealed class ProduceHandler(PartitionLookup partitions, TransactionGate
     private ValueTask<ProduceResponse?> Append(
         ProduceRequest request, RequestContext context, Dictionary<Partition, ErrorCode>? entered)
     {
-        var append = new ProduceAppend(request.Acks, partitions, deferredWork, context);
+        var append = new ProduceAppend(request.Acks, partitions, context);
         foreach (ProduceRequest.TopicProduceData topic in request.TopicData)
         {
             var results = new ProduceResponse.TopicProduceResponse
@@ -104,7 +104,7 @@ internal sealed class ProduceHandler(PartitionLookup partitions, TransactionGate
         return request.Acks switch
         {
             0 => CompleteWithoutResponse(append.Response, context),
-            _ => append.WaitAsync(TimeSpan.FromMilliseconds(Math.Max(request.TimeoutMs, 0)), context.ConnectionClosed),
+            _ => append.WaitAsync(TimeSpan.FromMilliseconds(Math.Max(request.TimeoutMs, 0)), deferredWork, context.ConnectionClosed),
         };
     }
 

@@ -12,7 +12,7 @@ namespace Compat.Brokers.Producing;
 /// A Produce response under construction, and the appends that it waits for. With acks=all they must be committed. With acks=1
 /// they must be flushed, if <c>flush.messages</c> requires that.
 /// </summary>
-internal sealed class ProduceAppend(short requiredAcks, PartitionLookup partitions, BurstWork deferred, RequestContext context)
+internal sealed class ProduceAppend(short requiredAcks, PartitionLookup partitions, RequestContext context)
 {
     private const short AllInSync = -1;
     private const short FirstWithStorageError = 4;
@@ -69,18 +69,19 @@ internal sealed class ProduceAppend(short requiredAcks, PartitionLookup partitio
     }
 
     /// <summary>Returns the response once every append can be acknowledged, has failed or has timed out.</summary>
-    public ValueTask<ProduceResponse?> WaitAsync(TimeSpan timeout, CancellationToken cancellationToken) =>
-        _waiting is null ? ValueTask.FromResult<ProduceResponse?>(Response) : WaitAsync(_waiting, timeout, cancellationToken);
+    public ValueTask<ProduceResponse?> WaitAsync(TimeSpan timeout, BurstWork deferred, CancellationToken cancellationToken) =>
+        _waiting is null ? ValueTask.FromResult<ProduceResponse?>(Response) : WaitAsync(_waiting, timeout, deferred, cancellationToken);
 
     private async ValueTask<ProduceResponse?> WaitAsync(
         List<Unacknowledged> waiting,
         TimeSpan timeout,
+        BurstWork deferred,
         CancellationToken cancellationToken)
     {
         context.Work = this;
 
         // The waits run concurrently, because the timeout applies to the request and not to each partition.
-        Task<ErrorCode>[] waits = [.. waiting.Select(each => WaitAsync(each, timeout, cancellationToken).AsTask())];
+        Task<ErrorCode>[] waits = [.. waiting.Select(each => WaitAsync(each, timeout, deferred, cancellationToken).AsTask())];
         for (int i = 0; i < waits.Length; i++)
         {
             ErrorCode code = await waits[i];
@@ -114,7 +115,7 @@ internal sealed class ProduceAppend(short requiredAcks, PartitionLookup partitio
         }
     }
 
-    private ValueTask<ErrorCode> WaitAsync(Unacknowledged append, TimeSpan timeout, CancellationToken cancellationToken) =>
+    private ValueTask<ErrorCode> WaitAsync(Unacknowledged append, TimeSpan timeout, BurstWork deferred, CancellationToken cancellationToken) =>
         append.Partition.WaitUntilAcknowledgeableAsync(append.Offset, append.LeaderEpoch, requiredAcks == AllInSync, timeout, deferred, cancellationToken);
 
     private readonly record struct Unacknowledged(
