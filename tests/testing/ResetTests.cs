@@ -121,8 +121,12 @@ public class ResetTests
         {
             await Task.WhenAll(Enumerable.Range(0, 3).Select(partition => kafka.Topic("orders").ProduceAsync("1", "old", partition: partition)));
 
+            // The broker that the previous reset has reconnected can cause another election.
+            KafkaBroker? controller = null;
+            await Eventually.True(() => (controller = kafka.Brokers.FirstOrDefault(broker => broker.Awake is { Parts.Controller.IsActive: true })) is not null);
+
             // The others fence this broker only after the reset has begun.
-            kafka.Controller.Isolate();
+            controller!.Isolate();
             await kafka.Topic("orders").ShouldHaveAsync(3);
             await kafka.ResetAsync();
 
