@@ -102,6 +102,12 @@ internal sealed partial class QuorumCore
         Log.TruncateTo(offset);
         Rules.CutVoters(VoterHistory, offset);
         Emit(new TruncateLog(offset));
+
+        // A running flush no longer counts if it ends with a removed record, and the next fetch waits for a flush.
+        if (Options.CanBeVoter && Log.FlushedOffset < Log.EndOffset)
+        {
+            Emit(new FlushLog());
+        }
         return true;
     }
 

@@ -38,6 +38,14 @@ public sealed class QuorumSimulationTests(ITestOutputHelper output)
         output.WriteLine($"{seeds.Length} seeds of the quorum, {committed} batches committed, no invariant broken");
     }
 
+    [Fact]
+    public void A_follower_that_truncates_during_a_flush_fetches_again()
+    {
+        const int Seed = 794419787;
+
+        Assert.Null(Record.Exception(() => new QuorumSimulation(Seed).Run()));
+    }
+
     [Theory]
     [InlineData(20, 5_000)]
     [InlineData(300, 20_000)]
