@@ -8,7 +8,8 @@ namespace Compat.Coordination.Tests.Shares;
 internal sealed class InFlightModel(Random random)
 {
     private const int End = 80;
-    private const string Logging = "log";
+    private const string Releasing = "releasing";
+    private const string Finishing = "finishing";
 
     private readonly DeliveryLimits _limits = new() { DeliveryCount = random.Next(2, 8), Records = random.Next(10, 40), LockMs = 100 };
     private readonly string?[] _owners = new string?[End];
@@ -60,7 +61,7 @@ internal sealed class InFlightModel(Random random)
                     break;
             }
 
-            Assert.True(_owners.Count(owner => owner is not (null or Logging)) <= _limits.Records + 8, "more records are in hands than the group may have");
+            Assert.True(_owners.Count(owner => owner is not (null or Finishing)) <= _limits.Records + 8, "more records are in hands than the group may have");
         }
 
         // In the end everything is done: nobody and nothing is stuck.
@@ -84,6 +85,8 @@ internal sealed class InFlightModel(Random random)
         {
             return;
         }
+
+        Assert.NotEqual(DeliveryOutcome.Blocked, _records.Find(next, _limits, _now, journal: null).Outcome);
 
         ReadBatch[] read = [.. _log.Where(batch => batch.LastOffset >= next).Take(random.Next(1, 5))];
         int wanted = random.Next(1, 12);
@@ -121,10 +124,12 @@ internal sealed class InFlightModel(Random random)
         sbyte[] types = [.. Enumerable.Range(0, count).Select(_ => (sbyte)random.Next(1, 4))];
         ErrorCode error = _records.Acknowledge(member, [new(first, first + count - 1, types)], _limits, _now, out StateChange change);
         Assert.Equal(ErrorCode.None, error);
-        _open.Add((change, [.. types.Select((type, index) => (first + index, type != 2 || _deliveries[first + index] >= _limits.DeliveryCount))]));
-        for (int index = 0; index < count; index++)
+        List<(int Offset, bool IsDone)> offsets =
+            [.. types.Select((type, index) => (first + index, type != 2 || _deliveries[first + index] >= _limits.DeliveryCount))];
+        _open.Add((change, offsets));
+        foreach ((int offset, bool isDone) in offsets)
         {
-            _owners[first + index] = Logging;
+            _owners[offset] = isDone ? Finishing : Releasing;
         }
     }
 

@@ -8,7 +8,7 @@ public sealed partial class InFlightRecords
     {
         if (offset >= EndOffset)
         {
-            return new(EndOffset - StartOffset < limits.Records ? DeliveryOutcome.Undelivered : DeliveryOutcome.Blocked, StartOffset);
+            return new(FindRoom(limits) > 0 ? DeliveryOutcome.Undelivered : DeliveryOutcome.Blocked, StartOffset);
         }
 
         RecordSpan? span = offset < StartOffset ? null : _spans[IndexOf(offset)];
