@@ -68,10 +68,7 @@ internal sealed class TxnOffsetCommitHandler(GroupCoordinator groups, PartitionL
             return ErrorCode.NotCoordinator;
         }
 
-        TransactionClient client = context.ApiVersion >= AddingVersion ? TransactionClient.AddsByWriting
-            : context.ApiVersion >= AbortableVersion ? TransactionClient.KnowsAbortable
-            : context.ClientGets(Departures.AbortAtMissingPartition) ? TransactionClient.AbortsAtUnknownProducer
-            : TransactionClient.Old;
+        TransactionClient client = TransactionGate.ClientOf(context, AddingVersion, AbortableVersion);
         IReadOnlyDictionary<TopicPartition, ErrorCode> errors = await transactions.EnterAsync(
             request.TransactionalId, request.ProducerId, request.ProducerEpoch, [partition!], client);
         return errors.GetValueOrDefault(partition!.TopicPartition) switch

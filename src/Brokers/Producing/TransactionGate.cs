@@ -1,3 +1,4 @@
+using Compat.Brokers.Requests;
 using Compat.Coordination.Transactions;
 using Compat.Log;
 using Compat.Replication.Partitions;
@@ -24,6 +25,22 @@ internal sealed class TransactionGate(
 
     /// <summary>Aborts a producer's lost transaction before its next one begins; null for no repair.</summary>
     public LostTransactions? Lost { get; init; }
+
+    /// <summary>The capabilities of a request's producer, given the first version of its API with each of them.</summary>
+    public static TransactionClient ClientOf(RequestContext context, short addingVersion, short abortableVersion)
+    {
+        if (context.ApiVersion >= addingVersion)
+        {
+            return TransactionClient.AddsByWriting;
+        }
+
+        if (context.ApiVersion >= abortableVersion)
+        {
+            return TransactionClient.KnowsAbortable;
+        }
+
+        return context.ClientGets(Departures.AbortAtMissingPartition) ? TransactionClient.AbortsAtUnknownProducer : TransactionClient.Old;
+    }
 
     /// <summary>Opens partitions to a producer's transaction.</summary>
     /// <param name="transactionalId">The transactional id.</param>
@@ -95,8 +112,8 @@ internal sealed class TransactionGate(
     }
 
     /// <summary>
-    /// Completes when a write that has entered may be acknowledged. The coordinator's record of its partition may be flushed while it is, and
-    /// a producer could commit the rest of a transaction whose coordinator has lost a partition.
+    /// Completes when the coordinator's record of the transaction's partitions is durable. A write must not be acknowledged earlier, or its
+    /// producer could commit the rest of a transaction whose coordinator has lost a partition.
     /// </summary>
     public ValueTask<ErrorCode> WaitUntilAddedAsync(string transactionalId) => participation.WaitUntilAddedAsync(transactionalId);
 

@@ -32,10 +32,7 @@ internal sealed class TransactionalProduce(PartitionLookup partitions, Transacti
         }
 
         Dictionary<Partition, ErrorCode> results = ResultsOf(writes, ErrorCode.None);
-        TransactionClient client = version >= AddingVersion ? TransactionClient.AddsByWriting
-            : version >= AbortableVersion ? TransactionClient.KnowsAbortable
-            : context.ClientGets(Departures.AbortAtMissingPartition) ? TransactionClient.AbortsAtUnknownProducer
-            : TransactionClient.Old;
+        TransactionClient client = TransactionGate.ClientOf(context, AddingVersion, AbortableVersion);
         IReadOnlyDictionary<TopicPartition, ErrorCode> errors = await gate.EnterAsync(
             request.TransactionalId!, first.ProducerId, first.ProducerEpoch, results.Keys, client);
         foreach ((Partition partition, _) in writes)

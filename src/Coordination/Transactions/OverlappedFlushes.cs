@@ -21,7 +21,7 @@ public sealed class OverlappedFlushes(int nodeId, Func<TopicPartition, Partition
 
     /// <summary>
     /// The log level for the abort of a transaction that its coordinator lacks. With overlapped flushes, that is the ordinary result of a power
-    /// failure, and none of its records was acknowledged.
+    /// failure before a write's acknowledgement.
     /// </summary>
     internal static LogLevel LevelOfRepair(OverlappedFlushes? overlap, TopicPartition partition) =>
         overlap?.FindFlushedLog(partition) is null ? LogLevel.Warning : LogLevel.Information;
