@@ -1,4 +1,5 @@
 using System.Globalization;
+using Compat.Log.Files;
 using Compat.Platform.Files;
 
 namespace Compat.Log;
@@ -6,8 +7,6 @@ namespace Compat.Log;
 /// <summary>Tells a copy that a reassignment has started from a log that an earlier assignment has left.</summary>
 public sealed partial class PartitionLog
 {
-    private const string AssignmentFile = "added-in-epoch";
-
     // The copy must stay although a full disk has refused the file.
     private int? _assignedInEpoch;
 
@@ -40,11 +39,11 @@ public sealed partial class PartitionLog
             if (!HasAssignmentFile(partitionEpoch))
             {
                 // If a power failure takes the file, the copy only starts again.
-                _context.Storage.ReplaceAllText(_folder.File(AssignmentFile), partitionEpoch.ToString(CultureInfo.InvariantCulture), flush: false);
+                _context.Storage.ReplaceAllText(_folder.File(LogFiles.AddedInEpoch.Name), partitionEpoch.ToString(CultureInfo.InvariantCulture), flush: false);
             }
         });
     }
 
     private bool HasAssignmentFile(int partitionEpoch) =>
-        int.TryParse(_context.Storage.ReadAllText(_folder.File(AssignmentFile)), CultureInfo.InvariantCulture, out int marked) && marked >= partitionEpoch;
+        int.TryParse(_context.Storage.ReadAllText(_folder.File(LogFiles.AddedInEpoch.Name)), CultureInfo.InvariantCulture, out int marked) && marked >= partitionEpoch;
 }

@@ -1,4 +1,5 @@
 using Compat.Log.Checkpoints;
+using Compat.Log.Files;
 using Compat.Log.Segments;
 using Compat.Platform.Files;
 
@@ -76,7 +77,7 @@ public sealed partial class PartitionLog
             using Lock.Scope epochs = _epochs.FileLock.EnterScope();
             _isDeleted = true;
             Volatile.Write(ref _isClosed, true);
-            _context.Storage.MoveAside(_folder.Path, newPath, PartitionMetadataFile.FileName);
+            _context.Storage.MoveAside(_folder.Path, newPath, LogFiles.TopicId.Name);
             _folder.Path = newPath;
         }
     }

@@ -1,4 +1,5 @@
 using Compat.Log.Damage;
+using Compat.Log.Files;
 using Compat.Log.Segments;
 using Compat.Platform.Files;
 
@@ -7,13 +8,11 @@ namespace Compat.Log;
 /// <summary>Empties a damaged log for a new copy. The old segments are renamed, which needs no space.</summary>
 public sealed partial class PartitionLog
 {
-    // An empty file. Without it, a start could not tell a partial copy from the damaged log.
-    private const string CopyingFileName = "copying";
     private const string KeptSuffix = LogFileNames.LogSuffix + LogFileNames.DamagedSuffix;
     private const string ReplacedSuffix = LogFileNames.LogSuffix + ".replaced" + LogFileNames.DamagedSuffix;
 
     /// <summary>Whether <see cref="StartCopy"/> has emptied the log and <see cref="EndCopy"/> is still to come, also after a restart.</summary>
-    internal bool IsBeingCopied => _context.Storage.FileExists(_folder.File(CopyingFileName));
+    internal bool IsBeingCopied => _context.Storage.FileExists(_folder.File(LogFiles.Copying.Name));
 
     /// <summary>The usable bytes of the log's volume; -1 if they are unknown.</summary>
     internal long UsableBytes => _context.Storage.Volume(Path.GetDirectoryName(_folder.Path)!).UsableBytes;
@@ -40,7 +39,7 @@ public sealed partial class PartitionLog
         // Without the file, a restart only repeats the copy.
         _context.Try(this, () =>
         {
-            _context.Storage.WriteAllBytes(_folder.File(CopyingFileName), [], flush: true);
+            _context.Storage.WriteAllBytes(_folder.File(LogFiles.Copying.Name), [], flush: true);
             _context.Storage.FlushDirectory(_folder.Path);
         });
     }
@@ -72,7 +71,7 @@ public sealed partial class PartitionLog
             _context.Storage.Rename(_folder.File(file.Name), DamagedFiles.FindFreePath(_context, _folder.File(name)));
         }
 
-        if (_context.Storage.DeleteFile(_folder.File(CopyingFileName)))
+        if (_context.Storage.DeleteFile(_folder.File(LogFiles.Copying.Name)))
         {
             _context.Storage.FlushDirectory(_folder.Path);
         }

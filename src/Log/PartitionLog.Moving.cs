@@ -1,4 +1,5 @@
 using Compat.Log.Checkpoints;
+using Compat.Log.Files;
 using Compat.Log.Moving;
 using Compat.Log.Segments;
 
@@ -88,7 +89,7 @@ public sealed partial class PartitionLog
     {
         try
         {
-            _context.Storage.MoveAside(former, asidePath, PartitionMetadataFile.FileName);
+            _context.Storage.MoveAside(former, asidePath, LogFiles.TopicId.Name);
             _context.Storage.FlushDirectory(Path.GetDirectoryName(asidePath)!);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)

@@ -1,4 +1,5 @@
 using Compat.Log.Damage;
+using Compat.Log.Files;
 using Compat.Log.Segments;
 using Compat.Wire.Records;
 
@@ -185,7 +186,7 @@ public sealed partial class PartitionLog
         if (_lostEnds.Length > 0)
         {
             _lostEnds = [];
-            _context.Try(this, () => _context.Storage.DeleteFile(_folder.File(LostEndsFile.FileName)));
+            _context.Try(this, () => _context.Storage.DeleteFile(_folder.File(LogFiles.LostEnds.Name)));
         }
     }
 }

@@ -1,4 +1,5 @@
 using Compat.Log.Checkpoints;
+using Compat.Log.Files;
 using Compat.Log.Producers;
 using Compat.Log.Segments;
 using Compat.Platform.Files;
@@ -242,7 +243,7 @@ public sealed partial class PartitionLog
     private void StoreProducersAndId()
     {
         // A recreated topic would adopt a log without an id, and inherit its start offset.
-        _context.Storage.FlushFile(_folder.File(PartitionMetadataFile.FileName));
+        _context.Storage.FlushFile(_folder.File(LogFiles.TopicId.Name));
         if (_snapshots.Replace(_producers))
         {
             _context.Storage.FlushDirectory(_folder.Path);

@@ -1,6 +1,7 @@
 using Compat.Log.Checkpoints;
 using Compat.Log.Configuration;
 using Compat.Log.Epochs;
+using Compat.Log.Files;
 using Compat.Log.Flushing;
 using Compat.Log.Loading;
 using Compat.Log.Producers;
@@ -221,7 +222,7 @@ public sealed partial class PartitionLog
     /// <summary>Writes the topic id to a directory that lacks it, as after a power failure. Kafka would not open the log without it.</summary>
     internal void AssignTopicId(Uuid topicId)
     {
-        string path = _folder.File(PartitionMetadataFile.FileName);
+        string path = _folder.File(LogFiles.TopicId.Name);
         PartitionMetadataFile.Write(_context.Storage, path, topicId);
         _context.Storage.FlushFile(path);
         TopicId = topicId;

@@ -2,6 +2,7 @@ using System.Text;
 using Compat.Log.Checkpoints;
 using Compat.Log.Configuration;
 using Compat.Log.Damage;
+using Compat.Log.Files;
 using Compat.Log.Saving;
 using Compat.Log.Tests.Faults;
 using Compat.Platform.Files;
@@ -14,7 +15,7 @@ namespace Compat.Log.Tests;
 public sealed class StartOffsetDamageTests : IDisposable
 {
     private const string Checkpoint = "/data/log-start-offset-checkpoint";
-    private const string Copy = "/data/orders-0/" + StartOffsetCopy.FileName;
+    private static readonly string Copy = "/data/orders-0/" + LogFiles.StartOffset.Name;
     private const int Records = 9;
     private const int Deleted = 3;
 

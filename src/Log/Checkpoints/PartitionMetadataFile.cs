@@ -8,8 +8,6 @@ namespace Compat.Log.Checkpoints;
 /// inherit its records.</summary>
 internal static class PartitionMetadataFile
 {
-    public const string FileName = "partition.metadata";
-
     private const string VersionKey = "version";
     private const string TopicIdKey = "topic_id";
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Compat.Log.Files;
 using Compat.Log.Segments;
 using Compat.Platform.Files;
 using Compat.Wire.Records;
@@ -12,9 +13,6 @@ namespace Compat.Log.Checkpoints;
 /// </summary>
 internal sealed class StartOffsetCopy(IStorage storage, LogFolder folder)
 {
-    /// <summary>Apache Kafka and earlier releases delete every file with this suffix when they open a log, so their changes cannot make it wrong.</summary>
-    public const string FileName = "start-offset" + LogFileNames.DeletedSuffix;
-
     private long _offset;
 
     // A failed write leaves the former offset, the new one or none.
@@ -27,7 +25,7 @@ internal sealed class StartOffsetCopy(IStorage storage, LogFolder folder)
     /// <exception cref="IOException">The device fails.</exception>
     public long Load()
     {
-        string text = storage.ReadAllText(folder.File(FileName)) ?? "";
+        string text = storage.ReadAllText(folder.File(LogFiles.StartOffset.Name)) ?? "";
         if (long.TryParse(text.Split(' ')[0], NumberStyles.None, CultureInfo.InvariantCulture, out long offset) && text == Format(offset))
         {
             _offset = offset;
@@ -41,7 +39,7 @@ internal sealed class StartOffsetCopy(IStorage storage, LogFolder folder)
     public void Write(long offset)
     {
         _highestPossible = Math.Max(_highestPossible, offset);
-        storage.WriteAllBytes(folder.File(FileName), Encoding.UTF8.GetBytes(Format(offset)), flush: false);
+        storage.WriteAllBytes(folder.File(LogFiles.StartOffset.Name), Encoding.UTF8.GetBytes(Format(offset)), flush: false);
         Volatile.Write(ref _offset, offset);
     }
 
@@ -54,7 +52,7 @@ internal sealed class StartOffsetCopy(IStorage storage, LogFolder folder)
             return false;
         }
 
-        storage.DeleteFile(folder.File(FileName));
+        storage.DeleteFile(folder.File(LogFiles.StartOffset.Name));
         _highestPossible = 0;
         Volatile.Write(ref _offset, 0);
         return true;

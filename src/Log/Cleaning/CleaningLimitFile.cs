@@ -1,4 +1,5 @@
 using System.Globalization;
+using Compat.Log.Files;
 using Compat.Log.Segments;
 using Compat.Platform.Files;
 
@@ -10,25 +11,16 @@ namespace Compat.Log.Cleaning;
 /// </summary>
 internal static class CleaningLimitFile
 {
-    /// <summary>
-    /// Apache Kafka and earlier releases compact without raising the limit. They delete every file with this suffix when they open a log,
-    /// so the file exists only while it is true.
-    /// </summary>
-    public const string FileName = "cleaning-limit" + LogFileNames.DeletedSuffix;
-
-    /// <summary>The file of version 0.9.0. Another program may have compacted the log since it was written.</summary>
-    public const string UntrustedFileName = "cleaning-limit";
-
     /// <summary>Null if the file is missing or incomplete. Any gap may then come from compaction.</summary>
     /// <exception cref="IOException">The device fails.</exception>
     public static long? Read(IStorage storage, LogFolder folder)
     {
-        string? text = storage.ReadAllText(folder.File(FileName));
+        string? text = storage.ReadAllText(folder.File(LogFiles.CleaningLimit.Name));
         return text is [.., '\n'] && long.TryParse(text, CultureInfo.InvariantCulture, out long offset) ? offset : null;
     }
 
     /// <summary>Returns when the offset is durable.</summary>
     /// <exception cref="IOException">The device fails.</exception>
     public static void Write(IStorage storage, LogFolder folder, long offset) =>
-        storage.ReplaceAllText(folder.File(FileName), string.Create(CultureInfo.InvariantCulture, $"{offset}\n"), flush: true);
+        storage.ReplaceAllText(folder.File(LogFiles.CleaningLimit.Name), string.Create(CultureInfo.InvariantCulture, $"{offset}\n"), flush: true);
 }

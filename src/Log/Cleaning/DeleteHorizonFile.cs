@@ -1,4 +1,5 @@
 using System.Globalization;
+using Compat.Log.Files;
 using Compat.Log.Segments;
 using Compat.Platform.Files;
 
@@ -7,14 +8,13 @@ namespace Compat.Log.Cleaning;
 /// <summary>Stores a <see cref="TombstoneHold.Remainder"/>. Without the file, an idle log would keep its tombstones after a restart.</summary>
 internal static class DeleteHorizonFile
 {
-    private const string FileName = "delete-horizon";
     private const string Expired = "expired";
 
     /// <summary>Null if the file is missing.</summary>
     /// <exception cref="IOException">The device fails.</exception>
     public static TombstoneHold.Remainder? Read(IStorage storage, LogFolder folder)
     {
-        if (storage.ReadAllText(folder.File(FileName))?.Split(' ') is not { } words)
+        if (storage.ReadAllText(folder.File(LogFiles.DeleteHorizon.Name))?.Split(' ') is not { } words)
         {
             return null;
         }
@@ -26,7 +26,7 @@ internal static class DeleteHorizonFile
 
     /// <summary>Creates an empty file, which reads as an unknown remainder.</summary>
     /// <exception cref="IOException">The device fails.</exception>
-    public static void WriteUnknown(IStorage storage, LogFolder folder) => storage.WriteAllBytes(folder.File(FileName), [], flush: false);
+    public static void WriteUnknown(IStorage storage, LogFolder folder) => storage.WriteAllBytes(folder.File(LogFiles.DeleteHorizon.Name), [], flush: false);
 
     /// <summary>Replaces the file, or deletes it if nothing remains.</summary>
     /// <exception cref="IOException">The device fails.</exception>
@@ -34,11 +34,11 @@ internal static class DeleteHorizonFile
     {
         if (remainder is null)
         {
-            storage.DeleteFile(folder.File(FileName));
+            storage.DeleteFile(folder.File(LogFiles.DeleteHorizon.Name));
             return;
         }
 
         string horizon = remainder.HorizonMs.ToString(CultureInfo.InvariantCulture);
-        storage.ReplaceAllText(folder.File(FileName), remainder.HasExpired ? $"{horizon} {Expired}" : horizon, flush: false);
+        storage.ReplaceAllText(folder.File(LogFiles.DeleteHorizon.Name), remainder.HasExpired ? $"{horizon} {Expired}" : horizon, flush: false);
     }
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Compat.Log.Files;
 using Compat.Log.Segments;
 using Compat.Platform.Files;
 
@@ -10,8 +11,6 @@ namespace Compat.Log.Damage;
 /// </summary>
 internal static class LostEndsFile
 {
-    public const string FileName = "lost-ends";
-
     /// <summary>The number of losses that are kept. The oldest one goes first.</summary>
     public const int MaxCount = 100;
 
@@ -26,7 +25,7 @@ internal static class LostEndsFile
     public static List<LostOffsets> Read(IStorage storage, LogFolder folder)
     {
         List<LostOffsets> ends = [];
-        foreach (string line in storage.ReadAllText(folder.File(FileName))?.Split('\n') ?? [])
+        foreach (string line in storage.ReadAllText(folder.File(LogFiles.LostEnds.Name))?.Split('\n') ?? [])
         {
             if (line.Split(' ') is [var first, var limit, var kind]
                 && long.TryParse(first, CultureInfo.InvariantCulture, out long from) && long.TryParse(limit, CultureInfo.InvariantCulture, out long to))
@@ -44,6 +43,6 @@ internal static class LostEndsFile
     {
         IEnumerable<string> lines = ends.TakeLast(MaxCount)
             .Select(end => string.Create(CultureInfo.InvariantCulture, $"{end.From} {end.To} {(end.IsCertain ? Certain : Uncertain)}\n"));
-        storage.ReplaceAllText(folder.File(FileName), string.Concat(lines), flush: true);
+        storage.ReplaceAllText(folder.File(LogFiles.LostEnds.Name), string.Concat(lines), flush: true);
     }
 }

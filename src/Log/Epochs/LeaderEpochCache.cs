@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using Compat.Log.Checkpoints;
+using Compat.Log.Files;
 using Compat.Log.Segments;
 using Compat.Platform.Files;
 
@@ -17,8 +18,6 @@ namespace Compat.Log.Epochs;
 /// </remarks>
 internal sealed class LeaderEpochCache(IStorage storage, LogFolder folder)
 {
-    public const string FileName = "leader-epoch-checkpoint";
-
     private EpochEntry[] _entries = [];
     private EpochEntry[]? _written;
     private bool _isDurable;
@@ -43,7 +42,7 @@ internal sealed class LeaderEpochCache(IStorage storage, LogFolder folder)
     /// <param name="isDurable">Whether the file is known to be on the device.</param>
     public void Load(bool isDurable)
     {
-        string path = folder.File(FileName);
+        string path = folder.File(LogFiles.Epochs.Name);
         foreach (EpochEntry entry in CheckpointFile.Read(storage, path, ParseLine) ?? [])
         {
             Assign(entry.Epoch, entry.StartOffset);
@@ -190,7 +189,7 @@ internal sealed class LeaderEpochCache(IStorage storage, LogFolder folder)
         using Lock.Scope file = FileLock.EnterScope();
         if (_hasReplacement)
         {
-            batch.AddFile(folder.File(FileName) + StorageText.TemporarySuffix);
+            batch.AddFile(folder.File(LogFiles.Epochs.Name) + StorageText.TemporarySuffix);
             return true;
         }
 
@@ -199,7 +198,7 @@ internal sealed class LeaderEpochCache(IStorage storage, LogFolder folder)
             return false;
         }
 
-        batch.AddFile(folder.File(FileName));
+        batch.AddFile(folder.File(LogFiles.Epochs.Name));
         return true;
     }
 
@@ -213,7 +212,7 @@ internal sealed class LeaderEpochCache(IStorage storage, LogFolder folder)
             return false;
         }
 
-        storage.PutReplacementInPlace(folder.File(FileName));
+        storage.PutReplacementInPlace(folder.File(LogFiles.Epochs.Name));
         _hasReplacement = false;
         return true;
     }
@@ -227,7 +226,7 @@ internal sealed class LeaderEpochCache(IStorage storage, LogFolder folder)
             return;
         }
 
-        string path = folder.File(FileName);
+        string path = folder.File(LogFiles.Epochs.Name);
         byte[] bytes = Encoding.UTF8.GetBytes(CheckpointFile.Text(entries, FormatLine));
         if (_written is null)
         {

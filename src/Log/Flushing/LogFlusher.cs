@@ -1,5 +1,6 @@
 using Compat.Log.Checkpoints;
 using Compat.Log.Epochs;
+using Compat.Log.Files;
 using Compat.Log.Producers;
 using Compat.Log.Segments;
 using Compat.Platform.Files;
@@ -151,7 +152,7 @@ internal sealed class LogFlusher(
             files.ForEach(file => file());
             if (withTopicId && (newest > _namesFlushedUpTo || cuts != _cutsOfNames))
             {
-                batch.AddFile(folder.File(PartitionMetadataFile.FileName));
+                batch.AddFile(folder.File(LogFiles.TopicId.Name));
             }
         }
         catch (Exception exception) when (exception is (IOException and not StorageFullException) or UnauthorizedAccessException)
@@ -297,7 +298,7 @@ internal sealed class LogFlusher(
         bool hasNewNames = newest > _namesFlushedUpTo;
         if (hasNewNames && !isReadWhole)
         {
-            files.Add(() => context.Storage.FlushFile(folder.File(PartitionMetadataFile.FileName)));
+            files.Add(() => context.Storage.FlushFile(folder.File(LogFiles.TopicId.Name)));
         }
 
         Run(files);

@@ -1,5 +1,6 @@
 using Compat.Log.Checkpoints;
 using Compat.Log.Epochs;
+using Compat.Log.Files;
 using Compat.Log.Segments;
 using Compat.Platform.Files;
 
@@ -11,7 +12,7 @@ internal static class UnconfirmedFiles
     /// <summary>Writes them again. Recovery rebuilds the indexes, and other files get their names only after a flush.</summary>
     public static void Rewrite(IStorage storage, LogFolder folder)
     {
-        storage.Rewrite(folder.File(PartitionMetadataFile.FileName));
-        storage.Rewrite(folder.File(LeaderEpochCache.FileName));
+        storage.Rewrite(folder.File(LogFiles.TopicId.Name));
+        storage.Rewrite(folder.File(LogFiles.Epochs.Name));
     }
 }

@@ -1,5 +1,4 @@
-using Compat.Log.Checkpoints;
-using Compat.Log.Cleaning;
+using Compat.Log.Files;
 using Compat.Log.Segments;
 using Compat.Platform.Files;
 
@@ -115,15 +114,9 @@ internal sealed class LogDirectoryContent(IStorage storage, LogFolder folder)
             }
         }
 
-        IEnumerable<string> deleted = NamesWith(LogFileNames.DeletedSuffix).Where(name => name is not (CleaningLimitFile.FileName or StartOffsetCopy.FileName));
-        foreach (string name in (string[])[.. NamesWith(LogFileNames.CleanedSuffix), .. deleted, .. NamesWith(".tmp")])
+        foreach (string name in (string[])[.. _files.Keys.Where(name => !LogFiles.IsKept(name))])
         {
             Delete(name);
-        }
-
-        if (Has(CleaningLimitFile.UntrustedFileName))
-        {
-            Delete(CleaningLimitFile.UntrustedFileName);
         }
     }
 

@@ -1,4 +1,5 @@
 using Compat.Log.Damage;
+using Compat.Log.Files;
 using Compat.Log.Segments;
 using Compat.Wire.Records;
 
@@ -17,7 +18,7 @@ internal sealed partial class LogLoader
 
     private void ReadLostEnds(LogDirectoryContent content)
     {
-        if (content.Has(LostEndsFile.FileName))
+        if (content.Has(LogFiles.LostEnds.Name))
         {
             LostEnds = LostEndsFile.Read(context.Storage, folder);
         }

@@ -4,6 +4,7 @@ using Compat.Log.Cleaning;
 using Compat.Log.Configuration;
 using Compat.Log.Damage;
 using Compat.Log.Epochs;
+using Compat.Log.Files;
 using Compat.Log.Flushing;
 using Compat.Log.Producers;
 using Compat.Log.Segments;
@@ -105,7 +106,7 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
     {
         LogDirectoryContent content = LogDirectoryContent.Read(context.Storage, folder);
         _missingSegments = content.MissingSegments;
-        _lacksTopicId = !content.Has(PartitionMetadataFile.FileName);
+        _lacksTopicId = !content.Has(LogFiles.TopicId.Name);
         ReadLostEnds(content);
         foreach (long offset in content.OffsetsOf(LogFileNames.LogSuffix))
         {
@@ -117,12 +118,12 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
             Snapshots.Add(offset);
         }
 
-        if (content.Has(StartOffsetCopy.FileName))
+        if (content.Has(LogFiles.StartOffset.Name))
         {
             StartCopy.Load();
         }
 
-        if (content.Has(LeaderEpochCache.FileName))
+        if (content.Has(LogFiles.Epochs.Name))
         {
             Epochs.Load(isDurable: options.IsDurable);
         }
@@ -132,8 +133,8 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
             return options.TopicId;
         }
 
-        Uuid found = content.Has(PartitionMetadataFile.FileName)
-            ? PartitionMetadataFile.Read(context.Storage, folder.File(PartitionMetadataFile.FileName))
+        Uuid found = content.Has(LogFiles.TopicId.Name)
+            ? PartitionMetadataFile.Read(context.Storage, folder.File(LogFiles.TopicId.Name))
             : Uuid.Zero;
         if (found != Uuid.Zero)
         {
@@ -148,7 +149,7 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
     {
         if (options.TopicId != Uuid.Zero)
         {
-            PartitionMetadataFile.Write(context.Storage, folder.File(PartitionMetadataFile.FileName), options.TopicId);
+            PartitionMetadataFile.Write(context.Storage, folder.File(LogFiles.TopicId.Name), options.TopicId);
         }
     }
 

@@ -1,4 +1,5 @@
 using Compat.Log.Checkpoints;
+using Compat.Log.Files;
 using Compat.Log.Segments;
 using Compat.Platform.Files;
 using Compat.Wire.Records;
@@ -12,7 +13,7 @@ internal static class LostTopicId
     /// <exception cref="IOException">The device fails.</exception>
     public static int? FindLeaderEpoch(IStorage storage, string directory)
     {
-        if (!storage.FileExists(Path.Combine(directory, PartitionMetadataFile.FileName)))
+        if (!storage.FileExists(Path.Combine(directory, LogFiles.TopicId.Name)))
         {
             return null;
         }

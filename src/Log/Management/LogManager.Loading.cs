@@ -1,5 +1,6 @@
 using Compat.Log.Checkpoints;
 using Compat.Log.Configuration;
+using Compat.Log.Files;
 using Compat.Log.Loading;
 using Compat.Platform.Files;
 using Compat.Wire;
@@ -149,7 +150,7 @@ public sealed partial class LogManager
         string aside = directory.AsidePathOf(partition);
         try
         {
-            _context.Storage.MoveAside(path, aside, PartitionMetadataFile.FileName);
+            _context.Storage.MoveAside(path, aside, LogFiles.TopicId.Name);
         }
         catch (Exception exception) when (IsFailure(exception))
         {
@@ -223,7 +224,7 @@ public sealed partial class LogManager
     private FoundLog Found(LogDirectory directory, TopicPartition partition, bool isDuplicate)
     {
         string path = directory.PathOfLog(partition);
-        Uuid topicId = PartitionMetadataFile.Read(_context.Storage, Path.Combine(path, PartitionMetadataFile.FileName));
+        Uuid topicId = PartitionMetadataFile.Read(_context.Storage, Path.Combine(path, LogFiles.TopicId.Name));
         return new FoundLog(partition, topicId, isDuplicate ? directory.DirectoryId : Uuid.Zero)
         {
             LeaderEpochWithoutId = topicId == Uuid.Zero ? LostTopicId.FindLeaderEpoch(_context.Storage, path) : null,
@@ -269,7 +270,7 @@ public sealed partial class LogManager
     {
         directory.HasUnflushedRemoval = true;
         string aside = directory.AsidePathOf(partition);
-        _context.Storage.MoveAside(directory.PathOfLog(partition), aside, PartitionMetadataFile.FileName);
+        _context.Storage.MoveAside(directory.PathOfLog(partition), aside, LogFiles.TopicId.Name);
         _context.DeleteLater(TimeSpan.Zero, aside);
     }
 

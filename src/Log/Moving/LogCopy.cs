@@ -1,5 +1,6 @@
 using System.Buffers;
 using Compat.Log.Checkpoints;
+using Compat.Log.Files;
 using Compat.Log.Segments;
 using Compat.Platform.Files;
 
@@ -120,7 +121,7 @@ internal sealed class LogCopy(IStorage storage, PartitionLog log, string path)
         storage.CreateDirectory(Path);
 
         // Apache Kafka does not start without this file.
-        CopyFile(PartitionMetadataFile.FileName);
+        CopyFile(LogFiles.TopicId.Name);
     }
 
     /// <summary>Deletes the copy; the next piece would restart it.</summary>
@@ -220,7 +221,7 @@ internal sealed class LogCopy(IStorage storage, PartitionLog log, string path)
     {
         string firstProducers = LogFileNames.Name(log.Segments.First.BaseOffset, LogFileNames.ProducerSnapshotSuffix);
         HashSet<string> copied = [.. storage.List(Path).Select(entry => entry.Name)];
-        HashSet<string> wanted = [.. storage.List(log.DirectoryPath).Where(entry => !entry.IsDirectory && !IsTemporary(entry.Name)).Select(entry => entry.Name)];
+        HashSet<string> wanted = [.. storage.List(log.DirectoryPath).Where(entry => !entry.IsDirectory && LogFiles.IsMoved(entry.Name)).Select(entry => entry.Name)];
         foreach (string name in copied.Except(wanted))
         {
             storage.DeleteFile(System.IO.Path.Combine(Path, name));
@@ -275,11 +276,6 @@ internal sealed class LogCopy(IStorage storage, PartitionLog log, string path)
 
     private static readonly string[] SideFiles =
         [.. LogFileNames.SegmentSuffixes.Where(kind => kind != LogFileNames.LogSuffix), LogFileNames.ProducerSnapshotSuffix];
-
-    private static bool IsTemporary(string name) =>
-        (name.EndsWith(LogFileNames.DeletedSuffix, StringComparison.Ordinal) && name != StartOffsetCopy.FileName)
-        || name.EndsWith(LogFileNames.CleanedSuffix, StringComparison.Ordinal)
-        || name.EndsWith(LogFileNames.SwapSuffix, StringComparison.Ordinal) || name.EndsWith(StorageText.TemporarySuffix, StringComparison.Ordinal);
 
     private sealed class CopiedSegment
     {

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Compat.Log.Checkpoints;
 using Compat.Log.Configuration;
+using Compat.Log.Files;
 using Compat.Platform.Files;
 using Compat.Wire;
 
@@ -188,7 +189,7 @@ public sealed class LogMover
         }
 
         LogMessages.DirectoryLeftAlone(_context.Logger, directory.Path, name);
-        Uuid topicId = PartitionMetadataFile.Read(_context.Storage, Path.Combine(path, PartitionMetadataFile.FileName));
+        Uuid topicId = PartitionMetadataFile.Read(_context.Storage, Path.Combine(path, LogFiles.TopicId.Name));
         if (configOf(new FoundLog(partition, topicId, directory.DirectoryId)) is not null)
         {
             _copiesWithoutLog[partition] = new CopyWithoutLog(path, topicId);

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Compat.Log.Configuration;
+using Compat.Log.Files;
 using Compat.Log.Segments;
 using Compat.Platform.Files;
 
@@ -10,7 +11,6 @@ namespace Compat.Log;
 internal sealed class LogRetention(LogContext context, LogFolder folder)
 {
     // Releases up to 0.10.0 stored the time of loading in this file of each replica.
-    private const string LoadedFile = "loaded-at";
     private const long NotRead = -1;
 
     private long _loadedMs = NotRead;
@@ -120,7 +120,7 @@ internal sealed class LogRetention(LogContext context, LogFolder folder)
     {
         if (_loadedMs == NotRead)
         {
-            string? text = context.Storage.ReadAllText(folder.File(LoadedFile));
+            string? text = context.Storage.ReadAllText(folder.File(LogFiles.LoadedAt.Name));
             _loadedMs = long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long ms) ? ms : 0;
         }
 

@@ -1,4 +1,5 @@
 using Compat.Log.Checkpoints;
+using Compat.Log.Files;
 using Compat.Log.Loading;
 using Compat.Log.Segments;
 using Compat.Platform.Files;
@@ -44,10 +45,10 @@ public static class StoredLogs
                 segments.Add(new FrozenSegment(storage, folder.File(name), offset, (int)Math.Min(content.LengthOf(name), int.MaxValue)));
             }
 
-            long copiedStart = content.Has(StartOffsetCopy.FileName) ? new StartOffsetCopy(storage, folder).Load() : 0;
+            long copiedStart = content.Has(LogFiles.StartOffset.Name) ? new StartOffsetCopy(storage, folder).Load() : 0;
             long start = Math.Max(Math.Max(starts.GetValueOrDefault(partition), copiedStart), offsets.Count > 0 ? offsets[0] : 0);
             hasStartCopies |= copiedStart > 0;
-            Uuid topicId = PartitionMetadataFile.Read(storage, folder.File(PartitionMetadataFile.FileName));
+            Uuid topicId = PartitionMetadataFile.Read(storage, folder.File(LogFiles.TopicId.Name));
 
             // Compaction may have removed the last batches before an empty segment.
             long end = ends.GetValueOrDefault(partition);

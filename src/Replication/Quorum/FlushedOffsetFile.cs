@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Compat.Log.Files;
 using Compat.Platform.Files;
 
 namespace Compat.Replication.Quorum;
@@ -10,8 +11,6 @@ namespace Compat.Replication.Quorum;
 /// </summary>
 internal sealed class FlushedOffsetFile
 {
-    public const string FileName = "flushed-offset";
-
     /// <summary>Writing fewer records again costs less than storing the offset after every flush.</summary>
     internal const int MinStep = 1_000;
 
@@ -22,7 +21,7 @@ internal sealed class FlushedOffsetFile
     public FlushedOffsetFile(IStorage storage, string directory)
     {
         _storage = storage;
-        _path = Path.Combine(directory, FileName);
+        _path = Path.Combine(directory, LogFiles.FlushedOffset.Name);
         string? text = storage.FileExists(_path) ? storage.ReadAllText(_path) : null;
         Offset = text is [.., '\n'] && long.TryParse(text, CultureInfo.InvariantCulture, out long offset) ? offset : 0;
     }

@@ -1,4 +1,5 @@
 using Compat.Log.Cleaning;
+using Compat.Log.Files;
 using Compat.Log.Segments;
 using Compat.Platform.Files;
 
@@ -16,7 +17,7 @@ public sealed class CleaningLimitTests
         _fixture = _cleaning.Fixture;
     }
 
-    private string LimitPath => Path.Combine(_fixture.Directory, CleaningLimitFile.FileName);
+    private string LimitPath => Path.Combine(_fixture.Directory, LogFiles.CleaningLimit.Name);
 
     [Theory]
     [InlineData(true)]
@@ -106,7 +107,7 @@ public sealed class CleaningLimitTests
     public void A_full_disk_does_not_keep_a_new_log_from_rolling()
     {
         _cleaning.Append(("a", "kept"));
-        _cleaning.Storage.Fault = (_, path) => path.Contains(CleaningLimitFile.FileName + ".tmp", StringComparison.Ordinal) ? new StorageFullException("full") : null;
+        _cleaning.Storage.Fault = (_, path) => path.Contains(LogFiles.CleaningLimit.Name + ".tmp", StringComparison.Ordinal) ? new StorageFullException("full") : null;
 
         _cleaning.Roll();
 

@@ -1,4 +1,5 @@
 using Compat.Log.Checkpoints;
+using Compat.Log.Files;
 using Compat.Platform.Files;
 using Microsoft.Extensions.Time.Testing;
 
@@ -28,7 +29,7 @@ public class WindowsStorageTests
         open.Write([1, 2], 0);
         Assert.Throws<IOException>(() => _rules.Rename(At("t-0"), At("t-0.a-delete")));
 
-        _storage.MoveAside(At("t-0"), At("t-0.a-delete"), PartitionMetadataFile.FileName);
+        _storage.MoveAside(At("t-0"), At("t-0.a-delete"), LogFiles.TopicId.Name);
 
         Assert.False(_storage.DirectoryExists(At("t-0")));
         Assert.Equal(["0.log", "remainder"], _storage.List(At("t-0.a-delete")).Select(entry => entry.Name).Order());
@@ -53,7 +54,7 @@ public class WindowsStorageTests
             IStorageFile open = rules.Open(At("t-0/0.log"), StorageOpenMode.Existing);
             try
             {
-                new WindowsStorage(rules, rules.Wait).MoveAside(At("t-0"), At("t-0.a-delete"), PartitionMetadataFile.FileName);
+                new WindowsStorage(rules, rules.Wait).MoveAside(At("t-0"), At("t-0.a-delete"), LogFiles.TopicId.Name);
                 Assert.InRange(change, 7, 20);
                 break;
             }
