@@ -23,18 +23,6 @@ public sealed partial class PartitionLog
         set => Volatile.Write(ref field, value);
     }
 
-    /// <summary>What the log lacked when it was opened.</summary>
-    internal LogLoss LossAtOpen { get; }
-
-    /// <summary>Whether no segment existed when the log was opened. Only the metadata can tell a new log from a lost one.</summary>
-    internal bool IsNew { get; }
-
-    /// <summary>The end offset that the checkpoints had for a log whose directory was missing; otherwise 0.</summary>
-    internal long FormerEndOffset { get; set; }
-
-    /// <summary>Whether the log is new although its log directory shows that it has existed. A crash can also precede a log's creation.</summary>
-    internal bool HasLostFiles { get; set; }
-
     /// <summary>
     /// Reports that a read has failed. A concurrent truncation can cause that too, so only <see cref="HasDamage"/> is proof. Later reads verify
     /// the suspected segments again.

@@ -109,7 +109,7 @@ public sealed partial class PartitionLog
             return [];
         }
 
-        return FormerEndOffset > 0 ? [new LostOffsets(0, LostOffsets.UnknownEnd), .. _lostEnds] : _lostEnds;
+        return LoadReport.FormerEndOffset > 0 ? [new LostOffsets(0, LostOffsets.UnknownEnd), .. _lostEnds] : _lostEnds;
     }
 
     // Yields each intact batch, and null for each damaged range. HasDamage applies the same checks, so it confirms what is reported here.

@@ -23,9 +23,6 @@ public sealed partial class PartitionLog
     /// <summary>Whether the checkpoint of start offsets needs an entry for this log.</summary>
     internal bool NeedsStartCheckpoint => !_isStartWithdrawn && (_keepsStartCheckpoint || LogStartOffset > FirstSegmentOffset);
 
-    /// <summary>Whether the checkpoint may have lost this log's start offset before the log was opened.</summary>
-    internal bool WasStartInDoubt { get; }
-
     // As with the checkpoint, the deleted records must be durable first.
     private bool NeedsStartCopy => NeedsStartCheckpoint && LogStartOffset > _startCopy.Offset && RecoveryPoint >= LogStartOffset;
 

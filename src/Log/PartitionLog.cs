@@ -66,8 +66,7 @@ public sealed partial class PartitionLog
         _retention = new LogRetention(context, folder);
         TopicPartition = options.TopicPartition;
         TopicId = loaded.TopicId;
-        LossAtOpen = loaded.Loss;
-        IsNew = loaded.IsNew;
+        LoadReport = loaded.Report;
         _holes = [.. loaded.Holes];
         _lostEnds = [.. loaded.LostEnds];
         _config = options.Config;
@@ -78,7 +77,6 @@ public sealed partial class PartitionLog
         _segments = new SegmentList(loaded.Segments);
         _logStartOffset = loaded.LogStartOffset;
         _startCopy = loaded.StartCopy;
-        WasStartInDoubt = loaded.IsStartInDoubt;
 
         // A killed process leaves its removals of segments and its checkpoint unflushed, so a power cut can still undo this start offset.
         _storedStartOffset = options.IsDurable ? _logStartOffset : 0;
@@ -111,6 +109,9 @@ public sealed partial class PartitionLog
 
     /// <summary>The topic's id; zero if the directory does not record it.</summary>
     public Uuid TopicId { get; private set; }
+
+    /// <summary>What was found when the log was opened.</summary>
+    internal LoadReport LoadReport { get; }
 
     /// <summary>The directory, which is moved aside when the log is deleted.</summary>
     public string DirectoryPath => _folder.Path;

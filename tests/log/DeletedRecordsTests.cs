@@ -232,7 +232,7 @@ public sealed class DeletedRecordsTests : IDisposable
         _log.Flush();
         _manager.WriteRecoveryPoints();
 
-        AfterEachPowerCut(log => Assert.Equal((LogLoss.None, Deleted), (log.LossAtOpen, log.LogStartOffset)));
+        AfterEachPowerCut(log => Assert.Equal((LogLoss.None, Deleted), (log.LoadReport.Loss, log.LogStartOffset)));
     }
 
     private static StorageFullException? RefuseStartOffsets(StorageOperation operation, string path) =>

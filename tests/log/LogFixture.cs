@@ -97,7 +97,7 @@ internal sealed class LogFixture
         TopicPartition = Partition,
         TopicId = TopicId,
         Config = Config,
-        IsClean = isClean,
+        LastStop = isClean ? LastStop.Flushed : LastStop.Crash,
         RecoveryPoint = recoveryPoint,
         LogStartOffset = logStartOffset,
     });

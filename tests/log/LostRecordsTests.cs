@@ -35,7 +35,7 @@ public sealed class LostRecordsTests
 
         Reopen(isClean, () => { });
 
-        Assert.Equal(LogLoss.None, Log.LossAtOpen);
+        Assert.Equal(LogLoss.None, Log.LoadReport.Loss);
         Assert.Empty(_fixture.Logger.Lines);
     }
 
@@ -52,7 +52,7 @@ public sealed class LostRecordsTests
     {
         Reopen(isClean, () => Delete(segment, withIndexes));
 
-        Assert.Equal(isHole ? LogLoss.Middle : LogLoss.End, Log.LossAtOpen);
+        Assert.Equal(isHole ? LogLoss.Middle : LogLoss.End, Log.LoadReport.Loss);
         Assert.Contains(_fixture.Logger.Lines, line => line.Contains("topic-0", StringComparison.Ordinal) && line.Contains(offsets, StringComparison.Ordinal));
         Assert.Equal(End - PerSegment, _fixture.ReadAll(Log.LogStartOffset).Count);
     }
@@ -94,7 +94,7 @@ public sealed class LostRecordsTests
 
         _fixture.Crash();
 
-        Assert.Equal(LogLoss.Middle, Log.LossAtOpen);
+        Assert.Equal(LogLoss.Middle, Log.LoadReport.Loss);
         Assert.Contains(_fixture.Logger.Lines, line => line.Contains("offsets 0 to 19", StringComparison.Ordinal));
     }
 
@@ -103,7 +103,7 @@ public sealed class LostRecordsTests
     {
         _fixture.Crash(damage: storage => storage.DeleteFile(PathOf(20)));
 
-        Assert.Equal(LogLoss.End, Log.LossAtOpen);
+        Assert.Equal(LogLoss.End, Log.LoadReport.Loss);
         Assert.Contains("from 20 on", Assert.Single(_fixture.Logger.Lines), StringComparison.Ordinal);
     }
 
@@ -123,7 +123,7 @@ public sealed class LostRecordsTests
             Exception? failure = Xunit.Record.Exception(fixture.Log.Roll);
 
             Assert.True(failure is null || storage.IsKilled, $"{failure}");
-            Assert.Equal(LogLoss.None, new LogFixture(disk.AfterKill(), isClean: false).Log.LossAtOpen);
+            Assert.Equal(LogLoss.None, new LogFixture(disk.AfterKill(), isClean: false).Log.LoadReport.Loss);
         }
         while (storage.IsKilled);
 
@@ -135,7 +135,7 @@ public sealed class LostRecordsTests
     {
         _fixture.Crash(End, damage: storage => storage.Rename(PathOf(0), PathOf(0) + LogFileNames.DeletedSuffix));
 
-        Assert.Equal((LogLoss.None, 10), (Log.LossAtOpen, Log.LogStartOffset));
+        Assert.Equal((LogLoss.None, 10), (Log.LoadReport.Loss, Log.LogStartOffset));
         Assert.Empty(_fixture.Logger.Lines);
     }
 
@@ -160,7 +160,7 @@ public sealed class LostRecordsTests
 
         cleaning.Fixture.Reopen(isClean, recoveryPoint: 3, logStartOffset: 0);
 
-        Assert.Equal(LogLoss.Middle, cleaning.Log.LossAtOpen);
+        Assert.Equal(LogLoss.Middle, cleaning.Log.LoadReport.Loss);
     }
 
     [Fact]
@@ -173,7 +173,7 @@ public sealed class LostRecordsTests
             storage.Rename(PathOf(0), $"{PathOf(0)}.1{LogFileNames.DeletedSuffix}");
         });
 
-        Assert.Equal((LogLoss.None, 10), (Log.LossAtOpen, Log.LogStartOffset));
+        Assert.Equal((LogLoss.None, 10), (Log.LoadReport.Loss, Log.LogStartOffset));
     }
 
     [Theory]
@@ -187,7 +187,7 @@ public sealed class LostRecordsTests
             file.Truncate((4 * _batchBytes) + bytesIntoBatch);
         });
 
-        Assert.Equal((LogLoss.Middle, End), (Log.LossAtOpen, Log.LogEndOffset));
+        Assert.Equal((LogLoss.Middle, End), (Log.LoadReport.Loss, Log.LogEndOffset));
         Assert.Contains(_fixture.Logger.Lines, line => line.Contains("offsets 14 to 19", StringComparison.Ordinal));
     }
 
@@ -200,7 +200,7 @@ public sealed class LostRecordsTests
 
         _fixture.Crash(recoveryPoint);
 
-        Assert.Equal((expectedEnd, isHole ? LogLoss.Middle : LogLoss.End), (Log.LogEndOffset, Log.LossAtOpen));
+        Assert.Equal((expectedEnd, isHole ? LogLoss.Middle : LogLoss.End), (Log.LogEndOffset, Log.LoadReport.Loss));
         Assert.Equal(isHole ? 5 : 0, _fixture.ReadAll(Math.Min(25, Log.LogEndOffset)).Count);
     }
 
@@ -229,7 +229,7 @@ public sealed class LostRecordsTests
     {
         Reopen(isClean, () => Flip(20, batch: 9, position));
 
-        Assert.Equal((End - 1, LogLoss.End), (Log.LogEndOffset, Log.LossAtOpen));
+        Assert.Equal((End - 1, LogLoss.End), (Log.LogEndOffset, Log.LoadReport.Loss));
     }
 
     [Theory]
@@ -274,7 +274,7 @@ public sealed class LostRecordsTests
 
         fixture.Reopen(isClean: true, recoveryPoint: 2, logStartOffset: 0);
 
-        Assert.Equal(isLost ? LogLoss.Middle : LogLoss.None, fixture.Log.LossAtOpen);
+        Assert.Equal(isLost ? LogLoss.Middle : LogLoss.None, fixture.Log.LoadReport.Loss);
     }
 
     [Theory]

@@ -116,7 +116,7 @@ public class PinnedSegmentTests
     private PartitionLog Open(IStorage storage)
     {
         var context = new LogContext(storage, _time, new Random(1), NullLogger.Instance) { Flushes = new QueuedFlushes() };
-        var options = new LogLoadOptions { TopicPartition = LogFixture.Partition, TopicId = LogFixture.TopicId, Config = LogConfig.Default, IsClean = false };
+        var options = new LogLoadOptions { TopicPartition = LogFixture.Partition, TopicId = LogFixture.TopicId, Config = LogConfig.Default };
         return PartitionLog.Open(context, Folder, options);
     }
 }

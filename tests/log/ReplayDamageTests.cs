@@ -180,7 +180,7 @@ public sealed class ReplayDamageTests
         TopicPartition = new TopicPartition("_schemas", 0),
         TopicId = LogFixture.TopicId,
         Config = _fixture.Config,
-        IsClean = isClean,
+        LastStop = isClean ? LastStop.Flushed : LastStop.Crash,
         RecoveryPoint = recoveryPoint,
     });
 }

@@ -248,7 +248,7 @@ public sealed class StartOffsetDamageTests : IDisposable
         Assert.Equal(Records, other.LogEndOffset);
         int warnings = logger.Lines.Count(line => line.Contains("log-start-offset-checkpoint is damaged", StringComparison.Ordinal));
         Assert.InRange(warnings, 0, 1);
-        return new Found(log.LogStartOffset, other.LogStartOffset, log.LossAtOpen, warnings == 1);
+        return new Found(log.LogStartOffset, other.LogStartOffset, log.LoadReport.Loss, warnings == 1);
     }
 
     private LogManager Open(IStorage storage, ListLogger logger)

@@ -1,4 +1,5 @@
 using Compat.Log.Checkpoints;
+using Compat.Log.Loading;
 using Compat.Log.Segments;
 using Compat.Platform.Files;
 using Compat.Wire;
@@ -59,8 +60,13 @@ public sealed partial class LogDirectory : IDisposable
     /// <summary>The broker epoch of the last clean shutdown, or null.</summary>
     public long? CleanShutdownEpoch { get; private set; }
 
-    /// <summary>Whether the last shutdown was clean but left the logs unflushed.</summary>
-    internal bool WasLeftUnflushed => _restart is not null;
+    /// <summary>How the last process has left the logs.</summary>
+    internal LastStop LastStop => (WasCleanlyShutDown, _restart) switch
+    {
+        (false, _) => LastStop.Crash,
+        (true, null) => LastStop.Flushed,
+        _ => LastStop.Unflushed,
+    };
 
     /// <summary>Whether a log was moved aside and the directory not yet flushed, so that a power loss could bring the log back.</summary>
     internal bool HasUnflushedRemoval { get; set; }

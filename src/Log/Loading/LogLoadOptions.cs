@@ -37,29 +37,32 @@ public sealed record LogLoadOptions
     /// <summary>The offset that compaction has reached; null if it has never run on this log.</summary>
     public long? CleanedOffset { get; init; }
 
-    /// <summary>Whether the log was closed cleanly, so that it needs no recovery.</summary>
-    public bool IsClean { get; init; }
+    /// <summary>The highest offset that the checkpoints of the log directory had for the partition; 0 for none.</summary>
+    internal long CheckpointedEnd { get; init; }
 
-    /// <summary>Whether the clean close made no flush, so that <see cref="RecoveryPoint"/> still applies.</summary>
-    public bool IsLeftUnflushed { get; init; }
+    /// <summary>Whether the log directory shows that the missing folder has existed.</summary>
+    internal bool MustHaveExisted { get; init; }
 
-    /// <summary>Whether the last close flushed all of the log.</summary>
-    internal bool IsDurable => IsClean && !IsLeftUnflushed;
+    /// <summary>How the last process has left the log.</summary>
+    public LastStop LastStop { get; init; }
+
+    /// <summary>Whether the batches above the recovery point must be read.</summary>
+    internal bool NeedsRecovery => LastStop == LastStop.Crash || IsReadWhole;
+
+    /// <summary>Whether the last close flushed all of the log, with the files that a log that is read whole leaves unflushed.</summary>
+    internal bool IsDurable => LastStop == LastStop.Flushed && !IsReadWhole;
 
     /// <summary>The offset below which a log that is read whole is known to be flushed, or 0. It only limits what recovery writes again.</summary>
     internal long FlushedOffset { get; init; }
 
     /// <summary>The offset from which the files may have bytes that a failed flush has left only in memory.</summary>
-    internal long ConfirmedOffset => IsDurable || IsKnownFlushed ? long.MaxValue : Math.Max(RecoveryPoint, FlushedOffset);
+    internal long ConfirmedOffset => LastStop == LastStop.Flushed ? long.MaxValue : Math.Max(RecoveryPoint, FlushedOffset);
 
     /// <summary>
     /// Whether corruption that is followed by valid records fails the load. Otherwise those records are moved aside.
     /// They are moved aside in any case if each notes that the corrupt part was still unflushed at its append.
     /// </summary>
     public bool IsDamageRefused { get; init; }
-
-    /// <summary>Whether a log that is read whole was closed cleanly. An invalid end is then damage, and no incomplete write.</summary>
-    internal bool IsKnownFlushed { get; init; }
 
     /// <summary>
     /// Whether every start reads the whole log and knows the topic id. A flush then covers only the records, because everything else is rebuilt from them.

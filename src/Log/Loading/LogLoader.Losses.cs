@@ -9,17 +9,18 @@ internal sealed partial class LogLoader
 {
     private List<long> _missingSegments = [];
     private bool _lacksTopicId;
+    private LogLoss _loss;
+    private bool _isNew;
+    private bool _isStartInDoubt;
 
-    /// <summary>What the log lacks.</summary>
-    public LogLoss Loss { get; private set; }
+    public LoadReport Report => new(
+        _loss,
+        _isNew,
+        _isStartInDoubt,
+        FormerEndOffset: options.IsNew ? options.CheckpointedEnd : 0,
+        HasLostFiles: options.MustHaveExisted || (_isNew && options.CheckpointedEnd > NextOffset));
 
-    /// <summary>Whether the directory had no segment.</summary>
-    public bool IsNew { get; private set; }
-
-    /// <summary>Whether the checkpoint may have lost the log's start offset.</summary>
-    public bool IsStartInDoubt { get; private set; }
-
-    private void NoteLoss(LogLoss loss) => Loss = loss > Loss ? loss : Loss;
+    private void NoteLoss(LogLoss loss) => _loss = loss > _loss ? loss : _loss;
 
     private void ReportMissing(long from, long to, LogLoss loss, string evidence)
     {
@@ -30,15 +31,15 @@ internal sealed partial class LogLoader
 
     private void CheckStartCheckpoint()
     {
-        if (IsNew || options.StartCheckpoint == CheckpointState.Verified)
+        if (_isNew || options.StartCheckpoint == CheckpointState.Verified)
         {
             return;
         }
 
         // A copy proves that this release has written a checkpoint, and that no other program has opened the log since.
         bool lacksCopiedOffset = StartCopy.Offset > Math.Max(options.LogStartOffset, _segments[0].BaseOffset);
-        IsStartInDoubt = lacksCopiedOffset || options.StartCheckpoint == CheckpointState.Damaged;
-        if (IsStartInDoubt)
+        _isStartInDoubt = lacksCopiedOffset || options.StartCheckpoint == CheckpointState.Damaged;
+        if (_isStartInDoubt)
         {
             // The records are whole, but the copy can be too low. As with a short log, following a leader repairs that.
             NoteLoss(LogLoss.End);
@@ -136,7 +137,7 @@ internal sealed partial class LogLoader
             KeepLostEnd(new LostOffsets(end, LostOffsets.UnknownEnd));
             LogMessages.LastSegmentMissing(context.Logger, options.TopicPartition, folder.Path, end);
         }
-        else if (options.IsKnownFlushed && end < latestSnapshot)
+        else if (options is { IsReadWhole: true, LastStop: LastStop.Flushed } && end < latestSnapshot)
         {
             // Such a log has no recovery point, but its close has left a snapshot at its end.
             ReportMissing(end, latestSnapshot, LogLoss.End, "it ends below the offset at which it was closed");

@@ -67,7 +67,7 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
             WriteMetadata();
         }
 
-        IsNew = _segments.Count == 0;
+        _isNew = _segments.Count == 0;
         long latestSnapshot = Snapshots.Latest;
         CheckStartCheckpoint();
         long next = FindEnd();
@@ -167,7 +167,7 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
         {
             RollJitterMs = context.NextRollJitterMs(Config),
             // A killed process has not released its preallocated space.
-            Records = { IsPreallocated = !options.IsClean && Config.Preallocate },
+            Records = { IsPreallocated = options.NeedsRecovery && Config.Preallocate },
             WasIndexMissing = length > 0 && !content.Has(LogFileNames.Name(offset, LogFileNames.OffsetIndexSuffix)),
             HasNoIndexEntries = content.IsEmpty(LogFileNames.Name(offset, LogFileNames.OffsetIndexSuffix)),
         };
@@ -187,11 +187,11 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
         }
 
         // Segments below the log start are logically deleted, so damage in them does not matter.
-        int firstUnflushed = options.IsClean ? _segments.Count : FloorIndex(Math.Max(options.RecoveryPoint, StoredStartOffset));
+        int firstUnflushed = options.NeedsRecovery ? FloorIndex(Math.Max(options.RecoveryPoint, StoredStartOffset)) : _segments.Count;
         CheckStart();
         CheckSegmentsBefore(firstUnflushed);
         VerifyIndexesBefore(firstUnflushed);
-        if (!options.IsClean)
+        if (options.NeedsRecovery)
         {
             Recover(firstUnflushed);
         }
@@ -335,7 +335,7 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
         Segment segment = _segments[index];
         Segment[] following = [.. _segments.Skip(index + 1).Where(each => each.Size > 0)];
         DamagedFiles copies = new(context, folder);
-        if (options.IsDamageRefused && options.IsKnownFlushed)
+        if (options is { IsDamageRefused: true, LastStop: LastStop.Flushed })
         {
             throw Refusal(segment, end, "the last shutdown had flushed these records");
         }

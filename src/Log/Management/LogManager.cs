@@ -329,12 +329,11 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
                 RecoveryPoint = directory.RecoveryPoints.Loaded.GetValueOrDefault(partition),
                 HighWatermark = directory.HighWatermarks.Loaded.GetValueOrDefault(partition),
                 CleanedOffset = directory.CleanedOffsets.Loaded.TryGetValue(partition, out long cleanedOffset) ? cleanedOffset : null,
-                IsClean = directory.WasCleanlyShutDown,
-                IsLeftUnflushed = directory.WasLeftUnflushed,
+                CheckpointedEnd = formerEnd,
+                MustHaveExisted = hadFolder,
+                LastStop = directory.LastStop,
             });
-            log.FormerEndOffset = isNew ? formerEnd : 0;
-            log.HasLostFiles = hadFolder || (log.IsNew && formerEnd > log.LogEndOffset);
-            if (log.WasStartInDoubt)
+            if (log.LoadReport.WasStartInDoubt)
             {
                 directory.WarnOfStartOffsets();
             }

@@ -29,7 +29,7 @@ internal sealed partial class MetadataLog(MetadataQuorumOptions options, LogCont
     public long FirstStoredOffset => log.FirstSegmentOffset;
 
     /// <summary>Whether the log was longer at its clean close. After a crash, the same signs can come from a power failure that has cost no flushed record.</summary>
-    public bool HasLostEnd => options.WasCleanlyShutDown && log.LossAtOpen != LogLoss.None;
+    public bool HasLostEnd => options.WasCleanlyShutDown && log.LoadReport.Loss != LogLoss.None;
 
     /// <summary>Opens or creates the log.</summary>
     public static MetadataLog Open(MetadataQuorumOptions options, LogContext context)
@@ -218,7 +218,7 @@ internal sealed partial class MetadataLog(MetadataQuorumOptions options, LogCont
 
                 // Truncating a voter's log could lose committed records, and leave partition logs without a topic. Other nodes fetch them again.
                 IsDamageRefused = options.CanBeVoter,
-                IsKnownFlushed = options.WasCleanlyShutDown,
+                LastStop = options.WasCleanlyShutDown ? LastStop.Flushed : LastStop.Crash,
                 IsReadWhole = true,
                 FlushedOffset = flushedOffset,
             });

@@ -102,7 +102,7 @@ internal sealed partial class DamageTolerance(
     public void DecideAsTolerated(Partition partition, PartitionRegistration state, List<PeerQuestion> questions, CancellationToken cancellation)
     {
         Findings findings = FindingsOf(partition);
-        if (partition.Log.LossAtOpen != LogLoss.Middle && findings.IsDamageDeleted(cancellation))
+        if (partition.Log.LoadReport.Loss != LogLoss.Middle && findings.IsDamageDeleted(cancellation))
         {
             LogDamageDeleted(partition.TopicPartition);
             losses.Set(partition.Id, ReplicaState.Whole);

@@ -124,7 +124,7 @@ internal sealed partial class RunRecorder(int brokerId, Uuid incarnationId, LogM
     // If this process ends before it registers, the next one takes a repaired log for a whole one.
     private void DropPreviousIfRepaired()
     {
-        if (Previous is not null && !_hasDroppedPrevious && logs.Logs.Any(log => log.IsNew || log.LossAtOpen != LogLoss.None))
+        if (Previous is not null && !_hasDroppedPrevious && logs.Logs.Any(log => log.LoadReport.IsNew || log.LoadReport.Loss != LogLoss.None))
         {
             _hasDroppedPrevious = true;
             logs.DeleteLastRun();

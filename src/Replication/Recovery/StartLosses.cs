@@ -1,5 +1,6 @@
 using Compat.Log;
 using Compat.Log.Damage;
+using Compat.Log.Loading;
 using Compat.Replication.Metadata;
 using Compat.Wire;
 using Microsoft.Extensions.Logging;
@@ -60,16 +61,17 @@ internal sealed partial class StartLosses(int brokerId, LogManager logs, long me
 
     private ReplicaState Inspect(PartitionLog log, PartitionRegistration state)
     {
-        if (log.FormerEndOffset > 0)
+        LoadReport report = log.LoadReport;
+        if (report.FormerEndOffset > 0)
         {
-            LogDirectoryMissing(log.TopicPartition, log.FormerEndOffset);
+            LogDirectoryMissing(log.TopicPartition, report.FormerEndOffset);
         }
-        else if (log is { HasLostFiles: true, LossAtOpen: LogLoss.None } && state.Replicas.Length == 1)
+        else if (report is { HasLostFiles: true, Loss: LogLoss.None } && state.Replicas.Length == 1)
         {
             LogOnlyLogMissing(log.TopicPartition);
         }
 
-        if (log.LossAtOpen != LogLoss.Middle && log is { IsNew: false, IsBeingCopied: true })
+        if (report is { Loss: not LogLoss.Middle, IsNew: false } && log.IsBeingCopied)
         {
             return ReplicaState.Copying;
         }
@@ -81,10 +83,10 @@ internal sealed partial class StartLosses(int brokerId, LogManager logs, long me
             return log.Size == 0 ? ReplicaState.Copying : ReplicaState.Damaged;
         }
 
-        return log switch
+        return report switch
         {
-            { LossAtOpen: LogLoss.Middle } => ReplicaState.Damaged,
-            { LossAtOpen: LogLoss.End } or { IsNew: true } => ReplicaState.Short,
+            { Loss: LogLoss.Middle } => ReplicaState.Damaged,
+            { Loss: LogLoss.End } or { IsNew: true } => ReplicaState.Short,
             _ => ReplicaState.Whole,
         };
     }

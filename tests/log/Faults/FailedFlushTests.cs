@@ -158,7 +158,7 @@ public sealed class FailedFlushTests
         Assert.All(cuts, disk =>
         {
             Restart(disk);
-            Assert.Equal(LogLoss.None, Log.LossAtOpen);
+            Assert.Equal(LogLoss.None, Log.LoadReport.Loss);
         });
     }
 

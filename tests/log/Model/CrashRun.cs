@@ -406,7 +406,7 @@ internal sealed class CrashRun
             TopicPartition = new TopicPartition("topic", 0),
             TopicId = new Uuid(1, 2),
             Config = _config,
-            IsClean = isClean,
+            LastStop = isClean ? LastStop.Flushed : LastStop.Crash,
             RecoveryPoint = recoveryPoint,
             LogStartOffset = _start,
         });
