@@ -63,34 +63,8 @@ public sealed class LogContext(IStorage storage, TimeProvider time, Random rando
         init => OpenSegments.Limit = value;
     }
 
-    /// <summary>Called when a log's device fails, so that its directory can be taken offline. Set once, before logs are opened.</summary>
-    public Action<PartitionLog, Exception>? OnFailure { get; set; }
-
-    /// <summary>Called when a rolled segment is durable, so that recovery can skip it. Set once, before logs are opened.</summary>
-    public Action<PartitionLog>? OnSegmentFlushed { get; set; }
-
-    /// <summary>
-    /// Called under the log's lock when DeleteRecords advances the log start offset, which only a checkpoint stores. Set once, before logs
-    /// are opened.
-    /// </summary>
-    public Action<PartitionLog>? OnRecordsDeleted { get; set; }
-
-    /// <summary>
-    /// Called before a log is truncated below its recovery point, and after a truncation below that or its cleaned offset. Set once, before logs are opened.
-    /// </summary>
-    public Action<PartitionLog>? OnTruncatedBelowCheckpoint { get; set; }
-
-    /// <summary>Called after a log's flush with about as many bytes as it has covered. Set once, before logs are opened.</summary>
-    internal Action<int>? OnBytesFlushed { get; set; }
-
     /// <summary>Called on any thread when a read has failed, with its offset if that is known. Set once, before logs are opened.</summary>
     internal Action<PartitionLog, long?>? OnDamageSuspected { get; set; }
-
-    /// <summary>Rewrites each checkpoint that may have a log's start offset, and throws if that fails. Set once, before logs are opened.</summary>
-    internal Action<PartitionLog>? ReplaceStartOffset { get; set; }
-
-    /// <summary>Checkpoints the start offsets in the directories of some logs, and throws if that fails. Set once, before logs are opened.</summary>
-    internal Action<List<PartitionLog>>? StoreStartOffsets { get; set; }
 
     /// <summary>Whether deleted records wait neither for the retention check nor for <c>file.delete.delay.ms</c>.</summary>
     internal bool FreesAtOnce { get; } = storage.IsProcessMemory;

@@ -81,7 +81,7 @@ public sealed partial class PartitionLog
     {
         if (LogStartOffset > FirstSegmentOffset && !IsStartOffsetStored)
         {
-            _context.StoreStartOffsets?.Invoke([this]);
+            Owner?.StoreStartOffsets([this]);
         }
     }
 
@@ -149,7 +149,7 @@ public sealed partial class PartitionLog
 
         try
         {
-            _context.ReplaceStartOffset?.Invoke(this);
+            Owner?.ReplaceStartOffset(this);
             _mayHaveFormerStart = false;
             return null;
         }
@@ -193,13 +193,13 @@ public sealed partial class PartitionLog
     {
         try
         {
-            context.StoreStartOffsets?.Invoke(logs);
+            logs[0].Owner?.StoreStartOffsets(logs);
         }
         catch (StorageFullException)
         {
             // Users delete records to free a full disk, so the deleted segments make room for the checkpoint.
             logs.ForEach(log => context.Try(log, log.FreeOldSegments));
-            context.StoreStartOffsets?.Invoke(logs);
+            logs[0].Owner?.StoreStartOffsets(logs);
         }
     }
 

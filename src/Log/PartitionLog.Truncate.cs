@@ -86,7 +86,7 @@ public sealed partial class PartitionLog
         }
 
         // Only a checkpoint stores the new start offset while the segment exists. Its flush must not run under the log's lock.
-        _context.OnRecordsDeleted?.Invoke(this);
+        Owner?.OnRecordsDeleted(this);
         return (ErrorCode.None, start);
     }
 
@@ -114,7 +114,7 @@ public sealed partial class PartitionLog
         if (offset < recoveryPoint)
         {
             Volatile.Write(ref _truncatingTo, offset);
-            _context.OnTruncatedBelowCheckpoint?.Invoke(this);
+            Owner?.OnTruncatedBelowCheckpoint();
         }
 
         try
@@ -149,7 +149,7 @@ public sealed partial class PartitionLog
         // Records appended from now on are neither durable nor compacted, although the existing checkpoints cover their offsets.
         if (RecoveryPoint < recoveryPoint || CleanedOffset < cleanedOffset)
         {
-            _context.OnTruncatedBelowCheckpoint?.Invoke(this);
+            Owner?.OnTruncatedBelowCheckpoint();
         }
     }
 

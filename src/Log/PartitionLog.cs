@@ -64,6 +64,7 @@ public sealed partial class PartitionLog
         _folder = folder;
         folder.OnUnreadable = offset => SuspectDamage(offset);
         _retention = new LogRetention(context, folder);
+        Owner = options.Owner;
         TopicPartition = options.TopicPartition;
         TopicId = loaded.TopicId;
         LoadReport = loaded.Report;
@@ -109,6 +110,9 @@ public sealed partial class PartitionLog
 
     /// <summary>The topic's id; zero if the directory does not record it.</summary>
     public Uuid TopicId { get; private set; }
+
+    /// <summary>Keeps the checkpoints of the log; null for a log without any.</summary>
+    internal ILogOwner? Owner { get; }
 
     /// <summary>What was found when the log was opened.</summary>
     internal LoadReport LoadReport { get; }
@@ -233,7 +237,7 @@ public sealed partial class PartitionLog
     internal void Fail(Exception exception)
     {
         Volatile.Write(ref _isFailed, true);
-        _context.OnFailure?.Invoke(this, exception);
+        Owner?.OnFailure(this, exception);
     }
 
     /// <summary>Name, directory and offsets, for log lines.</summary>

@@ -227,7 +227,7 @@ internal sealed class LogFlusher(
     {
         TryFlush(endOffset);
         TryFlushIndexes(closed);
-        context.OnSegmentFlushed?.Invoke(log);
+        log.Owner?.OnSegmentFlushed(log);
     });
 
     private void RewriteIfNeeded()
@@ -431,7 +431,7 @@ internal sealed class LogFlusher(
         int size = active.Size;
         int before = active.BaseOffset == _counted.BaseOffset ? _counted.Size : 0;
         _counted = (active.BaseOffset, size);
-        context.OnBytesFlushed?.Invoke(Math.Max(0, size - before));
+        log.Owner?.OnBytesFlushed(Math.Max(0, size - before));
     }
 
     private void ScheduleRequestedFlush()

@@ -19,6 +19,9 @@ public sealed record LogLoadOptions
     /// <summary>Whether the directory is known to be missing.</summary>
     public bool IsNew { get; init; }
 
+    /// <summary>Keeps the checkpoints of the log; null for a log without any.</summary>
+    internal ILogOwner? Owner { get; init; }
+
     /// <summary>The current settings.</summary>
     public required LogConfig Config { get; init; }
 

@@ -17,7 +17,19 @@ public sealed partial class LogManager
     private int _isEarlyCheckpointPending;
     private int _hasDeletedLogs;
 
-    private void CountFlushed(int bytes)
+    void ILogOwner.OnSegmentFlushed(PartitionLog log)
+    {
+        _scheduleRecoveryPoints();
+        Cleaner.OnRolled(log);
+    }
+
+    void ILogOwner.OnTruncatedBelowCheckpoint()
+    {
+        WriteRecoveryPoints();
+        WriteCleanedOffsets();
+    }
+
+    void ILogOwner.OnBytesFlushed(int bytes)
     {
         if (Interlocked.Add(ref _bytesSinceCheckpoint, bytes) >= MaxBytesBetweenCheckpoints)
         {

@@ -19,7 +19,14 @@ public sealed partial class LogManager
         }
     }
 
-    private void StoreStartOffsets(List<PartitionLog> logs)
+    // Otherwise the deleted records would reappear if the process is killed before the next periodic checkpoint.
+    void ILogOwner.OnRecordsDeleted(PartitionLog log)
+    {
+        MarkTrimmed(log);
+        _scheduleStartOffsets();
+    }
+
+    void ILogOwner.StoreStartOffsets(List<PartitionLog> logs)
     {
         logs.ForEach(MarkTrimmed);
         foreach (LogDirectory? directory in logs.Where(log => !log.IsClosed).Select(log => DirectoryOf(log.TopicPartition)).Distinct())
@@ -35,7 +42,7 @@ public sealed partial class LogManager
     }
 
     // A log that is moving has an entry in two directories, and the metadata log has none.
-    private void ReplaceStartOffset(PartitionLog log)
+    void ILogOwner.ReplaceStartOffset(PartitionLog log)
     {
         foreach (LogDirectory directory in Directories.Where(directory => directory.IsOnline && IsIn(directory, log.TopicPartition)))
         {

@@ -259,10 +259,10 @@ public sealed partial class LogManager
         .Concat(directory == MetadataDirectory ? [MetadataPlace.LogName] : []);
 
     // An action that runs another one after a delay, once for all calls in between.
-    private Action<PartitionLog> Coalesced(TimeSpan delay, Action action)
+    private Action Coalesced(TimeSpan delay, Action action)
     {
         int isPending = 0;
-        return _ =>
+        return () =>
         {
             if (Interlocked.Exchange(ref isPending, 1) == 0)
             {

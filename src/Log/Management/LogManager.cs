@@ -13,10 +13,12 @@ namespace Compat.Log;
 /// A broker's logs in one or more log directories, except the metadata log, which the quorum opens. <see cref="Open"/> locks the
 /// directories, <see cref="LoadLogs"/> opens the logs once the metadata is known, and <see cref="Start"/> starts the background tasks.
 /// </summary>
-public sealed partial class LogManager : ILogPlaces, IDisposable
+public sealed partial class LogManager : ILogPlaces, ILogOwner, IDisposable
 {
     private readonly LogContext _context;
     private readonly LogManagerOptions _options;
+    private readonly Action _scheduleStartOffsets;
+    private readonly Action _scheduleRecoveryPoints;
     private readonly Lock _creationLock = new();
     private readonly ConcurrentDictionary<TopicPartition, PartitionLog> _logs = new(StableOrder.Instance);
     private readonly ConcurrentDictionary<TopicPartition, LogDirectory> _directoryOf = new(StableOrder.Instance);
@@ -33,25 +35,8 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
         Cleaner = new LogCleaner(context, () => Logs, _ => WriteCleanedOffsets(), options.Cleaner);
         Mover = new LogMover(context, this) { MoveBytesPerSecond = options.MoveBytesPerSecond };
         RecoveryThreadsPerDataDir = options.RecoveryThreadsPerDataDir;
-
-        // Otherwise the deleted records would reappear if the process is killed before the next periodic checkpoint.
-        Action<PartitionLog> scheduleCheckpoint = Coalesced(TimeSpan.Zero, WriteLogStartOffsets);
-        context.OnRecordsDeleted = log =>
-        {
-            MarkTrimmed(log);
-            scheduleCheckpoint(log);
-        };
-        context.StoreStartOffsets = StoreStartOffsets;
-        context.ReplaceStartOffset = ReplaceStartOffset;
-        context.OnFailure = OnLogFailure;
-        context.OnSegmentFlushed = Coalesced(RecoveryPointDelay, WriteRecoveryPoints);
-        context.OnSegmentFlushed += Cleaner.OnRolled;
-        context.OnBytesFlushed = CountFlushed;
-        context.OnTruncatedBelowCheckpoint = _ =>
-        {
-            WriteRecoveryPoints();
-            WriteCleanedOffsets();
-        };
+        _scheduleStartOffsets = Coalesced(TimeSpan.Zero, WriteLogStartOffsets);
+        _scheduleRecoveryPoints = Coalesced(RecoveryPointDelay, WriteRecoveryPoints);
     }
 
     /// <summary>Called when a directory has gone offline, after its logs were removed. Set once, before <see cref="LoadLogs"/>.</summary>
@@ -319,6 +304,7 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
 
             PartitionLog log = PartitionLog.Open(_context, path, new LogLoadOptions
             {
+                Owner = this,
                 TopicPartition = partition,
                 TopicId = topicId,
                 IsTopicIdRead = isFound,
@@ -437,7 +423,7 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
         }
     }
 
-    private void OnLogFailure(PartitionLog log, Exception exception)
+    void ILogOwner.OnFailure(PartitionLog log, Exception exception)
     {
         if (log.TopicPartition.Topic == ClusterMetadataTopic)
         {

@@ -212,6 +212,7 @@ internal sealed partial class MetadataLog(MetadataQuorumOptions options, LogCont
         {
             return PartitionLog.Open(context, directory, new LogLoadOptions
             {
+                Owner = options.LogOwner,
                 TopicPartition = TopicPartition,
                 TopicId = Uuid.One,
                 Config = ConfigOf(options),

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Compat.Client.Peers;
+using Compat.Log;
 using Compat.Replication.Metadata;
 using Compat.Replication.Quorum.Core;
 using Compat.Text.Settings;
@@ -53,6 +54,9 @@ public sealed record MetadataQuorumOptions(SettingReader Read = default) : Quoru
 
     /// <summary>Whether the last shutdown was clean, so that the log has no incomplete write.</summary>
     internal bool WasCleanlyShutDown { get; init; }
+
+    /// <summary>Learns of the log's flushes and of its failure.</summary>
+    internal ILogOwner? LogOwner { get; init; }
 
     /// <summary>Whether a log directory shows that the cluster is not new. It is asked only if the metadata log is empty.</summary>
     internal Func<bool> HasTopicLogs { get; init; } = () => false;

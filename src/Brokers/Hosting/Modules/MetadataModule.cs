@@ -148,6 +148,7 @@ internal sealed class MetadataModule : IBrokerIdentity
             logs.ThrowIfMetadataIsLost();
             MetadataQuorumOptions quorum = QuorumOptions(_node.Config, logs.MetadataDirectory) with
             {
+                LogOwner = logs,
                 HasTopicLogs = () => logs.HasTopicLogs || _node.Config.Quorum.ExistsOnOtherNodes,
             };
             if (logs.MetadataDirectory.IsUnknown && KRaftQuorum.FindDirectoryId(quorum, storage.Context) is var known && known != Uuid.Zero)
