@@ -41,7 +41,7 @@ public sealed partial class PartitionLog
             return AppendResult.Failed(problem.Code, problem.Message, LogStartOffset, problem.Records);
         }
 
-        if (RemoveFormerStart() is { } failure)
+        if (StoredStart.EraseWithdrawn() is { } failure)
         {
             return WriteFailed(failure);
         }
@@ -80,7 +80,7 @@ public sealed partial class PartitionLog
             return AppendResult.Failed(problem.Code, problem.Message, LogStartOffset);
         }
 
-        if (RemoveFormerStart() is { } failure)
+        if (StoredStart.EraseWithdrawn() is { } failure)
         {
             return WriteFailed(failure);
         }

@@ -57,6 +57,9 @@ public sealed partial class PartitionLog
     /// <summary>Flushes on this thread. <see cref="MayAcknowledgeAll"/> shows whether the flush has failed.</summary>
     public void TryFlush() => _flusher.TryFlushAll();
 
+    /// <summary>Flushes the records below the log start offset on this thread. A failure is handled as in a background flush.</summary>
+    internal void TryFlushDeleted() => _flusher.TryFlushDeleted();
+
     /// <summary>Starts a background flush of everything appended so far.</summary>
     internal void RequestFlush() => _flusher.RequestFlush();
 

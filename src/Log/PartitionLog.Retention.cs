@@ -76,8 +76,8 @@ public sealed partial class PartitionLog
         DeleteFirst(count, _context.FreesAtOnce);
     }
 
-    // Frees the space without waiting for the next retention check and for file.delete.delay.ms.
-    private void FreeOldSegments()
+    /// <summary>Frees the space without waiting for the next retention check and for file.delete.delay.ms.</summary>
+    internal void FreeOldSegments()
     {
         try
         {

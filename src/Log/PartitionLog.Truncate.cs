@@ -108,7 +108,7 @@ public sealed partial class PartitionLog
         long? cleanedOffset = CleanedOffset;
         if (offset < LogStartOffset)
         {
-            WithdrawStartOffset();
+            StoredStart.Withdraw();
         }
 
         if (offset < recoveryPoint)
@@ -119,16 +119,13 @@ public sealed partial class PartitionLog
 
         try
         {
-            WithdrawStartCopy(offset);
+            StoredStart.WithdrawCopyAbove(offset);
             lock (_lock)
             {
                 ThrowIfClosed();
                 LogMessages.Truncated(_context.Logger, TopicPartition, offset, _end.Offset, _highWatermark.Offset);
                 truncate();
-
-                // The log can start below the requested offset, for example if that lies within a batch.
-                _startCopy.DeleteIfAbove(_logStartOffset);
-                _isStartWithdrawn = false;
+                StoredStart.OnTruncated();
                 Volatile.Write(ref _truncatingTo, long.MaxValue);
             }
 
@@ -144,7 +141,7 @@ public sealed partial class PartitionLog
         }
 
         // The truncation may have freed the space that the checkpoint lacked.
-        RemoveFormerStart();
+        StoredStart.EraseWithdrawn();
 
         // Records appended from now on are neither durable nor compacted, although the existing checkpoints cover their offsets.
         if (RecoveryPoint < recoveryPoint || CleanedOffset < cleanedOffset)
@@ -193,7 +190,6 @@ public sealed partial class PartitionLog
         SetEnd(new LogOffsetMetadata(end, last.BaseOffset, position));
         Volatile.Write(ref _segments, _segments.Without(removed));
         Volatile.Write(ref _logStartOffset, Math.Min(_logStartOffset, end));
-        Volatile.Write(ref _storedStartOffset, Math.Min(_storedStartOffset, end));
         DeleteFromTheEnd(removed);
         if (removed.Length > 0 && Config.CleanupCompact)
         {
@@ -218,7 +214,6 @@ public sealed partial class PartitionLog
         SetEnd(new LogOffsetMetadata(offset, offset, 0));
         Volatile.Write(ref _segments, new SegmentList([next]));
         Volatile.Write(ref _logStartOffset, logStartOffset);
-        Volatile.Write(ref _storedStartOffset, Math.Min(_storedStartOffset, logStartOffset));
         Volatile.Write(ref _highWatermark, _end);
         _epochs.Clear();
         _snapshots.DeleteWhere(each => each != offset);
@@ -270,7 +265,11 @@ public sealed partial class PartitionLog
         Segment next = NewSegment(offset);
 
         // Otherwise the first append creates the file. Until then, only the checkpoint can record the offset.
-        _keepsStartCheckpoint |= !TryCreate(next);
+        if (!TryCreate(next))
+        {
+            StoredStart.KeepEntry();
+        }
+
         return next;
     }
 

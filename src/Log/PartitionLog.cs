@@ -77,11 +77,11 @@ public sealed partial class PartitionLog
         _snapshots = loaded.Snapshots;
         _segments = new SegmentList(loaded.Segments);
         _logStartOffset = loaded.LogStartOffset;
-        _startCopy = loaded.StartCopy;
 
         // A killed process leaves its removals of segments and its checkpoint unflushed, so a power cut can still undo this start offset.
-        _storedStartOffset = options.IsDurable ? _logStartOffset : 0;
-        _keepsStartCheckpoint = loaded.StoredStartOffset > (options.IsDurable ? _segments.First.BaseOffset : 0);
+        long durableStart = options.IsDurable ? _logStartOffset : 0;
+        bool isEntryKept = loaded.StoredStartOffset > (options.IsDurable ? _segments.First.BaseOffset : 0);
+        StoredStart = new StoredStart(this, context, folder, loaded.StartCopy, durableStart, isEntryKept);
         _flusher = new LogFlusher(this, context, folder, _lock, _epochs, _snapshots, options.IsReadWhole)
         {
             // Deleted records need a flush too, because recovery reads them and ends the log at a torn one.
@@ -113,6 +113,15 @@ public sealed partial class PartitionLog
 
     /// <summary>Keeps the checkpoints of the log; null for a log without any.</summary>
     internal ILogOwner? Owner { get; }
+
+    /// <summary>The services that all logs share.</summary>
+    internal LogContext Context => _context;
+
+    /// <summary>The log directory, which has one device.</summary>
+    internal string DeviceDirectory => _flusher.DeviceDirectory;
+
+    /// <summary>What the disk has of the log start offset.</summary>
+    internal StoredStart StoredStart { get; }
 
     /// <summary>What was found when the log was opened.</summary>
     internal LoadReport LoadReport { get; }
@@ -233,6 +242,8 @@ public sealed partial class PartitionLog
         TopicId = topicId;
     }
 
+    internal void ThrowIfClosed() => ObjectDisposedException.ThrowIf(IsClosed, this);
+
     /// <summary>Takes the log offline, because its device has failed.</summary>
     internal void Fail(Exception exception)
     {
@@ -265,6 +276,4 @@ public sealed partial class PartitionLog
             Volatile.Write(ref _firstUnstable, new LogOffsetMetadata(Math.Max(offset, _logStartOffset)));
         }
     }
-
-    private void ThrowIfClosed() => ObjectDisposedException.ThrowIf(IsClosed, this);
 }

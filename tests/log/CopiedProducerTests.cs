@@ -124,7 +124,7 @@ public sealed class CopiedProducerTests
 
         disk.Heal();
         Assert.False(fixture.Log.IsFailed);
-        Assert.True(fixture.Log.NeedsStartCheckpoint);
+        Assert.True(fixture.Log.StoredStart.NeedsEntry);
         Copy(fixture.Log, Batches.FromProducer(ProducerId, epoch: 0, sequence: 5), offset: 5);
         fixture.Reopen(isClean: false, recoveryPoint: 0, logStartOffset: 0);
         Assert.Equal((5L, 6L), (fixture.Log.LogStartOffset, fixture.Log.LogEndOffset));

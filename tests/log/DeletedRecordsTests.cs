@@ -1,3 +1,4 @@
+using Compat.Log.Checkpoints;
 using Compat.Log.Configuration;
 using Compat.Log.Damage;
 using Compat.Log.Tests.Faults;
@@ -38,7 +39,7 @@ public sealed class DeletedRecordsTests : IDisposable
     public void The_log_still_knows_their_producer()
     {
         _log.DeleteRecordsBefore(Deleted);
-        Assert.Empty(PartitionLog.StoreStartOffsets([_log]));
+        Assert.Empty(StartOffsets.Store([_log]));
 
         AfterEachPowerCut(log =>
         {
@@ -61,7 +62,7 @@ public sealed class DeletedRecordsTests : IDisposable
         else if (how == "confirmed")
         {
             _log.DeleteRecordsBefore(Deleted);
-            PartitionLog.StoreStartOffsets([_log]);
+            StartOffsets.Store([_log]);
         }
         else
         {
@@ -86,7 +87,7 @@ public sealed class DeletedRecordsTests : IDisposable
         Assert.Equal(Deleted, log.LogStartOffset);
 
         log.DeleteRecordsBefore(Deleted);
-        Assert.Empty(PartitionLog.StoreStartOffsets([log]));
+        Assert.Empty(StartOffsets.Store([log]));
 
         AfterEachPowerCut(survivor => Assert.Equal(Deleted, survivor.LogStartOffset), afterKill);
     }
@@ -96,7 +97,7 @@ public sealed class DeletedRecordsTests : IDisposable
     {
         _log.Roll();
         _log.DeleteRecordsBefore(Deleted);
-        Assert.Empty(PartitionLog.StoreStartOffsets([_log]));
+        Assert.Empty(StartOffsets.Store([_log]));
         _manager.Dispose();
         using LogManager restarted = Open(_disk);
 
@@ -112,7 +113,7 @@ public sealed class DeletedRecordsTests : IDisposable
     public void A_former_start_offset_hides_no_record_after_a_truncation_below_it(bool isEmptied)
     {
         _log.DeleteRecordsBefore(Deleted);
-        Assert.Empty(PartitionLog.StoreStartOffsets([_log]));
+        Assert.Empty(StartOffsets.Store([_log]));
         Action truncate = isEmptied ? () => _log.TruncateFullyAndStartAt(0) : () => _log.TruncateTo(0);
 
         truncate();
@@ -134,7 +135,7 @@ public sealed class DeletedRecordsTests : IDisposable
         PartitionLog log = manager.GetOrCreate(Partition, TopicId, LogConfig.Default);
         AppendRecords(log);
         log.DeleteRecordsBefore(Deleted);
-        Assert.Empty(PartitionLog.StoreStartOffsets([log]));
+        Assert.Empty(StartOffsets.Store([log]));
         storage.Fault = RefuseStartOffsets;
 
         log.TruncateFullyAndStartAt(0);
@@ -157,7 +158,7 @@ public sealed class DeletedRecordsTests : IDisposable
     public void A_truncation_that_frees_a_full_disk_removes_the_former_start_offset()
     {
         _log.DeleteRecordsBefore(Deleted);
-        Assert.Empty(PartitionLog.StoreStartOffsets([_log]));
+        Assert.Empty(StartOffsets.Store([_log]));
         _disk.CapacityBytes = _disk.UsedBytes;
 
         _log.TruncateFullyAndStartAt(0);
@@ -174,7 +175,7 @@ public sealed class DeletedRecordsTests : IDisposable
         _disk.CapacityBytes = _disk.UsedBytes;
         _log.DeleteRecordsBefore(Deleted + 1);
 
-        Assert.Empty(PartitionLog.StoreStartOffsets([_log]));
+        Assert.Empty(StartOffsets.Store([_log]));
 
         AfterEachPowerCut(log => Assert.Equal(Deleted + 1, log.LogStartOffset));
     }
@@ -185,7 +186,7 @@ public sealed class DeletedRecordsTests : IDisposable
         _disk.CapacityBytes = _disk.UsedBytes;
         _log.DeleteRecordsBefore(1);
 
-        Assert.Single(PartitionLog.StoreStartOffsets([_log]));
+        Assert.Single(StartOffsets.Store([_log]));
         Assert.False(_log.IsFailed);
     }
 
@@ -213,13 +214,13 @@ public sealed class DeletedRecordsTests : IDisposable
     public void A_start_offset_must_be_stored_again_after_a_truncation_below_it()
     {
         _log.DeleteRecordsBefore(Deleted);
-        Assert.Empty(PartitionLog.StoreStartOffsets([_log]));
+        Assert.Empty(StartOffsets.Store([_log]));
         _log.TruncateFullyAndStartAt(0);
         AppendRecords(_log);
 
         _log.DeleteRecordsBefore(Deleted);
 
-        Assert.Equal((Deleted, false), (_log.LogStartOffset, _log.IsStartOffsetStored));
+        Assert.Equal((Deleted, false), (_log.LogStartOffset, _log.StoredStart.IsCurrent));
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using Compat.Log.Checkpoints;
 using Compat.Log.Configuration;
 using Compat.Log.Tests.Faults;
 using Compat.Platform.Files;
@@ -94,7 +95,7 @@ public sealed class LogGrowthTests
     private static void Trim(PartitionLog log, long offset)
     {
         Assert.Equal((ErrorCode.None, offset), log.DeleteRecordsBefore(offset));
-        Assert.Empty(PartitionLog.StoreStartOffsets([log]));
+        Assert.Empty(StartOffsets.Store([log]));
     }
 
     private LogManager Open(IStorage storage)

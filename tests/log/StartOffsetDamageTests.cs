@@ -214,7 +214,7 @@ public sealed class StartOffsetDamageTests : IDisposable
     private static void Delete(PartitionLog log, long before)
     {
         log.DeleteRecordsBefore(before);
-        Assert.Empty(PartitionLog.StoreStartOffsets([log]));
+        Assert.Empty(StartOffsets.Store([log]));
     }
 
     private static PartitionLog Fill(LogManager manager, TopicPartition partition)

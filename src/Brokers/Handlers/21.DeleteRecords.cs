@@ -1,6 +1,7 @@
 using Compat.Brokers.Cluster;
 using Compat.Brokers.Requests;
 using Compat.Log;
+using Compat.Log.Checkpoints;
 using Compat.Log.Configuration;
 using Compat.Replication.Metadata;
 using Compat.Replication.Partitions;
@@ -28,7 +29,7 @@ internal sealed class DeleteRecordsHandler(PartitionLookup partitions)
         }
 
         // All deletions start before the first is awaited, because they share a checkpoint and the request's timeout.
-        HashSet<PartitionLog> failed = await PartitionLog.StoreStartOffsetsAsync(deletions.ConvertAll(deletion => deletion.Partition.Log)).WaitAsync(context.ConnectionClosed);
+        HashSet<PartitionLog> failed = await StartOffsets.StoreAsync(deletions.ConvertAll(deletion => deletion.Partition.Log)).WaitAsync(context.ConnectionClosed);
         await Task.WhenAll(deletions.ConvertAll(deletion => FinishAsync(deletion, !failed.Contains(deletion.Partition.Log), timeout, context.ConnectionClosed)));
         return response;
     }

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Compat.Log.Checkpoints;
 using Compat.Wire;
 
 namespace Compat.Log;
@@ -62,7 +63,7 @@ public sealed partial class LogManager
 
         foreach (PartitionLog log in TrimmedLogsIn(directory))
         {
-            log.CopyStartOffset();
+            log.StoredStart.UpdateCopy();
         }
     }
 
@@ -70,7 +71,7 @@ public sealed partial class LogManager
     {
         if (_options.FlushOnClose)
         {
-            PartitionLog.FlushDeletedRecords(TrimmedLogsIn(directory));
+            StartOffsets.FlushDeletedRecords(TrimmedLogsIn(directory));
         }
 
         return TrimmedLogsIn(directory);

@@ -324,7 +324,7 @@ public sealed partial class LogManager : ILogPlaces, ILogOwner, IDisposable
                 directory.WarnOfStartOffsets();
             }
 
-            if (log.NeedsStartCheckpoint)
+            if (log.StoredStart.NeedsEntry)
             {
                 MarkTrimmed(log);
             }

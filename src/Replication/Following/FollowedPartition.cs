@@ -65,7 +65,7 @@ internal sealed class FollowedPartition(Partition partition, int leaderEpoch)
     public bool IsAtSentPosition => _sent == Position;
 
     // The leader takes the start offset of a fetch as a confirmation, so it is the stored one.
-    private FetchPosition Position => new(Partition.Log.LogEndOffset, Partition.Log.LatestEpoch, Partition.Log.StoredStartOffset);
+    private FetchPosition Position => new(Partition.Log.LogEndOffset, Partition.Log.LatestEpoch, Partition.Log.StoredStart.Offset);
 
     /// <summary>Whether it still belongs to a fetcher of this pace, judging by the responses.</summary>
     public bool Keeps(FollowerPace pace) => pace == FollowerPace.InStep ? _responsesBehind < MaxResponsesBehind : _responsesBehind > 0;

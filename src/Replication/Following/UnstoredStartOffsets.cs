@@ -1,4 +1,5 @@
 using Compat.Log;
+using Compat.Log.Checkpoints;
 
 namespace Compat.Replication.Following;
 
@@ -20,7 +21,7 @@ internal sealed class UnstoredStartOffsets(long retryMs)
     /// <summary>Adds a partition to the next batch if its start offset has advanced.</summary>
     public void AddIfUnstored(FollowedPartition followed)
     {
-        if (!followed.Partition.Log.IsStartOffsetStored)
+        if (!followed.Partition.Log.StoredStart.IsCurrent)
         {
             _unstored.Add(followed);
         }
@@ -49,7 +50,7 @@ internal sealed class UnstoredStartOffsets(long retryMs)
             return;
         }
         _batch.UnionWith(_unstored);
-        _storing = PartitionLog.StoreStartOffsetsAsync([.. _unstored.Select(followed => followed.Partition.Log)]);
+        _storing = StartOffsets.StoreAsync([.. _unstored.Select(followed => followed.Partition.Log)]);
         _storing.ConfigureAwait(false).GetAwaiter().OnCompleted(onDone);
     }
 
@@ -63,7 +64,7 @@ internal sealed class UnstoredStartOffsets(long retryMs)
                 continue;
             }
             stored.Add(followed);
-            if (followed.Partition.Log.IsStartOffsetStored)
+            if (followed.Partition.Log.StoredStart.IsCurrent)
             {
                 _unstored.Remove(followed);
             }

@@ -153,7 +153,7 @@ public sealed class ReplicationTests
         Assert.Equal(ErrorCode.None, cluster[1].Partition.DeleteRecordsBefore(-1).ErrorCode);
         Assert.Equal(ErrorCode.None, await cluster[1].Partition.WaitUntilDeletedAsync(2, Patience));
         Assert.Equal(2, cluster[2].Partition.Log.LogStartOffset);
-        Assert.True(cluster[2].Partition.Log.IsStartOffsetStored);
+        Assert.True(cluster[2].Partition.Log.StoredStart.IsCurrent);
     }
 
     [Fact]
