@@ -85,7 +85,7 @@ public sealed partial class PartitionLog
             return WriteFailed(failure);
         }
 
-        ForgetLostEnds();
+        Damage.ForgetLostEnds();
         AppendResult result;
         lock (_lock)
         {

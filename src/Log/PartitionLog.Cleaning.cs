@@ -36,6 +36,12 @@ public sealed partial class PartitionLog
         set => _hasOtherReplicas = value;
     }
 
+    /// <summary>The offset from which compaction has changed no segment.</summary>
+    internal CleaningLimit CleaningLimit { get; }
+
+    /// <summary>The reassignment that this copy belongs to.</summary>
+    internal AssignmentMark Assignment => field ??= new AssignmentMark(this, _context, _folder);
+
     /// <summary>Decides when the other replicas no longer need this log's tombstones and markers.</summary>
     internal TombstoneHold Tombstones =>
         Volatile.Read(ref _tombstones) ?? Interlocked.CompareExchange(ref _tombstones, new TombstoneHold(this, _context, _folder), null) ?? _tombstones;

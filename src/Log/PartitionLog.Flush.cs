@@ -1,3 +1,4 @@
+using Compat.Log.Flushing;
 using Compat.Platform.Files;
 using Compat.Wire;
 
@@ -59,6 +60,9 @@ public sealed partial class PartitionLog
 
     /// <summary>Flushes the records below the log start offset on this thread. A failure is handled as in a background flush.</summary>
     internal void TryFlushDeleted() => _flusher.TryFlushDeleted();
+
+    /// <inheritdoc cref="LogFlusher.FlushUpTo"/>
+    internal void FlushUpTo(long offset) => _flusher.FlushUpTo(offset);
 
     /// <summary>Starts a background flush of everything appended so far.</summary>
     internal void RequestFlush() => _flusher.RequestFlush();

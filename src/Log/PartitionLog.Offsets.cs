@@ -15,7 +15,7 @@ public sealed partial class PartitionLog
     public OffsetByTimestamp EarliestOffset()
     {
         long start = LogStartOffset;
-        if (IsInHealableHole(start - 1))
+        if (Damage.IsInHealableHole(start - 1))
         {
             throw new LogDamagedException($"This replica of {TopicPartition} has lost its first records, and another replica may have them.");
         }
@@ -52,7 +52,7 @@ public sealed partial class PartitionLog
     /// <exception cref="IOException">The device fails, or the search meets damage while another replica may be whole.</exception>
     public OffsetByTimestamp? OffsetForTimestamp(long timestamp)
     {
-        if (!IsDamageFinal && HasKnownLosses)
+        if (!Damage.IsFinal && Damage.HasKnownLosses)
         {
             throw new LogDamagedException($"This replica of {TopicPartition} has lost records of unknown times, and another replica may have them.");
         }
@@ -65,7 +65,7 @@ public sealed partial class PartitionLog
             Segment segment = segments[index];
 
             // A rebuilt index lacks the timestamps of damaged batches.
-            if (segment.SettledMaximum.Timestamp < timestamp && (IsDamageFinal || !segment.HasKnownDamage))
+            if (segment.SettledMaximum.Timestamp < timestamp && (Damage.IsFinal || !segment.HasKnownDamage))
             {
                 continue;
             }
@@ -125,14 +125,14 @@ public sealed partial class PartitionLog
             if (batches.Damage is { } damage)
             {
                 // Another replica may have an earlier record of that time than those that follow here.
-                next = ReportDamage(damage, bounds) ? damage.ToOffset : throw new LogDamagedException($"{segment} is damaged from offset {damage.FromOffset} on.");
+                next = Damage.Report(damage, bounds) ? damage.ToOffset : throw new LogDamagedException($"{segment} is damaged from offset {damage.FromOffset} on.");
                 continue;
             }
 
             using BatchReader reader = new(file.File, batches.Position, batches.Position + batches.FirstSize);
             if (!reader.MoveNext() || !reader.Current.IsCrcValid())
             {
-                SuspectDamage(segment.BaseOffset);
+                Damage.Suspect(segment.BaseOffset);
                 throw new LogDamagedException($"A batch of {segment} has changed since it was written or verified.");
             }
 

@@ -1,3 +1,4 @@
+using Compat.Log.Damage;
 using Compat.Log.Segments;
 using Compat.Wire;
 using Compat.Wire.Records;
@@ -41,7 +42,7 @@ public sealed partial class PartitionLog
             if (!isExpected)
             {
                 LogMessages.ReadFailed(_context.Logger, TopicPartition, _folder.Path, exception);
-                SuspectDamage(offset);
+                Damage.Suspect(offset);
             }
 
             return Result(ErrorCode.KafkaStorageError, RecordsPayload.Empty, Volatile.Read(ref _end), null);
@@ -76,7 +77,7 @@ public sealed partial class PartitionLog
                 if (walked.Reader.Problem is not null)
                 {
                     damage = walked.Segment.DamageAt(walked.Reader.NextPosition, read, walked.Reader.End);
-                    SuspectDamage(read);
+                    Damage.Suspect(read);
                 }
             }
 
@@ -86,8 +87,18 @@ public sealed partial class PartitionLog
         }
     }
 
-    // The list is taken again for each segment, because compaction may replace the segments that are left.
-    private WalkedSegment? NextToWalk(long next, LogOffsetMetadata end)
+    /// <summary>
+    /// Enumerates the valid batches, from the one that contains an offset to the log end at the start of the enumeration. A batch is valid
+    /// until the next one is read. Damage is reported, so that the replica can be healed, and is passed only if <see cref="LogDamage.IsFinal"/>.
+    /// </summary>
+    /// <param name="fromOffset">The first offset.</param>
+    /// <param name="onLost">Gets each loss that is passed, between the batches that were written before and after the lost ones.</param>
+    /// <exception cref="LogDamagedException">Records are missing or corrupt, and another replica may have them.</exception>
+    /// <exception cref="IOException">The device fails, or the log was truncated meanwhile.</exception>
+    public IEnumerable<RecordBatch> ReplayBatches(long fromOffset, Action<LostOffsets>? onLost = null) => new CheckedReplay(this).From(fromOffset, onLost);
+
+    /// <summary>The list is taken again for each segment, because compaction may replace the segments that are left.</summary>
+    internal WalkedSegment? NextToWalk(long next, LogOffsetMetadata end)
     {
         while (next < end.Offset)
         {
@@ -113,6 +124,9 @@ public sealed partial class PartitionLog
         return null;
     }
 
+    internal SegmentBounds BoundsOf(SegmentList segments, int index, LogOffsetMetadata end) => new(
+        segments[index].BaseOffset, LimitOf(segments[index], end), index + 1 < segments.Count ? segments[index + 1].BaseOffset : end.Offset, _epochFor);
+
     // How much of a segment lies before a bound.
     private static int LimitOf(Segment segment, LogOffsetMetadata bound)
     {
@@ -124,9 +138,6 @@ public sealed partial class PartitionLog
         // Truncation may have made the segment shorter since the bound was taken.
         return segment.BaseOffset == bound.SegmentBaseOffset ? Math.Min(bound.Position, segment.Size) : 0;
     }
-
-    private SegmentBounds BoundsOf(SegmentList segments, int index, LogOffsetMetadata end) => new(
-        segments[index].BaseOffset, LimitOf(segments[index], end), index + 1 < segments.Count ? segments[index + 1].BaseOffset : end.Offset, _epochFor);
 
     private LogReadResult ReadWithRetry(long offset, int maxBytes, FetchIsolation isolation, bool minOneBatch, bool endsAtBatch)
     {
@@ -157,7 +168,7 @@ public sealed partial class PartitionLog
         // Consumers treat an empty response as the end of the log unless its high watermark is higher. So the response reports no higher one than this read used.
         long? highWatermark = isolation == FetchIsolation.LogEnd ? null : Math.Max(before, bound.Offset);
         LogOffsetMetadata end = Volatile.Read(ref _end);
-        if (isolation != FetchIsolation.LogEnd && IsInHealableHole(offset))
+        if (isolation != FetchIsolation.LogEnd && Damage.IsInHealableHole(offset))
         {
             // The consumer would skip records that another replica has.
             return Result(ErrorCode.NotLeaderOrFollower, RecordsPayload.Empty, end, null, highWatermark);
@@ -191,7 +202,8 @@ public sealed partial class PartitionLog
 
             if (found.Damage is { } damage)
             {
-                return Refuse(offset, damage, bounds, isolation, end);
+                (ErrorCode code, long from, long to) = Damage.Refuse(offset, damage, bounds, isConsumer: isolation != FetchIsolation.LogEnd);
+                return Result(code, RecordsPayload.Empty, end, null) with { DamagedOffsets = (from, to) };
             }
 
             int length = LengthOf(segment, found, maxBytes, minOneBatch, endsAtBatch);
@@ -366,6 +378,6 @@ public sealed partial class PartitionLog
             AbortedTransactions = aborted,
         };
 
-    // A segment, its reader and the base offset of the next segment.
-    private readonly record struct WalkedSegment(Segment Segment, BatchReader Reader, long NextOffset);
+    /// <summary>A segment, its reader and the base offset of the next segment.</summary>
+    internal readonly record struct WalkedSegment(Segment Segment, BatchReader Reader, long NextOffset);
 }

@@ -59,7 +59,7 @@ public sealed partial class PartitionLog
 
     private Segment RollLocked(long baseOffset, bool createFile)
     {
-        LowerCleaningLimitBeforeRoll();
+        CleaningLimit.LowerBeforeRoll();
         Segment previous = _segments.Active;
         Segment next = NewSegment(baseOffset);
         previous.OnBecomeInactive();

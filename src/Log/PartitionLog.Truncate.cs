@@ -101,6 +101,15 @@ public sealed partial class PartitionLog
         }
     }
 
+    /// <summary>Durably removes all records, and starts at offset 0. The caller holds the maintenance lock.</summary>
+    /// <param name="saveRecords">Runs first, under the log's lock.</param>
+    /// <exception cref="IOException">The device fails; the log is offline from then on.</exception>
+    internal void Empty(Action saveRecords) => Truncate(0, () =>
+    {
+        saveRecords();
+        StartAt(0, 0);
+    });
+
     // The maintenance lock is held.
     private void Truncate(long offset, Action truncate)
     {
@@ -312,7 +321,7 @@ public sealed partial class PartitionLog
         _flusher.RecoveryPoint = Math.Min(RecoveryPoint, end.Offset);
         Volatile.Write(ref _seededEnd, Math.Min(_seededEnd, end.Offset));
         Volatile.Write(ref _cleanedOffset, Math.Min(_cleanedOffset, end.Offset));
-        ForgetLossesAfter(end.Offset);
+        Damage.ForgetLossesAfter(end.Offset);
         _cuts++;
     }
 

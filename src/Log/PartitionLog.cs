@@ -1,5 +1,7 @@
 using Compat.Log.Checkpoints;
+using Compat.Log.Cleaning;
 using Compat.Log.Configuration;
+using Compat.Log.Damage;
 using Compat.Log.Epochs;
 using Compat.Log.Files;
 using Compat.Log.Flushing;
@@ -62,14 +64,15 @@ public sealed partial class PartitionLog
 
         _context = context;
         _folder = folder;
-        folder.OnUnreadable = offset => SuspectDamage(offset);
+        CleaningLimit = new CleaningLimit(this, context, folder);
         _retention = new LogRetention(context, folder);
         Owner = options.Owner;
         TopicPartition = options.TopicPartition;
         TopicId = loaded.TopicId;
         LoadReport = loaded.Report;
-        _holes = [.. loaded.Holes];
-        _lostEnds = [.. loaded.LostEnds];
+        Damage = new LogDamage(this, context, folder, [.. loaded.Holes], [.. loaded.LostEnds]);
+        folder.OnUnreadable = offset => Damage.Suspect(offset);
+        _hasOtherReplicas = options.HasOtherReplicas;
         _config = options.Config;
         _epochs = loaded.Epochs;
         _epochFor = _epochs.EpochFor;
@@ -122,6 +125,18 @@ public sealed partial class PartitionLog
 
     /// <summary>What the disk has of the log start offset.</summary>
     internal StoredStart StoredStart { get; }
+
+    /// <summary>What is known of the log's damage.</summary>
+    internal LogDamage Damage { get; }
+
+    /// <summary>Keeps the records that this replica gives up.</summary>
+    internal RecordKeeper Keeper => new(this, _context, _folder);
+
+    /// <summary>Taken before <see cref="WriteLock"/> while closed segments are removed or replaced.</summary>
+    internal Lock MaintenanceLock => _maintenanceLock;
+
+    /// <summary>The log end offset with its position.</summary>
+    internal LogOffsetMetadata End => Volatile.Read(ref _end);
 
     /// <summary>What was found when the log was opened.</summary>
     internal LoadReport LoadReport { get; }

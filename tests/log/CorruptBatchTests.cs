@@ -48,7 +48,7 @@ public sealed class CorruptBatchTests
         RestartWithCorruptRecord(4);
         Log.HasOtherReplicas = true;
         bool? isConfirmed = null;
-        _fixture.Context.OnDamageSuspected = (log, offset) => isConfirmed = log.HasDamage(offset);
+        _fixture.Context.OnDamageSuspected = (log, offset) => isConfirmed = log.Damage.Check(offset);
 
         Assert.Equal("NotLeaderOrFollower", Read(4));
         Assert.True(isConfirmed);
@@ -56,7 +56,7 @@ public sealed class CorruptBatchTests
         Assert.Throws<LogDamagedException>(() => Log.OffsetForTimestamp(_fixture.NowMs + 4));
         Assert.Empty(Remedies());
 
-        Log.IsDamageTolerated = true;
+        Log.Damage.IsTolerated = true;
         Assert.Equal("CorruptMessage", Read(4));
         Assert.Equal(5, Log.OffsetForTimestamp(_fixture.NowMs + 4)?.Offset);
     }
@@ -113,7 +113,7 @@ public sealed class CorruptBatchTests
     {
         Change(4, _batchBytes - 2, 1);
 
-        Assert.True(Log.HasDamage(offset: null));
+        Assert.True(Log.Damage.Check(offset: null));
 
         Assert.Equal("CorruptMessage", Read(4));
     }
@@ -136,7 +136,7 @@ public sealed class CorruptBatchTests
         Restart();
 
         Assert.Equal(("0 1 2 3", "CorruptMessage"), (Read(0), Read(4)));
-        Assert.True(Log.HasDamage(offset: 4));
+        Assert.True(Log.Damage.Check(offset: 4));
     }
 
     [Fact]
@@ -153,7 +153,7 @@ public sealed class CorruptBatchTests
         Restart();
 
         Assert.Equal("9 15 17 18 30", Read(9));
-        Assert.False(Log.HasDamage(offset: null));
+        Assert.False(Log.Damage.Check(offset: null));
     }
 
     [Fact]
@@ -172,9 +172,9 @@ public sealed class CorruptBatchTests
         Log.HasOtherReplicas = true;
 
         Assert.Equal("CorruptMessage", Read(0));
-        Assert.False(Log.HasDamage(offset: null));
+        Assert.False(Log.Damage.Check(offset: null));
         Change(4, _batchBytes - 2, 1);
-        Assert.True(Log.HasDamage(offset: null));
+        Assert.True(Log.Damage.Check(offset: null));
     }
 
     [Fact]

@@ -41,6 +41,9 @@ internal sealed class LogFixture
 
     public LogConfig Config { get; set; }
 
+    /// <summary>What the next open is told.</summary>
+    public bool HasOtherReplicas { get; set; }
+
     /// <summary>The warnings and errors said since the log was last opened.</summary>
     public ListLogger Logger { get; private set; } = new(LogLevel.Warning);
 
@@ -97,6 +100,7 @@ internal sealed class LogFixture
         TopicPartition = Partition,
         TopicId = TopicId,
         Config = Config,
+        HasOtherReplicas = HasOtherReplicas,
         LastStop = isClean ? LastStop.Flushed : LastStop.Crash,
         RecoveryPoint = recoveryPoint,
         LogStartOffset = logStartOffset,

@@ -69,7 +69,7 @@ public sealed class LostRecordsTests
         Assert.Equal(ErrorCode.None, ErrorAt(2 * PerSegment));
         Assert.Throws<LogDamagedException>(() => Log.OffsetForTimestamp(0));
         Assert.Equal(segment == 0, Xunit.Record.Exception(() => Log.EarliestOffset()) is LogDamagedException);
-        Log.IsDamageTolerated = true;
+        Log.Damage.IsTolerated = true;
         Assert.Equal(whenFinal, ErrorAt(segment));
 
         ErrorCode ErrorAt(long offset)
@@ -209,13 +209,13 @@ public sealed class LostRecordsTests
     {
         List<long?> suspected = [];
         _fixture.Context.OnDamageSuspected = (_, offset) => suspected.Add(offset);
-        Assert.False(Log.HasDamage(offset: null));
+        Assert.False(Log.Damage.Check(offset: null));
         Corrupt(10, batch: 3);
 
         Assert.Equal(End - 1, Log.ReplayBatches(0).Count());
 
         Assert.Equal([13], suspected);
-        Assert.Equal([false, true, true], ((long?[])[3, 13, null]).Select(offset => Log.HasDamage(offset)));
+        Assert.Equal([false, true, true], ((long?[])[3, 13, null]).Select(offset => Log.Damage.Check(offset)));
     }
 
     [Theory]
@@ -227,6 +227,7 @@ public sealed class LostRecordsTests
     [InlineData(24, false)]
     public void A_changed_header_of_the_last_batch_does_not_set_the_end_of_a_replica(int position, bool isClean)
     {
+        _fixture.HasOtherReplicas = true;
         Reopen(isClean, () => Flip(20, batch: 9, position));
 
         Assert.Equal((End - 1, LogLoss.End), (Log.LogEndOffset, Log.LoadReport.Loss));
@@ -241,7 +242,6 @@ public sealed class LostRecordsTests
     [InlineData(65, false)]
     public void The_only_replica_keeps_the_offsets_of_a_damaged_last_batch(int position, bool isClean)
     {
-        _fixture.Config = _fixture.Config with { IsOnlyReplica = true };
         Reopen(isClean, () => Flip(20, batch: 9, position));
         _fixture.AppendValues("30");
         _fixture.Restart(End + 1);
@@ -258,7 +258,7 @@ public sealed class LostRecordsTests
     [InlineData(1, true, false)]
     public void The_time_index_reveals_a_replica_whose_compacted_segment_is_cut_between_batches(int batches, bool isOnlyReplica, bool isLost)
     {
-        var fixture = new LogFixture(config: _fixture.Config with { KeepsAllRecords = true, IsOnlyReplica = isOnlyReplica });
+        var fixture = new LogFixture(config: _fixture.Config with { KeepsAllRecords = true }) { HasOtherReplicas = !isOnlyReplica };
         for (int batch = 0; batch < 2; batch++)
         {
             fixture.Time.Advance(TimeSpan.FromSeconds(1));
@@ -284,7 +284,7 @@ public sealed class LostRecordsTests
     {
         Flip(10, batch: 3, position);
 
-        Assert.Equal([13, 13, null], ((long[])[0, 13, 14]).Select(offset => Log.FindDamageFrom(offset, CancellationToken.None)));
+        Assert.Equal([13, 13, null], ((long[])[0, 13, 14]).Select(offset => Log.Damage.FindFrom(offset, CancellationToken.None)));
     }
 
     [Theory]
@@ -294,7 +294,7 @@ public sealed class LostRecordsTests
     {
         Log.AdvanceHighWatermark(highWatermark);
 
-        Log.TruncateAndKeepCommitted(15);
+        Log.Keeper.TruncateAndKeepCommitted(15);
 
         List<StorageEntry> kept = [.. _fixture.Storage.List(_fixture.Directory).Where(entry => entry.Name.EndsWith(LogFileNames.DamagedSuffix, StringComparison.Ordinal))];
         Assert.Equal((15, files), (Log.LogEndOffset, kept.Count));

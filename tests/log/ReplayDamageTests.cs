@@ -54,7 +54,7 @@ public sealed class ReplayDamageTests
             }
             catch (LogDamagedException)
             {
-                Assert.True(_log.HasDamage(suspected[0]), $"bit {bit}");
+                Assert.True(_log.Damage.Check(suspected[0]), $"bit {bit}");
             }
 
             Flip(offset, bit / 8, 1 << (bit % 8));
@@ -100,11 +100,11 @@ public sealed class ReplayDamageTests
         _log.HasOtherReplicas = true;
         Assert.Throws<LogDamagedException>(Story);
 
-        _log.IsDamageTolerated = true;
+        _log.Damage.IsTolerated = true;
         Assert.Contains(expected, Story(), StringComparison.Ordinal);
 
         _log.TruncateFullyAndStartAt(0);
-        Assert.False(_log.HasKnownLosses);
+        Assert.False(_log.Damage.HasKnownLosses);
     }
 
     [Fact]
@@ -114,7 +114,7 @@ public sealed class ReplayDamageTests
         Append(99);
         Restart();
 
-        Assert.EndsWith("28 [29,31)? [29,30) 29", Story(), StringComparison.Ordinal);
+        Assert.EndsWith("28 [29,30) [29,31)? 30", Story(), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -128,7 +128,7 @@ public sealed class ReplayDamageTests
         Assert.Equal(ErrorCode.None, _log.AppendAsFollower(batch).ErrorCode);
         Restart();
 
-        Assert.False(_log.HasKnownLosses);
+        Assert.False(_log.Damage.HasKnownLosses);
     }
 
     [Fact]
@@ -179,7 +179,7 @@ public sealed class ReplayDamageTests
     {
         TopicPartition = new TopicPartition("_schemas", 0),
         TopicId = LogFixture.TopicId,
-        Config = _fixture.Config,
+        Config = _fixture.Config with { KeepsLostEnds = true },
         LastStop = isClean ? LastStop.Flushed : LastStop.Crash,
         RecoveryPoint = recoveryPoint,
     });

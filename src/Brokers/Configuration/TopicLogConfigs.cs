@@ -22,6 +22,11 @@ public sealed partial class TopicLogConfigs(DynamicBrokerConfig broker, ILogger<
             config = InternalLogConfigs.From(config, broker.Current.Storage.Cleaner);
         }
 
+        if (TopicName.IsInternal(topic) || topic == SchemasTopic.Name)
+        {
+            config = config with { KeepsLostEnds = true };
+        }
+
         if (UnreadSettings.Affect(image.Configs.Of(ConfigResource.Topic(topic)), broker.UnreadDefaults))
         {
             config = config with { KeepsAllRecords = true };

@@ -46,7 +46,7 @@ internal static class LegacyFetch
             if (error == ErrorCode.CorruptMessage && !isSuspected)
             {
                 // The batch may have changed since it was written or verified. The log then verifies it again, and chooses the error.
-                log.SuspectDamage(offset);
+                log.Damage.Suspect(offset);
                 isSuspected = true;
                 continue;
             }

@@ -218,7 +218,7 @@ internal sealed partial class DeadLetterQueue(
     {
         // The record was delivered, so it is committed even if a new leader's high watermark is still below it.
         using LogReadResult read = source.Log.Read(offset, 1, FetchIsolation.LogEnd, minOneBatch: true);
-        if (read.ErrorCode == ErrorCode.KafkaStorageError || (read.DamagedOffsets is not null && !source.Log.IsDamageFinal))
+        if (read.ErrorCode == ErrorCode.KafkaStorageError || (read.DamagedOffsets is not null && !source.Log.Damage.IsFinal))
         {
             throw new IOException(read.ErrorCode.Message());
         }
@@ -232,7 +232,7 @@ internal sealed partial class DeadLetterQueue(
         if (!batch.IsCrcValid())
         {
             // The copy would give the changed bytes a valid checksum. The next attempt gets the log's verdict.
-            source.Log.SuspectDamage(offset);
+            source.Log.Damage.Suspect(offset);
             throw new IOException(ErrorCode.CorruptMessage.Message());
         }
 

@@ -27,7 +27,7 @@ internal sealed class PartitionCoordinatorLog(Partition partition) : ICoordinato
     public long EndOffset => partition.Log.LogEndOffset;
 
     /// <inheritdoc/>
-    public bool IsEmpty => StartOffset == EndOffset && !partition.Log.HasKnownLosses;
+    public bool IsEmpty => StartOffset == EndOffset && !partition.Log.Damage.HasKnownLosses;
 
     /// <inheritdoc/>
     public long HighWatermark => partition.HighWatermarkIn(Leadership.Epoch);

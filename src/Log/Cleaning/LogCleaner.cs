@@ -267,7 +267,7 @@ public sealed class LogCleaner(
     {
         foreach (PartitionLog log in candidates)
         {
-            log.CheckCleaningLimit();
+            log.CleaningLimit.Check();
             context.Try(log, log.Tombstones.Load);
             context.Try(log, log.Tombstones.RollIfNeeded);
         }
@@ -356,7 +356,7 @@ public sealed class LogCleaner(
         }
 
         LogMessages.Uncleanable(context.Logger, log.TopicPartition, exception);
-        log.SuspectDamage(offset: null);
+        log.Damage.Suspect(offset: null);
     }
 
     private void Report(LogToClean dirty, CleanerStats stats)

@@ -135,8 +135,8 @@ public sealed record LogConfig(SettingReader Read = default) : SettingSet
     /// <summary>Suspends retention and compaction, because a stored setting that decides them cannot be read.</summary>
     internal bool KeepsAllRecords { get; init; }
 
-    /// <summary>Whether no other replica could replace damaged records. It is no setting, and is known only while the log is loaded.</summary>
-    internal bool IsOnlyReplica { get; init; }
+    /// <summary>Whether the log stores the ends that it has lost, because its readers give out ids. It is no setting.</summary>
+    internal bool KeepsLostEnds { get; init; }
 
     /// <summary>The time at which seed data was loaded, in ms since 1970, or 0. It is no setting. No record's age counts from an earlier time.</summary>
     internal long LoadedAtMs { get; init; }

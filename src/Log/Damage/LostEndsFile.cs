@@ -17,9 +17,6 @@ internal static class LostEndsFile
     private const string Certain = "lost";
     private const string Uncertain = "torn";
 
-    /// <summary>Whether the logs of a topic keep the file.</summary>
-    public static bool IsKeptFor(string topic) => topic is "__consumer_offsets" or "__transaction_state" or "__share_group_state" or "_schemas";
-
     /// <summary>The readable lines; none if the file is missing.</summary>
     /// <exception cref="IOException">The device fails.</exception>
     public static List<LostOffsets> Read(IStorage storage, LogFolder folder)

@@ -25,6 +25,9 @@ public sealed record LogLoadOptions
     /// <summary>The current settings.</summary>
     public required LogConfig Config { get; init; }
 
+    /// <summary>Whether another replica could replace damaged records.</summary>
+    internal bool HasOtherReplicas { get; init; }
+
     /// <summary>The checkpointed log start offset, or 0.</summary>
     public long LogStartOffset { get; init; }
 

@@ -97,13 +97,13 @@ internal sealed partial class LogLoader
 
     // A gap may come from compaction, but that writes a new index too. A power failure can leave an outdated index, so only a log that can be
     // copied again acts on this evidence.
-    private bool WasLonger(Segment segment, long next, long nextBase) => next < nextBase && !Config.IsOnlyReplica && segment.IsIndexedFrom(next);
+    private bool WasLonger(Segment segment, long next, long nextBase) => next < nextBase && options.HasOtherReplicas && segment.IsIndexedFrom(next);
 
     // A truncation would give the offsets of acknowledged records to others, and consumers would never learn of the damage.
     private bool TryKeepDamagedEnd(Segment segment, InvalidEnd end)
     {
         bool wasFlushed = Math.Max(end.NextOffset, StoredStartOffset) < options.RecoveryPoint;
-        if (!Config.IsOnlyReplica || !wasFlushed || end.IsFollowedByBatch)
+        if (options.HasOtherReplicas || !wasFlushed || end.IsFollowedByBatch)
         {
             return false;
         }

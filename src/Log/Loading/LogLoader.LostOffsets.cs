@@ -47,7 +47,7 @@ internal sealed partial class LogLoader
 
     private void KeepLostEnd(LostOffsets lost)
     {
-        if (!LostEndsFile.IsKeptFor(options.TopicPartition.Topic) || LostEnds.Contains(lost))
+        if (!Config.KeepsLostEnds || LostEnds.Contains(lost))
         {
             return;
         }

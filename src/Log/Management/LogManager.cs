@@ -42,6 +42,9 @@ public sealed partial class LogManager : ILogPlaces, ILogOwner, IDisposable
     /// <summary>Called when a directory has gone offline, after its logs were removed. Set once, before <see cref="LoadLogs"/>.</summary>
     public Action<LogDirectory>? OnDirectoryOffline { get; set; }
 
+    /// <summary>Tells whether a partition has a replica on another broker, when its stored log is opened. Set once, before <see cref="LoadLogs"/>.</summary>
+    internal Predicate<TopicPartition> HasOtherReplicas { get; set; } = _ => false;
+
     /// <summary>The log directories, in the order they were configured.</summary>
     public IReadOnlyList<LogDirectory> Directories { get; }
 
@@ -310,6 +313,7 @@ public sealed partial class LogManager : ILogPlaces, ILogOwner, IDisposable
                 IsTopicIdRead = isFound,
                 IsNew = isNew,
                 Config = config,
+                HasOtherReplicas = !isNew && HasOtherReplicas(partition),
                 LogStartOffset = directory.LogStartOffsets.Loaded.GetValueOrDefault(partition),
                 StartCheckpoint = directory.LogStartOffsets.State,
                 RecoveryPoint = directory.RecoveryPoints.Loaded.GetValueOrDefault(partition),

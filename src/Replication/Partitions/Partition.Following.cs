@@ -137,7 +137,7 @@ public sealed partial class Partition
             }
 
             bool cutsCompactedPart = end < Log.CleanedOffset;
-            Log.TruncateAndKeepCommitted(Math.Min(end, Log.LogEndOffset));
+            Log.Keeper.TruncateAndKeepCommitted(Math.Min(end, Log.LogEndOffset));
             if (cutsCompactedPart)
             {
                 // The leader may have removed the markers that this log had compacted past. Their transactions would stay open here for good.
@@ -168,7 +168,7 @@ public sealed partial class Partition
             }
             if (leaderEndOffset < Log.LogEndOffset)
             {
-                Log.TruncateAndKeepCommitted(leaderEndOffset);
+                Log.Keeper.TruncateAndKeepCommitted(leaderEndOffset);
             }
             else if (MustRestartAt(leaderEpoch, leaderStartOffset))
             {
@@ -188,7 +188,7 @@ public sealed partial class Partition
         {
             _beforeEmptying = new FormerEnd(LeaderEpoch, Log.LogEndOffset);
         }
-        Log.StartCopy(old);
+        Log.Keeper.StartCopy(old);
         _reachedLeaderEpoch = NoLeaderEpoch;
         _waiters.Notify(this);
     }

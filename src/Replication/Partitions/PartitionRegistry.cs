@@ -181,15 +181,12 @@ public sealed partial class PartitionRegistry(
         }
         ThrowIfRemote(image);
         _isLoaded = true;
-        logs.LoadLogs(found => IsOurs(found, image) ? ConfigToLoad(found.TopicPartition, image) : null, OnlyCopies(image), id => delta.Topics?.HasRemoved(id) == true);
+        logs.HasOtherReplicas = name => MayHaveOtherReplicas(name, image);
+        logs.LoadLogs(found => IsOurs(found, image) ? configOf(image, found.TopicPartition.Topic) : null, OnlyCopies(image), id => delta.Topics?.HasRemoved(id) == true);
     }
 
-    private LogConfig ConfigToLoad(TopicPartition name, MetadataImage image)
-    {
-        LogConfig config = configOf(image, name.Topic);
-        bool isOnlyReplica = image.Topics.TryGet(name.Topic, out TopicImage? topic) && topic.Partition(name.Partition)?.Replicas.Length == 1;
-        return isOnlyReplica ? config with { IsOnlyReplica = true } : config;
-    }
+    private static bool MayHaveOtherReplicas(TopicPartition name, MetadataImage image) =>
+        !image.Topics.TryGet(name.Topic, out TopicImage? topic) || topic.Partition(name.Partition)?.Replicas.Length != 1;
 
     /// <summary>The log directories with records that no other broker can lead, each with one of the partitions.</summary>
     private Dictionary<Uuid, TopicPartition> OnlyCopies(MetadataImage image)

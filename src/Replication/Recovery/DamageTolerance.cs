@@ -204,7 +204,7 @@ internal sealed partial class DamageTolerance(
                 return from <= _lastDamage;
             }
 
-            if (partition.Log.FindDamageFrom(from, cancellation) is { } damage)
+            if (partition.Log.Damage.FindFrom(from, cancellation) is { } damage)
             {
                 _lastDamage = damage;
                 return true;

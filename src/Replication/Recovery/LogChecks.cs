@@ -151,7 +151,7 @@ internal sealed class LogChecks(PartitionRegistry partitions, ReplicaLosses loss
         PartitionLog log = partition.Log;
         var gaps = new OffsetGaps(log.LogStartOffset);
         bool isCompacted = log.Config.CleanupCompact || log.CleanedOffset > log.LogStartOffset;
-        bool? hasDamage = log.HasDamage(offset, isCompacted ? null : gaps, cancellation);
+        bool? hasDamage = log.Damage.Check(offset, isCompacted ? null : gaps, cancellation);
         if (hasDamage == true)
         {
             losses.Set(id, ReplicaState.Damaged);

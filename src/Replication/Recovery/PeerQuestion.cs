@@ -1,4 +1,5 @@
 using Compat.Client.Peers;
+using Compat.Log;
 using Compat.Replication.Metadata;
 using Compat.Replication.Partitions;
 using Compat.Wire;

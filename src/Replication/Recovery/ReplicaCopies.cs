@@ -60,7 +60,7 @@ internal sealed partial class ReplicaCopies(PartitionRegistry partitions, TimePr
         if (!_copies.TryGetValue(partition, out Copy? copy))
         {
             // An earlier process has started the copy.
-            long replaced = partition.Log.MeasureReplaced();
+            long replaced = partition.Log.Keeper.MeasureReplaced();
             copy = _copies[partition] = new Copy(replaced, MayDelete: replaced > 0);
         }
 
@@ -71,7 +71,7 @@ internal sealed partial class ReplicaCopies(PartitionRegistry partitions, TimePr
     /// <exception cref="IOException">The device fails.</exception>
     public void MakeRoom(Partition partition)
     {
-        partition.Log.DeleteReplaced();
+        partition.Log.Keeper.DeleteReplaced();
         _copies[partition] = _copies[partition] with { MayDelete = false };
         LogCopyingWithoutRoom(partition.TopicPartition, partition.LeaderId);
     }
@@ -83,11 +83,11 @@ internal sealed partial class ReplicaCopies(PartitionRegistry partitions, TimePr
         _copies.Remove(partition);
         if (isInSync)
         {
-            partition.Log.DeleteReplaced();
+            partition.Log.Keeper.DeleteReplaced();
             LogHealed(partition.TopicPartition);
         }
 
-        if (partition.Log.EndCopy())
+        if (partition.Log.Keeper.EndCopy())
         {
             LogOldRecordsStay(partition.TopicPartition, partition.Log.DirectoryPath);
         }
@@ -132,7 +132,7 @@ internal sealed partial class ReplicaCopies(PartitionRegistry partitions, TimePr
     // The running copies have yet to take their space. Two log directories can share a volume, so all copies count.
     private bool HasRoom(Partition partition, long bytes)
     {
-        long usable = partition.Log.UsableBytes;
+        long usable = partition.Log.Keeper.UsableBytes;
         long promised = _copies.Sum(each => Math.Max(0, each.Value.FormerSize - each.Key.Log.Size));
         return usable < 0 || bytes + promised + ReservedBytes <= usable;
     }

@@ -170,7 +170,7 @@ internal sealed class ReplicaLosses(int brokerId, Uuid incarnationId, StartLosse
     private void Enter(ReplicaId id, ReplicaState state)
     {
         _entries[id] = new Entry(state) { IsWithdrawn = _entries.GetValueOrDefault(id)?.IsWithdrawn ?? false };
-        Find(id)?.Log.IsDamageTolerated = state == ReplicaState.Tolerated;
+        Find(id)?.Log.Damage.IsTolerated = state == ReplicaState.Tolerated;
         if (state == ReplicaState.Damaged)
         {
             EndCopy(id, isInSync: false);

@@ -71,7 +71,7 @@ internal sealed partial class StartLosses(int brokerId, LogManager logs, long me
             LogOnlyLogMissing(log.TopicPartition);
         }
 
-        if (report is { Loss: not LogLoss.Middle, IsNew: false } && log.IsBeingCopied)
+        if (report is { Loss: not LogLoss.Middle, IsNew: false } && log.Keeper.IsBeingCopied)
         {
             return ReplicaState.Copying;
         }

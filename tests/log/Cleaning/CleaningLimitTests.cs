@@ -25,7 +25,7 @@ public sealed class CleaningLimitTests
     public void A_log_ends_where_a_segment_has_lost_its_records(bool hasLaterRecord)
     {
         WriteSegment("a", "kept");
-        _cleaning.Log.RaiseCleaningLimit(0);
+        _cleaning.Log.CleaningLimit.Raise(0);
         WriteSegment("b", "lost");
         if (hasLaterRecord)
         {
@@ -74,7 +74,7 @@ public sealed class CleaningLimitTests
         WriteSegment("a", "compacted");
         WriteSegment("b", "unflushed");
 
-        _cleaning.Log.RaiseCleaningLimit(1);
+        _cleaning.Log.CleaningLimit.Raise(1);
 
         Assert.Equal(2, CleaningLimitFile.Read(_cleaning.Storage, new LogFolder(_fixture.Directory)));
         Assert.Equal(2, _cleaning.Log.RecoveryPoint);
@@ -88,7 +88,7 @@ public sealed class CleaningLimitTests
         WriteSegment("a", "kept");
         WriteSegment("b", "truncated");
         WriteSegment("c", "truncated");
-        _cleaning.Log.RaiseCleaningLimit(1);
+        _cleaning.Log.CleaningLimit.Raise(1);
         _cleaning.Log.TruncateTo(1);
         if (restarts)
         {
@@ -123,7 +123,7 @@ public sealed class CleaningLimitTests
     [InlineData("left by 0.9.0")]
     public void A_gap_of_compaction_costs_no_record(string limit)
     {
-        _cleaning.Log.RaiseCleaningLimit(0);
+        _cleaning.Log.CleaningLimit.Raise(0);
         _cleaning.Log.HasOtherReplicas = limit != "single replica";
         _cleaning.Append(("a", "kept"));
         WriteInTransaction(sequence: 0);

@@ -41,7 +41,7 @@ public sealed class ChangedByteTests
             Check(log, batches, changed, offset, maxBytes: random.Next(1 << random.Next(1, 20)));
         }
 
-        Assert.True(log.HasDamage(changed.Header.BaseOffset));
+        Assert.True(log.Damage.Check(changed.Header.BaseOffset));
     }
 
     private static List<StoredBatch> Write(LogFixture fixture, Random random)

@@ -260,7 +260,7 @@ internal sealed class CrashRun
         if (_config.CleanupCompact)
         {
             AdvanceHighWatermark();
-            _log.CheckCleaningLimit();
+            _log.CleaningLimit.Check();
             _log.ReplicaFlushes.Request();
             _log.ReplicaFlushes.Confirm(_log.ReplicaFlushes.Awaited!);
             if (LogToClean.Of(_log, new RetentionTime(NowMs)) is { IsDue: true } dirty)

@@ -38,7 +38,7 @@ public sealed class DamageToleranceTests : IAsyncDisposable
         await TolerateAsync();
 
         await PassAsync(TimeSpan.FromSeconds(4));
-        Assert.True(_cluster.Log.IsDamageFinal);
+        Assert.True(_cluster.Log.Damage.IsFinal);
         Assert.InRange(_cluster.Verdicts, 0, 1);
     }
 
@@ -49,12 +49,12 @@ public sealed class DamageToleranceTests : IAsyncDisposable
         _cluster.Damage();
         await _cluster.UntilAsync(() => _cluster.Healing == ReplicaState.Damaged);
         await PassAsync(TimeSpan.FromSeconds(2));
-        Assert.False(_cluster.Log.IsDamageFinal);
+        Assert.False(_cluster.Log.Damage.IsFinal);
 
         _cluster.Corrupt(2 * PerSegment);
         _cluster.Node.Time.Advance(TimeSpan.FromMinutes(1));
 
-        await _cluster.UntilAsync(() => _cluster.Log.IsDamageFinal);
+        await _cluster.UntilAsync(() => _cluster.Log.Damage.IsFinal);
     }
 
     [Fact]
@@ -64,10 +64,10 @@ public sealed class DamageToleranceTests : IAsyncDisposable
         _cluster.Damage();
 
         await _cluster.UntilLoggedAsync("have not described their logs: 3. Start them");
-        Assert.False(_cluster.Log.IsDamageFinal);
+        Assert.False(_cluster.Log.Damage.IsFinal);
 
         _cluster.Apply(Of(new PartitionChangeRecord { TopicId = Id(1), PartitionId = 0, Replicas = [1], Directories = [_cluster.State.DirectoryOf(1)] }, 2));
-        Assert.True(_cluster.Log.IsDamageFinal);
+        Assert.True(_cluster.Log.Damage.IsFinal);
     }
 
     [Fact]
@@ -76,7 +76,7 @@ public sealed class DamageToleranceTests : IAsyncDisposable
         await TolerateAsync();
 
         _cluster.Peers[3] = Verified();
-        await _cluster.UntilAsync(() => !_cluster.Log.IsDamageFinal);
+        await _cluster.UntilAsync(() => !_cluster.Log.Damage.IsFinal);
         _cluster.Change(isr: [1, 3]);
 
         await _cluster.RequireHealedAsync();
@@ -93,7 +93,7 @@ public sealed class DamageToleranceTests : IAsyncDisposable
 
         await _cluster.UntilAsync(() => _cluster.Verdicts > 0);
         await PassAsync(TimeSpan.FromSeconds(4));
-        Assert.Equal((1, true), (_cluster.Verdicts, _cluster.Log.IsDamageFinal));
+        Assert.Equal((1, true), (_cluster.Verdicts, _cluster.Log.Damage.IsFinal));
     }
 
     [Fact]
@@ -118,7 +118,7 @@ public sealed class DamageToleranceTests : IAsyncDisposable
         _cluster.Log.DeleteRecordsBefore(PerSegment + 1);
 
         await _cluster.UntilAsync(() => _cluster.Healing == ReplicaState.Whole);
-        Assert.False(_cluster.Log.IsDamageFinal);
+        Assert.False(_cluster.Log.Damage.IsFinal);
     }
 
     [Fact]
@@ -129,18 +129,18 @@ public sealed class DamageToleranceTests : IAsyncDisposable
         // The bit is flipped back for the start, whose recovery would truncate an unflushed corrupt batch.
         _cluster.Corrupt(PerSegment);
         await using var restarted = new HealingFixture(leader: 1, earlier: _cluster);
-        Assert.False(restarted.Log.IsDamageFinal);
+        Assert.False(restarted.Log.Damage.IsFinal);
         restarted.Peers[2] = Damaged();
         restarted.Peers[3] = Damaged();
         restarted.Damage();
 
-        await restarted.UntilAsync(() => restarted.Log.IsDamageFinal);
+        await restarted.UntilAsync(() => restarted.Log.Damage.IsFinal);
     }
 
     private Task TolerateAsync()
     {
         _cluster.Damage();
-        return _cluster.UntilAsync(() => _cluster.Log.IsDamageFinal);
+        return _cluster.UntilAsync(() => _cluster.Log.Damage.IsFinal);
     }
 
     private Task PassAsync(TimeSpan duration)

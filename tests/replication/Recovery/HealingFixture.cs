@@ -169,7 +169,7 @@ internal sealed class HealingFixture : IControllerChannel, IPartitionListener, I
     public async Task RequireHealedAsync()
     {
         await UntilLoggedAsync("is whole again");
-        await UntilAsync(() => Healing == ReplicaState.Whole && IsInIsr && State.DirectoryOf(1) == Directory && !Log.IsBeingCopied);
+        await UntilAsync(() => Healing == ReplicaState.Whole && IsInIsr && State.DirectoryOf(1) == Directory && !Log.Keeper.IsBeingCopied);
         Change(isr: [1], leader: 1);
         Assert.True(Replica.IsLeader);
         Assert.Equal(End, Log.ReadBatches(0).Count(batch => batch.IsCrcValid()));

@@ -283,7 +283,7 @@ internal sealed class DamageRun(Plan plan) : WitnessedRun(plan, Settings(plan))
         bool isSame = ChecksumsOf(replica).Take(checksums.Count).SequenceEqual(checksums);
         bool isCompacted = Context.Brokers.Any(broker =>
             ReplicaOf(broker, replica.TopicPartition)?.Log is { CleanedOffset: > 0 } or { LogStartOffset: > 0, TopicPartition.Topic: TopicName.ShareGroupState });
-        return isSame || (isCompacted && replica.Log.HasDamage(offset: null) == false);
+        return isSame || (isCompacted && replica.Log.Damage.Check(offset: null) == false);
     }
 
     // The healed node must be a full voter, so that the cluster survives the loss of another one.
