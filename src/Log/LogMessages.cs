@@ -133,6 +133,16 @@ internal static partial class LogMessages
     [LoggerMessage(Level = LogLevel.Error, Message = "Maintenance of the logs in {Directory} failed: {Reason}")]
     private static partial void TaskRefused(ILogger logger, string directory, string reason);
 
+    [LoggerMessage(Level = LogLevel.Warning, Message = "{Partition} may have lost the marker of a transaction, so the result of offsets {From} to {To} is unknown. "
+        + "Consumers with read_committed do not get them from this replica")]
+    public static partial void ResultUnknown(ILogger logger, TopicPartition partition, long from, long to);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "{File} is damaged, so the broker assumes the largest loss that it can have listed")]
+    public static partial void LossesUnreadable(ILogger logger, string file);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "{File} is missing, damaged or contradicts the batches, so the leader epochs were taken from the batches")]
+    public static partial void EpochsRebuilt(ILogger logger, string file);
+
     /// <summary>Logs a failed task. A full disk is no bug, so it gets no stack trace.</summary>
     public static void TaskFailed(ILogger logger, string directory, Exception exception)
     {

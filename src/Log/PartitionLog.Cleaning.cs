@@ -7,27 +7,15 @@ namespace Compat.Log;
 /// <summary>Support for compaction, which reads closed segments without blocking appends and takes locks only to swap in its result.</summary>
 public sealed partial class PartitionLog
 {
-    private const long NeverCleaned = -1;
-
     private TombstoneHold? _tombstones;
     private FlushHold? _replicaFlushes;
     private volatile bool _hasOtherReplicas;
 
-    /// <summary>
-    /// The offset below which the log is compacted, as stored in <c>cleaner-offset-checkpoint</c>; null if the log was never cleaned.
-    /// </summary>
-    public long? CleanedOffset => Volatile.Read(ref _cleanedOffset) is var offset and not NeverCleaned ? offset : null;
+    /// <inheritdoc cref="CleaningProgress.CleanedOffset"/>
+    public long? CleanedOffset => Cleaning.CleanedOffset;
 
-    /// <summary>The first offset whose key compaction has not seen.</summary>
-    internal long FirstDirtyOffset
-    {
-        get
-        {
-            // A truncation or DeleteRecords may have invalidated the cleaned offset.
-            long start = LogStartOffset;
-            return CleanedOffset is { } cleaned && cleaned >= start && cleaned <= LogEndOffset ? cleaned : start;
-        }
-    }
+    /// <summary>How far this log and the other replicas are compacted.</summary>
+    internal CleaningProgress Cleaning { get; }
 
     /// <summary>Whether the partition has, or may have, a replica on another broker.</summary>
     internal bool HasOtherReplicas
@@ -61,23 +49,6 @@ public sealed partial class PartitionLog
 
     /// <summary>The current segments.</summary>
     internal SegmentList Segments => Volatile.Read(ref _segments);
-
-    /// <summary>Records that the log is compacted below an offset.</summary>
-    /// <param name="offset">The offset.</param>
-    /// <param name="cuts">The value of <see cref="Cuts"/> before the run.</param>
-    /// <returns>False if the log was truncated since, because other keys may have replaced the ones that the cleaner saw.</returns>
-    internal bool TryMarkCleaned(long offset, int cuts)
-    {
-        lock (_lock)
-        {
-            if (cuts == _cuts)
-            {
-                Volatile.Write(ref _cleanedOffset, offset);
-            }
-
-            return cuts == _cuts;
-        }
-    }
 
     /// <summary>An empty segment that is not part of the log yet.</summary>
     /// <param name="baseOffset">The lowest offset that it may contain.</param>

@@ -180,6 +180,16 @@ public sealed partial class PartitionLog
         }
 
         List<AbortedTransaction>? aborted = isolation == FetchIsolation.TransactionCommitted ? [] : null;
+        if (aborted is not null && Damage.UnknownResults.FindFrom(offset) is { } unknown)
+        {
+            if (unknown.From <= offset)
+            {
+                return Result(Damage.RefuseUnknown(unknown), RecordsPayload.Empty, end, null) with { DamagedOffsets = (unknown.From, unknown.To) };
+            }
+
+            bound = unknown.From < bound.Offset ? Locate(unknown.From, end) : bound;
+        }
+
         if (offset >= bound.Offset)
         {
             return Result(ErrorCode.None, RecordsPayload.Empty, end, aborted, highWatermark);

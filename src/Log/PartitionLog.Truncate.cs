@@ -90,6 +90,18 @@ public sealed partial class PartitionLog
         return (ErrorCode.None, start);
     }
 
+    /// <summary>Like <see cref="DeleteRecordsBefore"/>, for records that are committed although the high watermark may be lower.</summary>
+    internal void SkipTo(long offset)
+    {
+        lock (_lock)
+        {
+            MoveStartTo(Math.Min(offset, _end.Offset));
+        }
+
+        StoredStart.KeepEntry();
+        Owner?.OnRecordsDeleted(this);
+    }
+
     /// <summary>Truncates the log until it ends outside every transaction.</summary>
     /// <exception cref="IOException">The device fails; the log is offline from then on.</exception>
     internal void TruncateOpenTransactions()
@@ -320,7 +332,7 @@ public sealed partial class PartitionLog
 
         _flusher.RecoveryPoint = Math.Min(RecoveryPoint, end.Offset);
         Volatile.Write(ref _seededEnd, Math.Min(_seededEnd, end.Offset));
-        Volatile.Write(ref _cleanedOffset, Math.Min(_cleanedOffset, end.Offset));
+        Cleaning.LimitTo(end.Offset);
         Damage.ForgetLossesAfter(end.Offset);
         _cuts++;
     }

@@ -43,7 +43,6 @@ public sealed partial class PartitionLog
     private LogOffsetMetadata? _firstUnstable;
     private long _logStartOffset;
     private int _cuts;
-    private long _cleanedOffset;
     private LogConfig _config;
     private bool _isClosed;
     private bool _isFailed;
@@ -70,7 +69,7 @@ public sealed partial class PartitionLog
         TopicPartition = options.TopicPartition;
         TopicId = loaded.TopicId;
         LoadReport = loaded.Report;
-        Damage = new LogDamage(this, context, folder, [.. loaded.Holes], [.. loaded.LostEnds]);
+        Damage = new LogDamage(this, context, folder, [.. loaded.Holes], [.. loaded.LostEnds], loaded.UnknownResults);
         folder.OnUnreadable = offset => Damage.Suspect(offset);
         _hasOtherReplicas = options.HasOtherReplicas;
         _config = options.Config;
@@ -83,15 +82,14 @@ public sealed partial class PartitionLog
 
         // A killed process leaves its removals of segments and its checkpoint unflushed, so a power cut can still undo this start offset.
         long durableStart = options.IsDurable ? _logStartOffset : 0;
-        bool isEntryKept = loaded.StoredStartOffset > (options.IsDurable ? _segments.First.BaseOffset : 0);
-        StoredStart = new StoredStart(this, context, folder, loaded.StartCopy, durableStart, isEntryKept);
+        StoredStart = new StoredStart(this, context, folder, loaded.StartCopy, durableStart, loaded.StoredStartOffset);
         _flusher = new LogFlusher(this, context, folder, _lock, _epochs, _snapshots, options.IsReadWhole)
         {
             // Deleted records need a flush too, because recovery reads them and ends the log at a torn one.
             RecoveryPoint = Math.Max(loaded.RecoveryPoint, _segments.First.BaseOffset),
             NeedsRewrite = loaded.NeedsRewrite,
         };
-        _cleanedOffset = Math.Min(options.CleanedOffset ?? NeverCleaned, loaded.NextOffset);
+        Cleaning = new CleaningProgress(this, context, folder, loaded.CleanedOffset, loaded.ConfirmedOffset);
         _end = new LogOffsetMetadata(loaded.NextOffset, _segments.Active.BaseOffset, _segments.Active.Size);
         _highWatermark = options.HighWatermark >= loaded.NextOffset
             ? _end

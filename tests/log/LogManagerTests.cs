@@ -76,8 +76,8 @@ public class LogManagerTests
         }
 
         Assert.Equal("""{"version":0,"brokerEpoch":42}""", _storage.ReadAllText("/data/.kafka_cleanshutdown"));
-        Assert.Equal("0\n1\ndotted.na-me 12 2\n", _storage.ReadAllText("/data/recovery-point-offset-checkpoint"));
-        Assert.Equal("0\n1\ndotted.na-me 12 2\n", _storage.ReadAllText("/data/replication-offset-checkpoint"));
+        Assert.Equal("dotted.na-me 12 2", _storage.ReadOffsets("/data/recovery-point-offset-checkpoint"));
+        Assert.Equal("dotted.na-me 12 2", _storage.ReadOffsets("/data/replication-offset-checkpoint"));
         Assert.Matches(@"^0\n1\n\(crc32c\) 0 \d+\n$", _storage.ReadAllText("/data/log-start-offset-checkpoint"));
 
         using LogManager again = Open();
@@ -297,8 +297,8 @@ public class LogManagerTests
 
         _time.Advance(TimeSpan.FromSeconds(60));
 
-        Eventually.Holds(() => _storage.ReadAllText("/data/replication-offset-checkpoint") == "0\n1\norders 0 2\n");
-        Eventually.Holds(() => _storage.ReadAllText("/data/recovery-point-offset-checkpoint") == "0\n1\norders 0 2\n");
+        Eventually.Holds(() => _storage.ReadOffsets("/data/replication-offset-checkpoint") == "orders 0 2");
+        Eventually.Holds(() => _storage.ReadOffsets("/data/recovery-point-offset-checkpoint") == "orders 0 2");
         Eventually.Holds(() => _storage.ReadAllText("/data/log-start-offset-checkpoint")?.Contains("\norders 0 1\n", StringComparison.Ordinal) == true);
     }
 
@@ -334,7 +334,7 @@ public class LogManagerTests
         using LogManager next = Open();
         next.WriteRecoveryPoints();
 
-        Assert.Equal("0\n1\norders 0 1\n", _storage.ReadAllText("/data/recovery-point-offset-checkpoint"));
+        Assert.Equal("orders 0 1", _storage.ReadOffsets("/data/recovery-point-offset-checkpoint"));
     }
 
     [Fact]

@@ -133,6 +133,7 @@ public sealed class LostRecordsTests
     [Fact]
     public void An_interrupted_deletion_is_no_loss()
     {
+        Log.Flush();
         _fixture.Crash(End, damage: storage => storage.Rename(PathOf(0), PathOf(0) + LogFileNames.DeletedSuffix));
 
         Assert.Equal((LogLoss.None, 10), (Log.LoadReport.Loss, Log.LogStartOffset));
@@ -375,6 +376,7 @@ public sealed class LostRecordsTests
             return;
         }
 
+        Log.Flush();
         damage();
         _fixture.Crash(End);
     }

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using Compat.Log.Damage;
+using Compat.Log.Files;
 using Compat.Log.Loading;
 using Compat.Platform.Files;
 using Compat.Wire;
@@ -115,6 +116,17 @@ public sealed class ReplayDamageTests
         Restart();
 
         Assert.EndsWith("28 [29,30) [29,31)? 30", Story(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_damaged_list_of_lost_ends_counts_as_a_loss_of_unknown_size()
+    {
+        Restart(() => Flip(29, 65, 1), isClean: false);
+        string path = Path.Combine(Directory, LogFiles.LostEnds.Name);
+
+        Restart(() => _fixture.Storage.ReplaceAllText(path, _fixture.Storage.ReadAllText(path)!.Replace(" 31 ", " 30 ", StringComparison.Ordinal), flush: true));
+
+        Assert.Equal(new LostOffsets(29, LostOffsets.UnknownEnd), Assert.Single(_log.Damage.FindKnownLosses(0)));
     }
 
     [Fact]

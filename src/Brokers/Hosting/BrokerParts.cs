@@ -161,6 +161,7 @@ internal sealed class BrokerParts : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _node.Supervisor.OnStopping();
+        bool awaitsComparison = Recovery.AwaitsComparison;
         try
         {
             // This comes first, because a resumed leadership would load a coordinator that has stopped.
@@ -180,7 +181,8 @@ internal sealed class BrokerParts : IAsyncDisposable
         {
             // The other logs close cleanly even if the metadata log's device has failed.
             // The next start may not notice a loss again, so the shutdown counts as unclean unless the controller knows of it.
-            Storage.Stop(Replication.Directories.HasUnreportedLoss ? -1 : Lifecycle.BrokerEpoch);
+            // A restart must not let a replica lead alone either.
+            Storage.Stop(Replication.Directories.HasUnreportedLoss || awaitsComparison ? -1 : Lifecycle.BrokerEpoch);
             Requests.Stop();
             Security?.Stop();
         }

@@ -57,7 +57,7 @@ internal sealed class CompactionReporter(PartitionRegistry partitions, LogCleane
         }
 
         // The offset is read first, so that a replica that has copied an older state of this log is part of the reported epoch.
-        long compacted = partition.Log.FirstDirtyOffset;
+        long compacted = partition.Log.Cleaning.FirstDirtyOffset;
         if (asked.RequestedOffset > compacted && partition.Log.Tombstones.Request(asked.RequestedOffset))
         {
             cleaner.Wake();

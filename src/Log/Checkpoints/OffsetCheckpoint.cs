@@ -15,7 +15,7 @@ internal sealed class OffsetCheckpoint(LogContext context, string path, Func<Par
     /// <summary>The offsets in the file at startup, except those of logs that were deleted or moved since.</summary>
     public Dictionary<TopicPartition, long> Loaded { get; } = [];
 
-    /// <summary>Whether these are the log start offsets, which have a checksum because the records cannot restore them.</summary>
+    /// <summary>Whether these are the log start offsets, which the records cannot restore.</summary>
     public bool HasStartOffsets { get; init; }
 
     /// <summary>The file's condition at startup.</summary>
@@ -106,7 +106,7 @@ internal sealed class OffsetCheckpoint(LogContext context, string path, Func<Par
 
         // After a failed write the file may have either content.
         _writtenHash = null;
-        return new Replacement(this, path, Encoding.UTF8.GetBytes(OffsetFile.Text(offsets, withChecksum: HasStartOffsets)), content);
+        return new Replacement(this, path, Encoding.UTF8.GetBytes(OffsetFile.Text(offsets)), content);
 
         void Add(TopicPartition partition, long? offset)
         {

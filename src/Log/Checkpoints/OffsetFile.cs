@@ -49,7 +49,7 @@ internal sealed record OffsetFile(CheckpointState State, List<Entry> Offsets)
         return wasCleanlyShutDown && file.State is CheckpointState.Missing or CheckpointState.Empty ? file with { State = CheckpointState.Damaged } : file;
     }
 
-    public static string Text(List<Entry> offsets, bool withChecksum) => CheckpointFile.Text(withChecksum ? [.. offsets, ChecksumOf(offsets)] : offsets, FormatLine);
+    public static string Text(List<Entry> offsets) => CheckpointFile.Text([.. offsets, ChecksumOf(offsets)], FormatLine);
 
     public static Entry? ParseLine(string[] fields) =>
         fields.Length == 3

@@ -9,13 +9,13 @@ namespace Compat.Log.Checkpoints;
 /// <param name="folder">The log's folder.</param>
 /// <param name="copy">The copy in that folder.</param>
 /// <param name="offset">The offset that is known to be durable.</param>
-/// <param name="isEntryKept">Whether the checkpoint has an entry that must stay.</param>
-internal sealed class StoredStart(PartitionLog log, LogContext context, LogFolder folder, StartOffsetCopy copy, long offset, bool isEntryKept)
+/// <param name="foundOffset">The offset in the checkpoint or the copy; 0 for none.</param>
+internal sealed class StoredStart(PartitionLog log, LogContext context, LogFolder folder, StartOffsetCopy copy, long offset, long foundOffset)
 {
     private long _offset = offset;
 
-    // A confirmed offset stays in the checkpoint after retention has removed its segments, because that removal is not flushed.
-    private volatile bool _isEntryKept = isEntryKept;
+    // A confirmed offset stays in the checkpoint after retention has removed its segments. That removal is not flushed, and a backup of the folder can undo it.
+    private volatile bool _isEntryKept = foundOffset > 0;
     private volatile Withdrawal _withdrawal;
 
     // A truncation below the start offset must take it out of the checkpoint. The log's lock guards changes.
@@ -35,6 +35,9 @@ internal sealed class StoredStart(PartitionLog log, LogContext context, LogFolde
 
     /// <summary>The highest start offset that is known to survive a power failure. Only deletions up to it may be confirmed.</summary>
     public long Offset => Volatile.Read(ref _offset);
+
+    /// <summary>The offset below which records were deleted on purpose. A lost first segment raises the log start offset, but not this one.</summary>
+    public long DeletedBelow => Math.Min(Math.Max(foundOffset, Offset), log.LogStartOffset);
 
     /// <summary>Whether the log start offset may be confirmed without <see cref="StartOffsets.Store"/>.</summary>
     public bool IsCurrent => Offset == log.LogStartOffset;

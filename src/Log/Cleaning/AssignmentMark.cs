@@ -1,7 +1,6 @@
 using System.Globalization;
 using Compat.Log.Files;
 using Compat.Log.Segments;
-using Compat.Platform.Files;
 
 namespace Compat.Log.Cleaning;
 
@@ -40,11 +39,12 @@ internal sealed class AssignmentMark(PartitionLog log, LogContext context, LogFo
             if (!HasFile(partitionEpoch))
             {
                 // If a power failure takes the file, the copy only starts again.
-                context.Storage.ReplaceAllText(folder.File(LogFiles.AddedInEpoch.Name), partitionEpoch.ToString(CultureInfo.InvariantCulture), flush: false);
+                LogFiles.AddedInEpoch.WriteNumber(context.Storage, folder.Path, partitionEpoch);
             }
         });
     }
 
+    // Releases up to 0.11.0 wrote no line feed after the number.
     private bool HasFile(int partitionEpoch) =>
-        int.TryParse(context.Storage.ReadAllText(folder.File(LogFiles.AddedInEpoch.Name)), CultureInfo.InvariantCulture, out int marked) && marked >= partitionEpoch;
+        int.TryParse(LogFiles.AddedInEpoch.ReadText(context.Storage, folder.Path), CultureInfo.InvariantCulture, out int marked) && marked >= partitionEpoch;
 }

@@ -1,9 +1,13 @@
+using Compat.Log.Files;
 using Compat.Log.Segments;
 using Compat.Platform.Files;
 
 namespace Compat.Log.Cleaning;
 
-/// <summary>Maintains the <see cref="CleaningLimitFile"/>: compaction changes only segments below it, and those are durable.</summary>
+/// <summary>
+/// The offset from which compaction has changed no segment of a replicated or durable log. The segments below it are durable. Above it, recovery
+/// takes a gap between two segments for lost records. The checkpoints cannot prove that, because they are written after a compaction and may be missing.
+/// </summary>
 internal sealed class CleaningLimit(PartitionLog log, LogContext context, LogFolder folder)
 {
     // Guards the file. No other lock is taken while it is held.
@@ -77,7 +81,7 @@ internal sealed class CleaningLimit(PartitionLog log, LogContext context, LogFol
     {
         lock (_fileLock)
         {
-            return CleaningLimitFile.Read(context.Storage, folder);
+            return LogFiles.CleaningLimit.ReadNumber(context.Storage, folder.Path);
         }
     }
 
@@ -85,7 +89,7 @@ internal sealed class CleaningLimit(PartitionLog log, LogContext context, LogFol
     {
         lock (_fileLock)
         {
-            CleaningLimitFile.Write(context.Storage, folder, offset);
+            LogFiles.CleaningLimit.WriteNumber(context.Storage, folder.Path, offset);
         }
     }
 }

@@ -14,7 +14,7 @@ internal static class DeleteHorizonFile
     /// <exception cref="IOException">The device fails.</exception>
     public static TombstoneHold.Remainder? Read(IStorage storage, LogFolder folder)
     {
-        if (storage.ReadAllText(folder.File(LogFiles.DeleteHorizon.Name))?.Split(' ') is not { } words)
+        if (LogFiles.DeleteHorizon.ReadText(storage, folder.Path)?.Split(' ') is not { } words)
         {
             return null;
         }
@@ -39,6 +39,6 @@ internal static class DeleteHorizonFile
         }
 
         string horizon = remainder.HorizonMs.ToString(CultureInfo.InvariantCulture);
-        storage.ReplaceAllText(folder.File(LogFiles.DeleteHorizon.Name), remainder.HasExpired ? $"{horizon} {Expired}" : horizon, flush: false);
+        LogFiles.DeleteHorizon.WriteText(storage, folder.Path, remainder.HasExpired ? $"{horizon} {Expired}" : horizon);
     }
 }

@@ -33,7 +33,7 @@ internal sealed class EpochLeftovers(LogContext context)
     {
         if (_searches.TryGetValue(log, out Search? search))
         {
-            search.EmptyBatches.RemoveAll(batch => batch.NextOffset <= log.FirstDirtyOffset);
+            search.EmptyBatches.RemoveAll(batch => batch.NextOffset <= log.Cleaning.FirstDirtyOffset);
             search.NeedlessBelow = null;
         }
     }

@@ -19,7 +19,7 @@ internal sealed class LogToClean
         long stableEnd = readStableEnd();
         LogConfig config = Config = log.Config;
         SegmentList segments = Segments = log.Segments;
-        FirstDirtyOffset = log.FirstDirtyOffset;
+        FirstDirtyOffset = log.Cleaning.FirstDirtyOffset;
         CleanableCount = CountCleanable(segments, stableEnd, config, FirstDirtyOffset, now);
         long dirtySinceMs = long.MaxValue;
         for (int index = 0; index < CleanableCount; index++)

@@ -10,8 +10,9 @@ namespace Compat.Log.Damage;
 /// <param name="context">The services that all logs share.</param>
 /// <param name="folder">The log's folder.</param>
 /// <param name="holes">The ranges before the end that the start has missed.</param>
-/// <param name="lostEnds">The content of the <see cref="LostEndsFile"/>.</param>
-internal sealed class LogDamage(PartitionLog log, LogContext context, LogFolder folder, LostOffsets[] holes, LostOffsets[] lostEnds)
+/// <param name="lostEnds">The ends that the log has lost at this start or an earlier one.</param>
+/// <param name="unknownResults">The transactions that may have lost their marker.</param>
+internal sealed class LogDamage(PartitionLog log, LogContext context, LogFolder folder, LostOffsets[] holes, LostOffsets[] lostEnds, UnknownResults unknownResults)
 {
     private static readonly TimeSpan RemedyInterval = TimeSpan.FromMinutes(1);
 
@@ -31,6 +32,9 @@ internal sealed class LogDamage(PartitionLog log, LogContext context, LogFolder 
         get => Volatile.Read(ref field);
         set => Volatile.Write(ref field, value);
     }
+
+    /// <summary>The transactions that may have lost their marker.</summary>
+    public UnknownResults UnknownResults => unknownResults;
 
     /// <summary>Whether a replay reports a loss that a start has found. It does so even if the log has no record.</summary>
     public bool HasKnownLosses => FindKnownLosses(log.LogStartOffset).Count > 0;
@@ -121,15 +125,11 @@ internal sealed class LogDamage(PartitionLog log, LogContext context, LogFolder 
     {
         long from = Math.Min(damage.FromOffset, offset);
         long to = Math.Max(offset + 1, Math.Min(damage.ToOffset, bounds.EndOffset));
-        bool isFinal = Report(damage, bounds);
-        if (isConsumer && isFinal)
-        {
-            LogRemedy(from, to);
-        }
-
-        // At this error, every client asks for the leader again and retries without telling its application.
-        return (isConsumer && !isFinal ? ErrorCode.NotLeaderOrFollower : ErrorCode.CorruptMessage, from, to);
+        return (Refuse(from, to, isConsumer, isFinal: Report(damage, bounds)), from, to);
     }
+
+    /// <summary>The error for a consumer that has reached a range of <see cref="UnknownResults"/>.</summary>
+    public ErrorCode RefuseUnknown(LostOffsets range) => Refuse(range.From, range.To, isConsumer: true, IsFinal);
 
     /// <summary>Returns whether the damage stays. The verified ranges remain valid, because none of them covers it.</summary>
     public bool Report(DamagedRange damage, SegmentBounds bounds)
@@ -171,6 +171,7 @@ internal sealed class LogDamage(PartitionLog log, LogContext context, LogFolder 
     /// <summary>Follows a truncation. The caller holds the log's lock.</summary>
     public void ForgetLossesAfter(long endOffset)
     {
+        unknownResults.ForgetAfter(endOffset);
         _holes = Array.FindAll(_holes, hole => hole.To <= endOffset);
         _lostEnds = Array.ConvertAll(_lostEnds, lost => lost with { From = Math.Min(lost.From, endOffset) });
     }
@@ -194,6 +195,17 @@ internal sealed class LogDamage(PartitionLog log, LogContext context, LogFolder 
         }
 
         return log.LoadReport.FormerEndOffset > 0 ? [new LostOffsets(0, LostOffsets.UnknownEnd), .. _lostEnds] : _lostEnds;
+    }
+
+    private ErrorCode Refuse(long from, long to, bool isConsumer, bool isFinal)
+    {
+        if (isConsumer && isFinal)
+        {
+            LogRemedy(from, to);
+        }
+
+        // At this error, every client asks for the leader again and retries without telling its application.
+        return isConsumer && !isFinal ? ErrorCode.NotLeaderOrFollower : ErrorCode.CorruptMessage;
     }
 
     private void LogRemedy(long from, long to)

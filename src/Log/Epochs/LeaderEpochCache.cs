@@ -43,11 +43,14 @@ internal sealed class LeaderEpochCache(IStorage storage, LogFolder folder)
     public void Load(bool isDurable)
     {
         string path = folder.File(LogFiles.Epochs.Name);
-        foreach (EpochEntry entry in CheckpointFile.Read(storage, path, ParseLine) ?? [])
+        EpochEntry[] entries = [.. CheckpointFile.Read(storage, path, ParseLine) ?? []];
+        bool isAscending = true;
+        for (int index = 1; index < entries.Length; index++)
         {
-            Assign(entry.Epoch, entry.StartOffset);
+            isAscending &= entries[index].Epoch > entries[index - 1].Epoch && entries[index].StartOffset > entries[index - 1].StartOffset;
         }
 
+        Replace(isAscending ? entries : []);
         _written = _entries;
         _isDurable = isDurable;
     }
@@ -254,6 +257,7 @@ internal sealed class LeaderEpochCache(IStorage storage, LogFolder folder)
         fields.Length == 2
         && int.TryParse(fields[0], CultureInfo.InvariantCulture, out int epoch)
         && long.TryParse(fields[1], CultureInfo.InvariantCulture, out long startOffset)
+        && epoch >= 0 && startOffset >= 0
             ? new EpochEntry(epoch, startOffset)
             : null;
 

@@ -21,6 +21,8 @@ internal static class LogFiles
     /// <summary>Apache Kafka and earlier releases delete every file with this suffix when they open a log, so their changes cannot make it wrong.</summary>
     public static readonly LogFile StartOffset = new("start-offset" + LogFileNames.DeletedSuffix, DamageCheck.Checksum);
 
+    public static readonly LogFile CleanedOffset = new("cleaned-offset", DamageCheck.Checksum) { IsFlushed = true };
+    public static readonly LogFile ConfirmedOffset = new("confirmed-offset", DamageCheck.Checksum) { IsFlushed = true };
     public static readonly LogFile DeleteHorizon = new("delete-horizon", DamageCheck.Checksum);
     public static readonly LogFile AddedInEpoch = new("added-in-epoch", DamageCheck.Checksum);
 
@@ -28,6 +30,7 @@ internal static class LogFiles
     public static readonly LogFile Copying = new("copying", DamageCheck.Harmless) { IsFlushed = true };
 
     public static readonly LogFile LostEnds = new("lost-ends", DamageCheck.Checksum) { IsFlushed = true };
+    public static readonly LogFile UnknownResults = new("unknown-results", DamageCheck.Checksum) { IsFlushed = true };
     public static readonly LogFile LoadedAt = new("loaded-at", DamageCheck.Harmless);
 
     /// <summary>Only the metadata log has this file, and that log never moves.</summary>
@@ -42,7 +45,8 @@ internal static class LogFiles
         new(LogFile.AnyOffset + LogFileNames.TransactionChecksumSuffix, DamageCheck.Batches),
         new(LogFile.AnyOffset + LogFileNames.PinnedSuffix, DamageCheck.Harmless),
         new(LogFile.AnyOffset + LogFileNames.ProducerSnapshotSuffix, DamageCheck.Checksum),
-        TopicId, Epochs, CleaningLimit, UntrustedCleaningLimit, StartOffset, DeleteHorizon, AddedInEpoch, Copying, LostEnds, LoadedAt, FlushedOffset,
+        TopicId, Epochs, CleaningLimit, UntrustedCleaningLimit, StartOffset, CleanedOffset, ConfirmedOffset, DeleteHorizon,
+        AddedInEpoch, Copying, LostEnds, UnknownResults, LoadedAt, FlushedOffset,
     ];
 
     private static readonly string[] TemporarySuffixes = [LogFileNames.DeletedSuffix, LogFileNames.CleanedSuffix, StorageText.TemporarySuffix];

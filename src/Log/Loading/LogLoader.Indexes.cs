@@ -29,21 +29,27 @@ internal sealed partial class LogLoader
                 ProducerReplay.Load(producers, Snapshots, CollectionsMarshal.AsSpan(_segments), segment.BaseOffset, context);
             }
 
-            RebuildTransactionIndex(segment, producers);
+            RebuildTransactionIndex(segment, producers, index + 1 < _segments.Count ? _segments[index + 1].BaseOffset : null);
             WriteUnlessFull(() => StoreIndexes(segment));
         }
     }
 
-    private void RebuildTransactionIndex(Segment segment, ProducerStates producers)
+    private void RebuildTransactionIndex(Segment segment, ProducerStates producers, long? nextBaseOffset)
     {
         List<AbortedTransaction> aborted = [];
         segment.ForEachBatch(batch =>
         {
+            PassDamage(segment, producers, batch.BaseOffset);
             if (ProducerReplay.Apply(producers, batch, appendedMs: 0) is { } transaction)
             {
                 aborted.Add(transaction);
             }
         });
+
+        if (nextBaseOffset is { } end)
+        {
+            PassDamage(segment, producers, end);
+        }
 
         // This releases the ended transactions, which would otherwise accumulate over the whole log.
         producers.OnHighWatermark(producers.EndOffset);

@@ -81,7 +81,7 @@ internal sealed partial class LogLoader
         {
             Segment segment = _segments[index];
             long nextBase = _segments[index + 1].BaseOffset;
-            if (!segment.TryReadNextOffset(out long next))
+            if (!TryReadEnd(segment, out long next))
             {
                 if (SegmentCheck.FindDamage(segment, segment.Size) is { } damage)
                 {
@@ -134,6 +134,7 @@ internal sealed partial class LogLoader
         else if (_missingSegments.Exists(missing => missing >= end))
         {
             NoteLoss(LogLoss.End);
+            _hasLostFlushedEnd = true;
             KeepLostEnd(new LostOffsets(end, LostOffsets.UnknownEnd));
             LogMessages.LastSegmentMissing(context.Logger, options.TopicPartition, folder.Path, end);
         }

@@ -1,26 +1,91 @@
+using System.Runtime.InteropServices;
 using Compat.Log.Damage;
 using Compat.Log.Files;
+using Compat.Log.Producers;
 using Compat.Log.Segments;
 using Compat.Wire.Records;
 
 namespace Compat.Log.Loading;
 
-/// <summary>Keeps the offsets of each loss for replays, which cannot tell a hole from compaction, or see a former end.</summary>
+/// <summary>Keeps the offsets of each loss for readers, which cannot tell a hole from compaction, or see a former end or a lost marker.</summary>
 internal sealed partial class LogLoader
 {
     private bool _hasCutEnd;
+    private bool _hasLostFlushedEnd;
+    private bool _hasUnreadableEnds;
+    private bool _hasUnreadableResults;
 
     /// <summary>The ranges before the end that the log lacks.</summary>
     public List<LostOffsets> Holes { get; } = [];
 
-    /// <summary>The content of the <see cref="LostEndsFile"/>.</summary>
+    /// <summary>
+    /// The ends that the log of a coordinator or of the registry has lost. Only the start that truncates a log sees such a loss, and the
+    /// process may end before a replay has reacted to it.
+    /// </summary>
     public List<LostOffsets> LostEnds { get; private set; } = [];
 
-    private void ReadLostEnds(LogDirectoryContent content)
+    public UnknownResults UnknownResults { get; } = new(context, folder, options.TopicPartition);
+
+    private void ReadLostOffsets(LogDirectoryContent content)
     {
+        _hasUnreadableResults = content.Has(LogFiles.UnknownResults.Name) && !UnknownResults.TryLoad();
         if (content.Has(LogFiles.LostEnds.Name))
         {
-            LostEnds = LostEndsFile.Read(context.Storage, folder);
+            List<LostOffsets>? stored = LostOffsetsFile.Read(LogFiles.LostEnds, context.Storage, folder);
+            _hasUnreadableEnds = stored is null;
+            LostEnds = stored ?? [];
+        }
+    }
+
+    // Call it when the end and the producers are known.
+    private void CompleteLostOffsets()
+    {
+        if (_hasUnreadableEnds)
+        {
+            LogMessages.LossesUnreadable(context.Logger, folder.File(LogFiles.LostEnds.Name));
+            KeepLostEnd(new LostOffsets(NextOffset, LostOffsets.UnknownEnd));
+        }
+
+        if (_hasUnreadableResults)
+        {
+            LogMessages.LossesUnreadable(context.Logger, folder.File(LogFiles.UnknownResults.Name));
+            UnknownResults.Add(LogStartOffset, NextOffset);
+        }
+
+        foreach (LostOffsets hole in Holes.Where(hole => hole.From > _segments[0].BaseOffset && hole.To <= NextOffset))
+        {
+            ProducerStates before = new();
+            ProducerReplay.Load(before, Snapshots, CollectionsMarshal.AsSpan(_segments), hole.From, context);
+            DoubtOpenTransactions(before, hole.To);
+        }
+
+        // A replica gets the lost markers again from its leader.
+        if (_hasLostFlushedEnd && !options.HasOtherReplicas)
+        {
+            DoubtOpenTransactions(Producers, NextOffset);
+        }
+
+        // Another replica can tell the results, so this one must be copied again, also after a restart.
+        if (options.HasOtherReplicas && UnknownResults.FindFrom(LogStartOffset) is not null)
+        {
+            NoteLoss(LogLoss.Middle);
+        }
+    }
+
+    // Call it before the batch at an offset is applied, or with the end of the segment.
+    private void PassDamage(Segment segment, ProducerStates producers, long offset)
+    {
+        if (segment.HasKnownDamage && segment.MayHaveLostMarker(producers.EndOffset, offset))
+        {
+            DoubtOpenTransactions(producers, offset);
+        }
+    }
+
+    private void DoubtOpenTransactions(ProducerStates producers, long lossEnd)
+    {
+        if (producers.FirstInTransaction is { } open)
+        {
+            UnknownResults.Add(open.TransactionFirstOffset, lossEnd);
         }
     }
 
@@ -31,6 +96,8 @@ internal sealed partial class LogLoader
             Holes.Add(new LostOffsets(from, to));
             return;
         }
+
+        _hasLostFlushedEnd = true;
 
         // After a crash, the log may have been longer than its checkpoint. A cut end has noted how much longer.
         KeepLostEnd(new LostOffsets(from, options.IsDurable || _hasCutEnd ? to : LostOffsets.UnknownEnd));
@@ -54,6 +121,6 @@ internal sealed partial class LogLoader
 
         // An earlier loss must stay before the records that will follow this one.
         LostEnds = [.. LostEnds.Select(earlier => earlier with { From = Math.Min(earlier.From, lost.From) }), lost];
-        WriteUnlessFull(() => LostEndsFile.Write(context.Storage, folder, LostEnds));
+        WriteUnlessFull(() => LostOffsetsFile.Write(LogFiles.LostEnds, context.Storage, folder, LostEnds));
     }
 }

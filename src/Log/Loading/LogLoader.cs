@@ -1,6 +1,5 @@
 using System.Runtime.InteropServices;
 using Compat.Log.Checkpoints;
-using Compat.Log.Cleaning;
 using Compat.Log.Configuration;
 using Compat.Log.Damage;
 using Compat.Log.Epochs;
@@ -23,6 +22,7 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
 {
     private readonly List<Segment> _segments = [];
     private long _recoveredTo;
+    private long? _ownCleanedOffset;
     private long _flushedTo = long.MaxValue;
 
     public LeaderEpochCache Epochs { get; } = new(context.Storage, folder);
@@ -50,6 +50,20 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
 
     /// <summary>Whether a full disk has refused to write unconfirmed bytes again, so that the first flush must do it.</summary>
     public bool NeedsRewrite { get; private set; }
+
+    /// <summary>The offset below which the log is compacted; null if that is unknown.</summary>
+    public long? CleanedOffset
+    {
+        get
+        {
+            // The checkpoint is too high for a folder from a backup. The cleaner would then remove a tombstone and keep the older value.
+            long? own = _ownCleanedOffset ?? (Config.CleanupCompact ? null : options.CleanedOffset);
+            return own is { } offset && options.CleanedOffset is { } checkpointed ? Math.Min(Math.Min(offset, checkpointed), NextOffset) : null;
+        }
+    }
+
+    /// <summary>The offset below which every replica has confirmed its compaction, or 0.</summary>
+    public long ConfirmedOffset { get; private set; }
 
     private LogConfig Config => options.Config;
 
@@ -96,6 +110,8 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
         Epochs.TruncateFromEnd(next);
         Epochs.TruncateFromStart(LogStartOffset);
         LoadProducers(next);
+        CompleteLostOffsets();
+        CheckEpochs();
         if (Producers.FirstInTransaction is { } open)
         {
             LogMessages.TransactionOpen(context.Logger, options.TopicPartition, open.TransactionFirstOffset, open.ProducerId);
@@ -107,7 +123,9 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
         LogDirectoryContent content = LogDirectoryContent.Read(context.Storage, folder);
         _missingSegments = content.MissingSegments;
         _lacksTopicId = !content.Has(LogFiles.TopicId.Name);
-        ReadLostEnds(content);
+        _ownCleanedOffset = ReadNumber(content, LogFiles.CleanedOffset);
+        ConfirmedOffset = ReadNumber(content, LogFiles.ConfirmedOffset) ?? 0;
+        ReadLostOffsets(content);
         foreach (long offset in content.OffsetsOf(LogFileNames.LogSuffix))
         {
             _segments.Add(OpenSegment(content, offset));
@@ -126,6 +144,7 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
         if (content.Has(LogFiles.Epochs.Name))
         {
             Epochs.Load(isDurable: options.IsDurable);
+            _hasStoredEpochs = Epochs.Earliest is not null;
         }
 
         if (options.IsTopicIdRead && options.TopicId != Uuid.Zero)
@@ -144,6 +163,8 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
         WriteMetadata();
         return options.TopicId;
     }
+
+    private long? ReadNumber(LogDirectoryContent content, LogFile file) => content.Has(file.Name) ? file.ReadNumber(context.Storage, folder.Path) : null;
 
     private void WriteMetadata()
     {
@@ -197,7 +218,7 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
         }
 
         // Only unverified headers give the end. After a clean shutdown, the checkpoint must confirm it.
-        if (!_segments[^1].TryReadNextOffset(out long next) || (options is { IsDurable: true, RecoveryPoint: > 0 } && next != options.RecoveryPoint))
+        if (!TryReadEnd(_segments[^1], out long next) || (options is { IsDurable: true, RecoveryPoint: > 0 } && next != options.RecoveryPoint))
         {
             Recover(_segments.Count - 1);
             _ = _segments[^1].TryReadNextOffset(out next);
@@ -268,6 +289,11 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
             if (invalid is { } end && !(isLast && TryKeepDamagedEnd(segment, end)))
             {
                 CutOff(index, end);
+            }
+
+            if (index + 1 < _segments.Count)
+            {
+                PassDamage(segment, Producers, _segments[index + 1].BaseOffset);
             }
 
             NeedsRewrite |= segment.WasRewriteRefused;
@@ -417,12 +443,13 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
         }
 
         // Without a limit, any gap may come from compaction.
-        return CleaningLimitFile.Read(context.Storage, folder) is { } limit && nextBase > limit;
+        return LogFiles.CleaningLimit.ReadNumber(context.Storage, folder.Path) is { } limit && nextBase > limit;
     }
 
     private void Recovered(in RecordBatch batch, Segment segment, long writtenMs)
     {
         RecoverEpoch(batch);
+        PassDamage(segment, Producers, batch.BaseOffset);
         _recoveredTo = batch.NextOffset;
 
         // This includes batches below the log start offset, because a producer may retry a batch whose records were deleted.

@@ -8,6 +8,9 @@ internal sealed partial class Segment
     // Further ranges are measured at each read, and not logged.
     private const int MaxDamages = 1_000;
 
+    // Only a delete horizon changes this size, and a marker gets one when its transaction has no records left.
+    private const int MarkerBytes = 78;
+
     // Replaced, never changed; nearly always empty.
     private DamagedRange[] _damages = [];
 
@@ -44,6 +47,10 @@ internal sealed partial class Segment
         using SharedFile file = Records.Acquire();
         return DamageAt(file.File, position, fromOffset, end, resumePosition);
     }
+
+    /// <summary>Whether known damage between two offsets can hide the marker of a transaction that has records.</summary>
+    public bool MayHaveLostMarker(long fromOffset, long toOffset) => fromOffset < toOffset
+        && Array.Exists(Volatile.Read(ref _damages), damage => damage.FromOffset < toOffset && damage.ToOffset > fromOffset && MayHaveMarker(damage));
 
     /// <summary>The place after the last known damage below an offset; the segment's start if there is none.</summary>
     public BatchPlace PlaceAfterDamage(long offset)
@@ -82,6 +89,19 @@ internal sealed partial class Segment
         }
 
         return end;
+    }
+
+    // A batch whose length leads exactly to the next intact one has kept that length.
+    private bool MayHaveMarker(DamagedRange damage)
+    {
+        int size = damage.End - damage.Position;
+        if (size <= MarkerBytes)
+        {
+            return size == MarkerBytes || damage.End == Size;
+        }
+
+        using SharedFile file = Records.Acquire();
+        return ReadHeader(file.File, damage.Position).SizeInBytes != size;
     }
 
     private DamagedRange Remember(DamagedRange found)

@@ -137,9 +137,13 @@ internal sealed partial class Segment
     /// The offset after the segment's last batch, found by reading only its end; the base offset when it is empty.
     /// </summary>
     /// <returns>False when the file does not end with a whole batch that follows the one before it, so that it has to be recovered.</returns>
-    public bool TryReadNextOffset(out long nextOffset)
+    public bool TryReadNextOffset(out long nextOffset) => TryReadNextOffset(out nextOffset, out _);
+
+    /// <summary>The same with the leader epoch of that batch, or -1.</summary>
+    public bool TryReadNextOffset(out long nextOffset, out int leaderEpoch)
     {
         nextOffset = BaseOffset;
+        leaderEpoch = RecordBatch.NoPartitionLeaderEpoch;
         if (Size == 0)
         {
             return true;
@@ -148,14 +152,37 @@ internal sealed partial class Segment
         IndexEntry? last = HasNoIndexEntries && !OffsetIndex.IsInMemory ? null : OffsetIndex.Last();
         int from = last is { } entry && MatchesRecords(entry) ? entry.Position : 0;
         long next = BaseOffset;
+        int epoch = leaderEpoch;
         bool isInOrder = true;
         int end = ScanHeaders(from, (header, _) =>
         {
             isInOrder = header.BaseOffset >= next && header.LastOffsetDelta >= 0 && header.LastOffset - BaseOffset <= int.MaxValue;
             next = header.NextOffset;
+            epoch = header.PartitionLeaderEpoch;
         });
+        leaderEpoch = epoch;
         nextOffset = next;
         return end == Size && isInOrder;
+    }
+
+    /// <summary>The unverified headers from a batch before an offset, if there is one, to the first batch that begins at or after it.</summary>
+    public List<RecordBatchHeader> ReadHeadersAround(long offset)
+    {
+        List<RecordBatchHeader> headers = [];
+        if (Size == 0)
+        {
+            return headers;
+        }
+
+        using SharedFile file = Records.Acquire();
+        int from = offset > BaseOffset ? StartOfSearch(offset - 1, Size) : 0;
+        BatchHeaderScanner scanner = new(file.File, from, Size, stackalloc byte[BatchHeaderScanner.BufferSize]);
+        while ((headers.Count == 0 || headers[^1].BaseOffset < offset) && scanner.MoveNext())
+        {
+            headers.Add(scanner.Current);
+        }
+
+        return headers;
     }
 
     /// <summary>Whether the file of the time index has an entry at or after an offset.</summary>

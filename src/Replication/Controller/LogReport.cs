@@ -54,7 +54,7 @@ internal sealed record LogReport(int BrokerId, long BrokerEpoch, DescribeReplica
     }
 
     /// <summary>The offset up to which two logs agree; null if they have no epoch in common.</summary>
-    private long? FindSharedEnd(LogReport other)
+    public long? FindSharedEnd(LogReport other)
     {
         for (int index = Log.Epochs.Count - 1; index >= 0; index--)
         {

@@ -14,6 +14,9 @@ internal enum WaitReason
     /// <summary>A replica has all committed records, but the controller has not heard from its broker.</summary>
     WholeReplica,
 
+    /// <summary>The running eligible replica has crashed and may be an older copy, and a second eligible one is silent.</summary>
+    SecondReplica,
+
     /// <summary>No replica is trusted, so each silent one may have the best log.</summary>
     SilentReplica,
 
@@ -28,7 +31,7 @@ internal enum WaitReason
 internal readonly record struct Successor(int? Leader, bool IsUnclean, WaitReason Wait)
 {
     /// <summary>Whether the wait lasts until a broker returns or an operator acts. The grace period does not run meanwhile.</summary>
-    public bool IsBlocked => Wait is WaitReason.WholeReplica or WaitReason.SilentReplica or WaitReason.NoLog;
+    public bool IsBlocked => Wait is WaitReason.WholeReplica or WaitReason.SecondReplica or WaitReason.SilentReplica or WaitReason.NoLog;
 
     public static Successor Waiting(WaitReason reason) => new(Leader: null, IsUnclean: false, reason);
 }
@@ -37,8 +40,8 @@ internal readonly record struct Successor(int? Leader, bool IsUnclean, WaitReaso
 internal static class Succession
 {
     /// <summary>
-    /// How long an eligible replica or a last leader without known damage waits for the others. Its directory may be an older copy that looks like
-    /// one after a crash. Brokers that start together answer within this time.
+    /// How long a replica that may lead waits for the remaining ones, which may have more records. Brokers that start together answer within
+    /// this time.
     /// </summary>
     public static TimeSpan Grace => TimeSpan.FromSeconds(3);
 
@@ -76,10 +79,49 @@ internal static class Succession
         return hasClaim ? last : null;
     }
 
+    /// <summary>The offset below which another replica has deleted records that a leader still has; null if there are none.</summary>
+    public static long? FindMissedDeletion(Vacancy partition, List<LogReport> reports, int leader)
+    {
+        if (reports.Find(report => report.BrokerId == leader) is not { Log.StartOffset: >= 0 } chosen)
+        {
+            return null;
+        }
+
+        // After an unclean election, a replica that has missed it means other records by the same offsets.
+        long deletedBelow = reports
+            .Where(report => report.FindSharedEnd(chosen) is { } shared ? shared >= report.Log.DeletedBelow : HadSameRecords(report.BrokerId))
+            .Aggregate(0L, (highest, report) => Math.Max(highest, report.Log.DeletedBelow));
+        long start = Math.Min(deletedBelow, chosen.Log.EndOffset);
+        return start > chosen.Log.StartOffset ? start : null;
+
+        bool HadSameRecords(int replica) => partition.Eligible.Contains(replica) || partition.LastLeader == replica;
+    }
+
+    /// <summary>
+    /// Whether the eligible replicas that have answered may all be one older copy. Its directory would look like one after a crash, and only
+    /// a second replica shows the difference.
+    /// </summary>
+    private static bool LacksComparison(Vacancy partition, List<LogReport> reports)
+    {
+        List<LogReport> whole = reports.FindAll(report => partition.Eligible.Contains(report.BrokerId) && !report.Log.MayLackRecords);
+        if (whole.Count > 1 || whole.Exists(report => report.Log.WasInSync))
+        {
+            return false;
+        }
+
+        int silent = partition.Eligible.Count(replica => !reports.Exists(report => report.BrokerId == replica));
+        return silent > 0 && whole.Count + silent > 1;
+    }
+
     private static Successor Choose(Vacancy partition, List<LogReport> reports, int? trusted, bool haveAllAnswered)
     {
         // That includes the in-sync replicas that had flushed before an outage of all nodes.
         int[] eligible = [.. partition.RunningEligible.Where(replica => !IsDamaged(replica, reports))];
+        if (eligible.Length > 0 && partition.NeedsComparison && LacksComparison(partition, reports))
+        {
+            return Successor.Waiting(WaitReason.SecondReplica);
+        }
+
         if (eligible.Length > 0)
         {
             int leader = FindBestBeside(eligible, reports, trusted)?.BrokerId ?? eligible[0];

@@ -16,6 +16,9 @@ internal sealed record Vacancy(ImmutableArray<int> Replicas, ImmutableArray<int>
     /// <summary>Whether the topic's settings or an operator prefer a loss of records to a wait.</summary>
     public bool AcceptsLoss { get; init; }
 
+    /// <summary>Whether an eligible replica that has crashed leads only after a comparison with a second one.</summary>
+    public bool NeedsComparison { get; init; }
+
     /// <summary>The brokers that have sent no heartbeat since an outage of the quorum. They may be dead, although they count as active.</summary>
     public IReadOnlyCollection<int> Unheard { get; init; } = [];
 

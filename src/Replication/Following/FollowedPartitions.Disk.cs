@@ -33,12 +33,22 @@ internal sealed partial class FollowedPartitions
         Partition partition = followed.Partition;
         long highWatermark = data.HighWatermark;
         long startOffset = data.LogStartOffset;
+
+        // It comes first, because a truncation lowers the cleaned offset that it compares.
+        bool awaitsWithdrawal = partition.AwaitsWithdrawal(data.ConfirmedOffset);
         if (data.DivergingEpoch.EndOffset >= 0)
         {
             var diverging = new EpochEndOffset(data.DivergingEpoch.Epoch, data.DivergingEpoch.EndOffset);
             StartDiskWork(followed, () => partition.TruncateToDivergence(followed.LeaderEpoch, diverging));
             return;
         }
+        if (awaitsWithdrawal)
+        {
+            options.OnOutdated?.Invoke(partition);
+            Rest(followed, nowMs + options.PauseMs(followed.Failures++));
+            return;
+        }
+
         if (data.Records.Size > 0 && partition.StartsWithin(data.Records.Memory))
         {
             // The response's buffer is reused before the work runs.

@@ -322,7 +322,11 @@ internal sealed partial class FollowedPartitions(ReplicaFetchOptions options, Fo
         {
             options.OnCorruptFetch?.Invoke(partition);
         }
-        if (isNew && code == ErrorCode.CorruptMessage)
+        if (isNew && code == ErrorCode.CorruptMessage && partition.RefusedTruncation is { } offset)
+        {
+            LogRepeatedTruncation(partition.TopicPartition, partition.LeaderId, offset);
+        }
+        else if (isNew && code == ErrorCode.CorruptMessage)
         {
             LogCorrupt(partition.TopicPartition, partition.LeaderId, partition.Log.LogEndOffset);
         }
@@ -395,6 +399,10 @@ internal sealed partial class FollowedPartitions(ReplicaFetchOptions options, Fo
     [LoggerMessage(Level = LogLevel.Warning, Message = "Paused fetching {Partition}: its leader {LeaderId} has a corrupt batch at or after offset {Offset}. An in-sync replica takes over if there is one. "
         + "Otherwise restore that broker's log from a backup, or give up the records up to the damage with kafka-delete-records")]
     private partial void LogCorrupt(TopicPartition partition, int leaderId, long offset);
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "Paused fetching {Partition}: its leader {LeaderId} demands the truncation at offset {Offset} again, "
+        + "although this replica has just copied those records from it. That broker's leader epochs contradict its batches. Restart it, so that it compares them")]
+    private partial void LogRepeatedTruncation(TopicPartition partition, int leaderId, long offset);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "Stopped replicating {Partition}: its log directory is offline")]
     private partial void LogStopped(TopicPartition partition);

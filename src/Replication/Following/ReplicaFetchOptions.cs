@@ -22,6 +22,9 @@ public sealed record ReplicaFetchOptions(SettingReader Read = default) : Setting
     /// <summary>Called while a follower keeps getting corrupt records from its leader. It must not block.</summary>
     internal Action<Partition>? OnCorruptFetch { get; init; }
 
+    /// <summary>Called while a follower has less than it had confirmed, until it is withdrawn. It must not block.</summary>
+    internal Action<Partition>? OnOutdated { get; init; }
+
     public int FetchersPerLeader { get; init; } = Read.ClusterWide.ThreadCount.Int("num.replica.fetchers", 1, AtLeast(1),
         "Maximum number of concurrent fetches to each other broker.");
 

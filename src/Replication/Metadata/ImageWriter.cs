@@ -12,7 +12,8 @@ internal static class ImageWriter
         .Concat(Configs(image.Configs))
         .Concat(ProducerIds(image.NextProducerId))
         .Concat(image.Retained.Records)
-        .Concat(image.FirstLeaderEpochs.ToRecords());
+        .Concat(image.FirstLeaderEpochs.ToRecords())
+        .Concat(image.DeletedTopicIds.ToRecords());
 
     private static IEnumerable<MetadataRecord> Features(FeaturesImage features)
     {

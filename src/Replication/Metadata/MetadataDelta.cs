@@ -57,7 +57,11 @@ public sealed class MetadataDelta(MetadataImage before)
             case RemoveTopicRecord remove:
                 TopicDelta removed = TopicsDelta.Touch(remove.TopicId);
                 ConfigsDelta.Remove(ConfigResource.Topic(removed.Name));
-                _after = _after with { FirstLeaderEpochs = _after.FirstLeaderEpochs.AfterDeletion(removed.Name, removed.HighestLeaderEpoch) };
+                _after = _after with
+                {
+                    FirstLeaderEpochs = _after.FirstLeaderEpochs.AfterDeletion(removed.Name, removed.HighestLeaderEpoch),
+                    DeletedTopicIds = _after.DeletedTopicIds.With([remove.TopicId]),
+                };
                 TopicsDelta.Remove(removed);
                 break;
             case ClearElrRecord clear:
@@ -136,7 +140,7 @@ public sealed class MetadataDelta(MetadataImage before)
     {
         FeatureLevelRecord feature => image with { Features = image.Features.Apply(feature) },
         ProducerIdsRecord producerIds => image with { NextProducerId = producerIds.NextProducerId },
-        NoOpRecord noOp => image with { FirstLeaderEpochs = image.FirstLeaderEpochs.Apply(noOp) },
+        NoOpRecord noOp => image with { FirstLeaderEpochs = image.FirstLeaderEpochs.Apply(noOp), DeletedTopicIds = image.DeletedTopicIds.With(noOp.DeletedTopicIds) },
         ZkMigrationStateRecord or BeginTransactionRecord or EndTransactionRecord or AbortTransactionRecord => image,
         _ => image with
         {

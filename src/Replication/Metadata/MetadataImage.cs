@@ -21,6 +21,9 @@ public sealed record MetadataImage
     /// <summary>The leader epochs at which new partitions start.</summary>
     public FirstLeaderEpochs FirstLeaderEpochs { get; init; } = FirstLeaderEpochs.None;
 
+    /// <summary>The ids of the topics that were deleted last.</summary>
+    internal DeletedTopicIds DeletedTopicIds { get; init; } = DeletedTopicIds.None;
+
     /// <summary>Configurations.</summary>
     public ConfigurationsImage Configs { get; init; } = ConfigurationsImage.Empty;
 

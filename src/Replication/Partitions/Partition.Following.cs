@@ -18,6 +18,22 @@ public sealed partial class Partition
     private volatile int _reachedLeaderEpoch = NoLeaderEpoch;
     private volatile int _heldLeaderEpoch = NoLeaderEpoch;
     private volatile FormerEnd? _beforeEmptying;
+    private volatile bool _wasInSync;
+    private volatile bool _isKnownDamaged;
+    private RepeatedTruncations? _truncations;
+
+    /// <summary>Whether this process has led the partition, or has reached a leader. Until then, the log may be an older copy.</summary>
+    internal bool WasInSync => _wasInSync;
+
+    /// <summary>Whether the replica is being healed or serves with damage.</summary>
+    internal bool IsKnownDamaged
+    {
+        get => _isKnownDamaged;
+        set => _isKnownDamaged = value;
+    }
+
+    /// <summary>The offset of the truncation that the last response has demanded again; otherwise null.</summary>
+    internal long? RefusedTruncation { get; private set; }
 
     /// <summary>Whether this follower has agreed with the current leader up to that leader's high watermark.</summary>
     internal bool HasReachedLeader => Follows(_reachedLeaderEpoch);
@@ -58,12 +74,28 @@ public sealed partial class Partition
             {
                 return ErrorCode.NotLeaderOrFollower;
             }
+            RefusedTruncation = null;
             if (data.Records.Size > 0 && Append(data.Records.Memory, leaderEpoch) is not ErrorCode.None and var code)
             {
                 return code;
             }
         }
         return AdoptOffsets(leaderEpoch, data.HighWatermark, data.LogStartOffset);
+    }
+
+    /// <summary>
+    /// Whether a log that has returned to its past must not copy yet. The records would remove the evidence, so the controller must know
+    /// of the damage first.
+    /// </summary>
+    /// <param name="leaderConfirmedOffset">The offset below which the leader has every replica's confirmation.</param>
+    internal bool AwaitsWithdrawal(long leaderConfirmedOffset)
+    {
+        if (Log.Cleaning.TryFollow(leaderConfirmedOffset) || Log.Damage.IsTolerated)
+        {
+            return false;
+        }
+
+        return !IsKnownDamaged || Registration.DirectoryOf(_environment.BrokerId) != DirectoryIds.Lost;
     }
 
     /// <summary>Flushes the log, and then adopts the leader's offsets among the flushed records. A role change does not wait for the flush.</summary>
@@ -116,6 +148,7 @@ public sealed partial class Partition
     /// </summary>
     /// <param name="leaderEpoch">The leader epoch of the fetch.</param>
     /// <param name="diverging">The diverging epoch from the leader's response.</param>
+    /// <returns>CORRUPT_MESSAGE, without a change, if this leader has demanded the same truncation before.</returns>
     /// <exception cref="IOException">The device fails.</exception>
     public ErrorCode TruncateToDivergence(int leaderEpoch, EpochEndOffset diverging)
     {
@@ -136,8 +169,18 @@ public sealed partial class Partition
                 end = diverging.EndOffset;
             }
 
+            _truncations ??= new RepeatedTruncations();
+            var truncation = new RepeatedTruncations.Truncation(leaderEpoch, end, Log.LatestEpoch);
+            bool removesRecords = end < Log.LogEndOffset;
+            RefusedTruncation = removesRecords && _truncations.Has(truncation) ? end : null;
+            if (RefusedTruncation is not null)
+            {
+                return ErrorCode.CorruptMessage;
+            }
+
             bool cutsCompactedPart = end < Log.CleanedOffset;
             Log.Keeper.TruncateAndKeepCommitted(Math.Min(end, Log.LogEndOffset));
+            _truncations.Add(truncation);
             if (cutsCompactedPart)
             {
                 // The leader may have removed the markers that this log had compacted past. Their transactions would stay open here for good.
@@ -179,6 +222,18 @@ public sealed partial class Partition
         return ErrorCode.None;
     }
 
+    /// <summary>Deletes the records that another replica has deleted, before an election. They were committed, or that replica would have them.</summary>
+    internal void AdoptStartOffset(long offset)
+    {
+        using (BeginWork())
+        {
+            if (Registration.Leader == PartitionRegistration.NoLeader && !_isDeleted)
+            {
+                Log.SkipTo(offset);
+            }
+        }
+    }
+
     /// <summary>Removes all records of a follower that no fetcher serves at the moment.</summary>
     /// <exception cref="IOException">The device fails. If it is only full, the replica is unchanged.</exception>
     internal void Empty(OldRecords old)
@@ -190,6 +245,8 @@ public sealed partial class Partition
         }
         Log.Keeper.StartCopy(old);
         _reachedLeaderEpoch = NoLeaderEpoch;
+        _wasInSync = false;
+        _truncations?.Clear();
         _waiters.Notify(this);
     }
 
@@ -223,6 +280,7 @@ public sealed partial class Partition
             if (Log.LogEndOffset >= highWatermark)
             {
                 _reachedLeaderEpoch = leaderEpoch;
+                _wasInSync = true;
             }
             if (mayDelete)
             {

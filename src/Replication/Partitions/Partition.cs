@@ -301,6 +301,7 @@ public sealed partial class Partition
         Volatile.Write(ref _settledLeaderEpoch, registration.LeaderEpoch);
         if (leads)
         {
+            _wasInSync = true;
             Log.AssignEpoch(registration.LeaderEpoch);
             var leader = new LeaderRole(registration, _environment, Log);
             leader.AdvanceHighWatermark(Log);

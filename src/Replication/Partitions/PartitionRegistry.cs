@@ -181,8 +181,12 @@ public sealed partial class PartitionRegistry(
         }
         ThrowIfRemote(image);
         _isLoaded = true;
+        HashSet<Uuid> deleted = image.DeletedTopicIds.ToSet();
         logs.HasOtherReplicas = name => MayHaveOtherReplicas(name, image);
-        logs.LoadLogs(found => IsOurs(found, image) ? configOf(image, found.TopicPartition.Topic) : null, OnlyCopies(image), id => delta.Topics?.HasRemoved(id) == true);
+        logs.LoadLogs(found => IsOurs(found, image) ? configOf(image, found.TopicPartition.Topic) : null, OnlyCopies(image), IsDeleted);
+
+        // A restore can bring a deleted topic back under its id.
+        bool IsDeleted(Uuid id) => delta.Topics?.HasRemoved(id) == true || (deleted.Contains(id) && !image.Topics.TryGet(id, out _));
     }
 
     private static bool MayHaveOtherReplicas(TopicPartition name, MetadataImage image) =>

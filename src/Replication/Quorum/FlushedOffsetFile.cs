@@ -1,5 +1,3 @@
-using System.Globalization;
-using System.Text;
 using Compat.Log.Files;
 using Compat.Platform.Files;
 
@@ -16,14 +14,13 @@ internal sealed class FlushedOffsetFile
 
     private readonly Lock _lock = new();
     private readonly IStorage _storage;
-    private readonly string _path;
+    private readonly string _directory;
 
     public FlushedOffsetFile(IStorage storage, string directory)
     {
         _storage = storage;
-        _path = Path.Combine(directory, LogFiles.FlushedOffset.Name);
-        string? text = storage.FileExists(_path) ? storage.ReadAllText(_path) : null;
-        Offset = text is [.., '\n'] && long.TryParse(text, CultureInfo.InvariantCulture, out long offset) ? offset : 0;
+        _directory = directory;
+        Offset = LogFiles.FlushedOffset.ReadNumber(storage, directory) ?? 0;
     }
 
     /// <summary>The stored offset, or 0.</summary>
@@ -41,7 +38,7 @@ internal sealed class FlushedOffsetFile
         try
         {
             Offset = offset;
-            _storage.WriteAllBytes(_path, Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{offset}\n")), flush: false);
+            LogFiles.FlushedOffset.WriteNumber(_storage, _directory, offset);
         }
         catch (StorageFullException)
         {
@@ -55,7 +52,7 @@ internal sealed class FlushedOffsetFile
         using Lock.Scope scope = _lock.EnterScope();
         if (endOffset < Offset)
         {
-            _storage.DeleteFile(_path);
+            _storage.DeleteFile(Path.Combine(_directory, LogFiles.FlushedOffset.Name));
             Offset = 0;
         }
     }

@@ -22,6 +22,7 @@ internal sealed partial class LeaderRecovery(QuorumController controller, Metada
     private readonly RequestLoop _loop = new(time);
     private readonly RepeatedFailure _waiting = new(time);
     private Dictionary<(ReplicaId Id, int LeaderEpoch), long> _electableSince = [];
+    private Dictionary<(ReplicaId Id, int BrokerId), long> _startOffsets = [];
     private int _rounds;
 
     // A broker opens its port a moment after it is unfenced.
@@ -65,15 +66,18 @@ internal sealed partial class LeaderRecovery(QuorumController controller, Metada
         if (partitions.Count == 0)
         {
             _electableSince.Clear();
+            _startOffsets.Clear();
             _waiting.End();
             return Timeout.InfiniteTimeSpan;
         }
 
-        ReplicaSurvey survey = await ReplicaSurvey.RunAsync(partitions, image.Cluster, send, stopping).ConfigureAwait(false);
+        ReplicaSurvey survey = await ReplicaSurvey.RunAsync(partitions, image.Cluster, _startOffsets, send, stopping).ConfigureAwait(false);
         long now = time.GetTimestamp();
         List<Outcome> outcomes = partitions.ConvertAll(partition => Decide(partition, survey, image.Cluster, now));
         _electableSince = outcomes.Where(each => !each.Successor.IsBlocked).ToDictionary(each => KeyOf(each.Partition), each => each.Since);
-        List<LeaderlessPartition> due = [.. outcomes.Where(each => each.Successor.Leader is not null).Select(each => each.Partition)];
+        _startOffsets = outcomes.Where(each => each.StartOffset is not null)
+            .ToDictionary(each => (each.Partition.Id, each.Successor.Leader!.Value), each => each.StartOffset!.Value);
+        List<LeaderlessPartition> due = [.. outcomes.Where(each => each is { Successor.Leader: not null, StartOffset: null }).Select(each => each.Partition)];
         List<RecoveredLeader> elected = await controller.RecoverAsync(survey.Reports, due, image.Cluster, stopping).ConfigureAwait(false);
         foreach (RecoveredLeader leader in elected.Where(leader => !leader.WasExpected))
         {
@@ -82,22 +86,27 @@ internal sealed partial class LeaderRecovery(QuorumController controller, Metada
 
         WarnOfUnasked(elected, survey);
         WarnOfWaits(outcomes.FindAll(each => each.Successor.IsBlocked), survey, image.Cluster);
-        return Pauses.After(Interlocked.Increment(ref _rounds));
+        int round = Interlocked.Increment(ref _rounds);
+        return Pauses.After(_startOffsets.Count > 0 ? 1 : round);
     }
 
     private static (ReplicaId Id, int LeaderEpoch) KeyOf(LeaderlessPartition partition) => (partition.Id, partition.State.LeaderEpoch);
 
     private Outcome Decide(LeaderlessPartition partition, ReplicaSurvey survey, ClusterImage cluster, long now)
     {
+        bool allowsUnclean = controller.AllowsUncleanElection(partition.Topic.Name);
         Vacancy vacancy = partition.ToVacancy(cluster, controller.Sessions) with
         {
             // The controller's periodic election gives up an absent whole replica.
-            AcceptsLoss = !partition.HasWholeReplica && controller.AllowsUncleanElection(partition.Topic.Name),
+            AcceptsLoss = !partition.HasWholeReplica && allowsUnclean,
+            NeedsComparison = !allowsUnclean,
             Unable = [.. partition.State.Replicas.Where(survey.CannotAnswer)],
         };
         List<LogReport> reports = survey.Reports.Of(partition.Id, partition.State, cluster);
         long since = _electableSince.GetValueOrDefault(KeyOf(partition), now);
-        return new Outcome(partition, Succession.Decide(vacancy, reports, time.GetElapsedTime(since, now)), since);
+        Successor successor = Succession.Decide(vacancy, reports, time.GetElapsedTime(since, now));
+        long? startOffset = successor.Leader is { } leader ? Succession.FindMissedDeletion(vacancy, reports, leader) : null;
+        return new Outcome(partition, successor, since, startOffset);
     }
 
     private void WarnOfUnasked(List<RecoveredLeader> elected, ReplicaSurvey survey)
@@ -132,5 +141,6 @@ internal sealed partial class LeaderRecovery(QuorumController controller, Metada
     [LoggerMessage(Level = LogLevel.Warning, Message = "{Partition} waits without a leader: no running replica is known to have all records, and {Reason}. {Remedy}")]
     private partial void LogWaiting(TopicPartition partition, string reason, string remedy);
 
-    private sealed record Outcome(LeaderlessPartition Partition, Successor Successor, long Since);
+    // With a start offset, the successor must delete records before it leads.
+    private sealed record Outcome(LeaderlessPartition Partition, Successor Successor, long Since, long? StartOffset);
 }

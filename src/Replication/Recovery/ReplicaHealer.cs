@@ -27,6 +27,7 @@ internal sealed partial class ReplicaHealer : IAsyncDisposable
     private readonly DamageTolerance _tolerance;
     private readonly Lock _lock = new();
     private readonly HashSet<Partition> _stuck = [];
+    private readonly HashSet<Partition> _outdated = [];
 
     /// <param name="brokerId">node.id.</param>
     /// <param name="partitions">The replicas.</param>
@@ -64,14 +65,15 @@ internal sealed partial class ReplicaHealer : IAsyncDisposable
     public void Wake() => _loop.Wake();
 
     /// <summary>Makes the leader of a partition check its log, because this follower gets corrupt records from it.</summary>
-    public void OnCorruptFetch(Partition partition)
-    {
-        lock (_lock)
-        {
-            _stuck.Add(partition);
-        }
+    public void OnCorruptFetch(Partition partition) => Note(_stuck, partition);
 
-        Wake();
+    /// <summary>Makes a follower a damaged replica, because it has less than it had confirmed.</summary>
+    public void OnOutdated(Partition partition)
+    {
+        if (!partition.IsKnownDamaged)
+        {
+            Note(_outdated, partition);
+        }
     }
 
     /// <inheritdoc/>
@@ -79,10 +81,11 @@ internal sealed partial class ReplicaHealer : IAsyncDisposable
 
     private async Task<TimeSpan> RunRoundAsync(CancellationToken stopping)
     {
+        MarkOutdated();
         _losses.Review();
         List<(Partition Partition, ReplicaState State)> replicas = _losses.FindHealing();
         CleanUp();
-        List<Step> steps = [.. TakeStuck().Select(PlanStuck).OfType<Step>()];
+        List<Step> steps = [.. Take(_stuck).Select(PlanStuck).OfType<Step>()];
         foreach ((Partition partition, ReplicaState state) in replicas)
         {
             Try(partition, () => steps.AddRange(Plan(partition, state, stopping) is { } step ? [step] : []));
@@ -118,13 +121,32 @@ internal sealed partial class ReplicaHealer : IAsyncDisposable
         _pauses.Expire();
     }
 
-    private List<Partition> TakeStuck()
+    private void Note(HashSet<Partition> notices, Partition partition)
     {
         lock (_lock)
         {
-            List<Partition> stuck = [.. _stuck];
-            _stuck.Clear();
-            return stuck;
+            notices.Add(partition);
+        }
+
+        Wake();
+    }
+
+    private List<Partition> Take(HashSet<Partition> notices)
+    {
+        lock (_lock)
+        {
+            List<Partition> taken = [.. notices];
+            notices.Clear();
+            return taken;
+        }
+    }
+
+    private void MarkOutdated()
+    {
+        foreach (Partition partition in Take(_outdated).Where(each => each is { IsKnownDamaged: false, IsDeleted: false }))
+        {
+            LogOutdated(partition.TopicPartition, partition.Log.LogEndOffset);
+            _losses.Set(partition.Id, ReplicaState.Damaged);
         }
     }
 
@@ -272,6 +294,10 @@ internal sealed partial class ReplicaHealer : IAsyncDisposable
     [LoggerMessage(Level = LogLevel.Warning, Message = "The damaged log of {Partition} stays out of sync, because that of its leader {LeaderId} is damaged too. "
         + "It is copied again once another replica leads: start or check the other replicas")]
     private partial void LogLeaderDamaged(TopicPartition partition, int leaderId);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The log of {Partition} ends at offset {EndOffset}, below what every replica had confirmed, as after a restore from a backup. "
+        + "It may have keys that were deleted since, so it is copied again")]
+    private partial void LogOutdated(TopicPartition partition, long endOffset);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Healing the log of {Partition} failed: {Reason}")]
     private partial void LogFailed(TopicPartition partition, string reason);

@@ -171,6 +171,7 @@ internal sealed class ReplicaLosses(int brokerId, Uuid incarnationId, StartLosse
     {
         _entries[id] = new Entry(state) { IsWithdrawn = _entries.GetValueOrDefault(id)?.IsWithdrawn ?? false };
         Find(id)?.Log.Damage.IsTolerated = state == ReplicaState.Tolerated;
+        Find(id)?.IsKnownDamaged = state is ReplicaState.Damaged or ReplicaState.Tolerated;
         if (state == ReplicaState.Damaged)
         {
             EndCopy(id, isInSync: false);

@@ -24,10 +24,10 @@ internal sealed class ReplicaReporter(
         : new DescribeReplicasResponse
         {
             BrokerEpoch = brokerEpoch(),
-            Replicas = request.Partitions.ConvertAll(asked => Describe(new ReplicaId(asked.Topic, asked.Partition), request.Verify)),
+            Replicas = request.Partitions.ConvertAll(asked => Describe(new ReplicaId(asked.Topic, asked.Partition), asked.StartOffset, request.Verify)),
         };
 
-    private ReplicaLog Describe(ReplicaId id, bool verify)
+    private ReplicaLog Describe(ReplicaId id, long startOffset, bool verify)
     {
         if (!partitions.TryGet(id.TopicId, id.Partition, out Partition? partition))
         {
@@ -38,6 +38,11 @@ internal sealed class ReplicaReporter(
         if (log.IsFailed || log.IsClosed || logs.DirectoryOf(partition.TopicPartition) is not { } directory)
         {
             return new ReplicaLog { ErrorCode = ErrorCode.KafkaStorageError };
+        }
+
+        if (startOffset > log.LogStartOffset)
+        {
+            partition.AdoptStartOffset(startOffset);
         }
 
         // The epoch is read first, because the log can grow until the replica has applied it.
@@ -55,6 +60,9 @@ internal sealed class ReplicaReporter(
                 .. log.Epochs.Where(entry => entry.StartOffset < end).TakeLast(MaxEpochs)
                     .Select(entry => new DescribeReplicasResponse.EpochStart { Epoch = entry.Epoch, StartOffset = entry.StartOffset }),
             ],
+            StartOffset = log.LogStartOffset,
+            DeletedBelow = log.StoredStart.DeletedBelow,
+            WasInSync = partition.WasInSync,
             IsVerified = verdict is not null,
             Gaps = verdict?.Ranges.ConvertAll(gap => new DescribeReplicasResponse.OffsetGap { FromOffset = gap.From, ToOffset = gap.To }) ?? [],
             MayLackRecords = losses.MayLackRecords(id),

@@ -12,18 +12,24 @@ internal sealed class ReplicaSurvey
     private readonly Dictionary<ReplicaId, List<LogReport>> _reports = [];
     private readonly HashSet<int> _unsupported = [];
     private readonly SortedDictionary<int, string> _failures = [];
+    private readonly Dictionary<(ReplicaId Id, int BrokerId), long> _startOffsets;
 
-    private ReplicaSurvey() => Reports = new LogReports(_reports);
+    private ReplicaSurvey(Dictionary<(ReplicaId Id, int BrokerId), long> startOffsets)
+    {
+        _startOffsets = startOffsets;
+        Reports = new LogReports(_reports);
+    }
 
     /// <summary>Sends DescribeReplicas to a broker.</summary>
     public delegate ValueTask<PeerResult<DescribeReplicasResponse>> Send(int brokerId, DescribeReplicasRequest request, CancellationToken cancellation);
 
     public LogReports Reports { get; }
 
-    /// <summary>Asks each active broker about its replicas of some partitions.</summary>
-    public static async Task<ReplicaSurvey> RunAsync(List<LeaderlessPartition> partitions, ClusterImage cluster, Send send, CancellationToken cancellation)
+    /// <summary>Asks each active broker about its replicas of some partitions. The replicas in <paramref name="startOffsets"/> first delete the records below theirs.</summary>
+    public static async Task<ReplicaSurvey> RunAsync(
+        List<LeaderlessPartition> partitions, ClusterImage cluster, Dictionary<(ReplicaId Id, int BrokerId), long> startOffsets, Send send, CancellationToken cancellation)
     {
-        var survey = new ReplicaSurvey();
+        var survey = new ReplicaSurvey(startOffsets);
         IEnumerable<IGrouping<int, ReplicaId>> byBroker =
             from partition in partitions
             from replica in partition.State.Replicas
@@ -51,7 +57,12 @@ internal sealed class ReplicaSurvey
         foreach (ReplicaId[] chunk in replicas.Chunk(ReplicaReporter.MaxPerRequest))
         {
             var request = new DescribeReplicasRequest();
-            request.Partitions.AddRange(chunk.Select(id => new DescribeReplicasRequest.ReplicaId { Topic = id.TopicId, Partition = id.Partition }));
+            request.Partitions.AddRange(chunk.Select(id => new DescribeReplicasRequest.ReplicaId
+            {
+                Topic = id.TopicId,
+                Partition = id.Partition,
+                StartOffset = _startOffsets.GetValueOrDefault((id, brokerId)),
+            }));
             using PeerResult<DescribeReplicasResponse> answer = await send(brokerId, request, cancellation).ConfigureAwait(false);
             lock (_reports)
             {

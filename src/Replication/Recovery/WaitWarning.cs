@@ -31,7 +31,7 @@ internal sealed record WaitWarning(TopicPartition Partition, string Reason, stri
     private static string DescribeReason(LeaderlessPartition partition, WaitReason wait, ReplicaSurvey survey, ClusterImage cluster)
     {
         IEnumerable<int> answered = survey.Reports.Of(partition.Id, partition.State, cluster).Select(report => report.BrokerId);
-        int[] silent = [.. partition.State.Replicas.Except(answered)];
+        int[] silent = [.. (wait == WaitReason.SecondReplica ? partition.State.EligibleLeaderReplicas : partition.State.Replicas).Except(answered)];
         if (silent.Length == 0)
         {
             return wait == WaitReason.NoLog ? "no replica has a log" : "the controller has had no heartbeat from the eligible ones";

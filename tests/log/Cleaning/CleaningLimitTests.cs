@@ -76,7 +76,7 @@ public sealed class CleaningLimitTests
 
         _cleaning.Log.CleaningLimit.Raise(1);
 
-        Assert.Equal(2, CleaningLimitFile.Read(_cleaning.Storage, new LogFolder(_fixture.Directory)));
+        Assert.Equal(2, LogFiles.CleaningLimit.ReadNumber(_cleaning.Storage, _fixture.Directory));
         Assert.Equal(2, _cleaning.Log.RecoveryPoint);
     }
 

@@ -35,7 +35,7 @@ public sealed class EpochLeftoverTests : IDisposable
 
         if (place == "clean part")
         {
-            Log.TryMarkCleaned(Log.LogEndOffset, Log.Cuts);
+            Log.Cleaning.TryMarkCleaned(Log.LogEndOffset, Log.Cuts);
         }
 
         Assert.Equal(1, CleanWhileDue());

@@ -35,7 +35,7 @@ public sealed class LogCleanerTests : IDisposable
 
         Eventually.Holds(() => log.CleanedOffset == 2 && _storage.FileExists("/data/cleaner-offset-checkpoint"));
 
-        Assert.Equal("0\n1\nt 0 2\n", _storage.ReadAllText("/data/cleaner-offset-checkpoint"));
+        Assert.Equal("t 0 2", _storage.ReadOffsets("/data/cleaner-offset-checkpoint"));
         Assert.Single(Keyed.Records(log.ReadBatches(0)));
         Assert.Equal(0, _manager.Cleaner.DeadThreadCount);
     }
@@ -247,7 +247,7 @@ public sealed class LogCleanerTests : IDisposable
 
         log.TruncateTo(1);
 
-        Assert.Equal("0\n1\nt 0 0\n", _storage.ReadAllText("/data/cleaner-offset-checkpoint"));
+        Assert.Equal("t 0 0", _storage.ReadOffsets("/data/cleaner-offset-checkpoint"));
     }
 
     [Theory]

@@ -105,7 +105,7 @@ public class LogToCleanTests
         fixture.Append(("a", "1"), ("b", "1"));
         fixture.Roll();
         fixture.Log.DeleteRecordsBefore(1);
-        Assert.True(fixture.Log.TryMarkCleaned(offset, fixture.Log.Cuts));
+        Assert.True(fixture.Log.Cleaning.TryMarkCleaned(offset, fixture.Log.Cuts));
 
         Assert.Equal(1, Look(fixture).FirstDirtyOffset);
     }

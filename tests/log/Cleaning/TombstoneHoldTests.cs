@@ -104,7 +104,7 @@ public sealed class TombstoneHoldTests : IDisposable
         {
             long cleaned = _fixture.Log.CleanedOffset!.Value;
             _fixture.Restart();
-            _fixture.Log.TryMarkCleaned(cleaned, _fixture.Log.Cuts);
+            _fixture.Log.Cleaning.TryMarkCleaned(cleaned, _fixture.Log.Cuts);
         }
 
         _fixture.Log.HasOtherReplicas = false;
@@ -134,7 +134,7 @@ public sealed class TombstoneHoldTests : IDisposable
         _fixture.Append(("last", "v"));
 
         Assert.Equal(1, CleanWhileDue());
-        Assert.Equal(3, _fixture.Log.FirstDirtyOffset);
+        Assert.Equal(3, _fixture.Log.Cleaning.FirstDirtyOffset);
         Assert.Equal([("key", null), ("last", "v")], Records());
     }
 
@@ -148,7 +148,7 @@ public sealed class TombstoneHoldTests : IDisposable
 
         Assert.Equal(1, CleanWhileDue());
 
-        Assert.Equal(requested, _fixture.Log.FirstDirtyOffset);
+        Assert.Equal(requested, _fixture.Log.Cleaning.FirstDirtyOffset);
         Assert.Equal(requested, Hold.AwaitedOffset);
         Assert.Equal([true, false], _fixture.Log.ReadBatches(requested - 1).Select(batch => batch.HasDeleteHorizon));
     }
@@ -177,12 +177,12 @@ public sealed class TombstoneHoldTests : IDisposable
     public void A_restart_finds_the_tombstones_that_lie_after_an_old_cleaned_offset()
     {
         WriteLargeTable();
-        long checkpoint = _fixture.Log.FirstDirtyOffset;
+        long checkpoint = _fixture.Log.Cleaning.FirstDirtyOffset;
         Hold.Request(_fixture.Append(("deleted", null)).LastOffset + 1);
         CleanWhileDue();
         _fixture.Append(("last", "v"));
         _fixture.Restart();
-        _fixture.Log.TryMarkCleaned(checkpoint, _fixture.Log.Cuts);
+        _fixture.Log.Cleaning.TryMarkCleaned(checkpoint, _fixture.Log.Cuts);
         _fixture.Log.Config = _fixture.Log.Config with { MinCleanableDirtyRatio = 1 };
         _fixture.Advance(LongMs);
 

@@ -121,7 +121,7 @@ public sealed class FailedFlushTests
         void AwaitCheckpoint() => Eventually.Holds(() =>
         {
             _time.Advance(LogManager.EarlyCheckpointDelay);
-            return _disk.ReadAllText("/data/recovery-point-offset-checkpoint") == $"0\n1\norders 0 {Log.RecoveryPoint}\n";
+            return _disk.ReadOffsets("/data/recovery-point-offset-checkpoint") == $"orders 0 {Log.RecoveryPoint}";
         });
     }
 

@@ -1,6 +1,8 @@
 using Compat.Log.Configuration;
+using Compat.Log.Files;
 using Compat.Log.Tests.Faults;
 using Compat.Wire;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 
@@ -55,7 +57,9 @@ public class CrashWhileClosingTests
         SimulatedDisk disk = _flushed.AfterKill();
         CloseUntil(random.Next(_changesOfClosing + 1), new FaultyStorage(disk) { LiesAbout = path => !isFlushed && path == "/data" });
 
-        using LogManager again = Open(new FaultyStorage(disk.AfterPowerLoss(random)));
+        var logger = new ListLogger(LogLevel.Warning);
+        using LogManager again = Open(new FaultyStorage(disk.AfterPowerLoss(random)), logger);
+        Assert.DoesNotContain(logger.Lines, line => line.Contains(LogFiles.Epochs.Name, StringComparison.Ordinal));
         Assert.Equal(Logs, again.Count);
         foreach (PartitionLog log in again.Logs)
         {
@@ -83,9 +87,9 @@ public class CrashWhileClosingTests
     private static void Append(PartitionLog log, int epoch) =>
         Assert.Equal(ErrorCode.None, log.AppendAsLeader(Batches.Of(1_700_000_000_000, "a"), epoch).ErrorCode);
 
-    private LogManager Open(FaultyStorage storage)
+    private LogManager Open(FaultyStorage storage, ILogger? logger = null)
     {
-        LogContext context = new(storage, _time, new Random(3), NullLogger.Instance) { Flushes = new QueuedFlushes() };
+        LogContext context = new(storage, _time, new Random(3), logger ?? NullLogger.Instance) { Flushes = new QueuedFlushes() };
         LogManager manager = LogManager.Open(context, new LogManagerOptions { LogDirs = ["/data"], ClusterId = "cluster", NodeId = 1 });
         manager.LoadLogs(_ => LogConfig.Default);
         return manager;

@@ -27,9 +27,16 @@ public class SuccessionTests
     [InlineData("an absent eligible replica is not passed over", 999, "WholeReplica", ": 1@0 30 30", "down eligible")]
     [InlineData("unless the loss is accepted", 3, "1 unclean", "lossy: 1@0 30 30", "down eligible")]
     [InlineData("nor is one without a heartbeat elected", 999, "WholeReplica", ": 1@0 30 30", "eligible unheard")]
-    [InlineData("a flushed replica waits for the others after an outage", 0, "Grace", "down eligible", "eligible: 1@0 30 30")]
-    [InlineData("and then leads without them", 3, "2", "down eligible", "eligible: 1@0 30 30")]
-    [InlineData("also without its own answer", 3, "2", "down eligible", "eligible")]
+    [InlineData("a crashed replica does not lead alone", 999, "SecondReplica", "down eligible", "eligible: 1@0 30 30")]
+    [InlineData("nor beside one that was out of sync", 999, "SecondReplica", "down eligible", "eligible: 1@0 30 30", ": 1@0 20 20")]
+    [InlineData("nor beside a damaged one", 999, "SecondReplica", "down eligible", "eligible: 1@0 30 30", "eligible: 1@0 30 30 !")]
+    [InlineData("nor without answers", 999, "SecondReplica", "eligible", "eligible")]
+    [InlineData("unless its topic allows unclean elections", 3, "2", "down eligible lossy", "eligible: 1@0 30 30")]
+    [InlineData("or it has been in sync since", 3, "2", "down eligible", "eligible synced: 1@0 30 30")]
+    [InlineData("or no other one is eligible", 3, "2", "down", "eligible: 1@0 30 30")]
+    [InlineData("or the other one is damaged", 0, "2", "eligible: 1@0 30 30 !", "eligible: 1@0 30 30")]
+    [InlineData("a majority waits a moment for the rest", 0, "Grace", "down eligible", "eligible: 1@0 20 20", "eligible: 1@0 30 30")]
+    [InlineData("and then suffices", 3, "3", "down eligible", "eligible: 1@0 20 20", "eligible: 1@0 30 30")]
     [InlineData("a log that continues it wins", 0, "2 unclean", "eligible: 1@0 30 30", ": 1@0 31 30")]
     [InlineData("a damaged one does not", 0, "1", "eligible: 1@0 30 30", ": 1@0 31 30 !")]
     [InlineData("unless it has committed more", 0, "2 unclean", "eligible: 1@0 30 30", ": 1@0 31 31 !")]
@@ -41,11 +48,13 @@ public class SuccessionTests
         {
             HasWholeReplica = !With("eligible").IsEmpty,
             AcceptsLoss = !With("lossy").IsEmpty,
+            NeedsComparison = With("lossy").IsEmpty,
             Unheard = With("unheard"),
             Starting = With("starting"),
             Unable = With("unable"),
         };
         List<LogReport> reports = [.. With(":").Select(id => LogChoiceTests.Parse(id, replicas[id - 1].Split(": ")[1]))];
+        reports.ForEach(report => report.Log.WasInSync = With("synced").Contains(report.BrokerId));
 
         Successor successor = Succession.Decide(partition, reports, TimeSpan.FromSeconds(seconds));
 
@@ -53,5 +62,24 @@ public class SuccessionTests
         Assert.Equal((rule, expected), (rule, successor.Leader is { } leader ? $"{leader}{kind}" : $"{successor.Wait}"));
 
         ImmutableArray<int> With(string state) => [.. ids.Where(id => replicas[id - 1].Contains(state, StringComparison.Ordinal))];
+    }
+
+    [Theory]
+    [InlineData("the leader has missed a deletion", 10L, "1@0 30 30", 0, "1@10 30 30", 10, true)]
+    [InlineData("the other replica has no record left", 30L, "1@0 30 30", 0, "30 30", 30, true)]
+    [InlineData("one that was out of sync proves it by its epochs", 10L, "1@0 30 30", 0, "1@10 20 20", 10, false)]
+    [InlineData("and cannot without them", null, "1@0 30 30", 0, "20 20", 20, false)]
+    [InlineData("its offsets meant other records", null, "1@0 2@5 30 30", 0, "1@10 20 20", 10, true)]
+    [InlineData("the leader has deleted more", null, "1@20 30 30", 20, "1@10 30 30", 10, true)]
+    [InlineData("an earlier release cannot delete on request", null, "1@0 30 30", -1, "1@10 30 30", 10, true)]
+    public void The_leader_starts_where_another_replica_does(
+        string rule, long? expected, string leader, long leaderStart, string other, long deletedBelow, bool isOtherEligible)
+    {
+        var partition = new Vacancy([1, 2], Isr: [], isOtherEligible ? [1, 2] : [1], LastLeader: 1, Running: [1, 2]);
+        List<LogReport> reports = [LogChoiceTests.Parse(1, leader), LogChoiceTests.Parse(2, other)];
+        reports[0].Log.StartOffset = leaderStart;
+        reports[1].Log.DeletedBelow = deletedBelow;
+
+        Assert.Equal((rule, expected), (rule, Succession.FindMissedDeletion(partition, reports, leader: 1)));
     }
 }

@@ -45,7 +45,7 @@ public class WaitWarningTests
     private async Task<WaitWarning> WarnAsync(PeerResult<DescribeReplicasResponse> answer)
     {
         List<LeaderlessPartition> partitions = LeaderlessPartition.FindAll(_given.Image);
-        ReplicaSurvey survey = await ReplicaSurvey.RunAsync(partitions, _given.Image.Cluster, (_, _, _) => new(answer), CancellationToken.None);
+        ReplicaSurvey survey = await ReplicaSurvey.RunAsync(partitions, _given.Image.Cluster, startOffsets: [], (_, _, _) => new(answer), CancellationToken.None);
         return WaitWarning.Of(partitions.ConvertAll(partition => (partition, WaitReason.SilentReplica)), survey, _given.Image.Cluster);
     }
 }

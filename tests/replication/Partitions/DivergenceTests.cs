@@ -45,6 +45,25 @@ public sealed class DivergenceTests : IDisposable
         Assert.Equal(expected, _partition.FindDivergence(offset, lastEpoch, isFollower: true)?.ErrorCode);
 
     [Fact]
+    public void A_follower_does_not_truncate_again_what_it_has_copied_from_the_same_leader()
+    {
+        Assert.Equal(ErrorCode.None, TruncateAndCopy());
+        Assert.Equal((ErrorCode.CorruptMessage, 3L), (TruncateAndCopy(), _partition.RefusedTruncation));
+        Assert.Equal(5, _partition.Log.LogEndOffset);
+
+        _fixture.Apply([Of(new PartitionChangeRecord { TopicId = Id(1), PartitionId = 0, Leader = 2 }, 2)]);
+
+        Assert.Equal((ErrorCode.None, null), (TruncateAndCopy(), _partition.RefusedTruncation));
+
+        ErrorCode TruncateAndCopy()
+        {
+            ErrorCode code = _partition.TruncateToDivergence(_partition.LeaderEpoch, new(3, 3));
+            _partition.Log.AppendAsFollower(PartitionFixture.BatchAt(_partition.Log.LogEndOffset, 3));
+            return code;
+        }
+    }
+
+    [Fact]
     public void A_flush_that_outlasts_its_leader_commits_and_deletes_nothing()
     {
         Assert.Equal(ErrorCode.NotLeaderOrFollower, _partition.FlushAsFollower(_partition.LeaderEpoch - 1, highWatermark: 4, logStartOffset: 2));

@@ -1,5 +1,6 @@
 using Compat.Client.Peers;
 using Compat.Replication.Metadata;
+using Compat.Replication.Partitions;
 using Compat.Replication.Recovery;
 using Compat.Wire.Messages;
 
@@ -10,6 +11,7 @@ internal sealed class RecoveryModule
 {
     private readonly NodeContext _node;
     private readonly MetadataModule _metadata;
+    private readonly PartitionRegistry _partitions;
     private readonly BrokerChannels _channels;
     private readonly LogChecks _checks;
     private readonly ReplicaHealer _healer;
@@ -18,6 +20,7 @@ internal sealed class RecoveryModule
     {
         _node = node;
         _metadata = metadata;
+        _partitions = replication.Partitions;
         _channels = new BrokerChannels(node.Peers, AddressOf);
         var start = new StartLosses(node.NodeId, storage.Logs, metadata.Quorum.FlushedEndAtOpen, node.Logger<StartLosses>());
         Losses = new ReplicaLosses(node.NodeId, node.IncarnationId, start, replication.Partitions, replication.Directories);
@@ -33,6 +36,7 @@ internal sealed class RecoveryModule
         Losses.OnChanged = _healer.Wake;
         storage.Context.OnDamageSuspected = _checks.Suspect;
         replication.CorruptFetch += _healer.OnCorruptFetch;
+        replication.Outdated += _healer.OnOutdated;
         membership.Lifecycle.HasUnreportedLoss = () => replication.Directories.HasUnreportedLoss;
         metadata.LeaderChanged += Leaders.Wake;
     }
@@ -45,6 +49,11 @@ internal sealed class RecoveryModule
     public ReplicaReporter Reporter { get; }
 
     public LeaderRecovery Leaders { get; }
+
+    /// <summary>Whether a replica has stayed eligible after a crash, and has been compared with no other one yet.</summary>
+    public bool AwaitsComparison =>
+        _metadata.Image.Cluster.TryGetBroker(_node.NodeId, out BrokerRegistration? self) && self.FollowsCrash
+        && _partitions.All.Any(each => !each.WasInSync && each.Registration.EligibleLeaderReplicas is { Length: > 1 } eligible && eligible.Contains(_node.NodeId));
 
     // A paused broker must not hold up the elections of other partitions for long.
     private static TimeSpan RequestTimeout => TimeSpan.FromSeconds(2);

@@ -40,7 +40,7 @@ internal sealed class ReplicationModule
         Vanished = new VanishedBrokers(metadata.Loader, node.Time);
         Throttle = new ReplicationThrottle(node.NodeId, NewQuota(config), NewQuota(config));
         Followers = new FollowerFetchers(
-            fetches with { Throttle = Throttle, OnCorruptFetch = partition => CorruptFetch?.Invoke(partition) },
+            fetches with { Throttle = Throttle, OnCorruptFetch = partition => CorruptFetch?.Invoke(partition), OnOutdated = partition => Outdated?.Invoke(partition) },
             node.ConnectLeaders(),
             metadata.AddressOfBroker,
             () => lifecycle.BrokerEpoch,
@@ -53,6 +53,9 @@ internal sealed class ReplicationModule
 
     /// <summary>Raised while a follower keeps getting corrupt records from its leader.</summary>
     public event Action<Partition>? CorruptFetch;
+
+    /// <summary>Raised while a follower has less than it had confirmed, until it is withdrawn.</summary>
+    public event Action<Partition>? Outdated;
 
     public PartitionRegistry Partitions { get; }
 

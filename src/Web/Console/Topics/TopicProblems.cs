@@ -207,6 +207,10 @@ internal sealed class TopicProblems
 
         private static bool NeedsUncleanElection(ClusterImage cluster, PartitionRegistration partition) =>
             cluster.HasNoWholeReplica(partition)
-            || (partition is { Leader: < 0, Replicas.Length: > 1 } && partition.Replicas.Any(cluster.IsActive) && !cluster.FindRunningEligible(partition).Any());
+            || (partition is { Leader: < 0, Replicas.Length: > 1 } && partition.Replicas.Any(cluster.IsActive) && !HasLeaderInSight(cluster, partition));
+
+        // A replica that has crashed waits for a second eligible one.
+        private static bool HasLeaderInSight(ClusterImage cluster, PartitionRegistration partition) =>
+            cluster.FindRunningEligible(partition).Count() >= Math.Clamp(partition.EligibleLeaderReplicas.Length, 1, 2);
     }
 }
