@@ -20,7 +20,8 @@ public sealed class LogContext(IStorage storage, TimeProvider time, Random rando
     private static readonly TimeSpan DeletionPause = TimeSpan.FromSeconds(5);
 
     private readonly Lock _randomLock = new();
-    private ConcurrentDictionary<string, DeviceFlushes>? _deviceFlushes;
+    private ConcurrentDictionary<string, SharedFlush>? _deviceFlushes;
+    private ConcurrentDictionary<string, SharedFlush>? _nameFlushes;
     private int _hasWarnedOfFlush;
 
     // Counts the directories that were moved aside. Each log directory has the count at its last flush.
@@ -72,6 +73,9 @@ public sealed class LogContext(IStorage storage, TimeProvider time, Random rando
     /// <summary>Logs writes that failed because the disk is full.</summary>
     internal RefusedWrites RefusedWrites { get; } = new(time, logger);
 
+    /// <summary>The zeros ahead of all logs.</summary>
+    internal ZeroBudget Zeros { get; } = new(storage, time);
+
     /// <summary>The segments whose file is open.</summary>
     internal OpenSegments OpenSegments { get; } = new();
 
@@ -82,8 +86,12 @@ public sealed class LogContext(IStorage storage, TimeProvider time, Random rando
     internal long NowMs => Time.GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <summary>The shared device flushes of a log directory.</summary>
-    internal DeviceFlushes DeviceFlushesOf(string directory) =>
-        LazyInitializer.EnsureInitialized(ref _deviceFlushes, static () => new()).GetOrAdd(directory, static _ => new DeviceFlushes());
+    internal SharedFlush DeviceFlushesOf(string directory) =>
+        LazyInitializer.EnsureInitialized(ref _deviceFlushes, static () => new()).GetOrAdd(directory, static _ => new SharedFlush());
+
+    /// <summary>The shared flushes of the names of a log directory's folders.</summary>
+    internal SharedFlush NameFlushesOf(string directory) =>
+        LazyInitializer.EnsureInitialized(ref _nameFlushes, static () => new()).GetOrAdd(directory, static _ => new SharedFlush());
 
     /// <summary>A random number from 0 up to, but excluding, a bound.</summary>
     internal long NextRandom(long bound)

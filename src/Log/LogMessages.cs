@@ -60,8 +60,11 @@ internal static partial class LogMessages
     [LoggerMessage(Level = LogLevel.Error, Message = "Reading from {Partition} in {Directory} failed")]
     public static partial void ReadFailed(ILogger logger, TopicPartition partition, string directory, Exception exception);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "{Segment} ended with an incomplete batch of {Bytes} bytes, which was truncated; the log ends at offset {NextOffset}: {Problem}")]
-    public static partial void TornBatchTruncated(ILogger logger, Segment segment, int bytes, long nextOffset, string problem);
+    [LoggerMessage(Level = LogLevel.Warning, Message = "{Segment} ended with {Bytes} damaged bytes, which were truncated; the log ends at offset {NextOffset}: {Problem}")]
+    public static partial void InvalidEndTruncated(ILogger logger, Segment segment, int bytes, long nextOffset, string problem);
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "{Segment} ended with {Bytes} bytes of an unfinished write, which were truncated; the log ends at offset {NextOffset}")]
+    public static partial void TornEndTruncated(ILogger logger, Segment segment, int bytes, long nextOffset);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "{Segment} is damaged from offset {NextOffset} on: {Problem}. The log was truncated there. The rest, with {Segments} more segments, is kept in {File} and other files in that directory")]
     public static partial void RecordsPutAside(ILogger logger, Segment segment, long nextOffset, string problem, int segments, string file);

@@ -238,13 +238,17 @@ public sealed partial class PartitionLog
         (long lastOffset, long maxTimestamp) = LastOffsetAndMaxTimestamp(batches);
         try
         {
-            if (_lacksFirstSnapshot)
+            Segment segment;
+            try
             {
-                StoreProducersAndId();
+                segment = WriteToSegment(batches, firstOffset, lastOffset, maxTimestamp, config);
+            }
+            catch (StorageFullException) when (_context.Zeros.IsInUse)
+            {
+                _context.Zeros.GiveUp();
+                segment = WriteToSegment(batches, firstOffset, lastOffset, maxTimestamp, config);
             }
 
-            Segment segment = MaybeRoll(batches.Length, firstOffset, lastOffset, maxTimestamp, config);
-            segment.Append(batches, config);
             Publish(batches, segment, lastOffset + 1);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
@@ -259,6 +263,18 @@ public sealed partial class PartitionLog
             LogAppendTimeMs = appendTimeMs,
             LogStartOffset = _logStartOffset,
         };
+    }
+
+    private Segment WriteToSegment(ReadOnlyMemory<byte> batches, long firstOffset, long lastOffset, long maxTimestamp, LogConfig config)
+    {
+        if (_lacksFirstSnapshot)
+        {
+            StoreProducersAndId();
+        }
+
+        Segment segment = MaybeRoll(batches.Length, firstOffset, lastOffset, maxTimestamp, config);
+        segment.Append(batches, config);
+        return segment;
     }
 
     // The records are in the file. Update all state that readers depend on before advancing the log end offset.

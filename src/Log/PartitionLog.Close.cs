@@ -132,6 +132,7 @@ public sealed partial class PartitionLog
     {
         lock (_lock)
         {
+            RemoveZeros();
             _segments.Active.Records.ReleasePreallocation();
             _segments.Active.PersistIndexes();
             _snapshots.Take(_producers, flush: false);

@@ -68,7 +68,7 @@ public sealed partial class PartitionLog
     internal void RequestFlush() => _flusher.RequestFlush();
 
     /// <summary>Schedules work that waits for this log's device. It must not throw, and may never run if the broker stops.</summary>
-    public void RunOnFlushThread(Action work) => _context.Flushes.Schedule(_flusher.DeviceDirectory, work);
+    public void RunOnFlushThread(Action work) => _context.Flushes.Schedule(_flusher.DeviceDirectory, TopicPartition.Topic, work);
 
     /// <summary>
     /// Whether this replica may acknowledge all of its records. If <c>flush.messages</c> forbids it, this requests a flush, and

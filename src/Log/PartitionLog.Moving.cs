@@ -52,6 +52,7 @@ public sealed partial class PartitionLog
 
             // The copy is fully durable. A running compaction has its files in the old directory and must be abandoned.
             _flusher.RecoveryPoint = _end.Offset;
+            _flusher.Begin(_segments.Active.BaseOffset);
             _cuts++;
             PutAside(former, asidePath);
             return true;

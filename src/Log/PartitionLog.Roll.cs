@@ -1,5 +1,6 @@
 using Compat.Log.Configuration;
 using Compat.Log.Segments;
+using Compat.Platform.Files;
 
 namespace Compat.Log;
 
@@ -60,6 +61,7 @@ public sealed partial class PartitionLog
     private Segment RollLocked(long baseOffset, bool createFile)
     {
         CleaningLimit.LowerBeforeRoll();
+        RemoveZeros();
         Segment previous = _segments.Active;
         Segment next = NewSegment(baseOffset);
         previous.OnBecomeInactive();
@@ -75,6 +77,20 @@ public sealed partial class PartitionLog
         MoveEndTo(next);
         _flusher.FlushRolled(previous, baseOffset);
         return next;
+    }
+
+    // The flush reports a failed writeback of records too, and a later one would not.
+    private void RemoveZeros()
+    {
+        try
+        {
+            _segments.Active.Records.RemoveZeros();
+        }
+        catch (IOException exception) when (exception is not StorageFullException)
+        {
+            Fail(exception);
+            throw;
+        }
     }
 
     private void ReplaceEmptySegment(Segment empty, long baseOffset)

@@ -96,6 +96,7 @@ public sealed partial class PartitionLog
             : new LogOffsetMetadata(Math.Max(options.HighWatermark, _logStartOffset));
         _producers.OnHighWatermark(_highWatermark.Offset);
         UpdateFirstUnstable();
+        _flusher.Begin(loaded.ConfirmedSegment);
         _flusher.ScheduleIfUnflushed();
     }
 

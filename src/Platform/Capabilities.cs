@@ -18,6 +18,9 @@ public static class Capabilities
     /// <summary>Whether <c>sendfile</c> can send records without a copy.</summary>
     public static bool HasSendFile => UsesShortcuts && Environment.Is64BitProcess;
 
+    /// <summary>Whether a file can be flushed without its times.</summary>
+    public static bool HasDataFlush => UsesShortcuts;
+
     /// <summary>Whether a part of a file can be flushed.</summary>
     public static bool HasRangeFlush => UsesShortcuts && Environment.Is64BitProcess;
 

@@ -72,7 +72,7 @@ public sealed class DurableFilesTests
     }
 
     [Fact]
-    public void A_flush_covers_an_epoch_file_that_is_younger_than_the_first_flush()
+    public void A_later_flush_covers_an_epoch_file_that_is_younger_than_the_first_flush()
     {
         // No epoch has records left, so this flush writes no epoch file.
         _fixture.AppendValues("deleted");
@@ -82,6 +82,8 @@ public sealed class DurableFilesTests
         _fixture.AppendValues("kept");
 
         Log.Flush();
+        _fixture.Time.Advance(TimeSpan.FromSeconds(1));
+        _fixture.Flushes.RunAll();
 
         AssertDurable("leader-epoch-checkpoint");
     }

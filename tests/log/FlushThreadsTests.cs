@@ -1,6 +1,7 @@
 using Compat.Log.Flushing;
 using Compat.Log.Tests.Faults;
 using Compat.Platform.Files;
+using Compat.Platform.Processes;
 
 namespace Compat.Log.Tests;
 
@@ -95,15 +96,53 @@ public class FlushThreadsTests
         static void Full() => throw new StorageFullException("full");
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_wide_write_takes_turns_with_another_flush(bool hasOneTopic)
+    {
+        const int Wide = 1_000;
+        var bursts = new BurstWork();
+        using var threads = new FlushThreads { MaxOpenFiles = 0, DeferredWork = bursts };
+        using var mayRun = new SemaphoreSlim(0);
+        int started = 0;
+        int startedBeforeOther = -1;
+
+        bursts.Begin();
+        for (int partition = 0; partition < Wide; partition++)
+        {
+            threads.Schedule("/a", hasOneTopic ? "wide" : $"wide-{partition}", () =>
+            {
+                Interlocked.Increment(ref started);
+                mayRun.Wait(Patience);
+            });
+        }
+
+        // A follower can fetch the records of both topics together.
+        if (!hasOneTopic)
+        {
+            bursts.End(bytes: 0);
+        }
+
+        threads.Schedule("/a", "other", () => Volatile.Write(ref startedBeforeOther, Volatile.Read(ref started)));
+        bursts.End(bytes: 0);
+        mayRun.Release(2);
+
+        Eventually.Holds(() => Volatile.Read(ref startedBeforeOther) >= 0);
+        Assert.InRange(startedBeforeOther, 1, FlushThreads.BackgroundThreadsPerDirectory + 2);
+        mayRun.Release(Wide);
+        Eventually.Holds(() => Volatile.Read(ref started) == Wide && mayRun.CurrentCount == 2);
+    }
+
     [Fact]
     public void Batches_that_arrive_during_a_device_flush_share_the_next_one()
     {
         FaultyStorage storage = new(new MemoryStorage(TimeProvider.System));
         storage.CreateDirectory("/a");
-        DeviceFlushes device = new();
+        SharedFlush device = new();
         FlushBatch[] batches = [new(storage, "/a"), new(storage, "/a"), new(storage, "/a")];
         Array.ForEach(batches, batch => batch.AddDirectory("/a"));
-        Thread[] late = [.. batches.Skip(1).Select(batch => new Thread(() => device.Complete(batch)))];
+        Thread[] late = [.. batches.Skip(1).Select(batch => new Thread(() => device.Await(device.Next, batch.Complete)))];
         storage.Before = (_, _) =>
         {
             storage.Before = (_, _) => { };
@@ -111,7 +150,7 @@ public class FlushThreadsTests
             Eventually.Holds(() => late.All(thread => thread.ThreadState.HasFlag(ThreadState.WaitSleepJoin)));
         };
 
-        device.Complete(batches[0]);
+        device.Await(device.Next, batches[0].Complete);
 
         Assert.All(late, thread => Assert.True(thread.Join(Patience)));
         Assert.Equal(2, storage.FullFlushes);

@@ -129,8 +129,12 @@ public class GroupCommitTests
         fixture.Flushes.RunAll();
         Assert.Equal((2, 1), (fixture.Log.RecoveryPoint, _flushes));
 
+
+        // Only the leader epochs follow.
+        fixture.Time.Advance(TimeSpan.FromSeconds(1));
+        fixture.Flushes.RunAll();
         fixture.Time.Advance(TimeSpan.FromMinutes(1));
-        Assert.Equal(0, fixture.Flushes.Count);
+        Assert.Equal((0, 1), (fixture.Flushes.Count, _flushes));
     }
 
     [Theory]
@@ -182,7 +186,7 @@ public class GroupCommitTests
     {
         LogFixture fixture = new(_storage, EachRecord);
         fixture.AppendValues("a");
-        _storage.Fault = (operation, path) => operation == StorageOperation.Open && path.Contains("leader-epoch", StringComparison.Ordinal) ? new StorageFullException("full") : null;
+        _storage.Fault = (operation, path) => operation == StorageOperation.Open && path.Contains("partition.metadata", StringComparison.Ordinal) ? new StorageFullException("full") : null;
         fixture.Flushes.RunAll();
         Assert.Equal((true, false, 0), (fixture.Log.IsFlushRefused, fixture.Log.IsFailed, fixture.Log.AcknowledgeableOffset));
 
@@ -237,7 +241,7 @@ public class GroupCommitTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void The_first_record_of_a_segment_waits_for_two_flushes_in_turn(bool isRolled)
+    public void The_first_record_of_a_segment_waits_for_at_most_two_flushes_in_turn(bool isRolled)
     {
         LogFixture fixture = new(_storage, EachRecord);
         if (isRolled)
@@ -259,6 +263,6 @@ public class GroupCommitTests
         fixture.AppendValues("b");
         fixture.Flushes.RunAll();
 
-        Assert.Equal((2, fixture.Log.LogEndOffset), (inTurn, fixture.Log.AcknowledgeableOffset));
+        Assert.Equal((isRolled ? 1 : 2, fixture.Log.LogEndOffset), (inTurn, fixture.Log.AcknowledgeableOffset));
     }
 }

@@ -141,13 +141,13 @@ public class RecoveryTests
     }
 
     [Fact]
-    public void A_torn_end_is_cut_off_with_one_line_and_nothing_is_put_aside()
+    public void A_torn_end_is_cut_off_without_a_warning_and_nothing_is_put_aside()
     {
         (LogFixture fixture, int[] ends) = ThreeBatches();
 
         LogFixture torn = Damaged(fixture, fixture.Storage.ReadAllBytes(FirstLog)![..(ends[1] + 30)]);
 
-        Assert.Single(torn.Logger.Lines, line => line.Contains("ended with an incomplete batch of 30 bytes", StringComparison.Ordinal) && line.Contains("ends at offset 4", StringComparison.Ordinal));
+        Assert.Equal((4, 0), (torn.Log.LogEndOffset, torn.Logger.Lines.Count));
         Assert.DoesNotContain(torn.FileNames(), name => name.Contains("damaged", StringComparison.Ordinal));
         Assert.Empty(Damaged(fixture, fixture.Storage.ReadAllBytes(FirstLog)!).Logger.Lines);
     }
@@ -237,6 +237,7 @@ public class RecoveryTests
         fixture.Log.Roll();
         fixture.AppendValues("b");
         fixture.Log.Roll();
+        fixture.Flushes.RunAll();
 
         // Damage that a start would find if it looked.
         fixture.Crash(recoveryPoint: 1, damage: storage =>

@@ -9,8 +9,8 @@ namespace Compat.Log.Epochs;
 
 /// <summary>
 /// Maps leader epochs to their start offsets, and stores them in <c>leader-epoch-checkpoint</c>. Epochs and start offsets both increase.
-/// The file is written only when the log is flushed or closed. Epochs that it lacks are above the recovery point, so recovery finds them in
-/// the records.
+/// The file is written after a flush, and when the log is rolled or closed. Epochs that it lacks are above the recovery point or in the active
+/// segment, so recovery finds them in the records.
 /// </summary>
 /// <remarks>
 /// The log's lock guards changes. Readers need no lock, because the array is replaced and never modified. The file has its own lock, which
@@ -35,8 +35,8 @@ internal sealed class LeaderEpochCache(IStorage storage, LogFolder folder)
     /// <summary>The first entry, or null.</summary>
     public EpochEntry? Earliest => Volatile.Read(ref _entries) is { Length: > 0 } entries ? entries[0] : null;
 
-    /// <summary>Whether the file was read or written. Its first write does not flush the directory.</summary>
-    public bool HasFile => Volatile.Read(ref _written) is not null;
+    /// <summary>Whether the entries may differ from the durable file. It takes no lock, so it does not wait for a running flush.</summary>
+    public bool HasChanged => !Volatile.Read(ref _isDurable) || !Volatile.Read(ref _entries).AsSpan().SequenceEqual(Volatile.Read(ref _written));
 
     /// <summary>Reads the file; a missing or damaged one leaves the cache empty.</summary>
     /// <param name="isDurable">Whether the file is known to be on the device.</param>
@@ -157,7 +157,7 @@ internal sealed class LeaderEpochCache(IStorage storage, LogFolder folder)
     {
         lock (FileLock)
         {
-            return _isDurable && Volatile.Read(ref _entries).AsSpan().SequenceEqual(_written);
+            return !HasChanged;
         }
     }
 
@@ -167,6 +167,11 @@ internal sealed class LeaderEpochCache(IStorage storage, LogFolder folder)
         EpochEntry[] entries;
         lock (logLock)
         {
+            if (log.IsClosed)
+            {
+                return;
+            }
+
             entries = EntriesBelow(log.LogEndOffset);
 
             // Taken before the log's lock is released, so that older entries never replace newer ones.
@@ -235,6 +240,10 @@ internal sealed class LeaderEpochCache(IStorage storage, LogFolder folder)
         {
             // An interrupted write loses nothing, because no older file exists.
             storage.WriteAllBytes(path, bytes, flush);
+            if (flush)
+            {
+                storage.FlushDirectory(folder.Path);
+            }
         }
         else if (flush)
         {

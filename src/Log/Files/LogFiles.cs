@@ -31,6 +31,7 @@ internal static class LogFiles
 
     public static readonly LogFile LostEnds = new("lost-ends", DamageCheck.Checksum) { IsFlushed = true };
     public static readonly LogFile UnknownResults = new("unknown-results", DamageCheck.Checksum) { IsFlushed = true };
+    public static readonly LogFile TornEnd = new("last-torn-end", DamageCheck.Harmless);
     public static readonly LogFile LoadedAt = new("loaded-at", DamageCheck.Harmless);
 
     /// <summary>Only the metadata log has this file, and that log never moves.</summary>
@@ -46,7 +47,7 @@ internal static class LogFiles
         new(LogFile.AnyOffset + LogFileNames.PinnedSuffix, DamageCheck.Harmless),
         new(LogFile.AnyOffset + LogFileNames.ProducerSnapshotSuffix, DamageCheck.Checksum),
         TopicId, Epochs, CleaningLimit, UntrustedCleaningLimit, StartOffset, CleanedOffset, ConfirmedOffset, DeleteHorizon,
-        AddedInEpoch, Copying, LostEnds, UnknownResults, LoadedAt, FlushedOffset,
+        AddedInEpoch, Copying, LostEnds, UnknownResults, TornEnd, LoadedAt, FlushedOffset,
     ];
 
     private static readonly string[] TemporarySuffixes = [LogFileNames.DeletedSuffix, LogFileNames.CleanedSuffix, StorageText.TemporarySuffix];

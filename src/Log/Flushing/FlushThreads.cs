@@ -42,18 +42,25 @@ public sealed class FlushThreads : IFlushScheduler
     private int MaxThreads => Math.Clamp(MaxOpenFiles / OpenFilesPerThread, BackgroundThreadsPerDirectory, ThreadsPerDirectory);
 
     /// <inheritdoc/>
-    public void Schedule(string directory, Action flush) => FindQueue(_queues, directory, MaxThreads)?.Add(flush);
+    public void Schedule(string directory, Action flush) => Schedule(directory, topic: "", flush);
 
     /// <inheritdoc/>
-    public void ScheduleInBackground(string directory, Action flush) => FindQueue(_backgroundQueues, directory, BackgroundThreadsPerDirectory)?.Add(flush);
+    public void Schedule(string directory, string topic, Action flush) => FindQueue(_queues, directory, MaxThreads)?.Add(flush, topic);
+
+    /// <inheritdoc/>
+    public void ScheduleInBackground(string directory, Action flush) => FindQueue(_backgroundQueues, directory, BackgroundThreadsPerDirectory)?.Add(flush, topic: "");
 
     /// <inheritdoc/>
     public void RunTogether(string directory, List<Action> flushes)
     {
         var group = new FlushGroup(flushes);
-        for (int threads = 1; threads < Math.Min(flushes.Count, MaxThreads); threads++)
+        DirectoryQueue? queue = FindQueue(_queues, directory, MaxThreads);
+
+        // Without a free thread, the caller is done before a helper would start.
+        int helpers = Math.Min(flushes.Count, MaxThreads) - 1;
+        while (helpers > 0 && queue?.TryStart(group.Work) == true)
         {
-            Schedule(directory, group.Work);
+            helpers--;
         }
 
         group.Finish();
@@ -94,28 +101,88 @@ public sealed class FlushThreads : IFlushScheduler
     private sealed class DirectoryQueue(string directory, int maxThreads, TimeSpan idleTime, TimeProvider time, BurstWork deferred)
     {
         private readonly object _monitor = new();
+
+        // Each of these flushes has an idle or starting thread. All others are in the backlog.
         private readonly Queue<Action> _waiting = new();
+        private FairQueue? _backlog;
         private int _threads;
         private int _idle;
         private bool _isStopped;
 
-        public void Add(Action flush)
+        private enum Admission
+        {
+            ToIdleThread,
+            ToNewThread,
+            Refused,
+        }
+
+        private bool HasWork => _waiting.Count > 0 || _backlog is { IsEmpty: false };
+
+        public void Add(Action flush, string topic)
+        {
+            Admission admission;
+            lock (_monitor)
+            {
+                admission = Admit(flush);
+                if (admission == Admission.Refused)
+                {
+                    _backlog ??= new FairQueue();
+                    _backlog.Enqueue(deferred.Current, topic, flush);
+                }
+            }
+
+            StartThreadFor(admission);
+        }
+
+        /// <summary>Runs a flush only if a thread is free for it.</summary>
+        public bool TryStart(Action flush)
+        {
+            Admission admission;
+            lock (_monitor)
+            {
+                admission = Admit(flush);
+            }
+
+            StartThreadFor(admission);
+            return admission != Admission.Refused;
+        }
+
+        public void Stop()
         {
             lock (_monitor)
             {
+                _isStopped = true;
+                _waiting.Clear();
+                _backlog = null;
+                Monitor.PulseAll(_monitor);
+            }
+        }
+
+        // A thread becomes idle only without a backlog.
+        private Admission Admit(Action flush)
+        {
+            if (_idle > _waiting.Count)
+            {
                 _waiting.Enqueue(flush);
-                if (_idle >= _waiting.Count)
-                {
-                    Monitor.Pulse(_monitor);
-                    return;
-                }
+                Monitor.Pulse(_monitor);
+                return Admission.ToIdleThread;
+            }
 
-                if (_threads == maxThreads)
-                {
-                    return;
-                }
+            if (_threads == maxThreads)
+            {
+                return Admission.Refused;
+            }
 
-                _threads++;
+            _waiting.Enqueue(flush);
+            _threads++;
+            return Admission.ToNewThread;
+        }
+
+        private void StartThreadFor(Admission admission)
+        {
+            if (admission != Admission.ToNewThread)
+            {
+                return;
             }
 
             try
@@ -136,16 +203,6 @@ public sealed class FlushThreads : IFlushScheduler
             }
         }
 
-        public void Stop()
-        {
-            lock (_monitor)
-            {
-                _isStopped = true;
-                _waiting.Clear();
-                Monitor.PulseAll(_monitor);
-            }
-        }
-
         private void Run()
         {
             while (Take() is { } flush)
@@ -160,19 +217,19 @@ public sealed class FlushThreads : IFlushScheduler
         {
             lock (_monitor)
             {
-                while (_waiting.Count == 0)
+                while (!HasWork)
                 {
                     _idle++;
                     bool isPulsed = !_isStopped && Monitor.Wait(_monitor, idleTime);
                     _idle--;
-                    if (_isStopped || (!isPulsed && _waiting.Count == 0))
+                    if (_isStopped || (!isPulsed && !HasWork))
                     {
                         _threads--;
                         return null;
                     }
                 }
 
-                return _waiting.Dequeue();
+                return _waiting.TryDequeue(out Action? flush) ? flush : _backlog!.Dequeue();
             }
         }
     }

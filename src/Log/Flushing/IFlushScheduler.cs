@@ -3,10 +3,13 @@ namespace Compat.Log.Flushing;
 /// <summary>Runs flushes in the background while requests wait for them.</summary>
 public interface IFlushScheduler : IDisposable
 {
-    /// <summary>Schedules an action, which must not throw. The actions of one directory start in the order of scheduling.</summary>
+    /// <summary>Schedules an action, which must not throw.</summary>
     /// <param name="directory">The log directory that the action flushes. A slow directory does not delay the others.</param>
     /// <param name="flush">The action.</param>
     void Schedule(string directory, Action flush);
+
+    /// <summary>Schedules the work of one partition. While all threads are busy, topics take turns.</summary>
+    void Schedule(string directory, string topic, Action flush) => Schedule(directory, flush);
 
     /// <summary>Schedules an action that no request waits for.</summary>
     void ScheduleInBackground(string directory, Action flush) => Schedule(directory, flush);

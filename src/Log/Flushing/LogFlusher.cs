@@ -18,15 +18,24 @@ internal sealed class LogFlusher(
     // A full disk may have free space again soon.
     private static readonly TimeSpan RefusedFlushRetry = TimeSpan.FromSeconds(1);
 
+    // Long enough that the first writes of an epoch do not share the disk with that flush.
+    private static readonly TimeSpan EpochFlushDelay = TimeSpan.FromMilliseconds(500);
+
     private Action? _runRequestedFlush;
     private FlushRequest _flushRequest;
     // The flush.ms of the flush that is scheduled.
     private long _scheduledFlushMs = long.MaxValue;
     private long _recoveryPoint;
     private int _cutsOfNames;
-    private bool _isNameFlushed;
+
+    // The shared flush that covers the folder's own name; null once that and the topic id are durable.
+    private long? _nameFlush;
+    private long _epochsFlushedBelow;
+    private int _isEpochFlushScheduled;
     private long _namesFlushedUpTo = -1;
-    private LateNames _flushedLateNames = LateNames.None;
+
+    // The newest segment whose transaction index has a durable name. That file can be created after the flush of its segment's name.
+    private long _abortsFlushedUpTo = -1;
     private bool _isFlushRefused;
     private bool _isRetryWaiting;
 
@@ -40,12 +49,6 @@ internal sealed class LogFlusher(
         Waiting,
         Running,
         RunningAndWaiting,
-    }
-
-    // These files can be created after the flush of their segment's name. Recovery does not rebuild them below the recovery point.
-    private readonly record struct LateNames(long TransactionIndex, bool HasEpochFile)
-    {
-        public static LateNames None => new(TransactionIndex: -1, HasEpochFile: false);
     }
 
     /// <summary>The offset below which the log is durable. The log's lock guards changes.</summary>
@@ -70,6 +73,15 @@ internal sealed class LogFlusher(
     /// <summary>The log directory. Flushes are queued by it, because it has one device.</summary>
     public string DeviceDirectory => Path.GetDirectoryName(folder.Path) ?? "";
 
+    /// <summary>Notes what an earlier process or a move has flushed, so that the first flush need not repeat it.</summary>
+    /// <param name="confirmedSegment">The newest segment with durable records, which implies durable names; null if there is none.</param>
+    public void Begin(long? confirmedSegment)
+    {
+        _nameFlush = confirmedSegment is null ? context.NameFlushesOf(DeviceDirectory).Next : null;
+        _namesFlushedUpTo = confirmedSegment ?? -1;
+        _epochsFlushedBelow = epochs.IsFlushed() ? log.Segments.Active.BaseOffset : -1;
+    }
+
     /// <summary>Returns when the log is durable up to an offset. A concurrent flush may have covered it already.</summary>
     public void FlushUpTo(long offset)
     {
@@ -86,7 +98,7 @@ internal sealed class LogFlusher(
             if (cuts != _cutsOfNames)
             {
                 // Files may have been deleted and created again under the same names.
-                (_cutsOfNames, _namesFlushedUpTo, _flushedLateNames) = (cuts, -1, LateNames.None);
+                (_cutsOfNames, _namesFlushedUpTo, _abortsFlushedUpTo, _epochsFlushedBelow) = (cuts, -1, -1, -1);
             }
 
             if (from >= offset)
@@ -113,6 +125,7 @@ internal sealed class LogFlusher(
             }
             catch (StorageFullException)
             {
+                context.Zeros.GiveUp();
                 Volatile.Write(ref _isFlushRefused, true);
                 throw;
             }
@@ -138,7 +151,7 @@ internal sealed class LogFlusher(
     public void AddRecordsTo(FlushBatch batch, bool withTopicId)
     {
         using Lock.Scope flush = FlushLock.EnterScope();
-        (long from, long end, int cuts) = Extent();
+        (long from, long end, _) = Extent();
         if (from >= end)
         {
             return;
@@ -148,9 +161,9 @@ internal sealed class LogFlusher(
         {
             RewriteIfNeeded();
             List<Action> files = [];
-            long newest = PlanRecords(files, log.Segments, from, end, batch);
+            PlanRecords(files, log.Segments, from, end, batch);
             files.ForEach(file => file());
-            if (withTopicId && (newest > _namesFlushedUpTo || cuts != _cutsOfNames))
+            if (withTopicId && _nameFlush is not null)
             {
                 batch.AddFile(folder.File(LogFiles.TopicId.Name));
             }
@@ -227,6 +240,7 @@ internal sealed class LogFlusher(
     {
         TryFlush(endOffset);
         TryFlushIndexes(closed);
+        TryFlushEpochs();
         log.Owner?.OnSegmentFlushed(log);
     });
 
@@ -286,29 +300,74 @@ internal sealed class LogFlusher(
     private void FlushSegments(SegmentList segments, long from, long to)
     {
         // Found before the plan, so that the plan has each of these indexes.
-        long newestWithAborts = Math.Max(_flushedLateNames.TransactionIndex, NewestWithAborts(segments, from, to));
+        long newestWithAborts = Math.Max(_abortsFlushedUpTo, NewestWithAborts(segments, from, to));
         List<Action> files = [];
         long newest = PlanRecords(files, segments, from, to, batch: null);
-        if (!isReadWhole && !epochs.IsFlushed())
-        {
-            files.Add(() => epochs.Flush(log, logLock));
-        }
-
-        // The recovery point cannot decide this: it can pass deleted segments, whose flush then covers no directory entry.
-        bool hasNewNames = newest > _namesFlushedUpTo;
-        if (hasNewNames && !isReadWhole)
+        bool hasPlannedEpochs = PlanEpochs(files, segments);
+        if (_nameFlush is not null && !isReadWhole)
         {
             files.Add(() => context.Storage.FlushFile(folder.File(LogFiles.TopicId.Name)));
         }
 
         Run(files);
-        LateNames lateNames = new(newestWithAborts, epochs.HasFile);
-        if (hasNewNames || lateNames != _flushedLateNames || IsSegmentDeletedFrom(from))
+        _epochsFlushedBelow = hasPlannedEpochs ? segments.Active.BaseOffset : _epochsFlushedBelow;
+
+        // The recovery point cannot decide this: it can pass deleted segments, whose flush then covers no directory entry.
+        if (newest > _namesFlushedUpTo || newestWithAborts > _abortsFlushedUpTo || _nameFlush is not null || IsSegmentDeletedFrom(from))
         {
             // The directories come second, because the flushes above may create files.
-            Run([() => context.Storage.FlushDirectory(folder.Path), FlushOwnName]);
+            Action flushFolder = () => context.Storage.FlushDirectory(folder.Path);
+            Run(_nameFlush is null ? [flushFolder] : [flushFolder, FlushOwnName]);
             _namesFlushedUpTo = Math.Max(_namesFlushedUpTo, newest);
-            _flushedLateNames = lateNames;
+            _abortsFlushedUpTo = newestWithAborts;
+            _nameFlush = null;
+        }
+    }
+
+    // Recovery reads the whole active segment, so no request waits for the epochs that begin there. Returns whether the plan covers all epochs.
+    private bool PlanEpochs(List<Action> files, SegmentList segments)
+    {
+        if (isReadWhole)
+        {
+            return false;
+        }
+
+        if (segments.Count > 1 && segments.Active.BaseOffset != _epochsFlushedBelow)
+        {
+            if (!epochs.IsFlushed())
+            {
+                files.Add(() => epochs.Flush(log, logLock));
+            }
+
+            return true;
+        }
+
+        if (epochs.HasChanged && Interlocked.Exchange(ref _isEpochFlushScheduled, 1) == 0)
+        {
+            context.Later.Add(EpochFlushDelay, () => context.Flushes.ScheduleInBackground(DeviceDirectory, TryFlushEpochs));
+        }
+
+        return false;
+    }
+
+    private void TryFlushEpochs()
+    {
+        Interlocked.Exchange(ref _isEpochFlushScheduled, 0);
+        try
+        {
+            if (!isReadWhole && !log.IsFailed)
+            {
+                epochs.Flush(log, logLock);
+            }
+        }
+        catch (Exception exception) when (exception is StorageFullException || (log.IsDeleted && exception is IOException or UnauthorizedAccessException))
+        {
+            // The next flush of records tries again.
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            LogMessages.FlushFailed(context.Logger, log.TopicPartition, folder.Path, exception);
+            log.Fail(exception);
         }
     }
 
@@ -373,7 +432,8 @@ internal sealed class LogFlusher(
 
         var own = new FlushBatch(context.Storage, DeviceDirectory);
         segment.Records.Flush(own);
-        context.DeviceFlushesOf(DeviceDirectory).Complete(own);
+        SharedFlush device = context.DeviceFlushesOf(DeviceDirectory);
+        device.Await(device.Next, own.Complete);
     }
 
     private void UnlessRemoved(Segment segment, Action flush)
@@ -393,14 +453,7 @@ internal sealed class LogFlusher(
     }
 
     // Needed once: a directory's files are lost if its own entry in the parent is lost.
-    private void FlushOwnName()
-    {
-        if (!_isNameFlushed)
-        {
-            context.Storage.FlushDirectory(DeviceDirectory);
-            _isNameFlushed = true;
-        }
-    }
+    private void FlushOwnName() => context.NameFlushesOf(DeviceDirectory).Await(_nameFlush!.Value, () => context.Storage.FlushDirectory(DeviceDirectory));
 
     private (long RecoveryPoint, long EndOffset, int Cuts) Extent()
     {
@@ -439,7 +492,7 @@ internal sealed class LogFlusher(
         _runRequestedFlush ??= RunRequestedFlush;
         if (log.MayAwaitFlushes)
         {
-            context.Flushes.Schedule(DeviceDirectory, _runRequestedFlush);
+            context.Flushes.Schedule(DeviceDirectory, log.TopicPartition.Topic, _runRequestedFlush);
         }
         else
         {

@@ -26,6 +26,11 @@ internal sealed partial class LogLoader
         return isWhole;
     }
 
+    // The epochs of a segment are flushed after its roll, although its records may have been flushed before.
+    private bool LacksEpochsBefore(int index) =>
+        _segments[index].BaseOffset == options.RecoveryPoint && _segmentEnds is [.., (var offset, >= 0 and var epoch)]
+        && offset == options.RecoveryPoint - 1 && Epochs.EpochFor(offset) != epoch;
+
     private void CheckEpochs()
     {
         if (options.IsReadWhole || !HasSuspectEpoch())

@@ -111,7 +111,7 @@ internal sealed partial class LogLoader
         if (!options.IsDurable)
         {
             // After a crash, the damage may also cover records above the recovery point.
-            KeepCutEnd(segment, end, following: []);
+            KeepCutEnd(end, segment.Inspect(end), following: []);
         }
 
         Segment next = NewSegment(options.RecoveryPoint);

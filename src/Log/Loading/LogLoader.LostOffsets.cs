@@ -104,10 +104,15 @@ internal sealed partial class LogLoader
     }
 
     // Call it before the truncation, which removes the evidence. No header of these bytes can be trusted, so their size gives the limit.
-    private void KeepCutEnd(Segment segment, InvalidEnd end, Segment[] following)
+    private void KeepCutEnd(InvalidEnd end, InvalidBytes invalid, Segment[] following)
     {
-        Segment last = following.Length > 0 ? following[^1] : segment;
-        (long first, int bytes) = following.Length > 0 ? (last.BaseOffset, last.Size) : (end.NextOffset, segment.Size - end.Position);
+        // Zeros alone are what every active log ends with.
+        if (invalid.Length == 0 && following.Length == 0)
+        {
+            return;
+        }
+
+        (long first, int bytes) = following is [.., var last] ? (last.BaseOffset, last.Size) : (end.NextOffset, invalid.Length);
         _hasCutEnd = true;
         KeepLostEnd(new LostOffsets(end.NextOffset, first + (bytes / RecordBatch.HeaderSize) + 1, IsCertain: false));
     }

@@ -22,6 +22,7 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
 {
     private readonly List<Segment> _segments = [];
     private long _recoveredTo;
+    private bool _hasWrittenTopicId;
     private long? _ownCleanedOffset;
     private long _flushedTo = long.MaxValue;
 
@@ -47,6 +48,16 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
     public long LogStartOffset => Math.Max(StoredStartOffset, _segments[0].BaseOffset);
 
     public long RecoveryPoint => options.IsDurable ? NextOffset : Math.Min(Math.Min(options.RecoveryPoint, NextOffset), _flushedTo);
+
+    /// <summary>The newest segment with records that a flush has confirmed, together with the topic id and the folder's name; null if there is none.</summary>
+    public long? ConfirmedSegment
+    {
+        get
+        {
+            long confirmed = Math.Min(RecoveryPoint, options.RecoveryPoint);
+            return _hasWrittenTopicId || confirmed <= _segments[0].BaseOffset ? null : _segments[FloorIndex(confirmed - 1)].BaseOffset;
+        }
+    }
 
     /// <summary>Whether a full disk has refused to write unconfirmed bytes again, so that the first flush must do it.</summary>
     public bool NeedsRewrite { get; private set; }
@@ -168,6 +179,7 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
 
     private void WriteMetadata()
     {
+        _hasWrittenTopicId = true;
         if (options.TopicId != Uuid.Zero)
         {
             PartitionMetadataFile.Write(context.Storage, folder.File(LogFiles.TopicId.Name), options.TopicId);
@@ -211,6 +223,11 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
         int firstUnflushed = options.NeedsRecovery ? FloorIndex(Math.Max(options.RecoveryPoint, StoredStartOffset)) : _segments.Count;
         CheckStart();
         CheckSegmentsBefore(firstUnflushed);
+        if (options.NeedsRecovery && LacksEpochsBefore(firstUnflushed))
+        {
+            firstUnflushed--;
+        }
+
         VerifyIndexesBefore(firstUnflushed);
         if (options.NeedsRecovery)
         {
@@ -319,6 +336,12 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
             }
         }
 
+        // The last process may have been killed between a removal of zeros and its flush.
+        if (!options.IsReadWhole && _segments[^1].Size > 0 && context.Zeros.IsWorthwhile(Path.GetDirectoryName(folder.Path)!))
+        {
+            _segments[^1].Records.NoteUnflushedTrim();
+        }
+
         if (_recoveredTo > options.ConfirmedOffset && !options.IsReadWhole)
         {
             RewriteUnlessFull(() => UnconfirmedFiles.Rewrite(context.Storage, folder));
@@ -354,8 +377,8 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
         }
     }
 
-    // A torn tail was never fully written. If valid records follow, it is corruption, and those records may have been
-    // acknowledged. A log has no holes above its recovery point, so they are removed from the log but kept on disk.
+    // A torn end was never fully written. Anything else is corruption, and the valid records after it may have been acknowledged.
+    // A log has no holes above its recovery point, so they are removed from the log but kept on disk.
     private void CutOff(int index, InvalidEnd end)
     {
         Segment segment = _segments[index];
@@ -366,10 +389,15 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
             throw Refusal(segment, end, "the last shutdown had flushed these records");
         }
 
-        KeepCutEnd(segment, end, following);
-        if (following.Length == 0 && !end.IsFollowedByBatch)
+        InvalidBytes invalid = segment.Inspect(end);
+        KeepCutEnd(end, invalid, following);
+        if (following.Length == 0 && invalid.IsTorn && end.NextOffset >= options.RecoveryPoint && !(end.IsFollowedByBatch && options.IsDamageRefused))
         {
-            LogMessages.TornBatchTruncated(context.Logger, segment, segment.Size - end.Position, end.NextOffset, end.Problem);
+            KeepTornEnd(segment, end, invalid);
+        }
+        else if (following.Length == 0 && !end.IsFollowedByBatch)
+        {
+            LogMessages.InvalidEndTruncated(context.Logger, segment, invalid.Length, end.NextOffset, end.Problem);
         }
         else if (options.IsDamageRefused && !IsUnflushedEnd(segment, end, following))
         {
@@ -398,6 +426,20 @@ internal sealed partial class LogLoader(LogContext context, LogFolder folder, Lo
 
         DeleteSegmentsFrom(index + 1);
         context.Storage.FlushDirectory(folder.Path);
+    }
+
+    private void KeepTornEnd(Segment segment, InvalidEnd end, InvalidBytes invalid)
+    {
+        if (invalid.Length > 0)
+        {
+            LogMessages.TornEndTruncated(context.Logger, segment, invalid.Length, end.NextOffset);
+        }
+
+        // A disk that has zeroed a sector leaves the same picture.
+        if (end.IsFollowedByBatch)
+        {
+            WriteUnlessFull(() => segment.Records.CopyTo(folder.File(LogFiles.TornEnd.Name), end.Position));
+        }
     }
 
     // Each later batch must agree, because the first batches of a process know of no earlier flush.

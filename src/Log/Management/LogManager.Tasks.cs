@@ -32,6 +32,7 @@ public sealed partial class LogManager
         AddTask(WatchIntervalMs, () =>
         {
             WatchDirectories();
+            _context.Zeros.TrimIdle();
             RunFirstCheckIfDue();
         });
         _retentionDueAt = TimestampAfter(Math.Min(_options.InitialTaskDelayMs, _options.RetentionCheckIntervalMs));

@@ -348,6 +348,8 @@ public sealed partial class LogManager : ILogPlaces, ILogOwner, IDisposable
         }
         catch (StorageFullException) when (isNew)
         {
+            _context.Zeros.GiveUp();
+
             // Leave nothing behind, because the name may belong to another topic by the time there is space.
             _context.Storage.DeleteDirectory(path);
             throw;

@@ -24,6 +24,7 @@ internal sealed partial class RecordFile
     public void TruncateAt(int position, bool isUncommitted)
     {
         Size = position;
+        _zeros?.Forget();
         using SharedFile file = Acquire();
 
         // Count the truncation first, because a later read may return other bytes.

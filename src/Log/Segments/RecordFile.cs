@@ -28,6 +28,9 @@ internal sealed partial class RecordFile(LogContext context, SegmentFiles files,
     private volatile bool _isClosed;
     private bool _wasOpened;
     private int _answers;
+    private ZerosAhead? _zeros;
+    private int _trims;
+    private int _flushedTrims;
 
     // The file of a closed segment, kept open for the responses that started earlier.
     private SharedFile? _kept;
@@ -84,11 +87,13 @@ internal sealed partial class RecordFile(LogContext context, SegmentFiles files,
         using SharedFile file = AcquireToWrite(config);
         try
         {
-            file.File.Write(batches, position);
+            WriteAt(file.File, batches, position, config);
             ThrowIfDeleted(file);
         }
         catch (StorageFullException)
         {
+            _zeros?.Forget();
+
             // A partial write takes disk space and would be a torn end after a crash.
             bool isPartial = file.File.Length > position;
             file.File.Truncate(position);
@@ -108,7 +113,11 @@ internal sealed partial class RecordFile(LogContext context, SegmentFiles files,
         using SharedFile file = Acquire();
         if (batch is null)
         {
+            int trims = Volatile.Read(ref _trims);
+            int size = Size;
             file.File.Flush();
+            Volatile.Write(ref _flushedTrims, trims);
+            _zeros?.OnFlushed(size);
         }
         else
         {
@@ -154,6 +163,20 @@ internal sealed partial class RecordFile(LogContext context, SegmentFiles files,
     /// <inheritdoc cref="SegmentFiles.ReportUnreadable"/>
     public void ReportUnreadable() => files.ReportUnreadable();
 
+    /// <summary>Notes that the device may have zeros after the records, although the file no longer shows them.</summary>
+    public void NoteUnflushedTrim() => Interlocked.Increment(ref _trims);
+
+    /// <summary>Durably removes the zeros. Apache Kafka fails at them after a clean stop, and deletes all later segments after a crash.</summary>
+    /// <exception cref="IOException">The device fails.</exception>
+    public void RemoveZeros()
+    {
+        _zeros?.Trim();
+        if (Volatile.Read(ref _trims) != Volatile.Read(ref _flushedTrims))
+        {
+            Flush();
+        }
+    }
+
     /// <summary>Releases the preallocated space after the last record.</summary>
     public void ReleasePreallocation()
     {
@@ -179,6 +202,7 @@ internal sealed partial class RecordFile(LogContext context, SegmentFiles files,
             }
 
             _isClosed = true;
+            _zeros?.Forget();
             SharedFile? file = Interlocked.Exchange(ref _file, null);
             context.OpenSegments.Remove(_open);
             KeepForResponses(file);
@@ -190,6 +214,7 @@ internal sealed partial class RecordFile(LogContext context, SegmentFiles files,
     {
         lock (files.Lock)
         {
+            _zeros?.Forget();
             SharedFile? former = _file;
             Volatile.Write(ref _file, null);
             former?.Dispose();
@@ -282,6 +307,22 @@ internal sealed partial class RecordFile(LogContext context, SegmentFiles files,
                 return _kept?.TryAcquire() == true ? _kept : throw new RecordsGoneException($"{files} was deleted while a part of it was being sent");
             }
         }
+    }
+
+    private void WriteAt(IStorageFile file, ReadOnlySpan<byte> batches, int position, LogConfig config)
+    {
+        if (_zeros is null && config.FlushMessages != long.MaxValue && !config.Preallocate)
+        {
+            _zeros = new ZerosAhead(this, context, Path.GetDirectoryName(Path.GetDirectoryName(files.PathOf(LogFileNames.LogSuffix)))!);
+        }
+
+        if (_zeros is null)
+        {
+            file.Write(batches, position);
+            return;
+        }
+
+        _zeros.Write(file, batches, position, config.RollBytes);
     }
 
     private SharedFile AcquireToWrite(LogConfig config) => Acquire(config.Preallocate ? config.RollBytes : 0);

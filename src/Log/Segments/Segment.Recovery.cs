@@ -108,6 +108,13 @@ internal sealed partial class Segment
         }
     }
 
+    /// <inheritdoc cref="InvalidBytes"/>
+    public InvalidBytes Inspect(InvalidEnd end)
+    {
+        using SharedFile file = Records.Acquire();
+        return InvalidBytes.Inspect(file.File, end, Size);
+    }
+
     /// <summary>Durably truncates the file to its valid prefix, so that the removed bytes cannot reappear in place of later appends.</summary>
     public void TruncateInvalidEnd(InvalidEnd end)
     {

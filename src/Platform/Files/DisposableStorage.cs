@@ -12,6 +12,9 @@ public sealed class DisposableStorage(IStorage files) : IStorage
     public void EnableFlushes() => _flushes = true;
 
     /// <inheritdoc/>
+    public bool IsProcessMemory => files.IsProcessMemory;
+
+    /// <inheritdoc/>
     public IStorageFile Open(string path, StorageOpenMode mode, long preallocationBytes = 0) => new DisposableFile(this, files.Open(path, mode, preallocationBytes));
 
     /// <inheritdoc/>
@@ -67,6 +70,9 @@ public sealed class DisposableStorage(IStorage files) : IStorage
 
     /// <inheritdoc/>
     public IDisposable? TryLock(string path) => files.TryLock(path);
+
+    /// <inheritdoc/>
+    public bool OverwritesFaster(string directory) => _flushes && files.OverwritesFaster(directory);
 
     /// <inheritdoc/>
     public StorageVolume Volume(string directory) => files.Volume(directory);

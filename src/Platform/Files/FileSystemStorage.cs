@@ -28,6 +28,9 @@ public sealed partial class FileSystemStorage : IStorage
     public int HandleLimit { get; init; } = int.MaxValue;
 
     /// <inheritdoc/>
+    public bool IsProcessMemory => false;
+
+    /// <inheritdoc/>
     public IStorageFile Open(string path, StorageOpenMode mode, long preallocationBytes = 0)
     {
         // Space can be reserved only for a new file.
@@ -198,6 +201,10 @@ public sealed partial class FileSystemStorage : IStorage
     }
 
     /// <inheritdoc/>
+    public bool OverwritesFaster(string directory) =>
+        Capabilities.HasDataFlush && FileStatus.DeviceOf(directory) is { } device && MountTable.OverwritesFaster(MountTable.Read(), device);
+
+    /// <inheritdoc/>
     public StorageVolume Volume(string directory)
     {
         try
@@ -263,7 +270,8 @@ public sealed partial class FileSystemStorage : IStorage
     {
         if (!OperatingSystem.IsWindows())
         {
-            return Synchronize(handle, path, SynchronizeFully);
+            // A new modification time alone would make a journalling file system commit its journal.
+            return Synchronize(handle, path, Capabilities.HasDataFlush ? SynchronizeData : SynchronizeFully);
         }
 
         RandomAccess.FlushToDisk(handle);
@@ -371,6 +379,9 @@ public sealed partial class FileSystemStorage : IStorage
 
     [LibraryImport("libc", EntryPoint = "fsync", SetLastError = true)]
     private static partial int SynchronizeFile(int descriptor);
+
+    [LibraryImport("libc", EntryPoint = "fdatasync", SetLastError = true)]
+    private static partial int SynchronizeData(int descriptor);
 
     [LibraryImport("libc", EntryPoint = "fcntl", SetLastError = true)]
     private static partial int Control(int descriptor, int command);

@@ -8,7 +8,7 @@ namespace Compat.Platform.Files;
 public interface IStorage
 {
     /// <summary>Whether the files share the process's memory with an application, so that deleted records must free it at once.</summary>
-    bool IsProcessMemory => false;
+    bool IsProcessMemory { get; }
 
     /// <summary>Opens a file for positional reading and writing.</summary>
     /// <param name="path">The file.</param>
@@ -63,10 +63,13 @@ public interface IStorage
     void FlushDevice(string directory) => FlushDirectory(directory);
 
     /// <summary>Whether concurrent flushes of a directory's files are faster as writebacks that share one <see cref="FlushDevice"/> of its parent.</summary>
-    bool SharesDeviceFlush(string directory) => false;
+    bool SharesDeviceFlush(string directory);
 
     /// <summary>Whether a directory's file system is known to lose even flushed files in a power failure.</summary>
-    bool IsVolatile(string directory) => false;
+    bool IsVolatile(string directory);
+
+    /// <summary>Whether a flush in a directory is known to be cheaper if the write has not changed the file's size.</summary>
+    bool OverwritesFaster(string directory);
 
     /// <summary>When the file was last written, in ms since the epoch; 0 when it does not exist.</summary>
     long LastModifiedMs(string path);

@@ -35,6 +35,9 @@ public sealed class MemoryStorage(TimeProvider time, IMemoryLimit? limit = null)
     }
 
     /// <inheritdoc/>
+    public bool IsProcessMemory => false;
+
+    /// <inheritdoc/>
     public IStorageFile Open(string path, StorageOpenMode mode, long preallocationBytes = 0)
     {
         (string directoryPath, string name) = Split(path);
@@ -164,6 +167,15 @@ public sealed class MemoryStorage(TimeProvider time, IMemoryLimit? limit = null)
 
     /// <summary>The size and free space reported for every directory's volume; -1 for unknown.</summary>
     public StorageVolume Room { get; set; } = new(-1, -1);
+
+    /// <inheritdoc/>
+    public bool SharesDeviceFlush(string directory) => false;
+
+    /// <inheritdoc/>
+    public bool IsVolatile(string directory) => false;
+
+    /// <inheritdoc/>
+    public bool OverwritesFaster(string directory) => false;
 
     /// <inheritdoc/>
     public StorageVolume Volume(string directory) => Room;

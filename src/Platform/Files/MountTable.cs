@@ -22,17 +22,23 @@ internal static class MountTable
     /// <summary>Whether a device keeps its files in memory, or is an overlay that ignores flushes.</summary>
     /// <param name="table">The table's text.</param>
     /// <param name="device">MAJOR:MINOR.</param>
-    public static bool IsVolatile(string table, string device)
+    public static bool IsVolatile(string table, string device) => Find(table, device) is var (type, options)
+        && (type is "tmpfs" or "ramfs" or "devtmpfs" or "rootfs"
+            || (type == "overlay" && Array.Exists(options.Split(','), option => option is "volatile" or "fsync=volatile")));
+
+    /// <summary>Whether a device has a file system that overwrites in place, and must commit its journal to flush a new size.</summary>
+    public static bool OverwritesFaster(string table, string device) => Find(table, device)?.Type is "ext4" or "xfs";
+
+    private static (string Type, string Options)? Find(string table, string device)
     {
         foreach (string line in table.Split('\n'))
         {
             if (line.Split(' ') is [_, _, var number, .., "-", var type, _, var options] && number == device)
             {
-                return type is "tmpfs" or "ramfs" or "devtmpfs" or "rootfs"
-                    || (type == "overlay" && Array.Exists(options.Split(','), option => option is "volatile" or "fsync=volatile"));
+                return (type, options);
             }
         }
 
-        return false;
+        return null;
     }
 }

@@ -18,6 +18,9 @@ public sealed class NameTrackingStorage(IStorage files) : IStorage
     private readonly ConcurrentDictionary<string, object> _directories = new(StringComparer.Ordinal);
 
     /// <inheritdoc/>
+    public bool IsProcessMemory => files.IsProcessMemory;
+
+    /// <inheritdoc/>
     public IStorageFile Open(string path, StorageOpenMode mode, long preallocationBytes = 0)
     {
         try
@@ -135,6 +138,12 @@ public sealed class NameTrackingStorage(IStorage files) : IStorage
 
     /// <inheritdoc/>
     public IDisposable? TryLock(string path) => files.TryLock(path);
+
+    /// <inheritdoc/>
+    public bool IsVolatile(string directory) => files.IsVolatile(directory);
+
+    /// <inheritdoc/>
+    public bool OverwritesFaster(string directory) => files.OverwritesFaster(directory);
 
     /// <inheritdoc/>
     public StorageVolume Volume(string directory) => files.Volume(directory);

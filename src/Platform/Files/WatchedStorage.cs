@@ -115,6 +115,9 @@ public sealed class WatchedStorage(IStorage files, PendingOperations pending) : 
     public IDisposable? TryLock(string path) => files.TryLock(path);
 
     /// <inheritdoc/>
+    public bool OverwritesFaster(string directory) => files.OverwritesFaster(directory);
+
+    /// <inheritdoc/>
     public StorageVolume Volume(string directory) => files.Volume(directory);
 
     private sealed class WatchedFile(IStorageFile file, string path, PendingOperations pending) : IStorageFile

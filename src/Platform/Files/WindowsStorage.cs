@@ -32,6 +32,9 @@ public sealed class WindowsStorage(IStorage files, Action<TimeSpan> wait) : ISto
     }
 
     /// <inheritdoc/>
+    public bool IsProcessMemory => files.IsProcessMemory;
+
+    /// <inheritdoc/>
     public IStorageFile Open(string path, StorageOpenMode mode, long preallocationBytes = 0) =>
         // Access denied fails at once. Only a file that is in use is retried.
         RetryWhileInUse(() => files.Open(WindowsPath.Of(path), mode, preallocationBytes), retriesAccessDenied: false);
@@ -103,6 +106,15 @@ public sealed class WindowsStorage(IStorage files, Action<TimeSpan> wait) : ISto
 
     /// <inheritdoc/>
     public string? IdentityOf(string path) => files.IdentityOf(WindowsPath.Of(path));
+
+    /// <inheritdoc/>
+    public bool SharesDeviceFlush(string directory) => files.SharesDeviceFlush(directory);
+
+    /// <inheritdoc/>
+    public bool IsVolatile(string directory) => files.IsVolatile(directory);
+
+    /// <inheritdoc/>
+    public bool OverwritesFaster(string directory) => files.OverwritesFaster(directory);
 
     /// <inheritdoc/>
     public StorageVolume Volume(string directory) => files.Volume(directory);

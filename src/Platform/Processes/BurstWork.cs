@@ -13,8 +13,16 @@ public sealed class BurstWork
 
     private readonly ThreadLocal<Burst> _bursts = new(() => new Burst());
 
+    /// <summary>A number that tells this thread's burst from all others that run or have just run; 0 outside a burst.</summary>
+    public long Current => _bursts.Value is { IsInBurst: true } burst ? ((long)Environment.CurrentManagedThreadId << 32) | burst.Number : 0;
+
     /// <summary>Defers the items that this thread adds, until <see cref="End"/>.</summary>
-    public void Begin() => _bursts.Value!.IsInBurst = true;
+    public void Begin()
+    {
+        Burst burst = _bursts.Value!;
+        burst.IsInBurst = true;
+        burst.Number++;
+    }
 
     /// <summary>Runs <paramref name="item"/> after this thread's burst. Outside a burst it is queued to the pool at once.</summary>
     public void Add(IThreadPoolWorkItem item)
@@ -69,6 +77,8 @@ public sealed class BurstWork
     private sealed class Burst
     {
         public bool IsInBurst { get; set; }
+
+        public uint Number { get; set; }
 
         public List<IThreadPoolWorkItem> Items { get; } = [];
     }

@@ -72,6 +72,12 @@ internal sealed class ProcessDisk(IStorage device, DiskCondition condition) : IS
 
     public string? IdentityOf(string path) => device.IdentityOf(path);
 
+    public bool SharesDeviceFlush(string directory) => device.SharesDeviceFlush(directory);
+
+    public bool IsVolatile(string directory) => device.IsVolatile(directory);
+
+    public bool OverwritesFaster(string directory) => device.OverwritesFaster(directory);
+
     public StorageVolume Volume(string directory) => condition.IsFull ? device.Volume(directory) with { UsableBytes = 0 } : device.Volume(directory);
 
     public IDisposable? TryLock(string path)

@@ -38,7 +38,7 @@ internal sealed class LogDump(ToolRun run, Findings findings, RecordDecoder? dec
             }
         }
 
-        if (position < file.Length && _maxBytes == int.MaxValue)
+        if (position < file.Length && _maxBytes == int.MaxValue && !file.EndsWithZeros(position))
         {
             run.Out.WriteLine($"Found {file.Length - position} invalid bytes at the end of {Path.GetFileName(path)}");
             findings.HasDamage = true;

@@ -34,6 +34,22 @@ internal sealed class SegmentFile(Stream stream) : IDisposable
         return header.Magic == RecordBatch.CurrentMagic && header.SizeInBytes >= RecordBatch.HeaderSize && header.SizeInBytes <= Math.Min(left, Array.MaxLength);
     }
 
+    /// <summary>Whether only zeros follow a position, as in the active segment of a running or killed broker.</summary>
+    public bool EndsWithZeros(long position)
+    {
+        byte[] chunk = new byte[64 << 10];
+        stream.Position = position;
+        while (stream.Read(chunk) is > 0 and int read)
+        {
+            if (chunk.AsSpan(0, read).ContainsAnyExcept((byte)0))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
     /// <summary>Reads the batch whose header was read last. It is valid until the next read.</summary>
     public RecordBatch ReadBatch(in RecordBatchHeader header)
     {

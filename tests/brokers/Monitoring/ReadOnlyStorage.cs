@@ -5,6 +5,8 @@ namespace Compat.Brokers.Tests.Monitoring;
 /// <summary>A file system that has been mounted read-only.</summary>
 internal sealed class ReadOnlyStorage : IStorage
 {
+    public bool IsProcessMemory => false;
+
     public IStorageFile Open(string path, StorageOpenMode mode, long preallocationBytes = 0) => throw Refuse();
 
     public bool FileExists(string path) => false;
@@ -26,6 +28,12 @@ internal sealed class ReadOnlyStorage : IStorage
     public long LastModifiedMs(string path) => 0;
 
     public IDisposable? TryLock(string path) => null;
+
+    public bool SharesDeviceFlush(string directory) => false;
+
+    public bool IsVolatile(string directory) => false;
+
+    public bool OverwritesFaster(string directory) => false;
 
     public StorageVolume Volume(string directory) => new(-1, -1);
 

@@ -58,7 +58,9 @@ public sealed class FailedFlushTests
     [InlineData("leader-epoch-checkpoint")]
     public void A_clean_stop_covers_a_small_file_of_a_failed_flush(string name)
     {
+        // The flush of the records includes the epochs only after a roll.
         Append("a");
+        Log.Roll();
         FailFlushOf(name);
         byte[]? content = _disk.ReadAllBytes($"{Folder}/{name}");
 

@@ -48,6 +48,8 @@ internal sealed class LeverStorage : IStorage
         ReleaseFlushes();
     }
 
+    public bool IsProcessMemory => false;
+
     public IStorageFile Open(string path, StorageOpenMode mode, long preallocationBytes = 0) =>
         new LeverFile(this, _memory.Open(path, mode, preallocationBytes));
 
@@ -74,6 +76,12 @@ internal sealed class LeverStorage : IStorage
     public long LastModifiedMs(string path) => _memory.LastModifiedMs(path);
 
     public IDisposable? TryLock(string path) => _memory.TryLock(path);
+
+    public bool SharesDeviceFlush(string directory) => false;
+
+    public bool IsVolatile(string directory) => false;
+
+    public bool OverwritesFaster(string directory) => false;
 
     public StorageVolume Volume(string directory) => _memory.Volume(directory);
 

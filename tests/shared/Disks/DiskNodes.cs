@@ -17,6 +17,8 @@ internal abstract class DiskNode
 /// <summary>A file: its bytes, those of them that are on the device, and the changes between the two.</summary>
 internal sealed class DiskFile : DiskNode
 {
+    private const int SectorBytes = 512;
+
     private readonly List<(int Position, byte[]? Written, int Length)> _changes = [];
     private byte[] _bytes = [];
     private byte[] _durable = [];
@@ -86,7 +88,8 @@ internal sealed class DiskFile : DiskNode
         byte[] bytes = [.. _durable];
         int length = bytes.Length;
         double kept = random.NextDouble();
-        foreach ((int position, byte[]? written, int cut) in _changes)
+        Dictionary<int, int> lastKeptChange = [];
+        foreach ((int change, (int position, byte[]? written, int cut)) in _changes.Index())
         {
             if (written is null)
             {
@@ -95,6 +98,10 @@ internal sealed class DiskFile : DiskNode
                     Cut(ref bytes, length, cut);
                     length = cut;
                 }
+            }
+            else if (written.Length > 0 && position + written.Length <= Math.Min(length, _durable.Length))
+            {
+                Overwrite(change, position, written);
             }
             else if (random.NextDouble() < kept)
             {
@@ -105,6 +112,26 @@ internal sealed class DiskFile : DiskNode
         }
 
         return Of(bytes.AsSpan(0, length).ToArray());
+
+        // Each sector of an overwritten range reaches the device whole, as it was after one of the changes.
+        void Overwrite(int change, int position, byte[] written)
+        {
+            for (int sector = position / SectorBytes; sector * SectorBytes < position + written.Length; sector++)
+            {
+                if (!lastKeptChange.TryGetValue(sector, out int last))
+                {
+                    last = random.NextDouble() < kept ? random.Next(change, _changes.Count + 1) : -1;
+                    lastKeptChange[sector] = last;
+                }
+
+                int from = Math.Max(position, sector * SectorBytes);
+                int to = Math.Min(position + written.Length, (sector + 1) * SectorBytes);
+                if (change <= last)
+                {
+                    Put(ref bytes, written.AsSpan(from - position, to - from), from);
+                }
+            }
+        }
     }
 
     private byte[] ApplyChanges()

@@ -119,6 +119,8 @@ internal sealed class FaultyStorage(IStorage inner) : IStorage
     /// <summary>A path as <see cref="Fault"/> and <see cref="Before"/> receive it on every system: with slashes and without a drive.</summary>
     public static string AsUnix(string path) => OperatingSystem.IsWindows() ? path[(path.IndexOf(':') + 1)..].Replace('\\', '/') : path;
 
+    public bool IsProcessMemory => inner.IsProcessMemory;
+
     public IStorageFile Open(string path, StorageOpenMode mode, long preallocationBytes = 0)
     {
         Check(StorageOperation.Open, path);
@@ -195,6 +197,12 @@ internal sealed class FaultyStorage(IStorage inner) : IStorage
     public long LastModifiedMs(string path) => inner.LastModifiedMs(path);
 
     public IDisposable? TryLock(string path) => inner.TryLock(path);
+
+    public bool SharesDeviceFlush(string directory) => inner.SharesDeviceFlush(directory);
+
+    public bool IsVolatile(string directory) => inner.IsVolatile(directory);
+
+    public bool OverwritesFaster(string directory) => inner.OverwritesFaster(directory);
 
     public StorageVolume Volume(string directory) => inner.Volume(directory);
 

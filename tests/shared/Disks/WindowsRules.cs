@@ -50,6 +50,8 @@ internal sealed partial class WindowsRules(IStorage files) : IStorage
         }
     }
 
+    public bool IsProcessMemory => files.IsProcessMemory;
+
     public IStorageFile Open(string path, StorageOpenMode mode, long preallocationBytes = 0)
     {
         lock (_lock)
@@ -174,6 +176,12 @@ internal sealed partial class WindowsRules(IStorage files) : IStorage
     public void FlushDirectory(string path) => files.FlushDirectory(Locked(() => Resolve(path)));
 
     public long LastModifiedMs(string path) => files.LastModifiedMs(Locked(() => Resolve(path)));
+
+    public bool SharesDeviceFlush(string directory) => files.SharesDeviceFlush(directory);
+
+    public bool IsVolatile(string directory) => files.IsVolatile(directory);
+
+    public bool OverwritesFaster(string directory) => files.OverwritesFaster(directory);
 
     public StorageVolume Volume(string directory) => files.Volume(directory);
 
