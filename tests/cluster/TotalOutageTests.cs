@@ -65,7 +65,7 @@ public class TotalOutageTests
             ["--set", "scenario=total-outages", "--mutant", "false-flush-claim", "--seeds", "200", "--until-failure"]);
 
         Assert.True(exitCode == 1, text);
-        Assert.Matches("FAILED seed .*(that were written|no returning replica has flushed|had not flushed)", text);
+        Assert.Matches("FAILED seed .*(that were written|has a leader, although|had not flushed)", text);
     }
 
     private static Task<ProcessCluster> StartAsync(long flushMessages) =>

@@ -8,6 +8,7 @@
 # other, followed by the 95 % confidence interval of that median.
 # All servers flush before each response, whatever their defaults are, or none with --no-flush.
 # --rounds runs one pass with that number of rounds. --quick only shows that the scenarios work.
+# The data is in TMPDIR.
 # It needs jq and openssl, and strace for stop-slow-disk. COMPAT_LOAD names a built compat-load; without it, the script builds one.
 set -euo pipefail
 # shellcheck source=tests/load/slow-disk.sh
@@ -313,6 +314,19 @@ measure() {
     esac
 }
 
+# A flush costs several times as much with a journal, so figures without one say little about a user's disk.
+describe_file_system() {
+    local type source journal=unknown
+    read -r type source < <(findmnt --noheadings --first-only --direction backward --output FSTYPE,SOURCE --target "$work")
+    case $type in
+        xfs) journal=yes ;;
+        tmpfs) journal=no ;;
+        ext4) if compgen -G "/proc/fs/jbd2/$(basename "$(realpath "${source%%\[*}")")-*" >/dev/null; then journal=yes; else journal=no; fi ;;
+    esac
+    printf 'File system: %s. Journal: %s.\n\n' "$type" "$journal"
+}
+
+describe_file_system
 echo '| scenario | figure | program | baseline | ratio | bare loop | ratio |'
 echo '|---|---|---|---|---|---|---|'
 for scenario; do

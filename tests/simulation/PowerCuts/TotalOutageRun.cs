@@ -10,7 +10,7 @@ namespace Compat.Simulation.PowerCuts;
 
 /// <summary>
 /// All nodes fail, and only a majority returns, while the flush settings change within and between the runs. The absent nodes keep all their
-/// records. So a partition must get a leader if a returning replica has flushed, must wait otherwise, and never loses a record.
+/// records. So a partition must get a leader if two returning replicas have flushed. It must wait otherwise, and never loses a record.
 /// </summary>
 internal sealed class TotalOutageRun(Plan plan) : MishapRun(plan)
 {
@@ -96,11 +96,16 @@ internal sealed class TotalOutageRun(Plan plan) : MishapRun(plan)
 
         SimulatedBroker[] order = [.. Context.Brokers.OrderBy(_ => Random.Next())];
         SimulatedBroker[] returning = order[..((order.Length / 2) + 1)];
-        bool hasRecords = returning.Any(FlushesRecords);
-        bool hasOffsets = returning.Any(broker => HasOffsets(broker) && FlushesOffsets(broker));
+        bool hasRecords = returning.Count(FlushesRecords) >= 2;
+        int flushedOffsets = returning.Count(broker => HasOffsets(broker) && FlushesOffsets(broker));
+        bool areOffsetsAbsent = order.Except(returning).Any(HasOffsets);
+
+        // An absent replica stays eligible until it returns, whatever it has flushed.
+        bool hasOffsets = flushedOffsets >= (areOffsetsAbsent ? 2 : 1);
 
         // If all replicas of the offsets lose their power, only a flush keeps the last commit.
-        bool keepsOffsets = order.Except(returning).Any(HasOffsets) || (isSettled && hasOffsets);
+        bool keepsOffsets = areOffsetsAbsent || (isSettled && hasOffsets);
+        int flushedReturning = returning.Count(FlushesRecords);
         int expectedLines = order.Count(broker => !FlushesRecords(broker));
         List<string> told = [];
         Story.OnTold = told.Add;
@@ -123,7 +128,7 @@ internal sealed class TotalOutageRun(Plan plan) : MishapRun(plan)
 
         if (isSettled)
         {
-            Require(hasLeader == hasRecords, $"{Payments} has {(hasLeader ? "a" : "no")} leader, although {(hasRecords ? "a" : "no")} returning replica has flushed");
+            Require(hasLeader == hasRecords, $"{Payments} has {(hasLeader ? "a" : "no")} leader, although {flushedReturning} returning replicas have flushed");
             Require(hasLeader || told.Exists(line => line.Contains("--election-type unclean", StringComparison.Ordinal)), "no broker has said that a partition waits");
             await (hasOffsets ? CheckOffsetAsync(Group, Payments, _committed) : Task.CompletedTask);
         }
