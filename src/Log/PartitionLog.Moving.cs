@@ -1,4 +1,3 @@
-using Compat.Log.Checkpoints;
 using Compat.Log.Files;
 using Compat.Log.Moving;
 using Compat.Log.Segments;

@@ -1,5 +1,4 @@
 using System.Buffers;
-using Compat.Log.Checkpoints;
 using Compat.Log.Files;
 using Compat.Log.Segments;
 using Compat.Platform.Files;

@@ -1,4 +1,3 @@
-using Compat.Log.Cleaning;
 using Compat.Log.Files;
 using Compat.Log.Segments;
 using Compat.Platform.Files;
