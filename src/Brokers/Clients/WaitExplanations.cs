@@ -51,6 +51,7 @@ internal sealed class WaitExplanations(ClientSources sources, RequestContext req
         {
             _ when request.Kind is LateFaultyRequest late => ExplainFault(late.Fault),
             null when request.Kind is FaultyRequest faulty => ExplainFault(faulty.Fault),
+            _ when request.Work is IWaitingRead { Damaged: { } damaged } => ExplainDamage(damaged.First()),
             FetchRequest fetch when request.Work is WaitingFetch waiting => ExplainFetch(fetch, waiting.Describe()),
             ShareFetchRequest fetch => Wait(Reasons.Records, "Waits for records that no other member holds.", "fetch.max.wait.ms", fetch.MaxWaitMs - _waitedMs),
             ProduceRequest produce when request.Work is ProduceAppend append => ExplainProduce(produce, append),
@@ -81,6 +82,9 @@ internal sealed class WaitExplanations(ClientSources sources, RequestContext req
     };
 
     private static string Name(Partition partition) => $"partition {partition.TopicPartition.Partition} of {partition.TopicPartition.Topic}";
+
+    private static WaitReport ExplainDamage(Partition partition) =>
+        Wait(Reasons.Broker, $"The next records in {Name(partition)} cannot be read. The client gets the error after a short pause.", partition: partition);
 
     private WaitReport ExplainFault(Fault fault) => new()
     {

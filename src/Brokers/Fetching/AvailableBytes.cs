@@ -71,7 +71,7 @@ internal sealed class AvailableBytes(FetchReader reader, FetchPlan plan)
         // An older version would convert all accumulated records at each append.
         short version = Math.Max(plan.ApiVersion, LegacyFetch.FirstWithBatches);
         using FetchRead read = reader.Read(plan with { Targets = targets, ApiVersion = version }, isArrival: false);
-        return read.IsUrgent ? plan.MinBytes : read.Bytes;
+        return read.IsUrgent || read.Damaged is not null ? plan.MinBytes : read.Bytes;
     }
 
     private Partition? Find(FetchTarget target) => reader.Find(plan, target, out Partition? partition) == ErrorCode.None ? partition : null;

@@ -19,8 +19,11 @@ internal sealed class FetchRead : IDisposable
     /// <summary>How many bytes of records were found.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>Whether the response is due at once, for example because of an error or a diverging epoch.</summary>
+    /// <summary>Whether the response is due at once, for example because of a diverging epoch or an error other than damage.</summary>
     public bool IsUrgent { get; set; }
+
+    /// <summary>The partitions that have failed with <see cref="LastingDamage"/>; usually null.</summary>
+    public HashSet<Partition>? Damaged { get; private set; }
 
     /// <summary>Whether any partition was read, rather than found not to exist.</summary>
     public bool HasRead { get; set; }
@@ -30,6 +33,9 @@ internal sealed class FetchRead : IDisposable
 
     /// <summary>Records a leader that the response names.</summary>
     public void NameLeader(int brokerId) => (NewLeaders ??= []).Add(brokerId);
+
+    /// <summary>Records a partition that has failed with <see cref="LastingDamage"/>.</summary>
+    public void NoteDamage(Partition partition) => (Damaged ??= []).Add(partition);
 
     /// <summary>Adds the result of a partition.</summary>
     public void Add(FetchKey key, FetchResponse.PartitionData data) => Results.Add((key, data));

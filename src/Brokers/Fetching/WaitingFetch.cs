@@ -50,7 +50,7 @@ internal sealed class WaitingFetch(FetchReader reader, FetchContext session, Fet
         // Enough stored bytes end the wait of an old version, even if its messages are smaller.
         int minBytes = plan.ApiVersion < LegacyFetch.FirstWithBatches && _available?.MayEndWait() == true ? 1 : plan.MinBytes;
         FetchRead read = reader.Read(plan, isArrival: false);
-        if (isOver || isGone || read.IsUrgent || read.Bytes >= minBytes)
+        if (isOver || isGone || read.IsUrgent || HasNewDamage(read.Damaged) || read.Bytes >= minBytes)
         {
             return read;
         }
@@ -70,7 +70,9 @@ internal sealed class WaitingFetch(FetchReader reader, FetchContext session, Fet
             if (reader.Find(plan, target, out Partition? partition) == ErrorCode.None)
             {
                 found++;
-                hasNews |= FetchReader.HasNews(plan, target, partition!);
+                hasNews |= Damaged?.Contains(partition!) == true
+                    ? FetchReader.HasLeaderChanged(plan, target, partition!)
+                    : FetchReader.HasNews(plan, target, partition!);
             }
         }
 

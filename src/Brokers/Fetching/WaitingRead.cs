@@ -23,6 +23,9 @@ internal abstract class WaitingRead<TRead>(DeadlineQueue deadlines, BurstWork de
     private volatile bool _hasDelays;
     private Alarm? _alarm;
 
+    /// <inheritdoc/>
+    public IReadOnlySet<Partition>? Damaged { get; init; }
+
     /// <summary>How many partitions are waited for.</summary>
     protected int PartitionCount => _partitions.Count;
 
@@ -99,6 +102,9 @@ internal abstract class WaitingRead<TRead>(DeadlineQueue deadlines, BurstWork de
         _isOver = true;
         QueueCheck();
     }
+
+    /// <summary>Whether a later read has found damage in another partition. That ends the wait like any error.</summary>
+    protected bool HasNewDamage(IReadOnlySet<Partition>? found) => found is not null && Damaged?.IsSupersetOf(found) != true;
 
     /// <summary>The partitions to watch.</summary>
     protected abstract IEnumerable<Partition> FindPartitions();

@@ -53,15 +53,23 @@ internal sealed class FetchHandler(
         FetchContext session = FetchContext.Create(sessions, request, context.ApiVersion >= FirstWithTopicIds, context.Grant, conditions);
         FetchPlan plan = Plan(request, session.Targets, replica, context.ApiVersion);
         FetchRead read = _reader.Read(plan, isArrival: true);
+        int maxWaitMs = request.MaxWaitMs;
+        if (read.Damaged is not null)
+        {
+            // As in Kafka, a response with an error does not wait for more records.
+            plan = plan with { MinBytes = Math.Min(plan.MinBytes, 1) };
+            maxWaitMs = Math.Min(maxWaitMs, LastingDamage.MaxWaitMs);
+        }
+
         bool hasPartitions = read.HasRead || session.HasIdlePartitions;
-        bool isDue = request.MaxWaitMs <= 0 || read.IsUrgent || !hasPartitions || read.Bytes >= plan.MinBytes;
+        bool isDue = maxWaitMs <= 0 || read.IsUrgent || !hasPartitions || read.Bytes >= plan.MinBytes;
         if (isDue)
         {
             return ValueTask.FromResult<FetchResponse?>(Answer(session, plan, read, context));
         }
 
         read.Dispose();
-        return WaitAsync(session, plan, request.MaxWaitMs, context);
+        return WaitAsync(session, plan, maxWaitMs, read.Damaged, context);
     }
 
     /// <summary>Keeps a consumer that is starting from waiting for its first partitions before it fetches the others. Returns the wait, ms.</summary>
@@ -94,9 +102,9 @@ internal sealed class FetchHandler(
         }
     }
 
-    private async ValueTask<FetchResponse?> WaitAsync(FetchContext session, FetchPlan plan, int maxWaitMs, RequestContext context)
+    private async ValueTask<FetchResponse?> WaitAsync(FetchContext session, FetchPlan plan, int maxWaitMs, HashSet<Partition>? damaged, RequestContext context)
     {
-        var waiting = new WaitingFetch(_reader, session, plan, deadlines, deferredWork);
+        var waiting = new WaitingFetch(_reader, session, plan, deadlines, deferredWork) { Damaged = damaged };
         context.Work = waiting;
         if (plan.Replica is not null)
         {

@@ -1,5 +1,6 @@
 using Compat.Brokers.Clients;
 using Compat.Brokers.Cluster;
+using Compat.Brokers.Fetching;
 using Compat.Brokers.Requests;
 using Compat.Brokers.Sharing;
 using Compat.Coordination.Shares.Delivery;
@@ -124,8 +125,10 @@ internal sealed class ShareFetchHandler(
         if (request.MaxWaitMs > 0 && !read.IsUrgent && read.Records == 0)
         {
             read.Dispose();
-            var waiting = new WaitingShareFetch(_reader, plan, deadlines, deferred);
-            ValueTask<ShareRead> reading = waiting.WaitAsync(TimeSpan.FromMilliseconds(request.MaxWaitMs), context.ConnectionClosed);
+            var waiting = new WaitingShareFetch(_reader, plan, deadlines, deferred) { Damaged = read.Damaged };
+            context.Work = waiting;
+            int maxWaitMs = read.Damaged is null ? request.MaxWaitMs : Math.Min(request.MaxWaitMs, LastingDamage.MaxWaitMs);
+            ValueTask<ShareRead> reading = waiting.WaitAsync(TimeSpan.FromMilliseconds(maxWaitMs), context.ConnectionClosed);
             context.Watch?.OnWaiting(context, waiting.End);
             read = await reading;
         }

@@ -1,3 +1,4 @@
+using Compat.Brokers.Fetching;
 using Compat.Log;
 using Compat.Replication.Partitions;
 using PartitionData = Compat.Wire.Messages.ShareFetchResponse.PartitionData;
@@ -18,13 +19,24 @@ internal sealed class ShareRead : IDisposable
     /// <summary>The number of acquired records.</summary>
     public long Records { get; private set; }
 
-    /// <summary>Whether the result has an error, so that the response must not wait.</summary>
+    /// <summary>Whether the result has an error other than damage, so that the response must not wait.</summary>
     public bool IsUrgent { get; private set; }
+
+    /// <summary>The partitions that have failed with <see cref="LastingDamage"/>; usually null.</summary>
+    public HashSet<Partition>? Damaged { get; private set; }
 
     /// <summary>Adds a partition that cannot be read.</summary>
     public void Fail(ShareTarget target, PartitionData data)
     {
         IsUrgent = true;
+        Results.Add((target, data));
+    }
+
+    /// <summary>Adds a partition that has failed with <see cref="LastingDamage"/>.</summary>
+    public void FailWithDamage(ShareTarget target, PartitionData data, Partition partition)
+    {
+        Damaged ??= [];
+        Damaged.Add(partition);
         Results.Add((target, data));
     }
 

@@ -1,3 +1,4 @@
+using Compat.Brokers.Fetching;
 using Compat.Coordination.Shares;
 using Compat.Coordination.Shares.Delivery;
 using Compat.Log;
@@ -40,10 +41,14 @@ internal sealed class ShareReader(ShareSupport support)
             {
                 Read(plan, target, partition, read);
             }
-            catch (Exception e) when (e is IOException or ObjectDisposedException)
+            catch (IOException)
             {
                 // Only this partition fails: the same response confirms acknowledgements that are already stored.
-                read.Fail(target, WithoutRecords(target, e is IOException ? ErrorCode.KafkaStorageError : ErrorCode.NotLeaderOrFollower));
+                read.FailWithDamage(target, WithoutRecords(target, ErrorCode.KafkaStorageError), partition);
+            }
+            catch (ObjectDisposedException)
+            {
+                read.Fail(target, WithoutRecords(target, ErrorCode.NotLeaderOrFollower));
             }
         }
 
@@ -100,7 +105,11 @@ internal sealed class ShareReader(ShareSupport support)
 
         if (acquired.Count == 0)
         {
-            if (result.ErrorCode is not (ErrorCode.None or ErrorCode.OffsetOutOfRange))
+            if (LastingDamage.IsCauseOf(result))
+            {
+                read.FailWithDamage(target, WithoutRecords(target, result.ErrorCode), partition);
+            }
+            else if (result.ErrorCode is not (ErrorCode.None or ErrorCode.OffsetOutOfRange))
             {
                 read.Fail(target, WithoutRecords(target, result.ErrorCode));
             }

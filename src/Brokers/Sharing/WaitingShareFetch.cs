@@ -29,7 +29,7 @@ internal sealed class WaitingShareFetch(ShareReader reader, ShareFetchPlan plan,
         foreach (Partition partition in FindPartitions())
         {
             found++;
-            hasNews |= reader.HasNews(plan, partition);
+            hasNews |= Damaged?.Contains(partition) != true && reader.HasNews(plan, partition);
         }
 
         bool isGone = found < PartitionCount;
@@ -40,6 +40,6 @@ internal sealed class WaitingShareFetch(ShareReader reader, ShareFetchPlan plan,
 
         // The read acquires its records for the member, so they must be sent, however few they are.
         ShareRead read = reader.Read(plan);
-        return isOver || isGone || read.IsUrgent || read.Records > 0 ? read : null;
+        return isOver || isGone || read.IsUrgent || HasNewDamage(read.Damaged) || read.Records > 0 ? read : null;
     }
 }

@@ -303,6 +303,8 @@ public class FetchSessionTests
 
     private sealed class RecordedWait : IWaitingRead
     {
+        public IReadOnlySet<Partition>? Damaged => null;
+
         public bool HasEnded { get; private set; }
 
         public void End() => HasEnded = true;
