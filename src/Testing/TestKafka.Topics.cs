@@ -38,7 +38,7 @@ public sealed partial class TestKafka
             await Client.Requests.RetryAsync(async () =>
             {
                 attempts++;
-                await Client.Requests.CreateTopicAsync(name, partitions, (short)(replicas ?? DefaultReplicas()), settings);
+                await Client.Requests.CreateTopicAsync(name, partitions, (short)(replicas ?? Math.Min(Brokers.Count, 3)), settings);
                 return true;
             });
         }
@@ -150,7 +150,4 @@ public sealed partial class TestKafka
         await Patience.RetryAsync(() => Task.FromResult(Client.Image.Topics.TryGet(name, out topic) ? null : $"Topic {name} is not known yet"));
         return topic!;
     }
-
-    // The controller's own choice is the same number, and it then also asks for two replicas in sync.
-    private int DefaultReplicas() => _configs[0].IsSet("default.replication.factor") ? Math.Min(Brokers.Count, 3) : -1;
 }

@@ -4,7 +4,7 @@ using Confluent.Kafka;
 
 namespace Compat.Cluster.Tests;
 
-/// <summary>Three processes with the default min.insync.replicas of 1 lose their directories, and nobody types a command.</summary>
+/// <summary>Three processes with min.insync.replicas=1 lose their directories, and nobody types a command.</summary>
 [Trait("Needs", "Time")]
 public class LostDiskTests
 {
@@ -15,7 +15,7 @@ public class LostDiskTests
     [Fact]
     public async Task Each_directory_is_lost_in_turn_and_no_record_or_offset_with_it()
     {
-        await using ProcessCluster cluster = await ProcessCluster.StartAsync(Brokers);
+        await using ProcessCluster cluster = await ProcessCluster.StartAsync(Brokers, new Dictionary<string, string> { ["min.insync.replicas"] = "1" });
         await using Workload workload = new(() => cluster.Bootstrap, Topic, partitions: Brokers) { ReplicationFactor = Brokers };
         await workload.CreateTopicAsync();
         workload.Start();

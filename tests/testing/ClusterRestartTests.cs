@@ -17,4 +17,20 @@ public class ClusterRestartTests
 
         Assert.True(kafka.LeaderOf("orders").IsRunning);
     }
+
+    [Fact]
+    public async Task The_last_of_three_replicas_accepts_writes_as_in_Kafka()
+    {
+        await using TestKafka kafka = await TestKafka.StartAsync(new TestKafkaOptions { Brokers = 3 });
+        await kafka.CreateTopicAsync("orders");
+        KafkaBroker controller = kafka.Controller;
+        foreach (KafkaBroker other in kafka.Brokers.Where(broker => broker != controller))
+        {
+            await other.StopAsync();
+        }
+
+        await kafka.ProduceAsync("orders", "1", "alone");
+
+        Assert.Equal(1, kafka.EndOf("orders"));
+    }
 }

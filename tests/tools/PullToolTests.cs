@@ -116,7 +116,7 @@ public sealed class PullToolTests(SharedKafka shared)
         PulledFile file = await PulledFile.PullAsync(kafka.BootstrapServers, [topic, "--last", "2", "--group", group]);
 
         Assert.Equal([2, 3], file.State.Groups.Single().Positions.OrderBy(position => position.Partition).Select(position => position.Offset));
-        Assert.Equal(new() { ["min.insync.replicas"] = "2", ["retention.ms"] = "-1" }, file.State.Topics.Single().Settings);
+        Assert.Equal(new() { ["retention.ms"] = "-1" }, file.State.Topics.Single().Settings);
         Assert.Equal(
             ["ApiVersions", "DescribeConfigs", "Fetch", "FindCoordinator", "ListOffsets", "Metadata", "OffsetFetch"],
             kafka.Traffic.Where(request => request.Client == "compat-pull").Select(request => $"{request.Api}").Distinct().Order(StringComparer.Ordinal));

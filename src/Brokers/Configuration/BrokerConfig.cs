@@ -160,6 +160,9 @@ public sealed class BrokerConfig
     /// <summary>Whether one process runs the whole cluster.</summary>
     internal bool IsLocalCluster => _static.IsLocalCluster;
 
+    /// <summary>min.insync.replicas of the startup settings, even if a dynamic value hides it; 0 if it is not set.</summary>
+    internal int StartupMinInsyncReplicas => TopicSettings.ParseMinimum(Static.GetValueOrDefault(ConfigurationsImage.MinInsyncReplicasName)) ?? 0;
+
     /// <summary>The origin of each startup value.</summary>
     internal SettingOrigins Origins => _static.Origins;
 

@@ -33,9 +33,9 @@ public sealed class ConfigValidator(DynamicBrokerConfig broker) : IConfigValidat
     public string? DefaultOf(MetadataImage image, ConfigResourceType type, string name) => DefinitionOf(type, name)?.Default;
 
     /// <inheritdoc/>
-    public IReadOnlyList<EffectiveConfig> EffectiveTopicConfigs(MetadataImage image, IReadOnlyDictionary<string, string> topicValues) =>
+    public IReadOnlyList<EffectiveConfig> EffectiveTopicConfigs(IReadOnlyDictionary<string, string> topicValues, bool hasDefaultMinimum) =>
     [
-        .. new ConfigDescriber(broker.Current).EffectiveTopic(topicValues).Select(entry =>
+        .. new ConfigDescriber(broker.Current).EffectiveTopic(topicValues, hasDefaultMinimum).Select(entry =>
             new EffectiveConfig(entry.Name, entry.VisibleValue, (sbyte)entry.Source, IsReadOnly: false, entry.IsSensitive)),
     ];
 

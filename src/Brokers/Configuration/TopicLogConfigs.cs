@@ -16,7 +16,7 @@ public sealed partial class TopicLogConfigs(DynamicBrokerConfig broker, ILogger<
     /// <summary>The settings of a topic.</summary>
     public LogConfig Of(MetadataImage image, string topic)
     {
-        LogConfig config = Configured(image, topic);
+        LogConfig config = WithDefaultMinimum(Configured(image, topic), image, topic);
         if (TopicName.IsInternal(topic))
         {
             config = InternalLogConfigs.From(config, broker.Current.Storage.Cleaner);
@@ -37,6 +37,10 @@ public sealed partial class TopicLogConfigs(DynamicBrokerConfig broker, ILogger<
         bool isDurable = topic == SchemasTopic.Name || (TopicName.IsInternal(topic) && image.Configs.HasDurableTopic);
         return isDurable ? config with { FlushMessages = 1 } : config;
     }
+
+    /// <summary>Applies the controller's default for min.insync.replicas, if the topic has it.</summary>
+    internal static LogConfig WithDefaultMinimum(LogConfig config, MetadataImage image, string topic) =>
+        image.Configs.HasDefaultMinimum(topic) ? config with { MinInsyncReplicas = ConfigurationsImage.DefaultMinimum } : config;
 
     private LogConfig Configured(MetadataImage image, string topic)
     {

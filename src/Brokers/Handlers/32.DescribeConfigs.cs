@@ -87,7 +87,7 @@ internal sealed class DescribeConfigsHandler(Func<MetadataImage> currentImage, D
         IReadOnlyDictionary<string, string> own = image.Configs.Of(new ConfigResource(type, resource.ResourceName));
         IEnumerable<ConfigEntry> entries = type switch
         {
-            ConfigResourceType.Topic => describer.Topic(own),
+            ConfigResourceType.Topic => describer.Topic(own, image.Configs.HasDefaultMinimum(resource.ResourceName)),
             ConfigResourceType.Group => describer.Group(own),
             ConfigResourceType.ClientMetrics => describer.ClientMetrics(own),
             ConfigResourceType.Broker when resource.ResourceName.Length == 0 => describer.BrokerDefaults(),

@@ -325,6 +325,7 @@ public sealed partial class BrokerLifecycle(
             MaxSupportedVersion = feature.Value.Max,
         })],
         Rack = options.Rack,
+        MinInsyncReplicas = options.MinInsyncReplicas,
         LogDirs = [.. options.Directories],
         PreviousBrokerEpoch = options.PreviousBrokerEpoch,
         FlushedBrokerEpoch = options.LastRun?.BrokerEpoch ?? -1,

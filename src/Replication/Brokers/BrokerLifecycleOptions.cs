@@ -30,6 +30,9 @@ public sealed record BrokerLifecycleOptions(SettingReader Read = default) : Sett
     /// <summary>broker.rack, or null.</summary>
     public string? Rack { get; init; }
 
+    /// <summary>min.insync.replicas of the startup settings; 0 if it is not set.</summary>
+    internal int MinInsyncReplicas { get; init; }
+
     /// <summary>The broker epoch of the previous process if that shut down cleanly; otherwise -1.</summary>
     public long PreviousBrokerEpoch { get; init; } = -1;
 

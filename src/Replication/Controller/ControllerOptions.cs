@@ -38,8 +38,8 @@ public sealed record ControllerOptions(SettingReader Read = default) : TopicDefa
     /// <summary>Whether a topic needs all replicas of default.replication.factor. Otherwise it gets fewer if there are fewer brokers.</summary>
     public bool RequiresDefaultReplicas { get; init; } = true;
 
-    /// <summary>Whether the user has set neither default.replication.factor nor min.insync.replicas for this node.</summary>
-    public bool ChoosesReplication { get; init; }
+    /// <summary>min.insync.replicas of this node's startup settings; 0 if it is not set.</summary>
+    internal int StartupMinInsyncReplicas { get; init; }
 
     /// <summary>The rules of delegation tokens; null if tokens are disabled.</summary>
     public DelegationTokenRules? Tokens { get; init; } = DelegationTokenRules.From(Read);

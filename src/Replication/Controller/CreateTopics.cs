@@ -64,30 +64,7 @@ internal sealed class CreateTopics(ControllerTurn turn, CreateTopicsRequest requ
         {
             return Failed(topic.Name, error);
         }
-        if (NeedsTwoCopies(topic, partitions[0]))
-        {
-            configs.TryAdd(TopicSettings.MinInsyncReplicasName, "2");
-        }
         return Succeed(topic.Name, topic.LoadedAtMs, configs, partitions);
-    }
-
-    /// <summary>
-    /// Three replicas that the user did not ask for should survive the loss of one, so one copy must not acknowledge a write. The topic
-    /// gets a setting of its own, because a cluster-wide minimum would stop a topic of two replicas when one of them fails.
-    /// </summary>
-    private bool NeedsTwoCopies(CreateTopicsRequest.CreatableTopic topic, PartitionRegistration partition)
-    {
-        const int Three = InternalTopic.MaxDefaultReplicas;
-        bool isOfNodes = TopicName.IsInternal(topic.Name) || topic.Name == TopicName.Schemas;
-        bool usesDefault = topic.Assignments.Count == 0 && (topic.ReplicationFactor == -1 || isOfNodes);
-        if (!usesDefault || turn.Options is not { ChoosesReplication: true, DefaultReplicationFactor: Three })
-        {
-            return false;
-        }
-
-        // An internal topic starts without a stopped broker, and gets that replica when the broker returns.
-        int laterReplicas = Math.Min(partition.TargetReplicationFactor, ReplicaPlacer.UsableOf(turn.Cluster).Length);
-        return Math.Max(partition.Replicas.Length, laterReplicas) >= Three && turn.MinInsyncReplicas(topic.Name, Three) == 1;
     }
 
     private ApiError CheckName(string name)
@@ -141,6 +118,11 @@ internal sealed class CreateTopics(ControllerTurn turn, CreateTopicsRequest requ
         {
             _records.Add(ConfigResource.Topic(name).ToRecord(key, value));
         }
+        bool hasDefaultMinimum = !configs.ContainsKey(ConfigurationsImage.MinInsyncReplicasName) && DefaultMinimum.AppliesTo(turn, partitions);
+        if (hasDefaultMinimum)
+        {
+            _records.Add(ConfigurationsImage.DefaultMinimumRecord(name));
+        }
         for (int i = 0; i < partitions.Count; i++)
         {
             _records.Add(partitions[i].ToRecord(id, i, turn.MetadataVersion));
@@ -152,7 +134,7 @@ internal sealed class CreateTopics(ControllerTurn turn, CreateTopicsRequest requ
             ErrorMessage = null,
             NumPartitions = partitions.Count,
             ReplicationFactor = (short)partitions[0].Replicas.Length,
-            Configs = [.. turn.Configs.EffectiveTopicConfigs(turn.Image, configs).Select(ToResponse)],
+            Configs = [.. turn.Configs.EffectiveTopicConfigs(configs, hasDefaultMinimum).Select(ToResponse)],
         };
     }
 

@@ -15,16 +15,16 @@ internal static class EligibleReplicaConfigs
     public static IEnumerable<MetadataRecord> RecordsToEnable(ControllerTurn turn)
     {
         ConfigurationsImage configs = turn.Image.Configs;
-        if (!configs.Of(ConfigResource.BrokerDefault).ContainsKey(TopicSettings.MinInsyncReplicasName))
+        if (!configs.Of(ConfigResource.BrokerDefault).ContainsKey(ConfigurationsImage.MinInsyncReplicasName))
         {
             string value = turn.Options.Log.MinInsyncReplicas.ToString(CultureInfo.InvariantCulture);
-            yield return ConfigResource.BrokerDefault.ToRecord(TopicSettings.MinInsyncReplicasName, value);
+            yield return ConfigResource.BrokerDefault.ToRecord(ConfigurationsImage.MinInsyncReplicasName, value);
         }
         foreach ((ConfigResource resource, var values) in configs.ByResource)
         {
-            if (IsOfOneBroker(resource) && values.ContainsKey(TopicSettings.MinInsyncReplicasName))
+            if (IsOfOneBroker(resource) && values.ContainsKey(ConfigurationsImage.MinInsyncReplicasName))
             {
-                yield return resource.ToRecord(TopicSettings.MinInsyncReplicasName, null);
+                yield return resource.ToRecord(ConfigurationsImage.MinInsyncReplicasName, null);
             }
         }
     }
@@ -46,17 +46,25 @@ internal static class EligibleReplicaConfigs
     /// <summary>The record that clears the eligible leader replicas, if the changes require it.</summary>
     public static IEnumerable<MetadataRecord> RecordsToFollow(ControllerTurn turn, ConfigResource resource, IEnumerable<MetadataRecord> changes)
     {
-        if (turn.HasEligibleLeaderReplicas && FindChange(changes) is not null)
+        if (turn.HasEligibleLeaderReplicas && FindChange(changes) is { } change && !LeavesSameDefault(turn, resource, change))
         {
             string topic = resource.Type == ConfigResourceType.Topic ? resource.Name : "";
             yield return new MetadataRecord(new ClearElrRecord { TopicName = topic }, 0);
         }
     }
 
+    // Release 0.11.0 stored the default as the topic's own value, which any AlterConfigs removes.
+    private static bool LeavesSameDefault(ControllerTurn turn, ConfigResource resource, ConfigRecord change) =>
+        resource.Type == ConfigResourceType.Topic
+        && change.Value is null
+        && turn.MinInsyncReplicas(resource.Name, int.MaxValue) == ConfigurationsImage.DefaultMinimum
+        && turn.Image.Topics.TryGet(resource.Name, out TopicImage? topic)
+        && DefaultMinimum.AppliesTo(turn, topic.Partitions);
+
     private static bool IsOfOneBroker(ConfigResource resource) =>
         resource.Type == ConfigResourceType.Broker && resource.Name.Length > 0;
 
     private static ConfigRecord? FindChange(IEnumerable<MetadataRecord> changes) => changes
         .Select(record => record.Message as ConfigRecord)
-        .FirstOrDefault(record => record?.Name == TopicSettings.MinInsyncReplicasName);
+        .FirstOrDefault(record => record?.Name == ConfigurationsImage.MinInsyncReplicasName);
 }

@@ -21,7 +21,9 @@ public interface IConfigValidator
     string? DefaultOf(MetadataImage image, ConfigResourceType type, string name);
 
     /// <summary>All configurations of a topic with the given values of its own, sorted by name.</summary>
-    IReadOnlyList<EffectiveConfig> EffectiveTopicConfigs(MetadataImage image, IReadOnlyDictionary<string, string> topicValues);
+    /// <param name="topicValues">Its own values.</param>
+    /// <param name="hasDefaultMinimum">Whether it has the controller's default for min.insync.replicas.</param>
+    IReadOnlyList<EffectiveConfig> EffectiveTopicConfigs(IReadOnlyDictionary<string, string> topicValues, bool hasDefaultMinimum);
 }
 
 /// <summary>A configuration with its effective value.</summary>

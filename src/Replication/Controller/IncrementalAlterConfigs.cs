@@ -47,7 +47,7 @@ internal sealed class IncrementalAlterConfigs(ControllerTurn turn)
             // A broker's value is written even if it is unchanged, because that makes brokers reload the files that it names.
             if (value != existing.GetValueOrDefault(name) || resource.Type == ConfigResourceType.Broker)
             {
-                changes.Add(resource.ToRecord(name, value));
+                changes.Add(resource.ToRecord(name, value, isExplicit: true));
             }
         }
         error = error.IsError ? error : AlterConfigs.Validate(turn, resource, values, existing);

@@ -27,14 +27,16 @@ internal static class LegacyAlterConfigs
     private static IncrementalAlterConfigsRequest.AlterConfigsResource ToIncremental(ControllerTurn turn, AlterConfigsRequest.AlterConfigsResource resource)
     {
         var key = new ConfigResource((ConfigResourceType)resource.ResourceType, resource.ResourceName);
-        IEnumerable<string> others = turn.Image.Configs.Of(key).Keys.Except(resource.Configs.Select(config => config.Name));
+        IReadOnlyDictionary<string, string> existing = turn.Image.Configs.Of(key);
+        string[] others = [.. existing.Keys.Except(resource.Configs.Select(config => config.Name))];
+        bool concernsSeveral = resource.Configs.Count + others.Length > 1;
         return new IncrementalAlterConfigsRequest.AlterConfigsResource
         {
             ResourceType = resource.ResourceType,
             ResourceName = resource.ResourceName,
             Configs =
             [
-                .. resource.Configs.Select(config => new IncrementalAlterConfigsRequest.AlterableConfig
+                .. resource.Configs.Where(config => !IsMerelyRepeated(config)).Select(config => new IncrementalAlterConfigsRequest.AlterableConfig
                 {
                     Name = config.Name,
                     ConfigOperation = IncrementalAlterConfigs.Set,
@@ -43,5 +45,10 @@ internal static class LegacyAlterConfigs
                 .. others.Select(name => new IncrementalAlterConfigsRequest.AlterableConfig { Name = name, ConfigOperation = IncrementalAlterConfigs.Delete }),
             ],
         };
+
+        // A client must repeat the cluster-wide minimum to change another setting. That does not ask for a single copy.
+        bool IsMerelyRepeated(AlterConfigsRequest.AlterableConfig config) =>
+            concernsSeveral && key == ConfigResource.BrokerDefault
+            && config is { Name: ConfigurationsImage.MinInsyncReplicasName, Value: not null } && config.Value == existing.GetValueOrDefault(config.Name);
     }
 }

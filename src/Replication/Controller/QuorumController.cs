@@ -13,7 +13,8 @@ namespace Compat.Replication.Controller;
 /// </summary>
 public sealed partial class QuorumController : IDisposable
 {
-    private const int MaxRecordsPerSplitBatch = 50_000;
+    // So many settings of topics with the longest names still fit into a batch.
+    private const int MaxRecordsPerSplitBatch = 25_000;
 
     private readonly Lock _gate = new();
     private readonly ControllerOptions _options;
@@ -27,6 +28,7 @@ public sealed partial class QuorumController : IDisposable
     private MetadataImage _image = MetadataImage.Empty;
     private BrokerSessions _sessions = BrokerSessions.None;
     private List<MetadataRecord> _activation = [];
+    private bool _areMinimumsChecked;
     private int _epoch = -1;
 
     /// <summary>Creates a controller, which is inactive until <see cref="OnLeaderChange"/> makes it the leader.</summary>
@@ -87,6 +89,7 @@ public sealed partial class QuorumController : IDisposable
             _image = _loader.Image;
             _sessions = BrokerSessions.None;
             _activation = [];
+            _areMinimumsChecked = _epoch < 0;
             if (_epoch >= 0)
             {
                 int ownBrokerId = _options.IsBroker ? _quorum.NodeId : -1;
@@ -114,8 +117,19 @@ public sealed partial class QuorumController : IDisposable
         if (proposal.Status == ProposalStatus.Appended)
         {
             _activation = [];
+            CheckMinimums();
         }
         return proposal;
+    }
+
+    /// <summary>The previous controller may have had other settings or another release. A failure blocks no decision, and the next one retries.</summary>
+    private void CheckMinimums()
+    {
+        if (!_areMinimumsChecked)
+        {
+            List<MetadataRecord> records = DefaultMinimum.RecordsForAll(NextTurn());
+            _areMinimumsChecked = records.Count == 0 || AppendSplit(records).Status == ProposalStatus.Appended;
+        }
     }
 
     private List<MetadataRecord> ActivationRecords()
@@ -169,7 +183,8 @@ public sealed partial class QuorumController : IDisposable
     private (Proposal Proposal, TResponse Response) Decide<TResponse>(Func<ControllerTurn, Decision<TResponse>> decide)
     {
         Proposal activated = Activate();
-        Decision<TResponse> decision = decide(NextTurn());
+        ControllerTurn turn = NextTurn();
+        Decision<TResponse> decision = DefaultMinimum.AddTo(turn, decide(turn));
         if (activated.Status != ProposalStatus.Appended)
         {
             return (activated, decision.Response);

@@ -119,6 +119,7 @@ internal sealed class RegisterBroker(ControllerTurn turn, BrokerRegistrationRequ
             feature => feature.Name,
             feature => new VersionRange(feature.MinSupportedVersion, feature.MaxSupportedVersion)),
         Rack = request.Rack,
+        MinInsyncReplicas = request.MinInsyncReplicas,
         Fenced = amended?.Fenced ?? true,
         InControlledShutdown = amended?.InControlledShutdown ?? false,
         Directories = [.. request.LogDirs],

@@ -85,12 +85,23 @@ internal sealed class TopicPartitionPlan(ControllerTurn turn, string topicName)
                 ErrorCode.InvalidPartitions, "Number of partitions was set to an invalid non-positive value.");
         }
         int count = topic.NumPartitions == -1 ? turn.Options.DefaultPartitions : topic.NumPartitions;
-        short target = topic.TargetReplicationFactor;
+        short target = TargetOf(topic);
         short factor = target > 0 ? (short)Math.Clamp(ReplicaPlacer.UsableOf(turn.Cluster).Count(broker => broker.IsActive), 1, target)
             : topic.ReplicationFactor != -1 ? topic.ReplicationFactor
             : turn.Options.RequiresDefaultReplicas ? turn.Options.DefaultReplicationFactor
             : (short)Math.Clamp(ReplicaPlacer.UsableOf(turn.Cluster).Length, 1, turn.Options.DefaultReplicationFactor);
         return Place(count, factor, target > 0 ? target : MissingReplicas.TargetOfChoice(topic.Name), out partitions);
+    }
+
+    // A default that the registered brokers can satisfy needs no target, even if one of them is stopped.
+    private short TargetOf(CreateTopicsRequest.CreatableTopic topic)
+    {
+        if (topic is not { TargetReplicationFactor: -1, ReplicationFactor: -1 })
+        {
+            return topic.TargetReplicationFactor;
+        }
+        short wanted = turn.Options.DefaultReplicationFactor;
+        return ReplicaPlacer.UsableOf(turn.Cluster).Length < wanted ? wanted : (short)0;
     }
 
     /// <summary>Places partitions on brokers of the controller's choice.</summary>

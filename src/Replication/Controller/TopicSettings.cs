@@ -9,9 +9,6 @@ namespace Compat.Replication.Controller;
 /// </summary>
 internal static class TopicSettings
 {
-    /// <summary>The minimum number of in-sync replicas for an acks=all write.</summary>
-    public const string MinInsyncReplicasName = "min.insync.replicas";
-
     /// <summary>Whether a replica that may lack records can be elected.</summary>
     public const string UncleanElectionName = "unclean.leader.election.enable";
 
@@ -20,9 +17,14 @@ internal static class TopicSettings
     /// </summary>
     public static int MinInsyncReplicas(this ControllerTurn turn, string topic, int replicaCount)
     {
-        int configured = Parse(Find(turn, topic, MinInsyncReplicasName), ConfigType.Int) as int? ?? turn.Options.Log.MinInsyncReplicas;
+        int configured = turn.Image.Configs.HasDefaultMinimum(topic)
+            ? ConfigurationsImage.DefaultMinimum
+            : ParseMinimum(Find(turn, topic, ConfigurationsImage.MinInsyncReplicasName)) ?? turn.Options.Log.MinInsyncReplicas;
         return Math.Min(configured, replicaCount);
     }
+
+    /// <summary>A value of min.insync.replicas; null if there is none or it cannot be read.</summary>
+    public static int? ParseMinimum(string? text) => Parse(text, ConfigType.Int) as int?;
 
     /// <summary>unclean.leader.election.enable of a topic. A stored value that cannot be read forbids it, because it can lose records.</summary>
     public static bool AllowsUncleanElection(this ControllerTurn turn, string topic) =>

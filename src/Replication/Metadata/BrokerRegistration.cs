@@ -41,6 +41,9 @@ public sealed record BrokerRegistration
     /// <summary>Whether the previous process ended uncleanly, and its replicas of flushed topics have stayed eligible to lead.</summary>
     public bool FollowsCrash { get; init; }
 
+    /// <summary>min.insync.replicas of its startup settings; 0 if it is not set.</summary>
+    internal int MinInsyncReplicas { get; init; }
+
     /// <summary>True if the broker may lead partitions and be given new ones.</summary>
     public bool IsActive => !Fenced && !InControlledShutdown;
 
@@ -69,6 +72,7 @@ public sealed record BrokerRegistration
         InControlledShutdown = record.InControlledShutdown,
         Directories = [.. record.LogDirs],
         FollowsCrash = record.FollowsCrash,
+        MinInsyncReplicas = record.MinInsyncReplicas,
         CordonedDirectories = record.CordonedLogDirs is { } cordoned ? [.. cordoned] : null,
     };
 
@@ -102,6 +106,7 @@ public sealed record BrokerRegistration
             Fenced = Fenced,
             InControlledShutdown = InControlledShutdown,
             FollowsCrash = FollowsCrash,
+            MinInsyncReplicas = MinInsyncReplicas,
             EndPoints = [.. Endpoints.Select(ToRecordEndpoint)],
             Features = [.. Features.Select(feature => new RegisterBrokerRecord.BrokerFeature
             {

@@ -39,6 +39,17 @@ public sealed record ConfigResource(ConfigResourceType Type, string Name)
     public static ConfigResource BrokerDefault { get; } = new(ConfigResourceType.Broker, "");
 
     /// <summary>The record that sets a value, or removes it if it is null.</summary>
-    internal MetadataRecord ToRecord(string name, string? value) =>
-        new(new ConfigRecord { ResourceType = (sbyte)Type, ResourceName = Name, Name = name, Value = value }, 0);
+    /// <param name="name">The setting.</param>
+    /// <param name="value">Its value.</param>
+    /// <param name="isExplicit">Whether somebody has asked for the value. Only the cluster-wide min.insync.replicas records that.</param>
+    internal MetadataRecord ToRecord(string name, string? value, bool isExplicit = false) => new(
+        new ConfigRecord
+        {
+            ResourceType = (sbyte)Type,
+            ResourceName = Name,
+            Name = name,
+            Value = value,
+            IsExplicit = isExplicit && value is not null && name == ConfigurationsImage.MinInsyncReplicasName && this == BrokerDefault,
+        },
+        0);
 }

@@ -8,15 +8,21 @@ namespace Compat.Replication.Metadata;
 public sealed class ConfigurationsDelta(ConfigurationsImage before)
 {
     private readonly Dictionary<ConfigResource, ImmutableSortedDictionary<string, string>.Builder> _changed = [];
+    private readonly PersistentMap<string, bool>.Builder _defaultMinimums = before.TopicsWithDefaultMinimum.ToBuilder();
+    private bool _isClusterMinimumExplicit = before.IsClusterMinimumExplicit;
 
     /// <summary>Resources with a value set or removed.</summary>
     public IReadOnlyCollection<ConfigResource> Changed => _changed.Keys;
 
     internal void Replay(ConfigRecord record)
     {
-        ImmutableSortedDictionary<string, string>.Builder values =
-            Touch(new ConfigResource((ConfigResourceType)record.ResourceType, record.ResourceName));
-        if (record.Value is null)
+        var resource = new ConfigResource((ConfigResourceType)record.ResourceType, record.ResourceName);
+        ImmutableSortedDictionary<string, string>.Builder values = Touch(resource);
+        if (record.Name == ConfigurationsImage.MinInsyncReplicasName)
+        {
+            NoteOriginOfMinimum(resource, record);
+        }
+        if (record.Value is null || record.IsImplicit)
         {
             values.Remove(record.Name);
         }
@@ -29,7 +35,8 @@ public sealed class ConfigurationsDelta(ConfigurationsImage before)
     /// <summary>Removes the configurations of a deleted topic.</summary>
     internal void Remove(ConfigResource resource)
     {
-        if (_changed.ContainsKey(resource) || before.ByResource.ContainsKey(resource))
+        bool hadDefaultMinimum = _defaultMinimums.Remove(resource.Name);
+        if (hadDefaultMinimum || _changed.ContainsKey(resource) || before.ByResource.ContainsKey(resource))
         {
             Touch(resource).Clear();
         }
@@ -45,6 +52,17 @@ public sealed class ConfigurationsDelta(ConfigurationsImage before)
         {
             Touch(resource).AddRange(values);
         }
+        foreach (string topic in before.TopicsWithDefaultMinimum.KeysNotIn(after.TopicsWithDefaultMinimum))
+        {
+            Touch(ConfigResource.Topic(topic));
+            _defaultMinimums.Remove(topic);
+        }
+        foreach (string topic in after.TopicsWithDefaultMinimum.KeysNotIn(before.TopicsWithDefaultMinimum))
+        {
+            Touch(ConfigResource.Topic(topic));
+            _defaultMinimums.Set(topic, true);
+        }
+        _isClusterMinimumExplicit = after.IsClusterMinimumExplicit;
     }
 
     internal ConfigurationsImage Apply()
@@ -64,7 +82,28 @@ public sealed class ConfigurationsDelta(ConfigurationsImage before)
                 map.Set(resource, values.ToImmutable());
             }
         }
-        return new ConfigurationsImage(map.ToImmutable()) { DurableTopicCount = durableTopics };
+        return new ConfigurationsImage(map.ToImmutable())
+        {
+            DurableTopicCount = durableTopics,
+            TopicsWithDefaultMinimum = _defaultMinimums.ToImmutable(),
+            IsClusterMinimumExplicit = _isClusterMinimumExplicit,
+        };
+    }
+
+    private void NoteOriginOfMinimum(ConfigResource resource, ConfigRecord record)
+    {
+        if (resource == ConfigResource.BrokerDefault)
+        {
+            _isClusterMinimumExplicit = record.IsExplicit;
+        }
+        else if (resource.Type == ConfigResourceType.Topic && record.IsImplicit)
+        {
+            _defaultMinimums.Set(resource.Name, true);
+        }
+        else if (resource.Type == ConfigResourceType.Topic)
+        {
+            _defaultMinimums.Remove(resource.Name);
+        }
     }
 
     private static bool IsDurableTopic(ConfigResource resource, IReadOnlyDictionary<string, string> values) =>

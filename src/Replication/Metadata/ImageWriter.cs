@@ -10,6 +10,7 @@ internal static class ImageWriter
         .Concat(image.Cluster.Controllers.Values.Select(controller => new MetadataRecord(controller, 0)))
         .Concat(Topics(image))
         .Concat(Configs(image.Configs))
+        .Concat(image.Configs.TopicsWithDefaultMinimum.Keys.Order(StringComparer.Ordinal).Select(ConfigurationsImage.DefaultMinimumRecord))
         .Concat(ProducerIds(image.NextProducerId))
         .Concat(image.Retained.Records)
         .Concat(image.FirstLeaderEpochs.ToRecords());
@@ -42,7 +43,7 @@ internal static class ImageWriter
         from entry in configs.ByResource
         orderby entry.Key.Type, entry.Key.Name
         from value in entry.Value
-        select entry.Key.ToRecord(value.Key, value.Value);
+        select entry.Key.ToRecord(value.Key, value.Value, configs.IsClusterMinimumExplicit);
 
     private static IEnumerable<MetadataRecord> ProducerIds(long next) =>
         next > 0 ? [new MetadataRecord(new ProducerIdsRecord { BrokerId = -1, BrokerEpoch = -1, NextProducerId = next }, 0)] : [];

@@ -110,15 +110,19 @@ internal sealed class TopicApplier
         Name = plan.Topic.Name,
         NumPartitions = plan.Topic.Partitions,
         ReplicationFactor = (short)Math.Min(plan.Topic.Replicas, brokers),
-        TargetReplicationFactor = (short)(plan.Topic.Replicas > brokers ? plan.Topic.Replicas : 0),
+        TargetReplicationFactor = TargetOf(plan.Topic, brokers),
         LoadedAtMs = FilledTopics.Contains(plan.Topic.Name) ? nowMs : 0,
         Configs = [.. plan.Configs.Keys.Select(name => new CreateTopicsRequest.CreatableTopicConfig { Name = name, Value = plan.Configs[name] })],
     };
 
+    /// <summary>The replicas that a topic gets once brokers join; 0 for no more, and -1 for the controller's default.</summary>
+    private static short TargetOf(DeclaredTopic topic, int brokers) => (short)(topic.Replicas == DeclaredTopic.Default || topic.Replicas > brokers ? topic.Replicas : 0);
+
     /// <summary>Nodes that start together should all get partitions. The number of voters is the only hint at how many there are.</summary>
     private async Task WaitForBrokersAsync(SeedTarget target, CancellationToken cancellation)
     {
-        int expected = _context.IsWholeCluster ? _context.Brokers : Math.Min(_context.Config.Quorum.Voters.Count, _plans.Max(plan => plan.Topic.Replicas));
+        int replicas = _plans.Max(plan => plan.Topic.Replicas > 0 ? plan.Topic.Replicas : _context.Config.Topics.DefaultReplicationFactor);
+        int expected = _context.IsWholeCluster ? _context.Brokers : Math.Min(_context.Config.Quorum.Voters.Count, replicas);
         using var timeout = new CancellationTokenSource(WaitForOthers, _context.Time);
         using var wait = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
         await ((Task)target.Hosts[0].Metadata.WaitUntilAsync(image => ActiveBrokers(image) >= expected, wait.Token).AsTask()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -232,11 +236,8 @@ internal sealed class TopicApplier
             }
         }
 
-        // The controller gives this minimum to a topic whose replicas it has chosen.
-        bool hasChosenMinimum = topic.Replicas <= 0 && configs.GetValueOrDefault(MinInsyncReplicas) == "2";
         differences.AddRange(configs.Keys
             .Where(name => !plan.Configs.ContainsKey(name) && topic.Inherited.GetValueOrDefault(name) != configs[name])
-            .Where(name => name != MinInsyncReplicas || !hasChosenMinimum)
             .Where(name => name != RetentionMs || configs[name] != Unlimited || !KeptTopics.Contains(topic.Name))
             .Select(name => $"{name}={configs[name]} (not declared)"));
         if (differences.Count > 0)

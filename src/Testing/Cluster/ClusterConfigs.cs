@@ -44,6 +44,12 @@ internal static class ClusterConfigs
             ["transaction.state.log.num.partitions"] = coordinators,
             ["share.coordinator.state.topic.num.partitions"] = coordinators,
         };
+        if (options.Brokers > 1)
+        {
+            // Kafka's default. A test that stops two of three brokers can go on writing.
+            settings["min.insync.replicas"] = "1";
+        }
+
         if (options.Racks.Count > 0)
         {
             // A single broker gets the first rack. LocalCluster assigns the racks of several.

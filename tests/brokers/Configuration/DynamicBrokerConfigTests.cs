@@ -108,7 +108,7 @@ public class DynamicBrokerConfigTests
         Assert.False(validator.IsList(ConfigResourceType.Topic, "no.such.setting"));
         Assert.Equal("delete", validator.DefaultOf(MetadataImage.Empty, ConfigResourceType.Topic, "cleanup.policy"));
         Assert.Null(validator.DefaultOf(MetadataImage.Empty, ConfigResourceType.Broker, "no.such.setting"));
-        Assert.Equal(TopicConfigs.Catalog.Public.Count(), validator.EffectiveTopicConfigs(MetadataImage.Empty, new Dictionary<string, string>()).Count);
+        Assert.Equal(TopicConfigs.Catalog.Public.Count(), validator.EffectiveTopicConfigs(new Dictionary<string, string>(), hasDefaultMinimum: false).Count);
     }
 
     private static DynamicBrokerConfig Dynamic() => new(TestConfig.Load(), NullLogger<DynamicBrokerConfig>.Instance);

@@ -58,49 +58,6 @@ public class CreateTopicsTests
     }
 
     [Theory]
-    [InlineData("t", -1, 3, "2")]
-    [InlineData(TopicName.ConsumerOffsets, 3, 3, "2")]
-    [InlineData(TopicName.Schemas, 3, 3, "2")]
-    [InlineData("t", -1, 2, null)]
-    [InlineData("t", 2, 3, null)]
-    [InlineData("t", 3, 3, null)]
-    public void Three_replicas_that_the_user_did_not_choose_need_two_in_sync(string name, short replicationFactor, int brokers, string? minimum)
-    {
-        Given given = ClusterWithoutReplicationSettings(brokers);
-
-        Assert.Equal(ErrorCode.None, given.Create(name, 1, replicationFactor).ErrorCode);
-
-        Assert.Equal(minimum, OwnMinimumOf(given, name));
-    }
-
-    [Fact]
-    public void An_internal_topic_that_starts_without_a_stopped_broker_needs_two_in_sync()
-    {
-        Given given = ClusterWithoutReplicationSettings(2);
-        given.Happened(Broker(3, fenced: true));
-
-        given.Create(new() { Name = TopicName.ConsumerOffsets, NumPartitions = 1, ReplicationFactor = 3, TargetReplicationFactor = 3 });
-
-        Assert.Equal((2, "2"), (given.Partition(TopicName.ConsumerOffsets).Replicas.Length, OwnMinimumOf(given, TopicName.ConsumerOffsets)));
-    }
-
-    [Fact]
-    public void A_minimum_of_the_topic_the_node_or_the_cluster_wins()
-    {
-        Given given = ClusterWithoutReplicationSettings(3);
-
-        given.Create(new() { Name = "own", NumPartitions = 1, ReplicationFactor = -1, Configs = [new() { Name = "min.insync.replicas", Value = "1" }] });
-        given.Options = given.Options with { ChoosesReplication = false };
-        given.Create("node", 1, -1);
-        given.Options = given.Options with { ChoosesReplication = true };
-        given.Happened(ConfigResource.BrokerDefault.ToRecord("min.insync.replicas", "3"));
-        given.Create("cluster", 1, -1);
-
-        Assert.Equal(("1", null, null), (OwnMinimumOf(given, "own"), OwnMinimumOf(given, "node"), OwnMinimumOf(given, "cluster")));
-        Assert.Equal(3, given.Image.Topics.ByName.Count);
-    }
-
-    [Theory]
     [InlineData("a b", 1, 1, ErrorCode.InvalidTopicException, "contains one or more characters")]
     [InlineData("present", 1, 1, ErrorCode.TopicAlreadyExists, "Topic 'present' already exists.")]
     [InlineData("pre_sent", 1, 1, ErrorCode.InvalidTopicException, "Topic 'pre_sent' collides with existing topic: pre.sent")]
@@ -246,11 +203,4 @@ public class CreateTopicsTests
             BrokerIds = [.. a.Brokers],
         })],
     };
-
-    private static Given ClusterWithoutReplicationSettings(int brokers) => new(Enumerable.Range(1, brokers).Select(id => Broker(id)))
-    {
-        Options = new() { NodeId = 1, ClusterId = "cluster", DefaultReplicationFactor = 3, RequiresDefaultReplicas = false, ChoosesReplication = true },
-    };
-
-    private static string? OwnMinimumOf(Given given, string topic) => given.Image.Configs.Of(ConfigResource.Topic(topic)).GetValueOrDefault("min.insync.replicas");
 }

@@ -36,10 +36,10 @@ internal sealed class Given
         KRaftVersion = 1,
     };
 
-    /// <summary>Applies what was decided and returns the answer.</summary>
+    /// <summary>Applies what was decided, as the controller does, and returns the answer.</summary>
     public T Then<T>(Decision<T> decision)
     {
-        Image = Image.Apply(decision.Records);
+        Image = Image.Apply(DefaultMinimum.AddTo(Turn, decision).Records);
         Sessions = decision.Sessions?.Invoke(Image.Provenance.LastContainedOffset) ?? Sessions;
         return decision.Response;
     }

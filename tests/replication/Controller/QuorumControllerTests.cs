@@ -41,6 +41,22 @@ public class QuorumControllerTests
     }
 
     [Fact]
+    public async Task A_new_controller_gives_stored_topics_of_three_replicas_the_default_minimum_unless_it_has_its_own()
+    {
+        Node earlier = await StartAsync();
+        earlier.Quorum.Append(1, TopicOf("stored", Id(9), 1, 1, 2, 3));
+        await earlier.Quorum.DisposeAsync();
+
+        Node next = Make(1);
+        next.Quorum.Start(next.Loader);
+        await Eventually.True(() => next.Loader.Image.Configs.HasDefaultMinimum("stored"));
+        await next.Quorum.DisposeAsync();
+
+        Node configured = await StartAsync(minInsyncReplicas: 1);
+        Assert.False(configured.Loader.Image.Configs.HasDefaultMinimum("stored"));
+    }
+
+    [Fact]
     public async Task A_restarted_controller_goes_on_with_the_log()
     {
         Node node = await StartAsync();
@@ -247,7 +263,7 @@ public class QuorumControllerTests
     private static InternalTopic Offsets(short? replicas = null) =>
         new(TopicName.ConsumerOffsets, 5, replicas, new Dictionary<string, string> { ["cleanup.policy"] = "compact" });
 
-    private async Task<Node> StartAsync(int minInsyncReplicas = 1)
+    private async Task<Node> StartAsync(int minInsyncReplicas = 0)
     {
         Node node = Make(1, minInsyncReplicas);
         node.Quorum.Start(node.Loader);
@@ -262,13 +278,19 @@ public class QuorumControllerTests
     private static async Task<AllocateProducerIdsResponse> AllocateAsync(Node node) =>
         await node.Controller.HandleAsync(new AllocateProducerIdsRequest { BrokerId = 1, BrokerEpoch = node.Loader.Image.Cluster.Brokers[1].Epoch });
 
-    private Node Make(int id, int minInsyncReplicas = 1)
+    private Node Make(int id, int minInsyncReplicas = 0)
     {
         InMemoryQuorum quorum = _cluster.Node(id);
         QuorumController? controller = null;
         var loader = new MetadataLoader(leader => controller!.OnLeaderChange(leader), _ => { });
-        controller = new QuorumController(
-            new ControllerOptions { NodeId = id, ClusterId = "cluster", Log = new() { MinInsyncReplicas = minInsyncReplicas } }, quorum, loader, new TestConfigs(), _time, new Random(id));
+        var options = new ControllerOptions
+        {
+            NodeId = id,
+            ClusterId = "cluster",
+            Log = new() { MinInsyncReplicas = Math.Max(1, minInsyncReplicas) },
+            StartupMinInsyncReplicas = minInsyncReplicas,
+        };
+        controller = new QuorumController(options, quorum, loader, new TestConfigs(), _time, new Random(id));
         return new Node(quorum, loader, controller);
     }
 

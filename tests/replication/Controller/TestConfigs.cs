@@ -30,7 +30,7 @@ internal sealed class TestConfigs : IConfigValidator
         name == "cleanup.policy" ? "delete" : null;
 
     public IReadOnlyList<EffectiveConfig> EffectiveTopicConfigs(
-        MetadataImage image, IReadOnlyDictionary<string, string> topicValues) =>
+        IReadOnlyDictionary<string, string> topicValues, bool hasDefaultMinimum) =>
     [
         .. Names.Select(name => topicValues.TryGetValue(name, out string? value)
             ? new EffectiveConfig(name, value, 1, false, false)

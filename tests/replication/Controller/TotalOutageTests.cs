@@ -26,7 +26,7 @@ public class TotalOutageTests
             Leader = 3,
             LeaderEpoch = 0,
         };
-        _given.Happened(Topic("t", Id(1)), new MetadataRecord(whole, 2));
+        _given.Happened(Topic("t", Id(1)), Config("t", "min.insync.replicas", "1"), new MetadataRecord(whole, 2));
         _given.Sessions = BrokerSessions.Begin(_given.Image, nodeId: 1, TimeSpan.Zero, followsOutage: true);
     }
 

@@ -43,6 +43,26 @@ public sealed class ApplyingTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_topic_with_the_default_replication_awaits_the_missing_brokers()
+    {
+        await using var broker = new Broker(_broker.Options with
+        {
+            Config = Declared.ConfigOf("default.replication.factor=3"),
+            Storage = new MemoryStorage(TimeProvider.System),
+        });
+        await broker.StartAsync(Token);
+        var declared = Declared.Yaml("topics: {a: }");
+        SeedContext context = declared.ContextOf(broker.Config);
+        var source = new DeclarationSource(declared.Read(), context);
+        await using var target = new SeedTarget(context, [broker], source.Topics);
+
+        await source.CreateTopicsAsync(target, Token);
+
+        PartitionRegistration partition = target.Image.Topics.ByName.GetValueOrDefault("a")!.Partitions[0];
+        Assert.Equal((1, 3), (partition.Replicas.Length, partition.TargetReplicationFactor));
+    }
+
+    [Fact]
     public async Task An_existing_topic_stays_and_its_differences_are_one_line()
     {
         await ApplyAsync("topics: {a: {partitions: 6, configs: {retention.ms: 5, segment.ms: 7, preallocate: true}}}");

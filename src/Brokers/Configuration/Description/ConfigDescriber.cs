@@ -1,5 +1,6 @@
 using Compat.Brokers.Configuration.Sources;
 using Compat.Log.Configuration;
+using Compat.Replication.Metadata;
 using Compat.Text.Settings;
 
 namespace Compat.Brokers.Configuration.Description;
@@ -13,7 +14,8 @@ internal sealed class ConfigDescriber(BrokerConfig broker)
     /// if only <c>log.retention.hours</c> is set, <c>retention.ms</c> counts as a default.
     /// </summary>
     /// <param name="own">The topic's overrides.</param>
-    public IEnumerable<ConfigEntry> Topic(IReadOnlyDictionary<string, string> own) => EffectiveTopic(own).Select(entry =>
+    /// <param name="hasDefaultMinimum">Whether it has the controller's default for min.insync.replicas.</param>
+    public IEnumerable<ConfigEntry> Topic(IReadOnlyDictionary<string, string> own, bool hasDefaultMinimum = false) => EffectiveTopic(own, hasDefaultMinimum).Select(entry =>
     {
         int set = entry.Source == ConfigSource.Topic ? 1 : 0;
         string? sameUnit = entry.Definition?.Synonyms.Select(synonym => synonym.Name).FirstOrDefault();
@@ -22,8 +24,10 @@ internal sealed class ConfigDescriber(BrokerConfig broker)
 
     /// <summary>A topic's settings with all their synonyms, for CreateTopics.</summary>
     /// <param name="own">The topic's overrides.</param>
-    public IEnumerable<ConfigEntry> EffectiveTopic(IReadOnlyDictionary<string, string> own) =>
-        Described(TopicConfigs.Catalog, own, ConfigSource.Topic);
+    /// <param name="hasDefaultMinimum">Whether it has the controller's default for min.insync.replicas.</param>
+    public IEnumerable<ConfigEntry> EffectiveTopic(IReadOnlyDictionary<string, string> own, bool hasDefaultMinimum = false) =>
+        Described(TopicConfigs.Catalog, own, ConfigSource.Topic)
+            .Select(entry => hasDefaultMinimum && entry.Name == ConfigurationsImage.MinInsyncReplicasName ? WithDefaultMinimum(entry) : entry);
 
     /// <summary>A group's settings.</summary>
     /// <param name="own">The group's overrides.</param>
@@ -49,6 +53,14 @@ internal sealed class ConfigDescriber(BrokerConfig broker)
     /// <summary>The dynamic defaults for all brokers.</summary>
     public IEnumerable<ConfigEntry> BrokerDefaults() => broker.DynamicDefaults.OrderBy(pair => pair.Key, StringComparer.Ordinal).Select(pair =>
         new ConfigEntry(pair.Key, SettingNames.Find(pair.Key), pair.Value, [new ConfigSynonymValue(pair.Key, pair.Value, ConfigSource.DynamicDefaultBroker)]));
+
+    // Tools that manage topics remove an undeclared value whose source is the topic. They accept one of the broker.
+    private static ConfigEntry WithDefaultMinimum(ConfigEntry entry)
+    {
+        string value = $"{ConfigurationsImage.DefaultMinimum}";
+        IEnumerable<ConfigSynonymValue> defaults = entry.Chain.Where(each => each.Source == ConfigSource.Default);
+        return entry with { Value = value, Chain = [new(entry.Name, value, ConfigSource.StaticBroker), .. defaults] };
+    }
 
     /// <summary>Dynamic-only settings are listed only if they are set.</summary>
     private bool IsDescribed(ConfigDefinition definition) =>

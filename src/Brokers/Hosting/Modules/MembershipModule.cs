@@ -35,6 +35,7 @@ internal sealed class MembershipModule
                 Endpoints = node.Endpoints,
                 Directories = [.. storage.Logs.Directories.Where(directory => directory.IsOnline).Select(directory => directory.DirectoryId)],
                 Rack = node.Config.Node.Rack,
+                MinInsyncReplicas = node.Config.StartupMinInsyncReplicas,
                 PreviousBrokerEpoch = storage.Logs.PreviousBrokerEpoch,
                 LastRun = Run.Previous,
             },

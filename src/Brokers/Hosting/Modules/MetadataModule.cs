@@ -33,7 +33,7 @@ internal sealed class MetadataModule : IBrokerIdentity
                 IsRemovingSeedData = node.Options.Gate is { } gate ? () => gate.IsRemoving : null,
                 RestoredTopicIds = () => node.Options.Gate?.TopicIds,
                 RequiresDefaultReplicas = isFactorSet || node.Config.IsLocalCluster,
-                ChoosesReplication = !isFactorSet && !node.Config.Values.IsSet("min.insync.replicas"),
+                StartupMinInsyncReplicas = node.Config.StartupMinInsyncReplicas,
 
                 // The size of a discovered cluster is unknown at the start, and the setting of a single broker should not report three replicas.
                 DefaultReplicationFactor = node.Config.Quorum.IsDiscovered && !isFactorSet ? InternalTopic.MaxDefaultReplicas : node.Config.Topics.DefaultReplicationFactor,

@@ -2,6 +2,7 @@ using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Description;
 using Compat.Log;
 using Compat.Log.Configuration;
+using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
 using Compat.Text.Settings;
 using Compat.Wire.Messages;
@@ -40,18 +41,29 @@ public sealed partial class ConsoleHost
     public IReadOnlyList<int> VoterIds => [.. _parts.Quorum.Describe().Voters.Select(voter => voter.NodeId).Order()];
 
     /// <summary>The effective settings of a topic.</summary>
-    public LogConfig LogConfigOf(string topic) => Image.Configs.Of(ConfigResource.Topic(topic)) is { Count: > 0 } own ? Config.OfTopic(own) : Config.Topics.Log;
+    public LogConfig LogConfigOf(string topic)
+    {
+        MetadataImage image = Image;
+        LogConfig config = image.Configs.Of(ConfigResource.Topic(topic)) is { Count: > 0 } own ? Config.OfTopic(own) : Config.Topics.Log;
+        return TopicLogConfigs.WithDefaultMinimum(config, image, topic);
+    }
 
     /// <summary>A topic's settings by name.</summary>
     public List<DescribedSetting> DescribeTopicSettings(string topic)
     {
+        MetadataImage image = Image;
         ConfigDescriber describer = new(Config);
-        Dictionary<string, ConfigEntry> inherited = describer.EffectiveTopic(ConfigurationsImage.None).ToDictionary(entry => entry.Name);
-        return
-        [
-            .. describer.EffectiveTopic(Image.Configs.Of(ConfigResource.Topic(topic))).Select(entry =>
-                new DescribedSetting(entry.ToResult(true, false), entry.Definition, null, inherited.GetValueOrDefault(entry.Name)?.VisibleValue)),
-        ];
+        bool hasDefaultMinimum = image.Configs.HasDefaultMinimum(topic);
+        bool inheritsDefaultMinimum = image.Topics.TryGet(topic, out TopicImage? found) && DefaultMinimum.AppliesTo(image, found);
+        Dictionary<string, ConfigEntry> inherited = describer.EffectiveTopic(ConfigurationsImage.None, inheritsDefaultMinimum).ToDictionary(entry => entry.Name);
+        return [.. describer.EffectiveTopic(image.Configs.Of(ConfigResource.Topic(topic)), hasDefaultMinimum).Select(Describe)];
+
+        DescribedSetting Describe(ConfigEntry entry)
+        {
+            // Without a chain, its source is the default. The console must not say that somebody has set it at the start.
+            ConfigEntry shown = hasDefaultMinimum && entry.Name == ConfigurationsImage.MinInsyncReplicasName ? entry with { Chain = [] } : entry;
+            return new DescribedSetting(shown.ToResult(true, false), entry.Definition, null, inherited.GetValueOrDefault(entry.Name)?.VisibleValue);
+        }
     }
 
     /// <summary>This broker's settings by name.</summary>

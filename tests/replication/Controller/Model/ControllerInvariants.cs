@@ -10,7 +10,7 @@ internal abstract class ControllerInvariant
     [
         new LeaderIsInIsr(), new LeaderIsActive(), new IsrIsWithinReplicas(), new EpochsRise(), new LeaderEpochRisesWithLeader(),
         new NoUncleanLeaderUnlessAllowed(), new EligibleReplicasOnlyBelowMinimum(), new DirectoriesMatchReplicas(), new BrokerEpochsRise(),
-        new AcknowledgedIsKept(),
+        new AcknowledgedIsKept(), new ThreeReplicasNeedTwoCopies(),
     ];
 
     /// <summary>What is broken, or null.</summary>
@@ -118,6 +118,25 @@ internal abstract class ControllerInvariant
             after.Cluster.Brokers.Values.Any(broker => before.Cluster.TryGetBroker(broker.Id, out BrokerRegistration? was)
                 && (was.IncarnationId == broker.IncarnationId ? was.Epoch != broker.Epoch : was.Epoch >= broker.Epoch))
                 ? "BrokerEpochsRise: a new process without a higher epoch" : null;
+    }
+
+    private sealed class ThreeReplicasNeedTwoCopies : OfPartition
+    {
+        protected override string? Problem(ControllerWorld world, TopicImage topic, int index, PartitionRegistration? before, PartitionRegistration now)
+        {
+            if (world.Image.Configs.Of(ConfigResource.Topic(topic.Name)).ContainsKey("min.insync.replicas"))
+            {
+                return null;
+            }
+
+            int minimum = world.MinInsync(topic, now);
+            if (minimum > 1 && now.Replicas.Except(now.AddingReplicas).Count() < 3)
+            {
+                return "two copies without three replicas";
+            }
+
+            return minimum != 2 && topic.Partitions.All(each => each is { Replicas.Length: >= 3, IsReassigning: false }) ? "three replicas without two copies" : null;
+        }
     }
 
     /// <summary>A leader that runs has everything that was acknowledged, unless its election was unclean.</summary>

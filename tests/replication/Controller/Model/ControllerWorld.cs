@@ -312,10 +312,16 @@ internal sealed class ControllerWorld
         }));
     }
 
-    private void ChangeMinimum() => Then(IncrementalAlterConfigs.Decide(_given.Turn, new IncrementalAlterConfigsRequest
+    private void ChangeMinimum()
     {
-        Resources = [new() { ResourceType = 2, ResourceName = $"t{_random.Next(Topics)}", Configs = [new() { Name = "min.insync.replicas", Value = $"{_random.Next(1, 4)}" }] }],
-    }));
+        var config = new IncrementalAlterConfigsRequest.AlterableConfig
+        {
+            Name = "min.insync.replicas",
+            Value = $"{_random.Next(1, 4)}",
+            ConfigOperation = _random.Next(2) == 0 ? IncrementalAlterConfigs.Set : IncrementalAlterConfigs.Delete,
+        };
+        Then(IncrementalAlterConfigs.Decide(_given.Turn, new() { Resources = [new() { ResourceType = 2, ResourceName = $"t{_random.Next(Topics)}", Configs = [config] }] }));
+    }
 
     private void AcceptUnclean(MetadataImage before)
     {
