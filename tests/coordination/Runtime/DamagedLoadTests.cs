@@ -22,7 +22,7 @@ public sealed class DamagedLoadTests : IDisposable
         Add(-1);
         Add(5);
         Log.Corrupt(1);
-        Log.Damage.IsFinal = false;
+        Log.IsDamageFinal = false;
         _fixture.Runtime.StartServing(0, Log);
 
         await AdvanceUntilAsync(() => Log.Reads >= 4);
@@ -31,7 +31,7 @@ public sealed class DamagedLoadTests : IDisposable
         Assert.Equal(2, Log.EndOffset);
         Assert.Single(_fixture.Logger.Messages, message => message.Message.Contains("wait for a whole replica", StringComparison.Ordinal));
 
-        Log.Damage.IsFinal = true;
+        Log.IsDamageFinal = true;
         await AdvanceUntilAsync(() => Log.EndOffset == 3);
     }
 
