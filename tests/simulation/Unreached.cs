@@ -14,6 +14,7 @@ internal static class Unreached
         ["RuntimeLog.WorkFailed"] = "It needs an exception in work after a commit, which only a rare coincidence of faults causes; PostCommitWorkTests covers it.",
         ["RuntimeLog.AppendFailed"] = "A partition reports a failed disk as an error code and not as an exception; ShardFailureTests covers it.",
         ["RuntimeLog.OffsetMismatch"] = "Another thread must append to a coordinator's log in the middle of a turn; ShardFailureTests covers it.",
+        ["TransactionCoordinatorLog.CommitRecovered"] = "It needs the data of an earlier release; InterruptedCommitTests has such archives.",
         ["VoterKeeper.LogAdded"] = "It needs brokers that find each other without listed controllers; the simulation always lists them.",
         ["VoterKeeper.LogRemoved"] = "It needs brokers that find each other without listed controllers; the simulation always lists them.",
         ["LeaderRecovery.LogElectedUnasked"] = "It needs an active broker that the controller cannot ask for a whole grace period.",

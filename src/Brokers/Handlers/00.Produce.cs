@@ -71,7 +71,7 @@ internal sealed class ProduceHandler(PartitionLookup partitions, TransactionGate
             appended.SetResult();
         }
 
-        return await (request.TransactionalId is { } transactionalId ? _transactions.ConfirmAsync(transactionalId, answer) : answer);
+        return await answer;
     }
 
     private ValueTask<ProduceResponse?> Append(

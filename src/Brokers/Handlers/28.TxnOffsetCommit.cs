@@ -31,13 +31,10 @@ internal sealed class TxnOffsetCommitHandler(GroupCoordinator groups, PartitionL
             ErrorCode error = await EnterAsync(request, context);
             if (error == ErrorCode.None)
             {
-                Task<ErrorCode> added = transactions.WaitUntilAddedAsync(request.TransactionalId).AsTask();
                 CommittedTopics.Fill(pending, await groups.CommitOffsetsInTransactionAsync(
                     offsets, request.ProducerId, request.ProducerEpoch, context.ForGroups()));
-                error = await added == ErrorCode.None ? ErrorCode.None : ErrorCode.CoordinatorLoadInProgress;
             }
-
-            if (error != ErrorCode.None)
+            else
             {
                 pending.ForEach(partition => partition.ErrorCode = error);
             }

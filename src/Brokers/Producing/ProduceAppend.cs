@@ -32,13 +32,6 @@ internal sealed class ProduceAppend(short requiredAcks, PartitionLookup partitio
         return response;
     }
 
-    /// <summary>Replaces a partition's result with an error.</summary>
-    public static void Fail(ProduceResponse.PartitionProduceResponse response, ErrorCode code)
-    {
-        response.ErrorCode = code;
-        response.ErrorMessage = ErrorCodes.Message(code);
-    }
-
     /// <summary>The error code for the request's version. Old clients do not know the storage error and would not retry it.</summary>
     public ErrorCode ForClient(ErrorCode code) =>
         code == ErrorCode.KafkaStorageError && context.ApiVersion < FirstWithStorageError ? ErrorCode.NotLeaderOrFollower : code;
@@ -100,6 +93,12 @@ internal sealed class ProduceAppend(short requiredAcks, PartitionLookup partitio
 
     // Uses the append's leader epoch: after a leader change, other records may be committed at the same offsets.
     private long Reached(Partition partition, int leaderEpoch) => requiredAcks == AllInSync ? partition.HighWatermarkIn(leaderEpoch) : partition.Log.AcknowledgeableOffset;
+
+    private static void Fail(ProduceResponse.PartitionProduceResponse response, ErrorCode code)
+    {
+        response.ErrorCode = code;
+        response.ErrorMessage = ErrorCodes.Message(code);
+    }
 
     private void NameLeader(ProduceResponse.PartitionProduceResponse response, string topic, Uuid topicId)
     {

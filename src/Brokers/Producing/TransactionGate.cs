@@ -111,12 +111,6 @@ internal sealed class TransactionGate(
         return errors;
     }
 
-    /// <summary>
-    /// Completes when the coordinator's record of the transaction's partitions is durable. A write must not be acknowledged earlier, or its
-    /// producer could commit the rest of a transaction whose coordinator has lost a partition.
-    /// </summary>
-    public ValueTask<ErrorCode> WaitUntilAddedAsync(string transactionalId) => participation.WaitUntilAddedAsync(transactionalId);
-
     /// <summary>Adds partitions. It retries while the previous transaction completes, because the client's own backoff would take longer.</summary>
     private async Task<AddPartitionsResult> AddAsync(PartitionsInTransaction request)
     {

@@ -46,27 +46,6 @@ internal sealed class TransactionalProduce(PartitionLookup partitions, Transacti
         return results;
     }
 
-    /// <summary>Delays a response until the coordinator's records of its partitions are durable too.</summary>
-    public async ValueTask<ProduceResponse?> ConfirmAsync(string transactionalId, ValueTask<ProduceResponse?> appended)
-    {
-        // This wait starts first, so that it does not include records that the coordinator appends during the other one.
-        Task<ErrorCode> added = gate.WaitUntilAddedAsync(transactionalId).AsTask();
-        ProduceResponse? response = await appended;
-        if (added is { IsCompletedSuccessfully: true, Result: ErrorCode.None } || response is null)
-        {
-            return response;
-        }
-
-        var written = response.Responses.SelectMany(topic => topic.PartitionResponses).Where(result => result.ErrorCode == ErrorCode.None).ToList();
-        if (written.Count > 0 && await added != ErrorCode.None)
-        {
-            // Every client repeats the batch after this error.
-            written.ForEach(result => ProduceAppend.Fail(result, ErrorCode.NotEnoughReplicasAfterAppend));
-        }
-
-        return response;
-    }
-
     /// <summary>The transactional batches for partitions that this broker leads.</summary>
     private List<(Partition Partition, ReadOnlyMemory<byte> Batch)> Transactional(ProduceRequest request, short version)
     {

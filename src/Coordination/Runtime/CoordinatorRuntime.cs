@@ -76,10 +76,6 @@ internal sealed class CoordinatorRuntime(ShardHostEnvironment environment) : IDi
             ? host.RunInTransactionAsync(decision, request, producer)
             : Task.FromResult(decision.Fail(request, ErrorCode.NotCoordinator));
 
-    /// <summary>Completes when the records of a partition's early responses so far are committed. Without any, it completes at once.</summary>
-    public ValueTask<ErrorCode> WaitForEarlyResponsesAsync(int partition) =>
-        _hosts.TryGetValue(partition, out ShardHost? host) ? host.WaitForEarlyResponsesAsync() : new ValueTask<ErrorCode>(ErrorCode.None);
-
     /// <summary>Ends a transaction in a partition. Completes when the marker is committed.</summary>
     public async Task<ErrorCode> EndTransactionAsync(int partition, TransactionEnd end)
     {

@@ -27,6 +27,12 @@ internal interface ICoordinatorShard
     {
     }
 
+    /// <summary>Ends a load, outside the turns. It may read other logs.</summary>
+    /// <exception cref="IOException">The load has to be repeated.</exception>
+    void CompleteLoad()
+    {
+    }
+
     /// <summary>After a load, restarts the timers and the post-commit work that may be unfinished.</summary>
     void ResumeAfterLoad(Turn turn);
 

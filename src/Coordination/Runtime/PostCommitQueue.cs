@@ -21,14 +21,7 @@ internal sealed class PostCommitQueue(Action<PostCommitWork> finish, Action<Post
         {
             foreach (PostCommitWork work in works)
             {
-                if (work.StartsBeforeCommit)
-                {
-                    Start(work);
-                }
-                else
-                {
-                    _waiting.Enqueue((work, offset));
-                }
+                _waiting.Enqueue((work, offset));
             }
         }
     }

@@ -10,9 +10,6 @@ internal abstract class PostCommitWork
     /// <summary>Its name in log messages.</summary>
     public abstract string Name { get; }
 
-    /// <summary>Whether the work starts as soon as the records of its turn are appended.</summary>
-    public bool StartsBeforeCommit { get; init; }
-
     /// <summary>Does the work, concurrently with the shard's turns. It must not touch the shard.</summary>
     /// <param name="stopped">Cancelled when the shard is dropped or another broker leads.</param>
     public abstract Task RunAsync(CancellationToken stopped);

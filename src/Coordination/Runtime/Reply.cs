@@ -5,9 +5,6 @@ namespace Compat.Coordination.Runtime;
 /// <summary>A response that is decided in a turn, and released when all records that the turn saw are committed.</summary>
 internal abstract class Reply
 {
-    /// <summary>Whether the decided response is an <see cref="IEarlyResponse"/> that does not wait.</summary>
-    public virtual bool IsEarly => false;
-
     /// <summary>Sends the decided response.</summary>
     public abstract void Release();
 
@@ -28,8 +25,6 @@ internal abstract class Reply<T> : Reply
 
     /// <summary>The decided response, whether or not it has been released.</summary>
     public T? Response => _response;
-
-    public override bool IsEarly => _response is IEarlyResponse { IsEarly: true };
 
     public void Decide(T response) => _response ??= response;
 

@@ -47,7 +47,6 @@ internal sealed partial class ShardHost
         _gate.FailAll(ErrorCode.NotCoordinator);
         _log?.OnChanged(null);
         _log = null;
-        Volatile.Write(ref _earlyOffset, 0);
         _snapshot = null;
         _isDropped = false;
     }

@@ -5,33 +5,6 @@ namespace Compat.Coordination.Runtime;
 
 internal sealed partial class ShardHost
 {
-    // The log end at the latest early response.
-    private long _earlyOffset;
-
-    /// <summary>Completes with an error code once the records of all early responses so far are committed.</summary>
-    public async ValueTask<ErrorCode> WaitForEarlyResponsesAsync()
-    {
-        long offset = Volatile.Read(ref _earlyOffset);
-        if (offset == 0 || Volatile.Read(ref _log)?.HighWatermark >= offset)
-        {
-            return ErrorCode.None;
-        }
-
-        var reply = new ErrorReply();
-        reply.Decide(ErrorCode.None);
-        Post(new HostTurn(() =>
-        {
-            if (_log is null)
-            {
-                reply.Fail(ErrorCode.NotCoordinator);
-                return;
-            }
-
-            Hold(reply, offset);
-        }));
-        return (ErrorCode)await reply.Task.ConfigureAwait(false);
-    }
-
     /// <summary>
     /// Ends a transaction in the partition. Only the shard may write to its log, so the marker is appended between two turns and
     /// then applied. Completes with an error code once the marker is committed.

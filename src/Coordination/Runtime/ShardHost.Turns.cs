@@ -73,12 +73,6 @@ internal sealed partial class ShardHost
             return new ValueTask<TReply>(reply);
         }
 
-        if (reply is IEarlyResponse { IsEarly: true })
-        {
-            Volatile.Write(ref _earlyOffset, seen);
-            return new ValueTask<TReply>(reply);
-        }
-
         var held = new QueuedDecision<TShard, TRequest, TReply>(decision, request);
         held.Decide(reply);
         Hold(held, seen);
@@ -182,7 +176,6 @@ internal sealed partial class ShardHost
     private Turn? BeginTurns()
     {
         _turn?.BeginBatch(_log!.EndOffset, _log.MaxBatchBytes - BatchAppender.MaxOverheadBytes);
-        _turn?.HighWatermark = _log!.HighWatermark;
         return _turn;
     }
 
@@ -260,11 +253,6 @@ internal sealed partial class ShardHost
         {
             if (isCommitted)
             {
-                replies[index].Release();
-            }
-            else if (replies[index].IsEarly)
-            {
-                Volatile.Write(ref _earlyOffset, seen);
                 replies[index].Release();
             }
             else

@@ -48,6 +48,7 @@ internal sealed class ShardLoader(ICoordinatorLog log, ICoordinatorShard shard, 
             }
 
             AbortWithLostMarkers();
+            shard.CompleteLoad();
             Failures.End();
 
             // A deletion during the load may have taken the tombstones of applied records. Compaction may have dropped records in favor of

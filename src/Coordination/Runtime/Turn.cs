@@ -44,9 +44,6 @@ internal sealed class Turn(ICoordinatorShard shard, Random random, Leadership le
     /// <summary>The offset that the first of <see cref="Records"/> will have.</summary>
     public long FirstOffset { get; private set; }
 
-    /// <summary>The log's high watermark when the batch of turns began.</summary>
-    public long HighWatermark { get; set; }
-
     /// <summary>The largest record that the log takes, in bytes of key and value.</summary>
     public int MaxRecordBytes { get; private set; } = int.MaxValue;
 

@@ -1,5 +1,3 @@
-using Compat.Wire;
-
 namespace Compat.Coordination.Transactions;
 
 /// <summary>
@@ -12,7 +10,4 @@ public interface ITransactionParticipation
 
     /// <summary>Finds out whether partitions are part of a transaction.</summary>
     Task<AddPartitionsResult> VerifyAsync(PartitionsInTransaction request);
-
-    /// <summary>Completes when the coordinator's records of the partitions that were added so far are durable.</summary>
-    ValueTask<ErrorCode> WaitUntilAddedAsync(string transactionalId);
 }

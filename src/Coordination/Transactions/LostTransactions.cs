@@ -131,8 +131,7 @@ public sealed partial class LostTransactions(TransactionCoordinator coordinator,
                 return false;
             }
 
-            LogLevel level = OverlappedFlushes.LevelOfRepair(coordinator.Overlap, partition.TopicPartition);
-            LogAborted(level, partition.TopicPartition, producer.ProducerId, producer.TransactionStartOffset);
+            LogAborted(partition.TopicPartition, producer.ProducerId, producer.TransactionStartOffset);
             return true;
         }
         finally
@@ -157,8 +156,8 @@ public sealed partial class LostTransactions(TransactionCoordinator coordinator,
         _failedPasses = failedPasses;
     }
 
-    [LoggerMessage(Message = "Repaired partition {Partition}: aborted the transaction of producer {ProducerId} from offset {Offset}, because its marker or its coordinator's record is lost.")]
-    private partial void LogAborted(LogLevel level, TopicPartition partition, long producerId, long offset);
+    [LoggerMessage(LogLevel.Warning, "Repaired partition {Partition}: aborted the transaction of producer {ProducerId} from offset {Offset}, because its marker or its coordinator's record is lost.")]
+    private partial void LogAborted(TopicPartition partition, long producerId, long offset);
 
     [LoggerMessage(LogLevel.Warning, "No coordinator has confirmed the open transaction of producer {ProducerId}, and read_committed consumers wait for it. A coordinator may be offline or of another version. If kafka-transactions find-hanging lists the transaction, end it with: kafka-transactions --bootstrap-server HOST:PORT abort --topic {Topic} --partition {Partition} --start-offset {Offset}")]
     private partial void LogUnconfirmed(long producerId, string topic, int partition, long offset);

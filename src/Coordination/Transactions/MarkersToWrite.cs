@@ -5,14 +5,9 @@ using Compat.Wire;
 
 namespace Compat.Coordination.Transactions;
 
-/// <summary>Writes a transaction's markers after its result is committed to the coordinator's log, or earlier for <see cref="OverlappedFlushes"/>.</summary>
+/// <summary>Writes a transaction's markers after its result is committed to the coordinator's log.</summary>
 internal sealed class MarkersToWrite(
-    TransactionShard shard,
-    TransactionEntry entry,
-    IReadOnlyCollection<TopicPartition> partitions,
-    Leadership leadership,
-    ITransactionMarkers markers,
-    MetadataLoader metadata) : PostCommitWork
+    TransactionShard shard, TransactionEntry entry, Leadership leadership, ITransactionMarkers markers, MetadataLoader metadata) : PostCommitWork
 {
     private readonly TransactionState _state = entry.State;
     private readonly List<TopicPartition> _written = [];
@@ -24,13 +19,13 @@ internal sealed class MarkersToWrite(
     {
         lock (_written)
         {
-            return [.. partitions.Except(_written)];
+            return [.. _state.Partitions.Except(_written)];
         }
     }
 
     public override async Task RunAsync(CancellationToken stopped)
     {
-        if (partitions.Count == 0)
+        if (_state.Partitions.IsEmpty)
         {
             return;
         }
@@ -44,20 +39,10 @@ internal sealed class MarkersToWrite(
 
         var end = new TransactionEnd(
             _state.ProducerId, _state.ProducerEpoch, leadership.Epoch, _state.Status == TransactionStatus.PrepareCommit, _state.ClientVersion);
-        await markers.WriteAsync(end, partitions, OnWritten, stopped).ConfigureAwait(false);
+        await markers.WriteAsync(end, _state.Partitions, OnWritten, stopped).ConfigureAwait(false);
     }
 
-    public override void Finish(Turn turn)
-    {
-        if (StartsBeforeCommit)
-        {
-            shard.CompleteSoon(entry, _state, turn);
-        }
-        else
-        {
-            shard.Complete(entry, _state, turn);
-        }
-    }
+    public override void Finish(Turn turn) => shard.Complete(entry, _state, turn);
 
     private void OnWritten(TopicPartition partition)
     {

@@ -1,4 +1,3 @@
-using Compat.Coordination.Runtime;
 using Compat.Wire;
 
 namespace Compat.Coordination.Transactions;
@@ -19,16 +18,13 @@ public sealed record PartitionsInTransaction(
 /// <summary>Whether partitions are part of a transaction.</summary>
 /// <param name="Error">The error for all partitions, or None.</param>
 /// <param name="Missing">Those that are not part of it.</param>
-public sealed record AddPartitionsResult(ErrorCode Error, IReadOnlyCollection<TopicPartition> Missing) : IEarlyResponse
+public sealed record AddPartitionsResult(ErrorCode Error, IReadOnlyCollection<TopicPartition> Missing)
 {
     /// <summary>A result that applies to all partitions.</summary>
     public AddPartitionsResult(ErrorCode error)
         : this(error, [])
     {
     }
-
-    /// <summary>Whether the coordinator's record may not be durable yet. A write then waits for it before its acknowledgement.</summary>
-    public bool IsEarly { get; init; }
 
     /// <summary>The error of one partition.</summary>
     public ErrorCode Of(TopicPartition partition) =>

@@ -1,5 +1,6 @@
 using Compat.Coordination.Logs;
 using Compat.Coordination.Runtime;
+using Compat.Coordination.Transactions.Migration;
 using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
 using Compat.Wire;
@@ -41,11 +42,11 @@ public sealed partial class TransactionCoordinator(
     private const short FencedErrorOfEndTxn = 2;
     private const short EpochBumpOfEndTxn = 5;
 
-    /// <summary>Null if each step of a transaction waits for its own flush.</summary>
-    public OverlappedFlushes? Overlap { get; init; }
-
     /// <summary>Searches the partitions for loaded producers; null for no comparison.</summary>
     public ProducerSearch? Search { get; init; }
+
+    /// <summary>Resolves the transactions that an earlier release has left unfinished; null to take their records as they are.</summary>
+    internal CommitMigration? Migration { get; init; }
 
     /// <summary>InitProducerId with a transactional id: fences the previous producer, and gives the new one its id and epoch.</summary>
     public async Task<InitProducerIdResponse> InitProducerIdAsync(InitProducerIdRequest request, short version, CancellationToken cancellation)
@@ -83,9 +84,6 @@ public sealed partial class TransactionCoordinator(
         ? new ValueTask<AddPartitionsResult>(new AddPartitionsResult(ErrorCode.InvalidRequest))
         : Runtime.RunIfSureAsync(PartitionFor(request.TransactionalId), TransactionShard.VerifyDecision, request);
 
-    /// <inheritdoc cref="ITransactionParticipation.WaitUntilAddedAsync"/>
-    public ValueTask<ErrorCode> WaitUntilAddedAsync(string transactionalId) => Runtime.WaitForEarlyResponsesAsync(PartitionFor(transactionalId));
-
     /// <summary>EndTxn: completes when the result is committed. The markers are written afterwards.</summary>
     public async Task<EndTxnResponse> EndAsync(EndTxnRequest request, short version)
     {
@@ -106,5 +104,5 @@ public sealed partial class TransactionCoordinator(
         error == ErrorCode.ProducerFenced && !knowsFenced ? ErrorCode.InvalidProducerEpoch : error;
 
     private protected override ICoordinatorShard NewShard() =>
-        new TransactionShard(config, producerIds, markers, Metadata, Logger) { Overlap = Overlap, Search = Search };
+        new TransactionShard(config, producerIds, markers, Metadata, Logger) { Migration = Migration, Search = Search };
 }

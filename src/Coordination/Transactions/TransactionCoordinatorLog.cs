@@ -20,6 +20,6 @@ internal static partial class TransactionCoordinatorLog
     [LoggerMessage(LogLevel.Warning, "Fenced the producer {ProducerId} of transactional id {TransactionalId}, because lost records may have given out later epochs. It gets a new producer id at its next start.")]
     public static partial void FencedAfterLoss(ILogger logger, string transactionalId, long producerId);
 
-    [LoggerMessage(Message = "Repaired transactional id {TransactionalId}: producer {ProducerId} cannot commit in epoch {Epoch}, because a marker or a coordinator's record is lost. It must abort and get a new epoch.")]
-    public static partial void ForbadeCommit(ILogger logger, LogLevel level, string transactionalId, long producerId, short epoch);
+    [LoggerMessage(LogLevel.Warning, "Repaired transactional id {TransactionalId}: producer {ProducerId} cannot commit in epoch {Epoch}, because a marker or a coordinator's record is lost. It must abort and get a new epoch.")]
+    public static partial void ForbadeCommit(ILogger logger, string transactionalId, long producerId, short epoch);
 }

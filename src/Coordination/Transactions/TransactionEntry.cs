@@ -1,5 +1,6 @@
 using Compat.Coordination.Logs;
 using Compat.Coordination.Runtime;
+using Compat.Coordination.Transactions.Migration;
 using Compat.Wire;
 
 namespace Compat.Coordination.Transactions;
@@ -13,14 +14,11 @@ internal sealed class TransactionEntry(TransactionShard shard, string transactio
 
     public TransactionState State { get; set; } = state;
 
-    /// <summary>The offset after the id's latest record in the coordinator's log.</summary>
-    public long EndOffset { get; set; }
+    /// <summary>The latest record, if it needs a migration.</summary>
+    public InterruptedCommit? Interrupted { get; set; }
 
-    /// <summary>The offset after its latest record that is not <see cref="TransactionRecord.IsRecoverable"/>.</summary>
-    public long RequiredOffset { get; set; }
-
-    /// <summary>Whether the loaded state cannot be used yet, because a partition that may be ahead of it is unavailable.</summary>
-    public bool AwaitsPartitions { get; set; }
+    /// <summary>Whether an earlier release may have confirmed a partition of the transaction, and then lost its record.</summary>
+    public bool MayLackPartition { get; set; }
 
     /// <summary>The progress of comparing the loaded state, whose latest changes may be lost, with the partitions.</summary>
     public SearchStatus Search { get; set; }
@@ -46,13 +44,10 @@ internal sealed class TransactionEntry(TransactionShard shard, string transactio
     /// <summary>The markers of the transaction that is ending; null if none is.</summary>
     public MarkersToWrite? Markers { get; set; }
 
-    /// <summary>Whether the markers are written, and the timer or the next request completes the transaction.</summary>
-    public bool IsCompletionDelayed { get; set; }
-
     /// <summary>The replies to requests that wait for the transaction to end.</summary>
     public IEnumerable<Reply> Waiting => _waiting.Select(request => request.Reply);
 
-    /// <summary>The open transaction has exceeded its timeout, or a delayed completion or recovery is due.</summary>
+    /// <summary>The open transaction has exceeded its timeout.</summary>
     public override void Ring(Turn turn) => shard.TimeOut(this, turn);
 
     /// <inheritdoc cref="TransactionShard.AwaitsSearch"/>

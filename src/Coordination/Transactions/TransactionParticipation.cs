@@ -34,10 +34,6 @@ public sealed class TransactionParticipation(int nodeId, TransactionCoordinator 
         { } leader => _verified.SendAsync(leader, request),
     };
 
-    /// <inheritdoc/>
-    /// <remarks>Only the coordinator of a single broker responds early, so no other broker has to be asked.</remarks>
-    public ValueTask<ErrorCode> WaitUntilAddedAsync(string transactionalId) => coordinator.WaitUntilAddedAsync(transactionalId);
-
     private static RequestBatcher<PartitionsInTransaction, AddPartitionsResult> Batcher(BrokerChannels brokers, TimeSpan requestTimeout, bool isVerifyOnly) =>
         new(request => request.Partitions.Count, (brokerId, requests) => AskAsync(brokers, requestTimeout, brokerId, requests, isVerifyOnly), request => request.TransactionalId);
 

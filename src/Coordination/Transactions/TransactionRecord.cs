@@ -1,4 +1,5 @@
 using Compat.Coordination.Runtime;
+using Compat.Coordination.Transactions.Migration;
 using Compat.Wire;
 using Compat.Wire.Messages;
 using Compat.Wire.Records;
@@ -17,8 +18,8 @@ internal sealed class TransactionRecord(string transactionalId, TransactionState
 
     public TransactionState? State => state;
 
-    /// <summary>Whether a coordinator can do without this record after a power failure, although the producer has gone on. It is not logged.</summary>
-    public bool IsRecoverable { get; init; }
+    /// <summary>Null unless an earlier release has logged the record, and its partitions may be ahead of it.</summary>
+    public InterruptedCommit? Interrupted { get; private init; }
 
     public override bool IsTombstone => state is null;
 
@@ -39,7 +40,9 @@ internal sealed class TransactionRecord(string transactionalId, TransactionState
         }
 
         string transactionalId = TransactionLogKey.Read(ref reader, 0).TransactionalId;
-        return new TransactionRecord(transactionalId, ReadValue<TransactionLogValue>(value) is { } logged ? StateOf(logged) : null);
+        return ReadValue<TransactionLogValue>(value) is { } logged
+            ? new TransactionRecord(transactionalId, StateOf(logged)) { Interrupted = InterruptedCommit.Of(logged) }
+            : new TransactionRecord(transactionalId, null);
     }
 
     public override void WriteKey(ref WireWriter writer)
@@ -65,7 +68,6 @@ internal sealed class TransactionRecord(string transactionalId, TransactionState
             TransactionLastUpdateTimestampMs = state.LastUpdateMs,
             TransactionStartTimestampMs = state.StartMs,
             ClientTransactionVersion = state.ClientVersion,
-            LogEndOffsets = hasTags && state.LogEnds is { } ends ? [.. state.Partitions.Select(partition => ends[partition])] : [],
             PreviousProducerEpoch = hasTags && state.PreviousEpoch != impliedEpoch ? state.PreviousEpoch : RecordBatch.NoProducerEpoch,
             IsCommitForbidden = hasTags && state.IsCommitForbidden,
         }.Write(ref writer, valueVersion);
@@ -83,14 +85,8 @@ internal sealed class TransactionRecord(string transactionalId, TransactionState
             .Select(topic => new TransactionLogValue.PartitionsSchema { Topic = topic.Key, PartitionIds = [.. topic] }),
     ];
 
-    private static IEnumerable<TopicPartition> PartitionsOf(TransactionLogValue value) =>
+    public static IEnumerable<TopicPartition> PartitionsOf(TransactionLogValue value) =>
         (value.TransactionPartitions ?? []).SelectMany(topic => topic.PartitionIds.Select(partition => new TopicPartition(topic.Topic, partition)));
-
-    private static Dictionary<TopicPartition, long>? LogEndsOf(TransactionLogValue value)
-    {
-        List<long> ends = value.OnlyLogEndOffset >= 0 ? [value.OnlyLogEndOffset] : value.LogEndOffsets;
-        return ends.Count > 0 && ends.Count == PartitionsOf(value).Distinct().Count() ? PartitionsOf(value).Distinct().Zip(ends).ToDictionary() : null;
-    }
 
     public static TransactionState StateOf(TransactionLogValue value) => new()
     {
@@ -104,7 +100,6 @@ internal sealed class TransactionRecord(string transactionalId, TransactionState
         StartMs = value.TransactionStartTimestampMs,
         LastUpdateMs = value.TransactionLastUpdateTimestampMs,
         ClientVersion = value.ClientTransactionVersion,
-        LogEnds = LogEndsOf(value),
         PreviousEpoch = value.PreviousProducerEpoch != RecordBatch.NoProducerEpoch
             ? value.PreviousProducerEpoch
             : ImpliedPreviousEpoch(value.ClientTransactionVersion, value.ProducerEpoch, (TransactionStatus)value.TransactionStatus),

@@ -25,12 +25,10 @@ internal sealed partial class TransactionShard
         ErrorCode error = ErrorCode.None;
         foreach (TransactionEntry entry in _transactions.Values)
         {
-            CompleteIfDelayed(entry, turn);
             if (entry.State is { Status: TransactionStatus.Ongoing } open)
             {
                 // The timeout starts again, so that its markers do not reach partitions that are still being filled.
-                Change(entry.TransactionalId, open with { Partitions = open.Partitions.Add(LostPartition), StartMs = turn.NowMs, LogEnds = null }, turn);
-                entry.AwaitsPartitions = false;
+                Change(entry.TransactionalId, open with { Partitions = open.Partitions.Add(LostPartition), StartMs = turn.NowMs }, turn);
                 SetTimeout(entry, open.TimeoutMs, turn);
             }
 
@@ -43,14 +41,10 @@ internal sealed partial class TransactionShard
     /// <summary>Gives a producer the state that it had before a restore. The error is CONCURRENT_TRANSACTIONS while markers are being written.</summary>
     public AddPartitionsResult ResumeProducer(string transactionalId, TransactionState former, Turn turn)
     {
-        if (_transactions.TryGetValue(transactionalId, out TransactionEntry? entry))
+        if (_transactions.TryGetValue(transactionalId, out TransactionEntry? entry) && !entry.State.IsOver)
         {
-            CompleteIfDelayed(entry, turn);
-            if (!entry.State.IsOver)
-            {
-                // An open transaction is part of the restored data, so it stays.
-                return new AddPartitionsResult(entry.State.IsEnding ? ErrorCode.ConcurrentTransactions : ErrorCode.None);
-            }
+            // An open transaction is part of the restored data, so it stays.
+            return new AddPartitionsResult(entry.State.IsEnding ? ErrorCode.ConcurrentTransactions : ErrorCode.None);
         }
 
         TransactionState state = former.IsEnding ? former.Complete(turn.NowMs) : former with { LastUpdateMs = turn.NowMs };
@@ -60,12 +54,7 @@ internal sealed partial class TransactionShard
             return new AddPartitionsResult(ErrorCode.None);
         }
 
-        TransactionState lost = state with
-        {
-            Partitions = TransactionState.NoPartitions.Add(LostPartition),
-            StartMs = turn.NowMs,
-            LogEnds = null,
-        };
+        TransactionState lost = state with { Partitions = TransactionState.NoPartitions.Add(LostPartition), StartMs = turn.NowMs };
         Change(transactionalId, lost, turn);
         SetTimeout(_transactions[transactionalId], lost.TimeoutMs, turn);
         return new AddPartitionsResult(ErrorCode.None);
@@ -74,16 +63,9 @@ internal sealed partial class TransactionShard
     /// <summary>Aborts a transaction that has been open for too long.</summary>
     public void TimeOut(TransactionEntry entry, Turn turn)
     {
-        if (entry.AwaitsPartitions)
-        {
-            Resume(entry, turn);
-            return;
-        }
-
         TransactionState open = entry.State;
         if (open.Status != TransactionStatus.Ongoing)
         {
-            CompleteIfDelayed(entry, turn);
             return;
         }
 
@@ -118,8 +100,7 @@ internal sealed partial class TransactionShard
 
         if (step.Error == ErrorCode.None && !step.IsDone)
         {
-            Dictionary<TopicPartition, long>? logEnds = call.Request.Committed ? FindEndsOfCommit(entry, turn) : null;
-            ErrorCode error = Prepare(entry, call.Request.Committed, call.ClientVersion, isFenced: false, turn, logEnds);
+            ErrorCode error = Prepare(entry, call.Request.Committed, call.ClientVersion, isFenced: false, turn);
             if (error != ErrorCode.None)
             {
                 return call.Request.Refuse(error);
@@ -145,7 +126,7 @@ internal sealed partial class TransactionShard
         return Prepare(entry, isCommitted: false, version, isFenced: true, turn);
     }
 
-    private ErrorCode Prepare(TransactionEntry entry, bool isCommitted, short clientVersion, bool isFenced, Turn turn, Dictionary<TopicPartition, long>? logEnds = null)
+    private ErrorCode Prepare(TransactionEntry entry, bool isCommitted, short clientVersion, bool isFenced, Turn turn)
     {
         long nextProducerId = RecordBatch.NoProducerId;
         if (clientVersion >= TransactionState.EpochBumpVersion && entry.State.IsEpochExhausted && !producerIds.TryGenerate(out nextProducerId))
@@ -153,10 +134,10 @@ internal sealed partial class TransactionShard
             return ErrorCode.CoordinatorLoadInProgress;
         }
 
-        TransactionState ending = entry.State.Prepare(isCommitted, clientVersion, isFenced, nextProducerId, turn.NowMs) with { LogEnds = logEnds };
         turn.Cancel(entry);
-        Change(entry.TransactionalId, ending, turn);
-        WriteMarkers(entry, ending.Partitions, turn, overlapsDecision: logEnds is not null);
+        entry.MayLackPartition = false;
+        Change(entry.TransactionalId, entry.State.Prepare(isCommitted, clientVersion, isFenced, nextProducerId, turn.NowMs), turn);
+        WriteMarkers(entry, turn);
         return ErrorCode.None;
     }
 

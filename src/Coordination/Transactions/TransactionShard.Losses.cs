@@ -48,6 +48,6 @@ internal sealed partial class TransactionShard
         // These markers fence every epoch in their partitions. Protocol version 0 needs no next producer id, which may not be available yet.
         TransactionState last = state with { ProducerEpoch = TransactionState.LastEpoch };
         Change(entry.TransactionalId, last.Prepare(isCommitted: false, clientVersion: 0, isFenced: true, RecordBatch.NoProducerId, turn.NowMs), turn);
-        WriteMarkers(entry, state.Partitions, turn);
+        WriteMarkers(entry, turn);
     }
 }

@@ -37,8 +37,7 @@ internal sealed partial class TransactionShard
             return new AddPartitionsResult(error);
         }
 
-        TransactionState open = state.Add(request.Partitions, request.ClientVersion, turn.NowMs);
-        if (!TryChange(entry.TransactionalId, open with { LogEnds = FindStarts(state, open, turn) }, turn))
+        if (!TryChange(entry.TransactionalId, state.Add(request.Partitions, request.ClientVersion, turn.NowMs), turn))
         {
             return new AddPartitionsResult(ErrorCode.RecordListTooLarge);
         }
@@ -49,7 +48,7 @@ internal sealed partial class TransactionShard
             SetTimeout(entry, state.TimeoutMs, turn);
         }
 
-        return new AddPartitionsResult(ErrorCode.None) { IsEarly = MayAnswerEarly(entry, turn) };
+        return new AddPartitionsResult(ErrorCode.None);
     }
 
     private AddPartitionsResult Verify(PartitionsInTransaction request, Turn turn)
@@ -65,8 +64,13 @@ internal sealed partial class TransactionShard
             _transactions[request.TransactionalId].Verified.Add(partition, metadata.Image.Topics.Partition(partition)?.LeaderEpoch);
         }
 
-        bool isConfirmed = answer is { Error: ErrorCode.None, Missing.Count: 0 };
-        return isConfirmed && MayAnswerEarly(_transactions[request.TransactionalId], turn) ? answer with { IsEarly = true } : answer;
+        // Some clients commit without a look at the results of their writes.
+        if (answer.Missing.Count > 0 && _transactions[request.TransactionalId] is { MayLackPartition: true } migrated)
+        {
+            ForbidCommit(migrated, turn);
+        }
+
+        return answer;
     }
 
     private AddPartitionsResult Verify(PartitionsInTransaction request)

@@ -2,7 +2,6 @@ using Compat.Coordination.Logs;
 using Compat.Coordination.Runtime;
 using Compat.Replication.Metadata;
 using Compat.Wire;
-using Microsoft.Extensions.Logging;
 using Question = Compat.Wire.Messages.ListTransactionsRequest.OpenTransaction;
 
 namespace Compat.Coordination.Transactions;
@@ -82,7 +81,7 @@ internal sealed partial class TransactionShard
     private TransactionVerdict Judge(TransactionEntry entry, Question question, Turn turn)
     {
         TransactionState state = entry.State;
-        if (state.IsEnding || entry.AwaitsPartitions)
+        if (state.IsEnding)
         {
             return TransactionVerdict.Undecided;
         }
@@ -121,9 +120,8 @@ internal sealed partial class TransactionShard
         if (!state.IsCommitForbidden)
         {
             Change(entry.TransactionalId, state with { IsCommitForbidden = true }, turn);
-            LogLevel level = OverlappedFlushes.LevelOfRepair(Overlap, new TopicPartition(TopicName.TransactionState, turn.Leadership.Partition));
             turn.AfterCommit(new RepairMessage(() =>
-                TransactionCoordinatorLog.ForbadeCommit(logger, level, entry.TransactionalId, state.ProducerId, state.ProducerEpoch)));
+                TransactionCoordinatorLog.ForbadeCommit(logger, entry.TransactionalId, state.ProducerId, state.ProducerEpoch)));
         }
     }
 

@@ -47,11 +47,7 @@ internal sealed partial class TransactionShard(
         entry ??= _transactions[change.TransactionalId] = new TransactionEntry(this, change.TransactionalId, state);
         ForgetLossIfReplaced(entry, state);
         entry.State = state;
-        entry.EndOffset = position.Offset + 1;
-        if (!change.IsRecoverable)
-        {
-            entry.RequiredOffset = entry.EndOffset;
-        }
+        entry.Interrupted = change.Interrupted;
     }
 
     /// <inheritdoc/>
@@ -61,6 +57,7 @@ internal sealed partial class TransactionShard(
         _isLoaded = true;
         foreach (TransactionEntry entry in _transactions.Values)
         {
+            Migrate(entry, turn);
             entry.Search = SearchStatus.Due;
             entry.LoadedPartitions = entry.State.Partitions;
             Resume(entry, turn);
@@ -73,7 +70,7 @@ internal sealed partial class TransactionShard(
     public IEnumerable<Reply> Waiting() => _transactions.Values.SelectMany(entry => entry.Waiting);
 
     /// <summary>Completes a transaction after all its markers are written.</summary>
-    public void Complete(TransactionEntry entry, TransactionState ended, Turn turn, bool isRecoverable = false)
+    public void Complete(TransactionEntry entry, TransactionState ended, Turn turn)
     {
         if (ReferenceEquals(entry.State, ended))
         {
@@ -84,7 +81,7 @@ internal sealed partial class TransactionShard(
             }
             else
             {
-                turn.Append(RecordOf(entry.TransactionalId, ended.Complete(turn.NowMs), isRecoverable));
+                Change(entry.TransactionalId, ended.Complete(turn.NowMs), turn);
             }
 
             entry.Resume(turn);
@@ -93,20 +90,11 @@ internal sealed partial class TransactionShard(
 
     private void Resume(TransactionEntry entry, Turn turn)
     {
-        if (RecoverFromPartitions(entry, turn))
-        {
-            return;
-        }
-
         if (entry.State.IsEnding)
         {
-            HashSet<TopicPartition> unmarked = FindUnmarked(entry.State);
-            entry.LoadedPartitions = unmarked;
-            WriteMarkers(entry, unmarked, turn);
-            return;
+            WriteMarkers(entry, turn);
         }
-
-        if (entry.PrecedesLoss)
+        else if (entry.PrecedesLoss)
         {
             FenceAfterLoss(entry, entry.State, turn);
         }
@@ -126,20 +114,19 @@ internal sealed partial class TransactionShard(
         }
     }
 
-    private void WriteMarkers(TransactionEntry entry, IReadOnlyCollection<TopicPartition> partitions, Turn turn, bool overlapsDecision = false)
+    private void WriteMarkers(TransactionEntry entry, Turn turn)
     {
-        entry.Markers = new MarkersToWrite(this, entry, partitions, turn.Leadership, markers, metadata) { StartsBeforeCommit = overlapsDecision };
+        entry.Markers = new MarkersToWrite(this, entry, turn.Leadership, markers, metadata);
         turn.AfterCommit(entry.Markers);
     }
 
     /// <summary>Logs the end or the completion of a transaction. <see cref="TryChange"/> has reserved space for that record.</summary>
     private void Change(string transactionalId, TransactionState state, Turn turn) => turn.Append(RecordOf(transactionalId, state));
 
-    private bool TryChange(string transactionalId, TransactionState state, Turn turn) =>
-        turn.TryAppend(RecordOf(transactionalId, state, isRecoverable: state.LogEnds is not null), MaxEndBytes);
+    private bool TryChange(string transactionalId, TransactionState state, Turn turn) => turn.TryAppend(RecordOf(transactionalId, state), MaxEndBytes);
 
-    private TransactionRecord RecordOf(string transactionalId, TransactionState state, bool isRecoverable = false) =>
-        new(transactionalId, state, TransactionRecord.ValueVersion(state, TransactionVersion)) { IsRecoverable = isRecoverable };
+    private TransactionRecord RecordOf(string transactionalId, TransactionState state) =>
+        new(transactionalId, state, TransactionRecord.ValueVersion(state, TransactionVersion));
 
     /// <summary>
     /// Appends the current state again, so that a response derived from it waits for a commit. Otherwise a coordinator that was replaced without knowing it could report
@@ -162,13 +149,6 @@ internal sealed partial class TransactionShard(
             return;
         }
 
-        if (entry.AwaitsPartitions)
-        {
-            turn.Refuse(reply, ErrorCode.CoordinatorLoadInProgress);
-            return;
-        }
-
-        CompleteIfDelayed(entry, turn);
         var request = new WaitingRequest<TResponse>(entry, reply, decide);
         if (!request.TryDecide(turn))
         {

@@ -54,12 +54,6 @@ internal sealed record TransactionState
     public short ClientVersion { get; init; }
 
     /// <summary>
-    /// The log end of each partition, if the transaction has <see cref="OverlappedFlushes"/>. While it is open, that is the end when the
-    /// partition was added, so all earlier markers are below it. Then it is the end at the decision, so the next transaction is above it.
-    /// </summary>
-    public IReadOnlyDictionary<TopicPartition, long>? LogEnds { get; init; }
-
-    /// <summary>
     /// Whether a part of a transaction of this epoch is lost. It lasts until the next epoch, because the coordinator cannot tell which of
     /// the epoch's transactions the producer is in.
     /// </summary>
@@ -129,7 +123,6 @@ internal sealed record TransactionState
             ProducerEpoch = isBumped && ProducerEpoch < short.MaxValue ? (short)(ProducerEpoch + 1) : ProducerEpoch,
             PreviousEpoch = clientVersion >= EpochBumpVersion ? ProducerEpoch : isFenced ? RecordBatch.NoProducerEpoch : PreviousEpoch,
             Status = isCommitted ? TransactionStatus.PrepareCommit : TransactionStatus.PrepareAbort,
-            LogEnds = null,
             IsCommitForbidden = IsCommitForbidden && !isBumped,
 
             // A client of version 2 may abort without knowing whether anything was written.
@@ -155,7 +148,6 @@ internal sealed record TransactionState
             ProducerEpoch = isReplaced ? (short)0 : ProducerEpoch,
             Status = Status == TransactionStatus.PrepareCommit ? TransactionStatus.CompleteCommit : TransactionStatus.CompleteAbort,
             Partitions = NoPartitions,
-            LogEnds = null,
             LastUpdateMs = nowMs,
         };
     }

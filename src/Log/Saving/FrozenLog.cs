@@ -56,11 +56,15 @@ public sealed class FrozenLog : IDisposable
     internal long KnownEndOffset { get; init; }
 
     /// <summary>Whether bytes that are no batch may follow the last one, as after a kill.</summary>
-    public bool MayBeTorn { get; internal init; }
+    internal bool MayBeTorn { get; init; }
 
     /// <summary>The intact batches from the start offset on. A batch is valid until the next one is read.</summary>
     /// <exception cref="IOException">The device fails, or the log was truncated.</exception>
-    public IEnumerable<RecordBatch> Batches()
+    public IEnumerable<RecordBatch> Batches() => BatchesFrom(StartOffset);
+
+    /// <summary>The intact batches from an offset on. Below the start offset, those are deleted ones whose segment still exists.</summary>
+    /// <inheritdoc cref="Batches" path="/exception"/>
+    public IEnumerable<RecordBatch> BatchesFrom(long offset)
     {
         long next = 0;
         bool hasSkipped = false;
@@ -79,7 +83,7 @@ public sealed class FrozenLog : IDisposable
 
                 IsDamaged |= hasSkipped;
                 next = batch.NextOffset;
-                if (next > StartOffset)
+                if (next > offset)
                 {
                     _segment = segment;
                     _position = reader.Position;

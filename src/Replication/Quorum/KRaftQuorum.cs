@@ -6,6 +6,7 @@ using Compat.Platform.Files;
 using Compat.Replication.Metadata;
 using Compat.Replication.Quorum.Core;
 using Compat.Wire;
+using Compat.Wire.Records;
 using Microsoft.Extensions.Logging;
 
 namespace Compat.Replication.Quorum;
@@ -149,6 +150,9 @@ public sealed partial class KRaftQuorum : IMetadataQuorum
 
     private Moment Now => new(
         (long)(_context.Time.GetElapsedTime(0) - _persisting).TotalMilliseconds, _context.Time.GetUtcNow().ToUnixTimeMilliseconds());
+
+    /// <summary>The batches that the log has now, including uncommitted ones.</summary>
+    internal IEnumerable<RecordBatch> ReplayLog() => _log.Replay();
 
     /// <inheritdoc/>
     public void Start(IMetadataQuorumListener listener)

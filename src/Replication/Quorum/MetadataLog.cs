@@ -87,6 +87,9 @@ internal sealed partial class MetadataLog(MetadataQuorumOptions options, LogCont
         flushed.Advance(Math.Min(log.HighWatermark, log.RecoveryPoint));
     }
 
+    /// <inheritdoc cref="PartitionLog.ReplayBatches" path="/exception"/>
+    public IEnumerable<RecordBatch> Replay() => log.ReplayBatches(StartOffset);
+
     public void AdvanceHighWatermark(long offset) => log.AdvanceHighWatermark(offset);
 
     /// <summary>The first start of an epoch at or after an offset; <see cref="long.MaxValue"/> if there is none.</summary>

@@ -1,5 +1,5 @@
 using Compat.Coordination.Shares;
-using Compat.Coordination.Transactions;
+using Compat.Coordination.Transactions.Migration;
 using Compat.Log.Saving;
 using Compat.Operations.States;
 using Compat.Replication.Metadata;
@@ -15,6 +15,7 @@ namespace Compat.Seeding.Saving;
 /// </summary>
 internal sealed class CoordinatorState(SavedState state, MetadataImage image)
 {
+    private const sbyte PrepareCommit = 2;
     private const short LastOffsetKind = 1;
     private const short ShareSnapshotKind = 0;
     private const short ShareUpdateKind = 1;
@@ -25,7 +26,8 @@ internal sealed class CoordinatorState(SavedState state, MetadataImage image)
     /// <summary>Finds the transactions whose commit is decided, although some partitions may lack the marker.</summary>
     /// <param name="log">A partition of the transaction coordinator.</param>
     /// <param name="findLog">Finds the log of any partition.</param>
-    public void ReadTransactions(FrozenLog log, Func<TopicPartition, FrozenLog?> findLog)
+    /// <param name="metadata">The batches of the metadata log.</param>
+    public void ReadTransactions(FrozenLog log, Func<TopicPartition, FrozenLog?> findLog, IEnumerable<RecordBatch> metadata)
     {
         Dictionary<string, TransactionLogValue> unfinished = [];
         foreach (RecordBatch batch in log.Batches())
@@ -45,13 +47,14 @@ internal sealed class CoordinatorState(SavedState state, MetadataImage image)
             }
         }
 
-        foreach (TransactionLogValue value in unfinished.Values.Where(value => TransactionTraces.IsCommitting(value, BatchesAhead)))
+        foreach (TransactionLogValue value in unfinished.Values.Where(IsCommitting))
         {
             state.CommittedProducers.Add(value.ProducerId);
         }
 
-        // Only a power failure leaves a partition ahead of its coordinator.
-        IEnumerable<RecordBatch> BatchesAhead(TopicPartition partition) => findLog(partition) is { MayBeTorn: true } torn ? torn.Batches() : [];
+        bool IsCommitting(TransactionLogValue value) => InterruptedCommit.Of(value) is { } interrupted
+            ? interrupted.IsCommitting(partition => findLog(partition)?.BatchesFrom(0) ?? [], metadata)
+            : value.TransactionStatus == PrepareCommit;
     }
 
     /// <summary>Finds the committed offsets. <see cref="ReadTransactions"/> comes first.</summary>

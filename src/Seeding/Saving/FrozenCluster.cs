@@ -80,7 +80,8 @@ public sealed class FrozenCluster : IDisposable
         }
 
         var coordinators = new CoordinatorState(state, _image);
-        LogsOf(TopicName.TransactionState).ForEach(log => coordinators.ReadTransactions(log, FindLog));
+        FrozenLog? metadata = _logs.Find(log => log.Partition.Topic == TopicName.ClusterMetadata);
+        LogsOf(TopicName.TransactionState).ForEach(log => coordinators.ReadTransactions(log, FindLog, metadata?.Batches() ?? []));
         LogsOf(TopicName.ConsumerOffsets).ForEach(coordinators.ReadOffsets);
         LogsOf(TopicName.ShareGroupState).ForEach(coordinators.ReadShares);
         coordinators.AddGroups();

@@ -40,84 +40,44 @@ public class DurabilityTests
     }
 
     [Fact]
-    public async Task A_transaction_of_one_record_waits_for_three_flushes_in_turn()
+    public async Task An_added_partition_is_confirmed_after_its_flush()
     {
-        using var together = new Barrier(2);
         await using MemoryBroker broker = await MemoryBroker.StartAsync(Durable);
         using TestClient client = await broker.ConnectAsync();
-        TransactionClient producer = await BeginAsync(broker, client);
-        ConcurrentQueue<string> ofCommit = WatchFlushes(broker, together);
+        var producer = new TransactionClient(client);
+        Assert.Equal(ErrorCode.None, await producer.InitAsync());
+        using TestClient other = await broker.ConnectAsync();
+        using var release = new ManualResetEventSlim();
+        Task held = HoldFlush(broker, TopicName.TransactionState, release);
 
-        Assert.Equal(ErrorCode.None, await producer.EndAsync(4, commits: true));
-        Assert.Equal((2, 1), (ofCommit.Count, together.CurrentPhaseNumber));
+        Task<ErrorCode[]> added = producer.AddAsync(3, (Orders, 0));
+        await held;
+        await ProduceAsync(other, Orders, 1);
 
-        ConcurrentQueue<string> ofNext = WatchFlushes(broker);
-        await Eventually.True(() => LogOf(broker, Orders).LastStableOffset == 2);
-        Assert.Equal([ErrorCode.None], await producer.AddAsync(3, (Orders, 0)));
-        Assert.Equal(ErrorCode.None, await producer.ProduceAsync(11, 0, "b"));
-        Assert.Equal(2, ofNext.Count);
-    }
-
-    [Theory]
-    [InlineData(4, true, 0)]
-    [InlineData(5, true, 0)]
-    [InlineData(4, false, 0)]
-    [InlineData(4, true, -5)]
-    public async Task A_commit_whose_marker_outlived_its_decision_is_recovered(short version, bool restartsDurable, int clockStepSeconds)
-    {
-        MemoryBroker broker = await MemoryBroker.StartAsync(Durable);
-        using TestClient client = await broker.ConnectAsync();
-        TransactionClient producer = await BeginAsync(broker, client);
-        (long id, short epoch) = (producer.ProducerId, producer.Epoch);
-        PartitionLog states = LogOf(broker, TopicName.TransactionState);
-        long undecided = states.LogEndOffset;
-        broker.Clock.Ahead = TimeSpan.FromSeconds(clockStepSeconds);
-        Assert.Equal(ErrorCode.None, await producer.EndAsync(version, commits: true));
-        await Eventually.True(() => LogOf(broker, Orders).LastStableOffset == 2);
-        states.TruncateTo(undecided);
-        await broker.DisposeAsync();
-
-        await using MemoryBroker again = await broker.RestartAsync(restartsDurable ? Durable : Default);
-        using TestClient next = await again.ConnectAsync();
-
-        await Eventually.True(async () => await StateAsync(next) == "CompleteCommit");
-        Assert.Equal(ErrorCode.None, await new TransactionClient(next) { ProducerId = id, Epoch = epoch }.EndAsync(version, commits: true));
-    }
-
-    [Theory]
-    [InlineData(0)]
-    [InlineData(-5)]
-    public async Task The_marker_of_the_previous_transaction_does_not_commit_the_open_one(int clockStepSeconds)
-    {
-        MemoryBroker broker = await MemoryBroker.StartAsync(Durable);
-        using TestClient client = await broker.ConnectAsync();
-        TransactionClient producer = await BeginAsync(broker, client);
-        Assert.Equal(ErrorCode.None, await producer.EndAsync(4, commits: true));
-        await Eventually.True(() => LogOf(broker, Orders).LastStableOffset == 2);
-        broker.Clock.Ahead = TimeSpan.FromSeconds(clockStepSeconds);
-        Assert.Equal([ErrorCode.None], await producer.AddAsync(3, (Orders, 0)));
-        await broker.DisposeAsync();
-
-        await using MemoryBroker again = await broker.RestartAsync(Durable);
-        using TestClient next = await again.ConnectAsync();
-
-        await Eventually.True(async () => await StateAsync(next) == "Ongoing");
+        Assert.False(added.IsCompleted);
+        release.Set();
+        Assert.Equal([ErrorCode.None], await added);
     }
 
     [Fact]
-    public async Task An_overlapped_commit_completes_without_another_request()
+    public async Task No_marker_precedes_the_flush_of_the_decision()
     {
         await using MemoryBroker broker = await MemoryBroker.StartAsync(Durable);
         using TestClient client = await broker.ConnectAsync();
+        await broker.CreateTopicAsync(Other, 1);
         TransactionClient producer = await BeginAsync(broker, client);
+        using TestClient other = await broker.ConnectAsync();
+        using var release = new ManualResetEventSlim();
+        Task held = HoldFlush(broker, TopicName.TransactionState, release);
 
-        Assert.Equal(ErrorCode.None, await producer.EndAsync(4, commits: true));
+        Task<ErrorCode> ended = producer.EndAsync(4, commits: true);
+        await held;
+        await ProduceAsync(other, Other, 1);
 
-        await Eventually.True(async () =>
-        {
-            broker.Time.Advance(TimeSpan.FromMilliseconds(50));
-            return await StateAsync(client) == "CompleteCommit";
-        });
+        Assert.Equal((1, false), (LogOf(broker, Orders).LogEndOffset, ended.IsCompleted));
+        release.Set();
+        Assert.Equal(ErrorCode.None, await ended);
+        await Eventually.True(async () => await StateAsync(client) == "CompleteCommit");
     }
 
     [Theory]
@@ -220,6 +180,20 @@ public class DurabilityTests
             }
         };
         return flushed;
+    }
+
+    // Completes when a flush of the topic has begun. The tests then wait for another topic's flush, in which a step that runs ahead would show.
+    private static Task HoldFlush(MemoryBroker broker, string topic, ManualResetEventSlim release)
+    {
+        var held = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        broker.Faults.Before = (operation, path) =>
+        {
+            if (operation == StorageOperation.Flush && path.Contains(topic, StringComparison.Ordinal) && held.TrySetResult())
+            {
+                release.Wait(Eventually.Patience);
+            }
+        };
+        return held.Task;
     }
 
     private static async Task<TransactionClient> BeginAsync(MemoryBroker broker, TestClient client)

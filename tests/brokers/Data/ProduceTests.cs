@@ -233,26 +233,6 @@ public class ProduceTests
     }
 
     [Theory]
-    [InlineData(ErrorCode.None, ErrorCode.None)]
-    [InlineData(ErrorCode.NotCoordinator, ErrorCode.NotEnoughReplicasAfterAppend)]
-    public async Task A_transactional_batch_is_acknowledged_only_with_its_coordinators_record(ErrorCode flushed, ErrorCode expected)
-    {
-        await using var fixture = new DataFixture();
-        using TestClient client = await fixture.ConnectAsync();
-        var added = new TaskCompletionSource<ErrorCode>();
-        fixture.Participation.Added = added.Task;
-        using var builder = new RecordBatchBuilder { IsTransactional = true, ProducerId = 1, ProducerEpoch = 0, BaseSequence = 0 };
-        ProduceRequest request = Request(9, -1, 0, DataFixture.BatchOf(builder, "a"));
-        request.TransactionalId = "t";
-
-        Task<ProduceResponse> response = client.AskAsync<ProduceRequest, ProduceResponse>(request, 9);
-        await Eventually.True(() => fixture.Partition(0).HighWatermark == 1);
-        added.SetResult(flushed);
-
-        Assert.Equal(expected, Partition(await response).ErrorCode);
-    }
-
-    [Theory]
     [InlineData("librdkafka", ErrorCode.UnknownProducerId)]
     [InlineData("sarama", ErrorCode.InvalidTxnState)]
     public async Task A_partition_that_the_transaction_lacks_gives_an_old_version_an_error_that_it_knows(string software, ErrorCode expected)

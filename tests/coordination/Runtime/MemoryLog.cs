@@ -182,16 +182,6 @@ internal sealed class MemoryLog : ICoordinatorLog
         _changed?.Invoke();
     }
 
-    /// <summary>Removes the uncommitted batches, as a power failure can.</summary>
-    public void LoseUncommitted()
-    {
-        lock (_lock)
-        {
-            _batches.RemoveAll(batch => new RecordBatch(batch).BaseOffset >= _highWatermark);
-            _end = _highWatermark;
-        }
-    }
-
     /// <summary>Changes a byte of a batch's records.</summary>
     public void Corrupt(int batch) => _batches[batch][^1] ^= 0x55;
 

@@ -51,6 +51,6 @@ public class MarkersToWriteTests
 
         // Only the completion uses the shard.
         var entry = new TransactionEntry(shard: null!, "t", state);
-        return new MarkersToWrite(shard: null!, entry, state.Partitions, Election, _markers, _metadata.Loader).RunAsync(CancellationToken.None);
+        return new MarkersToWrite(shard: null!, entry, Election, _markers, _metadata.Loader).RunAsync(CancellationToken.None);
     }
 }

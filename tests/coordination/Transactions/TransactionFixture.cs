@@ -2,6 +2,7 @@ using Compat.Coordination.Logs;
 using Compat.Coordination.Runtime;
 using Compat.Coordination.Tests.Runtime;
 using Compat.Coordination.Transactions;
+using Compat.Coordination.Transactions.Migration;
 using Compat.Log.Configuration;
 using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
@@ -49,9 +50,6 @@ internal sealed class TransactionFixture : IDisposable
 
     /// <summary>Whether the controller gives producer ids.</summary>
     public bool HasProducerIds { get; set; } = true;
-
-    /// <summary>A partition whose replica this broker has not opened.</summary>
-    public TopicPartition? Unavailable { get; set; }
 
     public TransactionCoordinator Coordinator { get; private set; }
 
@@ -142,7 +140,7 @@ internal sealed class TransactionFixture : IDisposable
         new Random(1),
         Logger)
     {
-        Overlap = Replicas is null ? null : new OverlappedFlushes(nodeId: 1, partition => partition == Unavailable ? null : Replicas.Find(partition), Metadata.Loader),
+        Migration = Replicas is null ? null : new CommitMigration(Replicas.Cluster, () => []),
         Search = Replicas is null ? null : new ProducerSearch(Replicas.Cluster),
     };
 }

@@ -20,7 +20,6 @@ internal sealed class CoordinatorMishapRun(Plan plan) : MishapRun(plan, "offsets
 
     private static readonly Choice Kind = new("coordinator-mishap", 100, Enum.GetNames<Mishap>());
     private static readonly TopicPartition Offsets = new(TopicName.ConsumerOffsets, 0);
-    private static readonly TopicPartition Flushed = new(Application.Replicated, 0);
     private static readonly byte[] Subscription = ScriptedGroup.Subscription(Events.Topic);
     private static readonly byte[] BothPartitions = ScriptedGroup.AssignmentOf(Events.Topic, 0, 1);
 
@@ -34,7 +33,6 @@ internal sealed class CoordinatorMishapRun(Plan plan) : MishapRun(plan, "offsets
         ForeignRecord,
         ShareStartBeyondEnd,
         LostShareState,
-        LostDecision,
         LostEpochs,
     }
 
@@ -54,7 +52,6 @@ internal sealed class CoordinatorMishapRun(Plan plan) : MishapRun(plan, "offsets
             Mishap.ForeignRecord => WriteForeignRecordAsync(),
             Mishap.ShareStartBeyondEnd => StartBeyondEndAsync(),
             Mishap.LostShareState => LoseShareStateAsync(),
-            Mishap.LostDecision => LoseDecisionAsync(),
             _ => LoseEpochsAsync(),
         });
         await CheckOffsetAsync(ScriptedGroup.Name, Events, CommittedOffset);
@@ -182,27 +179,6 @@ internal sealed class CoordinatorMishapRun(Plan plan) : MishapRun(plan, "offsets
         Require(read.SequenceEqual(Enumerable.Sequence(0L, Written.Count - 1, 1)), $"the share group got offsets [{string.Join(", ", read)}]");
         await WriteAsync(Events, 1);
         await ExpectSharedAsync(shared, Written.Count - 1);
-    }
-
-    // A commit in one phase flushes its marker and its decision together, and a power failure may keep only the marker.
-    private async Task LoseDecisionAsync()
-    {
-        Written.Clear();
-        TransactionalProducer producer = await InitAsync(isNewProtocol: Random.Next(2) == 0);
-        Written.Add(await WriteInTransactionAsync(producer, Flushed));
-        await PassAsync(SettleMs);
-
-        // A power failure takes nothing below a recovery point. Such a loss would be damage, and would fence the producer.
-        Action loseDecision = Files.Save(TopicName.TransactionState) + Files.Save("recovery-point-offset-checkpoint");
-        await EndAsync(producer, isCommit: true);
-        await PassAsync(SettleMs);
-        Broker.Kill();
-        loseDecision();
-        await StartAsync();
-        await UntilLoggedAsync("Recovered the commit");
-        Written.Add(await WriteInTransactionAsync(producer, Flushed));
-        await EndAsync(producer, isCommit: true);
-        await CheckRecordsAsync(Flushed);
     }
 
     // The partition would reject an epoch that is given out again, or drop its records as duplicates.

@@ -93,7 +93,7 @@ internal sealed class Workload(SimulationContext context)
                 continue;
             }
 
-            if (!producer.MayBeFenced && !producer.MayHaveLostPartition(error))
+            if (!producer.MayBeFenced)
             {
                 SurvivorError = error;
             }

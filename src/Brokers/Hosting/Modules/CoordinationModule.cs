@@ -8,6 +8,7 @@ using Compat.Coordination.Logs;
 using Compat.Coordination.Runtime;
 using Compat.Coordination.Shares;
 using Compat.Coordination.Transactions;
+using Compat.Coordination.Transactions.Migration;
 using Compat.Replication.Brokers;
 using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
@@ -88,7 +89,7 @@ internal sealed class CoordinationModule
             options.CreateRandom(),
             node.Logger<TransactionCoordinator>())
         {
-            Overlap = new OverlappedFlushes(node.NodeId, partition => replicas.TryGet(partition, out Partition? replica) ? replica : null, metadata.Loader),
+            Migration = new CommitMigration(logs, metadata.Quorum.ReplayLog),
             Search = options.Repairs.HasFlag(Repairs.ProducerEpochs) ? new ProducerSearch(logs) : null,
         };
         var participation = new TransactionParticipation(node.NodeId, Transactions, _participation, config.Brokers.RequestTimeout);
