@@ -20,6 +20,9 @@ internal sealed class TransactionGate(
 {
     private const short EpochBumpVersion = 2;
 
+    // Half the time for which a coordinator holds another broker's request. Apache Kafka answers at once.
+    private const int MinHeldMs = 5;
+
     /// <summary>Statistics of the requests to coordinators.</summary>
     public VerificationCounts Counts { get; } = new();
 
@@ -117,13 +120,18 @@ internal sealed class TransactionGate(
         long start = time.GetTimestamp();
         while (true)
         {
+            long asked = time.GetTimestamp();
             AddPartitionsResult answer = await participation.AddAsync(request);
             if (answer.Error != ErrorCode.ConcurrentTransactions || time.GetElapsedTime(start) >= retryFor)
             {
                 return answer;
             }
 
-            await Task.Delay(retryPause, time, CancellationToken.None);
+            // A coordinator that holds the request answers as soon as the markers are written, and a pause would miss that moment.
+            if (time.GetElapsedTime(asked).TotalMilliseconds < MinHeldMs)
+            {
+                await Task.Delay(retryPause, time, CancellationToken.None);
+            }
         }
     }
 

@@ -49,6 +49,21 @@ public sealed class TransactionGateTests
     }
 
     [Fact]
+    public async Task A_write_asks_again_at_once_if_the_coordinator_has_held_its_request()
+    {
+        await using var fixture = new DataFixture();
+        using TestClient client = await fixture.ConnectAsync();
+        var answers = new Queue<ErrorCode>([ErrorCode.ConcurrentTransactions, ErrorCode.ConcurrentTransactions, ErrorCode.None]);
+        fixture.Participation.Answer = _ =>
+        {
+            fixture.Time.Advance(TimeSpan.FromMilliseconds(10));
+            return Task.FromResult(new AddPartitionsResult(answers.Dequeue()));
+        };
+
+        Assert.Equal(ErrorCode.None, await new TransactionClient(client).ProduceAsync(Adding, 0, "a"));
+    }
+
+    [Fact]
     public async Task A_fenced_producer_is_told_so_without_a_coordinator()
     {
         await using var fixture = new DataFixture();
