@@ -84,6 +84,29 @@ public sealed partial class PartitionLog
         }
     }
 
+    /// <summary>Refuses <c>read_committed</c> reads of a transaction whose marker may be lost. False if the device fails.</summary>
+    internal bool TryAddUnknownResult(long from, long to)
+    {
+        try
+        {
+            lock (_lock)
+            {
+                if (IsClosed)
+                {
+                    return false;
+                }
+
+                Damage.UnknownResults.Add(from, to);
+                return true;
+            }
+        }
+        catch (IOException exception)
+        {
+            Fail(exception);
+            return false;
+        }
+    }
+
     /// <summary>Accepts a held producer's records again.</summary>
     public void ReleaseProducer(long producerId)
     {

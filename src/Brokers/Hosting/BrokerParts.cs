@@ -49,7 +49,7 @@ internal sealed class BrokerParts : IAsyncDisposable
         Replication = new ReplicationModule(_node, Storage, Metadata, Lifecycle, Membership.Run);
         Recovery = new RecoveryModule(_node, Storage, Metadata, Membership, Replication);
         Requests = new RequestModule(_node, Metadata, Partitions);
-        Coordination = new CoordinationModule(_node, Storage, Metadata, Lifecycle, Lookup, Partitions, changed => Sharing!.Leaders.NotifyAsync(changed));
+        Coordination = new CoordinationModule(_node, Storage, Metadata, Lifecycle, Membership.Run, Lookup, Partitions, changed => Sharing!.Leaders.NotifyAsync(changed));
         Peers = new PeerDirectory(NodeId, options.Config.Listeners.InterBrokerListenerName, () => Image, _node.Peers, options.Time)
         {
             Version = StartLine.Version,

@@ -26,6 +26,9 @@ public sealed partial class LostTransactions(TransactionCoordinator coordinator,
     // The transactions that the latest pass could not settle.
     private Dictionary<(TopicPartition Partition, long Offset), int>? _failedPasses;
 
+    /// <summary>Whether this broker's previous process flushed a topic, so that a power failure has taken no completed marker.</summary>
+    public Func<string, bool> WasFlushed { get; init; } = _ => false;
+
     /// <summary>Checks all open transactions. False if another pass is needed.</summary>
     public async Task<bool> RepairAsync()
     {
@@ -126,7 +129,7 @@ public sealed partial class LostTransactions(TransactionCoordinator coordinator,
         {
             var end = new TransactionEnd(
                 producer.ProducerId, producer.ProducerEpoch, Math.Max(producer.CoordinatorEpoch, 0), IsCommitted: false, TransactionVersion: 0);
-            if (await append(partition.TopicPartition, end, CancellationToken.None).ConfigureAwait(false) != ErrorCode.None)
+            if (!TryRefuseIfUnknown(open) || await append(partition.TopicPartition, end, CancellationToken.None).ConfigureAwait(false) != ErrorCode.None)
             {
                 return false;
             }
@@ -138,6 +141,19 @@ public sealed partial class LostTransactions(TransactionCoordinator coordinator,
         {
             partition.Log.ReleaseProducer(producer.ProducerId);
         }
+    }
+
+    // Damage to the last marker looks like a torn end. An abort alone would then hide that the transaction may have committed.
+    private bool TryRefuseIfUnknown(OpenTransaction open)
+    {
+        PartitionLog log = open.Partition.Log;
+        long start = open.Producer.TransactionStartOffset;
+        if (log.LoadReport.ShortenedTo is not { } end || start >= end || log.HasOtherReplicas || !WasFlushed(log.TopicPartition.Topic))
+        {
+            return true;
+        }
+
+        return log.TryAddUnknownResult(start, end);
     }
 
     private void WarnOnce(IEnumerable<OpenTransaction> unsettled)

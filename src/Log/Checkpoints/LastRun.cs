@@ -15,21 +15,25 @@ internal sealed record LastRun(long BrokerEpoch, FlushedTopics Flushed)
 {
     public const string FileName = "last-run";
 
-    private const string Version = "0";
+    private const string Version = "1";
+    private const string EarlierVersion = "0";
     private const string AllBut = "flushed all but";
     private const string Only = "flushed only";
+
+    /// <summary>Whether release 0.11.0 or earlier wrote it. A transaction's records could then be durable before its coordinator knew of them.</summary>
+    public bool IsOfEarlierRelease { get; private init; }
 
     /// <summary>The file of a directory; null if it is missing, damaged or of another version.</summary>
     /// <exception cref="IOException">The device fails.</exception>
     public static LastRun? Read(IStorage storage, string directory)
     {
         string? text = storage.ReadAllText(Path.Combine(directory, FileName));
-        if (text?.Split('\n') is not [Version, var epoch, var kind, .. var topics, _, ""] || !long.TryParse(epoch, CultureInfo.InvariantCulture, out long brokerEpoch))
+        if (text?.Split('\n') is not [var version, var epoch, var kind, .. var topics, _, ""] || !long.TryParse(epoch, CultureInfo.InvariantCulture, out long brokerEpoch))
         {
             return null;
         }
 
-        var run = new LastRun(brokerEpoch, new FlushedTopics(kind == AllBut, topics.ToHashSet()));
+        var run = new LastRun(brokerEpoch, new FlushedTopics(kind == AllBut, topics.ToHashSet())) { IsOfEarlierRelease = version == EarlierVersion };
         return run.Format() == text ? run : null;
     }
 
@@ -60,7 +64,8 @@ internal sealed record LastRun(long BrokerEpoch, FlushedTopics Flushed)
     private string Format()
     {
         string epoch = BrokerEpoch.ToString(CultureInfo.InvariantCulture);
-        string content = string.Join('\n', [Version, epoch, Flushed.HasUnlisted ? AllBut : Only, .. Flushed.Listed.Order(StringComparer.Ordinal)]);
+        string version = IsOfEarlierRelease ? EarlierVersion : Version;
+        string content = string.Join('\n', [version, epoch, Flushed.HasUnlisted ? AllBut : Only, .. Flushed.Listed.Order(StringComparer.Ordinal)]);
         return string.Create(CultureInfo.InvariantCulture, $"{content}\n{Crc32C.Compute(Encoding.UTF8.GetBytes(content)):x8}\n");
     }
 }

@@ -18,7 +18,8 @@ internal sealed partial class LogLoader
         _isNew,
         _isStartInDoubt,
         FormerEndOffset: options.IsNew ? options.CheckpointedEnd : 0,
-        HasLostFiles: options.MustHaveExisted || (_isNew && options.CheckpointedEnd > NextOffset));
+        HasLostFiles: options.MustHaveExisted || (_isNew && options.CheckpointedEnd > NextOffset),
+        ShortenedTo: _hasCutEnd || _hasLostFlushedEnd ? NextOffset : null);
 
     private void NoteLoss(LogLoss loss) => _loss = loss > _loss ? loss : _loss;
 

@@ -30,6 +30,7 @@ internal sealed partial class RunRecorder(int brokerId, Uuid incarnationId, LogM
     private readonly Dictionary<string, bool> _flushesByTopic = [];
     private bool _isRegistered;
     private bool _hasDroppedPrevious;
+    private volatile bool _isPreviousLatest;
 
     // Null until the broker is unfenced.
     private long? _brokerEpoch;
@@ -46,6 +47,9 @@ internal sealed partial class RunRecorder(int brokerId, Uuid incarnationId, LogM
     private static Backoff FlushPauses => Backoff.FromMilliseconds(2, 1_000);
 
     private static TimeSpan WriteRetry => TimeSpan.FromSeconds(1);
+
+    /// <summary>Whether the previous process flushed each step of a transaction in a topic before the next one. False until this one has registered.</summary>
+    public bool HasFlushedTransactions(string topic) => _isPreviousLatest && Previous is { IsOfEarlierRelease: false } run && run.Flushed.Contains(topic);
 
     /// <summary>Must see the settings of a topic before any of its logs gets them. It returns them.</summary>
     public LogConfig Observe(string topic, LogConfig config)
@@ -103,7 +107,8 @@ internal sealed partial class RunRecorder(int brokerId, Uuid incarnationId, LogM
         if (!_isRegistered)
         {
             _isRegistered = true;
-            WarnOfUnflushedRun(delta.ReplacedEpochOf(brokerId));
+            _isPreviousLatest = Previous is not null && Previous.BrokerEpoch == delta.ReplacedEpochOf(brokerId);
+            WarnOfUnflushedRun();
         }
 
         // The broker stays fenced until the controller knows of its losses, which the next start may not find again.
@@ -131,9 +136,9 @@ internal sealed partial class RunRecorder(int brokerId, Uuid incarnationId, LogM
         }
     }
 
-    private void WarnOfUnflushedRun(long? previousEpoch)
+    private void WarnOfUnflushedRun()
     {
-        if (Previous is not { } run || run.BrokerEpoch != previousEpoch || run.BrokerEpoch == logs.PreviousBrokerEpoch)
+        if (Previous is not { } run || !_isPreviousLatest || run.BrokerEpoch == logs.PreviousBrokerEpoch)
         {
             return;
         }

@@ -13,6 +13,7 @@ using Compat.Replication.Brokers;
 using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
 using Compat.Replication.Partitions;
+using Compat.Replication.Recovery;
 using Compat.Wire;
 
 namespace Compat.Brokers.Hosting.Modules;
@@ -33,6 +34,7 @@ internal sealed class CoordinationModule
         StorageModule storage,
         MetadataModule metadata,
         BrokerLifecycle lifecycle,
+        RunRecorder run,
         PartitionLookup lookup,
         PartitionRegistry replicas,
         ShareLeaderNotifier notifyShareLeaders)
@@ -96,7 +98,10 @@ internal sealed class CoordinationModule
         LostTransactions? lost = null;
         if (options.Repairs.HasFlag(Repairs.Transactions))
         {
-            lost = new LostTransactions(Transactions, logs, Endings.AppendAsync, () => storage.Context.VerifiesTransactions, node.Logger<TransactionCoordinator>());
+            lost = new LostTransactions(Transactions, logs, Endings.AppendAsync, () => storage.Context.VerifiesTransactions, node.Logger<TransactionCoordinator>())
+            {
+                WasFlushed = run.HasFlushedTransactions,
+            };
             RepairSchedules.Add(new RepairSchedule(Transactions.Topic, lost.RepairAsync, node.Time, node.Logger<TransactionCoordinator>()));
         }
 
