@@ -73,6 +73,16 @@ public sealed class CommitMigrationTests : IDisposable
     }
 
     [Fact]
+    public async Task Deleted_records_of_the_open_transaction_prove_no_commit()
+    {
+        Orders.DeleteRecordsBefore(Orders.Log.LogEndOffset);
+
+        await LoadOpenTransactionAsync([0, 0]);
+
+        Assert.Equal((1, "Ongoing"), (Orders.Log.LogStartOffset, (await _fixture.Describe()).TransactionState));
+    }
+
+    [Fact]
     public async Task The_migration_runs_once_and_the_markers_of_its_result_prove_nothing()
     {
         await LoadOpenTransactionAsync([0, 0]);

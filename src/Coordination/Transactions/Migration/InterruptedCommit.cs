@@ -54,13 +54,16 @@ public sealed class InterruptedCommit
         if (State.IsEnding)
         {
             // A repeated marker would commit the records of the next transaction.
-            HashSet<string> recreated = FindRecreatedTopics(metadata);
+            HashSet<string>? recreated = null;
             IEnumerable<TopicPartition> withNext =
                 from end in _logEnds
-                where tailOf(end.Key, end.Value).OpenSince >= (recreated.Contains(end.Key.Topic) ? 0 : end.Value)
+                let openSince = tailOf(end.Key, end.Value).OpenSince
+                where openSince is not null && (openSince >= end.Value || IsRecreated(end.Key.Topic))
                 select end.Key;
             State = State with { Partitions = State.Partitions.Except(withNext) };
             return;
+
+            bool IsRecreated(string topic) => (recreated ??= FindRecreatedTopics(metadata)).Contains(topic);
         }
 
         // In protocol version 2, a marker with the transaction's own epoch belongs to the previous transaction.
