@@ -26,6 +26,9 @@ public sealed partial class LostTransactions(TransactionCoordinator coordinator,
     // The transactions that the latest pass could not settle.
     private Dictionary<(TopicPartition Partition, long Offset), int>? _failedPasses;
 
+    /// <summary>Whether this broker's previous process flushed a topic, so that a power failure has taken no completed marker.</summary>
+    public Func<string, bool> WasFlushed { get; init; } = _ => false;
+
     /// <summary>Checks all open transactions. False if another pass is needed.</summary>
     public async Task<bool> RepairAsync()
     {
@@ -126,19 +129,31 @@ public sealed partial class LostTransactions(TransactionCoordinator coordinator,
         {
             var end = new TransactionEnd(
                 producer.ProducerId, producer.ProducerEpoch, Math.Max(producer.CoordinatorEpoch, 0), IsCommitted: false, TransactionVersion: 0);
-            if (await append(partition.TopicPartition, end, CancellationToken.None).ConfigureAwait(false) != ErrorCode.None)
+            if (!TryRefuseIfUnknown(open) || await append(partition.TopicPartition, end, CancellationToken.None).ConfigureAwait(false) != ErrorCode.None)
             {
                 return false;
             }
 
-            LogLevel level = OverlappedFlushes.LevelOfRepair(coordinator.Overlap, partition.TopicPartition);
-            LogAborted(level, partition.TopicPartition, producer.ProducerId, producer.TransactionStartOffset);
+            LogAborted(partition.TopicPartition, producer.ProducerId, producer.TransactionStartOffset);
             return true;
         }
         finally
         {
             partition.Log.ReleaseProducer(producer.ProducerId);
         }
+    }
+
+    // Damage to the last marker looks like a torn end. An abort alone would then hide that the transaction may have committed.
+    private bool TryRefuseIfUnknown(OpenTransaction open)
+    {
+        PartitionLog log = open.Partition.Log;
+        long start = open.Producer.TransactionStartOffset;
+        if (log.LoadReport.ShortenedTo is not { } end || start >= end || log.HasOtherReplicas || !WasFlushed(log.TopicPartition.Topic))
+        {
+            return true;
+        }
+
+        return log.TryAddUnknownResult(start, end);
     }
 
     private void WarnOnce(IEnumerable<OpenTransaction> unsettled)
@@ -157,8 +172,8 @@ public sealed partial class LostTransactions(TransactionCoordinator coordinator,
         _failedPasses = failedPasses;
     }
 
-    [LoggerMessage(Message = "Repaired partition {Partition}: aborted the transaction of producer {ProducerId} from offset {Offset}, because its marker or its coordinator's record is lost.")]
-    private partial void LogAborted(LogLevel level, TopicPartition partition, long producerId, long offset);
+    [LoggerMessage(LogLevel.Warning, "Repaired partition {Partition}: aborted the transaction of producer {ProducerId} from offset {Offset}, because its marker or its coordinator's record is lost.")]
+    private partial void LogAborted(TopicPartition partition, long producerId, long offset);
 
     [LoggerMessage(LogLevel.Warning, "No coordinator has confirmed the open transaction of producer {ProducerId}, and read_committed consumers wait for it. A coordinator may be offline or of another version. If kafka-transactions find-hanging lists the transaction, end it with: kafka-transactions --bootstrap-server HOST:PORT abort --topic {Topic} --partition {Partition} --start-offset {Offset}")]
     private partial void LogUnconfirmed(long producerId, string topic, int partition, long offset);

@@ -8,10 +8,12 @@ using Compat.Coordination.Logs;
 using Compat.Coordination.Runtime;
 using Compat.Coordination.Shares;
 using Compat.Coordination.Transactions;
+using Compat.Coordination.Transactions.Migration;
 using Compat.Replication.Brokers;
 using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
 using Compat.Replication.Partitions;
+using Compat.Replication.Recovery;
 using Compat.Wire;
 
 namespace Compat.Brokers.Hosting.Modules;
@@ -32,6 +34,7 @@ internal sealed class CoordinationModule
         StorageModule storage,
         MetadataModule metadata,
         BrokerLifecycle lifecycle,
+        RunRecorder run,
         PartitionLookup lookup,
         PartitionRegistry replicas,
         ShareLeaderNotifier notifyShareLeaders)
@@ -88,14 +91,17 @@ internal sealed class CoordinationModule
             options.CreateRandom(),
             node.Logger<TransactionCoordinator>())
         {
-            Overlap = new OverlappedFlushes(node.NodeId, partition => replicas.TryGet(partition, out Partition? replica) ? replica : null, metadata.Loader),
+            Migration = new CommitMigration(logs, metadata.Quorum.ReplayLog),
             Search = options.Repairs.HasFlag(Repairs.ProducerEpochs) ? new ProducerSearch(logs) : null,
         };
         var participation = new TransactionParticipation(node.NodeId, Transactions, _participation, config.Brokers.RequestTimeout);
         LostTransactions? lost = null;
         if (options.Repairs.HasFlag(Repairs.Transactions))
         {
-            lost = new LostTransactions(Transactions, logs, Endings.AppendAsync, () => storage.Context.VerifiesTransactions, node.Logger<TransactionCoordinator>());
+            lost = new LostTransactions(Transactions, logs, Endings.AppendAsync, () => storage.Context.VerifiesTransactions, node.Logger<TransactionCoordinator>())
+            {
+                WasFlushed = run.HasFlushedTransactions,
+            };
             RepairSchedules.Add(new RepairSchedule(Transactions.Topic, lost.RepairAsync, node.Time, node.Logger<TransactionCoordinator>()));
         }
 
